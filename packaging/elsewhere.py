@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The checks that scripts/elsewhere runs on another system, as the current user. They unpack the release archive and use it. Each check
+"""Smoke tests of the release archive, which scripts/elsewhere runs on other systems, as the current user. Each check
 prints its name, the versions that it used, and "right", "not there" or the error. A doubling of the work must always be detected."""
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ def shell(line: str) -> str:
     return run("sh", "-ec", line)
 
 
-def package(name: str) -> str:
+def package_version(name: str) -> str:
     """Returns a Debian package's upstream version."""
     process = subprocess.run(["dpkg-query", "--show", "--showformat", "${db:Status-Abbrev}${Version}", name], capture_output=True, text=True)
     if not process.stdout.startswith("ii"):
@@ -66,15 +66,15 @@ def package(name: str) -> str:
     return process.stdout[2:].strip().split(":")[-1].split("-")[0].split("+")[0]
 
 
-def slower(answer: str) -> None:
+def assert_all_slower(answer: str) -> None:
     rows = json.loads(answer)["results"]
     if not rows or any(row["verdict"] != "slower" for row in rows):
         raise CheckFailed(f"twice the work: {[(row['benchmark'], row['verdict'], row.get('failure')) for row in rows]}")
 
 
-def ab(kind: str, command: str, only: str = "*umbers*") -> None:
-    slower(run("swarmperf", "ab", "--kind", kind, "--base-suite", f"env PLANTED=0 {command}", "--head-suite", f"env PLANTED=100 {command}",
-               "--filter", only, "--json"))
+def compare_with_double_work(kind: str, command: str, only: str = "*umbers*") -> None:
+    assert_all_slower(run("swarmperf", "ab", "--kind", kind, "--base-suite", f"env PLANTED=0 {command}", "--head-suite", f"env PLANTED=100 {command}",
+                          "--filter", only, "--json"))
 
 
 def version() -> str:
@@ -82,10 +82,10 @@ def version() -> str:
 
 
 def google() -> str:
-    used = package("libbenchmark-dev")
+    tool_version = package_version("libbenchmark-dev")
     shell(f"{CPP} {SUITES}/google.cpp -lbenchmark -lpthread -o google")
-    ab("benchmark", "./google")
-    return used
+    compare_with_double_work("benchmark", "./google")
+    return tool_version
 
 
 def gate() -> str:
@@ -93,11 +93,11 @@ def gate() -> str:
     shell(f"cp {SUITES}/google.cpp {SUITES}/work.h . && git init -q . && git config user.name t && git config user.email t@example.org")
     Path("bench.toml").write_text(CONFIG)
     Path(".gitignore").write_text("/google\n/swarmperf.db*\n")
-    more = "git commit -q --allow-empty -m more"
-    shell(f"git add . && git commit -q -m first && {more} && {more} && {more} && git tag before")
-    shell(f"sed -i 's/i < 200/i < 2000/' work.h && git commit -q -a -m 'Do ten times the work' && {more} && {more}")
-    slower(run("swarmperf", "gate", "--base", "before", "--filter", "BM_numbers", "--json", expected_code=1))
-    return "g++ " + package("g++") + ", git " + package("git")
+    empty_commit = "git commit -q --allow-empty -m more"
+    shell(f"git add . && git commit -q -m first && {empty_commit} && {empty_commit} && {empty_commit} && git tag before")
+    shell(f"sed -i 's/i < 200/i < 2000/' work.h && git commit -q -a -m 'Do ten times the work' && {empty_commit} && {empty_commit}")
+    assert_all_slower(run("swarmperf", "gate", "--base", "before", "--filter", "BM_numbers", "--json", expected_code=1))
+    return "g++ " + package_version("g++") + ", git " + package_version("git")
 
 
 def report() -> None:
@@ -110,68 +110,68 @@ def trend() -> None:
     """Measures three commits without the change and three with it. With so few runs, a busy machine can hide a doubling of the work."""
     run("swarmperf", "backfill", "HEAD~6..HEAD", "--filter", "BM_numbers")
     answer = json.loads(run("swarmperf", "trend", "--json"))
-    slow = shell("git log --format=%H --grep='Do ten times'").strip()
-    if [change["commit_after"] for change in answer["results"] if change["class"] == "step"] != [slow]:
+    slow_commit = shell("git log --format=%H --grep='Do ten times'").strip()
+    if [change["commit_after"] for change in answer["results"] if change["class"] == "step"] != [slow_commit]:
         if answer.get("too_noisy"):  # trend reports this itself
             raise MissingRequirement("a machine that is quiet enough")
-        raise CheckFailed(f"{slow} is slower, and trend says: {answer}")
+        raise CheckFailed(f"{slow_commit} is slower, and trend says: {answer}")
 
 
 def catch2() -> str:
-    used = package("catch2")
+    tool_version = package_version("catch2")
     shell(f"cp {SUITES}/catch2.cpp {SUITES}/work.h .")
-    if used >= "3":
+    if tool_version >= "3":
         shell(r"sed -i -e '/define CATCH/d' -e 's/catch\.hpp/catch_all.hpp/' catch2.cpp && " + CPP + " catch2.cpp -lCatch2Main -lCatch2 -o catch2")
     else:
         shell(f"{CPP} catch2.cpp -o catch2")
-    ab("catch2", "./catch2")
-    return used
+    compare_with_double_work("catch2", "./catch2")
+    return tool_version
 
 
 def pytest() -> str:
-    used = package("python3-pytest-benchmark")
+    tool_version = package_version("python3-pytest-benchmark")
     shell(f"cp {SUITES}/work.py test_work.py")
-    ab("pytest", "python3 -m pytest test_work.py")
-    return used + ", pytest " + package("python3-pytest")
+    compare_with_double_work("pytest", "python3 -m pytest test_work.py")
+    return tool_version + ", pytest " + package_version("python3-pytest")
 
 
 def go() -> str:
-    package("golang-go")
+    package_version("golang-go")
     shell(f"cp {SUITES}/go/* . && go test -run none .")  # compiles the standard library, which may take a minute
-    ab("go", "go test .")
-    return run("go", "env", "GOVERSION").strip() or package("golang-go")
+    compare_with_double_work("go", "go test .")
+    return run("go", "env", "GOVERSION").strip() or package_version("golang-go")
 
 
 def tinybench() -> str:
-    used = package("nodejs")
-    if int(used.split(".")[0]) < 18:
-        raise MissingRequirement(f"Node 18; there is {used}")
+    tool_version = package_version("nodejs")
+    if int(tool_version.split(".")[0]) < 18:
+        raise MissingRequirement(f"Node 18; there is {tool_version}")
     Path("work.mjs").write_text(TINYBENCH)
     shell(f"cp -r {HERE}/node_modules .")
-    ab("tinybench", "node work.mjs")
-    return json.loads(Path("node_modules/tinybench/package.json").read_text())["version"] + ", Node " + used
+    compare_with_double_work("tinybench", "node work.mjs")
+    return json.loads(Path("node_modules/tinybench/package.json").read_text())["version"] + ", Node " + tool_version
 
 
 def criterion() -> str:
-    used, built = package("librust-criterion-dev"), HERE / "criterion"
+    tool_version, built = package_version("librust-criterion-dev"), HERE / "criterion"
     if not built.exists():  # the build takes minutes, so only the first run (as root) does it
         shell(f"cp -r {SUITES}/rust/* . && mkdir .cargo")
         Path(".cargo/config.toml").write_text(CRATES)
-        shell(f"sed -i 's/version = \"0.3\"/version = \"{used.rpartition('.')[0]}\"/' Cargo.toml")
+        shell(f"sed -i 's/version = \"0.3\"/version = \"{tool_version.rpartition('.')[0]}\"/' Cargo.toml")
         shell("CARGO_PROFILE_BENCH_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_OPT_LEVEL=0 cargo bench --offline --no-run")
         shell(f"cp $(ls -t target/release/deps/work-* | grep -v '\\.d$' | head -1) {built}")
-    ab("criterion", str(built))
-    return used + ", Rust " + package("rustc")
+    compare_with_double_work("criterion", str(built))
+    return tool_version + ", Rust " + package_version("rustc")
 
 
 def jmh() -> str:
-    package("default-jdk-headless")
+    package_version("default-jdk-headless")
     jars = sorted((HERE / "jmh").glob("*.jar"))
     if not jars:
         raise MissingRequirement("JMH")
     path = ":".join(map(str, jars))
     shell(f"mkdir classes && javac -cp {path} -processor org.openjdk.jmh.generators.BenchmarkProcessor -d classes {SUITES}/jmh/Work.java")
-    ab("jmh", f"java -cp classes:{path} org.openjdk.jmh.Main")
+    compare_with_double_work("jmh", f"java -cp classes:{path} org.openjdk.jmh.Main")
     core = next(jar.stem for jar in jars if jar.stem.startswith("jmh-core-"))
     return core.rpartition("-")[2] + ", Java " + run("javac", "--version").split()[1]
 
@@ -216,14 +216,14 @@ def main() -> None:
                 continue
             (directory / subfolder).mkdir(exist_ok=True)
             os.chdir(directory / subfolder)
-            used = ""
+            tool_version = ""
             try:
-                used, result = check() or "", "right"
+                tool_version, result = check() or "", "right"
             except MissingRequirement as missing:
                 result = f"not there: {missing}"
             except (CheckFailed, subprocess.TimeoutExpired, OSError, ValueError) as error:
                 result = "WRONG: " + " ".join(str(error).split())
-            print(name, used, result, sep="\t", flush=True)
+            print(name, tool_version, result, sep="\t", flush=True)
 
 
 if __name__ == "__main__":

@@ -10,22 +10,22 @@ const declaration = /^export ((?:async )?function|class|const) (\w+)/gm;
 const libraryName = (name) => `library_${name.replaceAll("-", "_")}`;
 
 // Throws if a script has an import or export that can't be joined.
-function assertKnown(name, text) {
-  const left = text.match(/^(import .* from ["'](?!node:)|import ["']|export (\*|default|\{)).*/m);
-  if (left) throw new Error(`${name}.mjs: cannot join scripts with: ${left[0]}`);
+function assertJoinable(name, text) {
+  const unsupported = text.match(/^(import .* from ["'](?!node:)|import ["']|export (\*|default|\{)).*/m);
+  if (unsupported) throw new Error(`${name}.mjs: cannot join scripts with: ${unsupported[0]}`);
 }
 
 // Rewrites a script's imports to refer to the scripts that precede it in the joined file.
-const linked = (text) => text.replace(staticImport, (_, names, from) => `const {${names.replaceAll(" as ", ": ")}} = $${from};\n`);
+const rewriteImports = (text) => text.replace(staticImport, (_, names, from) => `const {${names.replaceAll(" as ", ": ")}} = $${from};\n`);
 
 // Converts a library's scripts to the runtime's style, for the `replaced` argument of joinedScripts(). The scripts are found by following imports,
 // starting from `names`.
 export function libraryScripts(folder, names) {
-  const scripts = {}, wanted = new Set(names);
-  for (const name of wanted) {
+  const scripts = {}, pending = new Set(names);
+  for (const name of pending) {
     scripts[libraryName(name)] = readFileSync(join(folder, `${name}.js`), "utf8")
       .replace(/^import \{ (.*) \} from '\.\/([\w-]+)\.js';$/gm, (_, imported, from) => {
-        wanted.add(from);
+        pending.add(from);
         return `import {${imported}} from "./${libraryName(from)}.mjs";`;
       })
       .replace(/^\/\/# sourceMappingURL=.*/m, "");
@@ -37,21 +37,21 @@ export function libraryScripts(folder, names) {
 export function joinedScripts(folder, roots, replaced = {}) {
   const read = (name) => replaced[name] ?? readFileSync(join(folder, `${name}.mjs`), "utf8");
   const results = new Map();
-  const wanted = [...roots];
-  for (const root of wanted) {
+  const pending = [...roots];
+  for (const root of pending) {
     if (results.has(root)) continue;
     const parts = new Map();
-    const take = (name) => {
+    const addScript = (name) => {
       if (parts.has(name)) return;
       const text = read(name);
-      for (const [, , next] of text.matchAll(staticImport)) take(next);
-      for (const [, next] of text.matchAll(dynamicImport)) wanted.push(next);
-      const body = linked(text);
-      assertKnown(name, body);
+      for (const [, , next] of text.matchAll(staticImport)) addScript(next);
+      for (const [, next] of text.matchAll(dynamicImport)) pending.push(next);
+      const body = rewriteImports(text);
+      assertJoinable(name, body);
       const names = [...text.matchAll(declaration)].map(([, , declared]) => declared);
       parts.set(name, name === root ? body : `const $${name} = (() => {\n${body.replace(/^export /gm, "")}\nreturn {${names.join(", ")}};\n})();\n`);
     };
-    take(root);
+    addScript(root);
     results.set(root, [...parts.values()].join("\n"));
   }
   return results;

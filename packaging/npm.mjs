@@ -15,24 +15,24 @@ import {modules} from "../workloads/runtime/js/modules.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const source = join(root, "workloads/runtime/js");
-const [from, to, tool, program] = process.argv.slice(2).map((path) => resolve(path));
+const [modulesFolder, outFolder, tool, program] = process.argv.slice(2).map((path) => resolve(path));
 const hasWasm = process.argv[2] !== "--without-wasm";
 // The keys are values of e_machine in an ELF file's header, and `cpu` is Node's name for the processor.
 const processors = {62: {cpu: "x64", name: "x86-64"}, 183: {cpu: "arm64", name: "arm64"}};
 const programPackage = ({cpu}) => `@swarmperf/linux-${cpu}`;
-const packed = "./build/npm/swarmperf/";  // the prefix that package.json uses for installations from git
+const gitInstallPrefix = "./build/npm/swarmperf/";  // the prefix that package.json uses for installations from git
 
-function moduleList() {
+function writeModules() {
   const variants = {};
   const sizes = new Map();  // keyed by file, because several variants may share one
   const compressed = {};
   for (const [name, files] of Object.entries(hasWasm ? modules : {})) {
     variants[name] = {};
     for (const [variant, {url}] of Object.entries(files)) {
-      const content = readFileSync(join(from, basename(url.pathname)));
+      const content = readFileSync(join(modulesFolder, basename(url.pathname)));
       const hash = createHash("sha256").update(content);
       const file = `${basename(url.pathname, ".wasm")}.${hash.copy().digest("hex").slice(0, 8)}.wasm`;
-      writeFileSync(join(to, "wasm", file), content);
+      writeFileSync(join(outFolder, "wasm", file), content);
       variants[name][variant] = {file, integrity: `sha256-${hash.digest("base64")}`};
       sizes.set(file, content.length);
       if (variant === "simd") compressed[name] = {gzip: gzipSync(content, {level: 9}).length, brotli: brotliCompressSync(content).length};
@@ -47,7 +47,7 @@ function moduleList() {
 }
 
 // The schema validator is copied in, so that the package installs without a network, and pages need no bundler or import map.
-function withValidator() {
+function validatorScripts() {
   const library = libraryScripts(join(root, "node_modules/@cfworker/json-schema/dist/esm"), ["validate"]);
   const notice = readFileSync(join(root, "packaging/validator_license.txt"), "utf8");
   const imports = 'import {dereference} from "./library_dereference.mjs";\nimport {validate} from "./library_validate.mjs";';
@@ -73,28 +73,28 @@ function packProgram({version, license}) {
   writeFileSync(join(program, "README.md"), `${description}. npm installs it together with the package swarmperf.\n`);
   // Without preferUnplugged, Yarn may keep the package in a zip file, from which no program can start.
   writePackage(program, {name: programPackage(processor), version, license, description, os: ["linux"], cpu: [processor.cpu], preferUnplugged: true});
-  const command = join(to, "command.mjs");
+  const command = join(outFolder, "command.mjs");
   cpSync(join(root, "packaging/npm_command.mjs"), command);
   chmodSync(command, 0o755);
 }
 
-rmSync(to, {recursive: true, force: true});
-mkdirSync(join(to, "wasm"), {recursive: true});
+rmSync(outFolder, {recursive: true, force: true});
+mkdirSync(join(outFolder, "wasm"), {recursive: true});
 const {version, description, license, type, engines, exports} = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-const inPackage = JSON.parse(JSON.stringify(exports).replaceAll(packed, "./"));
-const entries = Object.values(inPackage).flatMap((conditions) => Object.values(conditions)).map((path) => basename(path));
-const {text, bytes, compressed} = moduleList();
+const packageExports = JSON.parse(JSON.stringify(exports).replaceAll(gitInstallPrefix, "./"));
+const entries = Object.values(packageExports).flatMap((conditions) => Object.values(conditions)).map((path) => basename(path));
+const {text, bytes, compressed} = writeModules();
 const roots = entries.filter((name) => name.endsWith(".mjs")).map((name) => basename(name, ".mjs"));
-for (const [name, script] of joinedScripts(source, roots, {modules: text, ...withValidator()})) writeFileSync(join(to, `${name}.mjs`), script);
-for (const name of entries.filter((name) => name.endsWith(".d.ts"))) cpSync(join(source, name), join(to, name));
+for (const [name, script] of joinedScripts(source, roots, {modules: text, ...validatorScripts()})) writeFileSync(join(outFolder, `${name}.mjs`), script);
+for (const name of entries.filter((name) => name.endsWith(".d.ts"))) cpSync(join(source, name), join(outFolder, name));
 const manual = readFileSync(join(source, "README.md"), "utf8");
-writeFileSync(join(to, "README.md"), tool ? `${readFileSync(join(root, "packaging/npm_tool.md"), "utf8")}\n${manual.replace(/^# /, "## ")}` : manual);
+writeFileSync(join(outFolder, "README.md"), tool ? `${readFileSync(join(root, "packaging/npm_tool.md"), "utf8")}\n${manual.replace(/^# /, "## ")}` : manual);
 if (tool) packProgram({version, license});
-cpSync(join(source, "example"), join(to, "example"), {recursive: true});
-cpSync(join(root, "docs/examples/digits"), join(to, "example"), {recursive: true});  // the images, and their attribution
+cpSync(join(source, "example"), join(outFolder, "example"), {recursive: true});
+cpSync(join(root, "docs/examples/digits"), join(outFolder, "example"), {recursive: true});  // the images, and their attribution
 const optionalDependencies = Object.fromEntries(Object.values(processors).map((processor) => [programPackage(processor), version]));
-writePackage(to, {
-  name: "swarmperf", version, description, license, type, engines, exports: inPackage,
+writePackage(outFolder, {
+  name: "swarmperf", version, description, license, type, engines, exports: packageExports,
   ...(tool && {bin: {swarmperf: "command.mjs"}, optionalDependencies}), sideEffects: ["./worker.mjs", "./node_worker.mjs"],
   keywords: ["webassembly", "simd", "neural-network", "agents", ...(tool ? ["benchmark", "performance", "regression"] : [])],
 });

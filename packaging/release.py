@@ -70,7 +70,7 @@ def changes(number: str) -> str:
     return match[1]
 
 
-def files_of(folder: Path) -> dict[Processor, dict[str, str]]:
+def packages_in(folder: Path) -> dict[Processor, dict[str, str]]:
     """Returns the names of the packages, for each processor that has any. Exits if a processor lacks some of its packages."""
     found = {}
     for processor in PROCESSORS:
@@ -91,7 +91,7 @@ def checksum(file: Path) -> str:
 
 def write(folder: Path, project: str) -> None:
     number = version()
-    files = files_of(folder)
+    files = packages_in(folder)
     runtime = next(folder.glob("swarmperf-[0-9]*.tgz")).name
     address = f"{project}/releases/download/v{number}" if project else folder.resolve().as_uri()
     text = changes(number)

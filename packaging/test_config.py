@@ -22,7 +22,7 @@ message("found ${{swarmperf_FOUND}}, bench ${{swarmperf_bench_FOUND}}, harness $
     ("REQUIRED COMPONENTS nonsense", "has no component 'nonsense'"),
 ])
 def test_only_required_components_must_be_present(tmp_path, arguments, said):
-    """The package has only the bench component, as on a system that lacks the others."""
+    """Only the bench component is installed here."""
     shutil.copy(CONFIG, tmp_path)
     (tmp_path / "swarmperf-bench.cmake").write_text("add_library(swarmperf::bench INTERFACE IMPORTED)\n")
     (tmp_path / "CMakeLists.txt").write_text(PROJECT.format(arguments=arguments))

@@ -15,14 +15,14 @@ BUILD = ROOT / "build/release" if (ROOT / "build/release/swarmperf").exists() el
 KINDS = ["build", "archive", *(["deb"] if list(PACKED.glob("*.deb")) else [])]
 # Consumer projects are always built in the same folders, because the compiler cache depends on paths.
 CONSUMERS = ROOT / "build/consumers"
-CACHED = {"CMAKE_CXX_COMPILER_LAUNCHER": "ccache", "CCACHE_BASEDIR": str(ROOT), "CCACHE_NOHASHDIR": "1"} if shutil.which("ccache") else {}
+CCACHE_ENVIRONMENT = {"CMAKE_CXX_COMPILER_LAUNCHER": "ccache", "CCACHE_BASEDIR": str(ROOT), "CCACHE_NOHASHDIR": "1"} if shutil.which("ccache") else {}
 
 
 def run(*command, **options):
     return subprocess.run([str(word) for word in command], capture_output=True, text=True, **options)
 
 
-def build_installed(folder: Path, *components: str):
+def install_components(folder: Path, *components: str):
     for component in components:
         result = run("cmake", "--install", BUILD, "--prefix", folder, "--component", component)
         assert result.returncode == 0, result.stderr
@@ -42,7 +42,7 @@ def installed(request, tmp_path_factory):
     """Returns the folder of an installation from the build, from the archive, or from the Debian packages if they exist."""
     first = tmp_path_factory.mktemp("first")
     if request.param == "build":
-        build_installed(first, "tool")
+        install_components(first, "tool")
     elif request.param == "archive":
         with tarfile.open(archive_in(tmp_path_factory.mktemp("packed"))) as archive:
             archive.extractall(first)
@@ -58,14 +58,14 @@ def installed(request, tmp_path_factory):
 def call(installed, tmp_path_factory):
     """Runs the installed program with the sources hidden, if this machine allows hiding them."""
     hide = ["unshare", "--mount", "--map-root-user", "sh", "-c", 'mount -t tmpfs none "$0" && exec "$@"', str(ROOT)]
-    hides = run(*hide, "true").returncode == 0
+    can_hide = run(*hide, "true").returncode == 0
     folder = tmp_path_factory.mktemp("elsewhere")
     (folder / "bench.toml").write_text("schema = 1\n[[suite]]\nname = \"own\"\ncommand = \"own\"\n")  # read by toml++, which is linked in
     environment = {name: value for name, value in os.environ.items() if not name.startswith("SWARMPERF_")}
     environment |= {"PATH": f"{installed}/bin:/usr/bin:/bin", "HOME": str(folder), "MANPATH": ""}
 
     def call(*command):
-        return run(*(hide if hides else []), *command, cwd=folder, env=environment)
+        return run(*(hide if can_hide else []), *command, cwd=folder, env=environment)
     return call
 
 
@@ -112,11 +112,11 @@ def test_postgresql_support_is_built_in(call):
 
 def test_the_archive_contains_no_build_paths(installed):
     """Looks for our own subfolders, because a clone at /src, as in many containers, would also match paths in third-party libraries."""
-    own = [f"{ROOT}/{folder}/".encode() for folder in ("build", "harness", "kernels", "workloads")]
+    build_paths = [f"{ROOT}/{folder}/".encode() for folder in ("build", "harness", "kernels", "workloads")]
     for program in (installed / "libexec/swarmperf").iterdir():
         if program.is_file():
             text = program.read_bytes()
-            assert not [path for path in own if path in text], program
+            assert not [path for path in build_paths if path in text], program
 
 
 @pytest.fixture(scope="module")
@@ -124,7 +124,7 @@ def package():
     """Installs the libraries of the current build as a CMake package."""
     folder = CONSUMERS / "lib raries"
     shutil.rmtree(folder, ignore_errors=True)
-    build_installed(folder, "dev")
+    install_components(folder, "dev")
     return folder
 
 
@@ -135,15 +135,15 @@ def configure(way: str, components: str, **settings) -> Path:
     shutil.copytree(ROOT / "packaging/fixture/consumer", folder / "source")
     defined = [f"-D{name}={value}" for name, value in settings.items()]
     result = run("cmake", "-G", "Ninja", "-S", folder / "source", "-B", folder / "build", f"-DWAY={way}", f"-DCOMPONENTS={components}", *defined,
-                 env=os.environ | CACHED)
+                 env=os.environ | CCACHE_ENVIRONMENT)
     assert result.returncode == 0, result.stderr
     return folder / "build"
 
 
-def consume(way: str, components: str, **settings) -> Path:
+def build_consumer(way: str, components: str, **settings) -> Path:
     """Builds the consumer project, and returns the folder with its programs."""
     build = configure(way, components, CMAKE_CXX_FLAGS_RELEASE="-DNDEBUG", **settings)  # Optimising would take most of the time.
-    result = run("cmake", "--build", build, "--parallel", "2", env=os.environ | CACHED)
+    result = run("cmake", "--build", build, "--parallel", "2", env=os.environ | CCACHE_ENVIRONMENT)
     assert result.returncode == 0, result.stdout
     return build
 
@@ -151,7 +151,7 @@ def consume(way: str, components: str, **settings) -> Path:
 def test_find_package(package, tmp_path):
     examples = [ROOT / "docs/examples" / name for name in ("echo_agent.cpp", "waiting_agents.cpp")]
     examples.append(ROOT / "packaging/fixture/consumer/earlier.cpp")  # uses old header paths and the classes in compat/
-    build = consume("package", "bench;harness;runtime", CMAKE_PREFIX_PATH=package, EXAMPLES=";".join(map(str, examples)))
+    build = build_consumer("package", "bench;harness;runtime", CMAKE_PREFIX_PATH=package, EXAMPLES=";".join(map(str, examples)))
     assert run(build / "use_bench", "--benchmark_list_tests").stdout == "consumer/sum\n"
     assert run(build / "use_harness", tmp_path / "store.db").stdout == "a store and an engine\n"
     assert run(build / "use_runtime").stdout == "32\n"
@@ -166,7 +166,7 @@ def test_find_package(package, tmp_path):
 def test_agents_alone(package, way):
     """The agents component needs neither the kernels, nor Google Benchmark, nor the libraries of other parts."""
     settings = {"package": {"CMAKE_PREFIX_PATH": package}, "subdirectory": {"SOURCE": ROOT, "SWARMPERF_PARTS": "agents"}}
-    build = consume(way, "agents", **settings[way])
+    build = build_consumer(way, "agents", **settings[way])
     assert run(build / "use_agents", timeout=60).stdout == "hello\n"
     assert not list(build.rglob("*kernels*.a"))
 
@@ -176,12 +176,12 @@ def test_agents_alone_as_a_subdirectory_link_only_their_own_libraries():
     commands = run("ninja", "-C", build, "-t", "commands").stdout
     assert set(re.findall(r"libswarmperf_(\w+)\.a", commands)) == {"agents_base", "agents_alone", "agents_remote", "agents_llm"}
     assert "libbenchmark" not in commands
-    result = run("ninja", "-C", build, "CMakeFiles/use_agents.dir/agents.cpp.o", env=os.environ | CACHED)
+    result = run("ninja", "-C", build, "CMakeFiles/use_agents.dir/agents.cpp.o", env=os.environ | CCACHE_ENVIRONMENT)
     assert result.returncode == 0, result.stdout
 
 
 def test_training_alone(package):
-    build = consume("package", "training", CMAKE_PREFIX_PATH=package)
+    build = build_consumer("package", "training", CMAKE_PREFIX_PATH=package)
     assert run(build / "use_training", timeout=60).stdout == "the loss fell\n"
 
 
@@ -203,5 +203,5 @@ def test_a_project_may_have_targets_of_the_same_names(tmp_path):
 def test_fetch_content():
     """FetchContent clones the project, and includes the clone with add_subdirectory()."""
     commit = run("git", "rev-parse", "HEAD", cwd=ROOT).stdout.strip()
-    build = consume("fetch", "bench", SOURCE=f"file://{ROOT}", TAG=commit)
+    build = build_consumer("fetch", "bench", SOURCE=f"file://{ROOT}", TAG=commit)
     assert run(build / "use_bench", "--benchmark_list_tests").stdout == "consumer/sum\n"

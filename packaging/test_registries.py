@@ -80,7 +80,7 @@ def npm_packages(unpacked, tmp_path_factory):
     return next(one for one in files if one != program[0]), program[0]
 
 
-def npm_user(tmp_path, *packages):
+def install_into_new_project(tmp_path, *packages):
     user = tmp_path / "a user"
     user.mkdir()
     (user / "package.json").write_text('{"private": true}')
@@ -94,14 +94,14 @@ def npm_user(tmp_path, *packages):
 
 def test_the_npm_packages(npm_packages, unpacked, tmp_path):
     """The runtime and the program work from one installation."""
-    user, npm = npm_user(tmp_path, *npm_packages)
+    user, npm = install_into_new_project(tmp_path, *npm_packages)
     assert run("npx", "swarmperf", "--version", cwd=user, env=npm).stdout.startswith("swarmperf ")
     assert_can_compare([user / "node_modules/.bin/swarmperf"], user, unpacked)
 
 
 def test_the_npm_package_without_the_program(npm_packages, tmp_path):
     """On machines that can't run the program, the installation is small, and the command explains what is missing."""
-    user, npm = npm_user(tmp_path, npm_packages[0])
+    user, npm = install_into_new_project(tmp_path, npm_packages[0])
     installed = [path for path in (user / "node_modules").rglob("*") if path.is_file()]
     assert sum(path.stat().st_size for path in installed) < 2_000_000
     result = run("npx", "swarmperf", "--version", cwd=user, env=npm)
@@ -152,7 +152,7 @@ def run_step(step, folder, **values):
                           capture_output=True, text=True)
 
 
-def path_on(machine, folder):
+def path_with_fake_uname(machine, folder):
     """Returns a PATH in which uname prints `machine`."""
     (folder / "uname").write_text(f"#!/bin/sh\necho {machine}\n")
     (folder / "uname").chmod(0o755)
@@ -160,7 +160,7 @@ def path_on(machine, folder):
 
 
 def test_the_action_refuses_other_runners(action, tmp_path):
-    result = run_step(action["install swarmperf"], tmp_path, RELEASES=f"file://{tmp_path}", ARCHIVE="", PATH=path_on("Darwin arm64", tmp_path))
+    result = run_step(action["install swarmperf"], tmp_path, RELEASES=f"file://{tmp_path}", ARCHIVE="", PATH=path_with_fake_uname("Darwin arm64", tmp_path))
     assert result.returncode == 1 and "this runner is Darwin arm64" in result.stdout
 
 
@@ -177,7 +177,7 @@ def test_the_action_installs_the_release_of_its_version(action, tmp_path, proces
     (release / "SHA256SUMS").write_text(f"{'0' * 64}  another\n{checksum}  {name}\n")
     work = tmp_path / "work"
     work.mkdir()
-    values = {"RELEASES": f"file://{tmp_path}", "ARCHIVE": "", "SHA256": "", "PATH": path_on(f"Linux {processor}", tmp_path)}
+    values = {"RELEASES": f"file://{tmp_path}", "ARCHIVE": "", "SHA256": "", "PATH": path_with_fake_uname(f"Linux {processor}", tmp_path)}
     result = run_step(install, work, **values)
     assert result.returncode == 0, result.stderr
     assert Path((work / "path").read_text().strip(), "swarmperf").is_file()

@@ -17,9 +17,9 @@ from pathlib import Path
 
 # The program is linked statically, so it runs with any C library.
 PLATFORM = "manylinux2014_{processor}.musllinux_1_1_{processor}"
-EARLIEST = (1980, 1, 1, 0, 0, 0)  # the earliest date in a zip file; a fixed date makes the wheel reproducible
+ZIP_EPOCH = (1980, 1, 1, 0, 0, 0)  # the earliest date in a zip file; a fixed date makes the wheel reproducible
 
-START = '''"""Starts swarmperf, which lies beside this file."""
+LAUNCHER = '''"""Starts swarmperf, which lies beside this file."""
 import os
 import sys
 
@@ -71,29 +71,29 @@ def build_wheel(archive: Path, folder: Path) -> Path:
     if not match:
         sys.exit(f"wheel.py: {archive.name} isn't an archive for Linux on x86-64 or arm64")
     version, platform = match[1], PLATFORM.format(processor=match[2])
-    information = f"swarmperf-{version}.dist-info"
+    dist_info = f"swarmperf-{version}.dist-info"
     tags = "".join(f"Tag: py3-none-{one}\n" for one in platform.split("."))
     files = {f"swarmperf/{name}": file for name, file in files_in(archive).items()}
     files |= {name: (text.encode(), False) for name, text in {
-        "swarmperf/__init__.py": START,
+        "swarmperf/__init__.py": LAUNCHER,
         "swarmperf/__main__.py": "from swarmperf import main\n\nmain()\n",
-        f"{information}/METADATA": METADATA.format(version=version),
-        f"{information}/WHEEL": f"Wheel-Version: 1.0\nGenerator: swarmperf\nRoot-Is-Purelib: false\n{tags}",
-        f"{information}/entry_points.txt": "[console_scripts]\nswarmperf = swarmperf:main\n",
+        f"{dist_info}/METADATA": METADATA.format(version=version),
+        f"{dist_info}/WHEEL": f"Wheel-Version: 1.0\nGenerator: swarmperf\nRoot-Is-Purelib: false\n{tags}",
+        f"{dist_info}/entry_points.txt": "[console_scripts]\nswarmperf = swarmperf:main\n",
     }.items()}
-    record = f"{information}/RECORD"
+    record = f"{dist_info}/RECORD"
     lines = []
     for name, (content, _) in files.items():
         digest = base64.urlsafe_b64encode(hashlib.sha256(content).digest()).rstrip(b"=").decode()
         lines.append(f"{name},sha256={digest},{len(content)}\n")
     files[record] = ("".join(lines) + f"{record},,\n").encode(), False
     wheel = folder / f"swarmperf-{version}-py3-none-{platform}.whl"
-    with zipfile.ZipFile(wheel, "w", zipfile.ZIP_DEFLATED, compresslevel=9) as packed:
+    with zipfile.ZipFile(wheel, "w", zipfile.ZIP_DEFLATED, compresslevel=9) as zip_file:
         for name, (content, is_program) in files.items():
-            entry = zipfile.ZipInfo(name, EARLIEST)
+            entry = zipfile.ZipInfo(name, ZIP_EPOCH)
             entry.compress_type = zipfile.ZIP_DEFLATED
             entry.external_attr = (stat.S_IFREG | (0o755 if is_program else 0o644)) << 16
-            packed.writestr(entry, content)
+            zip_file.writestr(entry, content)
     return wheel
 
 

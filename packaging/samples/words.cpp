@@ -17,7 +17,7 @@ namespace {
 
 using namespace bench;
 
-std::vector<std::string> some_words(std::size_t count) {
+std::vector<std::string> random_words(std::size_t count) {
   std::vector<std::string> words(count);
   std::uint32_t next = 1;
   for (std::string& word : words) {
@@ -35,20 +35,20 @@ std::uint64_t hash_of(const std::vector<std::string>& words) {
 }
 
 BENCH({.name = "words/hash", .make = [](const Params&) -> std::unique_ptr<Work> {
-         const auto words = some_words(1000 + 10 * extra_percent);
+         const auto words = random_words(1000 + 10 * extra_percent);
          return op([words] { return hash_of(words); }).expect([want = hash_of(words)](std::uint64_t got) {
            return got == want ? "" : "another hash than before";
          });
        }});
 
 BENCH({.name = "words/longest", .make = [](const Params&) -> std::unique_ptr<Work> {
-         return op([words = some_words(4000)] { return std::max_element(words.begin(), words.end())->size(); })
+         return op([words = random_words(4000)] { return std::max_element(words.begin(), words.end())->size(); })
              .expect([](std::size_t letters) { return letters == 8 ? "" : "a word of another length"; });
        }});
 
 }  // namespace
 
 int main(int argc, char** argv) {
-  const auto only = [](const std::string& name) { return name == "default"; };
-  return plain_main(argc, argv, {{"default"}, only, [] { return std::string("default"); }});
+  const auto is_default = [](const std::string& name) { return name == "default"; };
+  return plain_main(argc, argv, {{"default"}, is_default, [] { return std::string("default"); }});
 }
