@@ -1,4 +1,4 @@
-// Dispatches messages to the agent in a slot, and handles its failures, restarts and end.
+// Dispatches messages to the agent in a slot, and handles the agent's failures, restarts and exit.
 #include "workloads/runtime/agents/agent_slot.h"
 
 #include <unistd.h>
@@ -17,8 +17,8 @@ std::string describe_hang(const SystemOptions& options) {
          " (SystemOptions::turn_limit); let it await something in between, and call what blocks through elsewhere()";
 }
 
-// Stands in for an agent until its restart, so that messages are queued during the pause, and a dismissal ends the
-// pause like any other sleep.
+// Runs in place of a failed agent until the restart. This way, messages are queued during the pause, and a dismissal
+// interrupts the pause like any other sleep.
 Agent pause_before_restart(Context& self, Duration pause) { co_await self.sleep(pause); }
 
 }  // namespace
@@ -26,9 +26,9 @@ Agent pause_before_restart(Context& self, Duration pause) { co_await self.sleep(
 AgentSlot::~AgentSlot() {
   context_.reset();
   for (swarm::MessageHeader* message = unread(); message != nullptr;) {
-    swarm::MessageHeader* following = message->next;
+    swarm::MessageHeader* next_message = message->next;
     if (message != &alarm_message_ && message != &arrival_) delete static_cast<TicketMessage*>(message);
-    message = following;
+    message = next_message;
   }
 }
 
@@ -44,9 +44,10 @@ void AgentSlot::receive(swarm::MessageHeader& message, swarm::Coordinator&) {
   if (rest_ == nullptr) handled_in_turn_ = 0;
 }
 
-// Runs the agent's code, which may hang. The watchdog may then abandon this thread and start a replacement, in which
-// case this function never returns. So until that is decided, this thread may use only the context and the behaviour,
-// and must not touch the slot. If the agent ends, its coroutine is destroyed, and its exception returned.
+// Runs the agent's code, which may hang. If it does, the watchdog abandons this thread and starts a replacement, and
+// this function never returns. So until the compare-and-swap below succeeds, this thread may use only the context and
+// the behaviour, and must not touch the slot. If the agent has ended, destroys its coroutine and returns its exception,
+// if any.
 template <class Code>
 std::exception_ptr AgentSlot::run(const Code& code) {
   Life& life = context_->life();
@@ -73,7 +74,8 @@ std::exception_ptr AgentSlot::run(const Code& code) {
   return failure;
 }
 
-// Until this turn ends, the message that is being handled keeps System::run() from returning.
+// Sets whether this slot keeps System::run() from returning. Releasing the hold in the middle of a turn is safe,
+// because the current message counts as in flight until the turn ends.
 inline void AgentSlot::set_holding(bool holds) {
   if (holds == holds_) return;
   holds_ = holds;
@@ -246,8 +248,8 @@ void AgentSlot::resume() {
   if (!context_->life().coroutine.has_begun()) handle_exit(std::move(failure));
 }
 
-// Starts the agent or its pause, and hands it the unread messages of the previous context. Returns the agent's
-// exception, if any.
+// Starts the agent, or the pause before its restart, in a new context that inherits the previous one's unread messages.
+// Returns the agent's exception, if any.
 std::exception_ptr AgentSlot::begin(Duration pause) {
   // Tickets differ between incarnations, so that a late result can't end a wait of the next incarnation.
   const std::uint64_t first_ticket = (std::uint64_t(++incarnations_) << 32) % watch_ticket;
@@ -287,34 +289,34 @@ void AgentSlot::handle_exit(std::exception_ptr failure) {
   }
 }
 
-// Decides whether the agent is restarted. If so, reports the restart, dismisses the agent's children, and returns the
-// pause.
-std::optional<Duration> AgentSlot::report_restart(ExitReason how, const std::exception_ptr& failure) {
+// Decides whether the agent is restarted. If so, reports the restart, dismisses the agent's children, and returns how
+// long to pause first.
+std::optional<Duration> AgentSlot::report_restart(ExitReason reason, const std::exception_ptr& failure) {
   if (spec.options.restarts == 0 || is_dismissed_) return std::nullopt;
   if (!restart_policy_) restart_policy_ = std::make_unique<RestartPolicy>();
   const std::optional<Duration> pause =
       restart_policy_->on_failure(spec.options, now_ns(), read_.load(std::memory_order_relaxed));
   if (!pause) return std::nullopt;
-  const AgentExit exit = describe_exit(how, failure, true);
+  const AgentExit exit = describe_exit(reason, failure, true);
   core_.tell(exit, spec.options);
   if (spec.options.reports_exit) notify_parent(spec.parent, exit);
   core_.dismiss_children(address_);
   return pause;
 }
 
-// Frees the slot. The context of a hung agent is already abandoned.
-void AgentSlot::leave(ExitReason how, const std::exception_ptr& failure) {
+// Frees the slot. If the agent hung, abandon() has already released its context.
+void AgentSlot::leave(ExitReason reason, const std::exception_ptr& failure) {
   struct Report {
     AgentExit exit;
     SpawnOptions options;
     Address parent;
   };
   std::unique_ptr<Report> report;  // A copy, because another thread may reuse `spec` after vacate().
-  if (!spec.is_internal && (how != ExitReason::finished || core_.plan().on_end || spec.options.reports_exit)) {
-    report = std::make_unique<Report>(Report{describe_exit(how, failure, false), spec.options, spec.parent});
+  if (!spec.is_internal && (reason != ExitReason::finished || core_.plan().on_end || spec.options.reports_exit)) {
+    report = std::make_unique<Report>(Report{describe_exit(reason, failure, false), spec.options, spec.parent});
     if (is_dismissed_) report->options.restarts = 0;  // The warning mustn't blame the restart limit.
   }
-  // Most agents never use their quota, and needn't take its lock.
+  // Most agents never use their memory quota, so avoid locking the quotas for them.
   const bool may_have_quota =
       !context_ || restart_policy_ || context_->life().has_remembered || context_->life().heap.has_used_quota();
   context_.reset();
@@ -333,15 +335,15 @@ void AgentSlot::leave(ExitReason how, const std::exception_ptr& failure) {
   if (report) core_.tell(report->exit, report->options);
 }
 
-AgentExit AgentSlot::describe_exit(ExitReason how, const std::exception_ptr& failure, bool restarts) const {
-  return {address_, how, how == ExitReason::hung ? describe_hang(core_.plan()) : exception_message(failure), restarts,
-          spec.options.name};
+AgentExit AgentSlot::describe_exit(ExitReason reason, const std::exception_ptr& failure, bool will_restart) const {
+  return {address_, reason, reason == ExitReason::hung ? describe_hang(core_.plan()) : exception_message(failure),
+          will_restart, spec.options.name};
 }
 
 void AgentSlot::notify_parent(Address parent, const AgentExit& exit) {
   if (parent == nobody) return;
-  const ChildExit news{exit.agent, exit.how, is_dismissed_, exit.restarts, exit.why, exit.name};
-  core_.deliver(std::make_unique<TextMessage>(Kind::message, exit.agent, parent, 0, pack(news)));
+  const ChildExit child_exit{exit.agent, exit.how, is_dismissed_, exit.restarts, exit.why, exit.name};
+  core_.deliver(std::make_unique<TextMessage>(Kind::message, exit.agent, parent, 0, pack(child_exit)));
 }
 
 }  // namespace workloads::agents

@@ -34,6 +34,7 @@ class AgentSlot : public swarm::Receiver, public Alarm {
 
   // Starts the agent that `spec` describes. Thread-safe.
   void occupy(Address address);
+  // Makes the slot check its deadlines in its next turn. Thread-safe.
   void ring();
   // abandon() gives up on the hung thread that runs this slot, and returns the messages that its turn hasn't handled.
   struct UnfinishedTurn {
@@ -53,14 +54,14 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   void leave_parent();
   void release_children(std::vector<Address>& addresses);
 
-  // Core manages these members. It writes `spec` only while the slot is free.
+  // Core manages the members below. It writes `spec` only while the slot is free.
   Address next = 0;      // The next agent's address: the slot index and a generation counter.
   Address now = nobody;  // The current agent.
   AgentSpec spec;
   std::atomic<std::uint64_t> sent_to{0};  // How many messages for receive() were sent to this slot.
 
-  // Loads the read count before the sent count. Each read message was counted as sent earlier, so the difference can't
-  // be negative.
+  // Returns the number of unread messages. The read count is loaded first: every message is counted as sent before it's
+  // read, so the difference can't be negative.
   std::uint64_t unread_messages() const {
     const std::uint64_t read = read_.load(std::memory_order_acquire);
     return sent_to.load(std::memory_order_relaxed) - read;
@@ -104,7 +105,7 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   std::size_t handled_in_turn_ = 0;           // The messages handled so far in this turn.
   swarm::MessageHeader alarm_message_, arrival_;
 
-  // Few agents need these, so they are created on first use. The watchers are the agents to notify when this one ends,
+  // Few agents need these, so they are created on first use. `watchers_` holds the agents to notify when this one ends,
   // keyed by the watcher's address and whether it's linked.
   std::unique_ptr<std::map<std::pair<Address, bool>, std::unique_ptr<TicketMessage>>> watchers_;
   std::unique_ptr<OfferQueue> offers_;

@@ -25,15 +25,16 @@ void Alarms::set(Alarm& alarm, std::uint64_t now_ns, std::uint64_t at_ns) {
   at_ns = rounded(now_ns, at_ns);
   alarm.at_ns.store(at_ns);
   if (alarm.look_ns.load() <= at_ns) return;
-  bool wake = false;
+  bool must_wake_thread = false;
   {
     const std::lock_guard lock(mutex_);
     enter(alarm, at_ns);
-    wake = at_ns < sleeps_until_ns_;
+    must_wake_thread = at_ns < sleeps_until_ns_;
   }
-  if (wake) changed_.notify_one();
+  if (must_wake_thread) changed_.notify_one();
 }
 
+// Schedules a check of the alarm at `at_ns`, unless an earlier one is scheduled. The caller holds the lock.
 void Alarms::enter(Alarm& alarm, std::uint64_t at_ns) {
   const std::uint64_t scheduled_ns = alarm.look_ns.load();
   if (scheduled_ns <= at_ns) return;

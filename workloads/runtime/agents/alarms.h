@@ -35,7 +35,7 @@ class Alarms {
 
   // Sets an alarm to `at_ns`, on the clock of now_ns(). Only one thread at a time may set a given alarm.
   void set(Alarm& alarm, std::uint64_t now_ns, std::uint64_t at_ns);
-  // Like set(), but keeps an alarm that fires earlier.
+  // Like set(), but does nothing if the alarm is already set to fire earlier.
   void set_at_latest(Alarm& alarm, std::uint64_t now_ns, std::uint64_t at_ns) {
     if (alarm.at_ns.load() > rounded(now_ns, at_ns)) set(alarm, now_ns, at_ns);
   }

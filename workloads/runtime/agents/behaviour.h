@@ -36,8 +36,8 @@ struct SpawnOptions {
   bool outlives_parent = false;                        // If set, it isn't dismissed when its parent ends.
   std::string name = {};                               // Shown on the live page, and in AgentExit.
   // The first restart is immediate. If the agent fails again, it pauses for this long, and the pause doubles with each
-  // further failure, up to the maximum. The backoff resets once the agent gets past a message, or runs for longer than
-  // the maximum.
+  // further failure, up to the maximum. The backoff resets once the agent has handled a message without failing, or
+  // runs for longer than the maximum.
   Duration restart_pause = std::chrono::milliseconds{10};
   Duration restart_pause_max = std::chrono::seconds{5};
   bool reports_exit = false;  // If set, its parent gets a ChildExit (system.h) when the agent ends or restarts.

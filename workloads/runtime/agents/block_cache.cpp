@@ -11,7 +11,7 @@ constexpr std::size_t size_classes = 64;
 constexpr std::size_t size_class_of(std::size_t bytes) { return (bytes + 7) / 16; }
 constexpr std::size_t bytes_of_class(std::size_t size_class) { return size_class * 16 + 8; }
 
-// AddressSanitizer couldn't detect the use of a freed block that is in the cache.
+// The cache is disabled under AddressSanitizer, because it would hide use-after-free bugs.
 #if defined(__SANITIZE_ADDRESS__)
 constexpr std::uint8_t blocks_per_class = 0;
 #elif defined(__has_feature)
@@ -28,7 +28,7 @@ struct FreeBlock {
 // exits.
 struct BlockCache {
   FreeBlock* first[size_classes];
-  std::uint8_t room[size_classes];  // All are 0 before the cache is opened, and after it's closed.
+  std::uint8_t free_capacity[size_classes];  // In blocks. All are 0 unless the cache is open.
   bool was_opened;
 };
 thread_local constinit BlockCache block_cache{};
@@ -37,10 +37,10 @@ thread_local constinit BlockCache block_cache{};
 struct BlockCacheOwner {
   BlockCacheOwner() {
     block_cache.was_opened = true;
-    for (std::uint8_t& room : block_cache.room) room = blocks_per_class;
+    for (std::uint8_t& free_capacity : block_cache.free_capacity) free_capacity = blocks_per_class;
   }
   ~BlockCacheOwner() {
-    for (std::uint8_t& room : block_cache.room) room = 0;
+    for (std::uint8_t& free_capacity : block_cache.free_capacity) free_capacity = 0;
     for (FreeBlock*& first : block_cache.first) {
       while (first != nullptr) ::operator delete(std::exchange(first, first->next));
     }
@@ -61,14 +61,14 @@ void* allocate_block(std::size_t bytes) {
   FreeBlock* const block = block_cache.first[size_class];
   if (block == nullptr) return ::operator new(bytes_of_class(size_class));
   block_cache.first[size_class] = block->next;
-  ++block_cache.room[size_class];
+  ++block_cache.free_capacity[size_class];
   return block;
 }
 
 void free_block(void* block, std::size_t bytes) noexcept {
   const std::size_t size_class = size_class_of(bytes);
-  if (size_class >= size_classes || block_cache.room[size_class] == 0) return free_uncached(block);
-  --block_cache.room[size_class];
+  if (size_class >= size_classes || block_cache.free_capacity[size_class] == 0) return free_uncached(block);
+  --block_cache.free_capacity[size_class];
   block_cache.first[size_class] = new (block) FreeBlock{block_cache.first[size_class]};
 }
 

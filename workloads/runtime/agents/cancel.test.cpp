@@ -51,7 +51,7 @@ struct SilentWorld {
   System system;
   const Address silent = system.spawn({.background = true}, ignore_all);
   const Address full = system.spawn({.background = true}, ignore_all);
-  Listener unvisited{system}, deaf{system};
+  Listener without_clients{system}, never_reads{system};
 };
 
 // This returns only if the wait ended without Cancelled.
@@ -59,7 +59,7 @@ Task<> block_in(Context& self, SilentWorld& world, Blocker blocker) {
   if (blocker == Blocker::sleep) co_await self.sleep(1h);
   if (blocker == Blocker::ask) co_await self.ask(world.silent, "?", 1h);
   if (blocker == Blocker::ended) co_await self.ended(world.silent, 1h);
-  if (blocker == Blocker::accept) co_await world.unvisited.accept(self);
+  if (blocker == Blocker::accept) co_await world.without_clients.accept(self);
   if (blocker == Blocker::blocking) co_await self.elsewhere(&block_until_stopped);
   if (blocker == Blocker::mailbox) co_await self.send_when_room(world.full, "");
   if (blocker == Blocker::either) co_await first_of(self.sleep(1h), self.ask(world.silent, "?", 1h));
@@ -78,7 +78,7 @@ Task<> block_in(Context& self, SilentWorld& world, Blocker blocker) {
     }
   }
   if (blocker == Blocker::read || blocker == Blocker::write) {
-    Connection connection = co_await Connection::open(self, "127.0.0.1", world.deaf.port(), 1h);
+    Connection connection = co_await Connection::open(self, "127.0.0.1", world.never_reads.port(), 1h);
     if (blocker == Blocker::read) {
       co_await connection.read_line(self, 1h);
       co_return;
@@ -88,20 +88,20 @@ Task<> block_in(Context& self, SilentWorld& world, Blocker blocker) {
   }
 }
 
-Agent block_then_act(Context& self, SilentWorld* world, Blocker blocker, std::atomic<int>* acts) {
+Agent block_then_act(Context& self, SilentWorld* world, Blocker blocker, std::atomic<int>* actions) {
   co_await block_in(self, *world, blocker);
-  ++*acts;
+  ++*actions;
 }
 
-TEST(Cancelling, DismissalAndTheEndOfAParentEndEveryWait) {
+TEST(Cancelling, DismissalOrParentExitEndsEveryWait) {
   for (const bool by_parent : {false, true}) {
-    std::atomic<int> acts{0};
+    std::atomic<int> actions{0};
     SilentWorld world(2);
     world.system.spawn([&](Context& self) -> Agent {
       std::vector<Address> children;
       children.reserve(std::size_t(Blocker::count));
       for (int i = 0; i < int(Blocker::count); ++i)
-        children.push_back(self.spawn({.restarts = 3}, block_then_act, &world, Blocker(i), &acts));
+        children.push_back(self.spawn({.restarts = 3}, block_then_act, &world, Blocker(i), &actions));
       co_await self.sleep(30ms);
       if (by_parent) co_return;
       for (const Address child : children) {
@@ -112,7 +112,7 @@ TEST(Cancelling, DismissalAndTheEndOfAParentEndEveryWait) {
     world.system.run();
     EXPECT_EQ(world.system.agents(), 2u) << "only the silent peers are left";
     EXPECT_EQ(world.system.failed(), 0u);
-    EXPECT_EQ(acts, 0);
+    EXPECT_EQ(actions, 0);
   }
 }
 
@@ -135,10 +135,10 @@ TEST(Cancelling, ATimeLimitEndsEveryWait) {
 
 TEST(Cancelling, LaterWaitsThrowUnlessShielded) {
   SilentWorld world(1);
-  std::vector<std::string> heard;
+  std::vector<std::string> received;
   const Address listener = world.system.spawn([&](Context& self) -> Agent {
     while (Message message = co_await self.receive()) {
-      heard.push_back(message.body());
+      received.push_back(message.body());
       self.reply(message, "");
     }
   });
@@ -168,7 +168,7 @@ TEST(Cancelling, LaterWaitsThrowUnlessShielded) {
   }));
   world.system.run();
   EXPECT_EQ(cancelled, int(Blocker::count) + 1);
-  EXPECT_THAT(heard, testing::ElementsAre("shielded", "timed out", "stays"));
+  EXPECT_THAT(received, testing::ElementsAre("shielded", "timed out", "stays"));
 }
 
 TEST(Cancelling, EndsALoopThatRetriesAfterErrors) {
@@ -214,12 +214,12 @@ TEST(Cancelling, WaitsForARunningCallAndDropsAQueuedOne) {
 TEST(Cancelling, CanAbandonACallThatDoesNotStop) {
   std::latch has_started(1), may_return(1);
   System system;
-  const auto stubborn = [&] {
+  const auto ignore_stop_request = [&] {
     has_started.count_down();
     may_return.wait();
   };
   const Address agent =
-      system.spawn([&](Context& self) -> Agent { co_await self.elsewhere(stubborn, OnCancel::abandon); });
+      system.spawn([&](Context& self) -> Agent { co_await self.elsewhere(ignore_stop_request, OnCancel::abandon); });
   has_started.wait();
   system.dismiss(agent);
   system.run();
@@ -231,40 +231,42 @@ TEST(Cancelling, CanAbandonACallThatDoesNotStop) {
 struct RandomTree {
   SilentWorld& world;
   std::shared_ptr<int> token = std::make_shared<int>();
-  std::atomic<int> started{0}, late_acts{0};
+  std::atomic<int> started{0}, actions_after_cancel{0};
 };
 
-// Waits in a random way, and increments `late_acts` if a cancelled wait lets its caller continue.
+// Waits in a random way, and increments `actions_after_cancel` if a cancelled wait returns instead of throwing.
 Task<> wait_randomly(Context& self, RandomTree& tree, std::uint32_t seed, int depth) {
   const std::shared_ptr<int> token = tree.token;
   std::minstd_rand random(seed);
-  const Duration moment = std::chrono::microseconds{random() % 2000};
-  const auto one = std::uint32_t(random()), other = std::uint32_t(random());
+  const Duration short_time = std::chrono::microseconds{random() % 2000};
+  const auto first_seed = std::uint32_t(random()), second_seed = std::uint32_t(random());
   const auto choice = random() % (depth > 0 ? 6 : 2);
   if (choice == 0) {
-    co_await self.sleep(moment);
-    tree.late_acts += self.is_dismissed();
+    co_await self.sleep(short_time);
+    tree.actions_after_cancel += self.is_dismissed();
   } else if (choice <= 2) {
-    co_await block_in(self, tree.world, Blocker(one % unsigned(Blocker::count)));
-    ++tree.late_acts;
+    co_await block_in(self, tree.world, Blocker(first_seed % unsigned(Blocker::count)));
+    ++tree.actions_after_cancel;
   } else if (choice == 3) {
-    co_await when_all(wait_randomly(self, tree, one, depth - 1), wait_randomly(self, tree, other, depth - 1));
+    co_await when_all(wait_randomly(self, tree, first_seed, depth - 1),
+                      wait_randomly(self, tree, second_seed, depth - 1));
   } else if (choice == 4) {
-    co_await first_of(wait_randomly(self, tree, one, depth - 1), wait_randomly(self, tree, other, depth - 1));
+    co_await first_of(wait_randomly(self, tree, first_seed, depth - 1),
+                      wait_randomly(self, tree, second_seed, depth - 1));
   } else {
     try {
-      co_await with_timeout(moment, wait_randomly(self, tree, one, depth - 1));
+      co_await with_timeout(short_time, wait_randomly(self, tree, first_seed, depth - 1));
     } catch (const TimedOut&) {
-      tree.late_acts += self.is_dismissed();
+      tree.actions_after_cancel += self.is_dismissed();
     }
   }
 }
 
-Agent grow_randomly(Context& self, RandomTree* tree, std::shared_ptr<int> token, std::uint32_t seed, int depth) {
+Agent spawn_random_tree(Context& self, RandomTree* tree, std::shared_ptr<int> token, std::uint32_t seed, int depth) {
   ++tree->started;
   std::minstd_rand random(seed);
   for (auto children = depth > 0 ? 1 + random() % 3 : 0; children > 0; --children) {
-    self.spawn({.restarts = 2}, grow_randomly, tree, token, std::uint32_t(random()), depth - 1);
+    self.spawn({.restarts = 2}, spawn_random_tree, tree, token, std::uint32_t(random()), depth - 1);
     if (random() % 4 == 0) co_await self.sleep(std::chrono::microseconds{random() % 500});
   }
   if (depth == 1 && random() % 4 == 0 && self.restarts() < 2 && !self.is_dismissed())
@@ -279,13 +281,13 @@ TEST(Cancelling, EndsARandomTreeOfAgentsAtARandomTime) {
     std::mt19937 random(seed);
     SilentWorld world(1 + int(seed % 3));
     RandomTree tree{world};
-    const Address root = world.system.spawn(grow_randomly, &tree, tree.token, std::uint32_t(random()), 3);
+    const Address root = world.system.spawn(spawn_random_tree, &tree, tree.token, std::uint32_t(random()), 3);
     std::this_thread::sleep_for(std::chrono::microseconds{random() % 10'000});
     world.system.dismiss(root);
     world.system.run();
     EXPECT_EQ(world.system.agents(), 2u) << "only the silent peers are left";
     EXPECT_EQ(world.system.failed(), 0u);
-    EXPECT_EQ(tree.late_acts, 0);
+    EXPECT_EQ(tree.actions_after_cancel, 0);
     EXPECT_EQ(tree.token.use_count(), 1) << "a coroutine or its arguments were leaked";
     started += tree.started;
   }

@@ -9,13 +9,15 @@
 namespace workloads::agents {
 namespace {
 
-// Applies the g++ 12 workaround (gcc12_workaround.h). Most strings need no search of the coroutine frame. Every message
-// passes through here, so the check is inline to save a call.
+// Applies the g++ 12 workaround (gcc12_workaround.h). Most strings don't need it, and every message passes through
+// here, so a cheap inline check comes before the call that searches the coroutine frame.
 void own(std::string& body) {
   const auto distance = reinterpret_cast<std::uintptr_t>(body.data()) - reinterpret_cast<std::uintptr_t>(&body);
   if (distance >= sizeof body && braces::is_in_frame(&body)) braces::own(body);
 }
 
+// Sends a message, and returns false if the recipient's mailbox is full. Messages from an agent that was abandoned
+// after a hang are silently dropped.
 bool post(Life& life, std::unique_ptr<TicketMessage> message) {
   return life.is_lost.load(std::memory_order_relaxed) || life.core.send(std::move(message));
 }
@@ -107,8 +109,8 @@ void ExitWait::await_suspend(std::coroutine_handle<> frame) {
   begin();
 }
 
-Context::Context(Core& core, AgentSlot& seat, Address address, std::uint64_t first_ticket, const SpawnOptions& options)
-    : life_(core, core.quotas(), seat, address, first_ticket, options) {}
+Context::Context(Core& core, AgentSlot& slot, Address address, std::uint64_t first_ticket, const SpawnOptions& options)
+    : life_(core, core.quotas(), slot, address, first_ticket, options) {}
 
 // The coroutine is destroyed first, because the messages that it holds may be returned to their senders.
 Context::~Context() {
@@ -133,17 +135,18 @@ SendResult Context::reply(Message& message, std::string body) {
   return {};
 }
 
-Answer Context::ask(Address to, std::string body, Duration within) {
+Answer Context::ask(Address to, std::string body, Duration timeout) {
   own(body);
   const std::uint64_t ticket = new_ticket();
-  return {*this, ticket, within, std::make_unique<Question>(Kind::question, address(), to, ticket, &body)};
+  return {*this, ticket, timeout, std::make_unique<Question>(Kind::question, address(), to, ticket, &body)};
 }
 
-ExitWait Context::ended(Address agent, Duration within) {
+ExitWait Context::ended(Address agent, Duration timeout) {
   const std::uint64_t ticket = watch_ticket | agent;
-  return {*this, ticket, within, std::make_unique<Question>(Kind::watch, address(), agent, ticket, "")};
+  return {*this, ticket, timeout, std::make_unique<Question>(Kind::watch, address(), agent, ticket, "")};
 }
 
+// Implements send_when_room().
 Task<> Context::offer(Address to, std::string body, Duration timeout) {
   throw_if_dismissed();
   if (life_.is_lost.load(std::memory_order_relaxed)) throw std::runtime_error("this agent was given up");
@@ -190,6 +193,7 @@ void Context::forget(std::uint64_t key) {
   if (!life_.is_lost.load(std::memory_order_relaxed)) core().quotas().forget(address(), key);
 }
 
+// Runs `call` on the pool for blocking calls, and waits for it to finish.
 Task<> Context::join_elsewhere(std::function<void(const std::stop_token&)> call, OnCancel on_cancel) {
   throw_if_dismissed();
   if (life_.is_lost.load(std::memory_order_relaxed)) throw std::runtime_error("this agent was given up");

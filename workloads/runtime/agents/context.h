@@ -132,14 +132,14 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   [[nodiscard("ended() does nothing without co_await")]] ExitWait ended(Address agent, Duration timeout = forever);
   // Links two agents: when either ends, the other is asked to end (System::dismiss).
   void link(Address other);
-  // Waits for at least this long.
+  // Waits for at least the given time.
   [[nodiscard("sleep() does nothing without co_await")]] Sleep sleep(Duration time) {
     return {*this, new_ticket(), time};
   }
   // Runs `work()` on the thread pool for blocking calls (SystemOptions::helpers), without a time limit. Returns its
   // result, or rethrows its exception. On cancellation, a call that hasn't started never will, and a running call gets
-  // a stop request, which `work` sees if it takes a std::stop_token. elsewhere() then throws Cancelled, at the point
-  // that `on_cancel` selects.
+  // a stop request, which `work` sees if it takes a std::stop_token. elsewhere() then throws Cancelled, either at once
+  // or after the call has returned, depending on `on_cancel`.
   template <class Work>
   Task<detail::WorkResult<std::decay_t<Work>>> elsewhere(Work&& work, OnCancel on_cancel = OnCancel::wait) {
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13

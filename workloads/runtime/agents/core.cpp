@@ -94,12 +94,12 @@ Core::Core(SystemOptions options)
   probe_ = probe.get();
   coordinator_.add(std::move(probe));
   for (std::size_t i = 0; i < seats_.size(); ++i) vacant_[coordinator_.home_of(i)].push_back(seats_[i]);
-  const auto ring = [](Alarm& alarm) { static_cast<AgentSlot&>(alarm).ring(); };
+  const auto on_alarm = [](Alarm& alarm) { static_cast<AgentSlot&>(alarm).ring(); };
   // A hang is detected late by at most a quarter of the turn limit.
   const Duration max_poll_interval = std::chrono::milliseconds{250};
   const Duration poll_interval =
       plan_.turn_limit > Duration(0) ? std::min(plan_.turn_limit / 4, max_poll_interval) : max_poll_interval;
-  alarms_ = std::make_unique<Alarms>(ring, std::uint64_t(poll_interval.count()), [this] { watch(); });
+  alarms_ = std::make_unique<Alarms>(on_alarm, std::uint64_t(poll_interval.count()), [this] { watch(); });
 }
 
 // The timer thread stops after the workers, because it replaces workers that are stuck in a hung agent.
@@ -149,11 +149,11 @@ bool Core::carry_by(const std::shared_ptr<Carrier>& carrier) {
   return true;
 }
 
-void Core::give_back(std::unique_ptr<TicketMessage> question, Kind why) {
+void Core::give_back(std::unique_ptr<TicketMessage> question, Kind reason) {
   const Kind kind = kind_of(*question);
   const bool has_waiter = (kind >= Kind::question && kind <= Kind::link) || kind == Kind::offer;
   if (!has_waiter || question->from == nobody) return;
-  set_kind(*question, why);
+  set_kind(*question, reason);
   std::swap(question->from, question->to);
   send(std::move(question));
 }
@@ -167,6 +167,7 @@ Address Core::spawn_own(std::shared_ptr<Behaviour> behaviour) {
   return settle({}, std::move(behaviour), home_here(), nobody, true);
 }
 
+// Places a new agent in a free slot, preferably on the worker `home`, and starts the agent.
 Address Core::settle(const SpawnOptions& options, std::shared_ptr<Behaviour>&& behaviour, std::size_t home,
                      Address parent, bool is_internal) {
   AgentSlot* slot = nullptr;
@@ -206,6 +207,7 @@ bool Core::may_hear(Address agent) const {
          (swarm::Coordinator::place_of(agent) >= places() && carrier != nullptr && carrier->knows(agent));
 }
 
+// Frees the slot of an agent that has ended, and dismisses the agent's children.
 void Core::vacate(AgentSlot& slot) {
   if (Carrier* carrier = carrier_.load()) {  // The carrier must be notified before the slot is reused.
     Address address = nobody;
@@ -260,15 +262,15 @@ std::vector<Core::Failure> Core::last_failures() const {
 }
 
 std::map<std::string, Core::Named> Core::named() const {
-  std::map<std::string, Named> found;
+  std::map<std::string, Named> totals_by_name;
   const std::lock_guard lock(mutex_);
   for (const AgentSlot* slot : seats_) {
     if (slot->now == nobody || slot->spec.options.name.empty()) continue;
-    Named& named = found[slot->spec.options.name];
+    Named& named = totals_by_name[slot->spec.options.name];
     ++named.agents;
     named.unread_messages += slot->unread_messages();
   }
-  return found;
+  return totals_by_name;
 }
 
 std::vector<Core::Load> Core::load() const {
@@ -278,32 +280,36 @@ std::vector<Core::Load> Core::load() const {
   return loads;
 }
 
-void Core::tell(const AgentExit& ended, const SpawnOptions& options) {
-  if (ended.how != ExitReason::finished) {
+void Core::tell(const AgentExit& agent_exit, const SpawnOptions& options) {
+  if (agent_exit.how != ExitReason::finished) {
     failures_.fetch_add(1, std::memory_order_relaxed);
-    if (!ended.restarts) failed_.fetch_add(1, std::memory_order_relaxed);
+    if (!agent_exit.restarts) failed_.fetch_add(1, std::memory_order_relaxed);
     const std::lock_guard lock(mutex_);
-    last_failures_.push_back({ended, now_ns()});
+    last_failures_.push_back({agent_exit, now_ns()});
     if (last_failures_.size() > max_recent_failures) last_failures_.pop_front();
   }
-  const auto name = [&ended] { return ended.name.empty() ? std::to_string(ended.agent) : ended.name; };
+  const auto name = [&agent_exit] {
+    return agent_exit.name.empty() ? std::to_string(agent_exit.agent) : agent_exit.name;
+  };
   if (plan_.on_end) {
     try {
-      return plan_.on_end(ended);
+      return plan_.on_end(agent_exit);
     } catch (...) {  // The failure that on_end should have handled is printed below.
       print_warning("SystemOptions::on_end has failed for agent " + name() + ": " +
                     exception_message(std::current_exception()));
     }
   }
-  if (ended.how == ExitReason::finished || (ended.how == ExitReason::failed && ended.restarts)) return;
+  if (agent_exit.how == ExitReason::finished || (agent_exit.how == ExitReason::failed && agent_exit.restarts)) return;
   std::string line =
-      "agent " + name() + (ended.how == ExitReason::hung ? " has hung: it " : " has failed: ") + ended.why;
-  if (options.restarts > 0 && !ended.restarts)
+      "agent " + name() + (agent_exit.how == ExitReason::hung ? " has hung: it " : " has failed: ") + agent_exit.why;
+  if (options.restarts > 0 && !agent_exit.restarts)
     line += "; it isn't started again, because that was more than " + std::to_string(options.restarts) +
             " failures within " + format_duration(options.restarts_within);
   print_warning(line);
 }
 
+// The watchdog, which runs periodically on the timer thread. It measures message latency, and replaces workers that are
+// stuck in a hung agent.
 void Core::watch() {
   if (!plan_.caller_works) probe_->send(coordinator_);
   if (plan_.turn_limit <= Duration(0)) return;
@@ -315,12 +321,12 @@ void Core::watch() {
     if (running.watch.look(turn, now, state_of(running.thread)) < std::uint64_t(plan_.turn_limit.count())) continue;
     if (!running.turn.compare_exchange_strong(turn, turn + 1)) continue;
     AgentSlot& slot = *running.seat;
-    const AgentSlot::UnfinishedTurn rest = slot.abandon();
+    const AgentSlot::UnfinishedTurn unfinished = slot.abandon();
     ++lost_threads_;
     const sched_param no_priority{};
     pthread_setschedparam(running.thread, SCHED_IDLE, &no_priority);  // The hung thread gets only idle CPU time.
     slot.ring();  // Lets the agent restart even if it gets no message.
-    coordinator_.replace(worker, slot, rest.first, rest.received);
+    coordinator_.replace(worker, slot, unfinished.first, unfinished.received);
   }
 }
 

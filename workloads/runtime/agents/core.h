@@ -72,6 +72,7 @@ class Core {
   bool has_room(Address agent) const;
   // Like send(), but ignores the mailbox limit.
   void deliver(std::unique_ptr<TicketMessage> message);
+  // Returns an unanswered message to its sender if the sender is waiting for it, and otherwise drops the message.
   void give_back(std::unique_ptr<TicketMessage> question, Kind why = Kind::returned);
   // Resumes an agent that waits for this ticket.
   void wake(Address agent, std::uint64_t ticket) {
@@ -140,8 +141,9 @@ class Core {
   Alarms& alarms() { return *alarms_; }
   Quotas& quotas() { return quotas_; }
 
-  // The rest is for AgentSlot. Running is the state of one worker. `turn` is odd while the worker runs an agent; the
-  // worker and the watchdog both compare-and-swap it, to agree on whether the agent returned in time.
+  // The remaining public members are for AgentSlot. Running holds the state of one worker. `turn` is odd while the
+  // worker runs an agent; the worker and the watchdog both compare-and-swap it, to agree on whether the agent returned
+  // in time.
   struct alignas(64) Running {
     std::atomic<std::uint64_t> turn{0};
     AgentSlot* seat = nullptr;
@@ -149,6 +151,8 @@ class Core {
     HangDetector watch;
   };
   Running& running_here() { return running_[coordinator_.here()]; }
+  // Reports an agent's exit or restart to SystemOptions::on_end. Without that callback, prints hangs and permanent
+  // failures.
   void tell(const AgentExit& ended, const SpawnOptions& options);
   void vacate(AgentSlot& slot);
   void dismiss_children(Address parent);

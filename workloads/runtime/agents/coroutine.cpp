@@ -46,10 +46,10 @@ void* Agent::promise_type::operator new(std::size_t bytes) {
 }
 
 void Agent::promise_type::operator delete(void* memory, std::size_t bytes) noexcept {
-  std::byte* first = static_cast<std::byte*>(memory) - head_bytes;
-  std::pmr::memory_resource* const heap = *reinterpret_cast<std::pmr::memory_resource**>(first);
-  if (heap == nullptr) return detail::free_block(first, bytes + head_bytes);
-  heap->deallocate(first, bytes + head_bytes);
+  std::byte* header = static_cast<std::byte*>(memory) - head_bytes;
+  std::pmr::memory_resource* const heap = *reinterpret_cast<std::pmr::memory_resource**>(header);
+  if (heap == nullptr) return detail::free_block(header, bytes + head_bytes);
+  heap->deallocate(header, bytes + head_bytes);
 }
 
 }  // namespace workloads::agents

@@ -72,8 +72,9 @@ class AgentHeapScope {
 
 namespace detail {
 
-// Resumes `to`. `from` has just suspended, and may be destroyed before this returns. Returning `to` from
-// await_suspend() would do the same, but only with tail calls: without them, each await leaves a stack frame behind.
+// Resumes the coroutine `to`. The coroutine `from` has just suspended, and may be destroyed before this returns.
+// Returning `to` from await_suspend() would do the same, but only with tail calls: without them, each await leaves a
+// stack frame behind.
 void transfer(std::coroutine_handle<> from, std::coroutine_handle<> to) noexcept;
 [[noreturn]] void throw_task_already_awaited();
 

@@ -1,4 +1,4 @@
-// These tests are compiled without tail calls, like the programs of users who don't optimise.
+// These tests are compiled without tail calls, as an unoptimised user program would be.
 #include "workloads/runtime/agents/coroutine.h"
 
 #include <gmock/gmock.h>
@@ -41,7 +41,7 @@ Agent add_two(int& sum) {
   sum += co_await one();
 }
 
-TEST(Tasks, RunInsideACoroutineThatAnotherOneResumesDirectly) {
+TEST(Tasks, WorkInACoroutineThatIsResumedManually) {
   int sum = 0;
   System system;
   system.spawn([&](Context&) -> Agent {

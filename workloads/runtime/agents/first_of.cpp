@@ -7,8 +7,8 @@ namespace workloads::agents::detail {
 bool suspend_for_any(Context& self, std::coroutine_handle<> frame, std::span<const std::uint64_t> tickets,
                      Duration timeout, bool holds) {
   Life& life = self.life();
-  const bool receives = std::find(tickets.begin(), tickets.end(), any_message) != tickets.end();
-  if (self.is_dismissed() || (receives && life.unread.first != nullptr)) return false;
+  const bool includes_receive = std::find(tickets.begin(), tickets.end(), any_message) != tickets.end();
+  if (self.is_dismissed() || (includes_receive && life.unread.first != nullptr)) return false;
   life.suspend(frame, {tickets[0], timeout, holds, true, tickets.subspan(1)});
   return true;
 }

@@ -4,8 +4,8 @@
 //   if (first.index() == 0 && std::get<0>(first)) std::cout << std::get<0>(first).body();  // an answer came in time
 //
 // The arguments are tasks, and results of Context::ask, receive, sleep and ended. They start from left to right, until
-// one has a result. Without tasks, a message that is already waiting wins, and nothing starts. Late results of the
-// losers, such as an answer, are dropped, but messages stay in the mailbox.
+// one has a result. If no argument is a task, and receive() already has a message waiting, that message wins and
+// nothing starts. Late results of the losers, such as an answer, are dropped, but messages stay in the mailbox.
 //
 // The tasks that lose are cancelled (cancel.h), and first_of() returns when they have ended. If the first task to end
 // throws, so does first_of(). If the agent is dismissed, first_of() returns the result of receive() if that is an
@@ -40,7 +40,7 @@ Results take_winner(Outcomes& outcomes, std::size_t winner) {
   return Results(std::in_place_index<i>, std::move(*std::get<i>(outcomes)));
 }
 
-// Runs each awaitable in a branch of its own, until the first has ended.
+// Runs each awaitable in a branch of its own, until one of them has ended.
 template <std::size_t... i, class... Awaitables>
 Task<std::variant<ResultOf<Awaitables>...>> race(std::index_sequence<i...>, Awaitables... awaitables) {
   std::tuple<std::optional<ResultOf<Awaitables>>...> outcomes;
@@ -52,7 +52,7 @@ Task<std::variant<ResultOf<Awaitables>...>> race(std::index_sequence<i...>, Awai
 
 }  // namespace detail
 
-// The awaitable of a first_of() without tasks, which needs only one wait.
+// The awaitable that first_of() returns if no argument is a task. In that case, a single wait is enough.
 template <class... Awaitables>
 class [[nodiscard]] FirstOf {
  public:

@@ -2,8 +2,8 @@
 // the compiler constructs the string as a separate variable in the coroutine frame, copies its bytes into the struct,
 // and destroys both, which is a double free. It does the same to the result of a conditional expression. The runtime's
 // functions therefore search the frame for the original of each string and container that they receive, and empty it.
-// They can't repair objects that they don't receive; the README explains what to write in that case. g++ 13 fixed the
-// bug, so this file can be removed together with support for g++ 12.
+// Objects that are never passed to the runtime can't be repaired this way; the README explains what to write in that
+// case. g++ 13 fixed the bug, so this file can be removed together with support for g++ 12.
 #pragma once
 
 #include <cstddef>

@@ -46,8 +46,8 @@ struct UnreadQueue {
   }
 };
 
-// A chain of coroutines that await each other, and so have at most one pending wait. An agent is one branch, and each
-// task of first_of(), when_all() or with_timeout() is another. The branches of an agent take turns on its thread.
+// A chain of coroutines that await each other, so a branch has at most one pending wait. An agent is one branch, and
+// each task of first_of(), when_all() or with_timeout() is another. The branches of an agent take turns on its thread.
 struct Branch {
   // Returns whether the branch waits for this ticket.
   bool awaits(std::uint64_t candidate) const {
@@ -74,7 +74,7 @@ struct Branch {
 // The reason why a branch's waits end at once.
 enum class Cancellation { none, task, dismissal };
 
-// The base class is the agent's own branch, the root of the others.
+// One incarnation of an agent. It derives from Branch because it's also the root of the agent's tree of branches.
 struct Life : Branch {
   Life(Core& owner, Quotas& quotas, AgentSlot& slot, Address agent, std::uint64_t first_ticket,
        const SpawnOptions& options);

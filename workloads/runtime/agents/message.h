@@ -51,10 +51,11 @@ constexpr bool is_for_receive(Kind kind) { return kind <= Kind::question; }
 inline Kind kind_of(const swarm::MessageHeader& message) { return Kind(message.kind); }
 inline void set_kind(swarm::MessageHeader& message, Kind kind) { message.kind = std::uint32_t(kind); }
 
-// This bit marks the ticket of a link. Its owner isn't waiting, and is asked to end when the ticket comes back.
+// This bit marks the ticket of a link. No agent waits for such a ticket; instead, the agent that gets it back is asked
+// to end.
 inline constexpr std::uint64_t link_ticket = std::uint64_t(1) << 63;
 // This bit marks the ticket of Context::ended(). The rest is the watched address, so that several tasks of one agent
-// can wait for the same end.
+// can wait for the same agent to end.
 inline constexpr std::uint64_t watch_ticket = std::uint64_t(1) << 62;
 
 // A message that can resume an agent. The recipient deletes it.

@@ -53,7 +53,8 @@ class WakeHandler {
   std::uint64_t ticket_;
 };
 
-// Converts Asio's system errors, which have their own category and so don't compare equal to std::errc.
+// Throws std::system_error. Asio's system errors have their own category and don't compare equal to std::errc, so they
+// are converted to the generic category.
 [[noreturn]] void throw_socket_error(const std::error_code& error, const std::string& what) {
   const bool is_system = error.category() == asio::error::get_system_category();
   throw std::system_error(is_system ? std::error_code(error.value(), std::generic_category()) : error, what);
@@ -64,10 +65,10 @@ class WakeHandler {
 
 // Waits until the operation is worth retrying. Errors are ignored here, because the retry reports them.
 template <class SocketOwner>
-Task<> wait_until_ready(Context& self, std::shared_ptr<SocketOwner> owner, tcp::socket::wait_type what,
+Task<> wait_until_ready(Context& self, std::shared_ptr<SocketOwner> owner, tcp::socket::wait_type direction,
                         Duration timeout) {
   const std::uint64_t ticket = self.new_ticket();
-  owner->socket.async_wait(what, WakeHandler(self, ticket));
+  owner->socket.async_wait(direction, WakeHandler(self, ticket));
   const std::unique_ptr<TicketMessage> completion = co_await Interruptible(self, ticket, timeout);
   if (completion) co_return;
   std::error_code ignored;

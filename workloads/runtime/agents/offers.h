@@ -1,5 +1,5 @@
-// The messages of Context::send_when_room() that found a full mailbox. They queue in the recipient's slot, which admits
-// one whenever there is room, and then wakes its sender.
+// An offer is a message that Context::send_when_room() couldn't deliver yet because the mailbox was full. Offers queue
+// in the recipient's slot, which admits one whenever there is room, and then wakes its sender.
 #pragma once
 
 #include <atomic>

@@ -14,7 +14,7 @@ struct Numbered {
 };
 
 TEST(SendWhenRoom, DeliversEverythingInOrderWithinTheLimit) {
-  constexpr int each = 500;
+  constexpr int messages_per_sender = 500;
   for (const int workers : {1, 3}) {
     System system({.workers = workers, .agents = 8, .letters = 2});
     std::vector<int> sent(3), read(3);
@@ -29,11 +29,12 @@ TEST(SendWhenRoom, DeliversEverythingInOrderWithinTheLimit) {
     });
     for (std::size_t sender = 0; sender < 3; ++sender) {
       system.spawn([&sent, reader, sender](Context& self) -> Agent {
-        for (int& i = sent[sender]; i < each; ++i) co_await self.send_when_room(reader, Numbered{sender, i});
+        for (int& i = sent[sender]; i < messages_per_sender; ++i)
+          co_await self.send_when_room(reader, Numbered{sender, i});
       });
     }
     system.run();
-    EXPECT_THAT(read, testing::Each(each));
+    EXPECT_THAT(read, testing::Each(messages_per_sender));
   }
 }
 

@@ -31,6 +31,7 @@ void Records::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
+// Queues a request for the background thread. Throws if another live agent owns the record.
 void Records::want(Wanted request) {
   {
     const std::lock_guard lock(mutex_);
@@ -104,9 +105,9 @@ void Records::run() {
     for (Wanted& request : requests) {
       auto saved = std::make_unique<Saved>(Kind::answer, nobody, request.agent, request.ticket);
       if (request.what == What::read) {
-        std::optional<std::vector<std::string>> read = steps().read(request.of.record);
-        if (read) saved->steps = std::move(*read);
-        if (!read) request.problem = steps().problem();
+        std::optional<std::vector<std::string>> loaded_steps = steps().read(request.of.record);
+        if (loaded_steps) saved->steps = std::move(*loaded_steps);
+        if (!loaded_steps) request.problem = steps().problem();
       } else if (request.what == What::forget && !steps().forget(request.of.record)) {
         request.problem = steps().problem();
       }

@@ -144,7 +144,7 @@ TEST_F(Records, AreReadIfTheyWereSavedWithoutMemberNames) {
   EXPECT_THAT(deposit<Swapped>(file_), testing::HasSubstr("record \"ann\""));
 }
 
-Agent saves_twice(Context& self, std::string text, std::shared_ptr<std::vector<std::string>> found) {
+Agent save_then_reload(Context& self, std::string text, std::shared_ptr<std::vector<std::string>> found) {
   co_await self.save(text);
   co_await self.receive();  // Meanwhile, the other agent tries to save.
   found->push_back(self.saved().value_or(""));
@@ -157,15 +157,15 @@ TEST_F(Records, BelongToOneAgentAtATime) {
   System system({.records = file_, .on_end = [&](const AgentExit& ended) {
                    if (ended.how == ExitReason::failed) reasons.push_back(ended.why);
                  }});
-  const Address first = system.spawn({.record = 1}, saves_twice, std::string("one"), found);
+  const Address first = system.spawn({.record = 1}, save_then_reload, std::string("one"), found);
   system.run();
-  system.spawn({.record = 1}, saves_twice, std::string("two"), found);
+  system.spawn({.record = 1}, save_then_reload, std::string("two"), found);
   system.run();
   ASSERT_EQ(reasons.size(), 1u);
   EXPECT_THAT(reasons[0], testing::HasSubstr("another agent saves its state as record 1"));
   system.dismiss(first);
   system.run();
-  const Address next = system.spawn({.record = 1}, saves_twice, std::string("three"), found);
+  const Address next = system.spawn({.record = 1}, save_then_reload, std::string("three"), found);
   system.run();
   system.dismiss(next);
   system.run();
@@ -188,7 +188,7 @@ TEST_F(Records, AreSavedSeparatelyIfTooLargeTogether) {
 }
 
 // The child process reports each counter's value: first the value that it loaded, and then each value that it saved.
-enum Field { agent_at, first_at, count_at };
+enum Field { agent_field, is_first_field, count_field };
 using Report = std::array<std::uint64_t, 3>;
 constexpr std::uint32_t counters = 8;
 
@@ -209,7 +209,8 @@ constexpr std::uint32_t counters = 8;
   _exit(1);
 }
 
-// The next process finds every count that was acknowledged before a kill. RECORDS_KILLS sets the number of kills.
+// Every count that was acknowledged before a kill must be visible to the next process. RECORDS_KILLS sets the number of
+// kills.
 TEST_F(Records, SurviveTheProcessBeingKilled) {
   const char* kills_setting = std::getenv("RECORDS_KILLS");
   const int kills = kills_setting != nullptr ? std::atoi(kills_setting) : 5;
@@ -225,22 +226,22 @@ TEST_F(Records, SurviveTheProcessBeingKilled) {
       count_until_killed(file_, pipe_fds[1]);
     }
     close(pipe_fds[1]);
-    const unsigned reports_wanted = counters + unsigned(random() % 500);
-    unsigned reports = 0, firsts = 0;
+    const unsigned reports_before_kill = counters + unsigned(random() % 500);
+    unsigned reports = 0, initial_reports = 0;
     for (Report report; read(pipe_fds[0], report.data(), sizeof report) == sizeof report;) {
-      if (report[first_at]) {
-        EXPECT_GE(report[count_at], acknowledged[report[agent_at]]) << "lost after kill " << kill_number;
-        EXPECT_LE(report[count_at], acknowledged[report[agent_at]] + 1) << "at most the one that was being saved";
-        if (++firsts == counters) slowest_ns = std::max(slowest_ns, now_ns() - start_ns);
+      if (report[is_first_field]) {
+        EXPECT_GE(report[count_field], acknowledged[report[agent_field]]) << "lost after kill " << kill_number;
+        EXPECT_LE(report[count_field], acknowledged[report[agent_field]] + 1) << "at most the one that was being saved";
+        if (++initial_reports == counters) slowest_ns = std::max(slowest_ns, now_ns() - start_ns);
       }
-      acknowledged[report[agent_at]] = report[count_at];
-      if (++reports >= reports_wanted && firsts == counters) kill(child, SIGKILL);
+      acknowledged[report[agent_field]] = report[count_field];
+      if (++reports >= reports_before_kill && initial_reports == counters) kill(child, SIGKILL);
     }
     close(pipe_fds[0]);
     int status = 0;
     waitpid(child, &status, 0);
     ASSERT_TRUE(WIFSIGNALED(status)) << "it ended by itself";
-    ASSERT_EQ(firsts, counters);
+    ASSERT_EQ(initial_reports, counters);
   }
   std::uint64_t sum = 0;
   for (const std::uint64_t count : acknowledged) sum += count;

@@ -14,11 +14,11 @@ std::optional<Duration> RestartPolicy::on_failure(const SpawnOptions& options, s
   }
   if (++restarts_in_period_ > options.restarts) return std::nullopt;
 
-  // An agent that has taken a second message has got past the first one, so the cause of its last failure is gone.
-  const Duration longest = std::max({options.restart_pause_max, options.restart_pause, Duration(0)});
-  const bool has_recovered = restarts_ == 0 || messages_read - messages_at_start_ >= 2 || lifetime > longest;
+  // If the agent has read a second message since its restart, it handled the first one, so it counts as recovered.
+  const Duration max_pause = std::max({options.restart_pause_max, options.restart_pause, Duration(0)});
+  const bool has_recovered = restarts_ == 0 || messages_read - messages_at_start_ >= 2 || lifetime > max_pause;
   const Duration pause = has_recovered ? Duration(0) : next_pause_;
-  next_pause_ = pause > longest / 2 ? longest : std::max(2 * pause, options.restart_pause);
+  next_pause_ = pause > max_pause / 2 ? max_pause : std::max(2 * pause, options.restart_pause);
   ++restarts_;
   started_ns_ = now_ns + std::uint64_t(pause.count());
   messages_at_start_ = messages_read;

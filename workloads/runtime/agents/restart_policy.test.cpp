@@ -49,9 +49,9 @@ TEST(RestartPauses, CanBeDisabledWithoutLiftingTheRestartLimit) {
 
 TEST(RestartPauses, OutlastAnOutageAndKeepTheMessages) {
   System system({.agents = 8});
-  const auto back = std::chrono::steady_clock::now() + 200ms;
-  const Address client = system.spawn({.restarts = 10}, [back](Context& self) -> Agent {
-    if (std::chrono::steady_clock::now() < back) throw std::runtime_error("no database");
+  const auto outage_end = std::chrono::steady_clock::now() + 200ms;
+  const Address client = system.spawn({.restarts = 10}, [outage_end](Context& self) -> Agent {
+    if (std::chrono::steady_clock::now() < outage_end) throw std::runtime_error("no database");
     Message question = co_await self.receive();
     self.reply(question, "connected");
   });
@@ -61,32 +61,32 @@ TEST(RestartPauses, OutlastAnOutageAndKeepTheMessages) {
 
 TEST(ChildExits, ReportTheReasonToTheParent) {
   System system({.agents = 8, .on_end = [](const AgentExit&) {}});
-  std::vector<std::string> news;
+  std::vector<std::string> reports;
   system.spawn([&](Context& self) -> Agent {
-    const auto hear = [&](Address child) -> Task<> {
+    const auto record_exit = [&](Address child) -> Task<> {
       const Message message = co_await self.receive();
       const ChildExit exit = message.as<ChildExit>().value_or(ChildExit{});
       EXPECT_EQ(exit.agent, child);
-      news.push_back(exit.name + (exit.how == ExitReason::failed ? " failed" : " finished") +
-                     (exit.was_dismissed ? " dismissed" : "") + (exit.restarts ? " restarts" : "") + exit.why);
+      reports.push_back(exit.name + (exit.how == ExitReason::failed ? " failed" : " finished") +
+                        (exit.was_dismissed ? " dismissed" : "") + (exit.restarts ? " restarts" : "") + exit.why);
     };
-    const auto brief = [](Context&) -> Agent { co_return; };
+    const auto return_at_once = [](Context&) -> Agent { co_return; };
     const auto broken = [](Context& child) -> Agent {
       throw std::runtime_error(": " + std::to_string(child.restarts()));
     };
-    Address child = self.spawn({.name = "a", .reports_exit = true}, brief);
-    co_await hear(child);
+    Address child = self.spawn({.name = "a", .reports_exit = true}, return_at_once);
+    co_await record_exit(child);
     child = self.spawn({.name = "b", .reports_exit = true}, broken);
-    co_await hear(child);
+    co_await record_exit(child);
     child = self.spawn({.restarts = 5, .name = "c", .restart_pause = 1h, .reports_exit = true}, broken);
-    co_await hear(child);
-    co_await hear(child);
+    co_await record_exit(child);
+    co_await record_exit(child);
     self.dismiss(child);  // This ends the pause.
-    co_await hear(child);
+    co_await record_exit(child);
   });
   system.run();
-  EXPECT_THAT(news, ElementsAre("a finished", "b failed: 0", "c failed restarts: 0", "c failed restarts: 1",
-                                "c finished dismissed"));
+  EXPECT_THAT(reports, ElementsAre("a finished", "b failed: 0", "c failed restarts: 0", "c failed restarts: 1",
+                                   "c finished dismissed"));
 }
 
 TEST(OnEnd, ExceptionsArePrintedAndOtherAgentsContinue) {

@@ -92,9 +92,9 @@ TEST(Agents, NeverWakeEarly) {
   for (int i = 0; i < 300; ++i) {
     system.spawn([&, i](Context& self) -> Agent {
       for (int turn = 0; turn < 5; ++turn) {
-        const std::uint64_t start_ns = workloads::now_ns(), wanted_ns = std::uint64_t(i % 7) * 300'000;
-        co_await self.sleep(std::chrono::nanoseconds(wanted_ns));
-        early += workloads::now_ns() - start_ns < wanted_ns;
+        const std::uint64_t start_ns = workloads::now_ns(), sleep_ns = std::uint64_t(i % 7) * 300'000;
+        co_await self.sleep(std::chrono::nanoseconds(sleep_ns));
+        early += workloads::now_ns() - start_ns < sleep_ns;
         ++awake;
       }
     });
@@ -128,32 +128,32 @@ TEST(Agents, RunBlockingCallsOnThePool) {
 TEST(Agents, RunBlockingCallsConcurrently) {
   constexpr int calls = 20;
   System system({.workers = 1});
-  std::atomic<int> begun{0}, others{0};
+  std::atomic<int> started{0}, other_agent_turns{0};
   for (int i = 0; i < calls; ++i) {
     system.spawn([&](Context& self) -> Agent {
       co_await self.elsewhere([&] {
-        ++begun;
-        while (begun < calls || others < 5) std::this_thread::sleep_for(1ms);
+        ++started;
+        while (started < calls || other_agent_turns < 5) std::this_thread::sleep_for(1ms);
       });
     });
   }
   system.spawn([&](Context& self) -> Agent {
-    for (; others < 5; ++others) co_await self.sleep(1ms);
+    for (; other_agent_turns < 5; ++other_agent_turns) co_await self.sleep(1ms);
   });
   system.run();
-  EXPECT_EQ(begun, calls);
+  EXPECT_EQ(started, calls);
 }
 
 TEST(Agents, RespectThePoolSizeLimit) {
   System system({.helpers = 2});
-  std::atomic<int> now{0}, excess{0}, done{0};
+  std::atomic<int> running{0}, excess{0}, done{0};
   for (int i = 0; i < 10; ++i) {
     system.spawn([&](Context& self) -> Agent {
       co_await self.elsewhere([&] {
-        const int concurrent = ++now;
+        const int concurrent = ++running;
         if (concurrent > 2) excess = concurrent;
         std::this_thread::sleep_for(1ms);
-        --now;
+        --running;
         ++done;
       });
     });
@@ -176,16 +176,16 @@ TEST(Agents, HaveAtLeastOnePoolThread) {
 TEST(Agents, CountUnreadMessagesCorrectlyUnderContention) {
   constexpr int writers = 20, rounds = 5000;
   System system({.workers = 2, .caller_works = true});
-  std::vector<Address> crew;
+  std::vector<Address> repliers;
   for (int i = 0; i < writers; ++i) {
-    crew.push_back(system.spawn([](Context& self) -> Agent {
+    repliers.push_back(system.spawn([](Context& self) -> Agent {
       while (Message message = co_await self.receive()) self.reply(message, "");
     }));
   }
   int replies = 0;
   const Address leader = system.spawn([&](Context& self) -> Agent {
     while (co_await self.receive()) {
-      for (const Address each : crew) self.send(each, "");
+      for (const Address each : repliers) self.send(each, "");
       for (int i = 0; i < writers; ++i, ++replies) co_await self.receive();
     }
   });
@@ -198,10 +198,10 @@ TEST(Agents, CountUnreadMessagesCorrectlyUnderContention) {
 
 TEST(Agents, RejectMessagesWhenTheMailboxIsFull) {
   System system({.letters = 3});
-  std::atomic<bool> reads{false};
+  std::atomic<bool> may_read{false};
   std::atomic<int> read{0};
   const Address busy = system.spawn([&](Context& self) -> Agent {
-    while (!reads) co_await self.sleep(1ms);
+    while (!may_read) co_await self.sleep(1ms);
     while (co_await self.receive()) ++read;
   });
   for (int i = 0; i < 3; ++i) system.send(busy, "fits");
@@ -216,7 +216,7 @@ TEST(Agents, RejectMessagesWhenTheMailboxIsFull) {
     } catch (const MailboxFull&) {
       has_thrown = true;
     }
-    reads = true;
+    may_read = true;
   });
   system.run();
   EXPECT_EQ(reason, Missing::refused);
@@ -297,10 +297,10 @@ TEST(Agents, InternalAgentsAreNotReported) {
   System system({.on_end = std::ref(log)});
   const Address service = system.spawn(echo);
   EXPECT_EQ(system.ask(service, "hello", 10s), "hello");
-  const Address own = system.spawn([](Context& self) -> Agent { co_await self.elsewhere([] {}); });
+  const Address user_agent = system.spawn([](Context& self) -> Agent { co_await self.elsewhere([] {}); });
   system.run();
   ASSERT_EQ(log.all.size(), 1u);
-  EXPECT_EQ(log.all[0].agent, own);
+  EXPECT_EQ(log.all[0].agent, user_agent);
 }
 
 // Without SystemOptions::on_end, the failure would go unnoticed if it weren't printed.
@@ -411,7 +411,7 @@ TEST(Agents, HangsDoNotAffectOtherAgents) {
   hangs = false;
 }
 
-// The only worker hasn't queued the recipient yet when it hangs, so its replacement must find it.
+// The only worker hangs before it has queued the recipient, so the replacement thread must pick the recipient up.
 TEST(Agents, MessagesThatWereSentBeforeAHangArrive) {
   static std::atomic<bool> hangs{true};
   bool has_arrived = false;
@@ -431,7 +431,7 @@ TEST(Agents, MessagesThatWereSentBeforeAHangArrive) {
 TEST(Agents, SpawnAndEndConcurrently) {
   System system({.workers = 2, .agents = 64});
   std::atomic<int> done{0};
-  const auto family = [&](Context& self) -> Agent {
+  const auto spawn_children = [&](Context& self) -> Agent {
     for (int i = 0; i < 2000; ++i) {
       const Address child = self.spawn(echo);
       const Message answer = co_await self.ask(child, "x", 30s);
@@ -440,7 +440,7 @@ TEST(Agents, SpawnAndEndConcurrently) {
       co_await self.sleep(0ns);
     }
   };
-  for (int i = 0; i < 4; ++i) system.spawn(family);
+  for (int i = 0; i < 4; ++i) system.spawn(spawn_children);
   system.run();
   EXPECT_EQ(done, 8000);
   EXPECT_EQ(system.agents(), 0);

@@ -42,8 +42,9 @@ Agent store_result(Awaitable& awaitable, std::optional<ResultOf<Awaitable>>& res
 // The tasks that one branch waits for.
 class TaskGroup {
  public:
-  // Determines which task decides the outcome, and so cancels the others. With `first_ends`, a task that ends with
-  // Cancelled doesn't count, because another one may still have a result, as receive() does in a dismissed agent.
+  // Selects the task that decides the outcome. When that task ends, the others are cancelled. With `first_ends`, a task
+  // that ends with Cancelled doesn't count, because another one may still have a result, as receive() does in a
+  // dismissed agent.
   enum class Until { first_ends, first_fails, first_ends_or_is_cancelled };
   // One task of the group.
   struct Member : Branch {

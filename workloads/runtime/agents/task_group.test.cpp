@@ -128,11 +128,11 @@ TEST(WhenAll, CancelsTheOthersIfOneFails) {
 TEST(WhenAll, WakesEveryTaskThatWatchesTheSameAgent) {
   run_to_the_end([](Context& self) -> Task<> {
     const Address peer = self.spawn(answer_in_reverse, std::size_t(1));
-    const auto give_up_and_end_it = [&]() -> Task<> {
+    const auto time_out_then_end_peer = [&]() -> Task<> {
       co_await self.ended(peer, 1ms);
       self.send(peer, "");
     };
-    const auto results = co_await when_all(self.ended(peer), self.ended(peer, 1h), give_up_and_end_it());
+    const auto results = co_await when_all(self.ended(peer), self.ended(peer, 1h), time_out_then_end_peer());
     EXPECT_TRUE(std::get<0>(results) && std::get<1>(results));
   });
 }

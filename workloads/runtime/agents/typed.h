@@ -126,15 +126,15 @@ constexpr decltype(auto) with_members(T& value, Use use) {
 }
 
 // C++20 can't list the names of members, but __PRETTY_FUNCTION__ contains the name if a template argument is the
-// member's address. The value is never constructed. Its holder must still be defined, because a struct that is local to
-// a function can't be declared extern.
+// member's address. Holder provides such addresses without constructing a T. The Holder object has to be defined,
+// because a struct that is local to a function can't be declared extern.
 template <class T>
 union Holder {
   Holder() {}
   ~Holder() {}
   T value;
 };
-// An object whose members have addresses, but are never used.
+// An object that exists only so that the addresses of its members can be taken.
 template <class T>
 inline Holder<T> nowhere;
 template <class T>

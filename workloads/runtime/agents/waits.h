@@ -1,6 +1,6 @@
-// The awaitables that Context returns, and those from which other parts of the runtime build their own waits. The
-// compiler calls their members await_ready(), await_suspend() and await_resume() for a co_await. Include context.h
-// instead of this file, because context.h defines the inline members.
+// The awaitables that Context returns, and the base classes that other parts of the runtime use for their own waits.
+// For each co_await, the compiler calls await_ready(), await_suspend() and await_resume(). Include context.h instead of
+// this file, because context.h defines the inline members.
 #pragma once
 
 #include <coroutine>

@@ -16,38 +16,38 @@ Agent listen(Context& self) {
 
 TEST(Watching, ReportsEachEndButNotARestart) {
   System system;
-  std::vector<std::string> seen;
+  std::vector<std::string> events;
   const Address finished = system.spawn([](Context&) -> Agent { co_return; });
-  const Address restarts = system.spawn({.restarts = 1}, listen), idle = system.spawn(listen);
+  const Address restartable = system.spawn({.restarts = 1}, listen), idle = system.spawn(listen);
   system.spawn([&](Context& self) -> Agent {
     const bool has_finished = co_await self.ended(finished);
-    if (has_finished) seen.push_back("finished");
-    self.send(restarts, "fail");
-    const bool still_there = !co_await self.ended(restarts, 20ms);
-    if (still_there) seen.push_back("restarted");
-    self.send(restarts, "fail");
-    const bool has_failed = co_await self.ended(restarts);
-    if (has_failed) seen.push_back("failed");
-    const bool is_idle = !co_await self.ended(idle, 1ms);
-    if (is_idle) seen.push_back("idle");
+    if (has_finished) events.push_back("finished");
+    self.send(restartable, "fail");
+    const bool still_there = !co_await self.ended(restartable, 20ms);
+    if (still_there) events.push_back("restarted");
+    self.send(restartable, "fail");
+    const bool has_failed = co_await self.ended(restartable);
+    if (has_failed) events.push_back("failed");
+    const bool is_still_idle = !co_await self.ended(idle, 1ms);
+    if (is_still_idle) events.push_back("idle");
   });
   system.run();
-  EXPECT_THAT(seen, testing::ElementsAre("finished", "restarted", "failed", "idle"));
+  EXPECT_THAT(events, testing::ElementsAre("finished", "restarted", "failed", "idle"));
 }
 
 TEST(Watching, DoesNotKeepTheSystemRunning) {
   System system;
   const Address idle = system.spawn(listen);
-  bool is_over = false;
+  bool has_ended = false;
   system.spawn([&](Context& self) -> Agent {
     co_await self.ended(idle);
-    is_over = true;
+    has_ended = true;
   });
   system.run();
-  EXPECT_FALSE(is_over);
+  EXPECT_FALSE(has_ended);
   system.dismiss(idle);
   system.run();
-  EXPECT_TRUE(is_over);
+  EXPECT_TRUE(has_ended);
 }
 
 // A fake connection to other processes, which has evicted all addresses but one.

@@ -29,7 +29,7 @@ Task<detail::AwaitResult<Awaitable>> with_timeout(Duration limit, Awaitable awai
   detail::TaskGroup group(detail::TaskGroup::Until::first_ends_or_is_cancelled);
   Sleep timer = group.context().sleep(limit);
   group.add(detail::store_result(awaitable, result));
-  // The limit must also hold for a task that withdraws its agent's dismissal.
+  // The timer ignores a dismissal, so that the limit still applies if the task calls Context::stay() and continues.
   if (limit != forever) group.add(detail::store_result(timer, expiry)).ignores_parent = true;
   co_await group.run();
   if (!result) {
