@@ -12,16 +12,16 @@ namespace {
 using namespace swarm::consensus;
 using daa::crypto::message_of, daa::crypto::Signature;
 
-// Message kinds in addition to the protocol's. A call starts a height, and carries the sender's pending values. An ask
-// requests the certificate of a height.
-constexpr std::uint16_t call_message = 32, ask_message = 33;
+// Message kinds in addition to those of participant.h. The first starts a height, and carries the sender's pending
+// values. The second requests the certificate of a height.
+constexpr std::uint16_t pending_values_message = 32, certificate_request = 33;
 
-constexpr std::uint64_t resend_interval_us = 200'000, ask_interval_us = 20'000;
+constexpr std::uint64_t resend_interval_us = 200'000, request_interval_us = 20'000;
 constexpr std::size_t id_bytes = 16, resend_queue_max = 8;
 // Recent decisions stay in memory, because members that lag a little ask for them.
 constexpr std::size_t decisions_kept = 64;
 // These limit the memory that a hostile member can make the others use.
-constexpr std::size_t values_max = 4096, wanted_max = 16384;
+constexpr std::size_t values_max = 4096, pending_values_max = 16384;
 constexpr int rounds_ahead_max = 64;
 // Each round waits longer than the previous one, so even with a 1 ms timeout, this many rounds take three weeks. A
 // journal with a higher round wasn't written by a member, and restoring it would allocate state for every round.
@@ -71,6 +71,7 @@ std::string serialise_entries(const std::deque<Council::Entry>& entries) {
 
 Council::Council(Membership membership) : members_(std::move(membership)) {}
 
+// Returns the bytes that a message's signature covers.
 std::string Council::statement(const Parts& parts) const {
   return Writer()
       .text("agreement")
@@ -122,6 +123,7 @@ bool Council::proves(const Parts& parts, std::uint16_t kind, int round, Voters& 
   return voters.count() >= quorum_of(participants());
 }
 
+// Returns the number that identifies a value at this height, and assigns one if the digest is new.
 std::uint32_t Council::number_of(const Digest& digest) {
   for (std::size_t i = 0; i < values_.size(); ++i) {
     if (values_[i].digest == digest) return std::uint32_t(i + 1);
@@ -138,11 +140,12 @@ bool Council::is_valid(std::string_view text) const {
                      [&](const Entry& entry) { return !ids_.contains(id_of(entry)) && seen.insert(entry.id).second; });
 }
 
+// Adds another member's pending values to ours, except for those that are already pending or decided.
 void Council::add_wanted(std::string_view text) {
   const auto entries = parse_entries(text);
   if (!entries) return;
   for (const Entry& entry : *entries) {
-    if (wanted_.size() >= wanted_max) return;
+    if (wanted_.size() >= pending_values_max) return;
     if (!ids_.contains(id_of(entry)) && wanted_ids_.insert(entry.id).second) wanted_.push_back(entry);
   }
 }
@@ -162,11 +165,11 @@ std::string Council::want(std::string value, std::uint64_t now_us) {
 // Broadcasts the pending values, so that the round's proposer can propose them.
 void Council::call() {
   const std::string text = serialise_entries(wanted_);
-  send_all(pack({.kind = call_message, .height = height_, .digest = digest_of(text), .text = text}));
+  send_all(pack({.kind = pending_values_message, .height = height_, .digest = digest_of(text), .text = text}));
   begin();
 }
 
-void Council::greet() { send_all(pack({.kind = ask_message, .height = height_})); }
+void Council::greet() { send_all(pack({.kind = certificate_request, .height = height_})); }
 
 void Council::begin() {
   if (participant_) return;
@@ -202,8 +205,8 @@ void Council::broadcast(Message message) {
     certificate_ = packed;
   } else {
     if (!has_proof) {
-      Signature& own = votes_[{message.kind, message.round, message.value, members_.own}];
-      std::copy_n(packed.end() - 64, 64, own.begin());
+      Signature& own_signature = votes_[{message.kind, message.round, message.value, members_.own}];
+      std::copy_n(packed.end() - 64, 64, own_signature.begin());
     }
     if (message.kind == precommit && message.value != nothing) records_.push_back("l" + lock_on(message));
     records_.push_back(Writer().number('v').number(height_).number(message.round).take());
@@ -220,8 +223,8 @@ std::string Council::lock_on(const Message& vote) const {
   Parts parts{
       .kind = proposal, .height = height_, .valid_round = vote.round, .digest = value.digest, .text = value.text};
   for (unsigned member = 0; member < members_.keys.size(); ++member) {
-    const auto cast = votes_.find({prevote, vote.round, vote.value, member});
-    if (cast != votes_.end()) parts.proof.emplace_back(std::uint8_t(member), cast->second);
+    const auto found = votes_.find({prevote, vote.round, vote.value, member});
+    if (found != votes_.end()) parts.proof.emplace_back(std::uint8_t(member), found->second);
   }
   return pack(std::move(parts));
 }
@@ -244,22 +247,22 @@ void Council::receive(std::string_view message, std::uint64_t now_us) {
     Voters voters;
     if (parts.height != height_ || parts.text.empty() || !proves(parts, precommit, parts.round, voters)) return;
     finish(parts.text, std::string(message));
-    messages_.push_back({parts.from, pack({.kind = ask_message, .height = height_})});
+    messages_.push_back({parts.from, pack({.kind = certificate_request, .height = height_})});
     return go_on();
   }
   if (parts.from == members_.own) return;
   if (!daa::crypto::verify(message_of(statement(parts)), parts.signature, members_.keys[parts.from])) return;
-  if (parts.height < height_) {  // a surplus vote needs no reply
-    if (parts.kind >= call_message) messages_.push_back({parts.from, certificate_of(parts.height)});
+  if (parts.height < height_) {  // the sender is behind, but a late vote needs no reply
+    if (parts.kind >= pending_values_message) messages_.push_back({parts.from, certificate_of(parts.height)});
     return;
   }
   if (parts.height > height_) {
     if (now_us < asked_us_) return;
-    asked_us_ = now_us + ask_interval_us;
-    return messages_.push_back({parts.from, pack({.kind = ask_message, .height = height_})});
+    asked_us_ = now_us + request_interval_us;
+    return messages_.push_back({parts.from, pack({.kind = certificate_request, .height = height_})});
   }
-  if (parts.kind == ask_message) return;
-  if (parts.kind == call_message) add_wanted(parts.text);
+  if (parts.kind == certificate_request) return;
+  if (parts.kind == pending_values_message) add_wanted(parts.text);
   begin();
   keep_up(parts.from, parts.round);
   if (parts.kind <= precommit && parts.round <= participant_->round() + rounds_ahead_max) {
@@ -285,8 +288,8 @@ void Council::receive(std::string_view message, std::uint64_t now_us) {
   go_on();
 }
 
-// Skips to the highest round reached by enough members that at least one of them must be honest. The protocol's own
-// rule only counts members in the same round, but restarted members resume in different rounds.
+// Skips to the highest round that more than `max_faulty` members have reached, so that at least one of them is honest.
+// The protocol's own rule only counts members in the same round, but restarted members resume in different rounds.
 void Council::keep_up(unsigned member, int round) {
   rounds_.resize(members_.keys.size(), 0);
   rounds_[member] = std::max(rounds_[member], round);
@@ -296,6 +299,7 @@ void Council::keep_up(unsigned member, int round) {
   if (sorted[max_faulty] > participant_->round()) participant_->start(sorted[max_faulty]);
 }
 
+// Finishes a decided height and fires expired timers, until there's nothing left to do.
 void Council::go_on() {
   for (;;) {
     if (decided_ != nothing) {
@@ -311,6 +315,7 @@ void Council::go_on() {
   }
 }
 
+// Appends the decided values to the log, and advances to the next height.
 void Council::finish(const std::string& text, std::string certificate) {
   std::vector<Entry> entries = parse_entries(text).value_or(std::vector<Entry>{});
   for (const Entry& entry : entries) {

@@ -4,7 +4,8 @@
 //
 // A decision covers all values that members have submitted so far. Every message is signed by its sender. A member that
 // was offline catches up through certificates: a value with the signatures of a quorum. Decisions and votes must
-// survive a restart, so they're returned as records, to be stored before the messages that depend on them are sent.
+// survive a restart, so they're returned as records. The caller must store the records before it sends the messages
+// that depend on them.
 #pragma once
 
 #include <array>

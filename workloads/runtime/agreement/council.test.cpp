@@ -79,9 +79,9 @@ class SimulatedNetwork {
   void send_from(Node& from) {
     for (std::string& record : from.council->take_records()) from.records.push_back(std::move(record));
     for (Council::Outgoing& message : from.council->take_letters()) {
-      const bool passes =
+      const bool is_reachable =
           (from.recipients >> message.to & 1) != 0 && ((cut_off >> message.to | cut_off >> from.member) & 1) == 0;
-      if (passes && double(random_()) >= loss_ * 4294967296.0)
+      if (is_reachable && double(random_()) >= loss_ * 4294967296.0)
         in_flight_.emplace(now_us + 200 + random_() % 2000, std::move(message));
     }
   }
@@ -93,23 +93,23 @@ class SimulatedNetwork {
 
 // Submits ten values from each honest member, and expects each to appear exactly once in the common log.
 void expect_agreement(SimulatedNetwork& network, const std::vector<std::size_t>& honest, const std::string& label) {
-  std::vector<std::string> wanted;
+  std::vector<std::string> submitted;
   for (int i = 0; i < 10; ++i) {
     for (const std::size_t node : honest) {
-      wanted.push_back(label + " " + std::to_string(node) + ":" + std::to_string(i));
-      network.want(node, wanted.back());
+      submitted.push_back(label + " " + std::to_string(node) + ":" + std::to_string(i));
+      network.want(node, submitted.back());
     }
   }
   const auto has_all = [&] {
     return std::all_of(honest.begin(), honest.end(), [&](std::size_t node) {
       const std::vector<std::string> log = network.log_of(node);
-      return std::all_of(wanted.begin(), wanted.end(),
+      return std::all_of(submitted.begin(), submitted.end(),
                          [&](const std::string& value) { return std::count(log.begin(), log.end(), value) > 0; });
     });
   };
   ASSERT_TRUE(network.run(has_all)) << label;
   const std::vector<std::string> first = network.log_of(honest[0]);
-  for (const std::string& value : wanted) EXPECT_EQ(std::count(first.begin(), first.end(), value), 1) << label;
+  for (const std::string& value : submitted) EXPECT_EQ(std::count(first.begin(), first.end(), value), 1) << label;
   for (const std::size_t node : honest) {
     const std::vector<std::string> log = network.log_of(node);
     const std::size_t common = std::min(log.size(), first.size());

@@ -25,22 +25,22 @@ std::uint64_t now_us() { return now_ns() / 1000; }
 struct Group::Member {
   Member(const Membership& membership, const std::string& path) : council(membership) {
     if (path.empty()) return;
-    council.find_older_by([this](std::uint64_t number) { return file->read(decisions[number]); });
+    council.find_older_by([this](std::uint64_t number) { return file->read(decision_offsets[number]); });
     file = std::make_unique<RecordFile>(path, [this](std::string_view record, std::uint64_t offset) {
       council.restore(record);
-      if (council.decisions() > decisions.size()) decisions.push_back(offset);
+      if (council.decisions() > decision_offsets.size()) decision_offsets.push_back(offset);
     });
   }
   void store_record(const std::string& record) {
     if (!file) return;
     const std::uint64_t offset = file->append(record);
-    if (record[0] == Council::record_of_decision) decisions.push_back(offset);
+    if (record[0] == Council::record_of_decision) decision_offsets.push_back(offset);
   }
   Council council;
   std::unique_ptr<RecordFile> file;
-  std::vector<std::uint64_t> decisions;  // file offsets of the decision records
-  std::vector<Address> members;          // valid once has_met is set
-  std::atomic<bool> has_met{false};
+  std::vector<std::uint64_t> decision_offsets;  // file offsets of the decision records
+  std::vector<Address> members;                 // valid once has_addresses is set
+  std::atomic<bool> has_addresses{false};
   Address agent = nobody;
   System* system = nullptr;
 };
@@ -57,7 +57,7 @@ Address Group::address() const { return member_->agent; }
 
 void Group::meet(std::vector<Address> members) const {
   member_->members = std::move(members);
-  member_->has_met = true;
+  member_->has_addresses = true;
   member_->system->send(member_->agent, {start_tag});
 }
 
@@ -87,7 +87,7 @@ Agent Group::take_part(Context& self, std::shared_ptr<Member> member) {
     // Votes and decisions are stored before any message that depends on them is sent.
     for (const std::string& record : council.take_records()) member->store_record(record);
     for (Council::Outgoing& message : council.take_letters()) {
-      if (member->has_met && message.to < member->members.size())
+      if (member->has_addresses && message.to < member->members.size())
         self.send(member->members[message.to], protocol_tag + message.letter);
     }
     for (; delivered < council.size(); ++delivered) {
@@ -104,14 +104,14 @@ Agent Group::take_part(Context& self, std::shared_ptr<Member> member) {
         self.reply(reader->second, entry.value);
     }
 
-    const std::uint64_t due_us = council.due_us(), before_us = now_us();
-    Duration wait = forever;
-    if (due_us != ~std::uint64_t(0)) wait = std::chrono::microseconds{due_us > before_us ? due_us - before_us : 0};
-    Message message = co_await self.receive(wait);
+    const std::uint64_t due_us = council.due_us(), current_us = now_us();
+    Duration timeout = forever;
+    if (due_us != ~std::uint64_t(0)) timeout = std::chrono::microseconds{due_us > current_us ? due_us - current_us : 0};
+    Message message = co_await self.receive(timeout);
     if (message.missing() == Missing::dismissed) co_return;
     const std::string_view body = message ? std::string_view(message.body()) : std::string_view();
     const bool is_local = message && swarm::Coordinator::place_of(message.from()) < self.core().places();
-    if (!has_started && member->has_met) {
+    if (!has_started && member->has_addresses) {
       has_started = true;
       council.greet();
     }

@@ -55,6 +55,7 @@ Round& Participant::at(int round) {
   return rounds_[std::size_t(round)];
 }
 
+// Sends a proposal or vote for the current round to all participants.
 void Participant::say(Kind kind, std::uint32_t value, int valid_round) {
   const Message message{.from = std::uint16_t(id_),
                         .to = std::uint16_t(id_),
@@ -67,6 +68,7 @@ void Participant::say(Kind kind, std::uint32_t value, int valid_round) {
   table_.wake(message, 0);  // also delivers the message to this participant
 }
 
+// Schedules a timeout for the current round.
 void Participant::wait(Kind kind) {
   table_.wake({.from = std::uint16_t(id_), .to = std::uint16_t(id_), .kind = kind, .round = round_},
               table_.timeout_us() * std::uint64_t(round_ + 1));
@@ -89,19 +91,21 @@ void Participant::decide(std::uint32_t value, int round) {
 
 // Applies every rule that a new message for `round` may have enabled.
 void Participant::consider(int round) {
-  const unsigned quorum = quorum_, min_with_one_honest = table_.participants() - quorum + 1;
-  Round& past = at(round);
+  const unsigned quorum = quorum_, min_including_one_honest = table_.participants() - quorum + 1;
+  Round& message_round = at(round);
   // Lines 49 to 54.
-  if (past.value != nothing && past.precommits.count(past.value) >= quorum) return decide(past.value, round);
+  if (message_round.value != nothing && message_round.precommits.count(message_round.value) >= quorum)
+    return decide(message_round.value, round);
   // Lines 55 and 56.
-  if (round > round_ && past.heard.count() >= min_with_one_honest) return start(round);
+  if (round > round_ && message_round.heard.count() >= min_including_one_honest) return start(round);
   Round& current = at(round_);
   if (step_ == Step::propose && current.value != nothing) {
     // Lines 22 to 27, and 28 to 33 for a value that an earlier round had found valid.
-    const bool fresh = current.valid_round < 0;
-    if (fresh || (current.valid_round < round_ && at(current.valid_round).prevotes.count(current.value) >= quorum)) {
+    const bool is_new_value = current.valid_round < 0;
+    if (is_new_value ||
+        (current.valid_round < round_ && at(current.valid_round).prevotes.count(current.value) >= quorum)) {
       const bool is_allowed =
-          locked_value_ == current.value || (fresh ? locked_round_ < 0 : locked_round_ <= current.valid_round);
+          locked_value_ == current.value || (is_new_value ? locked_round_ < 0 : locked_round_ <= current.valid_round);
       vote(prevote, is_allowed && table_.is_a_proposal(current.value) ? current.value : nothing);
     }
   }

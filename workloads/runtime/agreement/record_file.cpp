@@ -20,7 +20,9 @@ struct RecordHeader {
   std::uint64_t size, checksum;
 };
 
-[[noreturn]] void fail(const std::string& path) { throw std::system_error(errno, std::generic_category(), path); }
+[[noreturn]] void throw_errno(const std::string& path) {
+  throw std::system_error(errno, std::generic_category(), path);
+}
 
 // Returns the absolute path, quoted for a shell, because the user may run the command in another folder.
 std::string shell_quoted_path(const std::string& path) {
@@ -30,13 +32,13 @@ std::string shell_quoted_path(const std::string& path) {
 }
 
 // Loops, because pread() may stop early on a large read or a signal. Returns false if the file is too short.
-bool read_all(int file, const std::string& path, void* to, std::size_t size, std::uint64_t offset) {
-  for (auto* at = static_cast<char*>(to); size > 0;) {
-    const ssize_t bytes_read = pread(file, at, size, off_t(offset));
+bool read_all(int fd, const std::string& path, void* buffer, std::size_t size, std::uint64_t offset) {
+  for (auto* cursor = static_cast<char*>(buffer); size > 0;) {
+    const ssize_t bytes_read = pread(fd, cursor, size, off_t(offset));
     if (bytes_read < 0 && errno == EINTR) continue;
-    if (bytes_read < 0) fail(path);
+    if (bytes_read < 0) throw_errno(path);
     if (bytes_read == 0) return false;
-    at += bytes_read, offset += std::uint64_t(bytes_read), size -= std::size_t(bytes_read);
+    cursor += bytes_read, offset += std::uint64_t(bytes_read), size -= std::size_t(bytes_read);
   }
   return true;
 }
@@ -49,8 +51,8 @@ RecordFile::RecordFile(const std::string& path, const std::function<void(std::st
 RecordFile::RecordFile(const std::string& path,
                        const std::function<void(std::string_view, std::uint64_t offset)>& restore)
     : path_(path), file_(open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600)) {
-  if (file_.number < 0) fail(path_);
-  if (flock(file_.number, LOCK_EX | LOCK_NB) != 0) fail(path_ + " is used by another process");
+  if (file_.number < 0) throw_errno(path_);
+  if (flock(file_.number, LOCK_EX | LOCK_NB) != 0) throw_errno(path_ + " is used by another process");
   const std::uint64_t end = std::uint64_t(lseek(file_.number, 0, SEEK_END));
   std::uint64_t offset = 0;
   for (std::string record; try_read(offset, end, record); offset += sizeof(RecordHeader) + record.size())
@@ -62,17 +64,17 @@ RecordFile::RecordFile(const std::string& path,
                              "are intact. Restore the file from a copy, or remove everything from there on: " +
                              "truncate -s " + at + " " + shell_quoted_path(path_));
   }
-  if (ftruncate(file_.number, off_t(offset)) != 0) fail(path_);
+  if (ftruncate(file_.number, off_t(offset)) != 0) throw_errno(path_);
 }
 
 // Returns false if there's no intact record at `offset`. `end` is the size of the file.
 bool RecordFile::try_read(std::uint64_t offset, std::uint64_t end, std::string& record) const {
-  RecordHeader head{};
-  if (end < offset + sizeof head || !read_all(file_.number, path_, &head, sizeof head, offset)) return false;
-  if (head.size > end - offset - sizeof head) return false;
-  record.resize(head.size);
-  return read_all(file_.number, path_, record.data(), record.size(), offset + sizeof head) &&
-         XXH3_64bits(record.data(), record.size()) == head.checksum;
+  RecordHeader header{};
+  if (end < offset + sizeof header || !read_all(file_.number, path_, &header, sizeof header, offset)) return false;
+  if (header.size > end - offset - sizeof header) return false;
+  record.resize(header.size);
+  return read_all(file_.number, path_, record.data(), record.size(), offset + sizeof header) &&
+         XXH3_64bits(record.data(), record.size()) == header.checksum;
 }
 
 // Returns whether an intact record follows the damage, in which case the damage isn't just an interrupted last write.
@@ -84,9 +86,9 @@ bool RecordFile::has_record_behind(std::uint64_t offset, std::uint64_t end) cons
     chunk.resize(std::min(chunk_bytes + sizeof(RecordHeader) - 1, end - begin));
     if (!read_all(file_.number, path_, chunk.data(), chunk.size(), begin)) return false;
     for (std::size_t i = 0; i + sizeof(RecordHeader) <= chunk.size(); ++i) {
-      RecordHeader head;
-      std::memcpy(&head, &chunk[i], sizeof head);
-      const bool plausible = head.checksum != 0 && head.size <= end - begin - i - sizeof head;  // gaps are zeros
+      RecordHeader header;
+      std::memcpy(&header, &chunk[i], sizeof header);
+      const bool plausible = header.checksum != 0 && header.size <= end - begin - i - sizeof header;  // gaps are zeros
       if (plausible && try_read(begin + i, end, record)) return true;
     }
   }
@@ -96,7 +98,7 @@ bool RecordFile::has_record_behind(std::uint64_t offset, std::uint64_t end) cons
 std::string RecordFile::read(std::uint64_t offset) const {
   std::string record;
   errno = EIO;
-  if (!try_read(offset, std::uint64_t(lseek(file_.number, 0, SEEK_END)), record)) fail(path_ + " was changed");
+  if (!try_read(offset, std::uint64_t(lseek(file_.number, 0, SEEK_END)), record)) throw_errno(path_ + " was changed");
   return record;
 }
 
@@ -105,14 +107,14 @@ RecordFile::File::~File() {
 }
 
 std::uint64_t RecordFile::append(std::string_view record) {
-  const RecordHeader head{record.size(), XXH3_64bits(record.data(), record.size())};
-  std::string bytes(reinterpret_cast<const char*>(&head), sizeof head);
+  const RecordHeader header{record.size(), XXH3_64bits(record.data(), record.size())};
+  std::string bytes(reinterpret_cast<const char*>(&header), sizeof header);
   bytes += record;
-  const off_t before = lseek(file_.number, 0, SEEK_END);
+  const off_t old_size = lseek(file_.number, 0, SEEK_END);
   const ssize_t written = write(file_.number, bytes.data(), bytes.size());
-  if (written == ssize_t(bytes.size())) return std::uint64_t(before);
+  if (written == ssize_t(bytes.size())) return std::uint64_t(old_size);
   const int error = written < 0 ? errno : ENOSPC;
-  (void)!ftruncate(file_.number, before);  // a partial record would hide all later ones
+  (void)!ftruncate(file_.number, old_size);  // a partial record would hide all later ones
   throw std::system_error(error, std::generic_category(), path_);
 }
 

@@ -12,11 +12,11 @@ pytestmark = pytest.mark.skipif(not STUDY.exists() or not shutil.which("nats-ser
                                 reason="libnats-dev or nats-server is missing")
 
 
-@pytest.mark.parametrize(("how", "times"), [("kill", 3), ("freeze", 1), ("two-faced", 3)])
-def test_processes_agree(how, times):
-    result = subprocess.run([STUDY, how, str(times)], capture_output=True, text=True, timeout=120)
+@pytest.mark.parametrize(("fault", "times"), [("kill", 3), ("freeze", 1), ("two-faced", 3)])
+def test_processes_agree(fault, times):
+    result = subprocess.run([STUDY, fault, str(times)], capture_output=True, text=True, timeout=120)
     assert result.returncode == 0, result.stderr
-    assert int(re.match(rf"{how} {times} times: (\d+) values acknowledged, all there", result.stdout)[1]) >= 10
+    assert int(re.match(rf"{fault} {times} times: (\d+) values acknowledged, all there", result.stdout)[1]) >= 10
 
 
 def test_unknown_mode_prints_usage():

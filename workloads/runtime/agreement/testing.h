@@ -1,4 +1,5 @@
-// Creates group memberships for tests and studies. All processes are ours, so the keys needn't be secret.
+// Creates group memberships for tests and studies. The keys are predictable, which is harmless because the test
+// controls every process.
 #pragma once
 
 #include <cstdint>

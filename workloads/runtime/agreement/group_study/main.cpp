@@ -36,19 +36,19 @@ using workloads::now_ns;
 
 constexpr unsigned processes = 4;
 
-std::string name_of(const char* what, unsigned member) { return what + std::to_string(member); }
+std::string numbered_name(const char* what, unsigned member) { return what + std::to_string(member); }
 
-void report_failure(const AgentExit& ended) {
-  if (ended.how != ExitReason::finished)
-    std::fprintf(stderr, "group_study: an agent has failed: %s\n", ended.why.c_str());
+void report_failure(const AgentExit& agent_exit) {
+  if (agent_exit.how != ExitReason::finished)
+    std::fprintf(stderr, "group_study: an agent has failed: %s\n", agent_exit.why.c_str());
 }
 
-Agent propose(Context& self, Remote remote, Group group, unsigned own) {
+Agent propose(Context& self, Remote remote, Group group, unsigned own_index) {
   const Address clerk = remote.address_of("clerk");
   for (int i = 0;; ++i) {
-    const std::string value = std::to_string(own) + "/" + std::to_string(getpid()) + "/" + std::to_string(i);
+    const std::string value = std::to_string(own_index) + "/" + std::to_string(getpid()) + "/" + std::to_string(i);
     const std::uint64_t index = co_await group.propose(self, value);
-    self.send(clerk, std::to_string(own) + " " + std::to_string(index) + " " + value);
+    self.send(clerk, std::to_string(own_index) + " " + std::to_string(index) + " " + value);
   }
 }
 
@@ -59,36 +59,36 @@ Agent serve_reads(Context& self, Group group) {
   }
 }
 
-// Forwards every message to both halves of a two-faced member.
+// A two-faced member runs as two groups that share a key. This agent forwards every message to both of them.
 Agent forward(Context& self, std::vector<Address> to) {
   for (;;) {
     const Message message = co_await self.receive();
-    for (const Address one : to) self.send(one, message.body());
+    for (const Address recipient : to) self.send(recipient, message.body());
   }
 }
 
-int run_worker(const std::string& server, unsigned own, const std::string& file) {
+int run_worker(const std::string& server, unsigned own_index, const std::string& file) {
   System system({.on_end = report_failure});
   const Remote remote(system, {.server = server});
   std::vector<Address> members;
-  for (unsigned i = 0; i < processes; ++i) members.push_back(remote.address_of(name_of("member-", i)));
+  for (unsigned i = 0; i < processes; ++i) members.push_back(remote.address_of(numbered_name("member-", i)));
   if (file == "two-faced") {
     std::vector<Address> halves;
     for (unsigned half = 0; half < 2; ++half) {
-      const Group group(system, members_of(processes)[own]);
+      const Group group(system, members_of(processes)[own_index]);
       std::vector<Address> recipients = members;
       for (unsigned i = half; i < processes; i += 2) recipients[i] = nobody;
       group.meet(recipients);
       halves.push_back(group.address());
-      system.spawn(propose, remote, group, own);
+      system.spawn(propose, remote, group, own_index);
     }
-    remote.share(name_of("member-", own), system.spawn(forward, halves));
+    remote.share(numbered_name("member-", own_index), system.spawn(forward, halves));
   } else {
-    const Group group(system, members_of(processes)[own], file);
-    remote.share(name_of("member-", own), group.address());
-    remote.share(name_of("log-", own), system.spawn(serve_reads, group));
+    const Group group(system, members_of(processes)[own_index], file);
+    remote.share(numbered_name("member-", own_index), group.address());
+    remote.share(numbered_name("log-", own_index), system.spawn(serve_reads, group));
     group.meet(members);
-    system.spawn(propose, remote, group, own);
+    system.spawn(propose, remote, group, own_index);
   }
   system.run();
   return 1;
@@ -101,7 +101,7 @@ struct Acknowledgements {
   std::string error;
 };
 
-Agent collect_acknowledgements(Context& self, Acknowledgements* acks, unsigned liar) {
+Agent collect_acknowledgements(Context& self, Acknowledgements* acks, unsigned two_faced_member) {
   for (;;) {
     const Message message = co_await self.receive();
     std::istringstream report(message.body());
@@ -109,7 +109,7 @@ Agent collect_acknowledgements(Context& self, Acknowledgements* acks, unsigned l
     std::uint64_t index = 0;
     std::string value;
     report >> member >> index >> value;
-    if (member == liar) continue;
+    if (member == two_faced_member) continue;
     const std::lock_guard lock(acks->mutex);
     ++acks->counts.at(member);
     const auto [known, is_new] = acks->values.emplace(index, value);
@@ -118,22 +118,24 @@ Agent collect_acknowledgements(Context& self, Acknowledgements* acks, unsigned l
 }
 
 int study(const std::string& fault, int times) {
-  const bool kills = fault == "kill";
-  const unsigned liar = fault == "two-faced" ? 3 : processes;
+  const bool is_kill = fault == "kill";
+  const unsigned two_faced_member = fault == "two-faced" ? 3 : processes;
   const workloads::TemporaryFolder folder;
   const LocalServer server;
   Acknowledgements acks;
   System system({.on_end = report_failure});
   const Remote remote(system, {.server = server.url()});
-  remote.share("clerk", system.spawn(collect_acknowledgements, &acks, liar));
-  const auto start = [&](unsigned own) {
-    const std::string file = own == liar ? "two-faced" : folder.path + "/" + std::to_string(own);
-    return start_child("/proc/self/exe", {"--work", server.url(), std::to_string(own), file});
+  remote.share("clerk", system.spawn(collect_acknowledgements, &acks, two_faced_member));
+  const auto start = [&](unsigned own_index) {
+    const std::string file =
+        own_index == two_faced_member ? "two-faced" : folder.path + "/" + std::to_string(own_index);
+    return start_child("/proc/self/exe", {"--work", server.url(), std::to_string(own_index), file});
   };
   std::array<pid_t, processes> workers{};
   for (unsigned i = 0; i < processes; ++i) workers[i] = start(i);
-  // Waits until every honest member except `without` has made enough progress for each member to have been proposer.
-  const auto makes_progress = [&](unsigned without) {
+  // Waits until every honest member except `excluded` has had enough new values acknowledged that each member must have
+  // had a turn as the proposer.
+  const auto makes_progress = [&](unsigned excluded) {
     std::array<std::uint64_t, processes> before{};
     {
       const std::lock_guard lock(acks.mutex);
@@ -141,32 +143,33 @@ int study(const std::string& fault, int times) {
     }
     return wait_until(acks, [&] {
       for (unsigned i = 0; i < processes; ++i) {
-        if (i != without && i != liar && acks.counts[i] <= before[i] + processes) return false;
+        if (i != excluded && i != two_faced_member && acks.counts[i] <= before[i] + processes) return false;
       }
       return true;
     });
   };
-  if (!makes_progress(liar)) return std::fprintf(stderr, "group_study: the processes do not agree on anything\n"), 1;
+  if (!makes_progress(two_faced_member))
+    return std::fprintf(stderr, "group_study: the processes do not agree on anything\n"), 1;
 
   std::mt19937 random(7);
   std::vector<std::uint64_t> pauses_ns;
   for (int i = 0; i < times; ++i) {
-    if (liar < processes) {
-      const std::size_t wanted = std::size_t(i + 1) * 10;
-      if (!wait_until(acks, [&] { return acks.values.size() >= wanted; })) break;
+    if (two_faced_member < processes) {
+      const std::size_t target_count = std::size_t(i + 1) * 10;
+      if (!wait_until(acks, [&] { return acks.values.size() >= target_count; })) break;
       continue;
     }
     std::this_thread::sleep_for(std::chrono::milliseconds{50 + random() % 100});
     const unsigned victim = random() % processes;
     const std::uint64_t start_ns = now_ns();
-    if (kills) {
+    if (is_kill) {
       kill_child(workers[victim]);
     } else {
       kill(workers[victim], SIGSTOP);
     }
     if (!makes_progress(victim)) return std::fprintf(stderr, "group_study: nothing is decided any more\n"), 1;
     pauses_ns.push_back(now_ns() - start_ns);
-    if (kills) {
+    if (is_kill) {
       workers[victim] = start(victim);
     } else {
       std::this_thread::sleep_for(1s);
