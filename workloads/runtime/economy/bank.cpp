@@ -14,7 +14,7 @@ using agreement::Reader, agreement::Writer, crypto::message_of;
 // The first byte of a journal record gives its type.
 constexpr std::uint8_t open_account_tag = 'a', batch_tag = 't';
 
-std::string statement(const std::string& bank, const Transfer& transfer, std::uint64_t number) {
+std::string signed_order_text(const std::string& bank, const Transfer& transfer, std::uint64_t number) {
   return Writer()
       .text("transfer")
       .text(bank)
@@ -36,7 +36,7 @@ Verdict verdict_of(Refusal refusal) {
 
 Order sign_order(const std::string& bank, const Transfer& transfer, std::uint64_t number,
                  const crypto::SecretKey& owner) {
-  return {transfer, number, crypto::sign(message_of(statement(bank, transfer, number)), owner)};
+  return {transfer, number, crypto::sign(message_of(signed_order_text(bank, transfer, number)), owner)};
 }
 
 const char* name_of(Verdict verdict) {
@@ -61,20 +61,21 @@ std::optional<AccountId> Bank::open(const crypto::PublicKey& owner, Amount balan
 }
 
 std::vector<bool> Bank::are_signed(std::span<const Order> orders) {
-  std::vector<std::string> statements;
+  std::vector<std::string> signed_texts;
   std::vector<crypto::Signed> signed_messages;
   std::vector<std::size_t> order_indexes;
   std::vector<bool> result(orders.size(), false);
-  statements.reserve(orders.size());
+  signed_texts.reserve(orders.size());
   for (std::size_t i = 0; i < orders.size(); ++i) {
     const Order& order = orders[i];
     if (order.transfer.from >= owners_.size()) continue;
-    statements.push_back(statement(name_, order.transfer, order.number));
-    signed_messages.push_back({message_of(statements.back()), order.signature, owners_[order.transfer.from].key});
+    signed_texts.push_back(signed_order_text(name_, order.transfer, order.number));
+    signed_messages.push_back({message_of(signed_texts.back()), order.signature, owners_[order.transfer.from].key});
     order_indexes.push_back(i);
     result[i] = true;
   }
-  for (const std::size_t wrong : verifier_.invalid(signed_messages)) result[order_indexes[wrong]] = false;
+  for (const std::size_t invalid_index : verifier_.invalid(signed_messages))
+    result[order_indexes[invalid_index]] = false;
   return result;
 }
 

@@ -42,18 +42,12 @@ TEST_F(Banks, ApplyEachSignedOrderOnce) {
   {
     Bank bank("test", journal_);
     for (AccountId account = 0; account < 3; ++account) EXPECT_EQ(bank.open(keys_of(account).open, 100), account);
-    Order changed = order_of(0, 1, 10, 2), foreign = order_of(0, 1, 10, 2);
-    changed.transfer.amount = 11;
-    foreign.signature = sign_order("other", foreign.transfer, 2, keys_of(0).secret).signature;
-    const std::vector<Order> orders = {order_of(0, 1, 10, 1),
-                                       order_of(0, 1, 10, 1),
-                                       changed,
-                                       foreign,
-                                       order_of(7, 1, 10, 1),
-                                       order_of(1, 1, 10, 1),
-                                       order_of(1, 9, 10, 2),
-                                       order_of(2, 0, 101, 5),
-                                       order_of(2, 0, 1, 4)};
+    Order tampered = order_of(0, 1, 10, 2), for_other_bank = order_of(0, 1, 10, 2);
+    tampered.transfer.amount = 11;
+    for_other_bank.signature = sign_order("other", for_other_bank.transfer, 2, keys_of(0).secret).signature;
+    const std::vector<Order> orders = {order_of(0, 1, 10, 1), order_of(0, 1, 10, 1),  tampered,
+                                       for_other_bank,        order_of(7, 1, 10, 1),  order_of(1, 1, 10, 1),
+                                       order_of(1, 9, 10, 2), order_of(2, 0, 101, 5), order_of(2, 0, 1, 4)};
     EXPECT_THAT(bank.apply(orders),
                 testing::ElementsAre(Verdict::done, Verdict::repeated, Verdict::forged, Verdict::forged,
                                      Verdict::unknown_account, Verdict::self_transfer, Verdict::unknown_account,
@@ -63,10 +57,10 @@ TEST_F(Banks, ApplyEachSignedOrderOnce) {
     EXPECT_STREQ(name_of(Verdict::overdraft), "overdraft");
     EXPECT_THROW(Bank("test", journal_), std::system_error) << "it is in use";
   }
-  Bank again("test", journal_);
-  EXPECT_THAT(balances_of(again), testing::ElementsAre(90, 110, 100));
-  EXPECT_THAT(again.apply({{order_of(0, 1, 10, 1)}}), testing::ElementsAre(Verdict::repeated));
-  EXPECT_EQ(again.last_number(2), 5u);
+  Bank reopened("test", journal_);
+  EXPECT_THAT(balances_of(reopened), testing::ElementsAre(90, 110, 100));
+  EXPECT_THAT(reopened.apply({{order_of(0, 1, 10, 1)}}), testing::ElementsAre(Verdict::repeated));
+  EXPECT_EQ(reopened.last_number(2), 5u);
 }
 
 TEST_F(Banks, RejectAForeignJournal) {
@@ -83,8 +77,8 @@ TEST_F(Banks, RejectAForeignJournal) {
 
 // An order is verified in a batch when it's applied, but alone when the journal is replayed. Both must agree.
 TEST_F(Banks, ReopenAfterUnusualButValidSignatures) {
-  const crypto::ShiftedSigner odd({7}, false, true);
-  const auto odd_order = [&](std::uint64_t number) {
+  const crypto::ShiftedSigner shifted_signer({7}, false, true);
+  const auto shifted_order = [&](std::uint64_t number) {
     Order order{{0, 1, 10}, number, {}};
     const std::string text = agreement::Writer()
                                  .text("transfer")
@@ -94,17 +88,17 @@ TEST_F(Banks, ReopenAfterUnusualButValidSignatures) {
                                  .number(order.transfer.amount)
                                  .number(number)
                                  .take();
-    order.signature = odd.sign({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
+    order.signature = shifted_signer.sign({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
     return order;
   };
   {
     Bank bank("test", journal_);
-    bank.open(odd.open(), 100);
+    bank.open(shifted_signer.open(), 100);
     bank.open(keys_of(1).open, 100);
     EXPECT_THAT(bank.apply({{order_of(1, 0, 1, 1)}}), testing::ElementsAre(Verdict::done));
-    const std::vector<Order> with_repeated_order = {odd_order(1), order_of(1, 0, 1, 1)};
+    const std::vector<Order> with_repeated_order = {shifted_order(1), order_of(1, 0, 1, 1)};
     EXPECT_THAT(bank.apply(with_repeated_order), testing::ElementsAre(Verdict::done, Verdict::repeated));
-    EXPECT_THAT(bank.apply({{odd_order(2)}}), testing::ElementsAre(Verdict::done));
+    EXPECT_THAT(bank.apply({{shifted_order(2)}}), testing::ElementsAre(Verdict::done));
   }
   EXPECT_THAT(balances_of(Bank("test", journal_)), testing::ElementsAre(81, 119));
 }
