@@ -10,7 +10,7 @@ AnswerCache::Wish::Wish(AnswerCache& answers, std::string question, Address agen
   answers_.wishes_[question_].push_back(this);
 }
 
-// Wakes the next waiter, which may now be the first.
+// Removes this request from the queue, and wakes the agent at the front, which may now have to fetch the answer itself.
 AnswerCache::Wish::~Wish() {
   const std::lock_guard lock(answers_.mutex_);
   const auto found = answers_.wishes_.find(question_);

@@ -48,7 +48,8 @@ class AnswerCache {
 
  public:
   AnswerFile file;
-  // The counters for CacheStats: all questions, hits in the file, shared requests, and saved tokens.
+  // The counters for CacheStats. `asked` counts all questions, `kept` the hits in the file, and `joined` the questions
+  // that shared another agent's request.
   std::atomic<std::uint64_t> asked{0}, kept{0}, joined{0}, saved_tokens{0};
 };
 

@@ -1,5 +1,5 @@
-// Tests that every way to cancel ends every wait for a model, an MCP server or a tool. These waits would never end
-// otherwise.
+// Tests that each kind of cancellation interrupts a wait for a model, an MCP server or a tool. Without the
+// cancellation, these waits would never end.
 #include <gmock/gmock.h>
 
 #include <atomic>
@@ -118,13 +118,13 @@ TEST_P(CancelledWaits, EndAToolBeforeItsSideEffect) {
     ++orders;
   };
   const HttpRequest request{.url = shop.url(), .body = "{}"};
-  const auto insist = [&](Context& self) -> Task<> {  // This tool ignores the cancellation of its wait.
+  const auto ignore_cancellation = [&](Context& self) -> Task<> {  // This tool ignores the cancellation of its wait.
     ++waiting;
     co_await self.receive();
     co_await fetch(self, request, 1h);
   };
   const ConversationOptions options{
-      .tools = {tool("order", "", order, {.within = 1h}), tool("insist", "", insist, {.within = 1h})}};
+      .tools = {tool("order", "", order, {.within = 1h}), tool("insist", "", ignore_cancellation, {.within = 1h})}};
   const auto converse = [&](Context& self, const LanguageModel& model) -> Task<> {
     Conversation conversation(self, model, options);
     co_await conversation.ask("?");
@@ -141,13 +141,13 @@ TEST(ToolTimeLimits, CancelAToolBeforeItsSideEffect) {
     co_await self.sleep(1h);
     ++orders;
   };
-  const ConversationOptions for_the_tool{.tools = {tool("order", "", order, {.within = 10ms})}, .limits = {.steps = 1}};
-  const ConversationOptions for_the_question{.tools = {tool("order", "", order, {.within = 1h})},
-                                             .limits = {.time = 100ms}};
+  const ConversationOptions tool_limit{.tools = {tool("order", "", order, {.within = 10ms})}, .limits = {.steps = 1}};
+  const ConversationOptions question_limit{.tools = {tool("order", "", order, {.within = 1h})},
+                                           .limits = {.time = 100ms}};
   System system({.agents = 16});
   const LanguageModel model(system, {.url = server.url()});
   system.spawn([&](Context& self) -> Agent {
-    for (const ConversationOptions* options : {&for_the_tool, &for_the_question}) {
+    for (const ConversationOptions* options : {&tool_limit, &question_limit}) {
       Conversation conversation(self, model, *options);
       try {
         co_await conversation.ask("?");

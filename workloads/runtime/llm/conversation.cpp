@@ -19,9 +19,9 @@ namespace {
 using nlohmann::json;
 
 constexpr std::uint64_t bytes_per_token = 4;  // A rough figure for English text.
-constexpr const char* outcome_unknown =
+constexpr const char* interrupted_call_result =
     "This call was interrupted, so nobody knows whether it was carried out. It was not repeated.";
-constexpr const char* abandoned_call = "Nobody waited for the result of this call.";
+constexpr const char* abandoned_call_result = "Nobody waited for the result of this call.";
 
 std::string truncate_result(std::string text, std::size_t max_bytes) {
   if (max_bytes == 0 || text.size() <= max_bytes) return text;
@@ -30,12 +30,12 @@ std::string truncate_result(std::string text, std::size_t max_bytes) {
   return text + "\n[These are the first " + std::to_string(text.size()) + " of " + total + " bytes. Ask for less.]";
 }
 
-// One row of the saved record. Results and started calls refer to the preceding answer.
+// One row of the saved record. A `begun` or `result` step refers to the tool calls of the preceding answer.
 struct Step {
   enum Kind { question, answer, begun, result, shortened } kind = question;
   ChatMessage message;
-  std::uint64_t tokens = 0;          // The cost of an answer.
-  std::vector<std::size_t> calls;    // The calls that started, or the one that this result belongs to.
+  std::uint64_t tokens = 0;          // The tokens that an answer used.
+  std::vector<std::size_t> calls;    // Indexes of the started calls, or of the call that this result is for.
   std::string key;                   // Set in the first question, and unique to this conversation.
   std::vector<ChatMessage> history;  // The messages that the model gets instead of all earlier ones.
 };
@@ -128,23 +128,24 @@ Step parse_step(const std::string& text) {
 }  // namespace
 
 struct Conversation::Parts {
-  Parts(Context& agent, LanguageModel language_model, ConversationOptions options)
-      : self(agent), model(std::move(language_model)), plan(std::move(options)) {
-    record = plan.record.empty() ? self.life().record : plan.record;
-    for (Tool& tool : plan.tools) {
+  Parts(Context& agent, LanguageModel language_model, ConversationOptions conversation_options)
+      : self(agent), model(std::move(language_model)), options(std::move(conversation_options)) {
+    record = options.record.empty() ? self.life().record : options.record;
+    for (Tool& tool : options.tools) {
       const std::string& name = tool.definition.name;
       const auto is_invalid = [](unsigned char c) { return std::isalnum(c) == 0 && c != '_' && c != '-'; };
       if (name.empty() || std::any_of(name.begin(), name.end(), is_invalid))
         throw std::invalid_argument("a tool's name has letters, digits, _ and -, and not '" + name + "'");
-      if (find(name)) throw std::invalid_argument("two tools are called " + name + "; change one's definition.name");
+      if (find_tool(name))
+        throw std::invalid_argument("two tools are called " + name + "; change one's definition.name");
       prompt.tools.push_back(tool.definition);
       tools.push_back(std::make_shared<const Tool>(std::move(tool)));
     }
-    prompt.tokens = plan.answer_tokens;
-    prompt.settings = plan.settings;
+    prompt.tokens = options.answer_tokens;
+    prompt.settings = options.settings;
   }
 
-  std::shared_ptr<const Tool> find(const std::string& name) const {
+  std::shared_ptr<const Tool> find_tool(const std::string& name) const {
     for (const auto& tool : tools) {
       if (tool->definition.name == name) return tool;
     }
@@ -155,7 +156,7 @@ struct Conversation::Parts {
   void apply(Step step);
   void add(ChatMessage entry, std::uint64_t tokens) {
     messages.push_back(std::move(entry));
-    costs.push_back(tokens);
+    message_tokens.push_back(tokens);
   }
   bool has_open_calls() const { return !calls.empty(); }
   bool is_answered() const { return !messages.empty() && messages.back().role == "assistant" && !has_open_calls(); }
@@ -164,17 +165,17 @@ struct Conversation::Parts {
     while (position < messages.size() && messages[position].role != "user") ++position;
     return position;
   }
-  void check(const Limits& limits) const;
+  void check_limits(const Limits& limits) const;
 
   void clear() {
     messages.clear();
-    costs.clear();
+    message_tokens.clear();
     calls.clear();
     shortened.clear();
-    replaced = 0;
-    rows = 0;
+    replaced_count = 0;
+    saved_step_count = 0;
   }
-  Task<> read();
+  Task<> load();
   Task<> save(std::vector<Step> steps);
   Task<Records::Saved> wait_for(std::uint64_t ticket);
   Task<> run_calls(Deadline deadline);
@@ -183,19 +184,19 @@ struct Conversation::Parts {
 
   Context& self;
   LanguageModel model;
-  ConversationOptions plan;
+  ConversationOptions options;
   std::string record, key;
   std::vector<std::shared_ptr<const Tool>> tools;
   Prompt prompt;
   std::vector<ChatMessage> messages;
-  std::vector<std::uint64_t> costs;  // The tokens of each message.
-  std::size_t next = 0;              // The index in `messages` of the next question.
-  std::uint64_t rows = 0;            // The number of steps in the record.
+  std::vector<std::uint64_t> message_tokens;  // The tokens of each message.
+  std::size_t next_question = 0;              // The index in `messages` of the next question.
+  std::uint64_t saved_step_count = 0;         // The number of steps in the record.
   bool is_loaded = false;
   RecordLock lock;
-  // The model gets `shortened` instead of the first `replaced` messages.
+  // The model gets `shortened` instead of the first `replaced_count` messages.
   std::vector<ChatMessage> shortened;
-  std::size_t replaced = 0;
+  std::size_t replaced_count = 0;
 
   // The state of the last answer's tool calls, until all of them have a result.
   struct Call {
@@ -207,14 +208,14 @@ struct Conversation::Parts {
 };
 
 void Conversation::Parts::apply(Step step) {
-  ++rows;
+  ++saved_step_count;
   switch (step.kind) {
     case Step::question:
     case Step::answer: {
       // Models require a result for every call.
       const std::vector<ToolCall> requested = has_open_calls() ? messages.back().calls : std::vector<ToolCall>();
       for (std::size_t i = 0; i < requested.size(); ++i)
-        add(calls[i].result.value_or(ChatMessage{"tool", abandoned_call, {}, requested[i].id, true}), 0);
+        add(calls[i].result.value_or(ChatMessage{"tool", abandoned_call_result, {}, requested[i].id, true}), 0);
       calls.clear();
       if (messages.empty()) key = step.key;
       if (step.kind == Step::answer) calls.resize(step.message.calls.size());
@@ -222,7 +223,7 @@ void Conversation::Parts::apply(Step step) {
     }
     case Step::shortened:
       shortened = std::move(step.history);
-      replaced = messages.size();
+      replaced_count = messages.size();
       return;
     case Step::begun:
       for (const std::size_t call : step.calls) calls.at(call).has_begun = true;
@@ -243,7 +244,7 @@ Task<Records::Saved> Conversation::Parts::wait_for(std::uint64_t ticket) {
   co_return std::move(saved);
 }
 
-Task<> Conversation::Parts::read() {
+Task<> Conversation::Parts::load() {
   if (is_loaded) co_return;
   if (!record.empty()) {
     const std::shared_ptr<Records> records = self.core().service<Records>();
@@ -267,15 +268,16 @@ Task<> Conversation::Parts::save(std::vector<Step> steps) {
     std::vector<std::string> texts;
     for (const Step& step : steps) texts.push_back(serialise_step(step));
     const std::uint64_t ticket = self.new_ticket();
-    self.core().service<Records>()->append({record, rows, std::move(texts)}, self.address(), ticket);
+    self.core().service<Records>()->append({record, saved_step_count, std::move(texts)}, self.address(), ticket);
     co_await wait_for(ticket);
   }
   std::vector<ChatMessage> new_messages;
   for (Step& step : steps) {
-    if (plan.on_step && (step.kind == Step::answer || step.kind == Step::result)) new_messages.push_back(step.message);
+    if (options.on_step && (step.kind == Step::answer || step.kind == Step::result))
+      new_messages.push_back(step.message);
     apply(std::move(step));
   }
-  for (const ChatMessage& entry : new_messages) plan.on_step(entry);  // Last, because it may throw.
+  for (const ChatMessage& message : new_messages) options.on_step(message);  // Last, because it may throw.
 }
 
 Task<> Conversation::Parts::run_calls(Deadline deadline) {
@@ -284,23 +286,23 @@ Task<> Conversation::Parts::run_calls(Deadline deadline) {
   std::vector<std::pair<std::size_t, std::shared_ptr<const Tool>>> to_run;
   Step start_step;
   start_step.kind = Step::begun;
-  const auto result = [this, &requested](std::size_t call, std::string text, bool is_failure) {
+  const auto result_step = [this, &requested](std::size_t call, std::string text, bool is_failure) {
     Step step;
     step.kind = Step::result;
-    text = (is_failure ? "Error: " : "") + truncate_result(std::move(text), plan.result_bytes);
+    text = (is_failure ? "Error: " : "") + truncate_result(std::move(text), options.result_bytes);
     step.message = {"tool", std::move(text), {}, requested[call].id, is_failure};
     step.calls = {call};
     return step;
   };
   for (std::size_t i = 0; i < requested.size(); ++i) {
     if (calls[i].result) continue;
-    const std::shared_ptr<const Tool> tool = find(requested[i].name);
+    const std::shared_ptr<const Tool> tool = find_tool(requested[i].name);
     if (!tool) {
       std::string names;
       for (const auto& entry : tools) names += (names.empty() ? "" : ", ") + entry->definition.name;
-      steps.push_back(result(i, "there is no tool " + requested[i].name + "; there are " + names, true));
+      steps.push_back(result_step(i, "there is no tool " + requested[i].name + "; there are " + names, true));
     } else if (calls[i].has_begun && !tool->plan.repeatable) {
-      steps.push_back(result(i, outcome_unknown, true));
+      steps.push_back(result_step(i, interrupted_call_result, true));
     } else {
       to_run.emplace_back(i, tool);
       if (!tool->plan.repeatable) start_step.calls.push_back(i);
@@ -312,7 +314,8 @@ Task<> Conversation::Parts::run_calls(Deadline deadline) {
     steps.push_back(std::move(start_step));
     co_await save(std::move(steps));
   }
-  // Saved as started, but they only start below.
+  // The record already marks these calls as started. Clear the flag in memory until they really start, in case we
+  // return first.
   for (const auto& entry : to_run) calls[entry.first].has_begun = false;
   if (self.is_dismissed() || deadline.is_over()) co_return;  // The caller, answer(), throws.
 
@@ -329,21 +332,21 @@ Task<> Conversation::Parts::run_calls(Deadline deadline) {
     if (results.empty()) throw LimitReached("the time for this question is over, and tools still run (Limits::time)");
     std::vector<Step> finished;
     for (ToolCalls::Result& entry : results)
-      finished.push_back(result(entry.call, std::move(entry.text), entry.is_failure));
+      finished.push_back(result_step(entry.call, std::move(entry.text), entry.is_failure));
     co_await save(std::move(finished));
   }
 }
 
 // Applies the policy for a full context. Returns false if it can't make the history any shorter.
 Task<bool> Conversation::Parts::shorten(std::vector<ChatMessage>& history, Deadline deadline) {
-  if (!plan.shorten) co_return false;
-  Task<std::vector<ChatMessage>> policy = plan.shorten(self, history);
+  if (!options.shorten) co_return false;
+  Task<std::vector<ChatMessage>> policy = options.shorten(self, history);
   std::vector<ChatMessage> shorter;
   try {
-    if (const Duration left = deadline.left(); left == forever) {
+    if (const Duration time_left = deadline.left(); time_left == forever) {
       shorter = co_await policy;
     } else {
-      shorter = co_await with_timeout(left, std::move(policy));
+      shorter = co_await with_timeout(time_left, std::move(policy));
     }
   } catch (const TimedOut&) {
     if (!deadline.is_over()) throw;  // The policy has a time limit of its own.
@@ -357,51 +360,52 @@ Task<bool> Conversation::Parts::shorten(std::vector<ChatMessage>& history, Deadl
 // Gets the next answer, and saves it. A shortened history is only saved once the server has accepted it, so that a
 // question that can never fit doesn't permanently discard earlier messages.
 Task<> Conversation::Parts::ask_model(Deadline deadline) {
-  Step change;
-  change.kind = Step::shortened;
-  std::vector<ChatMessage>& history = change.history;
+  Step shortening_step;
+  shortening_step.kind = Step::shortened;
+  std::vector<ChatMessage>& history = shortening_step.history;
   history = shortened;
-  history.insert(history.end(), messages.begin() + std::ptrdiff_t(replaced), messages.end());
-  bool is_changed = false, was_heard = false;
-  LanguageModel::Hear hear;
-  if (plan.hear) {
-    hear = [this, &was_heard](const std::string& piece) {
-      was_heard = true;
-      plan.hear(piece);
+  history.insert(history.end(), messages.begin() + std::ptrdiff_t(replaced_count), messages.end());
+  bool is_history_changed = false, has_streamed = false;
+  LanguageModel::Hear on_text;
+  if (options.hear) {
+    on_text = [this, &has_streamed](const std::string& piece) {
+      has_streamed = true;
+      options.hear(piece);
     };
   }
   std::vector<Step> steps;
   Completion completion;
-  for (;; is_changed = true) {
+  for (;; is_history_changed = true) {
     prompt.said = history;
-    if (!plan.instructions.empty()) prompt.said.insert(prompt.said.begin(), {"system", plan.instructions});
-    std::optional<ContextFull> full;
+    if (!options.instructions.empty()) prompt.said.insert(prompt.said.begin(), {"system", options.instructions});
+    std::optional<ContextFull> context_full;
     try {
-      completion = co_await model.begin(self, prompt, deadline.left(), hear, true);
+      completion = co_await model.begin(self, prompt, deadline.left(), on_text, true);
       break;
     } catch (const ContextFull& e) {
-      full = e;
+      context_full = e;
     } catch (const ReasoningExpired&) {
       bool had_reasoning = false;
-      for (ChatMessage& entry : history) had_reasoning |= !std::exchange(entry.thoughts, {}).empty();
+      for (ChatMessage& message : history) had_reasoning |= !std::exchange(message.thoughts, {}).empty();
       if (!had_reasoning) throw;
     } catch (const ModelError& e) {
       if (!deadline.is_over() || self.is_dismissed()) throw;
       throw LimitReached(std::string("the time for this question is over (Limits::time): ") + e.what());
     }
-    if (!full) continue;
-    std::string reason = full->what();
+    if (!context_full) continue;
+    std::string reason = context_full->what();
     if (const bool is_shorter = co_await shorten(history, deadline); !is_shorter) {
       reason +=
           "; the conversation can't be shortened further: ask a shorter question, offer fewer tools, lower "
           "ConversationOptions::answer_tokens, or set another ConversationOptions::shorten";
-      if (full->status == 200) throw LimitReached(reason);  // The answer was truncated.
-      throw ContextFull(reason, full->status);
+      if (context_full->status == 200) throw LimitReached(reason);  // The answer was truncated.
+      throw ContextFull(reason, context_full->status);
     }
-    if (was_heard) {  // An automatic retry would stream a second answer to the `hear` callback.
-      steps.push_back(std::move(change));
+    if (has_streamed) {  // An automatic retry would stream a second answer to the `hear` callback.
+      steps.push_back(std::move(shortening_step));
       co_await save(std::move(steps));
-      throw ContextFull(reason + "; the conversation has been shortened, so ask the same question again", full->status);
+      throw ContextFull(reason + "; the conversation has been shortened, so ask the same question again",
+                        context_full->status);
     }
   }
   if (completion.is_cut)
@@ -412,21 +416,21 @@ Task<> Conversation::Parts::ask_model(Deadline deadline) {
   answer.tokens = completion.prompt_tokens + completion.answer_tokens;
   if (answer.tokens == 0) {  // The server doesn't report usage, so estimate it.
     answer.tokens = completion.text.size() / bytes_per_token + 1;
-    for (const ChatMessage& entry : prompt.said) answer.tokens += entry.text.size() / bytes_per_token;
+    for (const ChatMessage& message : prompt.said) answer.tokens += message.text.size() / bytes_per_token;
   }
   answer.message = {"assistant", std::move(completion.text), std::move(completion.calls)};
   answer.message.thoughts = std::move(completion.thoughts);
-  if (is_changed) steps.push_back(std::move(change));
+  if (is_history_changed) steps.push_back(std::move(shortening_step));
   steps.push_back(std::move(answer));
   co_await save(std::move(steps));
 }
 
-void Conversation::Parts::check(const Limits& limits) const {
+void Conversation::Parts::check_limits(const Limits& limits) const {
   int steps = 0;
   std::uint64_t tokens = 0;
-  for (std::size_t i = next; i < messages.size(); ++i) {
+  for (std::size_t i = next_question; i < messages.size(); ++i) {
     steps += messages[i].role == "assistant";
-    tokens += costs[i];
+    tokens += message_tokens[i];
   }
   if (steps >= limits.steps)
     throw LimitReached("the model has taken " + std::to_string(steps) +
@@ -436,82 +440,83 @@ void Conversation::Parts::check(const Limits& limits) const {
                        " tokens and has no answer (Limits::tokens); ask again with more, or ask something else");
 }
 
-Conversation::Conversation(Context& self, LanguageModel model, ConversationOptions plan)
-    : parts_(std::make_unique<Parts>(self, std::move(model), std::move(plan))) {}
+Conversation::Conversation(Context& self, LanguageModel model, ConversationOptions options)
+    : parts_(std::make_unique<Parts>(self, std::move(model), std::move(options))) {}
 Conversation::~Conversation() = default;
 
-const Limits& Conversation::limits() const { return parts_->plan.limits; }
+const Limits& Conversation::limits() const { return parts_->options.limits; }
 const std::vector<ChatMessage>& Conversation::said() const { return parts_->messages; }
 
 std::uint64_t Conversation::tokens() const {
   std::uint64_t sum = 0;
-  for (const std::uint64_t entry : parts_->costs) sum += entry;
+  for (const std::uint64_t count : parts_->message_tokens) sum += count;
   return sum;
 }
 
 Task<std::string> Conversation::answer(std::string question, Limits limits) {
-  Parts& p = *parts_;
+  Parts& impl = *parts_;
   const Deadline deadline(limits.time);
   question = as_utf8(question);  // A later process compares it with the saved text.
-  co_await p.read();
-  const std::size_t after = p.question_from(p.next + 1);
-  const bool is_last = after >= p.messages.size();
-  const bool is_saved = p.next < p.messages.size() && p.messages[p.next].text == question;
-  if (!is_saved && p.next < p.messages.size() && !(is_last && !p.is_answered()))
-    throw std::logic_error("the record '" + p.record + "' has '" + p.messages[p.next].text + "' where '" + question +
+  co_await impl.load();
+  const std::size_t following_question = impl.question_from(impl.next_question + 1);
+  const bool is_last = following_question >= impl.messages.size();
+  const bool is_saved = impl.next_question < impl.messages.size() && impl.messages[impl.next_question].text == question;
+  if (!is_saved && impl.next_question < impl.messages.size() && !(is_last && !impl.is_answered()))
+    throw std::logic_error("the record '" + impl.record + "' has '" + impl.messages[impl.next_question].text +
+                           "' where '" + question +
                            "' is asked; use another record, forget() this one, or go_to_end() first");
   if (is_saved && !is_last) {  // An earlier process answered or abandoned this question.
-    const ChatMessage& last = p.messages[after - 1];
-    p.next = after;
+    const ChatMessage& last = impl.messages[following_question - 1];
+    impl.next_question = following_question;
     if (last.role != "assistant") throw ModelError("there was no answer to '" + question + "' before", 0);
     co_return last.text;
   }
   if (!is_saved) {
     Step question_step;
     question_step.message = {"user", question};
-    if (p.messages.empty()) question_step.key = new_key();
+    if (impl.messages.empty()) question_step.key = new_key();
     std::vector<Step> steps;
     steps.push_back(std::move(question_step));
-    co_await p.save(std::move(steps));
-    p.next = p.messages.size() - 1;
+    co_await impl.save(std::move(steps));
+    impl.next_question = impl.messages.size() - 1;
   }
 
-  while (!p.is_answered()) {
+  while (!impl.is_answered()) {
     if (deadline.is_over()) throw LimitReached("the time for this question is over (Limits::time)");
-    if (p.has_open_calls()) {
-      if (p.self.is_dismissed()) throw ModelError("the agent is asked to end, so no tool is called", 0);
-      co_await p.run_calls(deadline);
+    if (impl.has_open_calls()) {
+      if (impl.self.is_dismissed()) throw ModelError("the agent is asked to end, so no tool is called", 0);
+      co_await impl.run_calls(deadline);
       continue;
     }
-    p.check(limits);
-    co_await p.ask_model(deadline);
+    impl.check_limits(limits);
+    co_await impl.ask_model(deadline);
   }
-  p.next = p.messages.size();
-  co_return p.messages.back().text;
+  impl.next_question = impl.messages.size();
+  co_return impl.messages.back().text;
 }
 
 Task<std::optional<std::string>> Conversation::go_to_end() {
-  Parts& p = *parts_;
-  co_await p.read();
-  p.next = p.messages.size();
-  if (p.messages.empty() || p.is_answered()) co_return std::nullopt;
-  while (p.messages[--p.next].role != "user") {
+  Parts& impl = *parts_;
+  co_await impl.load();
+  impl.next_question = impl.messages.size();
+  if (impl.messages.empty() || impl.is_answered()) co_return std::nullopt;
+  while (impl.messages[--impl.next_question].role != "user") {
   }
-  co_return p.messages[p.next].text;
+  co_return impl.messages[impl.next_question].text;
 }
 
 Task<> Conversation::forget() {
-  Parts& p = *parts_;
-  if (!p.record.empty()) {
-    const std::shared_ptr<Records> records = p.self.core().service<Records>();
-    co_await p.lock.acquire(p.self, p.record);
-    const std::uint64_t ticket = p.self.new_ticket();
-    records->forget_steps(p.record, p.self.address(), ticket);
-    co_await p.wait_for(ticket);
+  Parts& impl = *parts_;
+  if (!impl.record.empty()) {
+    const std::shared_ptr<Records> records = impl.self.core().service<Records>();
+    co_await impl.lock.acquire(impl.self, impl.record);
+    const std::uint64_t ticket = impl.self.new_ticket();
+    records->forget_steps(impl.record, impl.self.address(), ticket);
+    co_await impl.wait_for(ticket);
   }
-  p.clear();
-  p.next = 0;
-  p.is_loaded = true;
+  impl.clear();
+  impl.next_question = 0;
+  impl.is_loaded = true;
 }
 
 }  // namespace workloads::agents

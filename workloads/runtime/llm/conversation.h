@@ -25,8 +25,7 @@ struct Limits {
   Duration time = forever;
 };
 
-// The default policy for a full context. It returns about half of the history, by repeating the first step that
-// applies:
+// The default policy for a full context. It applies the first matching rule repeatedly, until the history is halved:
 //  1. If one tool result or earlier question is more than half of the history, it's cut in half.
 //  2. If the current question and its steps are more than half, their longest tool result is cut in half.
 //  3. The oldest question is left out, with its answers and results.

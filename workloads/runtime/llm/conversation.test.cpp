@@ -137,11 +137,11 @@ TEST_F(Conversations, AreNotRepeatedByTheNextProcess) {
     EXPECT_EQ(answers.front(), "answer 1");
   }
   EXPECT_EQ(server.requests().size(), 3u);
-  const auto asks_another = [](Context& self, const LanguageModel& model) -> Task<> {
+  const auto ask_different_question = [](Context& self, const LanguageModel& model) -> Task<> {
     Conversation conversation(self, model);
     co_await conversation.ask("something else");
   };
-  EXPECT_THAT(run(server, asks_another), HasSubstr("has 'question 0' where 'something else' is asked"));
+  EXPECT_THAT(run(server, ask_different_question), HasSubstr("has 'question 0' where 'something else' is asked"));
   EXPECT_EQ(run(server,
                 [](Context& self, const LanguageModel& model) -> Task<> {
                   Conversation conversation(self, model);
@@ -152,7 +152,7 @@ TEST_F(Conversations, AreNotRepeatedByTheNextProcess) {
                   EXPECT_EQ(co_await conversation.ask("something else"), "answer 1");
                 }),
             "");
-  EXPECT_EQ(run(server, asks_another), "");
+  EXPECT_EQ(run(server, ask_different_question), "");
 }
 
 TEST_F(Conversations, SendValidUtf8AndTruncateLongResults) {
@@ -270,7 +270,7 @@ TEST_F(Conversations, RetryACallOnlyAfterItsFirstAttemptHasEnded) {
                                                         : FakeModelServer::calls({{"long", "{}"}, {"short", "{}"}});
   });
   std::atomic<int> runs{0};
-  const auto take_long = [&](Context& context) -> Task<std::string> {
+  const auto long_call = [&](Context& context) -> Task<std::string> {
     const std::string state = "run " + std::to_string(runs + 1);
     co_await context.save(state);
     if (++runs > 1) co_return state;
@@ -279,10 +279,11 @@ TEST_F(Conversations, RetryACallOnlyAfterItsFirstAttemptHasEnded) {
     co_await context.sleep(100ms);
     co_return state;
   };
-  const auto wait_for_it = [&](Context& context) -> Task<> {
+  const auto wait_for_long_call = [&](Context& context) -> Task<> {
     while (runs == 0) co_await context.sleep(1ms);
   };
-  const std::vector<Tool> both = {tool("long", "", take_long, {.repeatable = true}), tool("short", "", wait_for_it)};
+  const std::vector<Tool> both = {tool("long", "", long_call, {.repeatable = true}),
+                                  tool("short", "", wait_for_long_call)};
   bool has_thrown = false;
   const auto on_step = [&](const ChatMessage& step) {
     if (step.role == "tool" && !std::exchange(has_thrown, true)) throw std::runtime_error("seen enough");
@@ -335,9 +336,9 @@ TEST_F(Conversations, RejectTruncatedAnswers) {
 }
 
 TEST_F(Conversations, ContinueAfterAMalformedResponse) {
-  std::atomic<int> asked{0};
+  std::atomic<int> request_count{0};
   const FakeModelServer server([&](const json&) -> json {
-    if (++asked == 1) return {{"status", 200}, {"body", "<html>Sign in</html>"}};
+    if (++request_count == 1) return {{"status", 200}, {"body", "<html>Sign in</html>"}};
     return FakeModelServer::says("hello");
   });
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
@@ -453,7 +454,7 @@ TEST_F(Conversations, GiveEachCallARecordOfItsOwn) {
   EXPECT_EQ(records.size(), 4u);
 }
 
-TEST_F(Conversations, AreCancelledWithTheirAgentUnlessItStays) {
+TEST_F(Conversations, AreCancelledByDismissalAndUsableAfterStay) {
   const FakeModelServer server([](const json& request) {
     return request["messages"].size() == 1 ? FakeModelServer::calls({{"waits", "{}"}}) : FakeModelServer::says("hello");
   });
@@ -548,9 +549,9 @@ TEST_F(Conversations, SendReasoningBackToTheModel) {
   const std::string final_events =
       event(R"({"type":"content_block_start","content_block":{"type":"text","text":"Done."}})") +
       event(R"({"type":"message_stop"})");
-  std::atomic<int> asked{0};
+  std::atomic<int> request_count{0};
   const FakeModelServer anthropic([&](const json&) -> json {
-    const int number = ++asked;
+    const int number = ++request_count;
     if (number == 2) return {{"status", 500}, {"body", "no room"}};
     return {{"status", 200}, {"body", number == 1 ? thinking_events + calls : final_events}};
   });
@@ -566,8 +567,9 @@ TEST_F(Conversations, SendReasoningBackToTheModel) {
   EXPECT_EQ(sent[2]["input"], json::parse(R"({"item":"tea"})"));
 
   const FakeModelServer chat([](const json& request) {
-    const bool is_asked = request["messages"].back()["role"] == "user";
-    json answer = is_asked ? FakeModelServer::calls({{"order", R"({"item":"milk"})"}}) : FakeModelServer::says("Done.");
+    const bool is_new_question = request["messages"].back()["role"] == "user";
+    json answer =
+        is_new_question ? FakeModelServer::calls({{"order", R"({"item":"milk"})"}}) : FakeModelServer::says("Done.");
     answer["body"]["choices"][0]["message"]["reasoning_content"] = "Tea needs milk.";
     return answer;
   });

@@ -9,8 +9,8 @@
 namespace workloads::agents {
 namespace {
 
-constexpr std::size_t shortest_cut_bytes = 200;  // Halving a shorter text barely saves more than the note adds.
-constexpr std::string_view cut_note = "\n[The rest was left out, because the conversation is too long.]";
+constexpr std::size_t min_truncatable_bytes = 200;  // Halving a shorter text barely saves more than the note adds.
+constexpr std::string_view truncation_note = "\n[The rest was left out, because the conversation is too long.]";
 
 bool is_user_message(const ChatMessage& message) { return message.role == "user"; }
 
@@ -32,27 +32,28 @@ void truncate_utf8(std::string& text, std::size_t max_bytes) {
 }
 
 std::vector<ChatMessage> halve_history(std::vector<ChatMessage> history) {
-  const std::size_t target = history_bytes(history) / 2;
-  for (std::size_t total = 0; (total = history_bytes(history)) > target;) {
+  const std::size_t target_bytes = history_bytes(history) / 2;
+  for (std::size_t total = 0; (total = history_bytes(history)) > target_bytes;) {
     const auto last_question = std::find_if(history.rbegin(), history.rend(), is_user_message);
-    const auto current = last_question == history.rend() ? history.begin() : last_question.base() - 1;
+    const auto current_question = last_question == history.rend() ? history.begin() : last_question.base() - 1;
     // Answers are never modified, because servers check them against their signatures.
-    const auto longest_from = [&history, current](auto message) {
+    const auto longest_text_from = [&history, current_question](auto message) {
       std::string* longest = nullptr;
       for (; message != history.end(); ++message) {
-        const bool may_cut = message->role == "tool" || (is_user_message(*message) && message != current);
-        if (may_cut && message->text.size() > (longest ? longest->size() : shortest_cut_bytes))
+        const bool may_truncate = message->role == "tool" || (is_user_message(*message) && message != current_question);
+        if (may_truncate && message->text.size() > (longest ? longest->size() : min_truncatable_bytes))
           longest = &message->text;
       }
       return longest;
     };
-    std::string* text = longest_from(history.begin());
+    std::string* text = longest_text_from(history.begin());
     if (text != nullptr && text->size() <= total / 2)
-      text = history_bytes({current, history.end()}) > total / 2 ? longest_from(current) : nullptr;
+      text =
+          history_bytes({current_question, history.end()}) > total / 2 ? longest_text_from(current_question) : nullptr;
     if (text != nullptr) {
       truncate_utf8(*text, text->size() / 2);
-      *text += cut_note;
-    } else if (current != history.begin()) {
+      *text += truncation_note;
+    } else if (current_question != history.begin()) {
       history.erase(history.begin(), std::find_if(history.begin() + 1, history.end(), is_user_message));
     } else {
       break;

@@ -59,7 +59,7 @@ TEST(HalveHistory, KeepsTheCurrentQuestionAndTheResultOfEachCall) {
   }
 }
 
-class LastingConversations : public ::testing::Test {
+class DurableConversations : public ::testing::Test {
  protected:
   // Asks the questions in a new system, as a new process would, and returns each answer or error.
   std::vector<std::string> ask(ModelOptions model_options, const ConversationOptions& options,
@@ -91,7 +91,7 @@ class LastingConversations : public ::testing::Test {
   const std::string path = folder.path + "/agents.db";
 };
 
-TEST_F(LastingConversations, ApplyACustomPolicyOnceAndSaveItsResult) {
+TEST_F(DurableConversations, ApplyACustomPolicyOnceAndSaveItsResult) {
   const FakeModelServer server(small_model);
   int summaries = 0;
   const ConversationOptions options{.shorten = [&summaries](Context&, History history) -> Task<History> {
@@ -107,51 +107,52 @@ TEST_F(LastingConversations, ApplyACustomPolicyOnceAndSaveItsResult) {
   EXPECT_EQ(server.requests().size(), 5u);
 }
 
-TEST_F(LastingConversations, ReportAFullContextIfThePolicyDoesNotHelp) {
+TEST_F(DurableConversations, ReportAFullContextIfThePolicyDoesNotHelp) {
   const FakeModelServer server(small_model);
-  const ConversationOptions none{.shorten = nullptr};
-  const ConversationOptions idle{.shorten = [](Context&, History history) -> Task<History> { co_return history; }};
-  for (const ConversationOptions* options : {&none, &idle}) {
+  const ConversationOptions no_policy{.shorten = nullptr};
+  const ConversationOptions no_op_policy{
+      .shorten = [](Context&, History history) -> Task<History> { co_return history; }};
+  for (const ConversationOptions* options : {&no_policy, &no_op_policy}) {
     EXPECT_THAT(ask({.url = server.url()}, *options, {"one", "two", "three"}).back(),
                 testing::AllOf(StartsWith("full 400"), HasSubstr("ConversationOptions::shorten")));
   }
   EXPECT_EQ(ask({.url = server.url()}, {}, {"one", "two", "three"}).back(), "three");
 }
 
-TEST_F(LastingConversations, DoNotRetryAnAnswerThatWasPartlyStreamed) {
+TEST_F(DurableConversations, DoNotRetryAnAnswerThatWasPartlyStreamed) {
   const FakeModelServer server([](const json& request) {
     json answer = FakeModelServer::says("word ");
     if (request["messages"].size() > 1) answer["body"]["choices"][0]["finish_reason"] = "model_length";
     return answer;
   });
-  std::string heard;
-  const ConversationOptions options{.hear = [&heard](const std::string& piece) { heard += piece; }};
+  std::string streamed_text;
+  const ConversationOptions options{.hear = [&streamed_text](const std::string& piece) { streamed_text += piece; }};
   EXPECT_THAT(ask({.url = server.url()}, options, {"one", "two", "two"}),
               ElementsAre("word ", HasSubstr("has been shortened, so ask the same question again"), "word "));
-  EXPECT_EQ(heard, "word word word ");
+  EXPECT_EQ(streamed_text, "word word word ");
 }
 
-TEST_F(LastingConversations, RefuseASecondProcessWhileAToolRuns) {
+TEST_F(DurableConversations, RefuseASecondProcessWhileAToolRuns) {
   const FakeModelServer server([](const json& request) {
     const json& last = request["messages"].back();
     return last["content"] == "order" ? FakeModelServer::calls({{"order", "{}"}})
                                       : FakeModelServer::says(last["content"]);
   });
-  std::vector<std::string> second, other;
+  std::vector<std::string> same_record_results, other_record_results;
   const auto start_others = [&] {
-    second = ask({.url = server.url()}, {}, {"order"});
-    other = ask({.url = server.url()}, {}, {"hello"}, "coffee");
+    same_record_results = ask({.url = server.url()}, {}, {"order"});
+    other_record_results = ask({.url = server.url()}, {}, {"hello"}, "coffee");
     return "placed";
   };
   const auto order = [&](Context& self) -> Task<std::string> { co_return co_await self.elsewhere(start_others); };
   EXPECT_THAT(ask({.url = server.url()}, {.tools = {tool("order", "", order)}}, {"order"}), ElementsAre("placed"));
-  EXPECT_THAT(second, ElementsAre(StartsWith("another process is using the record 'tea'")));
-  EXPECT_THAT(other, ElementsAre("hello"));
+  EXPECT_THAT(same_record_results, ElementsAre(StartsWith("another process is using the record 'tea'")));
+  EXPECT_THAT(other_record_results, ElementsAre("hello"));
   EXPECT_THAT(ask({.url = server.url()}, {}, {"order"}), ElementsAre("placed"));
 }
 
 // Earlier versions saved reasoning as text, as members of the message, or as Anthropic's thinking blocks.
-TEST_F(LastingConversations, ResumeRecordsOfEarlierVersions) {
+TEST_F(DurableConversations, ResumeRecordsOfEarlierVersions) {
   workloads::swarm::NewSteps saved{"tea", 0, {R"({"key":"-1","question":"?"})"}};
   for (const char* thoughts :
        {R"("one")", R"({"reasoning":"two"})", R"([{"signature":"s","thinking":"three","type":"thinking"}])"}) {
@@ -176,7 +177,7 @@ TEST_F(LastingConversations, ResumeRecordsOfEarlierVersions) {
             R"({"arguments":"{}","call_id":"a_2","name":"read","type":"function_call"})");
 }
 
-TEST_F(LastingConversations, UseAnAnswerFileOfAnEarlierVersion) {
+TEST_F(DurableConversations, UseAnAnswerFileOfAnEarlierVersion) {
   const FakeModelServer server([](const json&) { return FakeModelServer::says("new"); });
   const std::string answers = folder.path + "/answers.db";
   const std::string question =

@@ -152,8 +152,8 @@ void Http::start(const std::shared_ptr<HttpCall>& call) {
     curl_easy_setopt(easy, CURLOPT_POSTFIELDS, request.body.c_str());
   }
   if (!request.method.empty()) curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, request.method.c_str());
-  const bool only_reads = request.body.empty() && request.method.empty();
-  if (!only_reads && !request.is_repeatable) {
+  const bool is_plain_get = request.body.empty() && request.method.empty();
+  if (!is_plain_get && !request.is_repeatable) {
     curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, before_sending);
     curl_easy_setopt(easy, CURLOPT_PREREQDATA, call.get());
     curl_easy_setopt(easy, CURLOPT_MAXAGE_CONN, max_idle_s);
@@ -243,9 +243,9 @@ void Http::run() {
       std::erase(calls, call);
       return true;
     });
-    int running = 0, waiting = 0;
+    int running = 0, queued_messages = 0;
     curl_multi_perform(multi_, &running);
-    while (const CURLMsg* message = curl_multi_info_read(multi_, &waiting)) {
+    while (const CURLMsg* message = curl_multi_info_read(multi_, &queued_messages)) {
       if (message->msg != CURLMSG_DONE) continue;
       char* call = nullptr;
       curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &call);

@@ -255,7 +255,8 @@ inline bool misfits(const JsonValue& from, const char* expected, Misfit& misfit)
   return false;
 }
 
-// Converts `from`. If it doesn't fit the type, fills in `misfit` and returns false.
+// Converts the JSON value `from`, and stores it in `to`. If the value doesn't match the type, fills in `misfit` and
+// returns false.
 template <class T>
 bool read(const JsonValue& from, T& to, Misfit& misfit) {
   if constexpr (std::is_same_v<T, bool>) {

@@ -13,23 +13,24 @@ constexpr std::size_t max_excerpt_bytes = 80;
 const json& as_json(const void* value) { return *static_cast<const json*>(value); }
 
 template <class Number>
-bool read_integer(const json& from, Number& to) {
-  if (from.is_number_unsigned()) {
-    const auto number = from.get<std::uint64_t>();
-    to = Number(number);
+bool read_integer(const json& value, Number& result) {
+  if (value.is_number_unsigned()) {
+    const auto number = value.get<std::uint64_t>();
+    result = Number(number);
     return std::in_range<Number>(number);
   }
-  if (from.is_number_integer()) {
-    const auto number = from.get<std::int64_t>();
-    to = Number(number);
+  if (value.is_number_integer()) {
+    const auto number = value.get<std::int64_t>();
+    result = Number(number);
     return std::in_range<Number>(number);
   }
   // Some models write 3.0 for 3.
-  constexpr double max_exact = 9e15;
-  const double number = from.is_number() ? from.get<double>() : 0.5;
-  if (number != std::floor(number) || std::abs(number) > max_exact || (std::is_unsigned_v<Number> && number < 0))
+  constexpr double max_exact_integer = 9e15;
+  const double number = value.is_number() ? value.get<double>() : 0.5;
+  if (number != std::floor(number) || std::abs(number) > max_exact_integer ||
+      (std::is_unsigned_v<Number> && number < 0))
     return false;
-  to = Number(number);
+  result = Number(number);
   return true;
 }
 

@@ -20,10 +20,10 @@ using nlohmann::json;
 namespace {
 
 constexpr std::uint64_t bytes_per_token = 4;  // A rough figure for English text.
-constexpr int max_pauses = 10;                // The limit on pauses by Anthropic's server in one answer.
+constexpr int max_pauses = 10;                // How often Anthropic's server may pause during one answer.
 constexpr Duration min_backoff = std::chrono::milliseconds{500}, max_backoff = std::chrono::seconds{30};
 // Without a time limit, a longer Retry-After is an error, because the program would seem to hang.
-constexpr Duration max_unlimited_wait = std::chrono::minutes{5};
+constexpr Duration max_wait_without_timeout = std::chrono::minutes{5};
 
 // Returns whether the server is overloaded or a gateway failed. Other statuses mean that the request is wrong.
 bool is_transient_status(int status) {
@@ -40,8 +40,9 @@ Duration requested_wait(const HttpCall::News& response) {
 // Exponential backoff, with jitter so that agents don't all retry at the same time.
 Duration backoff_delay(int attempt) {
   thread_local std::minstd_rand random{std::random_device{}()};
-  const Duration longest = std::min(max_backoff, min_backoff * (1 << std::min(attempt, 10)));
-  return longest / 2 + Duration(std::int64_t(double(longest.count()) / 2 * (double(random()) / double(random.max()))));
+  const Duration max_delay = std::min(max_backoff, min_backoff * (1 << std::min(attempt, 10)));
+  return max_delay / 2 +
+         Duration(std::int64_t(double(max_delay.count()) / 2 * (double(random()) / double(random.max()))));
 }
 
 // Some servers give tool calls no ID, or give all calls the same ID.
@@ -53,7 +54,7 @@ void assign_call_ids(std::vector<ToolCall>& calls) {
   }
 }
 
-std::string in_seconds(Duration time) {
+std::string format_whole_seconds(Duration time) {
   return std::to_string(std::chrono::duration_cast<std::chrono::seconds>(time).count()) + " s";
 }
 
@@ -61,18 +62,18 @@ std::string in_seconds(Duration time) {
 class QuestionDeadline {
  public:
   QuestionDeadline(const Context& self, const ModelOptions& options, Duration timeout)
-      : self_(self), plan_(options), time_(timeout), is_limited_(timeout < forever) {}
-  Duration left() const { return time_.left(); }
+      : self_(self), options_(options), deadline_(timeout), is_limited_(timeout < forever) {}
+  Duration left() const { return deadline_.left(); }
   bool is_limited() const { return is_limited_; }
   void check(const std::string& detail) const {
     if (self_.is_dismissed()) throw ModelError("the agent is asked to end, so its question was cancelled", 0);
-    if (time_.is_over()) throw ModelError(plan_.url + " has not answered in time; " + detail, 0);
+    if (deadline_.is_over()) throw ModelError(options_.url + " has not answered in time; " + detail, 0);
   }
 
  private:
   const Context& self_;
-  const ModelOptions& plan_;
-  const Deadline time_;
+  const ModelOptions& options_;
+  const Deadline deadline_;
   const bool is_limited_;
 };
 
@@ -80,8 +81,8 @@ class QuestionDeadline {
 
 // The state that all copies of a LanguageModel share.
 struct LanguageModel::Client {
-  Client(Core& core, ModelOptions given, const std::vector<std::string>& extra_headers)
-      : options(std::move(given)),
+  Client(Core& core, ModelOptions model_options, const std::vector<std::string>& extra_headers)
+      : options(std::move(model_options)),
         headers(headers_of(options, extra_headers)),
         limiter(core, options.calls, options.tokens_per_minute) {
     if (!options.answers.empty()) cache = std::make_unique<AnswerCache>(core, options.answers, options.answers_bytes);
@@ -99,10 +100,10 @@ struct LanguageModel::Client {
 
 Task<Completion> LanguageModel::Client::complete(Context& self, const std::string& body, const Prompt& prompt,
                                                  QuestionDeadline deadline, Hear on_text, bool is_conversation) {
-  RateLimiter::Turn turn(limiter, self.address(), body.size() / bytes_per_token + prompt.tokens);
+  RateLimiter::Turn permit(limiter, self.address(), body.size() / bytes_per_token + prompt.tokens);
   for (;;) {
     const std::uint64_t ticket = self.new_ticket();
-    const std::optional<Duration> wait = turn.wait(ticket);
+    const std::optional<Duration> wait = permit.wait(ticket);
     if (!wait) break;
     co_await Interruptible(self, ticket, std::min(*wait, deadline.left()));
     deadline.check("the question waited for its turn (ModelOptions::calls and tokens_per_minute)");
@@ -122,18 +123,18 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
     const std::shared_ptr<HttpCall> call = self.core().service<Http>()->begin(std::move(request));
     ResponseParser parser(parts);
     HttpCall::News progress;
-    std::string refusal;
+    std::string error_response;
     do {
-      const Duration time = deadline.left();
-      progress = co_await call->next(self, time);
-      if (!progress.is_over && (progress.body.empty() || self.is_dismissed() || time == Duration(0)))
+      const Duration time_left = deadline.left();
+      progress = co_await call->next(self, time_left);
+      if (!progress.is_over && (progress.body.empty() || self.is_dismissed() || time_left == Duration(0)))
         deadline.check(reason.empty() ? "see whether it hangs" : "before that, " + reason);
       if (progress.status == 200) {
         std::string piece = parser.read(progress.body);
         if (progress.is_over && progress.problem.empty()) piece += parser.end();
         if (on_text && !piece.empty()) on_text(piece);
       } else {
-        refusal += progress.body;
+        error_response += progress.body;
       }
     } while (!progress.is_over);
 
@@ -157,7 +158,7 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
         continue;
       }
       if (completion.prompt_tokens + completion.answer_tokens > 0)
-        turn.count(completion.prompt_tokens + completion.answer_tokens);
+        permit.count(completion.prompt_tokens + completion.answer_tokens);
       if (has_filled_context && is_conversation)
         throw ContextFull(options.url + " gives no answer: its context filled up while it was answering",
                           progress.status);
@@ -167,10 +168,10 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
       completion.thoughts = parser.thoughts();
       co_return std::move(completion);
     }
-    const std::string& error_body = progress.status == 200 ? parser.error_body : refusal;
-    const bool is_full = means_context_full(parser.status != 0 ? parser.status : progress.status, error_body);
-    if (!is_full && (progress.status == 400 || progress.status == 422) &&
-        adapted.record_rejection(refusal, options.url)) {
+    const std::string& error_body = progress.status == 200 ? parser.error_body : error_response;
+    const bool is_context_full = means_context_full(parser.status != 0 ? parser.status : progress.status, error_body);
+    if (!is_context_full && (progress.status == 400 || progress.status == 422) &&
+        adapted.record_rejection(error_response, options.url)) {
       --attempt;  // Adapting the request doesn't use up an attempt.
       continue;
     }
@@ -186,16 +187,16 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
     } else if (progress.status == 0) {
       reason = "it could not be reached (" + progress.problem + ")";
     } else {
-      const ServerError error(refusal);
+      const ServerError error(error_response);
       reason = "it answered " + std::to_string(progress.status) + ": " + error.text;
       if (json::parse(prompt.settings, nullptr, false).contains(error.part))
         reason += "; change \"" + error.part + "\" in Prompt::settings, or leave it out";
-      if (options.form == ApiFormat::openai && refusal.find("v1/responses") != std::string::npos)
+      if (options.form == ApiFormat::openai && error_response.find("v1/responses") != std::string::npos)
         reason += "; set ModelOptions::form to ApiFormat::responses";
     }
     const std::string message = options.url + " gives no answer: " + reason;
     const int status = parser.status != 0 ? parser.status : progress.status;
-    if (is_full) throw ContextFull(message, status);
+    if (is_context_full) throw ContextFull(message, status);
     if (status == 400 && means_reasoning_expired(error_body)) throw ReasoningExpired(message, status);
     if (status != 200 && !is_transient_status(status)) throw ModelError(message, status);
     if (on_text && !completion.text.empty())
@@ -204,10 +205,11 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
       throw ModelError(message + "; " + std::to_string(attempt) + " tries", progress.status);
     const Duration delay = std::max(requested_wait(progress), backoff_delay(attempt - 1));
     if (delay >= deadline.left())
-      throw ModelError(message + "; the next try would be in " + in_seconds(delay) + ", and there is less time",
-                       progress.status);
-    if (delay > max_unlimited_wait && !deadline.is_limited())
-      throw ModelError(message + "; the next try would be in " + in_seconds(delay) +
+      throw ModelError(
+          message + "; the next try would be in " + format_whole_seconds(delay) + ", and there is less time",
+          progress.status);
+    if (delay > max_wait_without_timeout && !deadline.is_limited())
+      throw ModelError(message + "; the next try would be in " + format_whole_seconds(delay) +
                            "; to wait that long, give the question a longer time limit",
                        progress.status);
     const std::uint64_t ticket = self.new_ticket();
@@ -260,9 +262,9 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
   if (cached) {
     ++cache->joined;
   } else {
-    const auto find = [&cache, &pending] { return cache->file.find(pending.question()); };
+    const auto look_up_answer = [&cache, &pending] { return cache->file.find(pending.question()); };
     const CancelShield shield(self);  // The lookup is short, and complete() reports a cancellation as ModelError.
-    cached = co_await self.elsewhere(find);
+    cached = co_await self.elsewhere(look_up_answer);
     cache->kept += cached.has_value();
   }
   if (cached) {
@@ -282,9 +284,9 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
     if (e.status != 0 && !is_transient_status(e.status)) pending.fail(std::current_exception());
     throw;
   }
-  const auto keep = [&cache, &pending, &completion] { cache->file.keep(pending.question(), completion); };
+  const auto store_answer = [&cache, &pending, &completion] { cache->file.keep(pending.question(), completion); };
   const CancelShield shield(self);  // The answer has been paid for, so cache it even if cancelled.
-  if (!completion.text.empty()) co_await self.elsewhere(keep);
+  if (!completion.text.empty()) co_await self.elsewhere(store_answer);
   pending.finish(completion);
   co_return completion;
 }

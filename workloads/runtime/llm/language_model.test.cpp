@@ -36,8 +36,8 @@ struct ModelServer {
 
   static Agent answer(Context& self, Connection client, ModelServer* server) {
     const FakeModelServer::Request request = co_await FakeModelServer::read_request(self, client);
-    const auto asks = [&request](const char* word) { return request.body.find(word) != std::string::npos; };
-    const int asked = ++server->asked;
+    const auto request_contains = [&request](const char* word) { return request.body.find(word) != std::string::npos; };
+    const int request_count = ++server->request_count;
     server->max_concurrent = std::max<int>(server->max_concurrent, ++server->concurrent);
     {
       const std::lock_guard lock(server->mutex);
@@ -45,86 +45,86 @@ struct ModelServer {
     }
     std::string answer = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nConnection: close\r\n\r\n";
     const std::string usage = "data: {\"choices\":[],\"usage\":{\"prompt_tokens\":7,\"completion_tokens\":2}}\n\n";
-    if (asks("wrong")) {
+    if (request_contains("wrong")) {
       answer = "HTTP/1.1 401 Unauthorized\r\nConnection: close\r\n\r\n{\"error\":{\"message\":\"no such key\"}}";
-    } else if (asks("busy") && asked < 3) {
+    } else if (request_contains("busy") && request_count < 3) {
       answer = "HTTP/1.1 429 Too Many Requests\r\nRetry-After: 1\r\nConnection: close\r\n\r\n";
-    } else if (asks("strict") && asks("\"max_tokens\"")) {
+    } else if (request_contains("strict") && request_contains("\"max_tokens\"")) {
       answer =
           "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n{\"error\":{\"message\":\"'max_tokens' is not "
           "supported "
           "with this model. Use 'max_completion_tokens' instead.\"}}";
-    } else if (asks("strict") && asks("stream_options")) {
+    } else if (request_contains("strict") && request_contains("stream_options")) {
       answer =
           "HTTP/1.1 422 Unprocessable Entity\r\nConnection: close\r\n\r\n{\"detail\":\"unknown field: "
           "stream_options\"}";
-    } else if (asks("whole") && asks("\"stream")) {
+    } else if (request_contains("whole") && request_contains("\"stream")) {
       answer =
           "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n{\"error\":{\"message\":\"Your organization must be "
           "verified to stream this model.\",\"param\":\"stream\",\"code\":\"unsupported_value\"}}";
-    } else if (asks("ponder") && asks("\"temperature\"")) {
+    } else if (request_contains("ponder") && request_contains("\"temperature\"")) {
       answer =
           "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n{\"error\":{\"message\":\"Unsupported value: "
           "'temperature' does not support 0 with this model.\",\"param\":\"temperature\"}}";
-    } else if (asks("call a tool")) {
+    } else if (request_contains("call a tool")) {
       answer += R"(data: {"choices":[{"delta":{"content":null,"tool_calls":[{"index":0,"function":{"name":"weather",)"
                 R"("arguments":"{}"}}]},"finish_reason":null}]})"
                 "\n\n" +
                 event("", "\"tool_calls\"");
-    } else if (asks("point at a tool")) {
+    } else if (request_contains("point at a tool")) {
       answer += R"({"choices":[{"message":{"tool_calls":[{"id":"x","function":{"arguments":"{}"}}]}}]})";
-    } else if (asks("refuse")) {
+    } else if (request_contains("refuse")) {
       answer += "data: {\"choices\":[{\"delta\":{\"refusal\":\"I would rather not\"},\"finish_reason\":\"stop\"}]}\n\n";
-    } else if (asks("be filtered")) {
+    } else if (request_contains("be filtered")) {
       answer += event("well, ") + event("", "\"content_filter\"");
-    } else if (asks("think long")) {
+    } else if (request_contains("think long")) {
       answer += event("", "\"length\"");
-    } else if (asks("fail inside")) {
+    } else if (request_contains("fail inside")) {
       answer += "data: {\"error\":{\"message\":\"the prompt is too long\",\"code\":400}}\n\n";
-    } else if (asks("sign in")) {
+    } else if (request_contains("sign in")) {
       answer += "<html>Sign in</html>";
-    } else if (asks("end at once")) {
+    } else if (request_contains("end at once")) {
       answer += "data: [DONE]\n\n";
-    } else if (asks("say nothing")) {
+    } else if (request_contains("say nothing")) {
       answer += event("", "\"stop\"");
-    } else if (asks("stammer")) {
+    } else if (request_contains("stammer")) {
       answer += event("bad ") + "data: {\"choices\":[{\"del\n\n" + event("day", "\"stop\"");
-    } else if (asks("mumble")) {
+    } else if (request_contains("mumble")) {
       answer += event("good d\xe4y", "\"stop\"");
-    } else if (asks("smile")) {
+    } else if (request_contains("smile")) {
       answer += event("good \\ud83d") + event("\\ude00 day \\ud83d", "\"stop\"");
-    } else if (asks("wink")) {
+    } else if (request_contains("wink")) {
       answer += R"({"choices":[{"message":{"content":"good \ude00 day \ud83d\ude00"},"finish_reason":"stop"}]})";
-    } else if (asks("in parts")) {
+    } else if (request_contains("in parts")) {
       answer +=
           R"({"choices":[{"message":{"content":[{"type":"thinking","thinking":[]},{"type":"text","text":"good "},)"
           R"({"type":"text","text":"day"}]},"finish_reason":"stop"}]})";
-    } else if (asks("answer at once") || asks("whole")) {
+    } else if (request_contains("answer at once") || request_contains("whole")) {
       answer += "{\n\t\"choices\": [{\"message\": {\"content\": \"good day\"}, \"finish_reason\": \"stop\"}]\n}";
-    } else if (asks("closed")) {
+    } else if (request_contains("closed")) {
       answer = "HTTP/1.1 503 Service Unavailable\r\nRetry-After: 3600\r\nConnection: close\r\n\r\n";
-    } else if (asks("break") && asked < 3) {
+    } else if (request_contains("break") && request_count < 3) {
       answer += event("half an ans");
-    } else if (asks("outgrow")) {
+    } else if (request_contains("outgrow")) {
       answer += event("half an ans", "\"model_length\"");
-    } else if (asks("give up")) {
+    } else if (request_contains("give up")) {
       answer += event("half an ans", "\"insufficient_system_resource\"") + "data: [DONE]\n\n";
-    } else if (asks("vanish")) {
-      answer += event("half an ans", asks("again") ? "\"null\"" : "\"\"");
-    } else if (asks("hang") && (asked == 1 || !asks("once"))) {
+    } else if (request_contains("vanish")) {
+      answer += event("half an ans", request_contains("again") ? "\"null\"" : "\"\"");
+    } else if (request_contains("hang") && (request_count == 1 || !request_contains("once"))) {
       answer += event("not m");
       try {
         co_await client.write(self, std::move(answer), 10s);
         const std::string end = co_await client.read(self, 1min);  // Empty if the client has disconnected.
-        server->hung_up += end.empty();
+        server->disconnects += end.empty();
       } catch (const std::system_error& e) {  // The client disconnected before the answer.
-        server->hung_up += e.code() != std::errc::timed_out;
+        server->disconnects += e.code() != std::errc::timed_out;
       }
       --server->concurrent;
       co_return;
     } else {
       answer += event("good ");
-      if (asks("slow")) {
+      if (request_contains("slow")) {
         co_await client.write(self, std::move(answer), 10s);
         co_await self.sleep(20ms);
         answer.clear();
@@ -136,7 +136,7 @@ struct ModelServer {
   }
 
   std::string url() const { return "http://127.0.0.1:" + std::to_string(listener.port()) + "/v1/"; }
-  std::atomic<int> asked{0}, concurrent{0}, max_concurrent{0}, hung_up{0};
+  std::atomic<int> request_count{0}, concurrent{0}, max_concurrent{0}, disconnects{0};
   std::mutex mutex;
   std::string last;
   System system;
@@ -150,7 +150,8 @@ struct Outcome {
   int status = -1;
 };
 
-Outcome ask_at(const ModelOptions& options, const std::string& question, Duration timeout, bool is_streaming) {
+Outcome ask_with_options(const ModelOptions& options, const std::string& question, Duration timeout,
+                         bool is_streaming) {
   System system;
   const LanguageModel model(system, options);
   Outcome outcome;
@@ -171,7 +172,7 @@ Outcome ask_at(const ModelOptions& options, const std::string& question, Duratio
 Outcome ask(ModelServer& server, const std::string& question, Duration timeout, bool is_streaming,
             ModelOptions options = {}) {
   options.url = server.url();
-  return ask_at(options, question, timeout, is_streaming);
+  return ask_with_options(options, question, timeout, is_streaming);
 }
 
 // Creates a certificate for this machine, prints its port, and answers one question over TLS.
@@ -206,10 +207,10 @@ TEST(LanguageModels, UseTlsOnlyWithATrustedCertificate) {
   int port = 0;
   ASSERT_EQ(fscanf(server, "%d", &port), 1) << "it needs python3 and openssl";
   ModelOptions options{.url = "https://127.0.0.1:" + std::to_string(port) + "/v1", .key = "secret", .tries = 1};
-  const Outcome untrusted = ask_at(options, "a question", 10s, false);
+  const Outcome untrusted = ask_with_options(options, "a question", 10s, false);
   EXPECT_THAT(untrusted.problem, HasSubstr("certificate"));
   options.authorities = folder.path + "/cert.pem";
-  const Outcome trusted = ask_at(options, "a question", 10s, false);
+  const Outcome trusted = ask_with_options(options, "a question", 10s, false);
   EXPECT_EQ(trusted.completion.text, "safe") << trusted.problem;
   pclose(server);
 }
@@ -250,7 +251,7 @@ TEST(LanguageModels, ReportWhyAnAnswerHasNoText) {
     ModelServer server;
     const Outcome outcome = ask(server, question, 10s, false);
     EXPECT_THAT(outcome.problem, HasSubstr(expected_error)) << question;
-    EXPECT_EQ(server.asked, 1) << question;
+    EXPECT_EQ(server.request_count, 1) << question;
   }
 }
 
@@ -357,7 +358,7 @@ TEST(LanguageModels, OmitFieldsThatTheServerRejects) {
   });
   system.run();
   EXPECT_THAT(answers, testing::ElementsAre("good day1", "good day1"));
-  EXPECT_EQ(server.asked, 4) << "it says two things that it does not know, once each";
+  EXPECT_EQ(server.request_count, 4) << "it says two things that it does not know, once each";
   const std::lock_guard lock(server.mutex);
   EXPECT_THAT(server.last, HasSubstr(R"("max_completion_tokens":77)"));
 }
@@ -376,7 +377,7 @@ TEST(LanguageModels, FallBackIfStreamingIsRejected) {
   });
   system.run();
   EXPECT_THAT(answers, testing::ElementsAre("good day", "good day"));
-  EXPECT_EQ(server.asked, 3) << "it refuses to stream only once";
+  EXPECT_EQ(server.request_count, 3) << "it refuses to stream only once";
 }
 
 TEST(LanguageModels, NameTheRejectedSetting) {
@@ -385,7 +386,7 @@ TEST(LanguageModels, NameTheRejectedSetting) {
   EXPECT_THAT(outcome.problem, HasSubstr("'temperature' does not support 0 with this model."));
   EXPECT_THAT(outcome.problem, HasSubstr("change \"temperature\" in Prompt::settings"));
   EXPECT_EQ(outcome.status, 400);
-  EXPECT_EQ(server.asked, 1);
+  EXPECT_EQ(server.request_count, 1);
 }
 
 TEST(LanguageModels, ReportWhyThereIsNoAnswer) {
@@ -393,10 +394,10 @@ TEST(LanguageModels, ReportWhyThereIsNoAnswer) {
   const Outcome wrong = ask(server, "wrong", 10s, false);
   EXPECT_THAT(wrong.problem, HasSubstr("it answered 401: no such key"));
   EXPECT_EQ(wrong.status, 401);
-  EXPECT_EQ(server.asked, 1);
+  EXPECT_EQ(server.request_count, 1);
   const Outcome closed = ask(server, "closed", 10s, false);
   EXPECT_THAT(closed.problem, HasSubstr("the next try would be in 3600 s"));
-  EXPECT_EQ(server.asked, 2);
+  EXPECT_EQ(server.request_count, 2);
   Outcome partial;  // On a busy machine, the first words may need a longer timeout.
   for (Duration timeout = 50ms; partial.pieces.empty() && timeout < 1min; timeout *= 2)
     partial = ask(server, "hang", timeout, true);
@@ -419,11 +420,11 @@ TEST(LanguageModels, DisconnectWhenTheAgentIsDismissed) {
       problem = e.what();
     }
   });
-  while (server.asked == 0) std::this_thread::sleep_for(1ms);
+  while (server.request_count == 0) std::this_thread::sleep_for(1ms);
   system.dismiss(agent);
   system.run();
   EXPECT_THAT(problem, HasSubstr("asked to end"));
-  while (server.hung_up == 0) std::this_thread::sleep_for(1ms);
+  while (server.disconnects == 0) std::this_thread::sleep_for(1ms);
 }
 
 TEST(LanguageModels, LimitConcurrentRequests) {
@@ -482,7 +483,7 @@ TEST(LanguageModels, AreAskedOnceForIdenticalQuestions) {
     }
     system.run();
     EXPECT_EQ(answers, 20);
-    EXPECT_EQ(server.asked, 2);
+    EXPECT_EQ(server.request_count, 2);
     const CacheStats saved = model.saved();
     EXPECT_EQ(saved.questions, 20u);
     EXPECT_EQ(saved.from_file + saved.asked_together, process == 0 ? 18u : 20u);
@@ -507,7 +508,7 @@ TEST(LanguageModels, AnswerWaitingAgentsIfTheFirstAgentIsDismissed) {
     }
   };
   const Address first = system.spawn(ask);
-  while (server.asked < 1) std::this_thread::sleep_for(1ms);
+  while (server.request_count < 1) std::this_thread::sleep_for(1ms);
   system.spawn(ask);
   while (asks < 2) std::this_thread::sleep_for(1ms);
   system.dismiss(first);
@@ -524,7 +525,7 @@ TEST(LanguageModels, DoNotCacheEmptyAnswers) {
       EXPECT_EQ(outcome.completion.text, "");
     }
   }
-  EXPECT_EQ(server.asked, 4);
+  EXPECT_EQ(server.request_count, 4);
   AnswerFile file(folder.path + "/older.db", 300'000);  // Earlier versions stored empty answers.
   file.keep("question", {.text = ""});
   EXPECT_FALSE(file.find("question"));

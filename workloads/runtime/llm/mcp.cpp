@@ -15,9 +15,9 @@ namespace {
 
 using nlohmann::json;
 
-constexpr const char* revision = "2025-06-18";
+constexpr const char* handshake_revision = "2025-06-18";
 constexpr const char* stateless_revision = "2026-07-28";  // It has neither a handshake nor sessions.
-constexpr int max_redirects = 5, max_rounds = 100;        // A stateless server may ask for a call to be sent again.
+constexpr int max_redirects = 5, max_rounds = 100;        // Each round resends a call at the server's request.
 constexpr int max_pages = 1000;                           // A limit for the paginated list of tools.
 constexpr Duration notification_timeout = std::chrono::seconds{10};
 
@@ -73,26 +73,27 @@ class EventStream {
   std::string line_, data_;
 };
 
-// The server has forgotten the session, so it didn't carry out the request.
+// Thrown if the server no longer knows the session. In that case, it didn't carry out the request.
 struct SessionEnded : McpError {
   using McpError::McpError;
 };
 
 class Session {
  public:
-  explicit Session(const McpServer& plan) : plan_(plan), url_(plan.url) {
-    if (!plan_.command.empty()) program_ = std::make_unique<McpProcess>(plan_.command);
+  explicit Session(const McpServer& config) : config_(config), url_(config.url) {
+    if (!config_.command.empty()) process_ = std::make_unique<McpProcess>(config_.command);
   }
-  std::string name() const { return plan_.command.empty() ? plan_.url : plan_.command.front(); }
+  std::string name() const { return config_.command.empty() ? config_.url : config_.command.front(); }
 
-  bool mirrors_arguments() const { return is_stateless_ && !program_; }
+  // Returns whether requests must repeat their method and arguments in HTTP headers (mcp_headers.h).
+  bool uses_routing_headers() const { return is_stateless_ && !process_; }
 
   // Returns the result. Throws McpError. `schema` is the schema of the tool that is called, if any.
   Task<json> ask(Context& self, std::string method, json parameters, Duration timeout, json schema) {
     if (self.is_dismissed()) throw McpError("the agent is asked to end, so the MCP server " + name() + " isn't asked");
     const Deadline deadline(timeout);
     std::vector<std::string> headers;
-    if (mirrors_arguments()) {
+    if (uses_routing_headers()) {
       headers = mcp_argument_headers(schema, member_at(parameters, "arguments"));
       headers.push_back(mcp_header("Mcp-Method", method));
       if (parameters.contains("name")) headers.push_back(mcp_header("Mcp-Name", text_at(parameters, "name")));
@@ -108,8 +109,8 @@ class Session {
     if (!parameters.empty()) message["params"] = std::move(parameters);
     std::string line = dump_json(message), response, failure;
     try {
-      if (program_) {
-        response = co_await program_->ask(self, id, std::move(line), timeout);
+      if (process_) {
+        response = co_await process_->ask(self, id, std::move(line), timeout);
       } else {
         response = co_await post(self, std::move(line), std::move(headers), timeout);
       }
@@ -121,7 +122,7 @@ class Session {
     if (response.empty()) {
       const bool is_abandoned = deadline.is_over() || self.is_dismissed();
       // A stateless server over HTTP needs no notification, because it sees the connection close.
-      if (is_abandoned && method != "initialize" && !mirrors_arguments()) notify_cancelled(self, id);
+      if (is_abandoned && method != "initialize" && !uses_routing_headers()) notify_cancelled(self, id);
       if (self.is_dismissed()) throw McpError("the agent is asked to end, so " + method + " was cancelled");
       throw McpError("the MCP server " + name() +
                      (is_abandoned ? " has not answered " + method + " in time"
@@ -140,7 +141,7 @@ class Session {
     const Deadline deadline(timeout);
     std::exception_ptr failure;
     try {
-      co_await shake_hands(self, timeout);
+      co_await do_handshake(self, timeout);
       co_return;
     } catch (const McpError&) {
       if (!protocol_version_.empty() || deadline.is_over() || self.is_dismissed()) throw;
@@ -160,24 +161,25 @@ class Session {
   }
 
  private:
-  Task<> shake_hands(Context& self, Duration timeout) {
-    json hello = {{"protocolVersion", revision}, {"capabilities", json::object()}, {"clientInfo", client_info()}};
-    const json server_info = co_await ask(self, "initialize", std::move(hello), timeout, json());
+  Task<> do_handshake(Context& self, Duration timeout) {
+    json parameters = {
+        {"protocolVersion", handshake_revision}, {"capabilities", json::object()}, {"clientInfo", client_info()}};
+    const json server_info = co_await ask(self, "initialize", std::move(parameters), timeout, json());
     protocol_version_ = text_at(server_info, "protocolVersion");
-    if (protocol_version_.empty()) protocol_version_ = revision;
-    const std::string ready = R"({"jsonrpc":"2.0","method":"notifications/initialized"})";
-    if (program_) {
-      program_->send_line(ready);
+    if (protocol_version_.empty()) protocol_version_ = handshake_revision;
+    const std::string notification = R"({"jsonrpc":"2.0","method":"notifications/initialized"})";
+    if (process_) {
+      process_->send_line(notification);
     } else {
-      co_await post(self, ready, std::vector<std::string>(), timeout);
+      co_await post(self, notification, std::vector<std::string>(), timeout);
     }
   }
 
-  HttpRequest request_of(std::string line) const {
+  HttpRequest make_request(std::string line) const {
     HttpRequest request;
     request.url = url_;
     request.body = std::move(line);
-    request.headers = plan_.headers;
+    request.headers = config_.headers;
     request.headers.emplace_back("Content-Type: application/json");
     request.headers.emplace_back("Accept: application/json, text/event-stream");
     if (!protocol_version_.empty()) request.headers.push_back("MCP-Protocol-Version: " + protocol_version_);
@@ -186,7 +188,7 @@ class Session {
   }
 
   // Sends a message that has no response, without waiting for its delivery.
-  void post_later(Context& self, std::string line) const {
+  void post_in_background(Context& self, std::string line) const {
     const auto deliver = [](Context& context, const HttpRequest& request) -> Agent {
       try {
         co_await fetch(context, request, notification_timeout);
@@ -194,7 +196,7 @@ class Session {
       }
     };
     try {
-      self.core().spawn_own(behaviour(deliver, request_of(std::move(line))));
+      self.core().spawn_own(behaviour(deliver, make_request(std::move(line))));
     } catch (const TooManyAgents&) {  // Also best effort; the call itself continues.
     }
   }
@@ -202,52 +204,52 @@ class Session {
   // The response is either one JSON object, or one event in a stream.
   Task<std::string> post(Context& self, std::string line, std::vector<std::string> headers, Duration timeout) {
     const Deadline deadline(timeout);
-    HttpRequest request = request_of(std::move(line));
+    HttpRequest request = make_request(std::move(line));
     request.headers.insert(request.headers.end(), headers.begin(), headers.end());
     EventStream events;
-    const auto reply = [this, &self, &events] {
-      for (std::string& message : std::exchange(events.replies, {})) post_later(self, std::move(message));
+    const auto send_replies = [this, &self, &events] {
+      for (std::string& message : std::exchange(events.replies, {})) post_in_background(self, std::move(message));
     };
-    const std::function<bool(std::string_view)> has_answer = [this, &events, &reply](std::string_view piece) {
+    const std::function<bool(std::string_view)> on_body = [this, &events, &send_replies](std::string_view piece) {
       const bool has_response = events.read(piece);
-      if (!protocol_version_.empty()) reply();  // The session ID is unknown until the handshake is done.
+      if (!protocol_version_.empty()) send_replies();  // The session ID is unknown until the handshake is done.
       return has_response;
     };
-    HttpResponse answer;
+    HttpResponse response;
     for (int redirects = 0;; ++redirects) {
-      answer = co_await fetch_from(self, request, deadline.left(), has_answer);
-      if (answer.status < 300 || answer.status > 399) break;
-      const std::string location = answer.header("Location");
+      response = co_await fetch_from(self, request, deadline.left(), on_body);
+      if (response.status < 300 || response.status > 399) break;
+      const std::string location = response.header("Location");
       request.url = redirect_target(request.url, location);
       // Only these two statuses allow a POST to be repeated.
-      if ((answer.status != 307 && answer.status != 308) || request.url.empty() || redirects == max_redirects)
-        throw HttpError("it answered " + std::to_string(answer.status) + ", and redirects to '" + location +
+      if ((response.status != 307 && response.status != 308) || request.url.empty() || redirects == max_redirects)
+        throw HttpError("it answered " + std::to_string(response.status) + ", and redirects to '" + location +
                         "'; if you trust that address, set McpServer::url to it");
       events = EventStream();
       if (protocol_version_.empty()) url_ = request.url;  // After the handshake, tools read url_ concurrently.
     }
     // The protocol specifies 404, but many servers respond with 400: "No valid session ID provided".
-    const bool is_unknown =
-        answer.status == 404 || (answer.status == 400 && answer.body.find("session ID") != std::string::npos);
-    if (is_unknown && !session_id_.empty())
+    const bool is_unknown_session =
+        response.status == 404 || (response.status == 400 && response.body.find("session ID") != std::string::npos);
+    if (is_unknown_session && !session_id_.empty())
       throw SessionEnded("the MCP server " + name() + " forgets each session at once; if several servers share this " +
                          "address, each session has to stay with one of them");
-    if (answer.status < 200 || answer.status > 299)
-      throw HttpError("it answered " + std::to_string(answer.status) + ": " + answer.body.substr(0, 300));
+    if (response.status < 200 || response.status > 299)
+      throw HttpError("it answered " + std::to_string(response.status) + ": " + response.body.substr(0, 300));
     // After the handshake, tools read session_id_ concurrently.
-    if (protocol_version_.empty()) session_id_ = answer.header("Mcp-Session-Id");
-    if (!answer.header("Content-Type").starts_with("text/event-stream")) co_return answer.body;
+    if (protocol_version_.empty()) session_id_ = response.header("Mcp-Session-Id");
+    if (!response.header("Content-Type").starts_with("text/event-stream")) co_return response.body;
     events.read("\n\n");  // The last event may be unterminated.
     reply();
     co_return events.answer;
   }
   void notify_cancelled(Context& self, std::uint64_t id) const {
     const json message = {{"jsonrpc", "2.0"}, {"method", "notifications/cancelled"}, {"params", {{"requestId", id}}}};
-    program_ ? program_->send_line(dump_json(message)) : post_later(self, dump_json(message));
+    process_ ? process_->send_line(dump_json(message)) : post_in_background(self, dump_json(message));
   }
 
-  const McpServer& plan_;
-  std::unique_ptr<McpProcess> program_;
+  const McpServer& config_;
+  std::unique_ptr<McpProcess> process_;
   std::atomic<std::uint64_t> last_id_{0};
   std::string url_, protocol_version_, session_id_;  // Set by begin().
   bool is_stateless_ = false;                        // Also set by begin().
@@ -256,11 +258,11 @@ class Session {
 // The connection that all tools of one server share.
 class Server {
  public:
-  explicit Server(McpServer plan) : plan_(std::move(plan)) {}
-  const McpServer& plan() const { return plan_; }
+  explicit Server(McpServer config) : config_(std::move(config)) {}
+  const McpServer& config() const { return config_; }
 
   Task<> begin(Context& self, Duration timeout) {
-    const auto session = std::make_shared<Session>(plan_);
+    const auto session = std::make_shared<Session>(config_);
     co_await session->begin(self, timeout);
     const std::lock_guard lock(mutex_);
     session_ = session;
@@ -285,14 +287,14 @@ class Server {
   }
 
  private:
-  const McpServer plan_;
+  const McpServer config_;
   mutable std::mutex mutex_;
   std::shared_ptr<Session> session_;  // The current session.
 };
 
 // Converts a tool result to text for the model. Text, resources and links are passed on; other parts, such as images,
 // are replaced by their type name.
-std::string content_of(const json& result) {
+std::string tool_result_text(const json& result) {
   std::string joined;
   for (const json& part : result.value("content", json::array())) {
     const std::string kind = text_at(part, "type");
@@ -308,7 +310,7 @@ std::string content_of(const json& result) {
 Task<std::string> call_tool(Context& self, std::shared_ptr<Server> server, std::string name, json schema,
                             std::string arguments) {
   json parameters = {{"name", std::move(name)}, {"arguments", json::parse(arguments.empty() ? "{}" : arguments)}};
-  const Deadline deadline(server->plan().call_within);
+  const Deadline deadline(server->config().call_within);
   json result;
   for (int round = 1;; ++round) {
     result = co_await server->ask(self, "tools/call", parameters, deadline.left(), schema);
@@ -319,52 +321,55 @@ Task<std::string> call_tool(Context& self, std::shared_ptr<Server> server, std::
       throw McpError("the call wasn't completed: the MCP server answered " + type + ", which this client can't serve");
     parameters["requestState"] = result["requestState"];
   }
-  std::string content = content_of(result);
+  std::string content = tool_result_text(result);
   if (is_true_at(result, "isError")) throw McpError(content);
   co_return content;
 }
 
-Tool tool_of(const std::shared_ptr<Server>& server, const json& description, std::string model_name) {
+Tool make_mcp_tool(const std::shared_ptr<Server>& server, const json& description, std::string name_for_model) {
   const std::string name = text_at(description, "name");
   const json hints = description.value("annotations", json());
   json schema = {{"type", "object"}, {"properties", json::object()}};  // Some model servers require both.
-  if (const json given = description.value("inputSchema", json()); given.is_object()) schema.update(given);
+  if (const json input_schema = description.value("inputSchema", json()); input_schema.is_object())
+    schema.update(input_schema);
   Tool tool;
-  tool.definition = {std::move(model_name), text_at(description, "description"), dump_json(schema)};
+  tool.definition = {std::move(name_for_model), text_at(description, "description"), dump_json(schema)};
   tool.plan.repeatable = is_true_at(hints, "readOnlyHint") || is_true_at(hints, "idempotentHint");
-  tool.plan.within = server->plan().call_within;
+  tool.plan.within = server->config().call_within;
   tool.call = [server, name, schema](Context& self, const std::string& arguments) {
     return call_tool(self, server, name, schema, arguments);
   };
   return tool;
 }
 
-Task<std::vector<Tool>> list_tools(Context& self, McpServer plan) {
-  const auto server = std::make_shared<Server>(std::move(plan));
-  co_await server->begin(self, server->plan().start_within);
-  std::vector<json> found;
+Task<std::vector<Tool>> list_tools(Context& self, McpServer config) {
+  const auto server = std::make_shared<Server>(std::move(config));
+  co_await server->begin(self, server->config().start_within);
+  std::vector<json> descriptions;
   std::vector<std::string> names;
   json parameters = json::object();
   for (int page = 0; page < max_pages; ++page) {
-    const json listed = co_await server->ask(self, "tools/list", parameters, server->plan().start_within, json());
+    const json listed = co_await server->ask(self, "tools/list", parameters, server->config().start_within, json());
     for (const json& description : listed.value("tools", json::array())) {
       std::string name = text_at(description, "name");
       if (std::find(names.begin(), names.end(), name) != names.end()) continue;  // Pages may overlap.
       try {
-        if (server->session()->mirrors_arguments()) mcp_argument_headers(member_at(description, "inputSchema"), json());
+        if (server->session()->uses_routing_headers())
+          mcp_argument_headers(member_at(description, "inputSchema"), json());
       } catch (const std::invalid_argument& e) {
-        print_warning("the tool " + name + " of " + server->plan().url + " is left out, because " + e.what());
+        print_warning("the tool " + name + " of " + server->config().url + " is left out, because " + e.what());
         continue;
       }
       names.push_back(std::move(name));
-      found.push_back(description);
+      descriptions.push_back(description);
     }
     if (!listed.contains("nextCursor") || !listed["nextCursor"].is_string()) break;
     parameters["cursor"] = listed["nextCursor"];
   }
   names = names_for_models(names);
   std::vector<Tool> tools;
-  for (std::size_t i = 0; i < found.size(); ++i) tools.push_back(tool_of(server, found[i], std::move(names[i])));
+  for (std::size_t i = 0; i < descriptions.size(); ++i)
+    tools.push_back(make_mcp_tool(server, descriptions[i], std::move(names[i])));
   co_return tools;
 }
 

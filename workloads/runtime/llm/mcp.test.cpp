@@ -96,17 +96,17 @@ TEST(McpServers, WorkAsChildProcesses) {
     EXPECT_EQ(tools[0].definition.about, "Adds.");
     EXPECT_TRUE(tools[0].plan.repeatable);
     EXPECT_FALSE(tools[1].plan.repeatable);
-    for (const std::size_t bare : {2, 3})
-      EXPECT_EQ(tools[bare].definition.schema, R"({"properties":{},"type":"object"})") << bare;
+    for (const std::size_t without_schema : {2, 3})
+      EXPECT_EQ(tools[without_schema].definition.schema, R"({"properties":{},"type":"object"})") << without_schema;
     std::string result = co_await call(self, tools[0], R"({"a":2,"b":3})");
     EXPECT_EQ(result, "5\n(image)\n{\"type\":\"resource_link\",\"uri\":\"x\"}");
     result = co_await call(self, tools[1], "");
     EXPECT_EQ(result, "no caf\uFFFD \uFFFD");
     result = co_await call(self, tools[3], "{}");
     EXPECT_THAT(result, HasSubstr("python3 has ended"));
-    McpServer hasty = server;
-    hasty.call_within = 20ms;
-    const std::vector<Tool> others = co_await tools_of(self, hasty);
+    McpServer with_short_timeout = server;
+    with_short_timeout.call_within = 20ms;
+    const std::vector<Tool> others = co_await tools_of(self, with_short_timeout);
     result = co_await call(self, others.at(2), "{}");
     EXPECT_THAT(result, HasSubstr("has not answered tools/call in time"));
   });
@@ -334,16 +334,16 @@ TEST(Http, RequiresAUrlWithAScheme) {
 
 // The server may have carried out the request before it failed, whether the connection was new or reused.
 TEST(Http, NeverResendsAPost) {
-  for (const int last : {1, 2}) {
+  for (const int failing_request : {1, 2}) {
     std::atomic<int> orders{0};
     System shop;
     Listener listener(shop);
-    const auto serve = [](Context& self, Connection client, std::atomic<int>* count, int broken) -> Agent {
+    const auto serve = [](Context& self, Connection client, std::atomic<int>* count, int fail_at) -> Agent {
       const std::string answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
       try {
         for (;;) {
           co_await FakeModelServer::read_request(self, client);
-          if (++*count == broken) co_return;
+          if (++*count == fail_at) co_return;
           co_await client.write(self, answer, 10s);
         }
       } catch (const std::system_error&) {  // The client has disconnected.
@@ -352,18 +352,18 @@ TEST(Http, NeverResendsAPost) {
     shop.spawn({.background = true}, [&](Context& self) -> Agent {
       for (;;) {
         Connection client = co_await listener.accept(self);
-        self.spawn({.background = true}, serve, client, &orders, last);
+        self.spawn({.background = true}, serve, client, &orders, failing_request);
       }
     });
     const HttpRequest order{.url = "http://127.0.0.1:" + std::to_string(listener.port()) + "/", .body = "tea"};
     const std::string problem = run([&](Context& self) -> Task<> {
-      for (int i = 0; i < last; ++i) {
+      for (int i = 0; i < failing_request; ++i) {
         const HttpResponse answer = co_await fetch(self, order, 10s);
         EXPECT_EQ(answer.body, "ok");
       }
     });
     EXPECT_THAT(problem, HasSubstr("gives no answer: the connection broke, so nobody knows whether"));
-    EXPECT_EQ(orders, last);
+    EXPECT_EQ(orders, failing_request);
   }
 }
 
@@ -372,7 +372,7 @@ TEST(Http, NeverResendsAPost) {
 TEST(Http, ReusesAConnectionOnceTheResponseHasDrained) {
   struct Page {
     std::atomic<int> received{0};
-    std::atomic<bool> is_used_again{false};
+    std::atomic<bool> is_connection_reused{false};
   } page;
   System site;
   Listener listener(site);
@@ -381,7 +381,7 @@ TEST(Http, ReusesAConnectionOnceTheResponseHasDrained) {
     try {
       for (bool is_first = true;; is_first = false) {
         co_await FakeModelServer::read_request(self, client);
-        if (!is_first) state->is_used_again = true;
+        if (!is_first) state->is_connection_reused = true;
         const int before = state->received;
         co_await client.write(self, begin, 10s);
         while (state->received == before && !self.is_dismissed()) co_await self.sleep(1ms);
@@ -399,14 +399,15 @@ TEST(Http, ReusesAConnectionOnceTheResponseHasDrained) {
   const HttpRequest question{.url = "http://127.0.0.1:" + std::to_string(listener.port()) + "/", .body = "?"};
   const std::string problem = run([&](Context& self) -> Task<> {
     const std::function<bool(std::string_view)> has_enough = [](std::string_view piece) { return !piece.empty(); };
-    for (int i = 0; i < 1000 && !page.is_used_again; ++i) {  // A request may start before the last one has drained.
+    // Repeats the request, because it may start before the previous response has drained.
+    for (int i = 0; i < 1000 && !page.is_connection_reused; ++i) {
       const HttpResponse answer = co_await fetch_from(self, question, 10s, has_enough);
       EXPECT_EQ(answer.body, "ok");
       ++page.received;
     }
   });
   EXPECT_EQ(problem, "");
-  EXPECT_TRUE(page.is_used_again);
+  EXPECT_TRUE(page.is_connection_reused);
 }
 
 TEST(Http, GetsPagesWithTheirHeaders) {

@@ -74,11 +74,11 @@ TEST(McpHeaders, EncodeValuesThatAHeaderCannotHold) {
 }
 
 TEST(McpRedirects, AreFollowedOnlyWithinTheOrigin) {
-  std::atomic<int> asked{0};
+  std::atomic<int> request_count{0};
   const FakeModelServer moved([&](const json& request) -> json {
-    if (++asked > 2) return stateless_response(request);
-    return {{"status", 306 + asked},
-            {"headers", asked == 1 ? "Location: /mcp/old\r\n" : "Location: new/\r\n"},
+    if (++request_count > 2) return stateless_response(request);
+    return {{"status", 306 + request_count},
+            {"headers", request_count == 1 ? "Location: /mcp/old\r\n" : "Location: new/\r\n"},
             {"body", ""}};
   });
   EXPECT_EQ(call_only_tool({.url = moved.url()}, R"({"city":"Oslo"})"), "sunny");

@@ -19,7 +19,8 @@ extern char** environ;
 namespace workloads::agents {
 namespace {
 
-constexpr std::chrono::milliseconds exit_grace_period{2000}, exit_poll_interval{20};  // The wait before each signal.
+// The child gets the grace period before SIGTERM, and again before SIGKILL.
+constexpr std::chrono::milliseconds exit_grace_period{2000}, exit_poll_interval{20};
 
 // Returns whether the child exited in time. This also reaps it, so that it doesn't remain as a zombie.
 bool wait_for_exit(int child, std::chrono::milliseconds timeout) {
@@ -103,16 +104,16 @@ void McpProcess::serve(const std::shared_ptr<Shared>& shared, int child) {
     const ssize_t size = recv(shared->program, bytes.data(), bytes.size(), MSG_DONTWAIT);
     if (size < 0 && (errno == EAGAIN || errno == EINTR)) continue;
     if (size <= 0) break;
-    std::size_t begin = 0, line = buffer.size();
+    std::size_t begin = 0, line_end = buffer.size();
     buffer.append(bytes.data(), std::size_t(size));
-    for (; (line = buffer.find('\n', line)) != std::string::npos; begin = ++line)
-      handle_line(*shared, buffer.substr(begin, line - begin));
+    for (; (line_end = buffer.find('\n', line_end)) != std::string::npos; begin = ++line_end)
+      handle_line(*shared, buffer.substr(begin, line_end - begin));
     buffer.erase(0, begin);
   }
   {
     const std::lock_guard lock(shared->mutex);
     shared->has_ended = true;
-    for (const auto& [id, asked] : shared->asked) asked->core->wake(asked->agent, asked->ticket);
+    for (const auto& [id, request] : shared->asked) request->core->wake(request->agent, request->ticket);
   }
   shutdown(shared->program, SHUT_RDWR);  // Ends a process that has only closed its output.
   terminate_child(child);
@@ -145,7 +146,7 @@ void McpProcess::send_line(const std::string& line) {
 Task<std::string> McpProcess::ask(Context& self, std::uint64_t id, std::string line, Duration timeout) {
   const std::shared_ptr<Shared> shared = shared_;
   const Deadline deadline(timeout);
-  PendingRequest asked{&self.core(), self.address(), self.new_ticket(), ""};
+  PendingRequest request{&self.core(), self.address(), self.new_ticket(), ""};
   // Unregisters the request on every exit, even if the agent is destroyed while it waits.
   struct Registration {
     Registration(Shared& state, std::uint64_t number, PendingRequest& pending) : owner(state), key(number) {
@@ -159,16 +160,16 @@ Task<std::string> McpProcess::ask(Context& self, std::uint64_t id, std::string l
     Shared& owner;
     std::uint64_t key;
   };
-  const Registration entry(*shared, id, asked);
+  const Registration registration(*shared, id, request);
   send_line(line);
   for (;;) {
     {
       const std::lock_guard lock(shared->mutex);
-      if (!asked.answer.empty()) co_return std::move(asked.answer);
+      if (!request.answer.empty()) co_return std::move(request.answer);
       if (shared->has_ended) throw std::runtime_error(name_ + " has ended");
     }
     if (deadline.is_over() || self.is_dismissed()) co_return "";
-    co_await Interruptible(self, asked.ticket, deadline.left());
+    co_await Interruptible(self, request.ticket, deadline.left());
   }
 }
 

@@ -68,11 +68,11 @@ json chat_message(const ChatMessage& entry, const Prompt& prompt) {
   if (entry.role == "tool") message["tool_call_id"] = entry.call_id;
   for (std::size_t i = 0; i < entry.calls.size(); ++i) {
     const ToolCall& call = entry.calls[i];
-    json sent = extras.is_array() && i < extras.size() && extras[i].is_object() ? extras[i] : json::object();
-    sent["id"] = call.id;
-    sent["type"] = "function";
-    sent["function"] = {{"name", tool_name(call, prompt)}, {"arguments", arguments_of(call)}};
-    message["tool_calls"].push_back(std::move(sent));
+    json call_json = extras.is_array() && i < extras.size() && extras[i].is_object() ? extras[i] : json::object();
+    call_json["id"] = call.id;
+    call_json["type"] = "function";
+    call_json["function"] = {{"name", tool_name(call, prompt)}, {"arguments", arguments_of(call)}};
+    message["tool_calls"].push_back(std::move(call_json));
   }
   return message;
 }
@@ -95,28 +95,30 @@ void add_openai_fields(json& body, const Prompt& prompt) {
 // server may have duplicates.
 class CallIds {
  public:
-  std::string of_call(const std::string& id) {
+  std::string assign_for_call(const std::string& id) {
     const std::string name = sanitise_name(id);
     std::string unique = name;
-    for (std::size_t i = all_.size(); !all_.insert(unique).second; ++i) unique = name + "_" + std::to_string(i);
-    return last_[id] = unique;
+    for (std::size_t i = used_ids_.size(); !used_ids_.insert(unique).second; ++i)
+      unique = name + "_" + std::to_string(i);
+    return latest_by_original_id_[id] = unique;
   }
   // Returns the new ID of the most recent call whose original ID was `id`.
-  std::string of_result(const std::string& id) { return last_[id]; }
+  std::string find_for_result(const std::string& id) { return latest_by_original_id_[id]; }
 
  private:
-  std::set<std::string> all_;
-  std::map<std::string, std::string> last_;
+  std::set<std::string> used_ids_;
+  std::map<std::string, std::string> latest_by_original_id_;
 };
 
 // Returns the parts of an answer as they were received. The list is empty if they are in a different API format, or if
 // the program has since changed the answer.
-json original_parts(const ChatMessage& entry, const json& thoughts, const char* form, const char* call_type) {
+json original_parts(const ChatMessage& entry, const json& thoughts, const char* api_format, const char* call_type) {
   const json& parts = member_at(thoughts, "parts");
   const auto is_call = [call_type](const json& part) { return text_at(part, "type") == call_type; };
-  const bool is_current = text_at(thoughts, "form") == form && parts.is_array() && text_of_parts(parts) == entry.text &&
-                          std::size_t(std::count_if(parts.begin(), parts.end(), is_call)) == entry.calls.size();
-  return is_current ? parts : json::array();
+  const bool is_usable = text_at(thoughts, "form") == api_format && parts.is_array() &&
+                         text_of_parts(parts) == entry.text &&
+                         std::size_t(std::count_if(parts.begin(), parts.end(), is_call)) == entry.calls.size();
+  return is_usable ? parts : json::array();
 }
 
 // Anthropic's server rejects blank text, even its own.
@@ -136,7 +138,8 @@ void set_container(json& request, const std::string& id) {
 
 json anthropic_blocks(const ChatMessage& entry, const json& thoughts, const Prompt& prompt, CallIds& ids) {
   if (entry.role == "tool") {
-    json result = {{"type", "tool_result"}, {"tool_use_id", ids.of_result(entry.call_id)}, {"content", entry.text}};
+    json result = {
+        {"type", "tool_result"}, {"tool_use_id", ids.find_for_result(entry.call_id)}, {"content", entry.text}};
     if (entry.is_failure) result["is_error"] = true;
     return json::array({std::move(result)});
   }
@@ -149,7 +152,7 @@ json anthropic_blocks(const ChatMessage& entry, const json& thoughts, const Prom
   auto call = entry.calls.begin();
   for (json& block : blocks) {
     if (text_at(block, "type") != "tool_use" || call == entry.calls.end()) continue;
-    block["id"] = ids.of_call(call->id);
+    block["id"] = ids.assign_for_call(call->id);
     block["name"] = tool_name(*call, prompt);
     block["input"] = json::parse(arguments_of(*call++));
   }
@@ -194,7 +197,7 @@ void add_responses_fields(json& body, const Prompt& prompt) {
     if (is_empty_answer(entry)) continue;  // The server rejects reasoning with nothing after it.
     if (entry.role == "tool") {
       input.push_back(
-          {{"type", "function_call_output"}, {"call_id", ids.of_result(entry.call_id)}, {"output", entry.text}});
+          {{"type", "function_call_output"}, {"call_id", ids.find_for_result(entry.call_id)}, {"output", entry.text}});
       continue;
     }
     json items = original_parts(entry, json::parse(entry.thoughts, nullptr, false), "responses", "function_call");
@@ -206,7 +209,7 @@ void add_responses_fields(json& body, const Prompt& prompt) {
     auto call = entry.calls.begin();
     for (json& item : items) {
       if (text_at(item, "type") == "function_call") {
-        item["call_id"] = ids.of_call(call->id);
+        item["call_id"] = ids.assign_for_call(call->id);
         item["name"] = tool_name(*call, prompt);
         item["arguments"] = arguments_of(*call++);
       }
@@ -230,17 +233,17 @@ void add_responses_fields(json& body, const Prompt& prompt) {
 }  // namespace
 
 std::vector<std::string> names_for_models(const std::vector<std::string>& names) {
-  std::map<std::string, int> tools;  // How many tools would get each name.
-  for (const std::string& name : names) ++tools[sanitise_name(name)];
+  std::map<std::string, int> name_counts;  // How many tools would get each name.
+  for (const std::string& name : names) ++name_counts[sanitise_name(name)];
   std::vector<std::string> results;
   for (const std::string& name : names) {
     std::string sanitised = sanitise_name(name);
-    if (sanitised.size() > max_tool_name_bytes || (sanitised != name && tools[sanitised] > 1)) {
+    if (sanitised.size() > max_tool_name_bytes || (sanitised != name && name_counts[sanitised] > 1)) {
       std::uint32_t hash = 0x811c9dc5;  // FNV-1a
       for (const char c : name) hash = (hash ^ static_cast<unsigned char>(c)) * 0x01000193;
-      char number[10];
-      std::snprintf(number, sizeof number, "_%08x", hash);
-      sanitised = sanitised.substr(0, max_tool_name_bytes - std::strlen(number)) + number;
+      char suffix[10];
+      std::snprintf(suffix, sizeof suffix, "_%08x", hash);
+      sanitised = sanitised.substr(0, max_tool_name_bytes - std::strlen(suffix)) + suffix;
     }
     results.push_back(std::move(sanitised));
   }

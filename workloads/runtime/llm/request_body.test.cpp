@@ -18,9 +18,9 @@ TEST(Requests, LeaveOutAnswersWithoutText) {
       json::parse(R"({"type":"message","content":[{"type":"text","text":"Hello."}],"stop_reason":"end_turn"})");
   for (const ApiFormat form : {ApiFormat::openai, ApiFormat::anthropic}) {
     const bool is_chat = form == ApiFormat::openai;
-    std::atomic<int> asked{0};
+    std::atomic<int> request_count{0};
     const FakeModelServer server([&](const json&) -> json {
-      const bool is_first = ++asked == 1;
+      const bool is_first = ++request_count == 1;
       if (is_chat) return FakeModelServer::says(is_first ? "" : "Hello.");
       return {{"status", 200}, {"body", is_first ? silent : hello}};
     });
@@ -114,7 +114,7 @@ TEST(Requests, ContinueAPausedAnthropicTurn) {
     for (const std::string& event : all) text += "data: " + event + "\n\n";
     return text;
   };
-  const std::string pauses = events({
+  const std::string paused_response = events({
       R"({"type":"content_block_start","content_block":{"type":"text","text":""}})",
       R"({"type":"content_block_delta","delta":{"type":"text_delta","text":"I'll look. "}})",
       R"({"type":"content_block_delta","delta":{"type":"citations_delta","citation":{"url":"x"}}})",
@@ -124,16 +124,16 @@ TEST(Requests, ContinueAPausedAnthropicTurn) {
       R"({"type":"message_delta","delta":{"stop_reason":"pause_turn","container":{"id":"c"}},"usage":{"output_tokens":4}})",
       R"({"type":"message_stop"})",
   });
-  const std::string ends = events({
+  const std::string final_response = events({
       R"({"type":"content_block_start","content_block":{"type":"text","text":"It's cheap."}})",
       R"({"type":"message_delta","delta":{"stop_reason":"end_turn"},"usage":{"output_tokens":2}})",
       R"({"type":"message_stop"})",
   });
   for (const bool is_endless : {false, true}) {
-    std::atomic<int> asked{0};
+    std::atomic<int> request_count{0};
     const FakeModelServer server([&](const json&) -> json {
-      const bool is_pause = ++asked == 1 || is_endless;
-      return {{"status", 200}, {"body", is_pause ? pauses : ends}};
+      const bool is_pause = ++request_count == 1 || is_endless;
+      return {{"status", 200}, {"body", is_pause ? paused_response : final_response}};
     });
     System system;
     const LanguageModel model(system, {.url = server.url(), .tries = 1, .form = ApiFormat::anthropic});

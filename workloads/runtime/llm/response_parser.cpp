@@ -35,8 +35,8 @@ bool is_server_failure(std::string_view reason) {
   return is_one_of({"error", "abort", "aborted", "insufficient_system_resource"}, reason);
 }
 
-// Returns whether a fragment starts a new call, although it has the same index. Ollama gives each call an ID. Gemini
-// doesn't, but sends each call in one fragment.
+// Returns whether a fragment starts a new call, even though it has the same index as an existing one. Ollama gives each
+// call an ID. Gemini doesn't, but sends each call in one fragment.
 bool starts_new_call(const ToolCall& piece, const ToolCall& existing) {
   if (!piece.id.empty() && !existing.id.empty()) return piece.id != existing.id;
   if (piece.name.empty() || existing.name.empty()) return false;
@@ -50,7 +50,7 @@ void append_piece(json& text, const json& more) {
 
 // OpenRouter streams one block of reasoning as consecutive entries of the same type, and checks the joined block
 // against its signature. Their indexes don't identify the block.
-void append_entry(json& list, const json& entry) {
+void append_reasoning_entry(json& list, const json& entry) {
   const std::string type = text_at(entry, "type");
   const char* const field = type == "reasoning.text" ? "text" : "summary";
   const bool continues = is_one_of({"reasoning.text", "reasoning.summary"}, type) && !list.empty() &&
@@ -67,23 +67,24 @@ void append_entry(json& list, const json& entry) {
   }
 }
 
-// Adds the members of a message or a call, except for the `known` ones. Reasoning is streamed in pieces, while other
-// strings may be repeated in every event.
-void keep_other_members(json& kept, const json& source, std::initializer_list<std::string_view> known, bool is_piece) {
+// Copies the members of a message or a call into `merged`, except for the `known` ones. Reasoning is streamed in
+// pieces, which are joined, while other strings may be repeated in every event.
+void merge_unknown_members(json& merged, const json& source, std::initializer_list<std::string_view> known,
+                           bool is_streamed) {
   if (!source.is_object()) return;
   for (const auto& member : source.items()) {
     const json& value = member.value();
     if (is_one_of(known, member.key()) || value.empty()) continue;
-    json& to = kept[member.key()];
-    if (is_piece && value.is_string() && (member.key().starts_with("reasoning") || member.key() == "thinking")) {
-      append_piece(to, value);
-    } else if (is_piece && value.is_array()) {
-      if (!to.is_array()) to = json::array();
-      for (const json& entry : value) append_entry(to, entry);
-    } else if (value.is_object() && to.is_object()) {
-      keep_other_members(to, value, {}, is_piece);
+    json& target = merged[member.key()];
+    if (is_streamed && value.is_string() && (member.key().starts_with("reasoning") || member.key() == "thinking")) {
+      append_piece(target, value);
+    } else if (is_streamed && value.is_array()) {
+      if (!target.is_array()) target = json::array();
+      for (const json& entry : value) append_reasoning_entry(target, entry);
+    } else if (value.is_object() && target.is_object()) {
+      merge_unknown_members(target, value, {}, is_streamed);
     } else {
-      to = value;
+      target = value;
     }
   }
 }
@@ -279,10 +280,11 @@ void ResponseParser::read_choice(const Event& choice, std::string& text) {
     for (const json& element : part["content"]) text += text_at(element, "text");
   }
   refusal_ += part.string("refusal");
-  keep_other_members(thoughts_, part.node, {"role", "content", "refusal", "tool_calls", "function_call"}, !is_message);
-  const auto add = [this](const Event& function, std::int64_t index, const std::string& id) {
-    const json& object = function["arguments"];
-    const std::string arguments = object.is_object() ? object.dump() : function.string("arguments");
+  merge_unknown_members(thoughts_, part.node, {"role", "content", "refusal", "tool_calls", "function_call"},
+                        !is_message);
+  const auto add_call_fragment = [this](const Event& function, std::int64_t index, const std::string& id) {
+    const json& raw_arguments = function["arguments"];
+    const std::string arguments = raw_arguments.is_object() ? raw_arguments.dump() : function.string("arguments");
     const ToolCall piece{id, function.string("name"), arguments};
     const std::size_t position = position_of(piece, index);
     ToolCall& call = completion.calls[position];
@@ -296,20 +298,21 @@ void ResponseParser::read_choice(const Event& choice, std::string& text) {
     const Event call(calls[i]);
     const json& index = call["index"];
     const std::int64_t call_index = index.is_number_integer() ? index.get<std::int64_t>() : std::int64_t(i);
-    const std::size_t position = add(call.at("function"), call_index, call.string("id"));
-    keep_other_members(call_extras_[position], call.node, {"index", "id", "type", "function"}, !is_message);
+    const std::size_t position = add_call_fragment(call.at("function"), call_index, call.string("id"));
+    merge_unknown_members(call_extras_[position], call.node, {"index", "id", "type", "function"}, !is_message);
   }
   // llama-cpp-python also sends each call in the legacy format.
-  if (const Event legacy = part.at("function_call"); legacy.node.is_object() && calls.empty()) add(legacy, 0, "");
-  const std::string finish = choice.string("finish_reason");
-  if (finish.empty() || finish == "null") return;  // Some servers send "null" while the answer continues.
+  if (const Event legacy = part.at("function_call"); legacy.node.is_object() && calls.empty())
+    add_call_fragment(legacy, 0, "");
+  const std::string finish_reason = choice.string("finish_reason");
+  if (finish_reason.empty() || finish_reason == "null") return;  // Some servers send "null" while the answer continues.
   is_complete_ = true;
-  if (is_server_failure(finish) && problem.empty()) problem = "finish_reason " + finish;
-  completion.is_cut = is_truncation(finish);
-  reports_full_context_ = is_context_limit(finish);
-  is_filtered_ = finish == "content_filter";
-  has_nameless_call_ = finish == "tool_calls" || finish == "function_call";
-  has_ended_turn_ = has_ended_turn_ || (part.node.is_object() && ends_turn(finish));
+  if (is_server_failure(finish_reason) && problem.empty()) problem = "finish_reason " + finish_reason;
+  completion.is_cut = is_truncation(finish_reason);
+  reports_full_context_ = is_context_limit(finish_reason);
+  is_filtered_ = finish_reason == "content_filter";
+  has_nameless_call_ = finish_reason == "tool_calls" || finish_reason == "function_call";
+  has_ended_turn_ = has_ended_turn_ || (part.node.is_object() && ends_turn(finish_reason));
 }
 
 void ResponseParser::read_block(const Event& block, std::string& text) {
@@ -337,7 +340,7 @@ void ResponseParser::extend_part(const Event& delta) {
 
 void ResponseParser::read_message(const Event& event, std::string& text) {
   const std::string type = event.string("type");
-  const auto count = [this](const Event& usage) {
+  const auto update_usage = [this](const Event& usage) {
     const std::uint64_t input = usage.number("input_tokens") + usage.number("cache_read_input_tokens") +
                                 usage.number("cache_creation_input_tokens");
     completion.prompt_tokens = std::max(completion.prompt_tokens, input);
@@ -353,22 +356,22 @@ void ResponseParser::read_message(const Event& event, std::string& text) {
   } else if (type == "message") {  // The whole answer at once.
     for (const json& block : event["content"]) read_block(Event(block), text);
   }
-  count(event.at("usage"));
-  count(event.at("message").at("usage"));
+  update_usage(event.at("usage"));
+  update_usage(event.at("message").at("usage"));
   is_complete_ = is_complete_ || type == "message_stop" || type == "message";
   const Event details = type == "message" ? event : event.at("delta");
   if (const std::string id = details.at("container").string("id"); !id.empty()) container = id;
-  const std::string stop = details.string("stop_reason");
-  if (stop.empty()) return;
-  is_paused_ = stop == "pause_turn";
-  completion.is_cut = is_truncation(stop);
-  reports_full_context_ = is_context_limit(stop);
-  if (stop == "refusal") {
-    const Event why = details.at("stop_details");
-    refusal_ = why.string("explanation").empty() ? "it gives no reason" : why.string("explanation");
-    if (!why.string("category").empty()) refusal_ += " (" + why.string("category") + ")";
+  const std::string stop_reason = details.string("stop_reason");
+  if (stop_reason.empty()) return;
+  is_paused_ = stop_reason == "pause_turn";
+  completion.is_cut = is_truncation(stop_reason);
+  reports_full_context_ = is_context_limit(stop_reason);
+  if (stop_reason == "refusal") {
+    const Event stop_details = details.at("stop_details");
+    refusal_ = stop_details.string("explanation").empty() ? "it gives no reason" : stop_details.string("explanation");
+    if (!stop_details.string("category").empty()) refusal_ += " (" + stop_details.string("category") + ")";
   }
-  has_ended_turn_ = ends_turn(stop) && (type != "message" || event["content"].is_array());
+  has_ended_turn_ = ends_turn(stop_reason) && (type != "message" || event["content"].is_array());
 }
 
 void ResponseParser::read_item(const Event& item) {

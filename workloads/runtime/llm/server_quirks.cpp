@@ -21,15 +21,15 @@ bool error_matches(const std::string& error_body, const char* pattern) {
 // reasoning if it's missing, or if a setting doesn't suit a reasoning model.
 bool rejects_member(const std::string& error_body, const std::string& name) {
   if (!error_matches(name, R"(^\w+$)")) return false;
-  const std::string named =
+  const std::string name_pattern =
       name.find('_') != std::string::npos ? "\\b" + name + "\\b" : "['\"`.]" + name + "['\"`\\\\:]";
-  return error_matches(error_body, named.c_str()) &&
+  return error_matches(error_body, name_pattern.c_str()) &&
          error_matches(error_body,
                        "unsupported|(not|n't) support|unknown|unrecogni[sz]ed|unexpected|not (permitted|allowed)|"
                        "forbidden|remove");
 }
 
-// Calls `use` with each earlier answer in a request for chat completions, and with each of its calls.
+// Calls `use` for each assistant message in a chat completions request, and for each tool call in those messages.
 template <class Use>
 void for_each_answer_part(json& request, Use use) {
   if (!request.contains("messages")) return;
@@ -74,22 +74,22 @@ bool AdaptedRequest::record_rejection(const std::string& error_body, const std::
   json request = json::parse(body_);
   const ServerError error(error_body);
   const auto mentions = [&error_body](const char* word) { return error_body.find(word) != std::string::npos; };
-  bool has_learned = false;
-  const auto learn = [&](const std::string& name, const std::string& warning = "") {
-    has_learned = true;
+  bool has_rejected_field = false;
+  const auto mark_rejected = [&](const std::string& name, const std::string& warning = "") {
+    has_rejected_field = true;
     const std::lock_guard lock(rejected_.mutex);
     if (rejected_.names.insert(name).second && !warning.empty())
       print_warning(url + " " + warning + "; it said: " + error.text);
   };
-  if (request.contains("max_tokens") && mentions("max_completion_tokens")) learn("max_tokens");
-  if (request.contains("stream") && error.part == "stream") learn("stream");
-  if (request.contains("stream_options") && mentions("stream_options")) learn("stream_options");
-  if (request.contains("include") && error.part == "include") learn("include");
-  if (has_added_cache_control_ && mentions("cache_control")) learn("cache_control");
+  if (request.contains("max_tokens") && mentions("max_completion_tokens")) mark_rejected("max_tokens");
+  if (request.contains("stream") && error.part == "stream") mark_rejected("stream");
+  if (request.contains("stream_options") && mentions("stream_options")) mark_rejected("stream_options");
+  if (request.contains("include") && error.part == "include") mark_rejected("include");
+  if (has_added_cache_control_ && mentions("cache_control")) mark_rejected("cache_control");
   if (request.contains("tools") && !request.contains("reasoning_effort") && mentions("reasoning_effort to 'none'"))
-    learn("reasoning_effort",
-          "takes tools only without reasoning, which is now turned off; set ModelOptions::form to "
-          "ApiFormat::responses to have both");
+    mark_rejected("reasoning_effort",
+                  "takes tools only without reasoning, which is now turned off; set ModelOptions::form to "
+                  "ApiFormat::responses to have both");
   const std::set<std::string> standard = {"role", "content", "tool_calls", "id", "type", "function"};
   std::set<std::string> extras;
   for_each_answer_part(request, [&](const json& part) {
@@ -99,9 +99,10 @@ bool AdaptedRequest::record_rejection(const std::string& error_body, const std::
   });
   for (const std::string& name : extras) {
     if (rejects_member(error_body, name))
-      learn("messages." + name, "rejects \"" + name + "\" in its earlier answers, so it's left out from now on");
+      mark_rejected("messages." + name,
+                    "rejects \"" + name + "\" in its earlier answers, so it's left out from now on");
   }
-  return has_learned;
+  return has_rejected_field;
 }
 
 bool means_context_full(int status, const std::string& error_body) {

@@ -47,7 +47,7 @@ class NotFound(BaseHTTPRequestHandler):
         pass
 
 
-def test_a_wrong_address_is_noticed():
+def test_a_wrong_url_fails_the_study():
     server = ThreadingHTTPServer(("127.0.0.1", 0), NotFound)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     command = [STUDY, "0", "1", "1", f"http://127.0.0.1:{server.server_port}"]

@@ -27,15 +27,16 @@ ToolCalls::~ToolCalls() {
 
 Address ToolCalls::begin(std::size_t call, std::shared_ptr<const Tool> tool, std::string arguments, std::string record,
                          Address predecessor) {
-  const auto perform = [](Context& self, const std::shared_ptr<const Tool>& callee, const std::string& json_arguments,
-                          std::size_t number, const std::shared_ptr<ResultQueue>& queue, Address earlier) -> Agent {
-    if (earlier != nobody) {
+  const auto run_tool = [](Context& self, const std::shared_ptr<const Tool>& callee, const std::string& json_arguments,
+                           std::size_t call_index, const std::shared_ptr<ResultQueue>& queue,
+                           Address previous_attempt) -> Agent {
+    if (previous_attempt != nobody) {
       const CancelShield shield(self);  // The next retry waits only for this agent, so this one mustn't end first.
-      co_await self.ended(earlier);
+      co_await self.ended(previous_attempt);
     }
     if (self.is_dismissed()) co_return;  // A call that was cancelled before its first turn mustn't start.
     Result result;
-    result.call = number;
+    result.call = call_index;
     try {
       result.text = co_await callee->call(self, json_arguments);
     } catch (...) {
@@ -46,13 +47,14 @@ Address ToolCalls::begin(std::size_t call, std::shared_ptr<const Tool> tool, std
   };
   const Deadline deadline(tool->plan.within);
   const SpawnOptions options{.record = std::move(record), .name = tool->definition.name};
-  const Address agent = self_.spawn(options, perform, tool, std::move(arguments), call, results_, predecessor);
+  const Address agent = self_.spawn(options, run_tool, tool, std::move(arguments), call, results_, predecessor);
   running_.push_back({call, std::move(tool), agent, deadline});
   // Watches the tool's agent, so that the calling agent is woken when it ends.
   self_.core().send(std::make_unique<Question>(Kind::watch, self_.address(), agent, ticket_, ""));
   return agent;
 }
 
+// Returns the results of the calls that have finished, failed or timed out, and stops tracking those calls.
 std::vector<ToolCalls::Result> ToolCalls::take() {
   // The order matters: an agent stores its result before it ends, so check for ended agents first.
   std::vector<std::size_t> ended;

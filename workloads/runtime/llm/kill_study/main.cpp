@@ -48,12 +48,12 @@ std::string hash_of(const ChatMessage& message) {
 }
 
 // Returns the record of the call that produced a tool result, which is the result's first word.
-std::string call_of(const ChatMessage& message) {
+std::string call_record_of(const ChatMessage& message) {
   return message.role == "tool" && !message.is_failure ? message.text.substr(0, message.text.find(' ')) : "-";
 }
 
 Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
-  const auto use = [fd](const char* tool) {
+  const auto make_tool_function = [fd](const char* tool) {
     return [fd, tool](Context& context, const Name& name) {
       write_line(fd, std::string("run ") + tool + " " + context.record() + "\n");
       const bool is_long = std::hash<std::string>()(name.name) % 8 == 0;
@@ -62,22 +62,23 @@ Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
   };
   const std::string record = self.record();
   const auto on_step = [fd, &record](const ChatMessage& step) {
-    write_line(fd, "saved " + record + " " + hash_of(step) + " " + call_of(step) + "\n");
+    write_line(fd, "saved " + record + " " + hash_of(step) + " " + call_record_of(step) + "\n");
   };
-  const std::vector<Tool> tools = {tool("find", "Finds something by its name.", use("find"), {.repeatable = true}),
-                                   tool("order", "Orders something by its name.", use("order"))};
+  const std::vector<Tool> tools = {
+      tool("find", "Finds something by its name.", make_tool_function("find"), {.repeatable = true}),
+      tool("order", "Orders something by its name.", make_tool_function("order"))};
   const auto shorten = [fd](Context& context, std::vector<ChatMessage> history) {
     write_line(fd, "full\n");
     return shorten_by_half(context, std::move(history));
   };
   Conversation conversation(self, model,
                             {.tools = tools, .answer_tokens = 200, .on_step = on_step, .shorten = shorten});
-  const auto answers = [&conversation] {
+  const auto answer_count = [&conversation] {
     const std::vector<ChatMessage>& messages = conversation.said();
     return std::count_if(messages.begin(), messages.end(),
                          [](const ChatMessage& message) { return message.role == "assistant"; });
   };
-  for (int i = 0, failures = 0; answers() < steps; ++i) {
+  for (int i = 0, failures = 0; answer_count() < steps; ++i) {
     try {
       const std::string question = std::to_string(i);
       co_await conversation.ask(question);
@@ -105,7 +106,7 @@ Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
   _exit(0);
 }
 
-// Returns a pseudo-random answer, which is the same for equal questions.
+// Returns a pseudo-random answer. Identical requests get identical answers.
 nlohmann::json answer(const nlohmann::json& request) {
   const std::string messages = request["messages"].dump();
   if (messages.size() > 4000) return {{"status", 400}, {"body", "prompt is too long"}};
@@ -137,7 +138,7 @@ pid_t start_server(std::string& url) {
 
 // Collects and checks the lines that all processes have reported.
 struct EventLog {
-  std::map<std::string, int> saved, has;  // Counts, keyed by agent and hash.
+  std::map<std::string, int> saved, final_steps;  // Counts, keyed by agent and hash.
   std::set<std::string> runs, results, done;
   std::size_t steps = 0, repeated = 0, full_contexts = 0, unanswered = 0;
   int problems = 0;
@@ -148,24 +149,24 @@ struct EventLog {
   }
   void read(const std::string& line) {
     std::istringstream words(line);
-    std::string what, first, second, third;
-    words >> what >> first >> second >> third;
-    if (what == "run") {
+    std::string event, first, second, third;
+    words >> event >> first >> second >> third;
+    if (event == "run") {
       const bool is_repeat = !runs.insert(second).second;
       repeated += is_repeat;
       if (is_repeat && first != "find") add_problem("call " + second + " of " + first + " was repeated");
       if (results.count(second) > 0) add_problem("call " + second + " was repeated, and its result was saved");
-    } else if (what == "saved") {
+    } else if (event == "saved") {
       ++saved[first + " " + second];
       ++steps;
       if (third != "-") results.insert(third);
-    } else if (what == "full") {
+    } else if (event == "full") {
       ++full_contexts;
-    } else if (what == "unanswered") {
+    } else if (event == "unanswered") {
       ++unanswered;
-    } else if (what == "has") {
-      ++has[first + " " + second];
-    } else if (what == "done") {
+    } else if (event == "has") {
+      ++final_steps[first + " " + second];
+    } else if (event == "done") {
       done.insert(first);
     } else {
       add_problem(line);
@@ -173,9 +174,9 @@ struct EventLog {
   }
   void compare() {
     for (const auto& [step, count] : saved) {
-      if (count > has[step])
+      if (count > final_steps[step])
         add_problem("a step of agent " + step + " was saved " + std::to_string(count) + " times, and is there " +
-                    std::to_string(has[step]) + " times");
+                    std::to_string(final_steps[step]) + " times");
     }
   }
 };
@@ -186,9 +187,9 @@ int run_study(StudyOptions options) {
   EventLog events;
   std::mt19937 random(1);
   // Each answer causes at least one line, so on average all kills happen well before the agents finish.
-  const int lines_each = std::max(1, options.agents * options.steps / (options.kills + 1));
+  const int mean_lines_per_kill = std::max(1, options.agents * options.steps / (options.kills + 1));
   int killed = 0;
-  for (bool is_over = false; !is_over;) {
+  for (bool has_finished = false; !has_finished;) {
     int pipe_fds[2];
     if (pipe(pipe_fds) != 0) throw std::runtime_error("no pipe");
     const pid_t child = fork();
@@ -198,11 +199,11 @@ int run_study(StudyOptions options) {
     }
     close(pipe_fds[1]);
     FILE* const lines = fdopen(pipe_fds[0], "r");
-    const int kill_at_line = killed < options.kills ? 1 + int(random() % unsigned(2 * lines_each)) : 1 << 30;
+    const int kill_at_line = killed < options.kills ? 1 + int(random() % unsigned(2 * mean_lines_per_kill)) : 1 << 30;
     char* text = nullptr;
     std::size_t capacity = 0;
     bool is_killed = false;
-    events.has.clear();  // Each process reports its whole conversation again.
+    events.final_steps.clear();  // Each process reports its whole conversation again.
     events.done.clear();
     for (int line = 1; getline(&text, &capacity, lines) > 0; ++line) {
       const std::string event_line(text, std::string(text).find('\n'));
@@ -216,8 +217,8 @@ int run_study(StudyOptions options) {
     killed += is_killed;
     if (is_killed && isatty(STDERR_FILENO) != 0)
       std::fprintf(stderr, "tool_study: %d of %d kills, %zu steps saved\n", killed, options.kills, events.steps);
-    is_over = !is_killed;
-    if (is_over && (!WIFEXITED(status) || WEXITSTATUS(status) != 0)) events.add_problem("the process has failed");
+    has_finished = !is_killed;
+    if (has_finished && (!WIFEXITED(status) || WEXITSTATUS(status) != 0)) events.add_problem("the process has failed");
   }
   if (events.done.size() == std::size_t(options.agents)) {
     events.compare();

@@ -1,6 +1,6 @@
 """Writes a language model with random weights, for tests: tiny_model.py FILE.gguf
 
-The model has half a megabyte, and llama-server serves it like any other, at thousands of tokens a second. It answers with a few
+The file is about 0.5 MB, and llama-server serves it like any other model, at thousands of tokens a second. It answers with a few
 random characters, or about one time in three with calls of the tools that it was offered. The server's grammar ensures that their
 arguments match the schemas. The file format is GGUF 3, which is documented in the ggml repository."""
 import random
