@@ -34,10 +34,10 @@ TEST(Gauges, ShowARunningSystem) {
     throw std::runtime_error("enough");
   });
   system.ask(hoarder, "?", 10s);
-  const std::vector<Alert> begun = monitor.sample(workloads::now_ns());
-  ASSERT_EQ(begun.size(), 1u);
-  EXPECT_EQ(begun[0].rule->gauge, "memory_share");
-  EXPECT_EQ(begun[0].turn, Alert::Turn::begun);
+  const std::vector<Alert> new_alerts = monitor.sample(workloads::now_ns());
+  ASSERT_EQ(new_alerts.size(), 1u);
+  EXPECT_EQ(new_alerts[0].rule->gauge, "memory_share");
+  EXPECT_EQ(new_alerts[0].turn, Alert::Turn::begun);
 
   system.send(hoarder, "end");
   system.run();
@@ -45,17 +45,17 @@ TEST(Gauges, ShowARunningSystem) {
   EXPECT_EQ(gauge(monitor, "failures"), 1);
 
   // While the only worker is busy, messages to agents have to wait.
-  std::atomic<bool> seen{false};
-  system.spawn([&seen](Context&) -> Agent {
-    while (!seen) std::this_thread::sleep_for(1ms);
+  std::atomic<bool> has_high_latency{false};
+  system.spawn([&has_high_latency](Context&) -> Agent {
+    while (!has_high_latency) std::this_thread::sleep_for(1ms);
     co_return;
   });
-  for (int i = 0; i < 20'000 && !seen; ++i) {
+  for (int i = 0; i < 20'000 && !has_high_latency; ++i) {
     std::this_thread::sleep_for(1ms);
     monitor.sample(workloads::now_ns());
-    seen = gauge(monitor, "coordination_latency_ns") > 20e6;
+    has_high_latency = gauge(monitor, "coordination_latency_ns") > 20e6;
   }
-  EXPECT_TRUE(seen.exchange(true));
+  EXPECT_TRUE(has_high_latency.exchange(true));
   system.run();
 }
 

@@ -28,13 +28,13 @@ constexpr std::size_t max_names = 100;
 
 // Returns the resident memory of the whole process, not only that of its agents.
 std::size_t process_bytes() {
-  std::size_t all = 0, resident = 0;
-  std::ifstream("/proc/self/statm") >> all >> resident;
-  return resident * std::size_t(sysconf(_SC_PAGESIZE));
+  std::size_t total_pages = 0, resident_pages = 0;
+  std::ifstream("/proc/self/statm") >> total_pages >> resident_pages;
+  return resident_pages * std::size_t(sysconf(_SC_PAGESIZE));
 }
 
 // Returns the id of the running process that writes this file, or 0 if there's none.
-pid_t writer_of(const std::string& path) {
+pid_t writer_pid(const std::string& path) {
   std::ifstream file(path);
   const json status = json::parse(file, nullptr, false);
   if (!status.is_object() || status.value("state", "") != "running" || !status.value("process", json()).is_number())
@@ -43,7 +43,7 @@ pid_t writer_of(const std::string& path) {
   return std::filesystem::exists("/proc/" + std::to_string(process)) ? process : 0;
 }
 
-const char* name_of(ExitReason how) { return how == ExitReason::hung ? "hung" : "failed"; }
+const char* exit_reason_name(ExitReason how) { return how == ExitReason::hung ? "hung" : "failed"; }
 
 std::int64_t wall_ns() {
   return std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()).count();
@@ -58,41 +58,42 @@ struct Sample {
 }  // namespace
 
 struct StatusFile::Parts {
-  Parts(System& system, Plan&& settings) : core(system.core()), plan(std::move(settings)), monitor(plan.rules) {
+  Parts(System& system, Plan&& settings) : core(system.core()), options(std::move(settings)), monitor(options.rules) {
     watch(system, monitor);
-    for (const Shown& gauge : plan.gauges) monitor.watch(gauge.name, gauge.read);
+    for (const Shown& gauge : options.gauges) monitor.watch(gauge.name, gauge.read);
   }
 
   bool write(const char* state) {
     const std::uint64_t now = now_ns();
     const std::vector<swarm::Alert> changed = monitor.sample(now);
-    if (plan.tell && !changed.empty()) plan.tell(changed);
-    return swarm::replace_file(path(), text(state, now));
+    if (options.tell && !changed.empty()) options.tell(changed);
+    return swarm::replace_file(output_path(), status_json(state, now));
   }
 
   // If several processes have the same path, the one with the lowest id uses it. The others add their id to the name.
-  std::string path() {
-    const pid_t own = getpid(), other = writer_of(plan.path);
-    const std::filesystem::path given(plan.path);
+  std::string output_path() {
+    const pid_t own_pid = getpid(), other_pid = writer_pid(options.path);
+    const std::filesystem::path configured_path(options.path);
     const std::string own_path =
-        given.parent_path() / (given.stem().string() + "-" + std::to_string(own) + given.extension().string());
-    const bool uses_own_path = other != 0 && other < own;
+        configured_path.parent_path() /
+        (configured_path.stem().string() + "-" + std::to_string(own_pid) + configured_path.extension().string());
+    const bool uses_own_path = other_pid != 0 && other_pid < own_pid;
     if (used_own_path && !uses_own_path) std::remove(own_path.c_str());
     used_own_path = uses_own_path;
-    return uses_own_path ? own_path : plan.path;
+    return uses_own_path ? own_path : options.path;
   }
 
-  std::string text(const char* state, std::uint64_t now) {
+  std::string status_json(const char* state, std::uint64_t now) {
     const std::vector<Core::Load> load = core.load();
     const double elapsed_s = previous_ns == 0 ? 0 : double(now - previous_ns) / 1e9;
     json workers = json::array();
     double wakeups_per_s = 0;
-    wakeups.resize(load.size());
+    previous_wakeups.resize(load.size());
     for (std::size_t i = 0; i < load.size(); ++i) {
-      const double rate = elapsed_s > 0 ? double(load[i].wakeups - wakeups[i]) / elapsed_s : 0;
+      const double rate = elapsed_s > 0 ? double(load[i].wakeups - previous_wakeups[i]) / elapsed_s : 0;
       workers.push_back({{"waiting", load[i].waiting}, {"wakeups_per_s", rate}});
       wakeups_per_s += rate;
-      wakeups[i] = load[i].wakeups;
+      previous_wakeups[i] = load[i].wakeups;
     }
     previous_ns = now;
     samples.push_back({core.agents(), wakeups_per_s, double(core.latency_ns()), core.memory_share()});
@@ -103,7 +104,7 @@ struct StatusFile::Parts {
                 {"process", getpid()},
                 {"written_ns", wall_ns()},
                 {"running_s", double(now - started_ns) / 1e9},
-                {"every_s", double(plan.every.count()) / 1e9},
+                {"every_s", double(options.every.count()) / 1e9},
                 {"places", core.plan().agents},
                 {"workers", std::move(workers)},
                 {"memory_budget_bytes", core.plan().memory.budget_bytes},
@@ -124,15 +125,15 @@ struct StatusFile::Parts {
     for (const swarm::Gauge& gauge : monitor.gauges())
       out["gauges"].push_back({{"name", gauge.name}, {"value", gauge.value}});
     for (const swarm::Alert& alert : monitor.active()) {
-      json shown = json::parse(record_of(alert));
-      shown["for_s"] = double(now - alert.since_ns) / 1e9;
-      out["alerts"].push_back(std::move(shown));
+      json entry = json::parse(record_of(alert));
+      entry["for_s"] = double(now - alert.since_ns) / 1e9;
+      out["alerts"].push_back(std::move(entry));
     }
     for (const swarm::Suggestion& suggestion : monitor.suggestions()) out["suggestions"].push_back(suggestion.action);
     for (const Core::Failure& failure : core.last_failures())
       out["failures"].push_back({{"agent", failure.ended.agent},
                                  {"name", failure.ended.name},
-                                 {"how", name_of(failure.ended.how)},
+                                 {"how", exit_reason_name(failure.ended.how)},
                                  {"why", failure.ended.why},
                                  {"restarts", failure.ended.restarts},
                                  {"ago_s", double(now - std::min(now, failure.at_ns)) / 1e9}});
@@ -140,17 +141,17 @@ struct StatusFile::Parts {
   }
 
   Core& core;
-  const Plan plan;
+  const Plan options;
   swarm::Monitor monitor;
   const std::uint64_t started_ns = now_ns();
   std::uint64_t previous_ns = 0;
-  std::vector<std::uint64_t> wakeups;  // each worker's count at the previous sample
+  std::vector<std::uint64_t> previous_wakeups;  // each worker's count at the previous sample
   std::deque<Sample> samples;
   bool used_own_path = false;
 };
 
-StatusFile::StatusFile(System& system, Plan plan) : parts_(std::make_unique<Parts>(system, std::move(plan))) {
-  if (!parts_->write("running")) throw std::system_error(errno, std::generic_category(), parts_->plan.path);
+StatusFile::StatusFile(System& system, Plan options) : parts_(std::make_unique<Parts>(system, std::move(options))) {
+  if (!parts_->write("running")) throw std::system_error(errno, std::generic_category(), parts_->options.path);
   thread_ = std::thread([this] { run(); });
 }
 
@@ -166,11 +167,12 @@ StatusFile::~StatusFile() {
 
 void StatusFile::run() {
   std::unique_lock lock(mutex_);
-  for (bool was_written = true; !changed_.wait_for(lock, parts_->plan.every, [this] { return ends_; });) {
+  for (bool was_written = true; !changed_.wait_for(lock, parts_->options.every, [this] { return ends_; });) {
     lock.unlock();
     const bool is_written = parts_->write("running");
     if (was_written && !is_written)
-      print_warning("the live page has no news: " + parts_->plan.path + " cannot be written: " + std::strerror(errno));
+      print_warning("the live page has no news: " + parts_->options.path +
+                    " cannot be written: " + std::strerror(errno));
     was_written = is_written;
     lock.lock();
   }

@@ -29,28 +29,28 @@ class Command : public Channel {
         write(input, line.data(), line.size()) == ssize_t(line.size()) && lseek(input, 0, SEEK_SET) == 0;
     const pid_t process = written ? start(input) : -1;
     close(input);
-    return process > 0 && succeeds(process);
+    return process > 0 && wait_for_success(process);
   }
 
  private:
   // Starts the command in its own process group, so that a timeout kills its children, too.
   pid_t start(int input) const {
-    posix_spawn_file_actions_t files;
+    posix_spawn_file_actions_t file_actions;
     posix_spawnattr_t attributes;
-    posix_spawn_file_actions_init(&files);
-    posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
+    posix_spawn_file_actions_init(&file_actions);
+    posix_spawn_file_actions_adddup2(&file_actions, input, STDIN_FILENO);
     posix_spawnattr_init(&attributes);
     posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
     const char* const arguments[] = {"sh", "-c", command_.c_str(), nullptr};
     pid_t process = -1;
-    if (posix_spawn(&process, "/bin/sh", &files, &attributes, const_cast<char* const*>(arguments), environ) != 0)
+    if (posix_spawn(&process, "/bin/sh", &file_actions, &attributes, const_cast<char* const*>(arguments), environ) != 0)
       process = -1;
     posix_spawnattr_destroy(&attributes);
-    posix_spawn_file_actions_destroy(&files);
+    posix_spawn_file_actions_destroy(&file_actions);
     return process;
   }
 
-  bool succeeds(pid_t process) const {
+  bool wait_for_success(pid_t process) const {
     int status = 0;
     for (const Clock::time_point deadline = Clock::now() + timeout_; waitpid(process, &status, WNOHANG) == 0;) {
       if (Clock::now() > deadline) kill(-process, SIGKILL);

@@ -75,22 +75,22 @@ bool Outbox::send(const std::string& record) {
 
 void Outbox::run() {
   std::unique_lock lock(mutex_);
-  for (std::chrono::milliseconds pause = retries_.first;;) {
+  for (std::chrono::milliseconds backoff = retries_.first;;) {
     changed_.wait(lock, [this] { return ends_ || first_ < after_; });
     if (ends_) return;
     const std::uint64_t number = first_;
     const std::optional<std::string> record = load(record_key(number));
     lock.unlock();
-    const bool arrived = !record || to_->send(*record);
+    const bool is_delivered = !record || to_->send(*record);
     lock.lock();
-    if (arrived) {
-      pause = retries_.first;
+    if (is_delivered) {
+      backoff = retries_.first;
       if (first_ != number) continue;  // the record was evicted in the meantime
       ++first_;
       save(number, "");  // if this fails, the record is sent again after a restart
     } else {
-      changed_.wait_for(lock, pause, [this] { return ends_; });
-      pause = std::min(2 * pause, retries_.most);
+      changed_.wait_for(lock, backoff, [this] { return ends_; });
+      backoff = std::min(2 * backoff, retries_.most);
     }
   }
 }
