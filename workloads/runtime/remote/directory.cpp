@@ -8,15 +8,15 @@ namespace workloads::agents {
 namespace {
 
 using swarm::Coordinator;
-constexpr std::size_t names_min = 1024;
+constexpr std::size_t min_name_slots = 1024;
 
 }  // namespace
 
 // The last slot index isn't used, because it belongs to the address `nobody`.
 Directory::Directory(std::size_t first_place) : first_sender_(first_place), first_name_(first_place + senders_max) {
-  if (first_name_ + names_min >= Coordinator::most_agents)
+  if (first_name_ + min_name_slots >= Coordinator::most_agents)
     throw std::length_error("SystemOptions::agents leaves no addresses for agents of other processes; at most " +
-                            std::to_string(Coordinator::most_agents - senders_max - names_min - 2) + " do");
+                            std::to_string(Coordinator::most_agents - senders_max - min_name_slots - 2) + " do");
 }
 
 Address Directory::named(std::string_view subject) {

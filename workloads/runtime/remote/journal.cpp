@@ -23,11 +23,11 @@ constexpr Duration ping_interval = 50ms, ping_timeout = 300ms;
 constexpr int max_unanswered_pings = 3;
 constexpr Duration open_timeout = 5s;
 // Purging a journal's old messages makes the server scan everything that it stores, so it's done rarely.
-constexpr std::uint64_t purge_after = 100'000;               // Messages, in all journals together.
+constexpr std::uint64_t purge_after_messages = 100'000;      // Messages, in all journals together.
 constexpr std::size_t purge_after_bytes = 64 * 1024 * 1024;  // Bytes, in this journal.
 
 constexpr int status_no_responders = 503, status_not_found = 404;
-constexpr int error_wrong_last = 10071, error_other_configuration = 10058;
+constexpr int error_wrong_last_sequence = 10071, error_different_stream_config = 10058;
 
 std::string stream_name(const Link& link, const char* kind) {
   std::string name = link.space() + "_" + kind;
@@ -35,16 +35,18 @@ std::string stream_name(const Link& link, const char* kind) {
   return name;
 }
 
-// Repeats a request until there is a real response. Throws RemoteError when the deadline passes.
+// Repeats a request until it gets a response other than "no responders". Throws RemoteError when the deadline passes.
 Task<std::unique_ptr<ServerResponse>> request_with_retries(Context& self, std::shared_ptr<Link> link,
                                                            std::string subject, std::string body,
                                                            std::vector<Header> headers, Deadline deadline) {
   bool is_unreachable = true;
-  for (Duration wait = min_attempt_timeout; !deadline.is_over(); wait = std::min(2 * wait, max_attempt_timeout)) {
-    const Duration left = deadline.left(wait);
-    std::unique_ptr<ServerResponse> response = co_await ask_server(self, link, subject, body, headers, left);
+  for (Duration attempt_timeout = min_attempt_timeout; !deadline.is_over();
+       attempt_timeout = std::min(2 * attempt_timeout, max_attempt_timeout)) {
+    const Duration time_left = deadline.left(attempt_timeout);
+    std::unique_ptr<ServerResponse> response = co_await ask_server(self, link, subject, body, headers, time_left);
     if (response && response->status != status_no_responders) co_return response;
-    if (response || left == wait) is_unreachable = !response;  // The last attempt may be too short to count.
+    if (response || time_left == attempt_timeout)
+      is_unreachable = !response;  // The last attempt may be too short to count.
     if (response) co_await self.sleep(deadline.left(retry_wait));
   }
   throw RemoteError(is_unreachable ? "the NATS server has not answered in time; see whether it runs"
@@ -63,7 +65,7 @@ Task<std::uint64_t> store_message(Context& self, std::shared_ptr<Link> link, std
   if (reply.is_object() && reply.contains("seq") && !reply.contains("error"))
     co_return reply["seq"].get<std::uint64_t>();
   const json error = reply.is_object() ? reply.value("error", json::object()) : json::object();
-  if (error.value("err_code", 0) == error_wrong_last)
+  if (error.value("err_code", 0) == error_wrong_last_sequence)
     throw Superseded("another agent has opened the journal of " + subject + "; only the newest can save");
   throw RemoteError("the NATS server does not store " + subject + ": " + error.value("description", response->body));
 }
@@ -81,19 +83,20 @@ Task<json> stream_request(Context& self, std::shared_ptr<Link> link, std::string
 
 Task<> create_streams(Context& self, std::shared_ptr<Link> link, Deadline deadline) {
   if (link->remembers_ns > 0) co_return;
-  std::int64_t remembers_ns = std::numeric_limits<std::int64_t>::max();
+  std::int64_t duplicate_window_ns = std::numeric_limits<std::int64_t>::max();
   for (const char* kind : {"letters", "states"}) {
     const std::string name = stream_name(*link, kind);
     json request = {{"name", name},          {"subjects", {link->space() + "." + kind + ".>"}},
                     {"retention", "limits"}, {"storage", "file"},
                     {"num_replicas", 1},     {"allow_direct", true}};
     if (kind == std::string("states")) request["max_msgs_per_subject"] = 1;
-    std::string body = request.dump(), create = "$JS.API.STREAM.CREATE." + name, info = "$JS.API.STREAM.INFO." + name;
-    json reply = co_await stream_request(self, link, std::move(create), std::move(body), deadline);
+    std::string body = request.dump(), create_subject = "$JS.API.STREAM.CREATE." + name,
+                info_subject = "$JS.API.STREAM.INFO." + name;
+    json reply = co_await stream_request(self, link, std::move(create_subject), std::move(body), deadline);
     // The stream already exists with a different configuration, such as more replicas.
-    if (reply.value("error", json::object()).value("err_code", 0) == error_other_configuration) {
+    if (reply.value("error", json::object()).value("err_code", 0) == error_different_stream_config) {
       std::string no_body;
-      reply = co_await stream_request(self, link, std::move(info), std::move(no_body), deadline);
+      reply = co_await stream_request(self, link, std::move(info_subject), std::move(no_body), deadline);
     }
     if (reply.contains("error"))
       throw RemoteError("the NATS server makes no stream " + name + ": " + reply["error"].value("description", ""));
@@ -101,11 +104,11 @@ Task<> create_streams(Context& self, std::shared_ptr<Link> link, Deadline deadli
     if (!config.value("allow_direct", false))
       throw RemoteError("the stream " + name +
                         " of the NATS server does not allow direct reading (allow_direct), which takes version 2.9");
-    remembers_ns = std::min(remembers_ns, config.value("duplicate_window", std::int64_t(0)));
+    duplicate_window_ns = std::min(duplicate_window_ns, config.value("duplicate_window", std::int64_t(0)));
   }
-  if (remembers_ns <= 0)
+  if (duplicate_window_ns <= 0)
     throw RemoteError("the NATS server's streams for journals have no duplicate_window, so messages could count twice");
-  link->remembers_ns = remembers_ns;
+  link->remembers_ns = duplicate_window_ns;
 }
 
 // Wakes the agent that waits for a journal's messages.
@@ -114,27 +117,28 @@ struct Notifier {
   void notify() {
     const std::lock_guard lock(mutex);
     is_notified = true;
-    if (std::exchange(waits, false)) core.wake(agent, ticket);
+    if (std::exchange(is_waiting, false)) core.wake(agent, ticket);
   }
   // Registers a wait. Returns false if there has been a notification since reset().
   bool begin_wait(std::uint64_t wait_ticket) {
     const std::lock_guard lock(mutex);
     ticket = wait_ticket;
-    waits = !is_notified;
-    return waits;
+    is_waiting = !is_notified;
+    return is_waiting;
   }
   void reset() {
     const std::lock_guard lock(mutex);
-    is_notified = waits = false;
+    is_notified = is_waiting = false;
   }
   Core& core;
   const Address agent;
   std::mutex mutex;  // Guards the members below.
-  bool is_notified = false, waits = false;
+  bool is_notified = false, is_waiting = false;
   std::uint64_t ticket = 0;
 };
 
-// Identifies the agent in its pings, so that after a hang and restart, its old subscription doesn't answer them.
+// Returns the ID that an agent sends in its pings. If the agent hangs and is restarted, its old subscription recognises
+// the ID and doesn't answer.
 std::string reader_id(const Context& self, const std::string& id) { return id + "/" + std::to_string(self.address()); }
 
 }  // namespace
@@ -142,7 +146,7 @@ std::string reader_id(const Context& self, const std::string& id) { return id + 
 struct Journal::Place {
   std::shared_ptr<Link> link;
   std::string name, state = {};
-  std::uint64_t version = 0, read = 0, purged = 0;
+  std::uint64_t version = 0, last_read_sequence = 0, last_purged_sequence = 0;
   std::size_t read_bytes = 0;  // Since the last purge.
   std::shared_ptr<Notifier> notifier = {};
   std::shared_ptr<void> subscription = {};
@@ -178,16 +182,16 @@ Task<Journal> Journal::take(Context& self, Remote remote, std::string name, Dura
   co_await create_streams(self, link, deadline);
   const std::string subject = link->state_of(name), request = json{{"last_by_subj", subject}}.dump();
   std::vector<Header> no_headers;
-  const std::unique_ptr<ServerResponse> last = co_await request_with_retries(
+  const std::unique_ptr<ServerResponse> state_response = co_await request_with_retries(
       self, link, "$JS.API.DIRECT.GET." + stream_name(*link, "states"), request, no_headers, deadline);
   std::string stored = "0\n";
-  if (last->status != status_not_found) {
-    if (last->status != 0) throw RemoteError("the NATS server does not give out the state of " + name);
-    impl->version = last->sequence;
-    stored = last->body;
+  if (state_response->status != status_not_found) {
+    if (state_response->status != 0) throw RemoteError("the NATS server does not give out the state of " + name);
+    impl->version = state_response->sequence;
+    stored = state_response->body;
   }
   const std::size_t end = std::min(stored.find('\n'), stored.size() - 1);
-  impl->read = impl->purged = std::strtoull(stored.c_str(), nullptr, 10);
+  impl->last_read_sequence = impl->last_purged_sequence = std::strtoull(stored.c_str(), nullptr, 10);
   impl->state = stored.substr(end + 1);
   if (reader != Reader::any) {
     std::string reader_subject = link->reader_of(name), own_id = reader_id(self, link->process());
@@ -202,12 +206,12 @@ Task<Journal> Journal::take(Context& self, Remote remote, std::string name, Dura
       link->listen(link->reader_of(name), [notifier, own_id = reader_id(self, link->process())](std::string_view from) {
         notifier->notify();
         // An agent that was abandoned after a hang is still subscribed, but no longer reads.
-        const bool reads = from != own_id && notifier->core.lives(notifier->agent);
-        return reads ? std::optional<std::string>("") : std::nullopt;
+        const bool is_active_reader = from != own_id && notifier->core.lives(notifier->agent);
+        return is_active_reader ? std::optional<std::string>("") : std::nullopt;
       });
   // Rewriting the state changes its sequence number, so the previous owner can't save any more.
-  std::vector<Header> expected{{"Nats-Expected-Last-Subject-Sequence", std::to_string(impl->version)}};
-  impl->version = co_await store_message(self, link, subject, std::move(stored), std::move(expected), deadline);
+  std::vector<Header> precondition{{"Nats-Expected-Last-Subject-Sequence", std::to_string(impl->version)}};
+  impl->version = co_await store_message(self, link, subject, std::move(stored), std::move(precondition), deadline);
   co_return Journal(impl);
 }
 
@@ -216,13 +220,13 @@ Task<Journal> Journal::stand_by(Context& self, Remote remote, std::string name) 
   const std::string subject = link->reader_of(checked_name(name)), own_id = reader_id(self, link->process());
   for (int unanswered = 0;;) {
     std::vector<Header> no_headers;
-    const std::unique_ptr<ServerResponse> reader =
+    const std::unique_ptr<ServerResponse> ping_response =
         co_await ask_server(self, link, subject, own_id, no_headers, ping_timeout);
-    unanswered = reader ? 0 : unanswered + 1;
-    if ((reader && reader->status == status_no_responders) || unanswered == max_unanswered_pings) {
-      const Reader found = std::exchange(unanswered, 0) == 0 ? Reader::absent : Reader::hangs;
+    unanswered = ping_response ? 0 : unanswered + 1;
+    if ((ping_response && ping_response->status == status_no_responders) || unanswered == max_unanswered_pings) {
+      const Reader reader_state = std::exchange(unanswered, 0) == 0 ? Reader::absent : Reader::hangs;
       try {
-        co_return co_await take(self, remote, name, open_timeout, found);
+        co_return co_await take(self, remote, name, open_timeout, reader_state);
       } catch (const Superseded&) {  // Another standby was faster.
       }
     }
@@ -238,15 +242,16 @@ Task<std::optional<std::string>> Journal::next(Context& self, Duration timeout) 
   const std::shared_ptr<Link> link = impl->link;
   const Deadline deadline(timeout);
   const std::string subject = "$JS.API.DIRECT.GET." + stream_name(*link, "letters"),
-                    messages = link->messages_of(impl->name);
-  for (Duration wait = min_attempt_timeout;; wait = std::min(2 * wait, max_attempt_timeout)) {
+                    message_subject = link->messages_of(impl->name);
+  for (Duration attempt_timeout = min_attempt_timeout;;
+       attempt_timeout = std::min(2 * attempt_timeout, max_attempt_timeout)) {
     impl->notifier->reset();
-    const std::string request = json{{"seq", impl->read + 1}, {"next_by_subj", messages}}.dump();
+    const std::string request = json{{"seq", impl->last_read_sequence + 1}, {"next_by_subj", message_subject}}.dump();
     std::vector<Header> no_headers;
     const std::unique_ptr<ServerResponse> response =
-        co_await ask_server(self, link, subject, request, no_headers, deadline.left(wait));
+        co_await ask_server(self, link, subject, request, no_headers, deadline.left(attempt_timeout));
     if (response && response->status == 0) {
-      impl->read = response->sequence;
+      impl->last_read_sequence = response->sequence;
       impl->read_bytes += response->body.size();
       co_return std::optional<std::string>(std::move(response->body));
     }
@@ -255,7 +260,7 @@ Task<std::optional<std::string>> Journal::next(Context& self, Duration timeout) 
     if (response->status == status_no_responders) {
       co_await self.sleep(deadline.left(retry_wait));
     } else if (response->status == status_not_found) {
-      wait = min_attempt_timeout;
+      attempt_timeout = min_attempt_timeout;
       const std::uint64_t ticket = self.new_ticket();
       if (impl->notifier->begin_wait(ticket)) co_await CancellableWait(self, ticket, deadline.left(poll_interval));
     } else {
@@ -269,15 +274,17 @@ Task<> Journal::write(Context& self, std::string state, Duration timeout) {
   const std::shared_ptr<Place> impl = place_;
   const std::shared_ptr<Link> link = impl->link;
   const Deadline deadline(timeout);
-  std::string body = std::to_string(impl->read) + "\n" + state;
-  std::vector<Header> expected{{"Nats-Expected-Last-Subject-Sequence", std::to_string(impl->version)}};
-  impl->version =
-      co_await store_message(self, link, link->state_of(impl->name), std::move(body), std::move(expected), deadline);
+  std::string body = std::to_string(impl->last_read_sequence) + "\n" + state;
+  std::vector<Header> precondition{{"Nats-Expected-Last-Subject-Sequence", std::to_string(impl->version)}};
+  impl->version = co_await store_message(self, link, link->state_of(impl->name), std::move(body),
+                                         std::move(precondition), deadline);
   impl->state = std::move(state);
-  if (impl->read - impl->purged < purge_after && impl->read_bytes < purge_after_bytes) co_return;
-  impl->purged = impl->read;
+  if (impl->last_read_sequence - impl->last_purged_sequence < purge_after_messages &&
+      impl->read_bytes < purge_after_bytes)
+    co_return;
+  impl->last_purged_sequence = impl->last_read_sequence;
   impl->read_bytes = 0;
-  const json purge = {{"filter", link->messages_of(impl->name)}, {"seq", impl->read + 1}};
+  const json purge = {{"filter", link->messages_of(impl->name)}, {"seq", impl->last_read_sequence + 1}};
   link->publish("$JS.API.STREAM.PURGE." + stream_name(*link, "letters"), purge.dump());
 }
 

@@ -167,49 +167,49 @@ TEST_F(Journals, RedeliverMessagesThatNoSaveCovers) {
 }
 
 TEST_F(Journals, BelongToTheLastOpener) {
-  System old_one, new_one;
-  const Remote before = join(old_one), after = join(new_one);
+  System old_system, new_system;
+  const Remote old_remote = join(old_system), new_remote = join(new_system);
   std::string reason;
-  old_one.spawn([&](Context& self) -> Agent {
-    Journal journal = co_await Journal::open(self, before, "log");
+  old_system.spawn([&](Context& self) -> Agent {
+    Journal journal = co_await Journal::open(self, old_remote, "log");
     co_await journal.save(self, "old");
     std::string found;
-    new_one.spawn([&](Context& other) -> Agent {
-      Journal taken = co_await Journal::open(other, after, "log");
+    new_system.spawn([&](Context& other) -> Agent {
+      Journal taken = co_await Journal::open(other, new_remote, "log");
       found = taken.state();
       co_await taken.save(other, "new");
     });
-    new_one.run();
+    new_system.run();
     EXPECT_EQ(found, "old");
     try {
       co_await journal.save(self, "too late");
     } catch (const Superseded& e) {
       reason = e.what();
     }
-    Journal again = co_await Journal::open(self, before, "log");
-    EXPECT_EQ(again.state(), "new");
-    const std::optional<std::string> none = co_await again.next(self, 20ms);
+    Journal reopened = co_await Journal::open(self, old_remote, "log");
+    EXPECT_EQ(reopened.state(), "new");
+    const std::optional<std::string> none = co_await reopened.next(self, 20ms);
     EXPECT_EQ(none, std::nullopt);
   });
-  old_one.run();
+  old_system.run();
   EXPECT_THAT(reason, HasSubstr("another agent has opened the journal"));
 }
 
 TEST_F(Journals, AdmitOnlyOneOfSeveralStandbys) {
   constexpr int journals = 10, processes = 4;
-  std::atomic<int> inside[journals] = {}, entered = 0, overlaps = 0;
+  std::atomic<int> owner_counts[journals] = {}, entered = 0, overlaps = 0;
   std::vector<std::unique_ptr<System>> systems;
   for (int i = 0; i < processes; ++i) {
     systems.push_back(std::make_unique<System>());
     const Remote remote = join(*systems.back());
     for (int journal = 0; journal < journals; ++journal) {
-      systems.back()->spawn([&inside, &entered, &overlaps, remote, journal](Context& self) -> Agent {
+      systems.back()->spawn([&owner_counts, &entered, &overlaps, remote, journal](Context& self) -> Agent {
         std::string name = "log-" + std::to_string(journal);
         const Journal held = co_await Journal::stand_by(self, remote, std::move(name));
         ++entered;
-        overlaps += ++inside[journal] > 1;
+        overlaps += ++owner_counts[journal] > 1;
         co_await self.sleep(50ms);
-        --inside[journal];
+        --owner_counts[journal];
       });
     }
   }
@@ -278,16 +278,16 @@ struct Proxy {
       for (;;) {
         Connection client = co_await listener.accept(self);
         Connection server = co_await Connection::open(self, "127.0.0.1", server_port, 10s);
-        const auto carry = [this](Context& context, Connection from, Connection to, bool is_answer) -> Agent {
+        const auto relay = [this](Context& context, Connection from, Connection to, bool is_response) -> Agent {
           for (;;) {
             std::string bytes = co_await from.read(context, forever);
             if (bytes.empty()) co_return;
-            while (is_cut || (is_answer && holds_responses)) co_await context.sleep(1ms);
+            while (is_cut || (is_response && holds_responses)) co_await context.sleep(1ms);
             co_await to.write(context, std::move(bytes), 10s);
           }
         };
-        self.spawn({.background = true}, carry, client, server, false);
-        self.spawn({.background = true}, carry, server, client, true);
+        self.spawn({.background = true}, relay, client, server, false);
+        self.spawn({.background = true}, relay, server, client, true);
       }
     });
   }

@@ -50,18 +50,18 @@ class NatsLink : public Link, QuestionTracker::Transport {
       : core_(core),
         space_(options.space),
         directory_(core.places()),
-        writers_(core.places()),
-        shared_(core.places()),
+        senders_(core.places()),
+        named_agents_(core.places()),
         questions_(*this) {
     std::random_device random;
-    number_ = std::max<ProcessId>(1, std::uint64_t(random()) << 32 | random());
-    process_ = process_prefix(number_);
-    reply_prefix_ = process_;
+    process_id_ = std::max<ProcessId>(1, std::uint64_t(random()) << 32 | random());
+    direct_prefix_ = process_prefix(process_id_);
+    reply_prefix_ = direct_prefix_;
     set_route(reply_prefix_, "by");
     server_ = std::make_unique<ServerConnection>(
         options, [this] { questions_.look(now_ns()); }, QuestionTracker::look_every_ns);
     const auto on_message = [this](const Incoming& incoming) { receive(incoming); };
-    server_->listen(process_ + ">", nullptr, By::reader, on_message);
+    server_->listen(direct_prefix_ + ">", nullptr, By::reader, on_message);
     server_->listen(reply_prefix_ + ">", nullptr, By::library, on_message);
   }
 
@@ -71,24 +71,24 @@ class NatsLink : public Link, QuestionTracker::Transport {
     const Kind kind = kind_of(*message);
     std::string subject = directory_.subject_of(message->to);
     if (subject.empty() || kind > Kind::refused) return core_.give_back(std::move(message));
-    const bool is_agent = subject.back() == '.';  // A specific sender, not a shared name.
+    const bool is_direct = subject.back() == '.';  // A specific sender, not a shared name.
     if (kind >= Kind::answer) {
-      if (is_agent) subject += std::to_string(message->ticket);
+      if (is_direct) subject += std::to_string(message->ticket);
       if (kind == Kind::answer && server_->publish(subject, "", static_cast<TextMessage&>(*message).body)) return;
-      if (is_agent) set_route(subject, "by");
+      if (is_direct) set_route(subject, "by");
       return server_->refuse(subject, true);
     }
-    note_writer(message->from);
+    remember_sender(message->from);
     if (kind == Kind::message) {
       const std::string reply = message->from == nobody
                                     ? ""
                                     : reply_prefix_ + std::to_string(message->from) + "." + std::to_string(message->to);
-      if (is_agent) subject.pop_back();
+      if (is_direct) subject.pop_back();
       server_->publish(subject, reply, static_cast<TextMessage&>(*message).body);
       return;
     }
     std::unique_ptr<Question> question(static_cast<Question*>(message.release()));
-    if (is_agent) {
+    if (is_direct) {
       const SubjectNumbers numbers = parse_numbers(std::string_view(subject).substr(space_.size() + route_size));
       return questions_.ask(std::move(question), {numbers.values[0], Address(numbers.values[1])});
     }
@@ -96,30 +96,32 @@ class NatsLink : public Link, QuestionTracker::Transport {
     if (!ask_anyone(*question)) core_.give_back(std::move(question));  // The recipient is a program without agents.
   }
 
-  Address address_of(const std::string& name) override { return directory_.named(agents_ + checked_name(name)); }
+  Address address_of(const std::string& name) override { return directory_.named(name_prefix_ + checked_name(name)); }
 
   void share(const std::string& name, Address agent) override {
-    const std::string member = std::to_string(number_) + "." + std::to_string(agent);
-    const auto on_message = [this, agent](const Incoming& incoming) { receive_for(agent, incoming); };
-    const auto announce = [this, member](const Incoming& incoming) { publish(std::string(incoming.reply()), member); };
+    const std::string owner_id = std::to_string(process_id_) + "." + std::to_string(agent);
+    const auto on_message = [this, agent](const Incoming& incoming) { receive_by_name(agent, incoming); };
+    const auto announce = [this, owner_id](const Incoming& incoming) {
+      publish(std::string(incoming.reply()), owner_id);
+    };
     // Subscribe to discovery first: a sender that finds no owner lets the server pick one, and then can't track which
     // owner it picked.
     const ServerConnection::Subscriber* const discovery =
         server_->listen(discovery_subject(checked_name(name)), nullptr, By::library, announce);
-    const SharedName shared{agent, server_->listen(agents_ + name, "agents", By::reader, on_message), discovery};
+    const SharedName shared{agent, server_->listen(name_prefix_ + name, "agents", By::reader, on_message), discovery};
     {
       const std::lock_guard lock(mutex_);
       names_.emplace(name, shared);
     }
-    if (const std::size_t slot = swarm::Coordinator::place_of(agent); slot < shared_.size()) {
-      shared_[slot] = agent + 1;
+    if (const std::size_t slot = swarm::Coordinator::place_of(agent); slot < named_agents_.size()) {
+      named_agents_[slot] = agent + 1;
       if (!core_.lives(agent)) left(agent);
     }
     server_->flush();  // Others can reach the name once this returns, or once the connection is back.
-    if (holds_.exchange(true)) return;
+    if (keeps_system_running_.exchange(true)) return;
     // Keeps System::run() from returning.
-    const auto wait = [](Context& self) -> Agent { co_await self.sleep(forever); };
-    core_.spawn_own(behaviour(wait));
+    const auto sleep_forever = [](Context& self) -> Agent { co_await self.sleep(forever); };
+    core_.spawn_own(behaviour(sleep_forever));
   }
 
   void withdraw(const std::string& name) override {
@@ -129,7 +131,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
   void left(Address agent) override {
     const std::size_t slot = swarm::Coordinator::place_of(agent);
     Address expected = agent + 1;
-    if (slot >= shared_.size() || !shared_[slot].compare_exchange_strong(expected, 0)) return;
+    if (slot >= named_agents_.size() || !named_agents_[slot].compare_exchange_strong(expected, 0)) return;
     withdraw([agent](const std::string&, Address candidate) { return candidate == agent; });
   }
 
@@ -138,7 +140,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
   void request(Context& self, std::uint64_t ticket, const std::string& subject, const std::string& body,
                const std::vector<Header>& headers) override {
     if (self.life().is_lost) throw RemoteError("this agent was given up");  // Its system may be gone, too.
-    if (server_->publish(subject, reply_to(self.address(), nobody, ticket), body, headers)) return;
+    if (server_->publish(subject, reply_subject(self.address(), nobody, ticket), body, headers)) return;
     if (const std::size_t max_bytes = server_->body_most_bytes(); body.size() > max_bytes)
       throw RemoteError("a message of " + std::to_string(body.size()) + " bytes is larger than the " +
                         std::to_string(max_bytes) +
@@ -147,18 +149,18 @@ class NatsLink : public Link, QuestionTracker::Transport {
 
   void publish(const std::string& subject, const std::string& body) override { server_->publish(subject, "", body); }
 
-  std::shared_ptr<void> listen(const std::string& subject, Ring ring) override {
+  std::shared_ptr<void> listen(const std::string& subject, Ring handler) override {
     const ServerConnection::Subscriber* subscriber =
-        server_->listen(subject, nullptr, By::library, [this, ring = std::move(ring)](const Incoming& incoming) {
-          const std::optional<std::string> answer = ring(incoming.body());
-          if (answer && !incoming.reply().empty()) publish(std::string(incoming.reply()), *answer);
+        server_->listen(subject, nullptr, By::library, [this, handler = std::move(handler)](const Incoming& incoming) {
+          const std::optional<std::string> response = handler(incoming.body());
+          if (response && !incoming.reply().empty()) publish(std::string(incoming.reply()), *response);
         });
     // Drains the subscription, so that a request that was just sent is still answered instead of timing out.
     return std::shared_ptr<void>(nullptr, [this, subscriber](void*) { server_->withdraw(subscriber); });
   }
 
-  const std::string& process() const override { return process_; }
-  std::string unique_id() override { return process_ + std::to_string(++ids_); }
+  const std::string& process() const override { return direct_prefix_; }
+  std::string unique_id() override { return direct_prefix_ + std::to_string(++last_id_); }
   const std::string& space() const override { return space_; }
 
  private:
@@ -168,8 +170,8 @@ class NatsLink : public Link, QuestionTracker::Transport {
   };
 
   // These functions implement QuestionTracker::Transport.
-  bool ask(const Question& question, const RemoteAgent& member) override {
-    std::string subject = process_prefix(member.process) + std::to_string(member.agent);
+  bool ask(const Question& question, const RemoteAgent& recipient) override {
+    std::string subject = process_prefix(recipient.process) + std::to_string(recipient.agent);
     switch (kind_of(question)) {
       case Kind::watch:
         return send(question, subject + "." + watch_word);
@@ -179,7 +181,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
         subject += ".0";
         // The name lets the receiving process check that the agent still owns that name.
         if (const std::string name = directory_.subject_of(question.to); is_name(name))
-          subject += "." + name.substr(agents_.size());
+          subject += "." + name.substr(name_prefix_.size());
         return send(question, subject);
     }
   }
@@ -189,10 +191,10 @@ class NatsLink : public Link, QuestionTracker::Transport {
   }
   bool is_waiting(Address asker) override { return core_.lives(asker); }
   bool send(const Question& question, const std::string& subject) {
-    return server_->publish(subject, reply_to(question.from, question.to, question.ticket), question.body);
+    return server_->publish(subject, reply_subject(question.from, question.to, question.ticket), question.body);
   }
   void seek(Address name) override {
-    const std::string subject = discovery_subject(directory_.subject_of(name).substr(agents_.size()));
+    const std::string subject = discovery_subject(directory_.subject_of(name).substr(name_prefix_.size()));
     server_->publish(subject, reply_prefix_ + "who." + std::to_string(name), "");
   }
   void look_for(ProcessId process) override {
@@ -207,13 +209,13 @@ class NatsLink : public Link, QuestionTracker::Transport {
     if (suffix.substr(0, 4) == "who.") {
       const Address name = Address(parse_numbers(suffix.substr(4)).values[0]);
       if (has_no_responders) return questions_.nobody_has(name);
-      const SubjectNumbers member = parse_numbers(incoming.body());
-      if (member.count == 2) questions_.found(name, {member.values[0], Address(member.values[1])});
+      const SubjectNumbers owner = parse_numbers(incoming.body());
+      if (owner.count == 2) questions_.found(name, {owner.values[0], Address(owner.values[1])});
     } else if (suffix.substr(0, 5) == "took.") {
-      const SubjectNumbers question = parse_numbers(suffix.substr(5)), member = parse_numbers(incoming.body());
-      if (question.count == 2 && member.count == 2)
+      const SubjectNumbers question = parse_numbers(suffix.substr(5)), owner = parse_numbers(incoming.body());
+      if (question.count == 2 && owner.count == 2)
         questions_.is_taken(Address(question.values[0]), question.values[1],
-                            {member.values[0], Address(member.values[1])});
+                            {owner.values[0], Address(owner.values[1])});
     } else if (suffix == "alive") {
       if (!incoming.reply().empty()) publish(std::string(incoming.reply()), "");
     } else if (suffix.substr(0, 6) == "alive.") {
@@ -224,7 +226,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
 
   // Handles a message that is addressed to this process.
   void receive(const Incoming& incoming) {
-    const std::string_view suffix = incoming.subject().substr(process_.size());
+    const std::string_view suffix = incoming.subject().substr(direct_prefix_.size());
     const SubjectNumbers numbers = parse_numbers(suffix);
     if (numbers.count == 0) return handle_control(suffix, incoming);
     const Address agent = Address(numbers.values[0]);
@@ -236,7 +238,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
     }
     // A question has 0 as <asked>, followed by the name, which may begin with a digit.
     if (numbers.count == 3 && numbers.values[1] != 0)
-      return answer(incoming, Address(numbers.values[1]), agent, numbers.values[2]);
+      return handle_answer(incoming, Address(numbers.values[1]), agent, numbers.values[2]);
     if (incoming.is_undelivered()) return;  // No agent waits for an answer.
     const std::size_t dot = numbers.count > 1 ? suffix.find('.', suffix.find('.') + 1) : std::string_view::npos;
     const bool is_accepted =
@@ -246,8 +248,8 @@ class NatsLink : public Link, QuestionTracker::Transport {
   }
 
   // Handles a message that is addressed to one of the agent's names.
-  void receive_for(Address agent, const Incoming& incoming) {
-    if (core_.lives(agent) || swarm::Coordinator::place_of(agent) >= shared_.size()) {
+  void receive_by_name(Address agent, const Incoming& incoming) {
+    if (core_.lives(agent) || swarm::Coordinator::place_of(agent) >= named_agents_.size()) {
       notify_asker(agent, incoming.reply());
       return deliver(agent, incoming, Kind::question);
     }
@@ -258,18 +260,18 @@ class NatsLink : public Link, QuestionTracker::Transport {
   // Informs the sender which agent took its question. The sender had found no owner, and let the server pick one.
   void notify_asker(Address agent, std::string_view reply) {
     if (!is_agent_reply(reply)) return;
-    const std::size_t asker = end_of_process(reply);
+    const std::size_t asker = process_prefix_size(reply);
     const SubjectNumbers numbers = parse_numbers(reply.substr(asker));
     if (numbers.count != 3) return;
     publish(std::string(reply.substr(0, asker)) + "took." + std::to_string(numbers.values[0]) + "." +
                 std::to_string(numbers.values[2]),
-            std::to_string(number_) + "." + std::to_string(agent));
+            std::to_string(process_id_) + "." + std::to_string(agent));
   }
   // Returns whether a reply subject belongs to an agent, as opposed to another NATS client.
   bool is_agent_reply(std::string_view reply) const {
     return reply.substr(0, space_.size()) == space_ && reply.substr(space_.size(), route_size) == ".by.";
   }
-  std::size_t end_of_process(std::string_view reply) const {
+  std::size_t process_prefix_size(std::string_view reply) const {
     return std::min(reply.find('.', space_.size() + route_size), reply.size() - 1) + 1;
   }
 
@@ -280,7 +282,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
     std::uint64_t ticket = 0;
     bool is_question = !reply.empty();
     if (is_question && is_agent_reply(reply)) {
-      const SubjectNumbers numbers = parse_numbers(reply.substr(end_of_process(reply)));
+      const SubjectNumbers numbers = parse_numbers(reply.substr(process_prefix_size(reply)));
       is_question = numbers.count == 3;
       ticket = numbers.values[2];
       std::string subject(is_question ? reply.substr(0, reply.rfind('.')) : reply);
@@ -296,7 +298,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
         "allows");
   }
 
-  void answer(const Incoming& incoming, Address from, Address to, std::uint64_t ticket) {
+  void handle_answer(const Incoming& incoming, Address from, Address to, std::uint64_t ticket) {
     if (from == nobody) {
       auto response = std::make_unique<ServerResponse>(Kind::answer, from, to, ticket);
       if (const char* status = incoming.header("Status")) response->status = std::atoi(status);
@@ -312,14 +314,16 @@ class NatsLink : public Link, QuestionTracker::Transport {
     core_.send(std::make_unique<TextMessage>(Kind::answer, from, to, ticket, std::string(incoming.body())));
   }
 
-  // An agent can be reached only by its name, or by recipients of its messages, never by guessing addresses.
-  void note_writer(Address agent) {
+  // Records that the agent has sent a message. Other processes can reach an agent only if it has a name or has sent
+  // one, so they can't reach arbitrary agents by guessing addresses.
+  void remember_sender(Address agent) {
     const std::size_t slot = swarm::Coordinator::place_of(agent);
-    if (slot < writers_.size()) writers_[slot].store(agent + 1, std::memory_order_relaxed);
+    if (slot < senders_.size()) senders_[slot].store(agent + 1, std::memory_order_relaxed);
   }
   bool is_reachable(Address agent) const {
     const std::size_t slot = swarm::Coordinator::place_of(agent);
-    return slot < writers_.size() && (writers_[slot] == agent + 1 || shared_[slot] == agent + 1) && core_.lives(agent);
+    return slot < senders_.size() && (senders_[slot] == agent + 1 || named_agents_[slot] == agent + 1) &&
+           core_.lives(agent);
   }
 
   bool has_name(std::string_view name, Address agent) {
@@ -348,22 +352,22 @@ class NatsLink : public Link, QuestionTracker::Transport {
   // A process has two routes, "at" and "by", which follow the namespace in a subject.
   static constexpr std::size_t route_size = 4;  // Includes the dot on each side.
   void set_route(std::string& subject, const char* route) const { subject.replace(space_.size() + 1, 2, route); }
-  bool is_name(const std::string& subject) const { return subject.compare(0, agents_.size(), agents_) == 0; }
+  bool is_name(const std::string& subject) const { return subject.compare(0, name_prefix_.size(), name_prefix_) == 0; }
   std::string process_prefix(ProcessId process) const { return space_ + ".at." + std::to_string(process) + "."; }
   std::string discovery_subject(const std::string& name) const { return space_ + ".who." + name; }
-  std::string reply_to(Address asker, Address asked, std::uint64_t ticket) const {
+  std::string reply_subject(Address asker, Address asked, std::uint64_t ticket) const {
     return reply_prefix_ + std::to_string(asker) + "." + std::to_string(asked) + "." + std::to_string(ticket);
   }
 
   Core& core_;
-  const std::string space_, agents_ = space_ + ".agents.";  // The prefix of named subjects.
+  const std::string space_, name_prefix_ = space_ + ".agents.";  // The prefix of named subjects.
   Directory directory_;
-  std::vector<std::atomic<Address>> writers_, shared_;  // The address plus 1, indexed by slot.
+  std::vector<std::atomic<Address>> senders_, named_agents_;  // By slot: the address plus 1, or 0 if none.
   QuestionTracker questions_;
-  ProcessId number_ = 0;
-  std::string process_, reply_prefix_;  // The prefixes of this process's two routes.
-  std::atomic<std::uint64_t> ids_{0};
-  std::atomic<bool> holds_{false};
+  ProcessId process_id_ = 0;
+  std::string direct_prefix_, reply_prefix_;  // The prefixes of this process's two routes.
+  std::atomic<std::uint64_t> last_id_{0};
+  std::atomic<bool> keeps_system_running_{false};
   std::mutex mutex_;  // Guards `names_`.
   std::unordered_multimap<std::string, SharedName> names_;
   std::unique_ptr<ServerConnection> server_;  // Declared last, because its threads use the other members.

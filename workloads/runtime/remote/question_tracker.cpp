@@ -19,6 +19,7 @@ void QuestionTracker::ask(std::unique_ptr<Question> question, const RemoteAgent&
   send(std::move(question), member);
 }
 
+// Sends the question to the next owner of its name, in rotation. If no owner is known, queues it and starts discovery.
 void QuestionTracker::pick(std::shared_ptr<Question> question) {
   const Address to = question->to;
   RemoteAgent member;
@@ -138,26 +139,26 @@ void QuestionTracker::look(std::uint64_t now_ns) {
   std::vector<Address> names_to_discover;
   {
     const std::lock_guard lock(mutex_);
-    const bool is_time_to_tidy = ++looks_ % polls_until_rediscovery == 0;
+    const bool is_cleanup_due = ++looks_ % polls_until_rediscovery == 0;
     for (auto entry = asked_.begin(); entry != asked_.end();) {
       Asked& asked = entry->second;
       if (std::exchange(asked.is_old, true) && asked.member.process != 0) {
         asked.question.reset();
         processes.insert(asked.member.process);
       }
-      const bool is_expired = asked.until_ns <= now_ns || (is_time_to_tidy && !way_.is_waiting(entry->first.asker));
+      const bool is_expired = asked.until_ns <= now_ns || (is_cleanup_due && !way_.is_waiting(entry->first.asker));
       entry = is_expired ? asked_.erase(entry) : std::next(entry);
     }
     for (auto& [address, name] : names_) {
       std::erase_if(name.waiting, [now_ns](const auto& question) { return question->until_ns <= now_ns; });
-      const bool is_due = ++name.looks >= polls_until_rediscovery && name.is_used;
-      if (!is_due && name.waiting.empty()) continue;
+      const bool is_discovery_due = ++name.looks >= polls_until_rediscovery && name.is_used;
+      if (!is_discovery_due && name.waiting.empty()) continue;
       name.looks = 0;
       name.is_used = false;
       names_to_discover.push_back(address);
     }
     std::erase_if(misses_, [this](const auto& entry) { return looks_ - entry.second.look > polls_until_forgotten; });
-    if (is_time_to_tidy) {
+    if (is_cleanup_due) {
       std::erase_if(watches_, [this](const auto& entry) {
         return !asked_.contains(Key{entry.first.first, entry.second});
       });

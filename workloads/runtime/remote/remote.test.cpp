@@ -177,7 +177,7 @@ TEST_F(RemoteAgents, AreWatchedAndLinked) {
     EXPECT_TRUE(answer);
   });
   here.run();
-  while (there.agents() > 1) std::this_thread::sleep_for(1ms);  // The remaining agent is the one that holds run().
+  while (there.agents() > 1) std::this_thread::sleep_for(1ms);  // One internal agent remains, to keep run() going.
 }
 
 TEST_F(RemoteAgents, CanWithdrawAName) {
@@ -256,9 +256,9 @@ TEST_F(RemoteAgents, AnswerPlainClientsButRejectGuessedAddresses) {
   remote.share("careless", here.spawn([](Context& self) -> Agent {
     for (;;) co_await self.receive();  // Drops each message.
   }));
-  std::atomic<int> disturbed{0};
+  std::atomic<int> unexpected_messages{0};
   const Address quiet = here.spawn([&](Context& self) -> Agent {
-    while (Message message = co_await self.receive()) ++disturbed;
+    while (Message message = co_await self.receive()) ++unexpected_messages;
   });
   std::string received;
   here.spawn([&](Context& self) -> Agent {
@@ -294,18 +294,19 @@ TEST_F(RemoteAgents, AnswerPlainClientsButRejectGuessedAddresses) {
     std::string listen = "SUB swarm.agents.spy 2\r\n";
     co_await server.write(self, std::move(listen), 10s);
     line = co_await server.read_line(self, 10s);  // MSG swarm.agents.spy 2 swarm.by.<process>.<agent>.<asked> 9
-    std::string writer = line.substr(line.find("swarm.by."));
-    writer = "swarm.at." + writer.substr(9, writer.find(' ') - 9);
-    const std::size_t process_end = writer.find('.', 9) + 1, agent_end = writer.find('.', process_end);
-    const std::string other = writer.substr(0, process_end) + std::to_string(quiet) + writer.substr(agent_end);
-    std::string messages = "PUB " + other + " 3\r\nyou\r\nPUB " + writer + " 3\r\nyou\r\n";
+    std::string sender_subject = line.substr(line.find("swarm.by."));
+    sender_subject = "swarm.at." + sender_subject.substr(9, sender_subject.find(' ') - 9);
+    const std::size_t process_end = sender_subject.find('.', 9) + 1, agent_end = sender_subject.find('.', process_end);
+    const std::string guessed_subject =
+        sender_subject.substr(0, process_end) + std::to_string(quiet) + sender_subject.substr(agent_end);
+    std::string messages = "PUB " + guessed_subject + " 3\r\nyou\r\nPUB " + sender_subject + " 3\r\nyou\r\n";
     co_await server.write(self, std::move(messages), 10s);
     co_await server.read(self, 10s);  // Waits until the messages have arrived.
   });
   here.run();
   client.run();
   EXPECT_EQ(received, "you");
-  EXPECT_EQ(disturbed, 0);
+  EXPECT_EQ(unexpected_messages, 0);
 }
 
 TEST_F(RemoteAgents, SurviveAServerRestart) {

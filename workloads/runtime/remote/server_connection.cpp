@@ -17,7 +17,7 @@ constexpr int max_unanswered_pings = 3;  // After this many, the connection coun
 constexpr std::uint64_t reconnect_interval_ns = 1'000'000'000;
 constexpr std::int64_t drain_ms = 1000;  // The time for in-flight messages to reach a withdrawn subscription.
 // Polling costs a little for each subscription, so beyond this many, the library's thread delivers the messages.
-constexpr std::size_t max_polled = 64;
+constexpr std::size_t max_polled_subscriptions = 64;
 constexpr const char *status_header = "Status", *no_responders = "503";
 // The standard error headers of NATS services in all languages (ADR-32 in nats-io/nats-architecture-and-design). They
 // are needed because the JavaScript library ignores a `Status` header that a client wrote.
@@ -97,8 +97,8 @@ class ServerConnection::Library {
   Library(const RemoteOptions& options, std::function<void()> poll, std::uint64_t poll_interval_ns)
       : options_(options), poll_(std::move(poll)), gate_(std::make_shared<Gate>()) {
     gate_->library = this;
-    watch_ = std::make_unique<SocketWatch>([this] { read(); }, [this] { flush_pending(); },
-                                           [this] { run_periodic_tasks(); }, poll_interval_ns);
+    event_loop_ = std::make_unique<SocketWatch>([this] { read(); }, [this] { flush_pending(); },
+                                                [this] { run_periodic_tasks(); }, poll_interval_ns);
     connect();
     if (natsConnection_HasHeaderSupport(connection_) == NATS_OK) return;
     stop();
@@ -117,14 +117,14 @@ class ServerConnection::Library {
       const std::lock_guard lock(connect_mutex_);
       natsConnection_Close(connection_);
     }
-    watch_->stop();
+    event_loop_->stop();
     subscribers_.clear();
     for (natsConnection* connection : connections_) natsConnection_Destroy(connection);
   }
 
   const Subscriber* listen(Subscriber subscriber) {
     const std::lock_guard lock(mutex_);
-    if (subscriber.by == By::reader && polled_count_ == max_polled) subscriber.by = By::library;
+    if (subscriber.by == By::reader && polled_count_ == max_polled_subscriptions) subscriber.by = By::library;
     subscribe(subscriber);
     polled_count_ += subscriber.by == By::reader;
     return &subscribers_.emplace_back(std::move(subscriber));
@@ -156,17 +156,18 @@ class ServerConnection::Library {
   bool publish(const std::string& subject, std::string_view reply, std::string_view body,
                const std::vector<Header>& headers) {
     const std::string reply_subject(reply);
-    const char* const answer = reply_subject.empty() ? nullptr : reply_subject.c_str();
+    const char* const reply_or_null = reply_subject.empty() ? nullptr : reply_subject.c_str();
     natsStatus status = NATS_OK;
     if (headers.empty()) {
       status = write([&] {
-        return answer == nullptr  // PublishRequest rejects a null reply subject.
+        return reply_or_null == nullptr  // PublishRequest rejects a null reply subject.
                    ? natsConnection_Publish(connection_, subject.c_str(), body.data(), int(body.size()))
-                   : natsConnection_PublishRequest(connection_, subject.c_str(), answer, body.data(), int(body.size()));
+                   : natsConnection_PublishRequest(connection_, subject.c_str(), reply_or_null, body.data(),
+                                                   int(body.size()));
       });
     } else {
       natsMsg* raw = nullptr;
-      status = natsMsg_Create(&raw, subject.c_str(), answer, body.data(), int(body.size()));
+      status = natsMsg_Create(&raw, subject.c_str(), reply_or_null, body.data(), int(body.size()));
       const NatsMessage message(raw);
       for (const Header& header : headers) {
         if (status == NATS_OK) status = natsMsgHeader_Set(raw, header.name, header.value.c_str());
@@ -175,17 +176,18 @@ class ServerConnection::Library {
     }
     if (status == NATS_OK) return true;
     if (status == NATS_MAX_PAYLOAD) {
-      tell("a message of " + std::to_string(body.size()) + " bytes is larger than the " +
-           std::to_string(body_most_bytes()) + " that the NATS server takes; its setting max_payload says how many");
+      report_event("a message of " + std::to_string(body.size()) + " bytes is larger than the " +
+                   std::to_string(max_body_bytes()) +
+                   " that the NATS server takes; its setting max_payload says how many");
     } else {
-      tell("a message could not be sent by NATS: " + std::string(natsStatus_GetText(status)));
+      report_event("a message could not be sent by NATS: " + std::string(natsStatus_GetText(status)));
     }
     return false;
   }
 
-  void flush() { natsConnection_FlushTimeout(connection_, connect_ms()); }
-  std::size_t body_most_bytes() const { return std::size_t(natsConnection_GetMaxPayload(connection_)); }
-  void tell(const std::string& event) const {
+  void flush() { natsConnection_FlushTimeout(connection_, timeout_ms()); }
+  std::size_t max_body_bytes() const { return std::size_t(natsConnection_GetMaxPayload(connection_)); }
+  void report_event(const std::string& event) const {
     if (options_.on_event) return options_.on_event(event);
     print_warning(event);
   }
@@ -213,7 +215,7 @@ class ServerConnection::Library {
     auto gate = std::make_unique<std::shared_ptr<Gate>>(gate_);
     for (const natsStatus status : {
              natsOptions_SetServers(raw, urls.data(), int(urls.size())),
-             natsOptions_SetTimeout(raw, connect_ms()),
+             natsOptions_SetTimeout(raw, timeout_ms()),
              natsOptions_SetSendAsap(raw, true),
              natsOptions_SetEventLoop(raw, this, on_socket, on_read, on_write, on_no_socket),
              natsOptions_UseGlobalMessageDelivery(raw, true),
@@ -245,7 +247,7 @@ class ServerConnection::Library {
   void reconnect() {
     const std::lock_guard lock(connect_mutex_);
     if (is_stopped_) return;
-    connect_ns_ = now_ns() + reconnect_interval_ns;
+    next_reconnect_ns_ = now_ns() + reconnect_interval_ns;
     try {
       connect();
       is_closed_ = false;
@@ -256,11 +258,11 @@ class ServerConnection::Library {
     } catch (const RemoteError&) {  // on_closed() has already reported that we keep retrying.
       return;
     }
-    tell("the connection to the NATS server at " + without_credentials(options_.server) + " is back");
+    report_event("the connection to the NATS server at " + without_credentials(options_.server) + " is back");
   }
 
   void run_periodic_tasks() {
-    if (is_closed_ && now_ns() >= connect_ns_) reconnect();
+    if (is_closed_ && now_ns() >= next_reconnect_ns_) reconnect();
     close([](const Subscriber& subscriber) {
       return subscriber.is_withdrawn &&
              natsSubscription_DrainCompletionStatus(subscriber.subscription.get()) != NATS_ILLEGAL_STATE;
@@ -296,22 +298,22 @@ class ServerConnection::Library {
     const natsStatus status = publish();
     is_publishing = false;
     flush_pending();
-    if (watch_->waits_to_write()) watch_->wake();  // The socket didn't accept all of the data.
+    if (event_loop_->waits_to_write()) event_loop_->wake();  // The socket didn't accept all of the data.
     return status;
   }
   // If the library gets a write event with nothing to write, it treats the connection as closed. So the check and the
   // write share a lock.
   void flush_pending() {
     const std::lock_guard lock(write_mutex_);
-    if (watch_->waits_to_write()) natsConnection_ProcessWriteEvent(watched_);
+    if (event_loop_->waits_to_write()) natsConnection_ProcessWriteEvent(event_loop_connection_);
   }
 
   void read() {
     if (is_secure_) {  // OpenSSL allows only one thread at a time on a connection.
       const std::lock_guard lock(write_mutex_);
-      natsConnection_ProcessReadEvent(watched_);
+      natsConnection_ProcessReadEvent(event_loop_connection_);
     } else {
-      natsConnection_ProcessReadEvent(watched_);
+      natsConnection_ProcessReadEvent(event_loop_connection_);
     }
     // Polls in reverse order. The process-wide subscription was made first, and a message to a name should be delivered
     // before a question that was sent after it.
@@ -332,22 +334,22 @@ class ServerConnection::Library {
   static natsStatus on_socket(void** data, void* library, natsConnection* connection, natsSock socket) {
     Library& self = *static_cast<Library*>(library);
     *data = library;
-    self.watched_ = connection;
-    self.watch_->look_at(socket);
+    self.event_loop_connection_ = connection;
+    self.event_loop_->look_at(socket);
     return NATS_OK;
   }
   static natsStatus on_read(void* library, bool is_enabled) {
-    static_cast<Library*>(library)->watch_->wait_to_read(is_enabled);
+    static_cast<Library*>(library)->event_loop_->wait_to_read(is_enabled);
     return NATS_OK;
   }
   static natsStatus on_write(void* library, bool is_enabled) {
-    SocketWatch& watch = *static_cast<Library*>(library)->watch_;
-    watch.wait_to_write(is_enabled);
-    if (is_enabled && !is_publishing) watch.wake();
+    SocketWatch& event_loop = *static_cast<Library*>(library)->event_loop_;
+    event_loop.wait_to_write(is_enabled);
+    if (is_enabled && !is_publishing) event_loop.wake();
     return NATS_OK;
   }
   static natsStatus on_no_socket(void* library) {
-    static_cast<Library*>(library)->watch_->look_at(-1);
+    static_cast<Library*>(library)->event_loop_->look_at(-1);
     return NATS_OK;
   }
 
@@ -359,15 +361,15 @@ class ServerConnection::Library {
   }
   static void report_connection(void* gate, const char* what) {
     with_library(gate, [what](Library& library) {
-      library.tell("the connection to the NATS server at " + without_credentials(library.options_.server) + " is " +
-                   what);
+      library.report_event("the connection to the NATS server at " + without_credentials(library.options_.server) +
+                           " is " + what);
     });
   }
   static void on_lost(natsConnection*, void* gate) { report_connection(gate, "lost; trying again until it is back"); }
   static void on_reconnected(natsConnection*, void* gate) { report_connection(gate, "back"); }
   static void on_error(natsConnection*, natsSubscription*, natsStatus status, void* gate) {
-    with_library(gate,
-                 [status](Library& library) { library.tell(std::string("NATS: ") + natsStatus_GetText(status)); });
+    with_library(
+        gate, [status](Library& library) { library.report_event(std::string("NATS: ") + natsStatus_GetText(status)); });
   }
   static void on_closed(natsConnection*, void* gate) {
     report_connection(gate, "closed, because the server refuses it; trying again every second");
@@ -382,7 +384,7 @@ class ServerConnection::Library {
     if (context.gate->library != nullptr) context.handler(Incoming(received));
   }
 
-  std::int64_t connect_ms() const {
+  std::int64_t timeout_ms() const {
     return std::max<std::int64_t>(1, options_.connect_within / std::chrono::milliseconds{1});
   }
 
@@ -391,16 +393,16 @@ class ServerConnection::Library {
   const std::function<void()> poll_;
   const std::shared_ptr<Gate> gate_;
   std::atomic<bool> is_closed_{false}, is_stopped_{false};
-  std::uint64_t connect_ns_ = 0;  // When to try reconnecting.
+  std::uint64_t next_reconnect_ns_ = 0;  // When to try reconnecting.
   std::mutex connect_mutex_;
   std::vector<natsConnection*> connections_;  // Includes closed ones, which a thread may still be using.
   std::atomic<natsConnection*> connection_{nullptr};
-  std::atomic<natsConnection*> watched_{nullptr};  // Like connection_, but set before connect() returns.
+  std::atomic<natsConnection*> event_loop_connection_{nullptr};  // Like connection_, but set before connect() returns.
   std::mutex write_mutex_;
   std::mutex mutex_;  // Guards the subscribers and their count.
   std::list<Subscriber> subscribers_;
   std::size_t polled_count_ = 0;
-  std::unique_ptr<SocketWatch> watch_;
+  std::unique_ptr<SocketWatch> event_loop_;
 };
 
 ServerConnection::ServerConnection(const RemoteOptions& options, std::function<void()> poll,
@@ -433,7 +435,7 @@ void ServerConnection::refuse(const std::string& reply, bool was_delivered) {
 }
 
 void ServerConnection::flush() { library_->flush(); }
-std::size_t ServerConnection::body_most_bytes() const { return library_->body_most_bytes(); }
-void ServerConnection::tell(const std::string& event) const { library_->tell(event); }
+std::size_t ServerConnection::body_most_bytes() const { return library_->max_body_bytes(); }
+void ServerConnection::tell(const std::string& event) const { library_->report_event(event); }
 
 }  // namespace workloads::agents

@@ -40,12 +40,12 @@ void SocketWatch::look_at(int socket) {
   wake();
 }
 
-void SocketWatch::wait_to_read(bool waits) {
-  reads_ = waits;
+void SocketWatch::wait_to_read(bool is_enabled) {
+  reads_ = is_enabled;
   wake();
 }
 
-void SocketWatch::wait_to_write(bool waits) { writes_ = waits; }
+void SocketWatch::wait_to_write(bool is_enabled) { writes_ = is_enabled; }
 
 void SocketWatch::wake() const {
   const std::uint64_t one = 1;

@@ -31,16 +31,16 @@ using namespace workloads::agents;
 using namespace std::chrono_literals;
 using workloads::now_ns;
 
-constexpr int processes = 4, journals = 8, answering_each = 5;
+constexpr int processes = 4, journals = 8, responders_per_process = 5;
 
-std::string name_of(int journal) { return "sum-" + std::to_string(journal); }
+std::string journal_name(int journal) { return "sum-" + std::to_string(journal); }
 
 // Messages are consecutive numbers from 1, so the state (the message count) must equal the last message.
 Agent count_messages(Context& self, Remote remote, int number, bool is_first_choice) {
   const Address clerk = remote.address_of("clerk");
   if (!is_first_choice) co_await self.sleep(500ms);
   for (;;) {
-    Journal journal = co_await Journal::stand_by(self, remote, name_of(number));
+    Journal journal = co_await Journal::stand_by(self, remote, journal_name(number));
     std::uint64_t count = journal.state().empty() ? 0 : std::stoull(journal.state());
     try {
       for (;;) {
@@ -64,9 +64,9 @@ Agent answer_slowly(Context& self) {
   }
 }
 
-void report_failure(const AgentExit& ended) {
-  if (ended.how != ExitReason::finished)
-    std::fprintf(stderr, "kill_study: an agent has failed: %s\n", ended.why.c_str());
+void report_failure(const AgentExit& agent_exit) {
+  if (agent_exit.how != ExitReason::finished)
+    std::fprintf(stderr, "kill_study: an agent has failed: %s\n", agent_exit.why.c_str());
 }
 
 int run_worker(const std::string& server, int index) {
@@ -74,7 +74,7 @@ int run_worker(const std::string& server, int index) {
   const Remote remote(system, {.server = server});
   for (int number = 0; number < journals; ++number)
     system.spawn(count_messages, remote, number, number % processes == index);
-  for (int i = 0; i < answering_each; ++i) remote.share("answers", system.spawn(answer_slowly));
+  for (int i = 0; i < responders_per_process; ++i) remote.share("answers", system.spawn(answer_slowly));
   system.run();
   return 1;
 }
@@ -93,15 +93,15 @@ struct Progress {
   std::array<Row, journals> rows;
   std::string error;
   std::array<std::atomic<std::uint64_t>, journals> acknowledged{};
-  std::atomic<bool> is_over{false};
+  std::atomic<bool> should_stop{false};
   std::atomic<std::uint64_t> killed_ns{0};
-  std::vector<std::uint64_t> gone_ns;  // The time from a kill until the asking agent noticed it.
+  std::vector<std::uint64_t> detection_delays_ns;  // The time from a kill until the asking agent noticed it.
 };
 
 // A lost question is attributed to the most recent kill.
 Agent ask_repeatedly(Context& self, Remote remote, Progress* progress) {
   const Address answers = remote.address_of("answers");
-  while (!progress->is_over) {
+  while (!progress->should_stop) {
     const std::uint64_t asked_ns = now_ns();
     const Message answer = co_await self.ask(answers, "question", 10s);
     if (answer) continue;
@@ -111,7 +111,7 @@ Agent ask_repeatedly(Context& self, Remote remote, Progress* progress) {
       continue;
     }
     const std::lock_guard lock(progress->mutex);
-    progress->gone_ns.push_back(noticed_ns - std::max(asked_ns, progress->killed_ns.load()));
+    progress->detection_delays_ns.push_back(noticed_ns - std::max(asked_ns, progress->killed_ns.load()));
     if (answer.missing() == Missing::late) progress->error = "a question had neither an answer nor an end";
   }
 }
@@ -126,16 +126,16 @@ Agent collect_reports(Context& self, Progress* progress) {
     report >> number >> row.reader >> row.count >> is_in_order;
     row.saved_ns = now_ns();
     const std::lock_guard lock(progress->mutex);
-    if (!is_in_order) progress->error = name_of(number) + " has a wrong message at " + std::to_string(row.count);
+    if (!is_in_order) progress->error = journal_name(number) + " has a wrong message at " + std::to_string(row.count);
     // The last report of a killed process may arrive after its successor's first.
     if (row.count > progress->rows[std::size_t(number)].count) progress->rows[std::size_t(number)] = row;
   }
 }
 
 Agent post_messages(Context& self, Remote remote, Progress* progress, int number) {
-  for (std::uint64_t i = 1; !progress->is_over; ++i) {
+  for (std::uint64_t i = 1; !progress->should_stop; ++i) {
     const std::string text = std::to_string(i);
-    co_await remote.post(self, name_of(number), text, 60s);
+    co_await remote.post(self, journal_name(number), text, 60s);
     progress->acknowledged[std::size_t(number)] = i;
   }
 }
@@ -143,7 +143,7 @@ Agent post_messages(Context& self, Remote remote, Progress* progress, int number
 // Takes over all journals, and checks that their states and unread messages account for every message.
 Agent verify_journals(Context& self, Remote remote, Progress* progress, System* system) {
   for (int number = 0; number < journals; ++number) {
-    Journal journal = co_await Journal::open(self, remote, name_of(number), 30s);
+    Journal journal = co_await Journal::open(self, remote, journal_name(number), 30s);
     std::uint64_t count = journal.state().empty() ? 0 : std::stoull(journal.state());
     bool is_in_order = true;
     for (;;) {
@@ -155,7 +155,7 @@ Agent verify_journals(Context& self, Remote remote, Progress* progress, System* 
     const std::lock_guard lock(progress->mutex);
     if (!is_in_order || count < expected)
       progress->error =
-          name_of(number) + " has " + std::to_string(count) + " messages; want " + std::to_string(expected);
+          journal_name(number) + " has " + std::to_string(count) + " messages; want " + std::to_string(expected);
   }
   system->stop();
 }
@@ -169,12 +169,13 @@ int run_study(int kills) {
   remote.share("clerk", system.spawn(collect_reports, &progress));
   for (int i = 0; i < processes; ++i) workers[start_worker(server.url(), i)] = i;
   for (int number = 0; number < journals; ++number) system.spawn(post_messages, remote, &progress, number);
-  for (int i = 0; i < processes * answering_each; ++i) system.spawn(ask_repeatedly, remote, &progress);
-  const auto everyone_works = [&] {
+  for (int i = 0; i < processes * responders_per_process; ++i) system.spawn(ask_repeatedly, remote, &progress);
+  const auto all_journals_have_readers = [&] {
     return std::all_of(progress.rows.begin(), progress.rows.end(),
                        [](const Progress::Row& row) { return row.reader != 0; });
   };
-  if (!wait_until(progress, everyone_works)) return std::fprintf(stderr, "kill_study: the processes do not work\n"), 1;
+  if (!wait_until(progress, all_journals_have_readers))
+    return std::fprintf(stderr, "kill_study: the processes do not work\n"), 1;
 
   std::mt19937 random(7);
   std::vector<std::uint64_t> pauses_ns;
@@ -208,7 +209,7 @@ int run_study(int kills) {
     workers[start_worker(server.url(), index)] = index;
   }
 
-  progress.is_over = true;
+  progress.should_stop = true;
   system.spawn(verify_journals, remote, &progress, &system);
   system.run();
   for (const auto& [worker, index] : workers) kill_child(worker);
@@ -221,8 +222,8 @@ int run_study(int kills) {
       kills, (unsigned long)messages, workloads::percentile(pauses_ns, 0.5) / 1e6,
       workloads::percentile(pauses_ns, 1) / 1e6);
   std::printf("%zu questions were lost; whoever had asked knew after %.0f ms (median), %.0f ms at most\n",
-              progress.gone_ns.size(), workloads::percentile(progress.gone_ns, 0.5) / 1e6,
-              workloads::percentile(progress.gone_ns, 1) / 1e6);
+              progress.detection_delays_ns.size(), workloads::percentile(progress.detection_delays_ns, 0.5) / 1e6,
+              workloads::percentile(progress.detection_delays_ns, 1) / 1e6);
   return 0;
 }
 
