@@ -48,19 +48,20 @@ bool Coordinator::send(MessageHeader& message) {
   return true;
 }
 
-// A worker with an empty queue keeps an agent whose home worker is idle, because waking that worker takes longer than
-// most turns. So messages that bounce between the agents of one busy worker stay on that worker.
+// Queues the agent on its home worker. But if that worker is idle and the current worker's queue is empty, the current
+// worker takes the agent, because waking a worker takes longer than most turns. So messages that bounce between the
+// agents of one busy worker stay on that worker.
 void Coordinator::schedule(Receiver& agent) {
-  const std::size_t home = home_of(place_of(agent.id())), here = traffic_.worker_or(home);
-  queues_.push(agent, queues_.is_empty(here) && queues_.is_idle(home) ? here : home);
+  const std::size_t home = home_of(place_of(agent.id())), current_worker = traffic_.worker_or(home);
+  queues_.push(agent, queues_.is_empty(current_worker) && queues_.is_idle(home) ? current_worker : home);
 }
 
 // Runs one turn, with all messages that have arrived so far. If more arrive meanwhile, the agent is queued again.
 inline void Coordinator::work(Receiver& agent, MessageHeader* first, std::size_t received, std::size_t worker) {
   for (MessageHeader* message = first; message != nullptr; ++received) {
-    MessageHeader* following = message->next;  // receive() may forward the message.
+    MessageHeader* next_message = message->next;  // receive() may forward the message.
     agent.receive(*message, *this);
-    message = following;
+    message = next_message;
   }
   if (!agent.mailbox.finish()) schedule(agent);
   // This comes after finish(), so that no turn is in progress when run() returns.
@@ -80,6 +81,7 @@ Scheduled* Coordinator::next(std::size_t worker, Done done) {
   return queues_.pop(worker, done);
 }
 
+// Wakes the caller of run() if every message has been received.
 void Coordinator::announce_if_over(std::size_t worker) {
   traffic_.publish(worker);
   if (caller_ == Caller::waits) {
@@ -133,6 +135,7 @@ void Coordinator::replace(std::size_t worker, Receiver& agent, MessageHeader* re
   });
 }
 
+// The main loop of a worker thread.
 void Coordinator::help(std::size_t worker) {
   const auto stopped = [this] { return stop_.load(); };
   const Traffic::Seat seat(traffic_, worker);
