@@ -25,15 +25,16 @@ class StepLogTest : public testing::Test {
 };
 
 TEST_F(StepLogTest, KeepsTheStepsOfEachRecordInOrder) {
-  const std::string odd("with a \0 and 'quotes'", 21);
+  const std::string special_characters("with a \0 and 'quotes'", 21);
   for (std::uint64_t opened = 0; opened < 3; ++opened) {
     StepLog log(path);
     ASSERT_EQ(log.problem(), "");
-    EXPECT_TRUE(add(log, "one", opened * 2, {"a" + std::to_string(opened), odd}));
+    EXPECT_TRUE(add(log, "one", opened * 2, {"a" + std::to_string(opened), special_characters}));
     EXPECT_TRUE(add(log, "two", opened, {"b"}));
   }
   StepLog log(path);
-  EXPECT_THAT(*log.read("one"), ElementsAre("a0", odd, "a1", odd, "a2", odd));
+  EXPECT_THAT(*log.read("one"),
+              ElementsAre("a0", special_characters, "a1", special_characters, "a2", special_characters));
   EXPECT_THAT(*log.read("two"), ElementsAre("b", "b", "b"));
   EXPECT_TRUE(log.forget("one"));
   EXPECT_THAT(*log.read("one"), ElementsAre());

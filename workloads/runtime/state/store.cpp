@@ -17,10 +17,11 @@ namespace {
 
 using wire::Bytes, wire::View;
 
-// Every agent's state is written in full once every `turns_kept` turns, so older turns aren't needed.
+// A turn is one call of save(). Most turns store only deltas, but every agent's state is written in full once every
+// `turns_kept` turns, so older turns aren't needed.
 constexpr std::int64_t turns_kept = 32;
-constexpr int application = 0x53574152;  // "SWAR"
-// A turn's changed states, and the states that are due to be written in full, may each take half of this.
+constexpr int store_application_id = 0x53574152;  // "SWAR"
+// The maximum size of a turn. Half of it is for changed states, and half for states that are due to be written in full.
 constexpr std::size_t turn_bytes_max = 256u << 20;
 
 // Each turn appends one row. With a row for each agent, the rows would be scattered, and changing 60 bytes would write
@@ -34,10 +35,10 @@ constexpr char create_turns_table[] =
 
 constexpr char create_names_table[] =
     "create table if not exists names(name text primary key, number integer) without rowid";
-constexpr AgentId first_named = AgentId(1) << 31;  // Programs use lower numbers.
+constexpr AgentId first_named_id = AgentId(1) << 31;  // Lower IDs are for numbered records.
 
 struct Entry {
-  std::uint32_t agent, size_bytes, is_difference;
+  std::uint32_t agent, size_bytes, is_delta;
 };
 
 std::int64_t checksum_of(std::int64_t turn, std::int64_t size_bytes, View data) {
@@ -52,16 +53,17 @@ std::int64_t checksum_of(const SqliteFile::Rows& row) {
 // Accepts "17", but not "017", which is a different name.
 std::optional<AgentId> as_number(const std::string& name) {
   AgentId number = 0;
-  const auto [end, problem] = std::from_chars(name.data(), name.data() + name.size(), number);
-  if (problem != std::errc() || std::to_string(number) != name) return std::nullopt;
+  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), number);
+  if (error != std::errc() || std::to_string(number) != name) return std::nullopt;
   return number;
 }
 
-// Agents of the same class are written in full in the same turns.
-std::size_t class_of(AgentId agent) { return agent % std::size_t(turns_kept); }
+// Agents in the same rotation group are written in full in the same turns.
+std::size_t rotation_group_of(AgentId agent) { return agent % std::size_t(turns_kept); }
 std::size_t entry_bytes(std::size_t state_bytes) { return sizeof(Entry) + state_bytes; }
 
-void append(Bytes& turn, AgentId agent, View state, const Bytes* previous) {
+// Appends an entry to a turn: the full state, or its XOR with `previous` if that isn't null.
+void append_state(Bytes& turn, AgentId agent, View state, const Bytes* previous) {
   const Entry entry{agent, std::uint32_t(state.size()), previous != nullptr};
   const std::size_t at = turn.size();
   turn.resize(at + sizeof entry + state.size());
@@ -70,7 +72,7 @@ void append(Bytes& turn, AgentId agent, View state, const Bytes* previous) {
     turn[at + sizeof entry + i] = previous ? state[i] ^ (*previous)[i] : state[i];
 }
 
-// Applies a turn's entries, and returns false if they are malformed. A difference whose base was in a deleted turn is
+// Applies a turn's entries, and returns false if they are malformed. A delta whose base was in a deleted turn is
 // skipped, because a later turn has that agent's full state.
 bool replay(View turn, std::map<AgentId, Bytes>& states) {
   while (!turn.empty()) {
@@ -80,7 +82,7 @@ bool replay(View turn, std::map<AgentId, Bytes>& states) {
     turn = turn.subspan(sizeof entry);
     if (turn.size() < entry.size_bytes) return false;
     const auto existing = states.find(entry.agent);
-    if (!entry.is_difference) {
+    if (!entry.is_delta) {
       states[entry.agent].assign(turn.begin(), turn.begin() + entry.size_bytes);
     } else if (existing != states.end()) {
       if (existing->second.size() != entry.size_bytes) return false;
@@ -111,17 +113,18 @@ struct StateStore::Parts {
 
   bool open(const std::string& path) {
     if (!file.open(path)) return false;
-    std::int64_t tables = 0, owner = 0, version = 0;
+    std::int64_t tables = 0, application_id = 0, version = 0;
     {
       auto header = file.rows(
           "select (select count(*) from sqlite_schema), application_id, user_version"
           " from pragma_application_id, pragma_user_version");
       if (!header.next()) return file.fail("cannot be read");
-      tables = header.number(0), owner = header.number(1), version = header.number(2);
+      tables = header.number(0), application_id = header.number(1), version = header.number(2);
     }
     const bool is_new = version == 0 && tables == 0, is_older = version == 0 && !is_new;
-    if (!is_new && owner != application) return file.refuse(path + " is another program's database");
-    const std::string setup = "pragma application_id = " + std::to_string(application) + ";" + create_turns_table;
+    if (!is_new && application_id != store_application_id) return file.refuse(path + " is another program's database");
+    const std::string setup =
+        "pragma application_id = " + std::to_string(store_application_id) + ";" + create_turns_table;
     if (!file.run("pragma journal_mode = wal; pragma synchronous = normal") || (is_new && !file.run(setup.c_str())) ||
         (is_older && !migrate())) {
       file.fail(is_older ? "cannot be brought forward" : "cannot be made");
@@ -152,7 +155,7 @@ struct StateStore::Parts {
     while (rows.next()) {
       const AgentId number = AgentId(rows.number(1));
       names.emplace(rows.text(0), number);
-      next_named = std::max(next_named, number + 1);
+      next_named_id = std::max(next_named_id, number + 1);
     }
     return rows.is_done() || file.fail("cannot be read");
   }
@@ -161,17 +164,17 @@ struct StateStore::Parts {
   }
   std::optional<AgentId> add_name(const std::string& name) {
     if (!lock()) return std::nullopt;
-    while (states.find(next_named) != states.end()) ++next_named;
-    if (!file.change("insert into names values(?, ?)", name, next_named)) {
+    while (states.find(next_named_id) != states.end()) ++next_named_id;
+    if (!file.change("insert into names values(?, ?)", name, next_named_id)) {
       file.fail("a name cannot be written");
       return std::nullopt;
     }
-    return names[name] = next_named++;
+    return names[name] = next_named_id++;
   }
 
   // The row's columns are turn, size_bytes, data and checksum.
   bool replay_row(const SqliteFile::Rows& row) {
-    last = row.number(0);
+    last_turn = row.number(0);
     if (row.number(3) != checksum_of(row)) return false;
     const auto size_bytes = std::size_t(row.number(1));
     const View stored = row.bytes(2);
@@ -184,28 +187,28 @@ struct StateStore::Parts {
     std::int64_t turns = 0;
     auto rows = file.rows("select turn, size_bytes, data, checksum from turns order by turn");
     for (; rows.next(); ++turns) {
-      if (!replay_row(rows)) return file.refuse(path + " is damaged in turn " + std::to_string(last));
+      if (!replay_row(rows)) return file.refuse(path + " is damaged in turn " + std::to_string(last_turn));
     }
     if (!rows.is_done()) return file.fail("cannot be read");
-    if (turns != std::min(last, turns_kept))
-      return file.refuse(path + " lacks some of the turns until " + std::to_string(last));
-    for (const auto& [agent, state] : states) class_bytes[class_of(agent)] += entry_bytes(state.size());
+    if (turns != std::min(last_turn, turns_kept))
+      return file.refuse(path + " lacks some of the turns until " + std::to_string(last_turn));
+    for (const auto& [agent, state] : states) group_bytes[rotation_group_of(agent)] += entry_bytes(state.size());
     return true;
   }
 
   // Returns whether no other program has saved since this store's last turn.
   bool is_newest() {
     auto row = file.rows("select coalesce(max(turn), 0) from turns");
-    return row.next() && row.number(0) == last;
+    return row.next() && row.number(0) == last_turn;
   }
   bool write(const Bytes& turn) {
     if (!lock()) return false;
     Bytes compressed;
     const Bytes& data = wire::compress(turn, compressed) ? compressed : turn;
     if (!file.run("begin immediate")) return file.fail("is locked");
-    const std::int64_t number = last + 1, size_bytes = std::int64_t(turn.size());
+    const std::int64_t number = last_turn + 1, size_bytes = std::int64_t(turn.size());
     if (!is_newest()) {
-      file.refuse("another program has saved since turn " + std::to_string(last));
+      file.refuse("another program has saved since turn " + std::to_string(last_turn));
       locks.unlock("state");  // This store can never save again.
       is_locked = false;
     } else if (file.change("insert into turns values(?, ?, ?, ?)", number, size_bytes, data,
@@ -223,9 +226,9 @@ struct StateStore::Parts {
   SqliteFile file{"agents' state"};
   std::map<AgentId, Bytes> states;
   std::map<std::string, AgentId> names;
-  AgentId next_named = first_named;
-  std::array<std::size_t, turns_kept> class_bytes{};  // The total size of the entries in each class.
-  std::int64_t last = 0;                              // The number of the last turn.
+  AgentId next_named_id = first_named_id;
+  std::array<std::size_t, turns_kept> group_bytes{};  // The total size of the entries in each rotation group.
+  std::int64_t last_turn = 0;                         // The number of the last turn.
   bool usable = false, is_too_large = false, is_locked = false;
 };
 
@@ -238,55 +241,56 @@ const std::string& StateStore::problem() const { return parts_->file.problem(); 
 bool StateStore::is_too_large() const { return parts_->is_too_large; }
 
 bool StateStore::save(std::span<const StateChange> changes) {
-  Parts& p = *parts_;
-  if (!p.usable) return false;
+  Parts& impl = *parts_;
+  if (!impl.usable) return false;
   std::map<AgentId, View> to_write;
   for (const StateChange& change : changes) to_write[change.agent] = change.state;
-  std::array<std::size_t, turns_kept> class_bytes = p.class_bytes;
+  std::array<std::size_t, turns_kept> group_bytes = impl.group_bytes;
   std::size_t size_bytes = 0;
   for (const auto& [agent, state] : to_write) {
-    const auto existing = p.states.find(agent);
-    if (existing != p.states.end()) class_bytes[class_of(agent)] -= entry_bytes(existing->second.size());
-    class_bytes[class_of(agent)] += entry_bytes(state.size());
+    const auto existing = impl.states.find(agent);
+    if (existing != impl.states.end()) group_bytes[rotation_group_of(agent)] -= entry_bytes(existing->second.size());
+    group_bytes[rotation_group_of(agent)] += entry_bytes(state.size());
     size_bytes += entry_bytes(state.size());
   }
   const bool fits = std::all_of(to_write.begin(), to_write.end(), [&](const auto& item) {
-    return class_bytes[class_of(item.first)] <= turn_bytes_max / 2;
+    return group_bytes[rotation_group_of(item.first)] <= turn_bytes_max / 2;
   });
-  p.is_too_large = !fits || size_bytes > turn_bytes_max / 2;
-  if (p.is_too_large) {
-    return p.file.refuse(fits ? "a turn of more than 128 MiB"
-                              : "agents that are equal modulo 32 have more than 128 MiB");
+  impl.is_too_large = !fits || size_bytes > turn_bytes_max / 2;
+  if (impl.is_too_large) {
+    return impl.file.refuse(fits ? "a turn of more than 128 MiB"
+                                 : "agents that are equal modulo 32 have more than 128 MiB");
   }
   // Agents are written in full in rotation, even if they haven't changed.
-  const auto due = [&p](AgentId agent) { return (p.last + 1 + agent) % turns_kept == 0; };
-  for (const auto& [agent, state] : p.states) {
-    if (due(agent)) to_write.emplace(agent, state);
+  const auto is_full_write_due = [&impl](AgentId agent) { return (impl.last_turn + 1 + agent) % turns_kept == 0; };
+  for (const auto& [agent, state] : impl.states) {
+    if (is_full_write_due(agent)) to_write.emplace(agent, state);
   }
   Bytes turn;
   for (const auto& [agent, state] : to_write) {
-    const auto existing = p.states.find(agent);
-    const bool in_full = due(agent) || existing == p.states.end() || existing->second.size() != state.size();
-    append(turn, agent, state, in_full ? nullptr : &existing->second);
+    const auto existing = impl.states.find(agent);
+    const bool write_in_full =
+        is_full_write_due(agent) || existing == impl.states.end() || existing->second.size() != state.size();
+    append_state(turn, agent, state, write_in_full ? nullptr : &existing->second);
   }
-  if (!p.write(turn)) return false;
-  ++p.last;
-  p.class_bytes = class_bytes;
-  for (const StateChange& change : changes) p.states[change.agent].assign(change.state.begin(), change.state.end());
+  if (!impl.write(turn)) return false;
+  ++impl.last_turn;
+  impl.group_bytes = group_bytes;
+  for (const StateChange& change : changes) impl.states[change.agent].assign(change.state.begin(), change.state.end());
   return true;
 }
 
-std::optional<AgentId> StateStore::number_of(const std::string& name, bool makes) {
-  Parts& p = *parts_;
-  if (!p.usable) return std::nullopt;
+std::optional<AgentId> StateStore::number_of(const std::string& name, bool create_if_missing) {
+  Parts& impl = *parts_;
+  if (!impl.usable) return std::nullopt;
   if (const std::optional<AgentId> number = as_number(name)) {
-    if (*number < first_named || !p.is_named(*number)) return number;
-    p.file.refuse("the number " + name + " belongs to a record with another name; take a smaller one");
+    if (*number < first_named_id || !impl.is_named(*number)) return number;
+    impl.file.refuse("the number " + name + " belongs to a record with another name; take a smaller one");
     return std::nullopt;
   }
-  const auto existing = p.names.find(name);
-  if (existing != p.names.end()) return existing->second;
-  return makes ? p.add_name(name) : std::nullopt;
+  const auto existing = impl.names.find(name);
+  if (existing != impl.names.end()) return existing->second;
+  return create_if_missing ? impl.add_name(name) : std::nullopt;
 }
 
 std::optional<wire::Bytes> StateStore::load(AgentId agent) const {
