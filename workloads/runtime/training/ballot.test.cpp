@@ -20,7 +20,7 @@ daa::CampaignPlan small_campaign(std::size_t hostile) {
           .rounds_max = 20};
 }
 
-// Agents reach the same decisions as the same voters do when they're called sequentially.
+// Voting through agents must give the same decisions as calling the voters sequentially.
 TEST(Ballot, IsCastByAgents) {
   for (const std::size_t hostile : {0u, 1u, 2u}) {
     agents::System system({.workers = 2});
