@@ -14,7 +14,8 @@ using CallsByFunction = std::map<std::string, double>;
 
 bool is_system_library(const std::string& file) { return file.starts_with("/usr/lib") || file.starts_with("/lib"); }
 
-// The name of a template begins with its return type, as in "void std::vector<int>::resize<long>".
+// Whether the function's name starts with one of the prefixes. A template's name begins with its return type, as in
+// "void std::vector<int>::resize<long>".
 bool is_library_function(std::string_view name, std::span<const std::string_view> prefixes) {
   std::size_t start = 0;
   int depth = 0;
@@ -52,18 +53,19 @@ CallsByFunction calls_by_own_function(const AllocationCount& count, std::span<co
 
 std::string function_that_allocates_more(const AllocationCount& base, const AllocationCount& head, double more_calls,
                                          std::span<const std::string_view> library_prefixes) {
-  // Go's profile misses half of the tiny objects. If a function grew by much more than the total did, code was renamed
-  // or inlined.
-  constexpr double least_share = 0.4, most_share = 1.5, least_lead = 2;
-  CallsByFunction more = calls_by_own_function(head, library_prefixes);
-  for (const auto& [name, calls] : calls_by_own_function(base, library_prefixes)) more[name] -= calls;
-  const auto most = std::ranges::max_element(more, {}, &CallsByFunction::value_type::second);
-  if (most == more.end() || most->second < least_share * more_calls || most->second > most_share * more_calls)
+  // The lower bound allows for Go's profile, which misses half of all tiny objects. If a function grew by much more
+  // than the total did, code was renamed or inlined.
+  constexpr double min_share = 0.4, max_share = 1.5, min_lead_factor = 2;
+  CallsByFunction increases = calls_by_own_function(head, library_prefixes);
+  for (const auto& [name, calls] : calls_by_own_function(base, library_prefixes)) increases[name] -= calls;
+  const auto largest = std::ranges::max_element(increases, {}, &CallsByFunction::value_type::second);
+  if (largest == increases.end() || largest->second < min_share * more_calls ||
+      largest->second > max_share * more_calls)
     return "";
-  const auto is_rival = [&](const auto& other) {
-    return other.first != most->first && least_lead * std::abs(other.second) > most->second;
+  const auto is_comparable = [&](const auto& other) {
+    return other.first != largest->first && min_lead_factor * std::abs(other.second) > largest->second;
   };
-  return std::ranges::any_of(more, is_rival) ? "" : most->first;
+  return std::ranges::any_of(increases, is_comparable) ? "" : largest->first;
 }
 
 }  // namespace harness

@@ -20,7 +20,7 @@ namespace harness {
 namespace {
 
 // Joins the words, and removes the path of the version's tree, which differs between versions.
-std::string joined(const std::vector<std::string>& words, const std::string& root) {
+std::string join_without_root(const std::vector<std::string>& words, const std::string& root) {
   std::string out;
   for (const std::string& word : words) out += word + '\n';
   for (std::size_t at = 0; !root.empty() && (at = out.find(root, at)) != std::string::npos;) out.erase(at, root.size());
@@ -39,7 +39,7 @@ bool is_only_loaded(const std::string& file, const Footprint& own, const Footpri
   return (own.loaded.contains(file) || other.loaded.contains(file)) && !is_data_in(own) && !is_data_in(other);
 }
 
-std::string text_of(const CodeHash& hash) { return fmt::format("{:016x}{:016x}", hash.high, hash.low); }
+std::string code_hash_to_hex(const CodeHash& hash) { return fmt::format("{:016x}{:016x}", hash.high, hash.low); }
 
 }  // namespace
 
@@ -49,8 +49,9 @@ BuildCode::BuildCode(const Version& version, const InPlaceBuild& in_place)
 BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark, const Footprint* other) {
   BenchmarkCode code;
   const std::string& root = files_.folder();
-  code.inputs.push_back({"the command of suite " + arm.suite.name + " changed",
-                         hash_text(joined(arm.suite.command, root) + '\n' + joined(arm.lane_arguments, root))});
+  code.inputs.push_back(
+      {"the command of suite " + arm.suite.name + " changed",
+       hash_text(join_without_root(arm.suite.command, root) + '\n' + join_without_root(arm.lane_arguments, root))});
   if (footprints_) {
     const Footprint& own = footprints_->of(arm, benchmark);
     add_touched(arm, own, other != nullptr ? *other : own, benchmark, code);
@@ -82,16 +83,16 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
                             const Benchmark& benchmark, BenchmarkCode& code) {
   const SuiteSpec& suite = arm.suite;
   const Manifest& manifest = footprints_->manifest();
-  const std::string started = files_.program_of(suite);
-  const bool is_native = !started.empty() && files_.is_machine_code(started);
+  const std::string program_file = files_.program_of(suite);
+  const bool is_native = !program_file.empty() && files_.is_machine_code(program_file);
   if (const std::string& why = std::max(footprint.blind_spot, other.blind_spot); !why.empty())
     code.inputs.push_back({why, hash_of_all(manifest)});
   if (!footprint.functions.empty()) code.functions = &functions_of(footprint);
-  const std::string start = suite.folder.substr(files_.folder().size());
-  std::set<std::string> listed = footprint.listed, touched = touched_files(footprint, manifest, start);
+  const std::string start_folder = suite.folder.substr(files_.folder().size());
+  std::set<std::string> listed = footprint.listed, touched = touched_files(footprint, manifest, start_folder);
   if (&other != &footprint) {
     listed.insert(other.listed.begin(), other.listed.end());
-    touched.merge(touched_files(other, manifest, start));
+    touched.merge(touched_files(other, manifest, start_folder));
   }
   for (const std::string& folder : listed) {
     if (!folder.empty() && !manifest.contains(folder)) continue;  // The benchmark created it.
@@ -99,9 +100,9 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
         {fmt::format("{}/ has other files, and the benchmark lists it", folder.empty() ? "." : folder),
          hash_of_names(manifest, folder)});
   }
-  // The program is compared by its code, and its libraries as they were built. The command may start the program via a
-  // symlink.
-  const std::string linked = is_native ? target_in(files_.folder(), started) : "";
+  // The program is compared by its code, and its libraries by their hashes from build time. The command may start the
+  // program via a symlink.
+  const std::string program_target = is_native ? target_in(files_.folder(), program_file) : "";
   std::vector<std::string> scripts;
   for (const std::string& file : touched) {
     const ManifestEntry& entry = manifest.at(file);
@@ -111,7 +112,7 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
       code.inputs.push_back({file + " differs, and the benchmark uses it", entry.hash, false, file});
       continue;
     }
-    if (is_native && (file == linked || program(started).libraries.contains(file))) continue;
+    if (is_native && (file == program_target || program(program_file).libraries.contains(file))) continue;
     // Scripts are compared below by their text or their functions, which ignores the executable bit.
     const bool is_interpreted = is_file && (runs_javascript(suite) || file.ends_with(".py"));
     if (is_interpreted && access((files_.folder() + "/" + file).c_str(), X_OK) == 0)
@@ -132,20 +133,20 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
 }
 
 void BuildCode::add_scripts(const SuiteSpec& suite, const std::vector<std::string>& files, BenchmarkCode& code) {
-  const auto has_script = [&](bool (SuiteFiles::*does)(const std::string&)) {
-    return std::ranges::any_of(files, [&](const std::string& file) { return (files_.*does)(file); });
+  const auto any_script = [&](bool (SuiteFiles::*predicate)(const std::string&)) {
+    return std::ranges::any_of(files, [&](const std::string& file) { return (files_.*predicate)(file); });
   };
   // If any script reads files as text, it may read any of these.
-  const bool reads_text = has_script(&SuiteFiles::reads_text);
-  const bool needs_package = SuiteFiles::may_run_package_scripts(suite) || has_script(&SuiteFiles::names_package);
+  const bool reads_text = any_script(&SuiteFiles::reads_text);
+  const bool needs_package = SuiteFiles::may_run_package_scripts(suite) || any_script(&SuiteFiles::names_package);
   for (const std::string& file : files) {
     const bool is_package = file.ends_with("package.json");
     // A file that was opened but never executed is data, so its comments count.
     const bool is_code = !reads_text && code.functions != nullptr && code.functions->has_file(file);
-    const std::string& whole = files_.hash_of(file);
+    const std::string& full_hash = files_.hash_of(file);
     const std::string& hash =
-        is_code || (is_package && !needs_package && !reads_text) ? files_.hash_for_node(file) : whole;
-    code.inputs.push_back({"", file + '\n' + hash, false, file, is_code ? whole : ""});
+        is_code || (is_package && !needs_package && !reads_text) ? files_.hash_for_node(file) : full_hash;
+    code.inputs.push_back({"", file + '\n' + hash, false, file, is_code ? full_hash : ""});
   }
 }
 
@@ -155,44 +156,44 @@ void BuildCode::add_listed(const Arm& arm, const Benchmark& benchmark, Benchmark
     code.functions = &part.functions;
     return add_scripts(suite, *part.files, code);
   }
-  const std::string started = files_.program_of(suite);
-  const bool is_native = !started.empty() && files_.is_machine_code(started);
-  const Program* known = is_native ? &program(started) : nullptr;
+  const std::string program_file = files_.program_of(suite);
+  const bool is_native = !program_file.empty() && files_.is_machine_code(program_file);
+  const Program* analysed = is_native ? &program(program_file) : nullptr;
   const std::vector<std::string> handled_modules =
       is_native ? std::vector<std::string>() : add_modules(suite, benchmark, code);
   for (const std::string& file : files_.read_by(suite)) {
-    // Linked libraries are compared as they were built, because the cached copies contain different paths.
-    if (known != nullptr && known->libraries.contains(file)) continue;
+    // Linked libraries are compared by their hashes from build time, because the cached copies contain different paths.
+    if (analysed != nullptr && analysed->libraries.contains(file)) continue;
     if (std::find(handled_modules.begin(), handled_modules.end(), file) != handled_modules.end()) continue;
     code.inputs.push_back({fmt::format("{} differs, which suites may {}", file, is_library(file) ? "load" : "read"),
                            files_.hash_for(suite.kind, file), false, file});
   }
   if (is_native) {
     add_program(arm, benchmark, code);
-  } else if (!started.empty()) {
-    code.inputs.push_back({started + " differs, which suites may read", files_.hash_of(started)});
+  } else if (!program_file.empty()) {
+    code.inputs.push_back({program_file + " differs, which suites may read", files_.hash_of(program_file)});
   }
 }
 
 void BuildCode::add_program(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code) {
   const std::string file = files_.program_of(arm.suite);
-  const Program& known = program(file);
+  const Program& analysed = program(file);
   code.program = files_.hash_of(file);
-  if (!known.obstacle.empty()) {
+  if (!analysed.obstacle.empty()) {
     code.inputs.push_back(
-        {"the code of " + arm.suite.command[program_index(arm.suite.command)] + " is not known: " + known.obstacle,
+        {"the code of " + arm.suite.command[program_index(arm.suite.command)] + " is not known: " + analysed.obstacle,
          code.program, true});
     return;
   }
   std::string libraries;
-  for (const auto& [path, hash] : known.libraries) libraries.append(path).append("\n").append(hash).append("\n");
+  for (const auto& [path, hash] : analysed.libraries) libraries.append(path).append("\n").append(hash).append("\n");
   code.inputs.push_back({"a shared library of the project changed", hash_text(libraries)});
   code.inputs.push_back(
-      {"the link command changed, or what is linked with its own code", hash_text(known.link_flags), true});
+      {"the link command changed, or what is linked with its own code", hash_text(analysed.link_flags), true});
   // A whole-program benchmark may reach all of the code.
   add_reached(file,
-              is_whole_program(arm.suite.kind) ? known.reach->everything()
-                                               : known.reach->beginnings_of(benchmark.suite_name, benchmark.source),
+              is_whole_program(arm.suite.kind) ? analysed.reach->everything()
+                                               : analysed.reach->beginnings_of(benchmark.suite_name, benchmark.source),
               code);
 }
 
@@ -229,11 +230,11 @@ std::vector<std::string> BuildCode::add_modules(const SuiteSpec& suite, const Be
 }
 
 void BuildCode::add_reached(const std::string& file, std::vector<std::uint32_t> entry_points, BenchmarkCode& code) {
-  Program& known = program(file);
-  std::string& identity = known.identities[entry_points];
-  if (identity.empty()) identity = text_of(known.reach->identity(entry_points));
+  Program& analysed = program(file);
+  std::string& identity = analysed.identities[entry_points];
+  if (identity.empty()) identity = code_hash_to_hex(analysed.reach->identity(entry_points));
   code.inputs.push_back({"", is_module(file) ? file + ' ' + identity : identity, true});
-  code.reached.push_back({file, known.reach.get(), std::move(entry_points)});
+  code.reached.push_back({file, analysed.reach.get(), std::move(entry_points)});
 }
 
 std::string BuildCode::identity(const Arm& arm, const Benchmark& benchmark) {

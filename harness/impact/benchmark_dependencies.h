@@ -40,7 +40,7 @@ struct BenchmarkCode {
   std::vector<CodeInput> inputs = {};            // the most informative first
   std::string program = {};                      // hash of the whole executable; "" if the suite starts an interpreter
   std::vector<ReachedCode> reached = {};         // empty if the code couldn't be analysed
-  const ExecutedFunctions* functions = nullptr;  // JavaScript and Python: the functions that its suite part runs
+  const ExecutedFunctions* functions = nullptr;  // JavaScript and Python: the functions run by its part of the suite
 };
 
 class BuildCode {

@@ -26,9 +26,9 @@ class FileUsers {
   }
 
   std::vector<ChangedFile> changed_files() {
-    BenchmarkNames by_build;
+    BenchmarkNames users_of_build_outputs;
     for (const std::string& path : paths_) {
-      if (!is_tracked(path)) by_build.insert(measured_[path].begin(), measured_[path].end());
+      if (!is_tracked(path)) users_of_build_outputs.insert(measured_[path].begin(), measured_[path].end());
     }
     std::vector<ChangedFile> files;
     for (const std::string& path : paths_) {
@@ -36,8 +36,8 @@ class FileUsers {
       ChangedFile& file = files.emplace_back(ChangedFile{path});
       for (const auto& [coverage, names] : {std::pair(FileCoverage::measured, &measured_[path]),
                                             {FileCoverage::untraced, &untraced_},
-                                            {FileCoverage::same_functions, &left_out_[path]},
-                                            {FileCoverage::built, &by_build}}) {
+                                            {FileCoverage::same_functions, &skipped_[path]},
+                                            {FileCoverage::built, &users_of_build_outputs}}) {
         if (names->empty()) continue;
         file.coverage = coverage;
         file.benchmarks.assign(names->begin(), names->end());
@@ -58,24 +58,24 @@ class FileUsers {
   void add(Footprints& version, const Arm& arm, const Benchmark& benchmark, const std::string& name, bool is_measured) {
     const Footprint& footprint = version.of(arm, benchmark);
     if (!footprint.blind_spot.empty()) untraced_.insert(name);
-    const auto [used, is_new] = used_.try_emplace(&footprint);
+    const auto [used, is_new] = used_paths_.try_emplace(&footprint);
     if (is_new) {
       const std::set<std::string> touched =
           touched_files(footprint, version.manifest(), arm.suite.folder.substr(version.folders().root.size()));
       for (const std::string& path : paths_) {
-        const bool is_in_one = base_.manifest().contains(path) != head_.manifest().contains(path);
+        const bool is_added_or_removed = base_.manifest().contains(path) != head_.manifest().contains(path);
         if (touched.contains(path) ||
-            (is_in_one && footprint.listed.contains(std::filesystem::path(path).parent_path())))
+            (is_added_or_removed && footprint.listed.contains(std::filesystem::path(path).parent_path())))
           used->second.push_back(path);
       }
     }
-    for (const std::string& path : used->second) (is_measured ? measured_ : left_out_)[path].insert(name);
+    for (const std::string& path : used->second) (is_measured ? measured_ : skipped_)[path].insert(name);
   }
 
   Footprints &base_, &head_;
   const std::set<std::string> paths_;
-  std::map<const Footprint*, std::vector<std::string>> used_;
-  std::map<std::string, BenchmarkNames> measured_, left_out_;  // by path
+  std::map<const Footprint*, std::vector<std::string>> used_paths_;
+  std::map<std::string, BenchmarkNames> measured_, skipped_;  // by path
   BenchmarkNames untraced_;
 };
 

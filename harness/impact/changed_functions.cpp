@@ -11,7 +11,7 @@
 namespace harness {
 namespace {
 
-constexpr int data_rounds = 16;  // how deeply nested data is followed, as in tables of tables
+constexpr int max_data_depth = 16;  // how deeply nested data is followed, as in tables of tables
 
 // The compiler splits a function's rarely executed code into NAME.cold, which no other function jumps into.
 bool is_cold_part(const std::string& name) { return name.ends_with(".cold"); }
@@ -26,7 +26,7 @@ class LocalHashes {
       if (part.is_function) ++name_counts_[name_of_function(part)];
       hashes_.push_back(part.own);
     }
-    for (int round = 0; round < data_rounds; ++round) {
+    for (int round = 0; round < max_data_depth; ++round) {
       std::vector<CodeHash> next;
       next.reserve(parts_.size());
       for (const CodePart& part : parts_) next.push_back(local_hash(part));

@@ -24,8 +24,8 @@ void keep_code(Store& store, const Build& build, BuildCode& code, std::span<cons
     const Arm& arm = side == Side::head ? *task.head_arm : *task.base_arm;
     const Benchmark& benchmark = side == Side::head ? task.head : task.base;
     if (benchmark.impl != own_impl) continue;
-    const std::string hash = code.identity(arm, benchmark);
-    if (!hash.empty()) identities.push_back({arm.listing.lane, benchmark.name, hash});
+    const std::string identity_hash = code.identity(arm, benchmark);
+    if (!identity_hash.empty()) identities.push_back({arm.listing.lane, benchmark.name, identity_hash});
   }
   if (!identities.empty()) code_history(store.history()).keep_code(build, identities);
 }

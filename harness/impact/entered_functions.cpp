@@ -42,22 +42,22 @@ class ProjectFunctions {
         std::istringstream words(text.substr(std::min(text.find("module "), text.size())));
         if (std::string keyword, name; words >> keyword >> name) go_modules_.push_back(name);
       } else {
-        for (SourceFunction& function : functions_in(text)) last_names_.insert(std::move(function.name));
+        for (SourceFunction& function : functions_in(text)) unqualified_names_.insert(std::move(function.name));
       }
     }
   }
 
   bool has(const std::string& function) const {
-    const auto is_in = [&](std::string_view prefix) { return function.starts_with(prefix); };
+    const auto has_prefix = [&](std::string_view prefix) { return function.starts_with(prefix); };
     constexpr std::string_view libraries[] = {"__",      "alloc::",     "<alloc::", "benchmark::", "Catch::", "core::",
                                               "<core::", "criterion::", "divan::",  "std::",       "<std::"};
-    if (std::ranges::any_of(go_modules_, is_in)) return true;
-    const bool is_library = std::ranges::any_of(libraries, is_in) || function.find(" std::") < function.find('<');
-    return !is_library && last_names_.contains(last_name(function));
+    if (std::ranges::any_of(go_modules_, has_prefix)) return true;
+    const bool is_library = std::ranges::any_of(libraries, has_prefix) || function.find(" std::") < function.find('<');
+    return !is_library && unqualified_names_.contains(last_name(function));
   }
 
  private:
-  FunctionNameSet last_names_;
+  FunctionNameSet unqualified_names_;
   std::vector<std::string> go_modules_;
 };
 
@@ -66,13 +66,13 @@ std::optional<FunctionNameSet> entered_machine_code(const Arm& original, const B
                                                     const ProjectFunctions& project) {
   std::error_code ignored;
   const std::string executable = fs::path(original.suite.folder) / program_path(original.suite.command);
-  const std::string ending = fmt::format("{}{}-entered", trapped_ending, getpid());
+  const std::string suffix = fmt::format("{}{}-entered", trapped_ending, getpid());
   const Symbols symbols(executable);
   std::string bytes = whole_file(executable).value_or("");
   const InstructionSet* const instructions = instruction_set_of(bytes);
   if (instructions == nullptr) return std::nullopt;
   const std::string_view breakpoint = instructions->breakpoint;
-  Breakpoints breakpoints{.file = fs::weakly_canonical(executable + ending, ignored)};
+  Breakpoints breakpoints{.file = fs::weakly_canonical(executable + suffix, ignored)};
   for (const std::string& name : symbols.names()) {
     if (!project.has(function_name(name))) continue;
     for (const FilePart& range : symbols.places_of({name}).value_or(std::vector<FilePart>())) {
@@ -81,14 +81,14 @@ std::optional<FunctionNameSet> entered_machine_code(const Arm& original, const B
     }
   }
   if (breakpoints.originals.empty()) return std::nullopt;
-  const struct RemovedCopy {
+  const struct FileRemover {
     const std::string& file;
-    ~RemovedCopy() { unlink(file.c_str()); }
+    ~FileRemover() { unlink(file.c_str()); }
   } copy{breakpoints.file};
   std::ofstream(copy.file, std::ios::binary) << bytes;
   fs::permissions(copy.file, fs::perms::owner_all, ignored);
   Arm arm = original;
-  arm.suite.command[program_index(arm.suite.command)] += ending;
+  arm.suite.command[program_index(arm.suite.command)] += suffix;
   LaunchRequest request;
   request.benchmarks = {benchmark};
   request.lane_arguments = arm.lane_arguments;

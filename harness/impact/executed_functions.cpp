@@ -67,7 +67,7 @@ ExecutedFunctions parse_executed_functions(const std::string& text) {
       continue;
     }
     unreported_threads.erase(thread);
-    const auto functions = [&](const char* which) { return record.at(which).get<std::vector<std::string>>(); };
+    const auto functions = [&](const char* field) { return record.at(field).get<std::vector<std::string>>(); };
     if (record.contains("benchmark")) {
       if (!benchmark_names.insert(record["benchmark"].get<std::string>()).second) return {};
       executed.benchmarks.push_back({record.at("benchmark"), thread, functions("before"), functions("measured")});
@@ -107,30 +107,31 @@ std::set<std::string> altered_functions_of(const std::string& benchmark, const E
 std::set<std::string> find_unaffected_benchmarks(
     const ExecutedFunctions& before, ExecutedFunctions now,
     const std::function<ExecutedFunctions(const std::set<std::string>& benchmarks)>& run) {
-  std::set<std::string> result, undecided;
+  std::set<std::string> unaffected, undecided;
   for (const ExecutedFunctions::BenchmarkRun& entry : now.benchmarks) undecided.insert(entry.benchmark);
   for (int runs = 1, futile_runs = 0; !now.benchmarks.empty(); ++runs) {
-    const auto enters = [&](const std::vector<std::string>& functions) {
+    const auto enters_changed_code = [&](const std::vector<std::string>& functions) {
       return std::any_of(functions.begin(), functions.end(),
                          [&](const std::string& entry) { return now.is_altered(entry, before); });
     };
-    if (enters(now.beside)) return {};
-    std::map<std::string, bool> are_clean;  // whether each thread has run only unchanged code so far
-    const std::size_t known = result.size();
+    if (enters_changed_code(now.beside)) return {};
+    std::map<std::string, bool> is_clean_by_thread;  // whether each thread has run only unchanged code so far
+    const std::size_t previous_count = unaffected.size();
     for (const ExecutedFunctions::BenchmarkRun& entry : now.benchmarks) {
-      const bool is_reached = enters(entry.measured);
-      const auto [thread, is_first] = are_clean.try_emplace(entry.thread, true);
+      const bool is_affected = enters_changed_code(entry.measured);
+      const auto [thread, is_first] = is_clean_by_thread.try_emplace(entry.thread, true);
       bool& is_clean = thread->second;
-      is_clean = is_clean && !enters(entry.before) && !is_reached;
-      if (is_clean) result.insert(entry.benchmark);
-      if (is_clean || is_reached || is_first) undecided.erase(entry.benchmark);
+      is_clean = is_clean && !enters_changed_code(entry.before) && !is_affected;
+      if (is_clean) unaffected.insert(entry.benchmark);
+      if (is_clean || is_affected || is_first) undecided.erase(entry.benchmark);
     }
     // If code that runs before the first benchmark has changed, all benchmarks may depend on it.
-    futile_runs = result.size() == known && enters(now.benchmarks[0].before) ? futile_runs + 1 : 0;
+    futile_runs =
+        unaffected.size() == previous_count && enters_changed_code(now.benchmarks[0].before) ? futile_runs + 1 : 0;
     if (undecided.empty() || futile_runs == 2 || runs == max_trial_runs) break;
     now = run(undecided);
   }
-  return result;
+  return unaffected;
 }
 
 }  // namespace harness

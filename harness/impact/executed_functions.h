@@ -20,7 +20,7 @@ struct ExecutedFunctions {
     std::vector<std::string> before;  // executed since the previous measurement, or since the thread began
     std::vector<std::string> measured;
   };
-  using Ran = BenchmarkRun;  // The earlier name.
+  using Ran = BenchmarkRun;  // the type's former name
 
   std::vector<BenchmarkRun> benchmarks;               // in the order in which they ran
   std::vector<std::string> beside;                    // executed by threads that measure nothing, such as a supervisor
@@ -37,7 +37,7 @@ struct ExecutedFunctions {
   std::vector<std::string> names_of(const std::set<std::string>& functions) const;
 };
 
-// Reads the file that the suite wrote because of record_functions(). The result is empty if a thread didn't report its
+// Reads the file that record_functions() asked the suite to write. The result is empty if a thread didn't report its
 // functions, for example because it was killed, or if two processes or threads have a benchmark of the same name.
 ExecutedFunctions read_executed_functions(const std::string& file);
 ExecutedFunctions parse_executed_functions(const std::string& text);

@@ -22,8 +22,8 @@ ExecutedFunctions read_trace(const std::string& lines) {
   return read_executed_functions(temporary.path + "/functions");
 }
 
-std::string line(const std::string& benchmark, const std::string& before, const std::string& measured,
-                 const std::string& texts = "", const std::string& thread = "1/0") {
+std::string benchmark_record(const std::string& benchmark, const std::string& before, const std::string& measured,
+                             const std::string& texts = "", const std::string& thread = "1/0") {
   return R"({"thread":")" + thread + R"(","benchmark":")" + benchmark + R"(","before":[)" + before +
          R"(],"measured":[)" + measured + R"(],"texts":{)" + texts + "}}\n";
 }
@@ -31,15 +31,18 @@ std::string line(const std::string& benchmark, const std::string& before, const 
 const char* const parse = R"("lib/a.js .1")";
 const char* const format = R"("lib/a.js .2")";
 
-std::string texts(const std::string& of_parse) {
-  return std::string(parse) + R"(:["parse","parse\n)" + of_parse + R"("],)" + format + R"(:["","\ntext => `${text}`"])";
+std::string texts(const std::string& parse_body) {
+  return std::string(parse) + R"(:["parse","parse\n)" + parse_body + R"("],)" + format +
+         R"(:["","\ntext => `${text}`"])";
 }
 
-const std::string both = line("parse", "", parse, texts("text.split()")) + line("format", parse, format);
-const std::string edited = line("parse", "", parse, texts("text.split(1)")) + line("format", parse, format);
+const std::string original_trace =
+    benchmark_record("parse", "", parse, texts("text.split()")) + benchmark_record("format", parse, format);
+const std::string edited_trace =
+    benchmark_record("parse", "", parse, texts("text.split(1)")) + benchmark_record("format", parse, format);
 
 TEST(ExecutedFunctions, AreIdentifiedByFileAndPosition) {
-  const ExecutedFunctions executed = read_trace(both);
+  const ExecutedFunctions executed = read_trace(original_trace);
   EXPECT_TRUE(executed.has_file("lib/a.js"));
   EXPECT_FALSE(executed.has_file("lib/a"));
   EXPECT_THAT(executed.names_of({"lib/a.js .1", "lib/a.js .2"}), ElementsAre("parse (lib/a.js)", "lib/a.js"));
@@ -48,44 +51,45 @@ TEST(ExecutedFunctions, AreIdentifiedByFileAndPosition) {
 TEST(ExecutedFunctions, AreUnknownIfAThreadDidNotReport) {
   EXPECT_THAT(read_trace(R"({"thread":"1/1"})"
                          "\n" +
-                         both)
+                         original_trace)
                   .benchmarks,
               IsEmpty());
 }
 
 TEST(ExecutedFunctions, AreUnknownIfARecordIsTruncated) {
-  EXPECT_THAT(read_trace(both + R"({"thread":"2/0","beside":["lib/)").benchmarks, IsEmpty());
+  EXPECT_THAT(read_trace(original_trace + R"({"thread":"2/0","beside":["lib/)").benchmarks, IsEmpty());
 }
 
 TEST(ExecutedFunctions, AreUnknownIfTwoProcessesShareABenchmarkName) {
-  EXPECT_THAT(read_trace(both + line("parse", "", format, "", "2/0")).benchmarks, IsEmpty());
+  EXPECT_THAT(read_trace(original_trace + benchmark_record("parse", "", format, "", "2/0")).benchmarks, IsEmpty());
 }
 
 TEST(ExecutedFunctions, ASupervisorThreadAffectsAllBenchmarks) {
-  const auto found = [](const std::string& function) {
-    const std::string starter = R"({"thread":"1/1","beside":[)" + function +
-                                R"(],"texts":{}})"
-                                "\n";
+  const auto unaffected_with = [](const std::string& function) {
+    const std::string supervisor = R"({"thread":"1/1","beside":[)" + function +
+                                   R"(],"texts":{}})"
+                                   "\n";
     // Each benchmark runs in its own thread, so the others leave no state behind.
-    const std::string other = line("format", "", format, "", "1/2");
-    return find_unaffected_benchmarks(read_trace(both),
-                                      read_trace(line("parse", "", parse, texts("text.split(1)")) + other + starter),
-                                      [](const Names&) { return ExecutedFunctions(); });
+    const std::string other = benchmark_record("format", "", format, "", "1/2");
+    return find_unaffected_benchmarks(
+        read_trace(original_trace),
+        read_trace(benchmark_record("parse", "", parse, texts("text.split(1)")) + other + supervisor),
+        [](const Names&) { return ExecutedFunctions(); });
   };
-  EXPECT_EQ(found(format), Names{"format"});
-  EXPECT_EQ(found(parse), Names());
+  EXPECT_EQ(unaffected_with(format), Names{"format"});
+  EXPECT_EQ(unaffected_with(parse), Names());
 }
 
 TEST(ExecutedFunctions, ABenchmarkIsRerunAloneIfAnEarlierOneRanChangedCode) {
-  Names asked;
+  Names requested;
   const auto run = [&](const Names& benchmarks) {
-    asked = benchmarks;
-    return read_trace(line("format", "", format, texts("text.split(1)")));
+    requested = benchmarks;
+    return read_trace(benchmark_record("format", "", format, texts("text.split(1)")));
   };
-  const ExecutedFunctions before = read_trace(both), now = read_trace(edited);
+  const ExecutedFunctions before = read_trace(original_trace), now = read_trace(edited_trace);
   // The function's text is reported with the first benchmark, but the function doesn't run.
   EXPECT_EQ(find_unaffected_benchmarks(before, now, run), Names{"format"});
-  EXPECT_EQ(asked, Names{"format"});
+  EXPECT_EQ(requested, Names{"format"});
   EXPECT_THAT(altered_functions_of("parse", before, now), ElementsAre("lib/a.js .1"));
   EXPECT_THAT(altered_functions_of("format", before, now), IsEmpty());
 }
@@ -94,22 +98,24 @@ TEST(ExecutedFunctions, StartUpCodeAffectsAllBenchmarks) {
   int runs = 0;
   const auto run = [&](const Names&) {
     ++runs;
-    return read_trace(line("format", parse, format, texts("text.split(1)")));
+    return read_trace(benchmark_record("format", parse, format, texts("text.split(1)")));
   };
-  EXPECT_THAT(find_unaffected_benchmarks(read_trace(both), read_trace(edited), run), IsEmpty());
+  EXPECT_THAT(find_unaffected_benchmarks(read_trace(original_trace), read_trace(edited_trace), run), IsEmpty());
   EXPECT_LT(runs, 3);
 }
 
 TEST(ExecutedFunctions, ChangedCodeAffectsOnlyLaterBenchmarksOfTheSameThread) {
-  const ExecutedFunctions now = read_trace(line("parse", "", parse, texts("text.split(1)")) +
-                                           line("elsewhere", "", format, "", "1/2") + line("format", "", format));
-  EXPECT_EQ(find_unaffected_benchmarks(read_trace(both), now, [](const Names&) { return ExecutedFunctions(); }),
-            Names{"elsewhere"});
+  const ExecutedFunctions now =
+      read_trace(benchmark_record("parse", "", parse, texts("text.split(1)")) +
+                 benchmark_record("elsewhere", "", format, "", "1/2") + benchmark_record("format", "", format));
+  EXPECT_EQ(
+      find_unaffected_benchmarks(read_trace(original_trace), now, [](const Names&) { return ExecutedFunctions(); }),
+      Names{"elsewhere"});
 }
 
 TEST(ExecutedFunctions, CommentsOfAFunctionDoNotCount) {
-  const ExecutedFunctions now = read_trace(line("parse", "", parse, texts("// Splits.\\n  text.split()")));
-  EXPECT_THAT(altered_functions_of("parse", read_trace(both), now), IsEmpty());
+  const ExecutedFunctions now = read_trace(benchmark_record("parse", "", parse, texts("// Splits.\\n  text.split()")));
+  EXPECT_THAT(altered_functions_of("parse", read_trace(original_trace), now), IsEmpty());
 }
 
 }  // namespace

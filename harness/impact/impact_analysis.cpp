@@ -63,9 +63,9 @@ void check_trial_isolation(const TrialSide& side, const Footprint& brief, const 
               fmt::format("{} uses the build folder of another version; {}", side.benchmark.name, advice));
 }
 
-// Adds the trials to the footprints of the two commits. Changed functions end the process, so a benchmark only succeeds
-// if it enters none of them. No run begins after `limit_s`. Throws Error if a benchmark uses files outside its own
-// version that the brief trial didn't reveal.
+// Adds the trials to the footprints of the two commits. Each changed function contains a trap that ends the process, so
+// a benchmark only succeeds if it enters none of them. No run begins after `limit_s`. Throws Error if a benchmark uses
+// files outside its own version that the brief trial didn't reveal.
 Footprints::TraceResult run_full_trials(std::span<const TrialCandidate> candidates, Footprints& base, Footprints& head,
                                         Tools& tools, double limit_s, std::size_t max_cores) {
   std::map<std::pair<Footprints*, const Arm*>, std::vector<Benchmark>> untrapped;
@@ -84,8 +84,8 @@ Footprints::TraceResult run_full_trials(std::span<const TrialCandidate> candidat
       candidates.size() == 1
           ? fmt::format("trial  running {} once, to see whether it uses changed code", candidates[0].task->base.name)
           : fmt::format("trial  running {} benchmarks once, to see which of them use changed code", candidates.size()));
-  const Deadline end = after(tools.launcher, limit_s);
-  Footprints::TraceResult all;
+  const Deadline deadline = after(tools.launcher, limit_s);
+  Footprints::TraceResult combined;
   std::vector<Footprints::TraceRequest> requests;
   for (const auto& [side, benchmarks] : untrapped) requests.push_back({side.first, side.second, benchmarks});
   for (auto next = by_traps.begin(); !requests.empty() || next != by_traps.end(); requests.clear()) {
@@ -97,13 +97,13 @@ Footprints::TraceResult run_full_trials(std::span<const TrialCandidate> candidat
     }
     Footprints::TraceResult traced = Footprints::trace_all(
         requests, TrialLength::full, std::min(tools.launcher.untimed_places().size(), max_cores), tools.listener,
-        [](const std::set<std::string>&) {}, [&] { return seconds_until(tools.launcher, end) > 0; });
-    all.succeeded.merge(traced.succeeded);
-    all.untried += traced.untried;
+        [](const std::set<std::string>&) {}, [&] { return seconds_until(tools.launcher, deadline) > 0; });
+    combined.succeeded.merge(traced.succeeded);
+    combined.untried += traced.untried;
   }
   const std::set<std::string> differing = differing_paths(base.manifest(), head.manifest());
   for (const auto& [side, brief] : brief_trials) check_trial_isolation(side, *brief, differing);
-  return all;
+  return combined;
 }
 
 std::pair<const Listing*, std::string> key_of(const Task& task) {
@@ -122,15 +122,15 @@ bool is_proven_unchanged(const CodeImpact& code) {
 // changed.
 class Reasons {
  public:
-  void add(const CodeImpact& found) {
-    if (!found.doubt.empty()) ++doubts_[found.doubt];
-    if (is_proven_unchanged(found)) commented_.insert(found.commented.begin(), found.commented.end());
+  void add(const CodeImpact& impact) {
+    if (!impact.doubt.empty()) ++counts_by_reason_[impact.doubt];
+    if (is_proven_unchanged(impact)) commented_.insert(impact.commented.begin(), impact.commented.end());
   }
 
   std::vector<Finding> findings() const {
     std::vector<Finding> findings;
-    findings.reserve(doubts_.size() + 1);
-    for (const auto& [why, count] : doubts_) findings.push_back(may_be_unchanged(count, why));
+    findings.reserve(counts_by_reason_.size() + 1);
+    for (const auto& [why, count] : counts_by_reason_) findings.push_back(may_be_unchanged(count, why));
     if (!commented_.empty()) {
       const std::size_t others = commented_.size() - 1;
       findings.push_back(notices::only_comments_changed(
@@ -140,7 +140,7 @@ class Reasons {
   }
 
  private:
-  std::map<std::string, std::size_t> doubts_;
+  std::map<std::string, std::size_t> counts_by_reason_;
   std::set<std::string> commented_;
 };
 
@@ -160,8 +160,8 @@ std::vector<Finding> ImpactAnalysis::leave_out(std::vector<Task>& tasks, CodeCom
     one_task_of_.try_emplace(task.head_arm, task);
     const CodeImpact& found = reached_[key_of(task)] = code_->of(task);
     reasons.add(found);
-    // A comparison that is split into parts divides the remaining tasks, so that set of tasks mustn't depend on cached
-    // trials.
+    // If a comparison is split into parts, the remaining tasks are divided among them, so the set of remaining tasks
+    // mustn't depend on cached trials.
     const bool may_need_trial = has_two_commits && !is_whole_program(task.head_arm->suite.kind);
     const bool is_left_out = is_proven_unchanged(found) && !may_need_trial;
     if (is_left_out) take(task);

@@ -13,7 +13,7 @@ namespace {
 
 using namespace harness;
 
-Reachability reach_of(const std::string& objects) {
+Reachability analyse_object_files(const std::string& objects) {
   CodeGraph graph;
   std::istringstream names(objects);
   for (std::string name; std::getline(names, name, ',');) {
@@ -32,7 +32,7 @@ int main(int count, char** arguments) {
     return 2;
   }
   try {
-    const Reachability before = reach_of(arguments[1]), after = reach_of(arguments[2]);
+    const Reachability before = analyse_object_files(arguments[1]), after = analyse_object_files(arguments[2]);
     for (int i = 3; i < count; ++i) {
       const std::vector<std::uint32_t> entry_points = after.beginnings_of(arguments[i]);
       if (before.identity(before.beginnings_of(arguments[i])) == after.identity(entry_points)) continue;

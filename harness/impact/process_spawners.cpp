@@ -25,7 +25,7 @@ bool is_rust_standard_library(const std::string& name) {
 // Before measuring, criterion.rs runs gnuplot to get its version, and cargo to find a folder. Which function does that
 // depends on criterion's version, and on what the compiler inlined. None of the functions matched here can contain a
 // benchmark's code.
-bool starts_only_tools(const std::string& name) {
+bool is_criterion_startup_code(const std::string& name) {
   const auto has = [&](const char* word) { return name.find(word) != std::string::npos; };
   const bool makes_criterion = has("Criterion") && has("Default") && has("7default");  // Criterion::default()
   return crate_of(name) == "criterion_plot" ||
@@ -35,26 +35,26 @@ bool starts_only_tools(const std::string& name) {
 }  // namespace
 
 std::vector<bool> find_process_spawners(const std::vector<CodePart>& parts) {
-  std::vector<bool> found(parts.size()), is_seen(parts.size());
-  std::vector<std::vector<std::uint32_t>> users(parts.size());
+  std::vector<bool> is_spawner(parts.size()), is_seen(parts.size());
+  std::vector<std::vector<std::uint32_t>> referrers(parts.size());
   std::vector<std::uint32_t> pending;
   for (std::uint32_t i = 0; i < parts.size(); ++i) {
-    for (const std::uint32_t target : parts[i].targets) users[target].push_back(i);
-    found[i] = parts[i].name == go_starter;
+    for (const std::uint32_t target : parts[i].targets) referrers[target].push_back(i);
+    is_spawner[i] = parts[i].name == go_starter;
     if (is_libc_spawner(parts[i])) pending.push_back(i);
   }
   while (!pending.empty()) {
     const std::uint32_t used = pending.back();
     pending.pop_back();
-    for (const std::uint32_t user : users[used]) {
-      const CodePart& part = parts[user];
-      if (is_seen[user] || starts_only_tools(part.name)) continue;
-      is_seen[user] = true;
-      found[user] = part.is_function && !is_rust_standard_library(part.name);
-      if (!found[user]) pending.push_back(user);  // a global symbol, a table, or Rust's standard library
+    for (const std::uint32_t referrer : referrers[used]) {
+      const CodePart& part = parts[referrer];
+      if (is_seen[referrer] || is_criterion_startup_code(part.name)) continue;
+      is_seen[referrer] = true;
+      is_spawner[referrer] = part.is_function && !is_rust_standard_library(part.name);
+      if (!is_spawner[referrer]) pending.push_back(referrer);  // a global symbol, a table, or Rust's standard library
     }
   }
-  return found;
+  return is_spawner;
 }
 
 }  // namespace harness

@@ -125,12 +125,12 @@ void Reachability::label_all() {
 
 void Reachability::find_setups() {
   const std::vector<CodePart>& parts = graph_.parts();
-  std::set<std::uint32_t> tables;
-  for (const auto& [name, table] : classes_) tables.insert(table);
+  std::set<std::uint32_t> vtables;
+  for (const auto& [name, table] : classes_) vtables.insert(table);
   for (const std::uint32_t start : starts_) {
-    const std::size_t at = setups_.size();
+    const std::size_t setup_index = setups_.size();
     setups_.push_back(reached({start}, false));
-    for (const std::uint32_t part : setups_[at]) {
+    for (const std::uint32_t part : setups_[setup_index]) {
       for (const std::uint32_t target : parts[part].targets) {
         if (takes_state_[target]) is_registered_[target] = true;
       }
@@ -140,9 +140,10 @@ void Reachability::find_setups() {
       const CodePart& node = parts[part];
       has_effect |= node.is_joint && node.targets.empty() && has_hidden_effect(node.name);
       // A fixture, or a lambda with its captures, is created by the static constructor that refers to its vtable.
-      if ((node.is_writable && !is_registry(node.name)) || tables.contains(part)) setups_of_.emplace(part, at);
+      if ((node.is_writable && !is_registry(node.name)) || vtables.contains(part))
+        setups_of_.emplace(part, setup_index);
     }
-    if (has_effect) always_set_up_.push_back(at);
+    if (has_effect) always_set_up_.push_back(setup_index);
   }
 }
 
@@ -224,7 +225,7 @@ std::vector<std::uint32_t> Reachability::all_reached(const std::vector<std::uint
   std::vector<std::uint32_t> found = reached(start, true);
   std::vector<bool> seen(graph_.parts().size()), is_set_up(setups_.size());
   for (const std::uint32_t part : found) seen[part] = true;
-  const auto set_up = [&](std::size_t setup) {
+  const auto add_setup = [&](std::size_t setup) {
     if (is_set_up[setup]) return;
     is_set_up[setup] = true;
     for (const std::uint32_t part : setups_[setup]) {
@@ -232,10 +233,10 @@ std::vector<std::uint32_t> Reachability::all_reached(const std::vector<std::uint
       seen[part] = true;
     }
   };
-  for (const std::size_t setup : always_set_up_) set_up(setup);
+  for (const std::size_t setup : always_set_up_) add_setup(setup);
   for (std::size_t i = 0; i < found.size(); ++i) {
     const auto [begin, end] = setups_of_.equal_range(found[i]);
-    for (auto at = begin; at != end; ++at) set_up(at->second);
+    for (auto at = begin; at != end; ++at) add_setup(at->second);
   }
   return found;
 }

@@ -73,7 +73,7 @@ TEST(Reachability, FindsTheCodeHoweverABenchmarkIsRegistered) {
   const char* const names[] = {"BM_function/n:1",     "BM_template<long>/8", "Fixture/find", "Fixture/read/8/threads:2",
                                "a name of its own/1", "BM_capture/five",     "lambda"};
   // If a benchmark's name doesn't identify its function, all of the executable's code counts.
-  const std::set<std::string> by_any = {"a name of its own/1", "BM_capture/five", "lambda"};
+  const std::set<std::string> always_affected = {"a name of its own/1", "BM_capture/five", "lambda"};
   const std::set<std::string> reached[] = {{},
                                            {"BM_function/n:1"},
                                            {"Fixture/find"},
@@ -85,7 +85,7 @@ TEST(Reachability, FindsTheCodeHoweverABenchmarkIsRegistered) {
   for (int edit = 0; edit < int(std::size(reached)); ++edit) {
     const Reachability after = edited(edit, "registered");
     std::set<std::string> found, expected = reached[edit];
-    if (edit > 0) expected.insert(by_any.begin(), by_any.end());
+    if (edit > 0) expected.insert(always_affected.begin(), always_affected.end());
     for (const std::string name : names) {
       if (before.identity(before.beginnings_of(name)) != after.identity(after.beginnings_of(name))) found.insert(name);
     }

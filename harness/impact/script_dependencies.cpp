@@ -20,7 +20,8 @@ bool is_tool_cache(const std::string& file) {
   return false;
 }
 
-ScriptDependencies::Part run_once(const Arm& arm, const std::vector<Benchmark>& benchmarks, const std::string& folder) {
+ScriptDependencies::Part trace_suite_part(const Arm& arm, const std::vector<Benchmark>& benchmarks,
+                                          const std::string& folder) {
   std::error_code ignored;
   const fs::path root = fs::canonical(folder, ignored);
   const Footprint footprint = trace_benchmarks(arm, benchmarks, {.root = root});
@@ -48,7 +49,7 @@ const ScriptDependencies::Part& ScriptDependencies::of(const Arm& arm, const Ben
   for (const Benchmark& b : arm.listing.benchmarks) {
     if (adapter.part_of(b.suite_name) == part) benchmarks.push_back(b);
   }
-  found->second = run_once(arm, benchmarks, folder);
+  found->second = trace_suite_part(arm, benchmarks, folder);
   return found->second;
 }
 
@@ -57,7 +58,7 @@ ExecutedFunctions ScriptDependencies::run_by(const Arm& arm, const std::set<std:
   std::vector<Benchmark> benchmarks;
   std::copy_if(arm.listing.benchmarks.begin(), arm.listing.benchmarks.end(), std::back_inserter(benchmarks),
                [&](const Benchmark& b) { return names.contains(b.suite_name); });
-  return run_once(arm, benchmarks, folder).functions;
+  return trace_suite_part(arm, benchmarks, folder).functions;
 }
 
 }  // namespace harness

@@ -30,7 +30,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // Whether the path is that of another file plus an extension.
-bool belongs_to_another(const fs::path& folder, const std::string& path) {
+bool extends_another_file_name(const fs::path& folder, const std::string& path) {
   for (std::size_t dot = path.rfind('.'); dot != std::string::npos && dot > 0; dot = path.rfind('.', dot - 1)) {
     if (fs::is_regular_file(folder / path.substr(0, dot))) return true;
   }
@@ -48,7 +48,7 @@ bool is_generated_sidecar(const fs::path& folder, const std::string& path) {
   if (path.ends_with(".dist-info/RECORD")) return true;
   const bool has_sidecar_name = path.ends_with(code_ending) || path.ends_with(".no-layouts") || is_for_layouts(path) ||
                                 path.find(trapped_ending) != std::string::npos;
-  return has_sidecar_name && belongs_to_another(folder, path);
+  return has_sidecar_name && extends_another_file_name(folder, path);
 }
 
 // Lists a folder recursively. A symlink to a folder counts as a file, because its target may differ between versions.
@@ -108,7 +108,8 @@ bool has_script_ending(const std::string& text) {
   return has_substring(text, ".mjs") || has_substring(text, ".cjs");
 }
 
-// Whether the word ends with the name of a folder that contains the file, as "--data=pages" does for pages/old/a.js.
+// Whether the argument ends with the name of a folder that contains the file, as "--data=pages" does for
+// pages/old/a.js.
 bool names_folder_of(const std::string& word, const fs::path& file) {
   const fs::path folder = file.parent_path();
   return std::any_of(folder.begin(), folder.end(), [&](const fs::path& part) {
@@ -128,7 +129,7 @@ std::string without_package_metadata(const std::string& text) {
   return package.dump();
 }
 
-bool is_for_node(const std::string& file) { return is_script(file) || is_typescript_file(file); }
+bool is_node_source(const std::string& file) { return is_script(file) || is_typescript_file(file); }
 
 }  // namespace
 
@@ -201,8 +202,8 @@ const std::vector<std::string>& SuiteFiles::read_by(const SuiteSpec& suite) {
 // Any file next to a suite may be its data, unless the file's type shows that it's the code of another suite.
 bool SuiteFiles::may_read(const SuiteSpec& suite, const std::string& file) {
   const std::string program = program_of(suite), name = fs::path(file).filename();
-  const std::string& started = suite.command[program_index(suite.command)];
-  const auto is_named = [&](const std::string& word) { return &word != &started && has_substring(word, name); };
+  const std::string& program_word = suite.command[program_index(suite.command)];
+  const auto is_named = [&](const std::string& word) { return &word != &program_word && has_substring(word, name); };
   if (std::any_of(suite.command.begin(), suite.command.end(), is_named)) return true;
   const bool is_native = !program.empty() && is_machine_code(program);
   if (programs_.contains(file)) {
@@ -216,7 +217,9 @@ bool SuiteFiles::may_read(const SuiteSpec& suite, const std::string& file) {
   // If no suite could execute the file, it must be data.
   const bool is_code = starts_others_ || std::any_of(programs_.begin(), programs_.end(),
                                                      [&](const std::string& other) { return !is_machine_code(other); });
-  const auto names_folder = [&](const std::string& word) { return &word != &started && names_folder_of(word, file); };
+  const auto names_folder = [&](const std::string& word) {
+    return &word != &program_word && names_folder_of(word, file);
+  };
   if (!is_code || std::any_of(suite.command.begin(), suite.command.end(), names_folder)) return true;
   return std::any_of(files_.begin(), files_.end(), [&](const std::string& other) {
     return (other == program || is_library(other)) && may_use_module(other, file);
@@ -281,7 +284,7 @@ const std::string& SuiteFiles::hash_of(const std::string& file) {
 
 const std::string& SuiteFiles::hash_for_node(const std::string& file) {
   const bool is_package = fs::path(file).filename() == "package.json";
-  if (!is_for_node(file) && !is_package) return hash_of(file);
+  if (!is_node_source(file) && !is_package) return hash_of(file);
   const auto [found, is_new] = hashes_for_node_.try_emplace(file);
   if (is_new) {
     const std::string text = whole_file(folder_ + "/" + file).value_or("");
@@ -307,13 +310,13 @@ const std::string& SuiteFiles::hash_for(SuiteKind kind, const std::string& file)
 const std::string& SuiteFiles::hash_for_java(const std::string& file) { return hash_for(java_suite_kind, file); }
 
 bool SuiteFiles::is_own_script(const std::string& file) {
-  return is_for_node(file) && file.find("node_modules/") == std::string::npos;
+  return is_node_source(file) && file.find("node_modules/") == std::string::npos;
 }
 
 bool SuiteFiles::may_run_package_scripts(const SuiteSpec& suite) {
   const std::string program = program_path(suite.command);
   return program != "node" && program != "npx" && !has_substring(program, "node_modules/.bin/") &&
-         !is_for_node(program);
+         !is_node_source(program);
 }
 
 bool SuiteFiles::names_package(const std::string& file) {

@@ -37,7 +37,7 @@ class Files : public testing::Test {
     fs::create_directories((folder_ / name).parent_path());
     std::ofstream(folder_ / name) << text;
   }
-  Version started_by(const std::vector<std::vector<std::string>>& commands) const {
+  Version version_with_commands(const std::vector<std::vector<std::string>>& commands) const {
     Version version;
     version.build.key = folder_.filename();
     for (const std::vector<std::string>& command : commands) {
@@ -49,7 +49,7 @@ class Files : public testing::Test {
     return version;
   }
   std::vector<std::string> read_by(const std::vector<std::string>& command) const {
-    const Version version = started_by({command, {"./bench"}, {"./other"}, {"node", "web/suite.mjs"}});
+    const Version version = version_with_commands({command, {"./bench"}, {"./other"}, {"node", "web/suite.mjs"}});
     return SuiteFiles(version).read_by(version.suites[0]);
   }
   const TemporaryFolder temporary_;
@@ -82,7 +82,7 @@ TEST_F(Files, AreDependenciesIfASuiteMayReadThem) {
 }
 
 TEST_F(Files, ScriptsAreDataIfNoSuiteCouldRunThem) {
-  const Version version = started_by({{"./bench"}, {"./other"}});
+  const Version version = version_with_commands({{"./bench"}, {"./other"}});
   EXPECT_THAT(SuiteFiles(version).read_by(version.suites[0]),
               ElementsAre("data.txt", "web/code.wasm", "web/suite.mjs"));
 }
@@ -106,7 +106,7 @@ TEST_F(Files, MayBeReadThroughALinkToTheirFolder) {
     write(std::string("data/") + folder + "/words", folder);
     fs::remove(link);
     fs::create_directory_symlink(folder, link);
-    hashes.insert(SuiteFiles(started_by({{"./bench"}})).hash_of("data/newest"));
+    hashes.insert(SuiteFiles(version_with_commands({{"./bench"}})).hash_of("data/newest"));
   }
   EXPECT_EQ(hashes.size(), 2u);
   EXPECT_THAT(read_by({"./bench"}), ElementsAre("data.txt", "data/2024/words", "data/2025/words", "data/newest"));
@@ -129,7 +129,7 @@ TEST_F(Files, AreReadAsTextByTheProjectsOwnScripts) {
   write("vite.mjs", "import text from './code.js?raw'");
   write("node_modules/vitest/index.js", "readFileSync(name)");
   write("notes.txt", "readFileSync(name)");
-  SuiteFiles files(started_by({{"node", "web/suite.mjs"}}));
+  SuiteFiles files(version_with_commands({{"node", "web/suite.mjs"}}));
   EXPECT_TRUE(files.reads_text("read.ts") && files.reads_text("vite.mjs"));
   for (const char* file : {"web/suite.mjs", "node_modules/vitest/index.js", "notes.txt"})
     EXPECT_FALSE(files.reads_text(file)) << file;
@@ -138,13 +138,13 @@ TEST_F(Files, AreReadAsTextByTheProjectsOwnScripts) {
 TEST_F(Files, PackageJsonCountsOnlyFieldsThatNodeReads) {
   const auto hash = [&](const std::string& package) {
     write("package.json", package);
-    return SuiteFiles(started_by({{"node", "web/suite.mjs"}})).hash_for_node("package.json");
+    return SuiteFiles(version_with_commands({{"node", "web/suite.mjs"}})).hash_for_node("package.json");
   };
   const std::string before = hash(R"({"type": "module", "scripts": {"test": "rome ci"}, "version": "1.0.0"})");
   EXPECT_EQ(hash(R"({"type": "module", "scripts": {"test": "biome ci"}})"), before);
   EXPECT_NE(hash(R"({"type": "commonjs"})"), before);
   write("read.js", "const {version} = require('./package.json')");
-  EXPECT_TRUE(SuiteFiles(started_by({{"node", "read.js"}})).names_package("read.js"));
+  EXPECT_TRUE(SuiteFiles(version_with_commands({{"node", "read.js"}})).names_package("read.js"));
   const auto may_run_scripts = [](std::vector<std::string> command) {
     return SuiteFiles::may_run_package_scripts(SuiteSpec{.command = std::move(command)});
   };

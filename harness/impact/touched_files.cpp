@@ -23,17 +23,18 @@ std::vector<std::string> entries_of(const Manifest& manifest, const std::string&
 bool is_importable(const fs::path& file) { return file.extension() == ".py" || file.extension() == ".pyc"; }
 
 // In a short run, a benchmark that works through a folder only reads the first few files, so add the others, too.
-void add_unread_siblings(const Footprint& footprint, const Manifest& manifest, const std::string& folder, bool is_top,
-                         std::set<std::string>& files) {
+void add_unread_siblings(const Footprint& footprint, const Manifest& manifest, const std::string& folder,
+                         bool is_top_folder, std::set<std::string>& files) {
   const std::vector<std::string> entries = entries_of(manifest, folder);
-  std::set<std::string> read_endings;
+  std::set<std::string> read_extensions;
   for (const std::string& file : entries) {
-    if (footprint.read.contains(file) && !is_importable(file)) read_endings.insert(fs::path(file).extension());
+    if (footprint.read.contains(file) && !is_importable(file)) read_extensions.insert(fs::path(file).extension());
   }
   for (const std::string& file : entries) {
     // Tools list a project's top folder to find their settings, so only files with the same extension count there.
-    const bool is_alike = is_top ? read_endings.contains(fs::path(file).extension()) : !read_endings.empty();
-    if (is_alike && !is_importable(file)) files.insert(file);
+    const bool is_similar =
+        is_top_folder ? read_extensions.contains(fs::path(file).extension()) : !read_extensions.empty();
+    if (is_similar && !is_importable(file)) files.insert(file);
   }
 }
 

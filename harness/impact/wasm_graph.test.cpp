@@ -17,9 +17,11 @@ std::string leb(std::uint64_t value) {
   for (; value > 0x7f; value >>= 7) out += char(value | 0x80);
   return out + char(value);
 }
-std::string named(const std::string& text) { return leb(text.size()) + text; }
-std::string section(char id, const std::string& content) { return id + named(content); }
-std::string custom(const std::string& name, const std::string& content) { return section(0, named(name) + content); }
+std::string length_prefixed(const std::string& text) { return leb(text.size()) + text; }
+std::string section(char id, const std::string& content) { return id + length_prefixed(content); }
+std::string custom(const std::string& name, const std::string& content) {
+  return section(0, length_prefixed(name) + content);
+}
 
 struct Function {
   std::set<int> calls;
@@ -73,14 +75,14 @@ struct Program {
       }
       body += '\x0b';
       EXPECT_LT(body.size(), 128u);
-      code += named(body);
-      symbols += std::string(1, '\0') + char(i % 2 == 0 ? 0 : 2) + leb(i) + named("f" + std::to_string(i));
+      code += length_prefixed(body);
+      symbols += std::string(1, '\0') + char(i % 2 == 0 ? 0 : 2) + leb(i) + length_prefixed("f" + std::to_string(i));
     }
     for (std::size_t i = 0; i < sources.size(); ++i) {
       const std::string text = path(i) + '\0';
-      data += std::string("\0\x41\0\x0b", 4) + named(text);
-      segments += named(".rodata..L.str") + leb(0) + leb(1);
-      symbols += '\1' + leb(2) + named(".L.str") + leb(i) + leb(0) + leb(text.size());
+      data += std::string("\0\x41\0\x0b", 4) + length_prefixed(text);
+      segments += length_prefixed(".rodata..L.str") + leb(0) + leb(1);
+      symbols += '\1' + leb(2) + length_prefixed(".L.str") + leb(i) + leb(0) + leb(text.size());
       constructors += leb(65535) + leb(functions.size() + i);
     }
     std::string types(count, '\0');
@@ -94,15 +96,15 @@ struct Program {
 };
 
 Program random_program(std::mt19937& random) {
-  const auto draw = [&](int most) { return int(random() % unsigned(most)); };
+  const auto random_below = [&](int limit) { return int(random() % unsigned(limit)); };
   Program program;
-  program.functions.resize(4 + std::size_t(draw(40)));
-  program.sources.resize(1 + std::size_t(draw(5)));
+  program.functions.resize(4 + std::size_t(random_below(40)));
+  program.sources.resize(1 + std::size_t(random_below(5)));
   const int count = int(program.functions.size());
   for (Function& function : program.functions) {
-    for (int calls = draw(3); calls > 0; --calls) function.calls.insert(draw(count));
+    for (int calls = random_below(3); calls > 0; --calls) function.calls.insert(random_below(count));
   }
-  for (std::set<int>& source : program.sources) source.insert(draw(count));
+  for (std::set<int>& source : program.sources) source.insert(random_below(count));
   return program;
 }
 
@@ -114,14 +116,14 @@ Reachability reach_of(const Program& program) {
 }
 
 CodeHash identity(const Reachability& reach, std::size_t source) {
-  const auto beginnings = reach.declared_in(Program::path(source) + ":7");
-  EXPECT_FALSE(beginnings.empty());
-  return reach.identity(beginnings);
+  const auto entry_points = reach.declared_in(Program::path(source) + ":7");
+  EXPECT_FALSE(entry_points.empty());
+  return reach.identity(entry_points);
 }
 
 TEST(WasmGraph, AnEditAffectsOnlySourcesWhoseBenchmarksRunIt) {
   std::mt19937 random(35);
-  for (int turn = 0; turn < 200; ++turn) {
+  for (int trial_index = 0; trial_index < 200; ++trial_index) {
     Program program = random_program(random);
     const Reachability before = reach_of(program);
     const int edited = int(random() % program.functions.size());
@@ -129,7 +131,7 @@ TEST(WasmGraph, AnEditAffectsOnlySourcesWhoseBenchmarksRunIt) {
     const Reachability after = reach_of(program);
     for (std::size_t source = 0; source < program.sources.size(); ++source) {
       EXPECT_EQ(identity(before, source) != identity(after, source), program.run_by(source).contains(edited))
-          << "turn " << turn << ", source " << source;
+          << "turn " << trial_index << ", source " << source;
     }
   }
 }
@@ -161,9 +163,9 @@ TEST(WasmGraph, RejectsLinkedAndDamagedFiles) {
 
 TEST(WasmGraph, SurvivesCorruptObjectFiles) {
   std::mt19937 random(53);
-  for (int turn = 0; turn < 2000; ++turn) {
+  for (int trial_index = 0; trial_index < 2000; ++trial_index) {
     std::string object = random_program(random).object();
-    if (turn % 4 == 0) object.resize(random() % object.size());
+    if (trial_index % 4 == 0) object.resize(random() % object.size());
     for (int left = int(random() % 4); left > 0 && object.size() > 8; --left)
       object[8 + random() % (object.size() - 8)] = char(random());
     CodeGraph graph;

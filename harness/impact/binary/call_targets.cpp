@@ -10,9 +10,9 @@ namespace {
 // The next two functions return the address of the GOT slot that is used by the call instruction that ends at the file
 // offset `end`. `bias` is the difference between addresses and file offsets in that segment.
 std::optional<std::uint64_t> x86_called_slot(const ElfBytes& bytes, std::uint64_t end, std::uint64_t bias) {
-  const auto distance = bytes.at<std::int32_t>(end - 4);
-  if (!distance) return std::nullopt;
-  std::uint64_t at = end + std::uint64_t(std::int64_t(*distance));
+  const auto displacement = bytes.at<std::int32_t>(end - 4);
+  if (!displacement) return std::nullopt;
+  std::uint64_t at = end + std::uint64_t(std::int64_t(*displacement));
   if (bytes.at<std::uint16_t>(end - 6) == 0x15ff) return at + bias;  // call *slot(%rip), from -fno-plt
   if (bytes.at<std::uint8_t>(end - 5) != 0xe8) return std::nullopt;
   // The call goes to a PLT entry, which jumps through a GOT slot: [endbr64] [bnd] jmp *slot(%rip)
@@ -30,9 +30,9 @@ std::optional<std::uint64_t> arm64_called_slot(const ElfBytes& bytes, std::uint6
     return std::uint64_t(std::int64_t(value << (64 - bits)) >> (64 - bits));
   };
   // Both kinds of call load the slot in two steps: adrp xA, page; ldr xB, [xA, #offset]
-  const auto loaded_slot = [&](std::uint64_t at, std::uint32_t into) -> std::optional<std::uint64_t> {
+  const auto loaded_slot = [&](std::uint64_t at, std::uint32_t target_register) -> std::optional<std::uint64_t> {
     const std::uint32_t adrp = word(at), ldr = word(at + 4);
-    const std::uint32_t expected_ldr = 0xf9400000 | (adrp & register_bits) << 5 | into;
+    const std::uint32_t expected_ldr = 0xf9400000 | (adrp & register_bits) << 5 | target_register;
     if ((adrp & 0x9f000000) != 0x90000000 || (ldr & 0xffc003ff) != expected_ldr) return std::nullopt;
     const std::uint64_t pages = sign_extended((adrp >> 5 & 0x7ffff) << 2 | (adrp >> 29 & 3), 21);
     return ((((at + bias) >> 12) + pages) << 12) + std::uint64_t(ldr >> 10 & 0xfff) * 8;
@@ -44,7 +44,7 @@ std::optional<std::uint64_t> arm64_called_slot(const ElfBytes& bytes, std::uint6
   return loaded_slot(word(plt_entry) == bti_c ? plt_entry + 4 : plt_entry, plt_register);
 }
 
-bool fills_slot(std::uint32_t relocation_type) {
+bool is_got_slot_relocation(std::uint32_t relocation_type) {
   return relocation_type == R_X86_64_JUMP_SLOT || relocation_type == R_X86_64_GLOB_DAT ||
          relocation_type == R_AARCH64_JUMP_SLOT || relocation_type == R_AARCH64_GLOB_DAT;
 }
@@ -62,7 +62,7 @@ CallTargets::CallTargets(const std::string& file) : bytes_(bytes_of(file)) {
     const Elf64_Shdr& symbols = sections[section.sh_link];
     if (symbols.sh_type != SHT_DYNSYM || symbols.sh_link >= sections.size()) continue;
     for (const auto& slot : bytes.table<Elf64_Rela>(section.sh_offset, section.sh_size / sizeof(Elf64_Rela))) {
-      if (!fills_slot(ELF64_R_TYPE(slot.r_info))) continue;
+      if (!is_got_slot_relocation(ELF64_R_TYPE(slot.r_info))) continue;
       const auto symbol = bytes.at<Elf64_Sym>(symbols.sh_offset + ELF64_R_SYM(slot.r_info) * sizeof(Elf64_Sym));
       if (symbol) slots_[slot.r_offset] = bytes.text(sections[symbols.sh_link].sh_offset + symbol->st_name);
     }

@@ -16,7 +16,7 @@
 namespace harness {
 namespace {
 
-constexpr std::string_view archive_start = "!<arch>\n", thin_archive_start = "!<thin>\n";
+constexpr std::string_view archive_magic = "!<arch>\n", thin_archive_magic = "!<thin>\n";
 constexpr std::uint32_t no_part = UINT32_MAX;
 
 // A parsed view of one ELF object file.
@@ -30,7 +30,7 @@ class ObjectFile {
       sections_.clear();
       return;
     }
-    names_ = sections_[header->e_shstrndx].sh_offset;
+    section_names_ = sections_[header->e_shstrndx].sh_offset;
     relocations_.resize(sections_.size());
     for (const Elf64_Shdr& section : sections_) {
       if (section.sh_type == SHT_SYMTAB && section.sh_link < sections_.size()) {
@@ -47,7 +47,7 @@ class ObjectFile {
   const std::vector<Elf64_Shdr>& sections() const { return sections_; }
   const std::vector<Elf64_Sym>& symbols() const { return symbols_; }
   const std::vector<Elf64_Rela>& relocations(std::size_t section) const { return relocations_[section]; }
-  std::string name(const Elf64_Shdr& section) const { return file_.text(names_ + section.sh_name); }
+  std::string name(const Elf64_Shdr& section) const { return file_.text(section_names_ + section.sh_name); }
   std::string name(const Elf64_Sym& symbol) const { return file_.text(symbol_names_ + symbol.st_name); }
   std::string_view data(const Elf64_Shdr& section) const {
     return section.sh_type == SHT_NOBITS ? std::string_view() : file_.part(section.sh_offset, section.sh_size);
@@ -62,7 +62,7 @@ class ObjectFile {
   std::vector<Elf64_Shdr> sections_;
   std::vector<Elf64_Sym> symbols_;
   std::vector<std::vector<Elf64_Rela>> relocations_;
-  std::uint64_t names_ = 0, symbol_names_ = 0;
+  std::uint64_t section_names_ = 0, symbol_names_ = 0;
 };
 
 bool is_local(const Elf64_Sym& symbol) { return ELF64_ST_BIND(symbol.st_info) == STB_LOCAL; }
@@ -134,8 +134,8 @@ struct ExceptionTableRange {
   std::uint64_t begin, end;
 };
 std::multimap<std::size_t, ExceptionTableRange> exception_tables_of(const ObjectFile& object) {  // by code section
-  std::multimap<std::size_t, ExceptionTableRange> found;
-  std::map<std::size_t, std::set<std::uint64_t>> begins;  // by table
+  std::multimap<std::size_t, ExceptionTableRange> ranges;
+  std::map<std::size_t, std::set<std::uint64_t>> table_starts;  // by table
   for (std::size_t at = 0; at < object.sections().size(); ++at) {
     if (object.name(object.sections()[at]) != ".eh_frame") continue;
     const std::string_view frames = object.data(object.sections()[at]);
@@ -154,19 +154,19 @@ std::multimap<std::size_t, ExceptionTableRange> exception_tables_of(const Object
           function = symbol->st_shndx;
         } else if (function && !is_code) {
           const auto offset = symbol->st_value + std::uint64_t(relocations[next].r_addend);
-          found.insert({*function, {symbol->st_shndx, offset, 0}});
-          begins[symbol->st_shndx].insert(offset);
+          ranges.insert({*function, {symbol->st_shndx, offset, 0}});
+          table_starts[symbol->st_shndx].insert(offset);
         }
       }
       record = end;
     }
   }
   // A table ends where the next one of its section begins.
-  for (auto& [function, entry] : found) {
-    const auto next = begins[entry.table].upper_bound(entry.begin);
-    entry.end = next == begins[entry.table].end() ? object.sections()[entry.table].sh_size : *next;
+  for (auto& [function, entry] : ranges) {
+    const auto next = table_starts[entry.table].upper_bound(entry.begin);
+    entry.end = next == table_starts[entry.table].end() ? object.sections()[entry.table].sh_size : *next;
   }
-  return found;
+  return ranges;
 }
 
 }  // namespace
@@ -195,13 +195,13 @@ std::string name_in_record(std::string name) {
 }
 
 std::string CodeGraph::add(const std::string& name, std::string_view bytes) {
-  if (bytes.starts_with(thin_archive_start)) return name + " is a thin archive";
-  if (!bytes.starts_with(archive_start)) {
+  if (bytes.starts_with(thin_archive_magic)) return name + " is a thin archive";
+  if (!bytes.starts_with(archive_magic)) {
     const std::string problem = add_object(bytes);
     return problem.empty() ? "" : name + " " + problem;
   }
   // Each member starts at an even offset, with a 60-byte header that has its decimal size at offset 48 (ar(5)).
-  for (std::size_t at = archive_start.size(); at + 60 <= bytes.size();) {
+  for (std::size_t at = archive_magic.size(); at + 60 <= bytes.size();) {
     std::size_t size = 0;
     const std::string_view digits = bytes.substr(at + 48, 10);
     if (std::from_chars(digits.data(), digits.data() + digits.size(), size).ec != std::errc())
@@ -260,8 +260,8 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     symbol_offsets[part_of[symbol.st_shndx]].insert(symbol.st_value);
   }
   // Without -ffunction-sections or -fdata-sections, a part holds several symbols, and no single name describes it.
-  for (const auto& [part, found] : symbol_offsets) {
-    if (found.size() > 1) parts_[part].name.clear();
+  for (const auto& [part, offsets] : symbol_offsets) {
+    if (offsets.size() > 1) parts_[part].name.clear();
   }
   // Returns the constant that a relocation points to, if the target section is mergeable.
   const auto constant_of = [&](const Elf64_Rela& relocation, std::size_t from) -> std::optional<std::string_view> {
@@ -302,7 +302,7 @@ std::string CodeGraph::add_object(std::string_view bytes) {
                    : data_without_lines(part, paths, lines_);
   };
   // Hashes the bytes from `begin` to `end` of a section, and adds their relocation targets to a part.
-  const auto hash_range = [&](Hasher& hasher, std::uint32_t into, std::size_t at, std::uint64_t begin,
+  const auto hash_range = [&](Hasher& hasher, std::uint32_t part_index, std::size_t at, std::uint64_t begin,
                               std::uint64_t end) {
     const Elf64_Shdr& section = object.sections()[at];
     if (section.sh_type == SHT_NOBITS) hasher.add(section.sh_size);
@@ -322,13 +322,13 @@ std::string CodeGraph::add_object(std::string_view bytes) {
       if (const auto constant = constant_of(relocation, at)) {
         if (ELF64_ST_TYPE(symbol->st_info) != STT_SECTION) hasher.add(std::uint64_t(relocation.r_addend));
         hasher.add(*constant);
-        if (is_source_path(*constant)) wanted_.emplace_back(into, name_of_source(std::string(*constant)));
+        if (is_source_path(*constant)) wanted_.emplace_back(part_index, name_of_source(std::string(*constant)));
       } else if (is_defined_here && is_local(*symbol)) {
         hasher.add(symbol->st_value + std::uint64_t(relocation.r_addend));
-        if (part_of[symbol->st_shndx] != no_part) parts_[into].targets.push_back(part_of[symbol->st_shndx]);
+        if (part_of[symbol->st_shndx] != no_part) parts_[part_index].targets.push_back(part_of[symbol->st_shndx]);
       } else {
         hasher.add(std::uint64_t(relocation.r_addend));
-        wanted_.emplace_back(into, object.name(*symbol));
+        wanted_.emplace_back(part_index, object.name(*symbol));
       }
     }
   };
@@ -403,31 +403,31 @@ CodeGraph CodeGraph::read(std::string_view text) {
     if (end == std::string_view::npos) throw damaged();
     std::string_view line = text.substr(0, end);
     text.remove_prefix(end + 1);
-    const auto word = [&] {
+    const auto next_word = [&] {
       const std::size_t space = std::min(line.find(' '), line.size());
       const std::string_view found = line.substr(0, space);
       line.remove_prefix(std::min(space + 1, line.size()));
       return found;
     };
-    const auto number = [&](std::string_view digits) {
+    const auto parse_hex = [&](std::string_view digits) {
       std::uint64_t value = 0;
       if (std::from_chars(digits.data(), digits.data() + digits.size(), value, 16).ec != std::errc()) throw damaged();
       return value;
     };
     CodePart part;
-    part.own.high = number(word());
-    part.own.low = number(word());
-    const std::string_view flags = word();
+    part.own.high = parse_hex(next_word());
+    part.own.low = parse_hex(next_word());
+    const std::string_view flags = next_word();
     if (flags.size() != 5) throw damaged();
     part.is_function = flags[0] == '1';
     part.is_writable = flags[1] == '1';
     part.runs_before_main = flags[2] == '1';
     part.is_called_back = flags[3] == '1';
     part.is_joint = flags[4] == '1';
-    part.name = word();
+    part.name = next_word();
     std::replace(part.name.begin(), part.name.end(), '\t', ' ');
     if (part.name == "-") part.name.clear();
-    while (!line.empty()) part.targets.push_back(std::uint32_t(number(word())));
+    while (!line.empty()) part.targets.push_back(std::uint32_t(parse_hex(next_word())));
     graph.parts_.push_back(std::move(part));
   }
   for (const CodePart& part : graph.parts_) {

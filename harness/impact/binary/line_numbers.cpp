@@ -22,7 +22,7 @@ constexpr std::size_t line_field_offset = 16;  // in a C++ or Rust source locati
 constexpr std::size_t source_location_size = 24;
 
 // Matches calls such as "LOG(", "CHECK_EQ (" and "assert(".
-bool calls_macro(std::string_view text) {
+bool has_macro_call(std::string_view text) {
   std::string word;
   for (const char c : text) {
     if (std::isalnum(static_cast<unsigned char>(c)) || c == '_') {
@@ -40,9 +40,9 @@ bool calls_macro(std::string_view text) {
   return false;
 }
 
-bool calls(std::string_view text) { return text.find('(') != std::string_view::npos; }
+bool has_function_call(std::string_view text) { return text.find('(') != std::string_view::npos; }
 
-std::uint32_t number_at(std::string_view bytes, std::size_t at) {
+std::uint32_t read_uint32(std::string_view bytes, std::size_t at) {
   std::uint32_t number = 0;
   std::memcpy(&number, bytes.data() + at, sizeof number);
   return number;
@@ -50,7 +50,7 @@ std::uint32_t number_at(std::string_view bytes, std::size_t at) {
 
 // Returns the length of the first instruction if it only loads a register other than %rdx, and doesn't read %rdx.
 // Otherwise, it returns 0.
-std::size_t length_of_other_argument(std::string_view code) {
+std::size_t other_argument_load_length(std::string_view code) {
   constexpr unsigned rdx = 2, rsp = 4, rbp = 5;
   if (code.size() < 3) return 0;
   const auto byte = [&](std::size_t at) { return unsigned(static_cast<unsigned char>(code[at])); };
@@ -74,32 +74,33 @@ std::optional<ThirdArgument> x86_third_argument(std::string_view code, std::size
   if (code[at] != '\xba') return std::nullopt;  // mov $number, %edx
   std::size_t next = at + 5;
   while (next < call) {
-    const std::size_t length = length_of_other_argument(code.substr(next));
+    const std::size_t length = other_argument_load_length(code.substr(next));
     if (length == 0) return std::nullopt;
     next += length;
   }
   if (next != call) return std::nullopt;
-  return ThirdArgument{number_at(code, at + 1), at + 1};
+  return ThirdArgument{read_uint32(code, at + 1), at + 1};
 }
 
 // Whether an arm64 instruction is one that compilers put before a call, and neither reads nor writes x2.
 bool leaves_x2_alone(std::uint32_t instruction) {
-  const auto is = [&](std::uint32_t mask, std::uint32_t bits) { return (instruction & mask) == bits; };
-  const auto is_other = [&](int first_bit) { return (instruction >> first_bit & 31) != 2; };
-  if (is(0xffffffff, 0xd503233f)) return true;                                       // paciasp
-  if (is(0x1f000000, 0x10000000) || is(0x1f800000, 0x12800000)) return is_other(0);  // adr, adrp; mov of a number
-  if (is(0x3f800000, 0x11000000)) return is_other(0) && is_other(5);                 // add or sub of a number
-  if (is(0x7fe0ffe0, 0x2a0003e0)) return is_other(0) && is_other(16);                // mov of a register
-  return is(0xfe400000, 0xa8000000) && is_other(0) && is_other(5) && is_other(10);   // stp
+  const auto matches = [&](std::uint32_t mask, std::uint32_t bits) { return (instruction & mask) == bits; };
+  const auto is_not_x2 = [&](int first_bit) { return (instruction >> first_bit & 31) != 2; };
+  if (matches(0xffffffff, 0xd503233f)) return true;  // paciasp
+  if (matches(0x1f000000, 0x10000000) || matches(0x1f800000, 0x12800000))
+    return is_not_x2(0);                                                      // adr, adrp; mov of a number
+  if (matches(0x3f800000, 0x11000000)) return is_not_x2(0) && is_not_x2(5);   // add or sub of a number
+  if (matches(0x7fe0ffe0, 0x2a0003e0)) return is_not_x2(0) && is_not_x2(16);  // mov of a register
+  return matches(0xfe400000, 0xa8000000) && is_not_x2(0) && is_not_x2(5) && is_not_x2(10);  // stp
 }
 
 // The arm64 version of x86_third_argument(). Here, the number is a bit field of the instruction.
 std::optional<ThirdArgument> arm64_third_argument(std::string_view code, std::size_t at, std::size_t call) {
   if ((call - at) % 4 != 0) return std::nullopt;
-  const std::uint32_t instruction = number_at(code, at);
+  const std::uint32_t instruction = read_uint32(code, at);
   if ((instruction & 0xffe0001f) != 0x52800002) return std::nullopt;  // mov w2, #number
   for (std::size_t next = at + 4; next < call; next += 4) {
-    if (!leaves_x2_alone(number_at(code, next))) return std::nullopt;
+    if (!leaves_x2_alone(read_uint32(code, next))) return std::nullopt;
   }
   return ThirdArgument{instruction >> 5 & 0xffff, at};
 }
@@ -135,10 +136,10 @@ std::string_view SourceLines::asking(const std::string& path, std::uint32_t line
 }
 
 std::string_view SourceLines::asking_by_macro(const std::string& path, std::uint32_t line) {
-  return asking(path, line, calls_macro);
+  return asking(path, line, has_macro_call);
 }
 std::string_view SourceLines::asking_by_call(const std::string& path, std::uint32_t line) {
-  return asking(path, line, calls);
+  return asking(path, line, has_function_call);
 }
 
 bool SourceLines::has_place(const std::string& path, std::uint32_t line, std::uint32_t column) {
@@ -179,14 +180,14 @@ std::string data_without_lines(std::string_view data, const std::vector<PathRefe
     const std::size_t at = reference.offset + line_field_offset;
     if (reference.offset + source_location_size > data.size()) continue;
     if (reference.path.ends_with(rust_ending)) {
-      const bool is_location = lines.has_place(reference.path, number_at(data, at), number_at(data, at + 4));
+      const bool is_location = lines.has_place(reference.path, read_uint32(data, at), read_uint32(data, at + 4));
       if (is_location)
         std::fill_n(normalised.begin() + std::ptrdiff_t(at), source_location_size - line_field_offset, '\0');
       continue;
     }
-    const std::string_view text = lines.asking_by_call(reference.path, number_at(data, at));
+    const std::string_view text = lines.asking_by_call(reference.path, read_uint32(data, at));
     // The project's own tables may look like a source location, but their "column" won't fit the line.
-    if (!text.empty() && lines.has_place(reference.path, number_at(data, at), number_at(data, at + 4)))
+    if (!text.empty() && lines.has_place(reference.path, read_uint32(data, at), read_uint32(data, at + 4)))
       write_text_hash(normalised, at, text);
   }
   return normalised;

@@ -9,13 +9,14 @@
 namespace harness {
 namespace {
 
-constexpr std::string_view state = "RN9benchmark5StateE", const_state = "RKN9benchmark5StateE";
+constexpr std::string_view mangled_state = "RN9benchmark5StateE", mangled_const_state = "RKN9benchmark5StateE";
 
 bool starts_with_any(std::string_view text, std::initializer_list<std::string_view> starts) {
   return std::any_of(starts.begin(), starts.end(), [&](std::string_view start) { return text.starts_with(start); });
 }
 
-// "_benchmark_12BM_sort" is the variable that BENCHMARK(BM_sort) defines, whereas "my_benchmark_data" is the user's.
+// Matches the variable that BENCHMARK(BM_sort) defines, "_benchmark_12BM_sort", but not a user's variable such as
+// "my_benchmark_data".
 bool is_registration(std::string_view symbol) {
   constexpr std::string_view word = "_benchmark_";
   for (std::size_t at = symbol.find(word); at != std::string_view::npos; at = symbol.find(word, at + 1)) {
@@ -23,8 +24,8 @@ bool is_registration(std::string_view symbol) {
     while (begin > 0 && std::isdigit(symbol[begin - 1]) != 0) --begin;
     std::size_t length = 0;
     std::from_chars(symbol.data() + begin, symbol.data() + at, length);
-    const bool is_whole = length > word.size() && at + length <= symbol.size();
-    if (is_whole && std::isdigit(symbol[at + word.size()]) != 0) return true;
+    const bool is_complete_name = length > word.size() && at + length <= symbol.size();
+    if (is_complete_name && std::isdigit(symbol[at + word.size()]) != 0) return true;
   }
   return false;
 }
@@ -101,17 +102,18 @@ bool runs_first_in_go(std::string_view symbol) {
 BenchmarkSignature benchmark_signature(std::string_view symbol) {
   if (is_initialiser(symbol)) return BenchmarkSignature::nothing;  // It's named after its file's first function.
   if (is_work_factory(symbol)) return BenchmarkSignature::params;
-  if (symbol.find(const_state) != std::string_view::npos) return BenchmarkSignature::const_state;
-  const std::size_t at = symbol.find(state);
+  if (symbol.find(mangled_const_state) != std::string_view::npos) return BenchmarkSignature::const_state;
+  const std::size_t at = symbol.find(mangled_state);
   // Within namespace benchmark, mangled names abbreviate the namespace, as in
   // benchmark::internal::LambdaBenchmark<...>::Run.
-  const bool is_inside = starts_with_any(symbol, {"_ZN9benchmark", "_ZNK9benchmark"});
-  if (is_inside && symbol.find("RKNS_5StateE") != std::string_view::npos) return BenchmarkSignature::const_state;
-  if (at == std::string_view::npos && is_inside && symbol.find("RNS_5StateE") != std::string_view::npos)
+  const bool is_in_benchmark_namespace = starts_with_any(symbol, {"_ZN9benchmark", "_ZNK9benchmark"});
+  if (is_in_benchmark_namespace && symbol.find("RKNS_5StateE") != std::string_view::npos)
+    return BenchmarkSignature::const_state;
+  if (at == std::string_view::npos && is_in_benchmark_namespace && symbol.find("RNS_5StateE") != std::string_view::npos)
     return BenchmarkSignature::state_and_more;
   if (at == std::string_view::npos) return BenchmarkSignature::nothing;
   // The symbol of "BM_x(benchmark::State&)" ends with that type, unless the compiler adds a suffix such as ".cold".
-  const std::size_t end = at + state.size();
+  const std::size_t end = at + mangled_state.size();
   return end == symbol.size() || symbol[end] == '.' ? BenchmarkSignature::state : BenchmarkSignature::state_and_more;
 }
 

@@ -85,8 +85,8 @@ void Symbols::read_functions(const std::string& file) {
     }
     if (!functions_.empty()) break;
   }
-  // at() takes the last of several names for one address. So names with a size come last, and the shorter one wins:
-  // people write malloc, not __libc_malloc.
+  // at() takes the last of several names for one address. So symbols with a size are sorted last, and among those the
+  // shortest name wins: people write malloc, not __libc_malloc.
   std::stable_sort(functions_.begin(), functions_.end(), [](const Function& a, const Function& b) {
     if (a.start != b.start) return a.start < b.start;
     return a.size != b.size ? a.size < b.size : a.name.size() > b.name.size();
@@ -133,10 +133,10 @@ std::string function_name(const std::string& symbol) {
   if (std::string name = rust_name(symbol); !name.empty()) return name;
   std::string original = symbol.starts_with("_Z") ? symbol.substr(0, symbol.find('.')) : symbol;
   int status = 0;
-  const std::unique_ptr<char, decltype(&std::free)> plain(
+  const std::unique_ptr<char, decltype(&std::free)> demangled(
       abi::__cxa_demangle(original.c_str(), nullptr, nullptr, &status), &std::free);
   if (status != 0) return original;
-  std::string name = plain.get();
+  std::string name = demangled.get();
   for (const std::string_view end : {" const", " &", " &&", " volatile"}) {
     if (name.ends_with(end)) name.erase(name.size() - end.size());
   }

@@ -34,15 +34,15 @@ std::string CodeGraph::add_module(std::string_view bytes) {
     part.is_writable = !piece.is_function && !is_constant(piece.name);
     parts_.push_back(std::move(part));
   }
-  std::vector<std::size_t> names(object.pieces.size());
+  std::vector<std::size_t> name_counts(object.pieces.size());
   for (const WasmSymbol& symbol : object.symbols) {
     if (symbol.piece < 0) continue;
     const std::uint32_t at = first + std::uint32_t(symbol.piece);
-    parts_[at].name = ++names[std::size_t(symbol.piece)] == 1 ? without_separators(symbol.name) : "";
+    parts_[at].name = ++name_counts[std::size_t(symbol.piece)] == 1 ? without_separators(symbol.name) : "";
     if (!symbol.is_local) defined_[without_separators(symbol.name)].push_back({at, symbol.offset});
   }
   // Hashes one relocation, and adds its target to a part.
-  const auto refer = [&](Hasher& hasher, std::uint32_t from, const WasmReference& reference) {
+  const auto hash_reference = [&](Hasher& hasher, std::uint32_t from, const WasmReference& reference) {
     hasher.add(reference.place);
     hasher.add(std::uint64_t(reference.type));
     if (reference.type == wasm_type_reference) return hasher.add(object.types[reference.symbol]);
@@ -64,28 +64,28 @@ std::string CodeGraph::add_module(std::string_view bytes) {
     const std::uint32_t at = first + std::uint32_t(i);
     Hasher hasher;
     hasher.add(piece.bytes);
-    for (const WasmReference& reference : piece.references) refer(hasher, at, reference);
+    for (const WasmReference& reference : piece.references) hash_reference(hasher, at, reference);
     parts_[at].own = hasher.hash();
     if (piece.is_function) inlined_later_.push_back(at);
     const std::string_view text = std::string_view(piece.bytes).substr(0, piece.bytes.find('\0'));
     if (!piece.is_function && is_source_path(text)) wanted_.emplace_back(at, name_of_source(std::string(text)));
   }
   // Constructors run first. The exports, which the host calls, play the role of main in a module.
-  CodePart table, host;
-  table.runs_before_main = host.is_function = true;
+  CodePart constructor_table, host;
+  constructor_table.runs_before_main = host.is_function = true;
   host.name = "main";
-  const auto refer_to = [&](CodePart& part, std::uint32_t at, const WasmSymbol& symbol) {
+  const auto add_target = [&](CodePart& part, std::uint32_t at, const WasmSymbol& symbol) {
     if (symbol.piece >= 0)
       part.targets.push_back(first + std::uint32_t(symbol.piece));
     else
       wanted_.emplace_back(at, without_separators(symbol.name));
   };
   const auto at = std::uint32_t(parts_.size());
-  for (const std::uint32_t symbol : object.constructors) refer_to(table, at, object.symbols[symbol]);
+  for (const std::uint32_t symbol : object.constructors) add_target(constructor_table, at, object.symbols[symbol]);
   for (const WasmSymbol& symbol : object.symbols) {
-    if (symbol.is_exported && symbol.is_code) refer_to(host, at + 1, symbol);
+    if (symbol.is_exported && symbol.is_code) add_target(host, at + 1, symbol);
   }
-  parts_.push_back(std::move(table));
+  parts_.push_back(std::move(constructor_table));
   if (!host.targets.empty()) parts_.push_back(std::move(host));
   return "";
 }
@@ -94,20 +94,20 @@ std::string CodeGraph::add_module(std::string_view bytes) {
 // can add a second caller, and so change the machine code of another benchmark.
 void CodeGraph::count_callers() {
   if (inlined_later_.empty()) return;
-  std::vector<std::uint32_t> found;
+  std::vector<std::uint32_t> reachable;
   std::vector<bool> seen(parts_.size());
   std::vector<int> callers(parts_.size());
   const auto visit = [&](std::uint32_t part) {
-    if (!seen[part]) found.push_back(part);
+    if (!seen[part]) reachable.push_back(part);
     seen[part] = true;
   };
   for (std::uint32_t i = 0; i < parts_.size(); ++i) {
     if (parts_[i].runs_before_main || parts_[i].name == "main") visit(i);
   }
-  for (std::size_t i = 0; i < found.size(); ++i) {
-    for (const std::uint32_t target : parts_[found[i]].targets) {
+  for (std::size_t i = 0; i < reachable.size(); ++i) {
+    for (const std::uint32_t target : parts_[reachable[i]].targets) {
       visit(target);
-      if (parts_[found[i]].is_joint) continue;
+      if (parts_[reachable[i]].is_joint) continue;
       ++callers[target];
       if (!parts_[target].is_joint) continue;
       for (const std::uint32_t defined : parts_[target].targets) ++callers[defined];

@@ -12,17 +12,17 @@ enum Linking { segment_info = 5, init_functions = 6, symbol_table = 8 };
 enum SymbolKind { function_symbol = 0, data_symbol = 1, section_symbol = 3 };
 enum SymbolFlag { local = 0x02, undefined = 0x10, exported = 0x20, explicit_name = 0x40 };
 
-[[noreturn]] void damaged() { throw std::runtime_error("is a damaged WebAssembly file"); }
+[[noreturn]] void throw_damaged_wasm() { throw std::runtime_error("is a damaged WebAssembly file"); }
 
 // A sequential, bounds-checked reader.
 class Reader {
  public:
   explicit Reader(std::string_view bytes) : bytes_(bytes) {}
-  bool ended() const { return at_ == bytes_.size(); }
-  std::size_t place() const { return at_; }
+  bool is_at_end() const { return at_ == bytes_.size(); }
+  std::size_t position() const { return at_; }
 
   std::uint8_t byte() {
-    if (ended()) damaged();
+    if (is_at_end()) throw_damaged_wasm();
     return std::uint8_t(bytes_[at_++]);
   }
   // Reads a LEB128 number. Signed numbers are sign-extended.
@@ -35,10 +35,10 @@ class Reader {
       if (is_signed && (next & 0x40) != 0 && shift + 7 < 64) value |= ~std::uint64_t(0) << (shift + 7);
       return value;
     }
-    damaged();
+    throw_damaged_wasm();
   }
   std::string_view take(std::uint64_t size) {
-    if (size > bytes_.size() - at_) damaged();
+    if (size > bytes_.size() - at_) throw_damaged_wasm();
     at_ += size;
     return bytes_.substr(at_ - size, size);
   }
@@ -53,14 +53,15 @@ class ObjectReader {
  public:
   explicit ObjectReader(std::string_view bytes) {
     Reader file(bytes);
-    if (file.take(wasm_start.size()) != wasm_start || file.take(4) != std::string_view("\1\0\0\0", 4)) damaged();
-    for (std::uint32_t number = 0; !file.ended(); ++number) {
+    if (file.take(wasm_start.size()) != wasm_start || file.take(4) != std::string_view("\1\0\0\0", 4))
+      throw_damaged_wasm();
+    for (std::uint32_t section_index = 0; !file.is_at_end(); ++section_index) {
       const std::uint8_t id = file.byte();
       const std::string_view content = file.take(file.number());
-      read_section(id, content, number);
+      read_section(id, content, section_index);
     }
     if (!is_linkable_) throw std::runtime_error("is a linked WebAssembly module, whose functions have no names");
-    for (const auto& [section, relocations] : relocations_) apply(section, relocations);
+    for (const auto& [section, relocations] : relocations_) apply_relocations(section, relocations);
   }
 
   WasmObject object;
@@ -70,33 +71,33 @@ class ObjectReader {
   struct Pieces {
     std::uint32_t section = UINT32_MAX;
     std::size_t first = 0;
-    std::vector<std::uint64_t> begins = {};
+    std::vector<std::uint64_t> offsets = {};
   };
 
-  void read_section(std::uint8_t id, std::string_view content, std::uint32_t number) {
+  void read_section(std::uint8_t id, std::string_view content, std::uint32_t section_index) {
     Reader in(content);
     if (id == type) {
       read_types(in);
     } else if (id == import) {
       read_imports(in);
     } else if (id == code) {
-      code_ = {number, object.pieces.size(), {}};
+      code_ = {section_index, object.pieces.size(), {}};
       for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) read_piece(in, code_, true);
     } else if (id == data) {
-      read_data(in, number);
+      read_data(in, section_index);
     } else if (id == custom) {
       const std::string name = in.name();
       if (name == "linking") read_linking(in);
       if (name.starts_with("reloc.")) {
         const auto section = std::uint32_t(in.number());
-        relocations_.emplace_back(section, content.substr(in.place()));
+        relocations_.emplace_back(section, content.substr(in.position()));
       }
     }
   }
 
   void read_piece(Reader& in, Pieces& to, bool is_function) {
     const std::uint64_t size = in.number();
-    to.begins.push_back(in.place());
+    to.offsets.push_back(in.position());
     object.pieces.push_back({.bytes = std::string(in.take(size)), .name = "", .is_function = is_function});
   }
 
@@ -109,7 +110,7 @@ class ObjectReader {
   }
 
   void read_imports(Reader& in) {
-    const auto limits = [&] {
+    const auto skip_limits = [&] {
       const bool has_maximum = (in.byte() & 1) != 0;
       in.number();
       if (has_maximum) in.number();
@@ -124,10 +125,10 @@ class ObjectReader {
           break;
         case 1:
           in.byte();
-          limits();
+          skip_limits();
           break;
         case 2:
-          limits();
+          skip_limits();
           break;
         case 3:
           in.take(2);
@@ -137,20 +138,20 @@ class ObjectReader {
           in.number();
           break;
         default:
-          damaged();
+          throw_damaged_wasm();
       }
     }
   }
 
-  void read_data(Reader& in, std::uint32_t number) {
-    data_ = {number, object.pieces.size(), {}};
+  void read_data(Reader& in, std::uint32_t section_index) {
+    data_ = {section_index, object.pieces.size(), {}};
     for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) {
       const std::uint64_t flags = in.number();
       if (flags == 2) in.number();
       if (flags != 1) {  // Skip the offset expression: "i32.const OFFSET; end"
-        if (in.byte() != 0x41) damaged();
+        if (in.byte() != 0x41) throw_damaged_wasm();
         in.number(true);
-        if (in.byte() != 0x0b) damaged();
+        if (in.byte() != 0x0b) throw_damaged_wasm();
       }
       read_piece(in, data_, false);
     }
@@ -159,12 +160,12 @@ class ObjectReader {
   void read_linking(Reader& in) {
     is_linkable_ = true;
     in.number();  // version
-    while (!in.ended()) {
+    while (!in.is_at_end()) {
       const std::uint8_t kind = in.byte();
       Reader part(in.take(in.number()));
       if (kind == segment_info) {
         const std::uint64_t count = part.number();
-        if (count > data_.begins.size()) damaged();
+        if (count > data_.offsets.size()) throw_damaged_wasm();
         for (std::uint64_t i = 0; i < count; ++i) {
           object.pieces[data_.first + i].name = part.name();
           part.number(), part.number();  // alignment, flags
@@ -180,7 +181,7 @@ class ObjectReader {
       }
     }
     for (const std::uint32_t symbol : object.constructors) {
-      if (symbol >= object.symbols.size()) damaged();
+      if (symbol >= object.symbols.size()) throw_damaged_wasm();
     }
   }
 
@@ -198,7 +199,7 @@ class ObjectReader {
       const std::uint64_t segment = in.number();
       symbol.offset = in.number();
       in.number();  // size
-      if (segment >= data_.begins.size()) damaged();
+      if (segment >= data_.offsets.size()) throw_damaged_wasm();
       symbol.piece = std::int64_t(data_.first + segment);
       return symbol;
     }
@@ -207,11 +208,11 @@ class ObjectReader {
     if (is_defined || (flags & explicit_name) != 0) symbol.name = in.name();
     if (kind != function_symbol) return symbol;
     if (!is_defined) {
-      if (index >= imported_.size()) damaged();
+      if (index >= imported_.size()) throw_damaged_wasm();
       if (symbol.name.empty()) symbol.name = imported_[index];
       return symbol;
     }
-    if (index < imported_.size() || index - imported_.size() >= code_.begins.size()) damaged();
+    if (index < imported_.size() || index - imported_.size() >= code_.offsets.size()) throw_damaged_wasm();
     symbol.piece = std::int64_t(code_.first + index - imported_.size());
     return symbol;
   }
@@ -245,9 +246,11 @@ class ObjectReader {
     }
   }
 
-  void apply(std::uint32_t section, std::string_view relocations) {
-    const Pieces* const into = section == code_.section ? &code_ : section == data_.section ? &data_ : nullptr;
-    if (into == nullptr) return;  // debug information
+  void apply_relocations(std::uint32_t section, std::string_view relocations) {
+    const Pieces* const section_pieces = section == code_.section   ? &code_
+                                         : section == data_.section ? &data_
+                                                                    : nullptr;
+    if (section_pieces == nullptr) return;  // debug information
     Reader in(relocations);
     for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) {
       WasmReference reference;
@@ -256,13 +259,14 @@ class ObjectReader {
       reference.symbol = std::uint32_t(in.number());
       const auto [size, has_addend] = relocation_format(reference.type);
       if (has_addend) reference.addend = std::int64_t(in.number(true));
-      const std::size_t known = reference.type == wasm_type_reference ? object.types.size() : object.symbols.size();
-      const auto after = std::upper_bound(into->begins.begin(), into->begins.end(), place);
-      if (reference.symbol >= known || after == into->begins.begin()) damaged();
-      const std::size_t at = std::size_t(after - into->begins.begin()) - 1;
-      WasmPiece& piece = object.pieces[into->first + at];
-      reference.place = place - into->begins[at];
-      if (reference.place > piece.bytes.size() || piece.bytes.size() - reference.place < size) damaged();
+      const std::size_t index_limit =
+          reference.type == wasm_type_reference ? object.types.size() : object.symbols.size();
+      const auto after = std::upper_bound(section_pieces->offsets.begin(), section_pieces->offsets.end(), place);
+      if (reference.symbol >= index_limit || after == section_pieces->offsets.begin()) throw_damaged_wasm();
+      const std::size_t at = std::size_t(after - section_pieces->offsets.begin()) - 1;
+      WasmPiece& piece = object.pieces[section_pieces->first + at];
+      reference.place = place - section_pieces->offsets[at];
+      if (reference.place > piece.bytes.size() || piece.bytes.size() - reference.place < size) throw_damaged_wasm();
       piece.bytes.replace(reference.place, size, size, '\0');
       piece.references.push_back(reference);
     }
