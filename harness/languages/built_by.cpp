@@ -17,12 +17,12 @@ SuiteCommands expand_built_by(SuiteKind kind, const BuiltBy& built_by) {
     throw Error(Exit::usage, "folder has to be the folder of bench.toml or one below it, such as \"parser\"");
   const std::vector<std::string> words = split_arguments(built_by.command);
   const auto separator = std::ranges::find(words, "--");
-  const std::vector<std::string> tool(words.begin(), separator);
+  const std::vector<std::string> tool_words(words.begin(), separator);
   SuiteCommands commands;
   if (kind == SuiteKind::criterion || kind == SuiteKind::divan) {
-    commands = cargo_bench_commands(tool, folder, built_by.suite);
+    commands = cargo_bench_commands(tool_words, folder, built_by.suite);
   } else if (kind == SuiteKind::jmh) {
-    commands = gradle_task_commands(tool, folder);
+    commands = gradle_task_commands(tool_words, folder);
   } else {
     throw Error(Exit::usage, "built_by works only with the kinds criterion, divan and jmh; use build and command");
   }

@@ -18,7 +18,7 @@ namespace fs = std::filesystem;
 constexpr std::string_view wrapper_marker = " - temporary wrapper script for ",
                            library_path_marker = "LD_LIBRARY_PATH=\"";
 
-std::vector<fs::path> scripts_in(const std::string& folder) {
+std::vector<fs::path> wrapper_scripts_in(const std::string& folder) {
   std::vector<fs::path> found;
   for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder)) {
     if (!entry.is_regular_file() || entry.is_symlink()) continue;
@@ -31,7 +31,7 @@ std::vector<fs::path> scripts_in(const std::string& folder) {
   return found;
 }
 
-std::string after(const std::string& text, std::string_view word, std::string_view end) {
+std::string text_after_marker(const std::string& text, std::string_view word, std::string_view end) {
   const std::size_t at = text.find(word);
   if (at == std::string::npos) return "";
   const std::size_t begin = at + word.size();
@@ -40,10 +40,10 @@ std::string after(const std::string& text, std::string_view word, std::string_vi
 
 bool is_shared_library(const fs::path& path) { return path.filename().string().find(".so") != std::string::npos; }
 
-void copy_files(const fs::path& from, const fs::path& to, const std::function<bool(const fs::path&)>& wanted) {
+void copy_files(const fs::path& from, const fs::path& to, const std::function<bool(const fs::path&)>& should_copy) {
   std::error_code ignored;
   for (const fs::directory_entry& entry : fs::directory_iterator(from, ignored)) {
-    if (!entry.is_regular_file() || !wanted(entry.path())) continue;
+    if (!entry.is_regular_file() || !should_copy(entry.path())) continue;
     fs::create_directories(to);
     fs::copy_file(entry.path(), to / entry.path().filename(), fs::copy_options::skip_existing);
   }
@@ -53,15 +53,15 @@ void copy_files(const fs::path& from, const fs::path& to, const std::function<bo
 
 void keep_libtool_programs(const std::string& source, const std::string& kept, const std::string& final) {
   if (source == final) return;  // The scripts already point to the right folders.
-  for (const fs::path& script : scripts_in(kept)) {
+  for (const fs::path& script : wrapper_scripts_in(kept)) {
     const std::string text = whole_file(script.string()).value_or("");
-    const fs::path inside = script.lexically_relative(kept).parent_path();  // the script's folder
-    const fs::path program = (inside / after(text, wrapper_marker, "\n")).lexically_normal();
+    const fs::path script_folder = script.lexically_relative(kept).parent_path();
+    const fs::path program = (script_folder / text_after_marker(text, wrapper_marker, "\n")).lexically_normal();
     if (!fs::exists(source / program)) continue;
     copy_files((source / program).parent_path(), (kept / program).parent_path(),
                [&](const fs::path& file) { return file.filename() == program.filename(); });
     std::string libraries;
-    std::istringstream folders(after(text, library_path_marker, "\"$"));
+    std::istringstream folders(text_after_marker(text, library_path_marker, "\"$"));
     for (std::string folder; std::getline(folders, folder, ':');) {
       if (folder.empty() || !lies_in(source, folder)) continue;
       const fs::path relative_folder = fs::path(folder).lexically_relative(source);

@@ -9,18 +9,16 @@ namespace harness {
 namespace {
 
 // Calibration lasts only milliseconds, so it only detects benchmarks that wait a lot. The long run detects the rest.
-constexpr double least_calibration_cpu_share = 0.85;
+constexpr double min_calibration_cpu_share = 0.85;
 // The host of a virtual machine may take the core away for long enough to look like waiting, but rarely this many times
 // in a row.
-constexpr int clock_tries = 3;
+constexpr int max_clock_check_attempts = 3;
 
 std::array<double, 2> cpu_shares_in(const CoreSharingCheck& sharing, std::size_t i) {
   return {cpu_share(sharing.base[i]), sharing.head.empty() ? 1 : cpu_share(sharing.head[i])};
 }
 
-bool shows_waiting(std::array<double, 2> shares) {
-  return std::min(shares[0], shares[1]) < least_calibration_cpu_share;
-}
+bool shows_waiting(std::array<double, 2> shares) { return std::min(shares[0], shares[1]) < min_calibration_cpu_share; }
 
 }  // namespace
 
@@ -58,7 +56,7 @@ std::vector<Launch> choose_clocks(std::span<Task* const> tasks, Launcher& launch
   const std::vector<const Task*> const_tasks(tasks.begin(), tasks.end());
   std::vector<bool> waits(tasks.size(), true);
   CoreSharingCheck sharing;
-  for (int i = 0; i < clock_tries && std::ranges::count(waits, true) > 0; ++i) {
+  for (int i = 0; i < max_clock_check_attempts && std::ranges::count(waits, true) > 0; ++i) {
     sharing = launcher.try_sharing(const_tasks, random);
     for (std::size_t j = 0; j < tasks.size(); ++j)
       waits[j] = waits[j] && !sharing.base.empty() && shows_waiting(cpu_shares_in(sharing, j));

@@ -15,8 +15,9 @@ bool tracks_own_dependencies(const fs::path& folder) {
   if (names.contains(folder.filename())) return true;  // libtool recreates .libs along with the .lo file.
   std::error_code ignored;
   // Cargo writes no CACHEDIR.TAG if its folder already existed.
-  for (const char* mark : {"CMakeCache.txt", "build.ninja", "CACHEDIR.TAG", ".rustc_info.json", "pyvenv.cfg"}) {
-    if (fs::exists(folder / mark, ignored)) return true;
+  for (const char* indicator_file :
+       {"CMakeCache.txt", "build.ninja", "CACHEDIR.TAG", ".rustc_info.json", "pyvenv.cfg"}) {
+    if (fs::exists(folder / indicator_file, ignored)) return true;
   }
   // Check whether pip installed packages into this folder.
   return std::any_of(fs::directory_iterator(folder, ignored), fs::directory_iterator(),
@@ -34,20 +35,20 @@ bool has_depfile(const fs::path& object) {
 }  // namespace
 
 void remove_untraced_objects(const fs::path& root) {
-  static const std::set<std::string> objects = {".a", ".gch", ".lo", ".o", ".obj", ".pch", ".so"};
+  static const std::set<std::string> object_extensions = {".a", ".gch", ".lo", ".o", ".obj", ".pch", ".so"};
   std::error_code ignored;
   if (tracks_own_dependencies(root)) return;
-  std::set<fs::path> found;
+  std::set<fs::path> stale;
   for (fs::recursive_directory_iterator at(root, fs::directory_options::skip_permission_denied, ignored), end;
        at != end; at.increment(ignored)) {
     if (at->is_symlink(ignored)) continue;
     if (at->is_directory(ignored)) {
       if (tracks_own_dependencies(at->path())) at.disable_recursion_pending();
-    } else if (objects.contains(at->path().extension()) && !has_depfile(at->path())) {
-      found.insert(at->path());
+    } else if (object_extensions.contains(at->path().extension()) && !has_depfile(at->path())) {
+      stale.insert(at->path());
     }
   }
-  for (const fs::path& object : found) fs::remove(object, ignored);
+  for (const fs::path& object : stale) fs::remove(object, ignored);
 }
 
 std::string hash_make_rules(const std::set<std::string>& tracked, const std::vector<fs::path>& committed,

@@ -8,8 +8,8 @@ namespace {
 TEST(StaleObjects, AreRemovedUnlessTheirDependenciesAreTracked) {
   const Project project;
   struct Case {
-    const char *object, *beside;  // a neighbouring file, which may list the object's dependencies
-    bool stays;
+    const char *object, *neighbour;  // a neighbouring file, which may list the object's dependencies
+    bool is_kept;
   };
   const Case cases[] = {
       {"a/main.o", "a/main.c", false},
@@ -24,10 +24,10 @@ TEST(StaleObjects, AreRemovedUnlessTheirDependenciesAreTracked) {
   };
   for (const Case& c : cases) {
     project.write(c.object, "");
-    project.write(c.beside, "");
+    project.write(c.neighbour, "");
   }
   remove_untraced_objects(project.folder);
-  for (const Case& c : cases) EXPECT_EQ(fs::exists(project.folder / c.object), c.stays) << c.object;
+  for (const Case& c : cases) EXPECT_EQ(fs::exists(project.folder / c.object), c.is_kept) << c.object;
 }
 
 }  // namespace

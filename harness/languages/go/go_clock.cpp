@@ -28,7 +28,7 @@ constexpr std::pair<std::string_view, std::string_view> schedule_changes[] = {
     {"func (b *B) run() {\n", "func (b *B) run() { defer b.ownCountAllocations(); defer ownBenchmarkEnded()\n"},
     {"var bs []InternalBenchmark\n", "benchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n"}};
 
-std::string replaced(std::string text, std::string_view from, std::string_view to) {
+std::string replace_every_occurrence(std::string text, std::string_view from, std::string_view to) {
   for (std::size_t at = text.find(from); at != text.npos; at = text.find(from, at + to.size()))
     text.replace(at, from.size(), to);
   return text;
@@ -37,35 +37,36 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
 void write_file(const std::string& path, std::string_view text) { std::ofstream(path) << text; }
 
 // Writes the overlay's files and the list of them that the go tool reads. Returns the path of the list, or "".
-std::string write_overlay(const std::string& testing, const std::string& folder) {
-  nlohmann::json replace;
+std::string write_overlay(const std::string& testing_folder, const std::string& folder) {
+  nlohmann::json replacements;
   bool has_clock = false;
   for (const char* name : timing_files) {
-    const std::string source = whole_file(testing + name).value_or(""), timed = with_own_time(source);
-    has_clock = has_clock || !timed.empty();
-    const std::string text = with_own_schedule(timed.empty() ? source : timed);
+    const std::string source = whole_file(testing_folder + name).value_or(""), with_clock = with_own_time(source);
+    has_clock = has_clock || !with_clock.empty();
+    const std::string text = with_own_schedule(with_clock.empty() ? source : with_clock);
     if (text == source) continue;
     write_file(folder + "/" + name, text);
-    replace[testing + name] = folder + "/" + name;
+    replacements[testing_folder + name] = folder + "/" + name;
   }
   if (!has_clock) return "";
   for (const auto& [name, text] : go_clock_sources) {
     write_file(folder + "/" + name, text);
-    replace[testing + name] = folder + "/" + name;
+    replacements[testing_folder + name] = folder + "/" + name;
   }
-  write_file(folder + "/overlay.json", nlohmann::json{{"Replace", replace}}.dump());
+  write_file(folder + "/overlay.json", nlohmann::json{{"Replace", replacements}}.dump());
   return folder + "/overlay.json";
 }
 
 }  // namespace
 
 std::string with_own_time(const std::string& source) {
-  const std::string changed = replaced(replaced(source, "time.Now()", "ownNow()"), "time.Since(", "ownSince(");
+  const std::string changed =
+      replace_every_occurrence(replace_every_occurrence(source, "time.Now()", "ownNow()"), "time.Since(", "ownSince(");
   return changed == source ? "" : changed;
 }
 
 std::string with_own_schedule(std::string source) {
-  for (const auto& [from, to] : schedule_changes) source = replaced(std::move(source), from, to);
+  for (const auto& [from, to] : schedule_changes) source = replace_every_occurrence(std::move(source), from, to);
   return source;
 }
 

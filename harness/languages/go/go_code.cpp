@@ -51,11 +51,11 @@ bool has_unlisted_generic(const std::set<std::string>& linked, const std::set<st
 class GraphText {
  public:
   explicit GraphText(const std::vector<const GoSymbol*>& symbols) {
-    std::set<CodeHash> known;
+    std::set<CodeHash> seen_hashes;
     for (const GoSymbol* symbol : symbols) {
       std::string all = symbol->name + '\n' + symbol->own;
       for (const std::string& target : symbol->targets) all += '\n' + target;
-      if (!known.insert(hash_of(all)).second) continue;  // Several packages have the same symbol.
+      if (!seen_hashes.insert(hash_of(all)).second) continue;  // Several packages have the same symbol.
       indices_[symbol->name].push_back(symbols_.size());
       symbols_.push_back(symbol);
     }
@@ -125,7 +125,8 @@ class UnlistedGoFiles {
 
   std::string hash() const {
     std::string all;
-    for (const auto& [path, sum] : embeds_ ? all_ : code_) all.append(path).append("\n").append(sum).append("\n");
+    for (const auto& [path, file_hash] : uses_embed_ ? all_hashes_ : code_hashes_)
+      all.append(path).append("\n").append(file_hash).append("\n");
     return hash_text(all);
   }
 
@@ -133,24 +134,25 @@ class UnlistedGoFiles {
   void add_file(const fs::path& file, const std::string& path) {
     const std::string name = file.filename(), extension = file.extension();
     const bool is_vendored = path.starts_with("vendor/") || path.find("/vendor/") != std::string::npos;
-    static const std::set<std::string> compiled = {".s",   ".S",  ".c",   ".h",    ".cc", ".cpp",
-                                                   ".cxx", ".hh", ".hpp", ".syso", ".m",  ".f"};
+    static const std::set<std::string> compiled_extensions = {".s",   ".S",  ".c",   ".h",    ".cc", ".cpp",
+                                                              ".cxx", ".hh", ".hpp", ".syso", ".m",  ".f"};
     const std::string text = whole_file(file.string()).value_or("");
     if (extension == ".go" && !is_vendored) {
-      embeds_ = embeds_ || text.find("//go:embed") != std::string::npos;
+      uses_embed_ = uses_embed_ || text.find("//go:embed") != std::string::npos;
       return;
     }
     static const std::regex module(R"((?:^|\n)module\s+"?([^\s"]+))");
     if (std::smatch found; name == "go.mod" && !is_vendored && std::regex_search(text, found, module))
       modules.push_back(found[1]);
     if (file.extension() == ".test") return;  // a build output
-    const bool is_list = name == "go.mod" || name == "go.sum" || name == "go.work" || name == "go.work.sum";
-    all_[path] = hash_text(text);
-    if (is_list || is_vendored || compiled.contains(extension)) code_[path] = all_[path];
+    const bool is_module_file = name == "go.mod" || name == "go.sum" || name == "go.work" || name == "go.work.sum";
+    all_hashes_[path] = hash_text(text);
+    if (is_module_file || is_vendored || compiled_extensions.contains(extension))
+      code_hashes_[path] = all_hashes_[path];
   }
 
-  bool embeds_ = false;
-  std::map<std::string, std::string> all_, code_;
+  bool uses_embed_ = false;
+  std::map<std::string, std::string> all_hashes_, code_hashes_;
 };
 
 }  // namespace

@@ -12,7 +12,7 @@
 namespace harness {
 namespace {
 
-constexpr std::string_view header_end = " size=", for_interfaces = " in an interface";
+constexpr std::string_view size_field_marker = " size=", interface_view_suffix = " in an interface";
 
 // A relocation such as "<tab>rel 35+4 t=7 example.org/x.Parse+0": offset, size, kind and target.
 struct Reference {
@@ -28,7 +28,7 @@ struct ListedSymbol {
 };
 
 std::optional<ListedSymbol> header_of(const std::string& line) {
-  const std::size_t end = line.rfind(header_end);
+  const std::size_t end = line.rfind(size_field_marker);
   if (line.empty() || line[0] == '\t' || line[0] == '#' || end == std::string::npos) return std::nullopt;
   static const std::regex kind(R"( (S[A-Z]+)( [a-z ]*)?$)");
   std::smatch found;
@@ -68,17 +68,17 @@ bool is_type(const std::string& name) {
 }
 bool is_itab(const std::string& name) { return name.starts_with("go:itab.") || name.starts_with("go.itab."); }
 
-std::string in_interface(const std::string& name) {
-  return is_type(name) || is_itab(name) ? name + std::string(for_interfaces) : name;
+std::string interface_view_name(const std::string& name) {
+  return is_type(name) || is_itab(name) ? name + std::string(interface_view_suffix) : name;
 }
 
-GoSymbol as_listed(const ListedSymbol& listed) {
+GoSymbol to_go_symbol(const ListedSymbol& listed) {
   GoSymbol symbol{.name = listed.name, .is_function = listed.section == "STEXT", .own = listed.section + listed.bytes};
   for (const Reference& entry : listed.references) {
     symbol.own += fmt::format("{}+{} {} {}\n", entry.offset, entry.size, entry.kind, entry.addend);
     // The compiler marks code that converts a value to an interface by a reference without bytes (R_USEIFACE).
     const bool converts = entry.size == 0 && entry.addend == "+0";
-    symbol.targets.push_back(converts ? in_interface(entry.target) : entry.target);
+    symbol.targets.push_back(converts ? interface_view_name(entry.target) : entry.target);
   }
   return symbol;
 }
@@ -106,25 +106,25 @@ GoSymbol layout_of_type(ListedSymbol type, std::size_t before_methods) {
   type.references.resize(before_methods);
   for (const Reference& entry : type.references) {
     // The package path is followed by two method counts of two bytes each.
-    const std::size_t numbers = 3 * (entry.offset + 4);
+    const std::size_t counts_offset = 3 * (entry.offset + 4);
     const bool is_path = entry.size == 4 && entry.target.find("importpath.") != std::string::npos;
-    if (is_path && numbers < type.bytes.size()) type.bytes.erase(numbers, 12);
+    if (is_path && counts_offset < type.bytes.size()) type.bytes.erase(counts_offset, 12);
   }
   type.bytes.erase(type.bytes.find_last_not_of(' ') + 1);
-  return as_listed(type);
+  return to_go_symbol(type);
 }
 
 // With reflection, code can get from a value in an interface to its type, the types of its fields, and their methods.
 GoSymbol interface_view_of(const ListedSymbol& type, std::size_t before_methods, const std::set<std::string>& linked) {
-  GoSymbol view{.name = in_interface(type.name), .targets = {type.name}};
+  GoSymbol view{.name = interface_view_name(type.name), .targets = {type.name}};
   const std::vector<Reference>& all = type.references;
-  for (std::size_t i = 0; i < before_methods; ++i) view.targets.push_back(in_interface(all[i].target));
+  for (std::size_t i = 0; i < before_methods; ++i) view.targets.push_back(interface_view_name(all[i].target));
   for (std::size_t i = before_methods; i < all.size(); i += 4) {
     // Some code only checks whether there are exported methods, whose names end with a dot here.
     if (all[i].target.ends_with('.')) view.own = "exports methods";
     // The linker leaves out methods that no interface of the program has.
     if (!linked.contains(all[i + 2].target)) continue;
-    for (std::size_t part = i; part < i + 4; ++part) view.targets.push_back(in_interface(all[part].target));
+    for (std::size_t part = i; part < i + 4; ++part) view.targets.push_back(interface_view_name(all[part].target));
   }
   return view;
 }
@@ -134,16 +134,16 @@ GoSymbol interface_view_of(const ListedSymbol& type, std::size_t before_methods,
 std::vector<GoSymbol> go_symbols(const std::string& listing, const std::set<std::string>& linked) {
   std::vector<GoSymbol> symbols;
   ListedSymbol current;
-  const auto finish = [&] {
+  const auto finish_symbol = [&] {
     if (current.name.empty() || current.section.starts_with("SDWARF")) return;
     if (is_type(current.name) || is_itab(current.name)) {
       const std::size_t before_methods =
           is_type(current.name) ? references_before_methods(current.references) : current.references.size();
       symbols.push_back(interface_view_of(current, before_methods, linked));
       symbols.push_back(is_type(current.name) ? layout_of_type(std::move(current), before_methods)
-                                              : as_listed(current));
+                                              : to_go_symbol(current));
     } else {
-      symbols.push_back(as_listed(current));
+      symbols.push_back(to_go_symbol(current));
     }
   };
   bool is_skipped = false;
@@ -152,7 +152,7 @@ std::vector<GoSymbol> go_symbols(const std::string& listing, const std::set<std:
     if (line.starts_with("# ")) is_skipped = is_generated_test_main(line);
     if (is_skipped) continue;
     if (auto next = header_of(line)) {
-      finish();
+      finish_symbol();
       current = std::move(*next);
     } else if (line.starts_with("\trel ")) {
       current.references.push_back(reference_in(line));
@@ -160,14 +160,14 @@ std::vector<GoSymbol> go_symbols(const std::string& listing, const std::set<std:
       current.bytes += bytes_in(line);
     }
   }
-  finish();
+  finish_symbol();
   // Types of other packages are identified by name alone.
   std::set<std::string_view> names;
   for (const GoSymbol& entry : symbols) names.insert(entry.name);
   for (GoSymbol& entry : symbols) {
     for (std::string& target : entry.targets) {
-      if (target.ends_with(for_interfaces) && !names.contains(target))
-        target.erase(target.size() - for_interfaces.size());
+      if (target.ends_with(interface_view_suffix) && !names.contains(target))
+        target.erase(target.size() - interface_view_suffix.size());
     }
   }
   return symbols;

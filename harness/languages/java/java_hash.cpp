@@ -20,9 +20,9 @@ class LineNumberStripper {
     copy(8);  // magic number and version
     copy_constants();
     copy(6);                                // flags, this class and its superclass
-    copy(2 * number(2));                    // interfaces
+    copy(2 * copy_number(2));               // interfaces
     for (int list = 0; list < 2; ++list) {  // fields, then methods
-      for (std::size_t remaining = number(2); remaining > 0; --remaining) {
+      for (std::size_t remaining = copy_number(2); remaining > 0; --remaining) {
         copy(6);
         copy_attributes(false);
       }
@@ -33,13 +33,13 @@ class LineNumberStripper {
   std::string text;
 
  private:
-  std::string_view next(std::size_t size) {
+  std::string_view consume(std::size_t size) {
     const std::string_view taken = rest_.substr(0, size);
     rest_ = rest_.substr(size);
     return taken;
   }
   std::string_view copy(std::size_t size) {
-    const std::string_view taken = next(size);
+    const std::string_view taken = consume(size);
     text += taken;
     return taken;
   }
@@ -48,31 +48,31 @@ class LineNumberStripper {
     for (const char byte : bytes) value = value << 8 | static_cast<unsigned char>(byte);
     return value;
   }
-  std::size_t number(std::size_t size) { return big_endian(copy(size)); }
+  std::size_t copy_number(std::size_t size) { return big_endian(copy(size)); }
 
   void copy_constants() {
     constexpr std::size_t utf8 = 1, long_tag = 5, double_tag = 6;
     static const std::map<std::size_t, std::size_t> sizes = {{3, 4},  {4, 4},  {5, 8},  {6, 8},  {7, 2},  {8, 2},
                                                              {9, 4},  {10, 4}, {11, 4}, {12, 4}, {15, 3}, {16, 2},
                                                              {17, 4}, {18, 4}, {19, 2}, {20, 2}};  // by tag
-    for (std::size_t index = 1, count = number(2); index < count; ++index) {
-      const std::size_t tag = number(1);
-      const std::string_view value = copy(tag == utf8 ? number(2) : sizes.at(tag));
+    for (std::size_t index = 1, count = copy_number(2); index < count; ++index) {
+      const std::size_t tag = copy_number(1);
+      const std::string_view value = copy(tag == utf8 ? copy_number(2) : sizes.at(tag));
       if (tag == utf8) names_[index] = value;
       if (tag == long_tag || tag == double_tag) ++index;  // These occupy two slots in the constant pool.
     }
   }
 
   void copy_attributes(bool is_inside_code) {
-    for (std::size_t remaining = number(2); remaining > 0; --remaining) {
-      const std::string_view name = names_.at(number(2));
-      const std::size_t size = big_endian(next(4));
+    for (std::size_t remaining = copy_number(2); remaining > 0; --remaining) {
+      const std::string_view name = names_.at(copy_number(2));
+      const std::size_t size = big_endian(consume(4));
       if (name == "LineNumberTable") {
-        next(size);
+        consume(size);
       } else if (name == "Code" && !is_inside_code) {
         copy(4);  // the sizes of the stack and of the local variables
-        copy(number(4));
-        copy(8 * number(2));  // exception handlers
+        copy(copy_number(4));
+        copy(8 * copy_number(2));  // exception handlers
         copy_attributes(true);
       } else {
         copy(size);

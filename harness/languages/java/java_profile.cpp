@@ -27,13 +27,14 @@ constexpr const char* flight_settings = R"(<?xml version="1.0" encoding="UTF-8"?
 // Parses "org.example.Parser$Token.parse(String) line: 12".
 SourceFrame parse_flight_frame(const std::string& line) {
   const std::string name = line.substr(0, line.find('('));
-  const std::size_t method = name.rfind('.'), type = name.rfind('.', method - 1) + 1, number = line.rfind("line: ");
-  std::string file = name.substr(0, std::min(name.find('$', type), method));
+  const std::size_t method_dot = name.rfind('.'), class_start = name.rfind('.', method_dot - 1) + 1,
+                    line_label = line.rfind("line: ");
+  std::string file = name.substr(0, std::min(name.find('$', class_start), method_dot));
   std::ranges::replace(file, '.', '/');
-  std::string function = name.substr(type);
-  if (function.ends_with(".<init>")) function.resize(method - type);
+  std::string function = name.substr(class_start);
+  if (function.ends_with(".<init>")) function.resize(method_dot - class_start);
   return {function, file + ".java",
-          number == std::string::npos ? 0 : int(std::strtol(line.c_str() + number + 6, nullptr, 10))};
+          line_label == std::string::npos ? 0 : int(std::strtol(line.c_str() + line_label + 6, nullptr, 10))};
 }
 
 class FlightRecorder final : public StackSampler {
@@ -64,7 +65,7 @@ class FlightRecorder final : public StackSampler {
     if (recordings.empty()) throw Error(Exit::no_verdict, "Java wrote no flight recording; use a JDK 11 or newer");
     const auto first =
         std::ranges::min_element(recordings, {}, [](const auto& file) { return file.last_write_time(); });
-    StackProfile profile{.samples = parse_flight_samples(print(first->path()))};
+    StackProfile profile{.samples = parse_flight_samples(print_recording(first->path()))};
     // The recorder misses threads that wait or run native code. Both versions run equally long, so fewer samples
     // indicate time spent in those states.
     profile.seen_share = double(std::max<std::size_t>(profile.samples.size(), 1));
@@ -75,7 +76,7 @@ class FlightRecorder final : public StackSampler {
   }
 
  private:
-  std::string print(const std::string& recording) const {
+  std::string print_recording(const std::string& recording) const {
     std::error_code ignored;
     const std::filesystem::path sibling = std::filesystem::canonical(java_, ignored).parent_path() / "jfr";
     Command command;

@@ -26,16 +26,16 @@ struct NpmRun {
   bool operator==(const NpmRun&) const = default;
 };
 
-nlohmann::json package_part(const fs::path& folder, const char* name) {
+nlohmann::json package_json_section(const fs::path& folder, const char* name) {
   const auto package = nlohmann::json::parse(whole_file(folder / "package.json").value_or(""), nullptr, false);
   return package.is_object() && package.contains(name) && package[name].is_object() ? package[name]
                                                                                     : nlohmann::json::object();
 }
 
 NpmRun npm_run_of(const fs::path& folder, const std::string& name) {
-  const nlohmann::json script = package_part(folder, "scripts").value(name, nlohmann::json());
+  const nlohmann::json script = package_json_section(folder, "scripts").value(name, nlohmann::json());
   NpmRun run{script.is_string() ? script.get<std::string>() : "", {}};
-  const nlohmann::json settings = package_part(folder, "config");
+  const nlohmann::json settings = package_json_section(folder, "config");
   for (const auto& setting : settings.items()) {
     const nlohmann::json& value = setting.value();
     run.variables.push_back(fmt::format("npm_package_config_{}={}", setting.key(),
@@ -55,15 +55,15 @@ NpmRun npm_run_of(const fs::path& folder, const std::string& name) {
 // runs `vitest bench`.
 std::string matching_npm_script(const std::vector<std::string>& command, const fs::path& folder) {
   static const std::regex file(R"(.*\.[cm]?[jt]s)");
-  const auto started = std::find_if(command.rbegin(), command.rend(),
-                                    [](const std::string& word) { return std::regex_match(word, file); });
+  const auto script_word = std::find_if(command.rbegin(), command.rend(),
+                                        [](const std::string& word) { return std::regex_match(word, file); });
   const bool is_vitest = std::ranges::count(command, "vitest") > 0;
-  if (!is_vitest && started == command.rend()) return "";
-  const std::string wanted = is_vitest ? "vitest bench" : fs::path(*started).lexically_normal().string();
-  const nlohmann::json scripts = package_part(folder, "scripts");
+  if (!is_vitest && script_word == command.rend()) return "";
+  const std::string search_text = is_vitest ? "vitest bench" : fs::path(*script_word).lexically_normal().string();
+  const nlohmann::json scripts = package_json_section(folder, "scripts");
   std::string name;  // The shortest name wins, because "bench:profile" is only a variant of "bench".
   for (const auto& script : scripts.items()) {
-    if (script.value().is_string() && script.value().get<std::string>().find(wanted) != std::string::npos &&
+    if (script.value().is_string() && script.value().get<std::string>().find(search_text) != std::string::npos &&
         (name.empty() || script.key().size() < name.size()))
       name = script.key();
   }
@@ -71,7 +71,7 @@ std::string matching_npm_script(const std::vector<std::string>& command, const f
 }
 
 void use_npm_script(SuiteSpec& suite, const NpmRun& run, const std::string& name) {
-  const StartedCommand before = without_env_prefix(suite.command);
+  const StartedCommand original = without_env_prefix(suite.command);
   if (run.script.find_first_of("&|;<>$`*(") != std::string::npos) {
     throw Error(Exit::no_verdict,
                 fmt::format("this change alters how npm runs the script '{}' of package.json, but suite {} doesn't use "
@@ -81,9 +81,9 @@ void use_npm_script(SuiteSpec& suite, const NpmRun& run, const std::string& name
   std::vector<std::string> words = split_arguments(run.script);
   const auto program =
       std::ranges::find_if(words, [](const std::string& word) { return word.find('=') == std::string::npos; });
-  if (program != words.end() && fs::exists(suite.folder / before.entered / "node_modules/.bin" / *program))
+  if (program != words.end() && fs::exists(suite.folder / original.entered / "node_modules/.bin" / *program))
     program->insert(0, "node_modules/.bin/");
-  suite.command = {"env", "-C", before.entered.empty() ? "." : before.entered.string()};
+  suite.command = {"env", "-C", original.entered.empty() ? "." : original.entered.string()};
   suite.command.insert(suite.command.end(), run.variables.begin(), run.variables.end());
   suite.command.insert(suite.command.end(), words.begin(), words.end());
 }
@@ -91,17 +91,17 @@ void use_npm_script(SuiteSpec& suite, const NpmRun& run, const std::string& name
 }  // namespace
 
 void follow_changed_npm_scripts(Version& base, Version& head) {
-  for (SuiteSpec& now : head.suites) {
-    const auto before = std::ranges::find(base.suites, now.name, &SuiteSpec::name);
-    if (before == base.suites.end() || before->command != now.command) continue;
-    const StartedCommand started = without_env_prefix(now.command);
-    const fs::path old_folder = before->folder / started.entered, new_folder = now.folder / started.entered;
+  for (SuiteSpec& head_suite : head.suites) {
+    const auto base_suite = std::ranges::find(base.suites, head_suite.name, &SuiteSpec::name);
+    if (base_suite == base.suites.end() || base_suite->command != head_suite.command) continue;
+    const StartedCommand started = without_env_prefix(head_suite.command);
+    const fs::path old_folder = base_suite->folder / started.entered, new_folder = head_suite.folder / started.entered;
     const std::string name = matching_npm_script(started.arguments, old_folder);
     if (name.empty()) continue;
     const NpmRun old_run = npm_run_of(old_folder, name), new_run = npm_run_of(new_folder, name);
     if (old_run == new_run || new_run.script.empty()) continue;
-    use_npm_script(*before, old_run, name);
-    use_npm_script(now, new_run, name);
+    use_npm_script(*base_suite, old_run, name);
+    use_npm_script(head_suite, new_run, name);
   }
 }
 

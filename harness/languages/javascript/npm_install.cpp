@@ -16,7 +16,7 @@ namespace fs = std::filesystem;
 using nlohmann::json;
 
 // Matches `npm ci`, with any options, unless it's combined with another command.
-bool is_install(const std::string& command) {
+bool is_plain_npm_ci(const std::string& command) {
   return (command == "npm ci" || command.starts_with("npm ci ")) &&
          command.find_first_of("&|;<>`$\n") == std::string::npos;
 }
@@ -30,7 +30,7 @@ constexpr const char* install_scripts[] = {"preinstall", "install", "postinstall
 constexpr const char* prepare_scripts[] = {"preprepare", "prepare", "postprepare"};
 
 // Whether a dependency is a local archive.
-bool is_packed(const json& source) {
+bool is_local_archive(const json& source) {
   const std::string from = source.is_string() ? source.get<std::string>() : "";
   return from.starts_with("file:") && (from.ends_with(".tgz") || from.ends_with(".tar.gz"));
 }
@@ -44,7 +44,7 @@ bool has_any_key(const json& object, const char* const (&names)[size]) {
 
 NpmInstall::NpmInstall(const std::string& command, const std::string& folder, const std::vector<std::string>& commands)
     : left_(command) {
-  if (!is_install(command)) return;
+  if (!is_plain_npm_ci(command)) return;
   const auto text_of = [&](const char* name) { return whole_file((fs::path(folder) / name).string()).value_or(""); };
   const std::string lock = text_of("npm-shrinkwrap.json") + text_of("package-lock.json");
   const json package = json::parse(text_of("package.json"), nullptr, false);
@@ -80,7 +80,7 @@ void remove_packed(const std::string& folder) {
     if (!package.is_object()) continue;
     for (const char* part : dependency_fields) {
       const json packages = package.value(part, json::object());
-      if (std::any_of(packages.begin(), packages.end(), is_packed)) {
+      if (std::any_of(packages.begin(), packages.end(), is_local_archive)) {
         fs::remove_all(path.parent_path() / "node_modules", ignored);
       }
     }

@@ -44,7 +44,7 @@ bool is_python_name(const fs::path& program) {
   return std::regex_match(program.filename().string(), name);
 }
 
-std::string start_of_script(const fs::path& file) {
+std::string read_script_head(const fs::path& file) {
   std::string text(16 << 10, '\0');
   std::ifstream in(file, std::ios::binary);
   in.read(text.data(), std::streamsize(text.size()));
@@ -81,13 +81,13 @@ std::optional<PythonStart> python_start_of(const SuiteSpec& suite) {
   const bool is_in_tree = program.is_relative() && program.has_parent_path();
   if (is_in_tree && fs::exists(file.parent_path() / "../pyvenv.cfg")) return PythonStart{.has_own_environment = true};
   if (is_python_name(program)) return PythonStart{.python = {file.empty() ? program : file}};
-  const std::string script = start_of_script(file);
+  const std::string script = read_script_head(file);
   if (const fs::path first = script.substr(0, script.find_first_of(" \n"));
       script.starts_with("#!/") && is_python_name(first))
     return PythonStart{.python = {first.string().substr(2)}, .names_interpreter = true};
   const bool is_shell = program.filename() == "sh" || program.filename() == "bash";
   const auto starts_python = [&](const std::string& word) {
-    return mentions_python(word) || (is_shell && mentions_python(start_of_script(folder / word)));
+    return mentions_python(word) || (is_shell && mentions_python(read_script_head(folder / word)));
   };
   if (is_python || mentions_python(script) || std::ranges::any_of(words, starts_python)) return PythonStart{};
   return std::nullopt;
@@ -98,13 +98,14 @@ void start_in_environment(SuiteSpec& suite, const PythonStart& start, const fs::
   std::vector<std::string>& command = suite.command;
   auto program = command.begin() + std::ptrdiff_t(program_index(command));
   program = command.erase(program, program + std::ptrdiff_t(start.runner_words));
-  const fs::path named = *program, python = environment / "bin/python";
-  const fs::path own = environment / "bin" / named.filename(), borrowed_program = borrowed / "bin" / named.filename();
-  const bool is_installed = named.is_absolute() || !named.has_parent_path();
-  if (is_python_name(named)) {
+  const fs::path original_program = *program, python = environment / "bin/python";
+  const fs::path own_program = environment / "bin" / original_program.filename(),
+                 borrowed_program = borrowed / "bin" / original_program.filename();
+  const bool is_installed = original_program.is_absolute() || !original_program.has_parent_path();
+  if (is_python_name(original_program)) {
     *program = python;
-  } else if (is_installed && (fs::exists(own) || fs::exists(borrowed_program))) {
-    *program = fs::exists(own) ? own : borrowed_program;
+  } else if (is_installed && (fs::exists(own_program) || fs::exists(borrowed_program))) {
+    *program = fs::exists(own_program) ? own_program : borrowed_program;
   } else if (start.names_interpreter) {
     *program = found_in_path(*program);
     command.insert(program, python);
@@ -140,14 +141,14 @@ class PythonEnvironments {
   PythonEnvironments(VersionPair& sides, Repository& repository, Listener& listener)
       : versions_{&sides.base, &sides.head}, repository_(repository), listener_(listener) {}
 
-  void use(const std::array<const Checkout*, 2>& checkouts) {
+  void apply_to_suites(const std::array<const Checkout*, 2>& checkouts) {
     const auto has_python = [](const Version* version) {
       return std::ranges::any_of(version->suites, [](const SuiteSpec& s) { return python_start_of(s).has_value(); });
     };
     if (!std::ranges::all_of(versions_, has_python) || !prepare_script_input(checkouts)) return;
     for (const std::size_t side : {0U, 1U}) {
       for (SuiteSpec& suite : versions_[side]->suites) {
-        if (const std::optional<PythonStart> start = python_start_of(suite)) change_command(suite, *start, side);
+        if (const std::optional<PythonStart> start = python_start_of(suite)) switch_to_environment(suite, *start, side);
       }
     }
   }
@@ -169,7 +170,7 @@ class PythonEnvironments {
     const auto removed = std::ranges::find_if(files[0], [&](const auto& file) { return !files[1].contains(file); });
     if (changed == files[1].end() && removed == files[0].end()) return false;
     first_changed_ = changed != files[1].end() ? *changed : *removed;
-    std::set<std::string> starts, named;
+    std::set<std::string> start_folders, named_paths;
     for (const std::size_t side : {0U, 1U}) {
       json pyprojects = json::object();
       for (const std::string& file : files[side]) {
@@ -180,17 +181,17 @@ class PythonEnvironments {
       for (const SuiteSpec& suite : versions_[side]->suites) {
         if (!python_start_of(suite)) continue;
         const fs::path start = (repository_.inside() / without_env_prefix(suite.command).entered).lexically_normal();
-        starts.insert(start);
-        for (const std::string& word : suite.command) named.insert((start / word).lexically_normal());
+        start_folders.insert(start);
+        for (const std::string& word : suite.command) named_paths.insert((start / word).lexically_normal());
       }
     }
-    script_input_["starts"] = starts;
-    script_input_["named"] = named;
+    script_input_["starts"] = start_folders;
+    script_input_["named"] = named_paths;
     script_input_["cache"] = fs::path(repository_.lock_file()).parent_path() / "python";
     return true;
   }
 
-  [[noreturn]] static void refuse(const std::string& file, const std::string& why) {
+  [[noreturn]] static void throw_install_error(const std::string& file, const std::string& why) {
     throw Error(
         Exit::no_verdict,
         fmt::format("{} changed, so each version needs its own Python packages, but they can't be installed: {}", file,
@@ -215,16 +216,16 @@ class PythonEnvironments {
     const std::string printed = last_lines(whole_file(log).value_or("") + result.errors, 6);
     // With its own environment, a suite needs no Python in PATH.
     if (!answer.is_object() && start.has_own_environment) return {{"files", json::array({first_changed_})}};
-    if (!answer.is_object()) refuse(first_changed_, "\n" + printed);
+    if (!answer.is_object()) throw_install_error(first_changed_, "\n" + printed);
     const std::string files = fmt::format("{}", fmt::join(answer["files"].get<std::vector<std::string>>(), ", "));
     if (answer.contains("error"))
-      refuse(files, answer["error"] == "" ? "\n" + printed : answer["error"].get<std::string>());
+      throw_install_error(files, answer["error"] == "" ? "\n" + printed : answer["error"].get<std::string>());
     if (answer.contains("environments"))
       listener_.remark(fmt::format("note: {} changed, so each version runs with its own Python packages", files));
     return answer;
   }
 
-  void change_command(SuiteSpec& suite, const PythonStart& start, std::size_t side) {
+  void switch_to_environment(SuiteSpec& suite, const PythonStart& start, std::size_t side) {
     const auto [known, is_new] = answers_.try_emplace({start.python, start.has_own_environment});
     if (is_new) known->second = run_environment_script(start);
     const json& answer = known->second;
@@ -236,7 +237,7 @@ class PythonEnvironments {
       return;
     }
     if (without_env_prefix(suite.command).is_split)
-      refuse(answer["files"][0], "suite " + suite.name + " uses env -S; write its command without that");
+      throw_install_error(answer["files"][0], "suite " + suite.name + " uses env -S; write its command without that");
     start_in_environment(suite, start, answer["environments"][side].get<std::string>(),
                          answer["borrowed"][side].get<std::string>());
   }
@@ -260,7 +261,7 @@ bool suite_runs_python(const SuiteSpec& suite) {
 
 void use_own_python_packages(VersionPair& sides, Repository& repository, const Checkout& base, const Checkout& head,
                              Listener& listener) {
-  PythonEnvironments(sides, repository, listener).use({&base, &head});
+  PythonEnvironments(sides, repository, listener).apply_to_suites({&base, &head});
 }
 
 }  // namespace harness

@@ -17,7 +17,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* program = "py-spy";
+constexpr const char* py_spy_program = "py-spy";
 constexpr const char* samples_per_second = "200";  // py-spy pauses the program for each sample.
 constexpr double min_runtime_fraction = 0.05;      // A runtime with a smaller fraction of the samples is ignored.
 
@@ -36,10 +36,10 @@ struct Chain {
 
 Chain chain_of(const std::string& line) {
   Chain chain;
-  const std::size_t blank = line.rfind(' ');
-  if (blank == std::string::npos) return chain;
-  chain.count = std::size_t(std::strtoull(line.c_str() + blank, nullptr, 10));
-  std::istringstream calls(line.substr(0, blank));
+  const std::size_t last_space = line.rfind(' ');
+  if (last_space == std::string::npos) return chain;
+  chain.count = std::size_t(std::strtoull(line.c_str() + last_space, nullptr, 10));
+  std::istringstream calls(line.substr(0, last_space));
   for (std::string call; std::getline(calls, call, ';');) {
     if (call.starts_with("process ")) continue;  // process 93:"python3 a.py"
     if (is_benchmark_tool_frame(call)) {
@@ -56,11 +56,11 @@ Chain chain_of(const std::string& line) {
 
 std::string find_py_spy(const SuiteSpec& suite) {
   for (const std::string& word : suite.command) {
-    const fs::path sibling = fs::path(suite.folder) / fs::path(word).parent_path() / program;
+    const fs::path sibling = fs::path(suite.folder) / fs::path(word).parent_path() / py_spy_program;
     std::error_code ignored;
     if (word.find('/') != std::string::npos && fs::is_regular_file(sibling, ignored)) return fs::absolute(sibling);
   }
-  return found_in_path(program);
+  return found_in_path(py_spy_program);
 }
 
 ScriptTime python_time(const std::string& lines, ScriptNames& names) {

@@ -12,13 +12,13 @@
 namespace harness {
 namespace {
 
-constexpr const char* copied_benches = "target/swarmperf";  // Every package that cargo creates ignores target/.
+constexpr const char* copied_benches_folder = "target/swarmperf";  // Every package that cargo creates ignores target/.
 
 }  // namespace
 
 std::string cargo_bench_executable(std::string suite) {
   std::ranges::replace(suite, '/', '+');  // Cargo allows no + in names, so the result is still unique.
-  return fmt::format("{}/{}", copied_benches, suite);
+  return fmt::format("{}/{}", copied_benches_folder, suite);
 }
 
 SuiteCommands cargo_bench_commands(const std::vector<std::string>& words, const std::string& folder,
@@ -35,7 +35,7 @@ SuiteCommands cargo_bench_commands(const std::vector<std::string>& words, const 
   constexpr const char* find_executable = R"sh(sed -n '/"kind":\["bench"/s/.*"executable":"\([^"]*\)".*/\1/p')sh";
   const std::string executable = cargo_bench_executable(suite);
   return {{fmt::format("mkdir -p {} && cp \"$({}--no-run --message-format=json-render-diagnostics | {})\" {}",
-                       copied_benches, cargo, find_executable, harness::quoted(executable))},
+                       copied_benches_folder, cargo, find_executable, harness::quoted(executable))},
           harness::quoted(std::filesystem::path(executable).lexically_relative(folder).string()),
           executable};
 }

@@ -29,7 +29,7 @@ std::set<std::string> settings_files(Repository& repository, const Checkout& bas
   return files;
 }
 
-// Returns a text that's equal for equal runners. Settings that can't be parsed count as a whole.
+// Serialises the runner settings, so that they can be compared. If the file can't be parsed, returns its whole text.
 std::string runners_in(const std::string& settings, const std::string& file) {
   try {
     const toml::table table = parse_toml(settings, file);

@@ -13,7 +13,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // A file that cargo can't read would already have failed the build, so here it counts as empty.
-toml::table cargo_file(const fs::path& file) {
+toml::table read_cargo_toml(const fs::path& file) {
   try {
     return parse_toml(whole_file(file.string()).value_or(""), file.string());
   } catch (const Error&) {
@@ -25,11 +25,11 @@ toml::table cargo_file(const fs::path& file) {
 // inside the user's checkout, whose settings belong to neither version.
 std::vector<fs::path> folders_up_from(fs::path folder) {
   constexpr std::size_t key_size = 32;
-  const auto is_version = [](const fs::path& path) {
+  const auto is_version_root = [](const fs::path& path) {
     return path.parent_path().filename() == "copies" && path.filename().native().size() == key_size;
   };
   std::vector<fs::path> folders = {folder};
-  while (folder.has_relative_path() && !is_version(folder)) folders.push_back(folder = folder.parent_path());
+  while (folder.has_relative_path() && !is_version_root(folder)) folders.push_back(folder = folder.parent_path());
   return folders;
 }
 
@@ -44,7 +44,7 @@ void add_env_tables(const std::vector<fs::path>& folders, std::map<std::string, 
   for (const fs::path& config_folder : config_folders) {
     std::error_code ignored;
     const toml::table settings =
-        cargo_file(config_folder / (fs::exists(config_folder / "config", ignored) ? "config" : "config.toml"));
+        read_cargo_toml(config_folder / (fs::exists(config_folder / "config", ignored) ? "config" : "config.toml"));
     const toml::table* const table = settings["env"].as_table();
     if (table == nullptr) continue;
     for (const auto& [key, node] : *table) {
@@ -67,12 +67,12 @@ std::map<std::string, std::string> cargo_variables(const fs::path& package) {
   const std::vector<fs::path> folders = folders_up_from(folder);
   std::map<std::string, std::string> variables = {{"CARGO_MANIFEST_DIR", folder},
                                                   {"CARGO_MANIFEST_PATH", folder / "Cargo.toml"}};
-  const toml::table manifest = cargo_file(folder / "Cargo.toml");
+  const toml::table manifest = read_cargo_toml(folder / "Cargo.toml");
   if (const auto name = manifest["package"]["name"].value<std::string>()) variables["CARGO_PKG_NAME"] = *name;
   std::optional<std::string> version = manifest["package"]["version"].value<std::string>();
   if (manifest["package"]["version"].is_table()) {  // version.workspace = true
-    for (auto above = folders.begin(); !version && above != folders.end(); ++above) {
-      const toml::table workspace = cargo_file(*above / "Cargo.toml");
+    for (auto ancestor = folders.begin(); !version && ancestor != folders.end(); ++ancestor) {
+      const toml::table workspace = read_cargo_toml(*ancestor / "Cargo.toml");
       version = workspace["workspace"]["package"]["version"].value<std::string>();
     }
   }

@@ -21,12 +21,12 @@
 namespace harness::catch2_suite {
 namespace {
 
-constexpr double least_sample_s = 50e-6;  // Catch2's shortest sample, if the clock takes 50 ns
-constexpr std::int64_t fewest_samples = 3, most_samples = 10'000;
-constexpr const char* no_benchmark =
+constexpr double shortest_catch2_sample_s = 50e-6;  // Catch2's shortest sample, if the clock takes 50 ns
+constexpr std::int64_t min_catch2_samples = 3, max_catch2_samples = 10'000;
+constexpr const char* no_benchmark_message =
     "no test case that ran has a BENCHMARK; if others have, name their tag in the command, as in ./tests '[bench]'";
 
-std::string quoted_test(const std::string& name) {
+std::string escape_test_name(const std::string& name) {
   std::string out;
   for (const char c : name) {
     if (std::string_view("\\,[]\"*~").find(c) != std::string_view::npos) out += '\\';
@@ -41,7 +41,7 @@ std::string test_cases_of(const std::vector<Benchmark>& benchmarks) {
   for (const Benchmark& b : benchmarks) {
     for (std::size_t slash = b.suite_name.find('/'); slash != std::string::npos;
          slash = b.suite_name.find('/', slash + 1)) {
-      const std::string name = quoted_test(b.suite_name.substr(0, slash));
+      const std::string name = escape_test_name(b.suite_name.substr(0, slash));
       if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
     }
   }
@@ -50,13 +50,13 @@ std::string test_cases_of(const std::vector<Benchmark>& benchmarks) {
   return all;
 }
 
-constexpr const char* usual_tags = "[!benchmark],[benchmark]";
+constexpr const char* usual_benchmark_tags = "[!benchmark],[benchmark]";
 
 // Returns true if no test case has one of the usual benchmark tags. In that case, all test cases that aren't hidden are
 // listed.
-bool has_other_tags(const Command& command) {
+bool lacks_benchmark_tags(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
-  arguments.insert(arguments.end(), {usual_tags, "--list-tags"});
+  arguments.insert(arguments.end(), {usual_benchmark_tags, "--list-tags"});
   return !match_command_output(arguments, command, R"(\b(0 tags))").empty();
 }
 
@@ -67,9 +67,9 @@ std::vector<double> sample_lengths_s(const AdapterRequest& request) {
   for (const Benchmark& b : request.benchmarks) tests.insert(test_of(b));
   std::vector<double> lengths_s;
   for (const Benchmark& b : request.all.empty() ? std::span(request.benchmarks) : request.all) {
-    if (tests.contains(test_of(b))) lengths_s.push_back(std::max(least_sample_s, b.about_s));
+    if (tests.contains(test_of(b))) lengths_s.push_back(std::max(shortest_catch2_sample_s, b.about_s));
   }
-  if (lengths_s.empty()) lengths_s.push_back(least_sample_s);
+  if (lengths_s.empty()) lengths_s.push_back(shortest_catch2_sample_s);
   return lengths_s;
 }
 
@@ -81,22 +81,23 @@ struct SampleOptions {
 };
 
 // All benchmarks of a process get the same number of samples. A plain run has to be long for quick benchmarks, too, so
-// there the average benchmark takes the requested time. In other runs the slowest benchmark takes that time, or less if
-// most benchmarks only run because they share a test case with a requested benchmark.
+// its sample count makes the average benchmark last the requested time. In other runs, the slowest benchmark lasts that
+// long, or less if most benchmarks only run because they share a test case with a requested benchmark.
 SampleOptions sample_options(const AdapterRequest& request) {
-  constexpr std::int64_t plain_warm_up_ms = 3, most_warm_up_ms = 10;
-  constexpr double least_share = 0.25;
-  constexpr double most_plain_runs = 20;  // a test case can't be divided, and its process has a time limit
+  constexpr std::int64_t plain_warm_up_ms = 3, max_warm_up_ms = 10;
+  constexpr double min_share = 0.25;
+  constexpr double max_plain_runs = 20;  // a test case can't be divided, and its process has a time limit
   const std::vector<double> lengths_s = sample_lengths_s(request);
   const double count = double(lengths_s.size());
   if (request.is_plain) {
     const double mean_s = std::accumulate(lengths_s.begin(), lengths_s.end(), 0.0) / count;
-    const double seconds = request.seconds * std::min(1.0, most_plain_runs / count);
-    return {std::max<std::int64_t>(fewest_samples, std::llround(seconds / mean_s)), plain_warm_up_ms};
+    const double seconds = request.seconds * std::min(1.0, max_plain_runs / count);
+    return {std::max<std::int64_t>(min_catch2_samples, std::llround(seconds / mean_s)), plain_warm_up_ms};
   }
-  const double seconds = request.seconds * std::clamp(double(request.benchmarks.size()) / count, least_share, 1.0);
-  return {std::clamp<std::int64_t>(std::llround(seconds / std::ranges::max(lengths_s)), fewest_samples, most_samples),
-          std::min<std::int64_t>(most_warm_up_ms, std::llround(1000 * seconds) / 6)};
+  const double seconds = request.seconds * std::clamp(double(request.benchmarks.size()) / count, min_share, 1.0);
+  return {std::clamp<std::int64_t>(std::llround(seconds / std::ranges::max(lengths_s)), min_catch2_samples,
+                                   max_catch2_samples),
+          std::min<std::int64_t>(max_warm_up_ms, std::llround(1000 * seconds) / 6)};
 }
 
 // Catch2 reports only the mean of its samples, which a single interruption spoils. On a shared core, the fair clock
@@ -109,8 +110,8 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   if (!is_listing) {
     std::erase_if(arguments, is_tag);  // tags only select what is listed
     arguments.push_back(test_cases_of(request.benchmarks));
-  } else if (std::none_of(arguments.begin(), arguments.end(), is_tag) && !has_other_tags(command)) {
-    arguments.emplace_back(usual_tags);
+  } else if (std::none_of(arguments.begin(), arguments.end(), is_tag) && !lacks_benchmark_tags(command)) {
+    arguments.emplace_back(usual_benchmark_tags);
   }
   add_option(command, "--reporter", "xml", ' ');
   add_option(command, "--benchmark-samples", std::to_string(options.samples), ' ');
@@ -136,22 +137,22 @@ std::vector<std::vector<double>> intervals_in(const std::string& path) {
 // Extracts `count` samples with the given mean from one of the lists of intervals_in(), if it contains them. Every
 // other interval is the time between two samples. If preparing the first sample takes long, the list begins with that
 // preparation time.
-std::vector<double> samples_among(const std::vector<double>& intervals, std::size_t count, double mean_s) {
+std::vector<double> extract_samples(const std::vector<double>& intervals, std::size_t count, double mean_s) {
   double max_error_s = 0.01 * mean_s;  // Catch2 subtracts the cost of a clock read, about 0.1 % of a sample
   std::vector<double> found;
   for (std::size_t first = 0; first < 2 && count <= (intervals.size() + 1 - first) / 2; ++first) {
     std::vector<double> samples;
     for (std::size_t i = 0; i < count; ++i) samples.push_back(intervals[first + 2 * i]);
-    const double own_mean_s = std::accumulate(samples.begin(), samples.end(), 0.0) / double(count);
-    if (std::abs(own_mean_s - mean_s) >= max_error_s) continue;
-    max_error_s = std::abs(own_mean_s - mean_s);
+    const double candidate_mean_s = std::accumulate(samples.begin(), samples.end(), 0.0) / double(count);
+    if (std::abs(candidate_mean_s - mean_s) >= max_error_s) continue;
+    max_error_s = std::abs(candidate_mean_s - mean_s);
     found = std::move(samples);
   }
   return found;
 }
 
 // Replaces each mean with its samples, if the clock recorded them.
-void replace_means(std::vector<Sample>& means, const std::string& xml, const std::string& readings) {
+void replace_means_with_samples(std::vector<Sample>& means, const std::string& xml, const std::string& readings) {
   constexpr std::string_view attribute = " samples=\"";
   const std::size_t at = xml.find(attribute);
   if (at == std::string::npos) return;
@@ -161,7 +162,7 @@ void replace_means(std::vector<Sample>& means, const std::string& xml, const std
   for (Sample& mean : means) {
     const double iterations = double(mean.iterations);
     for (auto list = next; list != lists.end(); ++list) {
-      std::vector<double> samples = samples_among(*list, count, iterations * mean.values.at(0));
+      std::vector<double> samples = extract_samples(*list, count, iterations * mean.values.at(0));
       if (samples.empty()) continue;
       for (double& sample : samples) sample /= iterations;
       mean.values = in_batches(samples);
@@ -173,8 +174,8 @@ void replace_means(std::vector<Sample>& means, const std::string& xml, const std
 
 std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
   std::vector<Sample> samples = samples_in(outcome.output, "catch2");
-  if (samples.empty() && request.benchmarks.empty()) throw std::runtime_error(no_benchmark);
-  if (!request.is_plain) replace_means(samples, outcome.output, request.answer);
+  if (samples.empty() && request.benchmarks.empty()) throw std::runtime_error(no_benchmark_message);
+  if (!request.is_plain) replace_means_with_samples(samples, outcome.output, request.answer);
   return samples;
 }
 
@@ -196,7 +197,7 @@ std::string failure_in(const XmlElement& element) {
 std::string why_failed(const Outcome& outcome) {
   try {
     const XmlElement run = parse_xml(outcome.output);
-    return outcome.output.find("<TestCase") == std::string::npos ? no_benchmark : failure_in(run);
+    return outcome.output.find("<TestCase") == std::string::npos ? no_benchmark_message : failure_in(run);
   } catch (const BadFormat&) {
     return "";
   }

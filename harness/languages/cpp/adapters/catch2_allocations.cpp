@@ -23,32 +23,33 @@ using allocation_log::Reading;
 // Returns the position of the first reading after each warm-up. The earliest positions come from Catch2's clock
 // calibration.
 std::vector<std::size_t> readings_after_warm_ups(std::span<const Reading> readings) {
-  constexpr std::size_t fewest_warm_up_readings = 10'000;
+  constexpr std::size_t min_warm_up_readings = 10'000;
   std::vector<std::size_t> positions;
   std::size_t last_allocation = 0;
   for (std::size_t i = 1; i < readings.size(); ++i) {
     if (readings[i].calls == readings[i - 1].calls) continue;
-    if (i - last_allocation >= fewest_warm_up_readings) positions.push_back(i);
+    if (i - last_allocation >= min_warm_up_readings) positions.push_back(i);
     last_allocation = i;
   }
   return positions;
 }
 
-// Returns the samples of the benchmark that ran before the last `later` benchmarks, or an empty list if their mean
+// Returns the samples of the benchmark that ran before the last `later_benchmarks`, or an empty list if their mean
 // doesn't match the reported mean.
-TimedIntervals find_samples(std::span<const Reading> readings, std::size_t later, std::size_t samples, double mean_s) {
-  constexpr double most_clock_cost_s = 2e-6, rounding = 1e-5;
+TimedIntervals find_samples(std::span<const Reading> readings, std::size_t later_benchmarks, std::size_t samples,
+                            double mean_s) {
+  constexpr double max_clock_cost_s = 2e-6, rounding_error = 1e-5;
   const std::vector<std::size_t> starts = readings_after_warm_ups(readings);
-  if (later >= starts.size()) return {};
+  if (later_benchmarks >= starts.size()) return {};
   TimedIntervals intervals;
   double total_s = 0;
-  for (std::size_t i = starts[starts.size() - 1 - later]; intervals.size() < samples; i += 2) {
+  for (std::size_t i = starts[starts.size() - 1 - later_benchmarks]; intervals.size() < samples; i += 2) {
     if (i + 1 >= readings.size()) return {};
     intervals.emplace_back(i, i + 1);
     total_s += 1e-9 * double(readings[i + 1].ns - readings[i].ns);
   }
-  const bool fits = std::abs(total_s / double(samples) - mean_s) <= most_clock_cost_s + rounding * mean_s;
-  return fits ? intervals : TimedIntervals();
+  const bool matches_mean = std::abs(total_s / double(samples) - mean_s) <= max_clock_cost_s + rounding_error * mean_s;
+  return matches_mean ? intervals : TimedIntervals();
 }
 
 std::vector<AllocationCount> read_counts(const CountingJob& job, const Command& /*command*/,

@@ -16,23 +16,24 @@ namespace {
 constexpr const char* lane = "native";
 
 void read_benchmark(const std::string& name, const XmlElement& from, Launch& launch) {
-  const std::string where = fmt::format("'{}': ", name.substr(0, 60));
-  if (const XmlElement* failed = from.child("failed")) throw BadFormat(where + failed->attribute("message"));
+  const std::string error_prefix = fmt::format("'{}': ", name.substr(0, 60));
+  if (const XmlElement* failed = from.child("failed")) throw BadFormat(error_prefix + failed->attribute("message"));
   const XmlElement* mean = from.child("mean");
-  if (mean == nullptr) throw BadFormat(where + "<mean> is missing");
+  if (mean == nullptr) throw BadFormat(error_prefix + "<mean> is missing");
   const std::string text = mean->attribute("value");
   char* end = nullptr;
   const double value = std::strtod(text.c_str(), &end);
-  if (text.empty() || *end != 0) throw BadFormat(where + "<mean> is not a number");
+  if (text.empty() || *end != 0) throw BadFormat(error_prefix + "<mean> is not a number");
   const ForeignUnit unit = foreign_unit("ns");
   const std::int64_t iterations = std::strtoll(from.attribute("iterations").c_str(), nullptr, 10);
-  launch.samples.push_back(foreign_sample(foreign_series(name, "time", unit, lane), {value}, unit, where, iterations));
+  launch.samples.push_back(
+      foreign_sample(foreign_series(name, "time", unit, lane), {value}, unit, error_prefix, iterations));
   launch.benchmarks.push_back(name);
 }
 
 struct Reader {
   Launch launch = foreign_launch(0, lane);
-  SkippedRecords left_out = {};
+  SkippedRecords skipped = {};
   RepeatedNames names = {};
 
   // Benchmarks are nested in a test case or in its sections. `parent_path` is the path to `element`.
@@ -41,7 +42,7 @@ struct Reader {
       const std::string child_name = child.attribute("name");
       if (child.name == "BenchmarkResults") {
         const std::string name = names.next(parent_path + "/" + child_name);  // failed ones are numbered, too
-        left_out.attempt(name, [&] { read_benchmark(name, child, launch); });
+        skipped.attempt(name, [&] { read_benchmark(name, child, launch); });
       } else if (child.name == "TestCase") {
         read_all(child_name, child);
       } else {
@@ -55,10 +56,10 @@ std::vector<Record> read(const Input& input) {
   Record record = import_record(input.path, "unknown machine (Catch2)");
   Reader reader;
   reader.read_all("", parse_xml(input.text));
-  const bool any = !reader.launch.samples.empty();
+  const bool has_samples = !reader.launch.samples.empty();
   record.findings = std::move(reader.names.findings);
-  reader.left_out.tell(record, any);
-  if (any) record.launches.push_back(std::move(reader.launch));
+  reader.skipped.tell(record, has_samples);
+  if (has_samples) record.launches.push_back(std::move(reader.launch));
   return only(std::move(record));
 }
 

@@ -26,10 +26,10 @@ std::string full_name(const std::string& title, const std::string& name, const s
   return (title.empty() || title == "benchmark" ? name : title + "/" + name) + (size.empty() ? "" : "/N=" + size);
 }
 
-void add(Launch& launch, const std::string& name, std::vector<double> values, const ForeignUnit& unit,
-         const std::string& where, std::int64_t iterations = 1) {
+void add_time_sample(Launch& launch, const std::string& name, std::vector<double> values, const ForeignUnit& unit,
+                     const std::string& error_prefix, std::int64_t iterations = 1) {
   launch.samples.push_back(
-      foreign_sample(foreign_series(name, "time", unit, lane), std::move(values), unit, where, iterations));
+      foreign_sample(foreign_series(name, "time", unit, lane), std::move(values), unit, error_prefix, iterations));
   launch.benchmarks.push_back(name);
 }
 
@@ -39,15 +39,15 @@ void read_result(std::size_t number, const json& from, Launch& launch, RepeatedN
   const double size = from.contains("complexityN") ? number_of(from["complexityN"], at_record(number, "")) : -1;
   const std::string name = names.next(
       full_name(title, name_of(from, "name", fmt::format("record {}: ", number)), size < 0 ? "" : exact_text(size)));
-  const std::string where = at_record(number, name);
-  const double batch = from.contains("batch") ? number_of(from["batch"], where) : 1;
-  if (batch <= 0) throw BadFormat(where + "\"batch\" must be above 0");
+  const std::string error_prefix = at_record(number, name);
+  const double batch = from.contains("batch") ? number_of(from["batch"], error_prefix) : 1;
+  if (batch <= 0) throw BadFormat(error_prefix + "\"batch\" must be above 0");
   std::vector<double> values;
   std::int64_t iterations = 1;
   double total_s = 0, operations = 0;
   for (const json& measurement : from.value("measurements", json::array())) {
-    values.push_back(number_of(member(measurement, "elapsed", where), where) / batch);
-    const double count = number_of(member(measurement, "iterations", where), where) * batch;
+    values.push_back(number_of(member(measurement, "elapsed", error_prefix), error_prefix) / batch);
+    const double count = number_of(member(measurement, "iterations", error_prefix), error_prefix) * batch;
     iterations = std::int64_t(count);
     total_s += values.back() * count;
     operations += count;
@@ -56,8 +56,8 @@ void read_result(std::size_t number, const json& from, Launch& launch, RepeatedN
     values = {total_s / operations};
     iterations = std::int64_t(operations);
   }
-  if (values.empty()) values = {number_of(member(from, "median(elapsed)", where), where) / batch};
-  add(launch, name, std::move(values), foreign_unit("s"), where, iterations);
+  if (values.empty()) values = {number_of(member(from, "median(elapsed)", error_prefix), error_prefix) / batch};
+  add_time_sample(launch, name, std::move(values), foreign_unit("s"), error_prefix, iterations);
 }
 
 std::vector<std::string> cells_of(const std::string& line) {
@@ -69,11 +69,11 @@ std::vector<std::string> cells_of(const std::string& line) {
 
 // Parses a name in the table. The name is enclosed in backquotes, and any backquotes inside it are doubled. A warning
 // may follow, such as "(Unstable with ~5.0 iters. Increase `minEpochIterations` to e.g. 50)".
-std::string name_in(const std::string& code) {
+std::string name_in(const std::string& quoted_name) {
   std::string name;
-  for (std::size_t at = 1; at < code.size(); ++at) {
-    if (code[at] == '`' && (at + 1 == code.size() || code[++at] != '`')) return name;
-    name += code[at];
+  for (std::size_t at = 1; at < quoted_name.size(); ++at) {
+    if (quoted_name[at] == '`' && (at + 1 == quoted_name.size() || quoted_name[++at] != '`')) return name;
+    name += quoted_name[at];
   }
   return name;
 }
@@ -84,28 +84,29 @@ class Table {
  public:
   Table(Launch& launch, RepeatedNames& names) : launch_(launch), names_(names) {}
 
-  void take(std::size_t number, const std::string& line) {
-    const std::size_t code = line.find('`');
-    const std::vector<std::string> cells = cells_of(line.substr(0, code));
+  void parse_line(std::size_t number, const std::string& line) {
+    const std::size_t backquote = line.find('`');
+    const std::vector<std::string> cells = cells_of(line.substr(0, backquote));
     if (!line.starts_with("|")) return;
-    if (code == std::string::npos && take_header(cells)) return;
-    if (column_ == 0) return;  // an unrelated table
-    if (code == std::string::npos && (column_ >= cells.size() || !is_number(cells[column_]))) return;  // a divider
-    if (code == line.rfind('`'))
+    if (backquote == std::string::npos && parse_header(cells)) return;
+    if (time_column_ == 0) return;  // an unrelated table
+    if (backquote == std::string::npos && (time_column_ >= cells.size() || !is_number(cells[time_column_])))
+      return;  // a divider
+    if (backquote == line.rfind('`'))
       throw BadFormat(fmt::format("line {}: the row is cut off, or other output is in it", number));
-    if (column_ >= cells.size()) throw BadFormat(fmt::format("line {}: the row has no time", number));
-    const std::string size = size_column_ == 0 ? "" : digits_in(cells[size_column_]);
-    const std::string name = names_.next(full_name(title_, name_in(line.substr(code)), size) + context_in(cells));
-    const std::string digits = Decimals().with_point(cells[column_]);
+    if (time_column_ >= cells.size()) throw BadFormat(fmt::format("line {}: the row has no time", number));
+    const std::string size = size_column_ == 0 ? "" : without_commas(cells[size_column_]);
+    const std::string name = names_.next(full_name(title_, name_in(line.substr(backquote)), size) + context_in(cells));
+    const std::string digits = Decimals().with_point(cells[time_column_]);
     char* end = nullptr;
     const double value = std::strtod(digits.c_str(), &end);
-    const std::string where = fmt::format("line {} ('{}'): ", number, name.substr(0, 60));
-    if (digits.empty() || *end != 0) throw BadFormat(where + "the time is not a number");
-    add(launch_, name, {value}, unit_, where);
+    const std::string error_prefix = fmt::format("line {} ('{}'): ", number, name.substr(0, 60));
+    if (digits.empty() || *end != 0) throw BadFormat(error_prefix + "the time is not a number");
+    add_time_sample(launch_, name, {value}, unit_, error_prefix);
   }
 
  private:
-  static std::string digits_in(std::string cell) {
+  static std::string without_commas(std::string cell) {
     std::erase(cell, ',');
     return cell;
   }
@@ -115,19 +116,19 @@ class Table {
   // Returns "/threads=4" for a column of Bench::context(): rows with a different context measure something else.
   std::string context_in(const std::vector<std::string>& cells) const {
     std::string text;
-    for (std::size_t i = 1; i < column_; ++i) {
+    for (std::size_t i = 1; i < time_column_; ++i) {
       if (i != size_column_ && header_[i] != "relative" && !cells[i].empty()) text += "/" + header_[i] + "=" + cells[i];
     }
     return text;
   }
 
-  bool take_header(const std::vector<std::string>& cells) {
+  bool parse_header(const std::vector<std::string>& cells) {
     const auto size = std::find(cells.begin(), cells.end(), "complexityN");
     for (std::size_t i = 1; i < cells.size(); ++i) {
       const std::size_t slash = cells[i].find('/');
       const ForeignUnit unit = foreign_unit(cells[i].substr(0, slash));
       if (slash == std::string::npos || unit.kind != MetricKind::time) continue;
-      column_ = i;
+      time_column_ = i;
       unit_ = unit;
       title_ = cells.back();
       header_ = cells;
@@ -139,7 +140,7 @@ class Table {
 
   Launch& launch_;
   RepeatedNames& names_;
-  std::size_t column_ = 0, size_column_ = 0;  // the columns of the time and of complexityN; 0 if absent
+  std::size_t time_column_ = 0, size_column_ = 0;  // the columns of the time and of complexityN; 0 if absent
   ForeignUnit unit_;
   std::string title_;
   std::vector<std::string> header_;
@@ -148,22 +149,22 @@ class Table {
 std::vector<Record> read_results(const Input& input, bool as_means) {
   Record record = import_record(input.path, "unknown machine (nanobench)");
   Launch launch = foreign_launch(0, lane);
-  SkippedRecords left_out;
+  SkippedRecords skipped;
   RepeatedNames names;
   if (looks_like(input.text, '{', {})) {
     parse_records(input.text, "results", [&](std::size_t number, json& result) {
-      left_out.attempt(fmt::format("record {}: ", number),
-                       [&] { read_result(number, result, launch, names, as_means); });
+      skipped.attempt(fmt::format("record {}: ", number),
+                      [&] { read_result(number, result, launch, names, as_means); });
     });
   } else {
     Table table(launch, names);
     std::istringstream lines(final_text(input.text));
     std::size_t number = 0;
     for (std::string line; std::getline(lines, line);)
-      left_out.attempt(fmt::format("line {}: ", ++number), [&] { table.take(number, line); });
+      skipped.attempt(fmt::format("line {}: ", ++number), [&] { table.parse_line(number, line); });
   }
   record.findings = std::move(names.findings);
-  left_out.tell(record, !launch.samples.empty());
+  skipped.tell(record, !launch.samples.empty());
   if (!launch.samples.empty()) record.launches.push_back(std::move(launch));
   return only(std::move(record));
 }

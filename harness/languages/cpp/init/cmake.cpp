@@ -18,9 +18,9 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-const std::vector<std::string> tools = {"g++", "cmake", "ninja-build"};
+const std::vector<std::string> cmake_build_packages = {"g++", "cmake", "ninja-build"};
 
-std::vector<std::string> release_build(const std::vector<std::string>& more) {
+std::vector<std::string> release_build_arguments(const std::vector<std::string>& more) {
   std::vector<std::string> arguments = {"-DCMAKE_BUILD_TYPE=Release"};
   // Prefer Ninja, because its link commands are used to randomise the code layout.
   if (shell("ninja --version").exit == 0) arguments.insert(arguments.begin(), {"-G", "Ninja"});
@@ -29,7 +29,7 @@ std::vector<std::string> release_build(const std::vector<std::string>& more) {
 }
 
 // Adds the suites of the CMake project in `folder` to the recipe, and returns whether there are any.
-bool add(CMakeSuites found, const std::string& folder, Recipe& recipe) {
+bool add_cmake_suites(CMakeSuites found, const std::string& folder, Recipe& recipe) {
   make_names_unique(found.suites, recipe.suites, folder);
   if (recipe.obstacle.empty()) recipe.obstacle = found.error;
   recipe.commands.insert(recipe.commands.end(), found.commands.begin(), found.commands.end());
@@ -46,30 +46,33 @@ std::string links_benchmark_text(const std::vector<std::string>& names) {
 // Queries CMake for the project in this folder, or else for those in subfolders, as in a monorepo.
 Recipe recipe_from_cmake(Search& search) {
   Recipe recipe;
-  recipe.preparation.packages = tools;
+  recipe.preparation.packages = cmake_build_packages;
   const std::string build = free_build_folder();
-  const std::vector<std::string> arguments = release_build(search.cmake_arguments);
-  const bool is_here = fs::exists("CMakeLists.txt");
+  const std::vector<std::string> arguments = release_build_arguments(search.cmake_arguments);
+  const bool has_root_project = fs::exists("CMakeLists.txt");
   std::vector<std::string> projects;
-  const auto search_project = [&](const std::string& folder, const std::string& built) {
-    if (add(find_cmake_suites({folder, built, arguments}, search), folder, recipe)) projects.push_back(folder);
+  const auto search_project = [&](const std::string& folder, const std::string& build_path) {
+    if (add_cmake_suites(find_cmake_suites({folder, build_path, arguments}, search), folder, recipe))
+      projects.push_back(folder);
   };
-  if (is_here) search_project(".", build);
+  if (has_root_project) search_project(".", build);
   if (projects.empty()) {
     for (const std::string& folder : cmake_projects_below("."))
       search_project(folder, fmt::format("{}/{}", build, folder));
   }
   if (projects.empty()) {
-    recipe.what = is_here || !recipe.obstacle.empty() ? "a CMake project" : "";
+    recipe.what = has_root_project || !recipe.obstacle.empty() ? "a CMake project" : "";
     return recipe;
   }
   std::vector<std::string> names;
   for (const FoundSuite& suite : recipe.suites) names.push_back(suite.name);
-  const bool are_linked = std::all_of(recipe.suites.begin(), recipe.suites.end(),
-                                      [](const FoundSuite& suite) { return suite.kind == SuiteKind::benchmark; });
+  const bool all_use_google_benchmark =
+      std::all_of(recipe.suites.begin(), recipe.suites.end(),
+                  [](const FoundSuite& suite) { return suite.kind == SuiteKind::benchmark; });
   recipe.what =
       fmt::format("a CMake project{} {}", projects[0] == "." ? "" : fmt::format(" in {}", fmt::join(projects, ", ")),
-                  are_linked ? "whose " + links_benchmark_text(names) : fmt::format("with {}", fmt::join(names, ", ")));
+                  all_use_google_benchmark ? "whose " + links_benchmark_text(names)
+                                           : fmt::format("with {}", fmt::join(names, ", ")));
   recipe.build_folder = build;
   if (!recipe.obstacle.empty()) recipe.left_out.push_back("another CMake project: " + recipe.obstacle);
   recipe.obstacle.clear();
@@ -90,7 +93,7 @@ std::string build_folder_for(const fs::path& program) {
 // Guesses the recipe from the text of the CMake files, for use when CMake cannot be queried.
 Recipe recipe_from_files(const Search& search) {
   Recipe recipe;
-  recipe.preparation.packages = tools;
+  recipe.preparation.packages = cmake_build_packages;
   const std::string build = build_folder_for(search.program);
   std::vector<std::string> targets;
   for (const std::string& path : cmake_benchmarks(".")) {
@@ -103,7 +106,7 @@ Recipe recipe_from_files(const Search& search) {
     // The program isn't a known benchmark, so its target may have any name, and all targets are built.
     targets = targets.empty() ? std::vector{program} : std::vector<std::string>();
   }
-  const CMakeRequest request = {".", build, release_build(search.cmake_arguments)};
+  const CMakeRequest request = {".", build, release_build_arguments(search.cmake_arguments)};
   recipe.commands = {configure_command(request), build_command(request, targets)};
   recipe.build_folder = build;
   return recipe;

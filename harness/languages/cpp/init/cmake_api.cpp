@@ -22,7 +22,7 @@ using namespace harness;
 using nlohmann::json;
 namespace fs = std::filesystem;
 
-constexpr const char* client = "client-swarmperf";
+constexpr const char* file_api_client = "client-swarmperf";
 constexpr double configure_limit_s = 1800;  // configuring may download and build dependencies
 
 json read_reply(const fs::path& folder, const std::string& name) {
@@ -30,7 +30,7 @@ json read_reply(const fs::path& folder, const std::string& name) {
 }
 
 // Returns the name of the newest index file, which lists the files of CMake's reply.
-std::string index_in(const fs::path& replies) {
+std::string newest_index_in(const fs::path& replies) {
   std::string newest;
   std::error_code ignored_error;
   for (const fs::directory_entry& entry : fs::directory_iterator(replies, ignored_error)) {
@@ -129,7 +129,7 @@ std::vector<CMakeEntry> entries_in(const json& cache) {
 }
 
 // Parses lines such as "X_WITH_SSL:BOOL=ON" from CMakeCache.txt. A failed configuration gives no file API reply.
-std::vector<CMakeEntry> switches_in(const std::string& cache_file) {
+std::vector<CMakeEntry> bool_options_in(const std::string& cache_file) {
   constexpr std::string_view type = ":BOOL=";
   std::vector<CMakeEntry> found;
   std::istringstream lines(cache_file);
@@ -162,8 +162,8 @@ bool uses_ninja(const CMakeRequest& request) {
   for (std::size_t i = 0; i < request.arguments.size(); ++i) {
     const std::string& argument = request.arguments[i];
     if (!argument.starts_with("-G")) continue;
-    const bool is_next = argument == "-G" && i + 1 < request.arguments.size();
-    generator = is_next ? request.arguments[i + 1] : argument.substr(2);
+    const bool has_separate_value = argument == "-G" && i + 1 < request.arguments.size();
+    generator = has_separate_value ? request.arguments[i + 1] : argument.substr(2);
   }
   return generator.starts_with("Ninja");
 }
@@ -174,19 +174,19 @@ CMakeProject query_cmake(const CMakeRequest& request) {
   fs::remove(build / "CMakeCache.txt", ignored_error);
   fs::remove_all(build / "CMakeFiles", ignored_error);
   fs::remove_all(api, ignored_error);
-  fs::create_directories(api / "query" / client, ignored_error);
-  for (const char* kind : {"codemodel-v2", "cache-v2"}) write_file(api / "query" / client / kind, "");
+  fs::create_directories(api / "query" / file_api_client, ignored_error);
+  for (const char* kind : {"codemodel-v2", "cache-v2"}) write_file(api / "query" / file_api_client / kind, "");
 
   CMakeProject project;
   const ShellResult result = run_build_command(configure_command(request), configure_limit_s);
   if (result.exit != 0) {
     project.error = error_in(result.output);
-    project.cache = switches_in(whole_file((build / "CMakeCache.txt").string()).value_or(""));
+    project.cache = bool_options_in(whole_file((build / "CMakeCache.txt").string()).value_or(""));
     return project;
   }
   const fs::path replies = api / "reply";
   try {
-    const json reply = read_reply(replies, index_in(replies)).at("reply").at(client);
+    const json reply = read_reply(replies, newest_index_in(replies)).at("reply").at(file_api_client);
     project.executables = executables_in(read_reply(replies, reply.at("codemodel-v2").at("jsonFile")), replies);
     project.cache = entries_in(read_reply(replies, reply.at("cache-v2").at("jsonFile")));
   } catch (const json::exception&) {

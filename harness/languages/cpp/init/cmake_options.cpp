@@ -12,7 +12,7 @@
 namespace setup {
 namespace {
 
-std::string upper(std::string text) {
+std::string to_upper_ascii(std::string text) {
   std::transform(text.begin(), text.end(), text.begin(), [](unsigned char c) { return char(std::toupper(c)); });
   return text;
 }
@@ -30,7 +30,7 @@ bool is_google_benchmark_option(const std::string& name) {
 }
 
 std::optional<bool> parse_cmake_bool(const std::string& value) {
-  const std::string word = upper(value);
+  const std::string word = to_upper_ascii(value);
   constexpr std::array<std::string_view, 5> yes = {"ON", "TRUE", "YES", "Y", "1"},
                                             no = {"OFF", "FALSE", "NO", "N", "0"};
   if (std::find(yes.begin(), yes.end(), word) != yes.end()) return true;
@@ -40,7 +40,7 @@ std::optional<bool> parse_cmake_bool(const std::string& value) {
 
 // Returns the argument that enables a disabled feature: X_BENCH is turned on, and X_NO_BENCH is turned off.
 std::optional<std::string> enabling_argument(const CMakeEntry& entry) {
-  const std::string name = "_" + upper(entry.name) + "_";
+  const std::string name = "_" + to_upper_ascii(entry.name) + "_";
   const bool is_negative = has_any(name, {"_NO_", "_DISABLE_", "_DISABLED_", "_WITHOUT_", "_SKIP_", "_EXCLUDE_"});
   const std::optional<bool> is_on = parse_cmake_bool(entry.value);
   if (!is_on || *is_on != is_negative) return std::nullopt;
@@ -54,7 +54,7 @@ std::string missing_package(const std::string& error) {
   std::smatch found;
   if (!std::regex_search(error, found, pattern)) return "";
   for (std::size_t i = 1; i < found.size(); ++i) {
-    if (found[i].matched) return upper(found[i].str());
+    if (found[i].matched) return to_upper_ascii(found[i].str());
   }
   return "";
 }
@@ -63,7 +63,7 @@ std::string missing_package(const std::string& error) {
 bool mentions_package(const std::string& option, const std::string& package) {
   static const std::set<std::string> generic_words = {"BUILD", "ENABLE", "ENABLED", "WITH", "USE",
                                                       "LIB",   "OPEN",   "FOR",     "CMAKE"};
-  std::istringstream words(std::regex_replace(upper(option), std::regex("_"), " "));
+  std::istringstream words(std::regex_replace(to_upper_ascii(option), std::regex("_"), " "));
   for (std::string word; words >> word;) {
     if (word.size() > 3 && word.ends_with('S')) word.pop_back();
     if (word.size() < 3 || generic_words.contains(word)) continue;
@@ -103,7 +103,7 @@ std::vector<std::string> workaround_options(const std::string& error, const std:
   const bool is_download = is_download_error(error);
   std::vector<std::string> found;
   for (const CMakeEntry& entry : cache) {
-    const std::string name = upper(entry.name);
+    const std::string name = to_upper_ascii(entry.name);
     const std::optional<bool> is_on = parse_cmake_bool(entry.value);
     if (!is_on || name.starts_with("CMAKE_") || name.starts_with("FETCHCONTENT_")) continue;
     if (!*is_on && is_download &&
@@ -126,25 +126,25 @@ std::string option_for_old_project(const std::string& error) {
 }
 
 std::vector<std::vector<std::string>> benchmark_options(const std::vector<CMakeEntry>& cache) {
-  std::vector<std::string> benches, others;
+  std::vector<std::string> bench_arguments, test_arguments;
   for (const CMakeEntry& entry : cache) {
-    const std::string name = upper(entry.name);
+    const std::string name = to_upper_ascii(entry.name);
     const std::optional<std::string> argument = enabling_argument(entry);
     if (!argument || name.starts_with("CMAKE_") || is_google_benchmark_option(name)) continue;
     if (has_any(name, {"BENCH", "PERF_TEST", "PERFTEST", "PERFORMANCE"})) {
-      benches.push_back(*argument);
+      bench_arguments.push_back(*argument);
     } else if (has_any(name, {"TESTING", "BUILD_TEST", "ENABLE_TEST", "WITH_TEST", "_TESTS", "DEVELOPER", "DEV_MODE",
                               "MAINTAINER"})) {
-      others.push_back(*argument);
+      test_arguments.push_back(*argument);
     }
   }
   std::vector<std::vector<std::string>> combinations;
-  if (!benches.empty()) combinations.push_back(benches);
-  if (benches.size() > 1) {
-    for (const std::string& bench : benches) combinations.push_back({bench});
+  if (!bench_arguments.empty()) combinations.push_back(bench_arguments);
+  if (bench_arguments.size() > 1) {
+    for (const std::string& bench : bench_arguments) combinations.push_back({bench});
   }
-  for (const std::string& other : others) {
-    combinations.push_back(benches);
+  for (const std::string& other : test_arguments) {
+    combinations.push_back(bench_arguments);
     combinations.back().push_back(other);
   }
   return combinations;

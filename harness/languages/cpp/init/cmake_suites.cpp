@@ -25,22 +25,22 @@ using namespace harness;
 namespace fs = std::filesystem;
 using LogFunction = std::function<void(const std::string&)>;
 
-constexpr std::size_t most_tries = 12;     // each attempt configures the project once
-constexpr std::size_t most_explained = 5;  // failed targets that are rebuilt to get their errors
-constexpr int deepest_project = 5;         // folders below the root
-constexpr std::size_t most_projects = 20;
+constexpr std::size_t max_configure_attempts = 12;  // each attempt configures the project once
+constexpr std::size_t max_explained_failures = 5;   // failed targets that are rebuilt to get their errors
+constexpr int max_project_depth = 5;                // folders below the root
+constexpr std::size_t max_cmake_projects = 20;
 
 bool is_cmake_file(const fs::path& path) { return path.filename() == "CMakeLists.txt" || path.extension() == ".cmake"; }
 
 // Calls `visit` for each CMake file below a folder, skipping build folders and nested repositories.
-void for_cmake_files(const fs::path& root, const std::function<void(const fs::path&)>& visit) {
+void for_each_cmake_file(const fs::path& root, const std::function<void(const fs::path&)>& visit) {
   std::error_code failed, ignored_error;
   for (fs::recursive_directory_iterator at(root, fs::directory_options::skip_permission_denied, failed), end;
        !failed && at != end; at.increment(failed)) {
     const std::string name = at->path().filename().string();
     if (!at->is_directory(ignored_error)) {
       if (is_cmake_file(at->path())) visit(at->path());
-    } else if (name.starts_with('.') || name == "node_modules" || at.depth() >= deepest_project ||
+    } else if (name.starts_with('.') || name == "node_modules" || at.depth() >= max_project_depth ||
                fs::exists(at->path() / "CMakeCache.txt", ignored_error) ||
                fs::exists(at->path() / ".git", ignored_error)) {
       at.disable_recursion_pending();
@@ -51,7 +51,7 @@ void for_cmake_files(const fs::path& root, const std::function<void(const fs::pa
 bool mentions_benchmarks(const fs::path& root) {
   static const std::regex word("benchmark", std::regex::icase);
   bool found = false;
-  for_cmake_files(root, [&](const fs::path& path) {
+  for_each_cmake_file(root, [&](const fs::path& path) {
     found = found || std::regex_search(whole_file(path.string()).value_or(""), word);
   });
   return found;
@@ -119,7 +119,8 @@ bool lacks_google_benchmark(const CMakeProject& project) {
   });
 }
 
-constexpr const char* not_installed = "Google Benchmark is not installed: apt-get install libbenchmark-dev";
+constexpr const char* missing_google_benchmark_message =
+    "Google Benchmark is not installed: apt-get install libbenchmark-dev";
 
 // Returns a hint with the command line that may fix the configuration, or "" if no workaround is known.
 std::string workaround_hint(const CMakeProject& failed, const std::vector<std::string>& given) {
@@ -147,30 +148,30 @@ CMakeProject query_with_policy_fallback(CMakeRequest& request) {
 }
 
 // Configures the project with more and more options until a program uses a benchmark framework. The options that
-// `first` sets are never changed.
-CMakeConfiguration configure_with_benchmarks(CMakeRequest first, const LogFunction& say) {
-  say("asking CMake about " + (first.source == "." ? "this project" : first.source));
-  CMakeProject found = query_with_policy_fallback(first);
-  CMakeConfiguration plain = {first, std::move(found)};
-  plain.candidates = candidates_in(plain.project);
-  if (!plain.project.error.empty()) plain.project.error += workaround_hint(plain.project, first.arguments);
-  if (!plain.project.error.empty() || have_framework(plain.candidates) || !mentions_benchmarks(first.source))
-    return plain;
-  std::string error = lacks_google_benchmark(plain.project) ? not_installed : "";
+// `initial` sets are never changed.
+CMakeConfiguration configure_with_benchmarks(CMakeRequest initial, const LogFunction& report_progress) {
+  report_progress("asking CMake about " + (initial.source == "." ? "this project" : initial.source));
+  CMakeProject found = query_with_policy_fallback(initial);
+  CMakeConfiguration best = {initial, std::move(found)};
+  best.candidates = candidates_in(best.project);
+  if (!best.project.error.empty()) best.project.error += workaround_hint(best.project, initial.arguments);
+  if (!best.project.error.empty() || have_framework(best.candidates) || !mentions_benchmarks(initial.source))
+    return best;
+  std::string error = lacks_google_benchmark(best.project) ? missing_google_benchmark_message : "";
   const auto options_of = [&](const CMakeProject& project) {
-    return benchmark_options(entries_not_set_by_user(project.cache, first.arguments));
+    return benchmark_options(entries_not_set_by_user(project.cache, initial.arguments));
   };
-  std::vector<std::vector<std::string>> options = options_of(plain.project);
+  std::vector<std::vector<std::string>> options = options_of(best.project);
   std::set<std::vector<std::string>> tried;
-  for (std::size_t i = 0; i < options.size() && tried.size() < most_tries; ++i) {
+  for (std::size_t i = 0; i < options.size() && tried.size() < max_configure_attempts; ++i) {
     if (!tried.insert(options[i]).second) continue;
-    CMakeConfiguration attempt = {first, {}};
+    CMakeConfiguration attempt = {initial, {}};
     attempt.request.arguments.insert(attempt.request.arguments.end(), options[i].begin(), options[i].end());
-    say(fmt::format("trying {}", fmt::join(options[i], " ")));
+    report_progress(fmt::format("trying {}", fmt::join(options[i], " ")));
     attempt.project = query_with_policy_fallback(attempt.request);
     attempt.candidates = candidates_in(attempt.project);
     if (have_framework(attempt.candidates)) return attempt;
-    if (error.empty() && lacks_google_benchmark(attempt.project)) error = not_installed;
+    if (error.empty() && lacks_google_benchmark(attempt.project)) error = missing_google_benchmark_message;
     if (error.empty() && !attempt.project.error.empty())
       error = fmt::format("with {}: {}{}", fmt::join(options[i], " "), attempt.project.error,
                           workaround_hint(attempt.project, attempt.request.arguments));
@@ -181,14 +182,14 @@ CMakeConfiguration configure_with_benchmarks(CMakeRequest first, const LogFuncti
       next.erase(std::unique(next.begin(), next.end()), next.end());
       options.push_back(std::move(next));
     }
-    if (plain.candidates.empty() && !attempt.candidates.empty()) plain = std::move(attempt);
+    if (best.candidates.empty() && !attempt.candidates.empty()) best = std::move(attempt);
   }
-  if (plain.candidates.empty()) {
-    plain.project.error = error;
+  if (best.candidates.empty()) {
+    best.project.error = error;
   } else if (!tried.empty()) {
-    query_cmake(plain.request);  // the build folder still has the options of the last try
+    query_cmake(best.request);  // the build folder still has the options of the last try
   }
-  return plain;
+  return best;
 }
 
 // Returns the Debian packages that own the system files which the configuration found.
@@ -223,7 +224,7 @@ void build_once(const CMakeRequest& request, std::vector<FoundSuite>& suites, co
   for (std::size_t i = 0; i < suites.size(); ++i) {
     if (fs::exists(paths[i])) continue;
     suites[i].problem = "it does not build";
-    if (++explained > most_explained) continue;
+    if (++explained > max_explained_failures) continue;
     suites[i].problem += ": " + error_in(run_build_command(build_command(request, {suites[i].name})).output);
   }
 }
@@ -243,15 +244,16 @@ void list_cmake_benchmarks(std::vector<FoundSuite>& suites, const std::vector<st
 
 // Removes programs whose sources are also compiled into another program. Two programs with the same benchmarks are both
 // kept if one has an extra source, such as an allocator, because they're meant to be compared.
-void remove_included(std::vector<FoundSuite>& suites, const std::vector<CMakeExecutable>& executables) {
+void remove_contained_programs(std::vector<FoundSuite>& suites, const std::vector<CMakeExecutable>& executables) {
   const auto program_of = [&](const FoundSuite& suite) -> const CMakeExecutable& {
     return *std::ranges::find(executables, suite.name, &CMakeExecutable::target);
   };
   remove_redundant_suites(suites, [&](const FoundSuite& whole, const FoundSuite& part) {
-    const CMakeExecutable &one = program_of(whole), &other = program_of(part);
+    const CMakeExecutable &whole_program = program_of(whole), &part_program = program_of(part);
     const bool has_more_benchmarks = whole.benchmarks != part.benchmarks;
-    return one.link_options == other.link_options &&
-           (has_more_benchmarks ? std::ranges::includes(one.inputs, other.inputs) : one.inputs == other.inputs);
+    return whole_program.link_options == part_program.link_options &&
+           (has_more_benchmarks ? std::ranges::includes(whole_program.inputs, part_program.inputs)
+                                : whole_program.inputs == part_program.inputs);
   });
 }
 
@@ -274,7 +276,7 @@ CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
   if (!search.build_shared({configure_command(request), build_command(request, targets)}, paths))
     build_once(request, found.suites, paths);
   list_cmake_benchmarks(found.suites, paths, search);
-  remove_included(found.suites, project.executables);
+  remove_contained_programs(found.suites, project.executables);
   reserve_names(found.suites, search.taken);
   // A target that does not build now would prevent all the others from being built.
   std::erase_if(targets, [&](const std::string& target) {
@@ -289,7 +291,7 @@ CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
 std::vector<std::string> cmake_projects_below(const std::string& root) {
   static const std::regex project(R"((^|\n)\s*project\s*\()", std::regex::icase);
   std::vector<fs::path> folders;
-  for_cmake_files(root, [&](const fs::path& path) {
+  for_each_cmake_file(root, [&](const fs::path& path) {
     const fs::path folder = path.parent_path();
     if (path.filename() != "CMakeLists.txt" || fs::equivalent(folder, root)) return;
     if (std::regex_search(whole_file(path.string()).value_or(""), project) && mentions_benchmarks(folder))
@@ -301,7 +303,7 @@ std::vector<std::string> cmake_projects_below(const std::string& root) {
     const bool is_inside = std::any_of(outermost.begin(), outermost.end(), [&](const std::string& other) {
       return folder.string().starts_with(other + "/");
     });
-    if (!is_inside && outermost.size() < most_projects) outermost.push_back(folder.string());
+    if (!is_inside && outermost.size() < max_cmake_projects) outermost.push_back(folder.string());
   }
   return outermost;
 }

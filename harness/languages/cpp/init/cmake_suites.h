@@ -23,8 +23,8 @@ struct CMakeSuites {
 // benchmarks.
 CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search);
 
-// Returns the folders of the CMake projects below `root` that can't be subdirectories added by a CMakeLists.txt higher
-// up.
+// Returns the folders of the outermost CMake projects below `root` that mention benchmarks. A nested project may only
+// be a subdirectory of the enclosing one.
 std::vector<std::string> cmake_projects_below(const std::string& root);
 
 }  // namespace setup

@@ -9,9 +9,8 @@ namespace setup {
 namespace {
 
 harness::ShellResult make_in_english(const std::string& arguments, const std::string& folder) {
-  constexpr double longest_answer_s = 120;
-  return harness::shell("make " + arguments, folder, {{"LC_ALL", "C"}}, longest_answer_s,
-                        harness::Command::Keep::whole);
+  constexpr double make_timeout_s = 120;
+  return harness::shell("make " + arguments, folder, {{"LC_ALL", "C"}}, make_timeout_s, harness::Command::Keep::whole);
 }
 
 std::string target_argument(const std::string& target) { return target.empty() ? "" : " " + harness::quoted(target); }
@@ -25,18 +24,19 @@ harness::ShellResult ask_make(const std::string& arguments, const std::string& f
 }
 
 MakePlan dry_run_make(const std::string& target, const std::string& folder) {
-  const harness::ShellResult own =
+  const harness::ShellResult top_level =
       ask_make("--dry-run --always-make --keep-going --trace" + target_argument(target), folder);
-  const ShellEffects effects = effects_of(own.output, folder);
-  MakePlan plan = {effects.builds, effects.outside_change, own.exit == 0 ? "" : error_in(own.errors)};
+  const ShellEffects effects = effects_of(top_level.output, folder);
+  MakePlan plan = {effects.builds, effects.outside_change, top_level.exit == 0 ? "" : error_in(top_level.errors)};
   if (!effects.calls_make || !plan.outside_change.empty()) return plan;
   // The lines that call make are harmless, so they may run, to show the plans of the other Makefiles.
-  const harness::ShellResult all =
+  const harness::ShellResult recursive =
       make_in_english("--dry-run --keep-going --print-directory" + target_argument(target), folder);
-  const ShellEffects below = effects_of(all.output, folder);
-  const bool is_built = all.output.find("]: Nothing to be done") != std::string::npos ||
-                        all.output.find("' is up to date") != std::string::npos;
-  return {plan.builds || below.builds || is_built, below.outside_change, all.exit == 0 ? "" : error_in(all.errors)};
+  const ShellEffects recursive_effects = effects_of(recursive.output, folder);
+  const bool is_built = recursive.output.find("]: Nothing to be done") != std::string::npos ||
+                        recursive.output.find("' is up to date") != std::string::npos;
+  return {plan.builds || recursive_effects.builds || is_built, recursive_effects.outside_change,
+          recursive.exit == 0 ? "" : error_in(recursive.errors)};
 }
 
 std::string why_not_run(const std::string& target, const MakePlan& plan) {

@@ -19,38 +19,38 @@ bool is_program(const std::string& target) {
 }  // namespace
 
 std::vector<std::string> benchmark_targets_in(const std::string& database) {
-  // `users` holds the targets that depend on another benchmark and create no file. They either run that benchmark, or
-  // are an alias for it.
-  std::set<std::string> targets, phony, users;
+  // `runner_targets` holds the targets that depend on another benchmark and create no file. They either run that
+  // benchmark, or are an alias for it.
+  std::set<std::string> targets, phony, runner_targets;
   std::istringstream lines(database);
   bool is_target = true;
-  std::string last;
+  std::string current_target;
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("# Not a target")) is_target = false;
     const bool makes_file = line.find("$@") != std::string::npos || line.find(" -o ") != std::string::npos;
-    if (line.starts_with('\t') && makes_file) users.erase(last);
+    if (line.starts_with('\t') && makes_file) runner_targets.erase(current_target);
     const std::size_t colon = line.find(':');
     if (line.empty() || line[0] == '#' || line[0] == '\t' || colon == std::string::npos ||
         line.find('=') != std::string::npos) {
       continue;
     }
-    const std::string name = last = line.substr(0, colon);
-    std::istringstream needed(line.substr(std::min(line.size(), line.find_first_not_of(':', colon))));
+    const std::string name = current_target = line.substr(0, colon);
+    std::istringstream prerequisites(line.substr(std::min(line.size(), line.find_first_not_of(':', colon))));
     if (name == ".PHONY") {
-      for (std::string word; needed >> word;) phony.insert(word);
+      for (std::string word; prerequisites >> word;) phony.insert(word);
     } else if (is_target && has_benchmark_name(name)) {
       targets.insert(name);
-      for (std::string word; needed >> word;) {
+      for (std::string word; prerequisites >> word;) {
         if (!has_benchmark_name(word)) continue;
         targets.insert(word);
-        if (is_program(word)) users.insert(name);
+        if (is_program(word)) runner_targets.insert(name);
       }
     }
     is_target = true;
   }
   std::vector<std::string> found;
   for (const std::string& target : targets) {
-    if (is_program(target) && !phony.contains(target) && !users.contains(target)) found.push_back(target);
+    if (is_program(target) && !phony.contains(target) && !runner_targets.contains(target)) found.push_back(target);
   }
   return found;
 }

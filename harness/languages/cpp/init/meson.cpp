@@ -72,22 +72,22 @@ SetupResult configure(const std::string& build, Search& search) {
 }
 
 // Makes a path inside this checkout relative, so that a variable works in the checkout of every version.
-std::string relative_to_checkout(std::string value, const std::string& here) {
-  if (value == here) return ".";
-  if (value.starts_with(here + "/")) value.erase(0, here.size() + 1);
+std::string relative_to_checkout(std::string value, const std::string& checkout_root) {
+  if (value == checkout_root) return ".";
+  if (value.starts_with(checkout_root + "/")) value.erase(0, checkout_root.size() + 1);
   return value;
 }
 
 // Returns the programs that are declared as benchmarks, with their environment variables, and the programs that are
 // named like benchmarks.
 std::vector<Program> programs_in(const std::string& build) {
-  const std::string here = fs::canonical(".");
+  const std::string checkout_root = fs::canonical(".");
   std::map<std::string, std::vector<std::string>> declared;
   for (const json& benchmark : introspect(harness::quoted(build) + " --benchmarks")) {
     std::vector<std::string>& variables = declared[benchmark.at("cmd").at(0)];
     const json environment = benchmark.value("env", json::object());
     for (const auto& [name, value] : environment.items())
-      variables.push_back(name + "=" + relative_to_checkout(value, here));
+      variables.push_back(name + "=" + relative_to_checkout(value, checkout_root));
   }
   std::vector<Program> found;
   for (const json& target : introspect(harness::quoted(build) + " --targets")) {
@@ -96,7 +96,7 @@ std::vector<Program> programs_in(const std::string& build) {
     const std::string file = target.at("filename").at(0);
     const auto benchmark = declared.find(file);
     if (benchmark == declared.end() && !has_benchmark_name(file)) continue;
-    found.push_back({fs::path(file).lexically_relative(here), true,
+    found.push_back({fs::path(file).lexically_relative(checkout_root), true,
                      benchmark == declared.end() ? std::vector<std::string>{} : benchmark->second});
   }
   return found;
@@ -123,13 +123,13 @@ Recipe find(Search& search) {
   mark_build_folder(build);
   const std::vector<Program> programs = programs_in(build);
   if (programs.empty()) return recipe;
-  const auto in_build = [&](const Program& program) {
+  const auto target_argument_of = [&](const Program& program) {
     return " " + harness::quoted(fs::path(program.path).lexically_relative(build));
   };
-  std::string files, needed;
+  std::string files, built_targets;
   std::vector<std::string> paths;
   for (const Program& program : programs) {
-    files += in_build(program);
+    files += target_argument_of(program);
     paths.push_back(program.path);
   }
   search.say("building" + files + ", once, to ask what can be measured");
@@ -140,13 +140,13 @@ Recipe find(Search& search) {
   for (const Program& program : programs) {
     if (fs::exists(program.path)) {
       built.push_back(program);
-      needed += in_build(program);
+      built_targets += target_argument_of(program);
     } else {
       recipe.suites.push_back(
           {fs::path(program.path).filename(), harness::quoted(program.path), "it does not build: " + error});
     }
   }
-  recipe.commands = {configured.command, compile + needed};
+  recipe.commands = {configured.command, compile + built_targets};
   recipe.build_folder = build;
   add_programs(built, search, recipe);
   return recipe;

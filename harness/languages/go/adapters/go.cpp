@@ -27,8 +27,8 @@ namespace {
 // Code that allocates needs tens of milliseconds in each process until the garbage collector has settled. Two identical
 // versions differed by 20 % with repetitions of 20 ms, and by 4 % with 60 ms (Go 1.19).
 constexpr double min_repetition_s = 0.06;
-// That minimum is three times as long as for other tools, so the first pairs use a smaller fraction of the measuring
-// time.
+// min_repetition_s is three times as long as for other tools, so the first pairs use a smaller fraction of the
+// measuring time.
 constexpr double first_pairs_share = 1.0 / 12;
 constexpr double overshoot = 1.2;  // Go aims at this multiple of -benchtime
 
@@ -45,7 +45,7 @@ std::string pattern_of(std::string name) {
 
 // With -cpu=1,2,4, Go appends the number to the names that it prints, but not to the names that it matches against the
 // filter.
-std::string without_processors(const std::string& pattern) {
+std::string with_optional_processor_suffix(const std::string& pattern) {
   static const std::regex number(R"((-\d+)\$$)");
   return std::regex_replace(pattern, number, "($1)?$$");
 }
@@ -57,7 +57,7 @@ std::string pattern_of_all(const std::vector<Benchmark>& benchmarks, bool has_pr
   std::vector<std::string> patterns;
   for (const Benchmark& b : benchmarks) {
     const std::string pattern = pattern_of(b.suite_name);
-    patterns.push_back(has_processor_list ? without_processors(pattern) : pattern);
+    patterns.push_back(has_processor_list ? with_optional_processor_suffix(pattern) : pattern);
   }
   std::string all;
   for (const std::string& pattern : patterns) {
@@ -69,14 +69,14 @@ std::string pattern_of_all(const std::vector<Benchmark>& benchmarks, bool has_pr
 
 // Before 1.18, Go splits a pattern at slashes first, so "A/x|B/y" can't select two benchmarks. Newer versions name the
 // alternative when they reject a pattern. This probe works for any command, even a script that hides the version.
-bool takes_alternatives(Command command, const Limits& limits) {
+bool supports_alternation(Command command, const Limits& limits) {
   std::ranges::replace(command.arguments, std::string("-test.bench=."), std::string("-test.bench=^$|("));
   const Outcome outcome = run(command, limits);
   return (outcome.errors + outcome.output).find("alternation 1 of") != std::string::npos;
 }
 
 // Returns the value of -cpu in the command, or else GOMAXPROCS from the environment, or "".
-std::string given_processors(const Command& command) {
+std::string configured_processors(const Command& command) {
   const auto& arguments = command.arguments;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     for (const std::string option : {"-cpu", "--cpu", "-test.cpu", "--test.cpu"}) {
@@ -97,7 +97,7 @@ std::string all_processors() {
 // allocating took twice as long, and its times varied three times as much. Plain runs get one processor, too, because
 // with more, the clock mistakes most of a sleep for waiting (own_time.go).
 std::string processors_of(const Command& command, bool shares_core) {
-  const std::string given = given_processors(command);
+  const std::string given = configured_processors(command);
   return !given.empty() ? given : shares_core ? "1" : all_processors();
 }
 
@@ -109,7 +109,7 @@ void set_processors(Command& command, const std::string& processors) {
   std::ofstream(command.added[answer_variable]) << "gomaxprocs: " << processors << "\n";
 }
 
-void give_all_processors(Command& command) { set_processors(command, processors_of(command, false)); }
+void use_all_processors(Command& command) { set_processors(command, processors_of(command, false)); }
 
 void prepare_command(const AdapterRequest& request, Command& command) {
   const bool is_listing = request.benchmarks.empty();
@@ -168,7 +168,7 @@ bool has_counting_hook(const SuiteSpec& suite, const Listing& listing) {
   Command command;
   command.arguments = suite.command;
   const auto has_package = [](const Benchmark& b) { return b.suite_name.find(".Benchmark") != std::string::npos; };
-  return listing.loads_libraries && given_processors(command).find(',') == std::string::npos &&
+  return listing.loads_libraries && configured_processors(command).find(',') == std::string::npos &&
          std::ranges::none_of(listing.benchmarks, has_package);
 }
 
@@ -210,10 +210,10 @@ ADAPTER({.kind = SuiteKind::go,
          .read = parse_results,
          .reason = why_failed,
          .tested = {{"Go", "1.15", "1.27", version}},
-         .can_select_several = takes_alternatives});
+         .can_select_several = supports_alternation});
 RUNTIME_HABITS({.kind = SuiteKind::go,
                 .least_repetition_s = min_repetition_s,
-                .let_spread = give_all_processors,
+                .let_spread = use_all_processors,
                 .first_share = first_pairs_share,
                 .has_random_alignment = true});
 

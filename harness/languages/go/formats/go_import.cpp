@@ -55,13 +55,13 @@ Packages qualify_names(GoOutput& output) {
     if (packages[line.name].size() > 1) line.name = line.package + "." + line.name;
     settings.see(line.name, line.settings);
   }
-  Packages known;
+  Packages package_by_name;
   for (GoLine& line : output.lines) {
     line.name = settings.full_name(line.name, line.settings);
-    known[line.name] = line.package;
+    package_by_name[line.name] = line.package;
   }
   for (Finding& finding : settings.findings()) output.findings.push_back(std::move(finding));
-  return known;
+  return package_by_name;
 }
 
 // A custom metric gets the direction that the file declares or that its unit implies. Otherwise it's unknown whether
@@ -92,16 +92,16 @@ std::vector<Record> read(const Input& input) {
   record.findings = std::move(output.findings);
   Launch launch = foreign_launch(0, lane);
   std::map<std::pair<std::string, std::string>, std::size_t> position;  // by benchmark and metric
-  SkippedRecords left_out;
+  SkippedRecords skipped;
   for (const GoLine& line : output.lines) {
     const std::string& name = line.name;
-    const std::string where = fmt::format("line {} ('{}'): ", line.number, name.substr(0, 60));
-    for (const auto& [value, written] : line.values) {
-      left_out.attempt(where, [&, number = value, &text = written] {
+    const std::string error_prefix = fmt::format("line {} ('{}'): ", line.number, name.substr(0, 60));
+    for (const auto& [value, printed_unit] : line.values) {
+      skipped.attempt(error_prefix, [&, number = value, &text = printed_unit] {
         const ForeignUnit unit = foreign_unit(text);
         const std::string metric = unit.kind == MetricKind::time && text == "ns/op" ? "time" : text;
         Sample sample =
-            foreign_sample(foreign_series(name, metric, unit, lane), {number}, unit, where, line.iterations);
+            foreign_sample(foreign_series(name, metric, unit, lane), {number}, unit, error_prefix, line.iterations);
         set_direction(sample.series, text, output);
         const auto [found, is_new] = position.try_emplace({name, metric}, launch.samples.size());
         if (!is_new) return launch.samples[found->second].values.push_back(sample.values[0]);
@@ -113,12 +113,12 @@ std::vector<Record> read(const Input& input) {
   // A throughput only restates the time.
   for (Sample& sample : launch.samples)
     sample.series.primary = sample.series.metric != "MB/s" || !position.contains({sample.series.benchmark, "time"});
-  left_out.tell(record, !launch.samples.empty());
+  skipped.tell(record, !launch.samples.empty());
   if (!launch.samples.empty()) record.launches.push_back(std::move(launch));
   return only(std::move(record));
 }
 
-bool fits(const Input& in) {
+bool looks_like_go_output(const Input& in) {
   if (is_wrapped_go_output(in.text)) return true;
   if (in.text.find("Benchmark") == std::string::npos || looks_like(in.text, '{', {}) || looks_like(in.text, '[', {}) ||
       looks_like(in.text, '<', {}))
@@ -126,7 +126,7 @@ bool fits(const Input& in) {
   return !read_go_lines(printed_text(in.text)).lines.empty();
 }
 
-IMPORT({"go", "what go test -bench prints, also with -json", fits, read});
+IMPORT({"go", "what go test -bench prints, also with -json", looks_like_go_output, read});
 
 }  // namespace
 }  // namespace harness::go_text_format

@@ -13,7 +13,7 @@
 namespace harness {
 namespace {
 
-constexpr std::string_view prefix = "Benchmark";
+constexpr std::string_view go_benchmark_prefix = "Benchmark";
 
 // Settings that apply to the lines below them. Other lines such as "word: ..." may be a program's own output, and Go
 // prints "go: ..." when it downloads something.
@@ -21,7 +21,7 @@ constexpr std::string_view known_settings[] = {"commit", "branch",    "note",   
                                                "goarch", "toolchain", "gomaxprocs", "gogc"};
 
 // Parses "  100000  993 ns/op  512 B/op". Returns nothing if any other text is mixed in.
-std::optional<GoLine> numbers_in(const std::string& text) {
+std::optional<GoLine> parse_measurements(const std::string& text) {
   std::istringstream fields(text);
   GoLine line;
   std::string number, unit;
@@ -35,28 +35,28 @@ std::optional<GoLine> numbers_in(const std::string& text) {
   return line.values.empty() ? std::nullopt : std::optional(line);
 }
 
-// Accepts "BenchmarkParse/size-10-8", but not a table's "Benchmark;Value". Go never continues the prefix with a
-// lower-case letter, but other tools do, and "Benchmark" alone is a valid name in Go. Such names only count on a
-// complete line, so that "Benchmarking 3 files" isn't taken for a result.
+// Accepts "BenchmarkParse/size-10-8", but not a table's "Benchmark;Value". In Go, "Benchmark" is never followed by a
+// lower-case letter, but in other tools it may be, and "Benchmark" alone is a valid name in Go. Such names only count
+// on a complete line, so that "Benchmarking 3 files" isn't taken for a result.
 std::string name_in(const std::string& line) {
   std::string name = line.substr(0, line.find_first_of(" \t"));
-  if (!name.starts_with(prefix)) return "";
-  const auto next = static_cast<unsigned char>(name[prefix.size()]);  // 0 at the end of the string
+  if (!name.starts_with(go_benchmark_prefix)) return "";
+  const auto next = static_cast<unsigned char>(name[go_benchmark_prefix.size()]);  // 0 at the end of the string
   if (std::isupper(next) != 0 || std::isdigit(next) != 0 || next == '_' || next == '/' || next >= 0x80) return name;
-  const bool may_be_one = next == 0 || next == '-' || std::islower(next) != 0;
-  return may_be_one && numbers_in(line.substr(name.size())) ? name : "";
+  const bool may_be_benchmark = next == 0 || next == '-' || std::islower(next) != 0;
+  return may_be_benchmark && parse_measurements(line.substr(name.size())) ? name : "";
 }
 
 // Parses the numbers at the end of a line that has other output, such as "50 %...   9805\t2600 ns/op". Go writes
 // the count in eight columns, a tab, and then tab-separated pairs of value and unit.
-std::optional<GoLine> numbers_at_the_end_of(const std::string& text) {
-  constexpr std::size_t most_tabs = 20;  // limits the search in a long log line
+std::optional<GoLine> parse_trailing_measurements(const std::string& text) {
+  constexpr std::size_t max_tabs = 20;  // limits the search in a long log line
   std::size_t tab = text.find('\t');
-  for (std::size_t count = 0; tab != std::string::npos && count < most_tabs; ++count) {
+  for (std::size_t count = 0; tab != std::string::npos && count < max_tabs; ++count) {
     std::size_t begin = tab;
     while (begin > 0 && text[begin - 1] >= '0' && text[begin - 1] <= '9') --begin;
     if (begin < tab) {
-      if (auto found = numbers_in(text.substr(begin))) return found;
+      if (auto found = parse_measurements(text.substr(begin))) return found;
     }
     tab = text.find('\t', tab + 1);
   }
@@ -78,13 +78,13 @@ class Reader {
   GoOutput read(const std::string& text) {
     std::istringstream all(text);
     std::string line;
-    for (line_number_ = 1; std::getline(all, line); ++line_number_) take(line);
-    close();
+    for (line_number_ = 1; std::getline(all, line); ++line_number_) parse_line(line);
+    abandon_pending_result();
     return std::move(output_);
   }
 
  private:
-  void take(const std::string& line) {
+  void parse_line(const std::string& line) {
     if (line.starts_with("pkg: ")) package_ = line.substr(5);
     for (const std::string_view setting : known_settings) {
       if (line.starts_with(setting) && line.compare(setting.size(), 2, ": ") == 0)
@@ -97,25 +97,26 @@ class Reader {
       if (fields >> name) output_.units[name] = unit_in(fields);
     }
     if (const std::size_t at = line.find("--- FAIL: Benchmark"); at != std::string::npos)
-      return fail(line.substr(at + 10));
-    if (line == "PASS" || line == "FAIL" || line.starts_with("ok  \t")) return close();
+      return report_failure(line.substr(at + 10));
+    if (line == "PASS" || line == "FAIL" || line.starts_with("ok  \t")) return abandon_pending_result();
     const std::string name = name_in(line);
     if (name.empty()) {
-      if (!pending_name_.empty()) add(numbers_at_the_end_of(line));
+      if (!pending_name_.empty()) complete_result(parse_trailing_measurements(line));
       return;
     }
-    close();
+    abandon_pending_result();
     pending_name_ = name;
     pending_line_ = line_number_;
     const std::string rest = line.substr(name.size());
     if (rest.find("--- SKIP") != std::string::npos) return pending_name_.clear();
     const std::size_t next = rest.find_first_not_of(' ');
-    is_begun_ = rest.find('\t') != std::string::npos || (next != std::string::npos && std::isdigit(rest[next]) != 0);
-    const std::optional<GoLine> whole = numbers_in(rest);
-    add(whole ? whole : numbers_at_the_end_of(rest));
+    has_started_measuring_ =
+        rest.find('\t') != std::string::npos || (next != std::string::npos && std::isdigit(rest[next]) != 0);
+    const std::optional<GoLine> whole = parse_measurements(rest);
+    complete_result(whole ? whole : parse_trailing_measurements(rest));
   }
 
-  void add(std::optional<GoLine> found) {
+  void complete_result(std::optional<GoLine> found) {
     if (!found) return;
     found->package = package_;
     found->name = pending_name_;
@@ -127,12 +128,13 @@ class Reader {
 
   // Reports a result that is incomplete. Go writes a tab after the name before it measures, while -v prints
   // the name alone. An editor may have replaced the tabs with spaces.
-  void close() {
-    if (!pending_name_.empty() && is_begun_) output_.findings.push_back(notices::torn_result(pending_name_));
+  void abandon_pending_result() {
+    if (!pending_name_.empty() && has_started_measuring_)
+      output_.findings.push_back(notices::torn_result(pending_name_));
     pending_name_.clear();
   }
 
-  void fail(const std::string& rest) {
+  void report_failure(const std::string& rest) {
     pending_name_.clear();
     output_.findings.push_back(notices::failed_in_go(rest.substr(0, rest.find_first_of(" \t"))));
   }
@@ -140,7 +142,7 @@ class Reader {
   GoOutput output_;
   std::string package_, pending_name_;  // pending_name_ is still waiting for its numbers
   std::size_t line_number_ = 0, pending_line_ = 0;
-  bool is_begun_ = false;
+  bool has_started_measuring_ = false;
 };
 
 }  // namespace

@@ -20,7 +20,7 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-constexpr const char* program = "bench.test";  // most .gitignore files list *.test
+constexpr const char* test_binary_name = "bench.test";  // most .gitignore files list *.test
 
 struct Package {
   std::string folder, module;  // relative paths; the module is "" for a project that predates modules
@@ -60,26 +60,28 @@ std::vector<Package> packages_in(const std::vector<std::string>& files) {
 }
 
 std::string build_command(const Package& package) {
-  const std::string inside = fs::path(package.folder).lexically_relative(package.module.empty() ? "." : package.module);
-  const std::string to = inside == "." ? program : inside + "/" + program;
-  std::string line =
-      fmt::format("go test -c -o {} {}", harness::quoted(to), harness::quoted(inside == "." ? "." : "./" + inside));
+  const std::string package_path =
+      fs::path(package.folder).lexically_relative(package.module.empty() ? "." : package.module);
+  const std::string output_path = package_path == "." ? test_binary_name : package_path + "/" + test_binary_name;
+  std::string line = fmt::format("go test -c -o {} {}", harness::quoted(output_path),
+                                 harness::quoted(package_path == "." ? "." : "./" + package_path));
   if (package.module.empty()) return "GO111MODULE=off " + line;
   if (package.ignores_workspace) line.insert(0, "GOWORK=off ");
   return package.module == "." ? line : fmt::format("(cd {} && {})", harness::quoted(package.module), line);
 }
 
-// Like `go test`, this starts the program in the package's folder, because it may read data from there.
+// Like `go test`, this starts the test binary in the package's folder, because the benchmarks may read data from there.
 std::string command_of(const Package& package) {
-  if (package.folder == ".") return std::string("./") + program;
-  return fmt::format("env -C {} ./{}", harness::quoted(package.folder), program);
+  if (package.folder == ".") return std::string("./") + test_binary_name;
+  return fmt::format("env -C {} ./{}", harness::quoted(package.folder), test_binary_name);
 }
 
 // Packages whose benchmarks share a name run as one suite, in which Go's "pkg:" lines tell the benchmarks apart.
-std::string joint_command(const std::vector<Package*>& packages) {
+std::string combined_command(const std::vector<Package*>& packages) {
   std::string folders;
   for (const Package* package : packages) folders += " " + harness::quoted(package->folder);
-  const std::string script = fmt::format("for p in{}; do (cd \"$p\" && ./{} \"$@\") || exit; done", folders, program);
+  const std::string script =
+      fmt::format("for p in{}; do (cd \"$p\" && ./{} \"$@\") || exit; done", folders, test_binary_name);
   return "sh -c " + harness::quoted(script) + " sh";
 }
 
@@ -97,7 +99,7 @@ std::string build(Package& package) {
   return error;
 }
 
-void list(Package& package) {
+void list_package_benchmarks(Package& package) {
   try {
     for (const Benchmark& b : list_suite(spec_of(package.suite)).benchmarks) package.benchmarks.insert(b.name);
   } catch (const Error& error) {
@@ -106,34 +108,35 @@ void list(Package& package) {
   }
 }
 
-bool share_a_name(const Package& a, const Package& b) {
+bool share_benchmark_name(const Package& a, const Package& b) {
   return std::any_of(a.benchmarks.begin(), a.benchmarks.end(),
                      [&](const std::string& name) { return b.benchmarks.contains(name); });
 }
 
 std::vector<FoundSuite> suites_of(std::vector<Package>& packages) {
   std::vector<FoundSuite> suites;
-  std::vector<Package*> joint;
+  std::vector<Package*> combined;
   for (Package& package : packages) {
-    const bool is_joint = std::any_of(packages.begin(), packages.end(), [&](const Package& other) {
-      return &other != &package && share_a_name(package, other);
+    const bool has_name_clash = std::any_of(packages.begin(), packages.end(), [&](const Package& other) {
+      return &other != &package && share_benchmark_name(package, other);
     });
-    if (is_joint) {
-      joint.push_back(&package);
+    if (has_name_clash) {
+      combined.push_back(&package);
     } else {
       suites.push_back(package.suite);
     }
   }
-  if (!joint.empty())
-    suites.push_back({"packages with benchmarks of one name", joint_command(joint), "", SuiteKind::go});
+  if (!combined.empty())
+    suites.push_back({"packages with benchmarks of one name", combined_command(combined), "", SuiteKind::go});
   return suites;
 }
 
 // Returns how to build a program that the user named. Go embeds the package's path in the binary.
-Recipe recipe_for(const std::string& named) {
+Recipe recipe_for(const std::string& program_file) {
   static const std::regex path(R"((^|\n)\tpath\t(\S+))");
-  if (named.empty() || !fs::exists("go.mod") || !fs::exists(named)) return {};
-  const std::string output = shell("go version -m " + harness::quoted(named), "", {}, 60, Command::Keep::whole).output;
+  if (program_file.empty() || !fs::exists("go.mod") || !fs::exists(program_file)) return {};
+  const std::string output =
+      shell("go version -m " + harness::quoted(program_file), "", {}, 60, Command::Keep::whole).output;
   std::smatch found;
   if (!std::regex_search(output, found, path)) return {};
   std::string package = found[2];
@@ -141,7 +144,8 @@ Recipe recipe_for(const std::string& named) {
   if (is_test) package.resize(package.rfind('.'));
   if (package == "command-line-arguments") return {};  // built from a list of files
   return {.what = "a Go module",
-          .commands = {fmt::format("go {} -o {} {}", is_test ? "test -c" : "build", harness::quoted(named), package)},
+          .commands = {fmt::format("go {} -o {} {}", is_test ? "test -c" : "build", harness::quoted(program_file),
+                                   package)},
           .preparation = {.image = "golang:latest"}};
 }
 
@@ -165,7 +169,7 @@ Recipe find(Search& search) {
       package.suite.problem = "it does not build: " + error;
       if (package.module.empty()) package.suite.problem += "; there is no go.mod, which go mod init writes";
     }
-    if (error.empty()) list(package);
+    if (error.empty()) list_package_benchmarks(package);
     if (package.suite.problem.empty()) recipe.commands.push_back(build_command(package));
   }
   recipe.suites = suites_of(packages);

@@ -18,12 +18,12 @@
 namespace harness::jmh_suite {
 namespace {
 
-constexpr double least_iteration_s = 0.1;  // the compiler's threads make shorter iterations noisy
-constexpr int iterations = 5;
+constexpr double min_jmh_iteration_s = 0.1;  // the compiler's threads make shorter iterations noisy
+constexpr int measured_iterations = 5;
 
 // Selects the method and parameters of a name like "a.B.c/size=10/kind=x". JMH splits values at commas, so if a value
 // contains one, all values of that parameter are measured, and only one is used.
-void select(const std::string& name, Command& command) {
+void select_jmh_benchmark(const std::string& name, Command& command) {
   static const std::regex begin(R"(/(?=[A-Za-z_$][\w$]*=))");
   std::sregex_token_iterator part(name.begin(), name.end(), begin, -1);
   const std::string method = *part;
@@ -37,8 +37,8 @@ void select(const std::string& name, Command& command) {
 // JMH refuses to run twice at once on a machine, unless this system property is set.
 void allow_concurrent_runs(Command& command) {
   constexpr const char* variable = "JAVA_TOOL_OPTIONS";
-  const char* const before = std::getenv(variable);
-  command.added[variable] = (before == nullptr ? "" : std::string(before) + " ") + "-Djmh.ignoreLock=true";
+  const char* const inherited = std::getenv(variable);
+  command.added[variable] = (inherited == nullptr ? "" : std::string(inherited) + " ") + "-Djmh.ignoreLock=true";
 }
 
 void prepare_command(const AdapterRequest& request, Command& command) {
@@ -56,17 +56,17 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   } else {
     // JMH times an iteration by the wall clock, so on a shared core the benchmark only runs for half of the iteration.
     const double iteration_s = request.is_plain ? request.seconds * (request.shares_core ? 2 : 1)
-                                                : std::max(least_iteration_s, request.seconds / iterations);
+                                                : std::max(min_jmh_iteration_s, request.seconds / measured_iterations);
     add_option(command, "-f", "1", ' ');
     add_option(command, "-wi", "5", ' ');
     add_option(command, "-w", request.shares_core ? "400ms" : "200ms", ' ');
-    add_option(command, "-i", std::to_string(request.is_plain ? 1 : iterations), ' ');
+    add_option(command, "-i", std::to_string(request.is_plain ? 1 : measured_iterations), ' ');
     add_option(command, "-r", fmt::format("{:.0f}ms", 1000 * iteration_s), ' ');
   }
   add_option(command, "-bm", "avgt", ' ');
   add_option(command, "-tu", "ns", ' ');
   command.arguments.insert(command.arguments.end(), {"-rf", "json", "-rff", request.answer});
-  if (!is_listing) select(request.benchmarks[0].suite_name, command);
+  if (!is_listing) select_jmh_benchmark(request.benchmarks[0].suite_name, command);
 }
 
 // Returns the names of the benchmarks that JMH started, in the importer's format. Parameters are read from lines such
@@ -87,14 +87,14 @@ std::vector<std::string> names_in(const std::string& output) {
 
 // Returns the exception that a benchmark threw, or the reason why its process didn't start.
 std::string failure_in(const std::string& output) {
-  bool is_inside = false;
+  bool is_in_failure = false;
   std::istringstream lines(output);
   for (std::string line; std::getline(lines, line);) {
     if (line.ends_with("<failure>") || line.starts_with("<stderr ")) {
-      is_inside = true;
+      is_in_failure = true;
     } else if (line.starts_with("</")) {
-      is_inside = false;
-    } else if (is_inside && !line.empty() && !line.starts_with("Picked up ")) {
+      is_in_failure = false;
+    } else if (is_in_failure && !line.empty() && !line.starts_with("Picked up ")) {
       return line;
     }
   }
@@ -147,14 +147,14 @@ std::string prepare_counting(const CountingJob& job, Command& command) {
 
 std::vector<AllocationCount> read_allocations(const CountingJob& /*job*/, const Command& /*command*/,
                                               std::span<const Launch> launches) {
-  constexpr double own_bytes = 1000;  // JMH itself allocates about half this much in each iteration
+  constexpr double overhead_bytes = 1000;  // JMH itself allocates about half this much in each iteration
   const std::vector<Sample>& samples = launches[0].samples;
   const auto bytes =
       std::ranges::find_if(samples, [](const Sample& sample) { return sample.series.metric == "gc.alloc.rate.norm"; });
   if (bytes == samples.end())
     return {AllocationCount::none_because(AllocationCount::Problem::failed, "JMH's profiler gc didn't report them")};
   const double operations = std::max(1.0, counted_iteration_s / samples[0].values.at(0));
-  return {{.bytes = bytes->values.at(0), .operations = operations, .bytes_error = own_bytes / operations}};
+  return {{.bytes = bytes->values.at(0), .operations = operations, .bytes_error = overhead_bytes / operations}};
 }
 
 ALLOCATION_COUNTER(

@@ -31,8 +31,8 @@ struct SourceSet {
 
 // Returns the nearest folder from `folder` upwards that has one of these files, or "".
 std::string nearest_folder_with(std::string folder, const std::vector<std::string>& names) {
-  const auto is_there = [&](const std::string& name) { return fs::exists(fs::path(folder) / name); };
-  for (; std::ranges::none_of(names, is_there); folder = folder_of(folder)) {
+  const auto exists_in_folder = [&](const std::string& name) { return fs::exists(fs::path(folder) / name); };
+  for (; std::ranges::none_of(names, exists_in_folder); folder = folder_of(folder)) {
     if (folder == ".") return "";
   }
   return folder;
@@ -97,9 +97,9 @@ class GradleSearch {
   Recipe find(const std::set<SourceSet>& sets) {
     recipe_.what = "a Gradle project with JMH";
     for (const SourceSet& set : sets) {
-      const bool is_alone = std::ranges::count(sets, set.project, &SourceSet::project) == 1;
+      const bool is_only_set = std::ranges::count(sets, set.project, &SourceSet::project) == 1;
       const std::string name = set.project == "." ? "jmh" : set.project;
-      std::vector<FoundSuite> suite = {suite_for(set, is_alone ? name : name + "/" + set.name)};
+      std::vector<FoundSuite> suite = {suite_for(set, is_only_set ? name : name + "/" + set.name)};
       reserve_names(suite, search_.taken);
       if (suite[0].problem.empty()) append_new(recipe_.commands, suite[0].build);
       recipe_.suites.push_back(suite[0]);

@@ -43,8 +43,8 @@ bool has_benchmarks(const std::string& module, const std::vector<std::string>& f
 
 // Returns the jar that contains both the benchmarks and JMH, if the module builds one.
 std::optional<fs::path> jar_in(const fs::path& target) {
-  std::error_code none;
-  for (const fs::directory_entry& entry : fs::directory_iterator(target, none)) {
+  std::error_code ignored;
+  for (const fs::directory_entry& entry : fs::directory_iterator(target, ignored)) {
     if (entry.path().extension() != ".jar") continue;
     const std::string files = shell("jar tf " + harness::quoted(entry.path()), "", {}, 60, Command::Keep::whole).output;
     if (files.find(benchmark_list) != std::string::npos &&
@@ -60,8 +60,8 @@ std::string without_version(const std::string& jar) {
   return std::regex_replace(jar, version, "-*");
 }
 
-std::string path_in(const std::string& folder, const std::string& inside) {
-  return folder == "." ? inside : folder + "/" + inside;
+std::string path_in(const std::string& folder, const std::string& relative_path) {
+  return folder == "." ? relative_path : folder + "/" + relative_path;
 }
 
 // Returns ">parser<" for the project whose artifactId is "parser"; "" if it has none.
@@ -96,8 +96,8 @@ struct Module {
   const std::vector<std::string>& files;
   Recipe& recipe;
 
-  std::string path(const std::string& inside) const { return path_in(folder, inside); }
-  void add(const std::string& command) const {
+  std::string path(const std::string& relative_path) const { return path_in(folder, relative_path); }
+  void add_jmh_suite(const std::string& command) const {
     recipe.suites.push_back({folder == "." ? "jmh" : folder, command, "", SuiteKind::jmh});
   }
 
@@ -130,12 +130,12 @@ struct Module {
     if (const auto jar = jar_in(path("target"))) {
       std::string name = without_version(jar->lexically_normal());
       if (name.find('*') != std::string::npos) {
-        const std::string fixed = path("target/swarmperf.jar");
-        commands.push_back(fmt::format("cp {} {}", name, harness::quoted(fixed)));
+        const std::string stable_name = path("target/swarmperf.jar");
+        commands.push_back(fmt::format("cp {} {}", name, harness::quoted(stable_name)));
         if (std::string error = run_and_get_error({commands.back()}); !error.empty()) return error;
-        name = fixed;
+        name = stable_name;
       }
-      add(classes.empty() ? "java -jar " + harness::quoted(name) : command_for(classes + name));
+      add_jmh_suite(classes.empty() ? "java -jar " + harness::quoted(name) : command_for(classes + name));
     } else {
       // Copy the dependencies in the same Maven run as the build, because that run knows the current state of the other
       // modules. A separate run would use previously installed copies of them, or not find them at all.
@@ -146,7 +146,7 @@ struct Module {
       for (const std::string& part : {path("target/test-classes"), path("target/classes")}) {
         if (fs::exists(part)) classes += part + ":";
       }
-      add(command_for(classes + libraries + "/*"));
+      add_jmh_suite(command_for(classes + libraries + "/*"));
     }
     recipe.commands.insert(recipe.commands.end(), commands.begin(), commands.end());
     return "";

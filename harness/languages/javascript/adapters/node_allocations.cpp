@@ -17,14 +17,15 @@ std::string prepare_counting(const CountingJob& /*job*/, Command& command) {
 
 AllocationCount count_launch(const Launch& launch) {
   // V8 may report its heap in blocks, and it allocates a little for itself while the benchmark runs.
-  constexpr double block_bytes = 32 << 10, own_share = 0.01;
+  constexpr double block_bytes = 32 << 10, overhead_share = 0.01;
   const auto sample =
       std::ranges::find_if(launch.samples, [](const Sample& one) { return one.series.metric == "allocated bytes"; });
   if (sample == launch.samples.end())
     return AllocationCount::none_because(AllocationCount::Problem::failed, "its tool runs it in another way");
   const double bytes = sample->values.at(0), operations = std::max(1.0, double(sample->iterations));
-  return {
-      .bytes = bytes, .operations = operations, .bytes_error = std::max(block_bytes / operations, own_share * bytes)};
+  return {.bytes = bytes,
+          .operations = operations,
+          .bytes_error = std::max(block_bytes / operations, overhead_share * bytes)};
 }
 
 std::vector<AllocationCount> read_counts(const CountingJob& /*job*/, const Command& /*command*/,
@@ -35,7 +36,7 @@ std::vector<AllocationCount> read_counts(const CountingJob& /*job*/, const Comma
   return counts;
 }
 
-// The counts are only steady after a full warm-up, which would make each gate much longer.
+// Counting is only done on request, because the counts need a full warm-up, which would make each gate much longer.
 AllocationCounter counter_for(SuiteKind kind) {
   return {.kind = kind, .seconds = 0.1, .prepare = prepare_counting, .read = read_counts, .is_only_on_request = true};
 }

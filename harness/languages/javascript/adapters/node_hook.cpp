@@ -25,9 +25,9 @@ constexpr const char* node_options_variable = "NODE_OPTIONS";
 std::string file_url_of(const std::string& path) {
   std::string url = "file://";
   for (const char c : path) {
-    const bool is_plain =
+    const bool is_unreserved =
         std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("/-_.~").find(c) != std::string_view::npos;
-    url += is_plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+    url += is_unreserved ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
   }
   return url;
 }
@@ -40,9 +40,9 @@ void observe_node(const AdapterRequest& request, Command& command) {
   command.added["SWARMPERF_QUESTION"] = write_hook_request(request);
   add_node_options(command, request);
   const std::string import = "--import=" + file_url_of(folder / "preload.mjs");
-  const char* const before = std::getenv(node_options_variable);
+  const char* const inherited = std::getenv(node_options_variable);
   command.added[node_options_variable] =
-      before == nullptr || *before == 0 ? import : std::string(before) + " " + import;
+      inherited == nullptr || *inherited == 0 ? import : std::string(inherited) + " " + import;
   for (std::string& argument : command.arguments) {  // `env NODE_OPTIONS=...` would override ours
     if (argument.starts_with(std::string(node_options_variable) + "=")) argument += " " + import;
   }
@@ -74,10 +74,10 @@ std::vector<Sample> node_samples(const AdapterRequest& request, const Outcome&) 
 }
 
 std::string installed_version(const std::string& package, const std::string& folder) {
-  std::filesystem::path at = std::filesystem::absolute(folder.empty() ? "." : folder) / "x";
-  while (at != at.root_path()) {
-    at = at.parent_path();
-    const auto text = whole_file((at / "node_modules" / package / "package.json").string());
+  std::filesystem::path ancestor = std::filesystem::absolute(folder.empty() ? "." : folder) / "x";
+  while (ancestor != ancestor.root_path()) {
+    ancestor = ancestor.parent_path();
+    const auto text = whole_file((ancestor / "node_modules" / package / "package.json").string());
     const json manifest = json::parse(text.value_or(""), nullptr, false);
     if (manifest.is_object()) return manifest.value("version", "");
   }

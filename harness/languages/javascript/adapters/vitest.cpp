@@ -17,7 +17,9 @@ namespace {
 
 constexpr std::string_view name_separator = " > ";
 
-bool is_part_of_test(const std::string& folder) { return std::atoi(installed_version("vitest", folder).c_str()) >= 5; }
+bool is_vitest_5_or_later(const std::string& folder) {
+  return std::atoi(installed_version("vitest", folder).c_str()) >= 5;
+}
 
 // Vitest matches -t against the groups and the name, separated by spaces and without the file. Versions before 3.0.8
 // add a leading space.
@@ -39,7 +41,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   // npm only passes on the arguments after "--".
   if (started.program.filename() == "npm" && std::find(arguments.begin(), arguments.end(), "--") == arguments.end())
     arguments.push_back("--");
-  const bool is_version_5 = is_part_of_test(started.folder);
+  const bool is_version_5 = is_vitest_5_or_later(started.folder);
   arguments.insert(arguments.end(),
                    {"--run", is_version_5 ? "--no-file-parallelism" : "--outputJson=" + request.answer});
   // Vitest orders files by how long they took the last time, so the versions of a pair wouldn't be in step.
@@ -49,8 +51,9 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   }
   std::string names;
   for (const Benchmark& b : request.benchmarks) {
-    const std::string named = is_version_5 ? b.suite_name.substr(0, b.suite_name.rfind(name_separator)) : b.suite_name;
-    names += (names.empty() ? "" : "|") + pattern_of(named);
+    const std::string test_name =
+        is_version_5 ? b.suite_name.substr(0, b.suite_name.rfind(name_separator)) : b.suite_name;
+    names += (names.empty() ? "" : "|") + pattern_of(test_name);
     const std::string file = file_of(b.suite_name);
     if (std::find(arguments.begin(), arguments.end(), file) == arguments.end()) arguments.push_back(file);
   }

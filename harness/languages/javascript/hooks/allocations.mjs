@@ -1,13 +1,13 @@
 // Counts the bytes that one operation allocates on V8's heap, if swarmperf asks for that. Optimised code allocates less, so
-// the counted batches come after those that are measured until their times are steady.
+// counting only starts once the timed batches have become steady.
 import v8 from "node:v8";
 import {median} from "./warm_up.mjs";
 
 export const isCounting = process.env.SWARMPERF_HEAP_BYTES !== undefined;
 
-// Each long batch has twice the operations of the short one before it. Their difference has no share of what a batch, or the
-// counting, allocates once. The median leaves out a batch in which V8 compiled a function.
-const lengths = [1, 2, 1, 2, 1, 2, 1, 2, 1, 2];
+// Each long batch has twice the operations of the short one before it. Subtracting the two cancels the fixed allocations of a
+// batch and of the counting itself. The median discards batches in which V8 compiled a function.
+const batchMultipliers = [1, 2, 1, 2, 1, 2, 1, 2, 1, 2];
 
 // Returns a function that returns the bytes allocated since this call, including those that were collected meanwhile.
 function startCounting() {
@@ -38,9 +38,9 @@ export class CountedBatches {
       if (operations > 0) return operations;
       this.#result = this.#timed.result();
     }
-    if (this.#bytes.length === lengths.length) return 0;
+    if (this.#bytes.length === batchMultipliers.length) return 0;
     this.#endCounting = startCounting();
-    return lengths[this.#bytes.length] * this.#result.operations;
+    return batchMultipliers[this.#bytes.length] * this.#result.operations;
   }
 
   add(elapsed) {
@@ -49,7 +49,7 @@ export class CountedBatches {
   }
 
   result() {
-    const differences = this.#bytes.flatMap((bytes, i) => (lengths[i] === 2 ? [bytes - this.#bytes[i - 1]] : []));
+    const differences = this.#bytes.flatMap((bytes, i) => (batchMultipliers[i] === 2 ? [bytes - this.#bytes[i - 1]] : []));
     return {...this.#result, bytes: Math.max(0, median(differences) / this.#result.operations)};
   }
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import {CountedBatches} from "./allocations.mjs";
 
-test("counts what is collected again, and not what a batch allocates once", () => {
+test("counts garbage-collected bytes, but not a batch's fixed allocations", () => {
   const batches = new CountedBatches({next: () => 0, result: () => ({operations: 10_000})});
   const numbers = new Array(250).fill(0.5), kept = [];
   for (let operations = batches.next(); operations > 0; operations = batches.next()) {

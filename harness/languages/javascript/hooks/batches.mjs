@@ -1,5 +1,5 @@
-// Measures a function in batches, until the newest ones agree with those before them; these are the result. V8 recompiles a
-// function several times while it runs, and at different moments in each process.
+// Measures a function in batches, until the times of the most recent batches are steady, and returns those batches. V8
+// recompiles a function several times while it runs, and at different moments in each process.
 import {performance} from "node:perf_hooks";
 import {CountedBatches, isCounting} from "./allocations.mjs";
 import {startBeside} from "./beside.mjs";
@@ -10,13 +10,14 @@ import {isPlain, isQuick, isShort, seconds} from "./question.mjs";
 import {startSummary} from "./shared_core.mjs";
 import {WarmUp, median} from "./warm_up.mjs";
 
-const most = 20;  // the number of batches in the result
-const longest = 1.5;  // seconds, after which an unsteady result is accepted
+const maxBatches = 20;  // the number of batches in the result
+const timeLimit = 1.5;  // seconds, after which an unsteady result is accepted
 const tolerance = 0.03;  // between the medians of both halves: twice the noise of a busy machine
-// The total seconds of the batches in the result. Below a tenth, some would include a garbage collection and others none.
+// The total duration of the batches in the result, in seconds. Below 0.1 s, only some batches would include a garbage
+// collection.
 const usualWindow = Math.max(0.1, seconds);
-// A short run leaves the cost of garbage to the plain run. It lasts for three windows at least: code that spends most of
-// its time in V8's built-in functions may be steady for 30 ms before anything is compiled.
+// A short run may miss the cost of garbage collection, which the plain run covers. It lasts at least three windows, because
+// code that spends most of its time in V8's built-in functions may be steady for 30 ms before anything is compiled.
 const window = isShort ? Math.max(0.02, seconds) : usualWindow;
 
 export function isSteady(values) {
@@ -38,7 +39,7 @@ function touchHeap() {
 }
 
 class SteadyBatches {
-  #newest = [];  // the seconds and the number of operations of each batch
+  #recent = [];  // the seconds and the number of operations of each batch
   #operations = 1;
   #total = 0;
   #warmUp = new WarmUp();
@@ -55,28 +56,28 @@ class SteadyBatches {
     elapsed = Math.max(elapsed, 1e-9);  // a first call may end within one tick of the clock
     this.#total += elapsed;
     this.#warmUp.add(elapsed, this.#operations);
-    this.#newest.push([elapsed, this.#operations]);
-    if (this.#newest.length > most) this.#newest.shift();
+    this.#recent.push([elapsed, this.#operations]);
+    if (this.#recent.length > maxBatches) this.#recent.shift();
     // The first calls are slower than later ones, so the batch size grows gradually.
-    const wanted = Math.round(window / most / Math.max(elapsed / this.#operations, 1e-10));
+    const wanted = Math.round(window / maxBatches / Math.max(elapsed / this.#operations, 1e-10));
     this.#operations = Math.min(Math.max(wanted, 1), 10 * this.#operations);
   }
 
   result() {
     const values = this.#values();
-    return {values, operations: Math.round(median(this.#newest.map(([, count]) => count))), steady: isQuick || isSteady(values)};
+    return {values, operations: Math.round(median(this.#recent.map(([, count]) => count))), steady: isQuick || isSteady(values)};
   }
 
   #values() {
-    return this.#newest.map(([elapsed, operations]) => elapsed / operations);
+    return this.#recent.map(([elapsed, operations]) => elapsed / operations);
   }
 
   #isEnough() {
     if (isQuick) return this.#total >= trialSeconds;
-    if (this.#total >= Math.max(longest, 10 * window)) return true;
-    const spanned = this.#newest.reduce((sum, [elapsed]) => sum + elapsed, 0);
+    if (this.#total >= Math.max(timeLimit, 10 * window)) return true;
+    const spanned = this.#recent.reduce((sum, [elapsed]) => sum + elapsed, 0);
     // An operation that takes as long as several batches has loops of its own, which are compiled in its first call.
-    const isFull = this.#newest.length === most || (this.#operations === 1 && this.#newest.length >= 4);
+    const isFull = this.#recent.length === maxBatches || (this.#operations === 1 && this.#recent.length >= 4);
     const isWarm = this.#total >= 3 * usualWindow || (this.#total >= 3 * window && this.#warmUp.isDone());
     return isFull && spanned >= 0.8 * window && isWarm && isSteady(this.#values());
   }
@@ -88,26 +89,27 @@ export function startBatches() {
   if (isShort) touchHeap();
   const timed = isPlain ? new PlainRun(seconds, now) : new SteadyBatches();
   const batches = isCounting ? new CountedBatches(timed) : timed;
-  const ends = [startFunctions(), startProfile(), startSummary(now)].reverse();
+  const stopFunctions = [startFunctions(), startProfile(), startSummary(now)].reverse();
   return {
     next: () => batches.next(),
     add: (elapsed) => batches.add(elapsed),
     result() {
-      for (const end of ends) end();
+      for (const end of stopFunctions) end();
       return batches.result();
     },
   };
 }
 
-// These measure with `take`, which runs a number of operations and returns the seconds. measured() also accepts a promise.
-export function measuredAtOnce(take) {
+// The next two functions measure one benchmark. `timeBatch` runs the given number of operations and returns the elapsed
+// seconds; for measured(), it may return a promise.
+export function measuredAtOnce(timeBatch) {
   const batches = startBatches();
-  for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(take(operations));
+  for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(timeBatch(operations));
   return batches.result();
 }
 
-export async function measured(take) {
+export async function measured(timeBatch) {
   const batches = startBatches();
-  for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(await take(operations));
+  for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(await timeBatch(operations));
   return batches.result();
 }

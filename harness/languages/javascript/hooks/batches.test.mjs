@@ -22,20 +22,20 @@ function measure(timeOf) {
   return {...result, total};
 }
 
-test("a function that the engine compiles late is measured after that", () => {
+test("a function that V8 compiles late is measured after the compilation", () => {
   const {values, steady, total} = measure((done) => (done < 0.2 ? 5e-6 : 1e-6));
   assert.ok(steady);
   assert.ok(values.filter((value) => value === 1e-6).length > values.length / 2, String(values));
   assert.ok(total < 1);
 });
 
-test("one that never stops changing is taken after a while, and it's said", () => {
+test("a function whose time never settles stops at the limit, and is marked as unsteady", () => {
   const {steady, total} = measure((done) => 1e-6 * (1 + 20 * done));
   assert.equal(steady, false);
   assert.ok(total < 2.5, `${total} s`);
 });
 
-test("a steady one takes little time, however long an operation is", () => {
+test("a steady function finishes quickly, however long an operation takes", () => {
   for (const time of [1e-9, 1e-6, 1e-3, 0.03, 0.5]) {
     const {values, steady, total} = measure(() => time);
     assert.ok(steady && values.length >= 3, `${time}: ${values.length} values`);
@@ -43,7 +43,7 @@ test("a steady one takes little time, however long an operation is", () => {
   }
 });
 
-test("a call that ends within a step of the clock takes some time", () => {
+test("a call shorter than a clock tick gets a positive time", () => {
   let calls = 0;
   const {values} = measure(() => (calls++ === 0 ? 0 : 1e-6));
   assert.ok(values.every((value) => value > 0), String(values));

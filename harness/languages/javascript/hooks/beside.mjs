@@ -4,30 +4,30 @@
 import {existsSync, writeFileSync} from "node:fs";
 import {dirname, join} from "node:path";
 
-const patience = 2;  // seconds; the other process may have started later, or have no such benchmark
-const own = dirname(process.env.SWARMPERF_QUESTION ?? "."), other = process.env.SWARMPERF_BESIDE;
-const alone = join(own, "alone");
+const maxWaitSeconds = 2;  // seconds; the other process may have started later, or have no such benchmark
+const ownFolder = dirname(process.env.SWARMPERF_QUESTION ?? "."), otherFolder = process.env.SWARMPERF_BESIDE;
+const aloneMarker = join(ownFolder, "alone");
 
-// Returns the index of the current benchmark, counting those of other threads, too.
-function number() {
+// Returns the index of the current benchmark, including the benchmarks that other threads have run.
+function benchmarkIndex() {
   let found = 0;
-  while (existsSync(join(own, `ready-${found}`))) ++found;
+  while (existsSync(join(ownFolder, `ready-${found}`))) ++found;
   return found;
 }
 
 // Returns a function that checks whether the other version is still measuring the same benchmark.
 export function startBeside(now) {
-  if (!other) return () => false;
-  const mark = `ready-${number()}`;
-  let since = 0;
+  if (!otherFolder) return () => false;
+  const readyMarker = `ready-${benchmarkIndex()}`;
+  let waitStart = 0;
   return () => {
-    if (since === 0) {
-      writeFileSync(join(own, mark), "");
-      since = now();
+    if (waitStart === 0) {
+      writeFileSync(join(ownFolder, readyMarker), "");
+      waitStart = now();
     }
-    if (existsSync(alone) || existsSync(join(other, mark))) return false;
-    if (now() - since < patience) return true;
-    writeFileSync(alone, "");  // later benchmarks don't wait
+    if (existsSync(aloneMarker) || existsSync(join(otherFolder, readyMarker))) return false;
+    if (now() - waitStart < maxWaitSeconds) return true;
+    writeFileSync(aloneMarker, "");  // later benchmarks don't wait
     return false;
   };
 }

@@ -15,7 +15,7 @@ const {startBeside} = await import("./beside.mjs");
 let time_s = 100;
 const now = () => time_s;
 
-test("a benchmark goes on until the other version is ready, too", () => {
+test("a benchmark continues until the other version is ready, too", () => {
   for (const number of [0, 1]) {
     const isOtherBusy = startBeside(now);
     assert.equal(existsSync(join(own, `ready-${number}`)), false);
@@ -28,7 +28,7 @@ test("a benchmark goes on until the other version is ready, too", () => {
   }
 });
 
-test("one that's missing in the other version is waited for once", () => {
+test("a version waits only once if the other lacks the benchmark", () => {
   const isOtherBusy = startBeside(now);
   assert.equal(isOtherBusy(), true);
   time_s += 3;

@@ -16,14 +16,14 @@ const isFullTrial = "SWARMPERF_FULL_TRIAL" in process.env;
 // In a brief trial, each benchmark runs for this long, because later calls may take other paths than the first one.
 export const trialSeconds = file ? 0.02 : 0;
 
-const write = (told) => appendFileSync(file, JSON.stringify({thread, ...told}) + "\n");
+const write = (record) => appendFileSync(file, JSON.stringify({thread, ...record}) + "\n");
 
 // Removes the path of the version's folder, which tools write into the code that they generate.
-const fromRoot = (text) => text.replaceAll(`${process.env.SWARMPERF_ROOT}/`, "");
+const stripRoot = (text) => text.replaceAll(`${process.env.SWARMPERF_ROOT}/`, "");
 
-// Code of Node and of installed tools doesn't count. All other code does, even if it was generated from a string. Vite
-// writes its settings into a file with the time in its name, and loads it.
-const isOfTools = (url) => /^node:|^file:\/\/\/usr\/(lib|share)\/|[\\/](node_modules[\\/]|\.pnp\.)|\.timestamp-\d/.test(url)
+// Code of Node and of installed tools doesn't count. All other code does, even if it was generated from a string. The last
+// pattern matches the timestamped file that Vite writes its settings to and then loads.
+const isToolCode = (url) => /^node:|^file:\/\/\/usr\/(lib|share)\/|[\\/](node_modules[\\/]|\.pnp\.)|\.timestamp-\d/.test(url)
   || url.slice(0, url.lastIndexOf("/") + 1) === ownFolder;
 
 // Returns the beginning of a function: its kind, such as async, and its name. A name may be computed, as in
@@ -56,9 +56,9 @@ class Script {
     return this.#known.values();
   }
 
-  // Returns the function's source, in which each inner function is cut to its head: if the head changes, a call may go
-  // elsewhere. V8 treats the code that sets a class's fields as a function, which may span the whole class, so that
-  // isn't cut.
+  // Returns the function's source, in which each inner function is reduced to its kind and name, because changing those may
+  // redirect a call. V8 treats the code that sets a class's fields as a function, which may span the whole class, so that code
+  // is kept in full.
   textOf({start, end, inside}) {
     let text = "", at = start;
     for (const inner of inside) {
@@ -72,25 +72,25 @@ class Script {
   #sort() {
     if (this.#isSorted) return;
     this.#isSorted = true;
-    const around = [];
+    const enclosing = [];
     for (const one of [...this.#known.values()].sort((a, b) => a.start - b.start || b.end - a.end)) {
       one.inside = [];
-      while (around.length > 0 && around.at(-1).end < one.end) around.pop();
-      const outer = around.at(-1);
+      while (enclosing.length > 0 && enclosing.at(-1).end < one.end) enclosing.pop();
+      const outer = enclosing.at(-1);
       one.place = outer ? `${outer.place}.${outer.inside.push(one)}` : "";
-      around.push(one);
+      enclosing.push(one);
     }
   }
 }
 
 class Functions {
   #scripts = new Map();  // by V8's script id
-  #told = new Set();
+  #reportedTexts = new Set();
   #texts = {};
   #before = new Set();
   #measured = new Set();
-  #announced = new Set();  // These have been reported, whether they ran or not.
-  #isUntold = false;
+  #announced = new Set();  // IDs of the functions that have been reported, whether they ran or not
+  #hasPendingReport = false;
   #hasMeasured = false;
   #reads = watchTextReads();
   #session;
@@ -101,41 +101,41 @@ class Functions {
     this.#session.connect();
     let hasRun = false;
     this.#session.on("Debugger.scriptParsed", ({params: {url}}) => {
-      if (hasRun || isOfTools(url)) return;
+      if (hasRun || isToolCode(url)) return;
       hasRun = true;
       write({});
     });
-    this.#ask("Debugger.enable");
+    this.#post("Debugger.enable");
     if (hasRun) throw new Error("part of the project ran before, as with node --require");
-    this.#ask("Profiler.enable");
+    this.#post("Profiler.enable");
     // Counting calls turns V8's optimiser off. In a full trial, a benchmark has to do as many operations as if nothing were
     // recorded, so a function only reports its first call.
-    this.#ask("Profiler.startPreciseCoverage", {callCount: !isFullTrial, detailed: false});
+    this.#post("Profiler.startPreciseCoverage", {callCount: !isFullTrial, detailed: false});
   }
 
-  #ask(method, parameters) {
-    let answer;
+  #post(method, parameters) {
+    let response;
     this.#session.post(method, parameters, (error, result) => {
       if (error) throw new Error(error.message);
-      answer = result;
+      response = result;
     });
-    return answer;
+    return response;
   }
 
   // Adds the functions that have run since the last call.
-  #take(ran) {
-    for (const {scriptId, url, functions} of this.#ask("Profiler.takePreciseCoverage").result) {
-      if (isOfTools(url)) continue;
+  #collect(ran) {
+    for (const {scriptId, url, functions} of this.#post("Profiler.takePreciseCoverage").result) {
+      if (isToolCode(url)) continue;
       if (!this.#scripts.has(scriptId)) {
-        const {scriptSource} = this.#ask("Debugger.getScriptSource", {scriptId});
+        const {scriptSource} = this.#post("Debugger.getScriptSource", {scriptId});
         this.#scripts.set(scriptId, new Script(url.startsWith("file:") ? fileURLToPath(url) : url, scriptSource));
       }
       const script = this.#scripts.get(scriptId);
       if (/^(file:|\/)/.test(url)) {
-        for (const one of script.ranOf(functions)) this.#add(ran, `${fromRoot(script.path)} ${one.place}`, one.name, script.textOf(one));
+        for (const one of script.ranOf(functions)) this.#add(ran, `${stripRoot(script.path)} ${one.place}`, one.name, script.textOf(one));
       } else {
-        // This code was generated from a string. benchmark.js writes the time into its names.
-        const text = fromRoot(script.source.replace(/(?<=[a-z])\d{13,}/g, ""));
+        // This code was generated from a string. benchmark.js puts a timestamp into the identifiers.
+        const text = stripRoot(script.source.replace(/(?<=[a-z])\d{13,}/g, ""));
         this.#add(ran, `${createHash("sha1").update(text).digest("hex")} `, "", text);
       }
     }
@@ -144,10 +144,10 @@ class Functions {
   #add(ran, id, name, text) {
     ran.add(id);
     this.#announced.add(id);
-    if (this.#told.has(id + text)) return;
-    this.#told.add(id + text);
+    if (this.#reportedTexts.has(id + text)) return;
+    this.#reportedTexts.add(id + text);
     // Inline source maps change with any function in the file.
-    (this.#texts[id] ??= []).push(name, fromRoot(text.replace(/^\/\/# source.*$/gm, "")));
+    (this.#texts[id] ??= []).push(name, stripRoot(text.replace(/^\/\/# source.*$/gm, "")));
   }
 
   // Returns the fields that every report has in addition to the functions that ran.
@@ -155,29 +155,29 @@ class Functions {
     const idle = {};
     for (const script of this.#scripts.values()) {
       for (const one of script.all) {
-        const id = `${fromRoot(script.path)} ${one.place}`;
+        const id = `${stripRoot(script.path)} ${one.place}`;
         if (this.#announced.has(id)) continue;
         this.#announced.add(id);
-        idle[id] = [one.name, fromRoot(script.textOf(one))];
+        idle[id] = [one.name, stripRoot(script.textOf(one))];
       }
     }
-    return {texts: this.#texts, idle, read: [...this.#reads.files].map(fromRoot)};
+    return {texts: this.#texts, idle, read: [...this.#reads.files].map(stripRoot)};
   }
 
   startMeasuring() {
-    this.#take(this.#before);
+    this.#collect(this.#before);
   }
 
   endMeasuring() {
-    this.#take(this.#measured);
-    this.#isUntold = true;
+    this.#collect(this.#measured);
+    this.#hasPendingReport = true;
   }
 
   // If a benchmark failed, the functions that it ran count for the next one.
   tell(benchmark) {
-    if (!this.#isUntold) return;
+    if (!this.#hasPendingReport) return;
     if (this.#reads.hasUnseenReader) throw new Error("an addon or another process may have read any module as text");
-    this.#isUntold = false;
+    this.#hasPendingReport = false;
     this.#hasMeasured = true;
     write({benchmark, before: [...this.#before], measured: [...this.#measured], ...this.#details()});
     this.#before.clear();
@@ -188,7 +188,7 @@ class Functions {
   // A thread that measures nothing may start others or work for them, so it reports its functions, too.
   end() {
     if (this.#hasMeasured) return;
-    this.#take(this.#before);
+    this.#collect(this.#before);
     write({beside: [...this.#before], ...this.#details()});
   }
 }

@@ -2,7 +2,7 @@
 // gets it. This runs in the project's thread, or in a separate one in older versions of Node.
 
 // A package may also be a folder of the project that node_modules links to, so only the end of its path is known.
-const mark = "?observed-by-swarmperf";
+const originalSuffix = "?observed-by-swarmperf";
 const tools = [
   {file: /\/tinybench\/dist\/index\.m?js$/, observer: "tinybench.mjs", name: "observeTinybench", replaced: ""},
   {file: /\/mitata\/src\/main\.mjs$/, observer: "mitata.mjs", name: "observeMitata",
@@ -12,7 +12,7 @@ const tools = [
 export function load(url, context, next) {
   const tool = tools.find(({file}) => file.test(url));
   if (!tool) return next(url, context);
-  const real = JSON.stringify(url + mark), observer = JSON.stringify(String(new URL(tool.observer, import.meta.url)));
+  const real = JSON.stringify(url + originalSuffix), observer = JSON.stringify(String(new URL(tool.observer, import.meta.url)));
   const source = `import * as tool from ${real};
     import {${tool.name}} from ${observer};
     export * from ${real};

@@ -1,17 +1,17 @@
-// The timing loops. Each is compiled for a single function, because V8 remembers what a loop has called, and one that had
-// called others would be slower. The function's result is kept, so that its work can't be optimised away.
+// The timing loops. Each is compiled for a single function, because V8 remembers what a loop has called, and a loop that had
+// called other functions would be slower. The function's result is kept, so that its work can't be optimised away.
 import {now} from "./batches.mjs";
 import {isInPair} from "./question.mjs";
 
 const AsyncFunction = (async () => {}).constructor;
-const most = 4096;  // sets of arguments that are generated at a time
+const maxArgumentSets = 4096;  // sets of arguments that are generated at a time
 
-let loops = 0;
+let loopCount = 0;
 
-function compiled(isAsync, names, body) {
+function compileLoop(isAsync, names, body) {
   const Kind = /** @type {FunctionConstructor} */ (isAsync ? AsyncFunction : Function);
   // Functions with the same text share V8's type feedback. Outside a pair, times have to stay comparable with earlier ones.
-  return new Kind(...names, isInPair ? `${body} // ${++loops}` : body);
+  return new Kind(...names, isInPair ? `${body} // ${++loopCount}` : body);
 }
 const kept = {last: undefined};
 const keep = ([elapsed, last]) => ((kept.last = last), elapsed);
@@ -21,7 +21,7 @@ export const isPromise = (value) => typeof value?.then === "function";
 
 // Returns a loop that calls fn with `self` as `this`.
 export function loopAround(fn, self, isAsync) {
-  const loop = compiled(isAsync, ["fn", "self", "now", "operations"], `
+  const loop = compileLoop(isAsync, ["fn", "self", "now", "operations"], `
     let last;
     const start = now();
     for (let i = 0; i < operations; ++i) last = ${isAsync ? "await" : ""} fn.call(self);
@@ -32,7 +32,7 @@ export function loopAround(fn, self, isAsync) {
 // Times each call separately, for benchmarks that have untimed hooks around it, or that report their own duration.
 export function loopWithBreaks(fn, self, {isAsync, waits, before, after}) {
   const wait = waits ? "await" : "";
-  const loop = compiled(waits, ["fn", "self", "now", "operations", "before", "after"], `
+  const loop = compileLoop(waits, ["fn", "self", "now", "operations", "before", "after"], `
     let last, elapsed = 0;
     for (let i = 0; i < operations; ++i) {
       ${before ? `${wait} before.call(self, "run");` : ""}
@@ -49,22 +49,22 @@ export function loopWithBreaks(fn, self, {isAsync, waits, before, after}) {
 // Generates the arguments of many calls before it times them.
 export function loopWithArguments(fn, makers, isAsync) {
   const given = makers.map((_, i) => `given[${i}][i]`).join(", ");
-  const loop = compiled(isAsync, ["fn", "now", "operations", "given"], `
+  const loop = compileLoop(isAsync, ["fn", "now", "operations", "given"], `
     let last;
     const start = now();
     for (let i = 0; i < operations; ++i) last = ${isAsync ? "await" : ""} fn(${given});
     return [now() - start, last];`);
   return async (operations) => {
     let elapsed = 0;
-    for (let done = 0; done < operations; done += most) {
-      const count = Math.min(most, operations - done), made = makers.map(() => new Array(count));
+    for (let done = 0; done < operations; done += maxArgumentSets) {
+      const count = Math.min(maxArgumentSets, operations - done), generated = makers.map(() => new Array(count));
       for (let i = 0; i < count; ++i) {
         for (const [j, make] of makers.entries()) {
           const value = make();
-          made[j][i] = isPromise(value) ? await value : value;
+          generated[j][i] = isPromise(value) ? await value : value;
         }
       }
-      elapsed += await elapsedOf(loop(fn, now, count, made));
+      elapsed += await elapsedOf(loop(fn, now, count, generated));
     }
     return elapsed;
   };

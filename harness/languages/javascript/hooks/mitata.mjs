@@ -4,14 +4,14 @@ import {isPromise, loopAround, loopWithArguments} from "./loops.mjs";
 import {failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
 
 // Yields every combination of argument values, with the first argument changing fastest.
-function* choices(lists) {
+function* combinations(lists) {
   const [[name, values], ...others] = [...Object.entries(lists).reverse(), [null, [null]]];
   if (name === null) {
     yield {};
     return;
   }
   const rest = Object.fromEntries(others.filter(([other]) => other !== null).reverse());
-  for (const value of values) for (const chosen of choices(rest)) yield {...chosen, [name]: value};
+  for (const value of values) for (const chosen of combinations(rest)) yield {...chosen, [name]: value};
 }
 
 // Arguments that the name doesn't mention are appended to it.
@@ -26,22 +26,22 @@ function labelOf(name, chosen) {
 const isGenerator = (fn) => /Generator/.test(fn.constructor.name);
 
 // Measures a benchmark of the form (state) => { for (const _ of state) work(); }, whose iterator controls the batches.
-async function measuredIterations(fn, get) {
-  const batches = startBatches(), goesOn = {done: false, value: undefined};
-  let left = 0, start = 0;
+async function measureIterations(fn, get) {
+  const batches = startBatches(), notDone = {done: false, value: undefined};
+  let remaining = 0, start = 0;
   const iterator = {
     next() {
-      if (left > 0) {
-        --left;
-        return goesOn;
+      if (remaining > 0) {
+        --remaining;
+        return notDone;
       }
       const end = now();
       if (start > 0) batches.add(end - start);
       const operations = batches.next();
       if (operations === 0) return {done: true, value: undefined};
-      left = operations - 1;
+      remaining = operations - 1;
       start = now();
-      return goesOn;
+      return notDone;
     },
   };
   await fn({get, [Symbol.iterator]: () => iterator, [Symbol.asyncIterator]: () => iterator});
@@ -50,15 +50,15 @@ async function measuredIterations(fn, get) {
 
 // Measures what a generator yields: a function, or an object that also has functions to generate its arguments. A function
 // named `manual` returns its own duration in nanoseconds.
-async function measuredYield(made) {
-  const fn = typeof made === "function" ? made : made?.bench ?? made?.manual;
+async function measureYielded(yielded) {
+  const fn = typeof yielded === "function" ? yielded : yielded?.bench ?? yielded?.manual;
   if (typeof fn !== "function") throw new TypeError("the generator yields no function");
-  const makers = typeof made === "function" ? [] : Array.from({length: fn.length}, (_, i) => made[i]);
+  const makers = typeof yielded === "function" ? [] : Array.from({length: fn.length}, (_, i) => yielded[i]);
   const given = [];
   for (const make of makers) given.push(await make());
   const first = fn(...given), isAsync = isPromise(first);
   await first;
-  if (made.manual) {
+  if (yielded.manual) {
     return measured(async (operations) => {
       let elapsed = 0;
       for (let i = 0; i < operations; ++i) {
@@ -72,15 +72,15 @@ async function measuredYield(made) {
   return measured(makers.length > 0 ? loopWithArguments(fn, makers, isAsync) : loopAround(fn, undefined, isAsync));
 }
 
-async function measuredTrial(fn, chosen) {
+async function measureCase(fn, chosen) {
   const get = (name) => chosen[name];
   if (isGenerator(fn)) {
     const generator = fn({get});
-    const result = await measuredYield((await generator.next()).value);
+    const result = await measureYielded((await generator.next()).value);
     await generator.next();
     return result;
   }
-  if (fn.length > 0) return measuredIterations(fn, get);
+  if (fn.length > 0) return measureIterations(fn, get);
   const first = fn();
   await first;
   return measured(loopAround(fn, undefined, isPromise(first)));
@@ -118,7 +118,7 @@ export function observeMitata(tool) {
     for (const {trial, group: of} of declared) {
       if (options.filter && !options.filter.test(trial._name)) continue;
       const runs = [];
-      for (const args of choices(trial._args)) {
+      for (const args of combinations(trial._args)) {
         const label = labelOf(trial._name, args), name = nameOf(of, label);
         if (wants(name)) cases.push({name, label, args, fn: trial.f, runs});
       }
@@ -126,7 +126,7 @@ export function observeMitata(tool) {
     }
     for (const {name, label, args, fn, runs} of inAskedOrder(cases, (one) => one.name)) {
       try {
-        const result = await measuredTrial(fn, args);
+        const result = await measureCase(fn, args);
         tell(name, result);
         runs.push({name: label, args, stats: statisticsOf(result)});
       } catch (error) {

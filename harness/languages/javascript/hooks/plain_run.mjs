@@ -4,7 +4,7 @@ import {waitForOther} from "./beside.mjs";
 
 const batchSeconds = 0.005;
 const warmUpSeconds = 0.1;  // as in Vitest; any cost that comes later is part of the result
-const longestShare = 2;  // limits the run to this multiple of the measuring time, if preparing the calls is slow
+const maxDurationFactor = 2;  // limits the run to this multiple of the measuring time, if preparing the calls is slow
 
 export class PlainRun {
   #seconds;
@@ -26,7 +26,7 @@ export class PlainRun {
   // Returns the number of operations of the next batch, or 0 at the end.
   next() {
     this.#batchStarted = this.#now();
-    const isOver = this.#total >= this.#seconds || this.#batchStarted - this.#started >= longestShare * this.#seconds;
+    const isOver = this.#total >= this.#seconds || this.#batchStarted - this.#started >= maxDurationFactor * this.#seconds;
     return this.#isWarm && this.#calls > 0 && isOver ? 0 : this.#operations;
   }
 

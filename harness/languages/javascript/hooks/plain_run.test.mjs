@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import {PlainRun} from "./plain_run.mjs";
 
-// `costOf` gets the number of the call and the time so far. `preparation` is the time before each call that doesn't count.
+// `costOf` gets the number of the call and the time so far. `preparation` is the unmeasured time before each call.
 function measure(costOf, preparation = 0) {
   let time = 0, calls = 0;
   const run = new PlainRun(0.5, () => time);
@@ -26,11 +26,11 @@ test("a rare cost is part of the mean", () => {
   assertNear(time, 0.6);
 });
 
-test("so is one that comes once, after 0.2 s", () => {
+test("a one-off cost after 0.2 s is part of the mean", () => {
   assertNear(measure((call) => 1e-5 + (call === 20_000 ? 0.25 : 0)).mean, 2e-5);
 });
 
-test("the warm-up isn't", () => {
+test("the warm-up isn't part of the mean", () => {
   assertNear(measure((call, time) => (time < 0.08 ? 1e-4 : 1e-5)).mean, 1e-5);
 });
 

@@ -15,9 +15,9 @@ const packages = /(^|[\\/])(benchmark|tinybench)([\\/]|$)/;
 const observed = new WeakSet();
 
 // CommonJS packages are loaded through this function, even if an ES module imports them.
-const loadCommon = internal._load;
+const loadCommonJs = internal._load;
 internal._load = function (request, ...others) {
-  const loaded = loadCommon.call(this, request, ...others);
+  const loaded = loadCommonJs.call(this, request, ...others);
   if (!packages.test(request) || Object(loaded) !== loaded || observed.has(loaded)) return loaded;
   observed.add(loaded);
   if (loaded.Suite && loaded.runInContext) observeBenchmarkJs(loaded);
@@ -25,12 +25,12 @@ internal._load = function (request, ...others) {
   return loaded;
 };
 
-// These programs only start the process or thread that measures. In older versions of Node, a hook needs a thread of its
-// own, and slows down every import.
-const onlyStarts = isMainThread && /\/(bin\/(npm|npx)(-cli\.js)?|node_modules\/(\.bin\/vitest|vitest\/vitest\.mjs))$/.test(process.argv[1] ?? "");
+// These programs only start the process or thread that measures. They skip the loader hook in older versions of Node, in which
+// it needs a thread of its own and slows down every import.
+const isLauncher = isMainThread && /\/(bin\/(npm|npx)(-cli\.js)?|node_modules\/(\.bin\/vitest|vitest\/vitest\.mjs))$/.test(process.argv[1] ?? "");
 
 if (internal.registerHooks) {
   internal.registerHooks({load});
-} else if (!onlyStarts) {
+} else if (!isLauncher) {
   internal.register("./loader.mjs", import.meta.url);
 }

@@ -10,9 +10,9 @@ import {setFlagsFromString} from "node:v8";
 const stacksFile = process.env.SWARMPERF_STACKS;
 const file = stacksFile ?? process.env.SWARMPERF_PROFILE;
 const interval = 500;  // microseconds
-// V8 inlines small functions into their callers, which would be blamed for them.
+// V8 inlines small functions into their callers, which would then be charged for their time.
 if (file) for (const engine of ["turbo", "maglev"]) setFlagsFromString(`--no-${engine}-inlining`);
-const longestLine = 400;  // A longer one holds more than one statement of the source.
+const maxLineLength = 400;  // A longer line is assumed to hold several statements of the original source.
 const ownFolder = new URL(".", import.meta.url).href;
 // Matches these hooks and the tool that they wrap.
 const isFramework = ({url}) => url.slice(0, url.lastIndexOf("/") + 1) === ownFolder || url.includes("observed-by-swarmperf");
@@ -20,7 +20,7 @@ const isFramework = ({url}) => url.slice(0, url.lastIndexOf("/") + 1) === ownFol
 const pathOf = (url) => (url.startsWith("file:") ? fileURLToPath(url) : url);
 
 // Maps a function to its location in the original source, using source maps.
-class Places {
+class Locations {
   #maps = new Map();  // by script
 
   constructor(session) {
@@ -37,13 +37,13 @@ class Places {
     return [relative(".", resolve(dirname(script), pathOf(entry.originalSource))), entry.originalLine + 1];
   }
 
-  // Returns the original file and line of a line of a script. The line is 0 if it's unknown, as in minified code.
+  // Maps a line of a script to its original file and line. The line is 0 if it's unknown, as in minified code.
   ofLine(frame, line, text) {
     const map = this.#mapOf(frame.scriptId), [source] = this.of(frame);
-    if (!map || line === 0) return [resolve(source), text.length > longestLine ? 0 : line];
+    if (!map || line === 0) return [resolve(source), text.length > maxLineLength ? 0 : line];
     const entries = [Math.max(text.search(/\S/), 0), text.length].map((column) => map.findEntry(line - 1, column));
     const [first, last = first] = entries.filter((entry) => entry.generatedLine === line - 1);
-    const isOneLine = first && first.originalSource === last.originalSource && text.length <= longestLine;
+    const isOneLine = first && first.originalSource === last.originalSource && text.length <= maxLineLength;
     return [resolve(source), isOneLine ? first.originalLine + 1 : 0];
   }
 
@@ -70,7 +70,7 @@ function textAt(address, script) {
 
 // Returns the names of the frames that lead to a node. The engine's own work is in brackets. The framework's frames around the
 // benchmark are omitted, apart from its self time.
-function chainOf(node, parents, places) {
+function chainOf(node, parents, locations) {
   const chain = [];
   for (let at = node; at; at = parents.get(at.id)) chain.unshift(at.callFrame);
   const isProject = ({url}) => url !== "" && !url.startsWith("node:");
@@ -82,7 +82,7 @@ function chainOf(node, parents, places) {
     if (/^\(.*\)$/.test(functionName) && url === "") {
       names.push({"(garbage collector)": "[garbage collector]", "(idle)": "[waiting]"}[functionName] ?? "[native code]");
     } else if (isProject(frame)) {
-      const [source, line] = places.of(frame);
+      const [source, line] = locations.of(frame);
       const name = functionName || (caller === "" ? "the benchmark" : `callback in ${caller}`);
       if (functionName !== "" || caller === "") caller = name;
       names.push(`${name} (${source}:${line})`);
@@ -96,17 +96,18 @@ function chainOf(node, parents, places) {
 }
 
 function write(session, {nodes}) {
-  const parents = new Map(), places = new Places(session), hits = new Map();
+  const parents = new Map(), locations = new Locations(session), hits = new Map();
   for (const node of nodes) for (const child of node.children ?? []) parents.set(child, node);
   for (const node of nodes) {
     if (!node.hitCount) continue;
-    const chain = chainOf(node, parents, places).map((name) => name.replaceAll(";", ",").replaceAll("\n", " ")).join(";");
+    const chain = chainOf(node, parents, locations).map((name) => name.replaceAll(";", ",").replaceAll("\n", " ")).join(";");
     hits.set(chain, (hits.get(chain) ?? 0) + node.hitCount);
   }
   appendFileSync(file, [...hits].map(([chain, count]) => `${count} ${chain}\n`).join(""));
 }
 
-// V8 only knows the line in the innermost function. A caller's line is the only one of its body that names the callee, or else 0.
+// V8 only reports line numbers for the innermost function. For a caller, this returns the line of its body that mentions the
+// callee, or 0 unless there is exactly one such line.
 function lineOfCall(lines, caller, callee) {
   const name = callee.functionName.split(/[. ]/).at(-1), start = lines[caller.lineNumber] ?? "";
   if (!/^[\w$]+$/.test(name)) return 0;
@@ -122,7 +123,7 @@ function lineOfCall(lines, caller, callee) {
 }
 
 function writeStacks(session, {nodes}) {
-  const parents = new Map(), places = new Places(session), scripts = new Map(), stacks = [];
+  const parents = new Map(), locations = new Locations(session), scripts = new Map(), stacks = [];
   for (const node of nodes) for (const child of node.children ?? []) parents.set(child, node);
   session.post("Debugger.enable");
   const linesOf = ({scriptId}) => {
@@ -131,7 +132,7 @@ function writeStacks(session, {nodes}) {
     return scripts.get(scriptId) ?? [];
   };
   const isScript = (frame) => frame.url !== "" && !frame.url.startsWith("node:") && !isFramework(frame);
-  const frameAt = (frame, line) => [frame.functionName || "an anonymous function", ...places.ofLine(frame, line, linesOf(frame)[line - 1] ?? "")];
+  const frameAt = (frame, line) => [frame.functionName || "an anonymous function", ...locations.ofLine(frame, line, linesOf(frame)[line - 1] ?? "")];
   for (const node of nodes) {
     if (!node.hitCount) continue;
     const callers = [];

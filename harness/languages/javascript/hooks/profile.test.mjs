@@ -6,7 +6,7 @@ import {tmpdir} from "node:os";
 import {join} from "node:path";
 import {test} from "node:test";
 
-test("a stack has the line that runs, and the lines of the calls", () => {
+test("a stack has the running line and the line of each call site", () => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "stacks-")));
   try {
     const file = join(folder, "stacks"), suite = join(folder, "bench.mjs");

@@ -5,7 +5,7 @@ import {tellFunctions} from "./functions.mjs";
 
 const question = JSON.parse(readFileSync(process.env.SWARMPERF_QUESTION, "utf8"));
 const {wanted, seconds, answer, is_plain: isPlain, is_short: isShort, is_in_pair: isInPair} = question;
-const left = new Set(wanted), seen = new Map();
+const remaining = new Set(wanted), nameCounts = new Map();
 
 // Whether each benchmark runs only once, so that it's listed.
 export const isQuick = seconds === 0;
@@ -14,13 +14,13 @@ export {isInPair, isPlain, isShort, seconds};
 // Returns the name of a newly declared benchmark. Duplicates are numbered, as they are in imported files.
 export function nameOf(...parts) {
   const name = parts.filter((part) => part !== undefined && part !== null && part !== "").join("/");
-  seen.set(name, (seen.get(name) ?? 0) + 1);
-  return seen.get(name) === 1 ? name : `${name} #${seen.get(name)}`;
+  nameCounts.set(name, (nameCounts.get(name) ?? 0) + 1);
+  return nameCounts.get(name) === 1 ? name : `${name} #${nameCounts.get(name)}`;
 }
 
-export const wants = (name) => wanted.length === 0 || left.has(name);
+export const wants = (name) => wanted.length === 0 || remaining.has(name);
 
-// Sorts benchmarks into the order that both versions of a pair were given. Outside a pair, the suite's own order stays.
+// Sorts benchmarks into the order that both versions of a pair were given. Outside a pair, the suite's own order is kept.
 export function inAskedOrder(benchmarks, nameOfOne) {
   if (!isInPair) return benchmarks;
   return [...benchmarks].sort((a, b) => wanted.indexOf(nameOfOne(a)) - wanted.indexOf(nameOfOne(b)));
@@ -29,18 +29,19 @@ export function inAskedOrder(benchmarks, nameOfOne) {
 // Writes a result, and exits after the last one, since the suite's own reporting isn't needed. Vitest forbids exiting, but ends
 // soon anyway.
 export function tell(name, result) {
-  hasAnswered = true;
+  hasWrittenResult = true;
   tellFunctions(name);
   appendFileSync(answer, JSON.stringify({name, ...result}) + "\n");
-  left.delete(name);
-  if (wanted.length > 0 && left.size === 0 && !globalThis.__vitest_worker__) process.exit(0);
+  remaining.delete(name);
+  if (wanted.length > 0 && remaining.size === 0 && !globalThis.__vitest_worker__) process.exit(0);
 }
 
-// A suite may exit with an error if it dislikes its results, which is likely after a single run. That isn't a failure.
-let hasAnswered = false, isBroken = false;
-process.on("uncaughtExceptionMonitor", () => void (isBroken = true));
+// A suite may exit with an error if its own checks reject the results, which is likely after a single run. That isn't a
+// failure.
+let hasWrittenResult = false, hasCrashed = false;
+process.on("uncaughtExceptionMonitor", () => void (hasCrashed = true));
 process.on("exit", () => {
-  if (hasAnswered && !isBroken) process.exitCode = 0;
+  if (hasWrittenResult && !hasCrashed) process.exitCode = 0;
 });
 
 // In a worker, process.exit() ends only that thread.

@@ -6,35 +6,38 @@ import {setFlagsFromString} from "node:v8";
 
 const summary = process.env.SWARMPERF_CLOCK_SUMMARY;
 
-// Otherwise several threads would collect young objects on one core, while this one waits. The flag doesn't change the medians.
+// Without this flag, several threads would collect young objects on one core, while this one waits. The flag doesn't change the
+// medians.
 if (summary) setFlagsFromString("--no-parallel-scavenge");
 
 // A thread or process may end at any moment.
-function unlessGone(read, otherwise) {
+function readOr(read, fallback) {
   try {
     return read();
   } catch {
-    return otherwise;
+    return fallback;
   }
 }
 
-const wordsOf = (file) => unlessGone(() => readFileSync(file, "utf8"), "").split(" ").filter(Boolean);
-const threadsOf = (pid) => unlessGone(() => readdirSync(`/proc/${pid}/task`), []).map((thread) => `/proc/${pid}/task/${thread}`);
-const ranOf = (thread) => Number(wordsOf(`${thread}/schedstat`)[0] ?? 0);  // nanoseconds
+const wordsOf = (file) => readOr(() => readFileSync(file, "utf8"), "").split(" ").filter(Boolean);
+const threadsOf = (pid) => readOr(() => readdirSync(`/proc/${pid}/task`), []).map((thread) => `/proc/${pid}/task/${thread}`);
+const cpuTimeOf = (thread) => Number(wordsOf(`${thread}/schedstat`)[0] ?? 0);  // nanoseconds
 
-// Returns the threads of all living processes that these threads have started, directly or not.
+// Returns the threads of all running processes that these threads have started, directly or not.
 function descendantsOf(threads) {
   const started = threads.flatMap((thread) => wordsOf(`${thread}/children`)).flatMap(threadsOf);
   return started.length === 0 ? [] : [...started, ...descendantsOf(started)];
 }
 
-// Linux counts the time of ended children in steps of 10 ms, but their page faults show every one of them.
+// Linux counts the CPU time of exited children in steps of 10 ms, so short-lived children are detected by their page faults
+// instead.
 const faultsOfEndedChildren = () => readFileSync("/proc/self/stat", "utf8").split(") ").at(-1).split(" ")[8];
 
 const childrenNow = () => ({
-  living: descendantsOf(threadsOf("self")).reduce((sum, thread) => sum + ranOf(thread), 0), faults: faultsOfEndedChildren()});
+  living: descendantsOf(threadsOf("self")).reduce((sum, thread) => sum + cpuTimeOf(thread), 0), faults: faultsOfEndedChildren()});
 
-// V8 compiles and collects garbage on these threads. Before they had names, Node started them right after the one for timers.
+// V8 compiles and collects garbage on these threads. Older versions of Node don't name them, but start them right after the
+// timer thread.
 function threadsOfV8() {
   const age = (thread) => (Number(thread.split("/").at(-1)) - process.pid) >>> 0;
   const threads = threadsOf("self").sort((a, b) => age(a) - age(b));
@@ -44,9 +47,9 @@ function threadsOfV8() {
 let engineThreads;
 
 function timesNow(now) {
-  const ofEngine = (engineThreads ??= threadsOfV8()).reduce((sum, thread) => sum + ranOf(thread), 0);
-  const {user, system} = process.cpuUsage();  // This brings the thread's own count up to date, which may be a tick old.
-  return {all: 1000 * (user + system) - ofEngine, at: 1e9 * now(), ran: ranOf("/proc/thread-self")};
+  const engineTime = (engineThreads ??= threadsOfV8()).reduce((sum, thread) => sum + cpuTimeOf(thread), 0);
+  const {user, system} = process.cpuUsage();  // This also refreshes the thread's own CPU time, which may be a tick old.
+  return {all: 1000 * (user + system) - engineTime, at: 1e9 * now(), ran: cpuTimeOf("/proc/thread-self")};
 }
 
 // Returns a function that ends the summary. `now` is the clock that the batches are timed by, in seconds.
@@ -56,8 +59,8 @@ export function startSummary(now) {
   return () => {
     const after = timesNow(now), children = childrenNow();
     const own = after.ran - before.ran, slept = Math.max(0, after.at - before.at - own);
-    const ofEnded = children.faults === childrenBefore.faults ? 0 : slept;
-    const others = Math.max(0, after.all - before.all - own) + Math.max(0, children.living - childrenBefore.living) + ofEnded;
+    const endedChildTime = children.faults === childrenBefore.faults ? 0 : slept;
+    const others = Math.max(0, after.all - before.all - own) + Math.max(0, children.living - childrenBefore.living) + endedChildTime;
     appendFileSync(`${summary}.measured`, `${own} ${Math.round(Math.min(slept, others))} ${Math.round(others)}\n`);
   };
 }

@@ -31,7 +31,7 @@ test("a worker counts", async () => {
   assert.ok(await othersDuring(() => once(new Worker("", {eval: true}), "exit")) > 2e6);
 });
 
-test("a child counts, whether it has ended or not", async () => {
+test("a child counts, whether it has exited or not", async () => {
   assert.ok(await othersDuring(() => execFileSync(process.execPath, ["-e", ""])) > 5e6);
   const child = spawn(process.execPath, ["-e", "process.stdin.pipe(process.stdout)"]);
   child.stdin.write("x");

@@ -5,7 +5,7 @@ import fs from "node:fs";
 import {syncBuiltinESMExports} from "node:module";
 import {fileURLToPath} from "node:url";
 
-// These packages load and measure modules, and don't take them as data.
+// These packages load and measure modules, and don't read them as data.
 const tools = /[\\/]node_modules[\\/](@?vitest|vite|vite-node|@?rolldown|@?rollup|microtime)[\\/]/;
 
 /** @returns {NodeJS.CallSite[]} */
@@ -20,10 +20,10 @@ function callers() {
 /** @returns {boolean} */
 function isCalledByLoader() {
   const fileOf = (/** @type {NodeJS.CallSite=} */ site) => site?.getFileName() ?? "";
-  const isOfNodesLoader = (/** @type {NodeJS.CallSite=} */ site) => fileOf(site).startsWith("node:internal/modules/");
+  const isInNodeLoader = (/** @type {NodeJS.CallSite=} */ site) => fileOf(site).startsWith("node:internal/modules/");
   const sites = callers().filter((site) => fileOf(site) !== import.meta.url && !/^node:(internal\/)?fs/.test(fileOf(site)));
-  // Node calls the hooks that compile TypeScript from Module.load(), and the code of a module from elsewhere.
-  return isOfNodesLoader(sites[0]) || tools.test(fileOf(sites[0])) || /(^|\.)_?load$/.test(sites.find(isOfNodesLoader)?.getFunctionName() ?? "");
+  // Hooks that compile TypeScript are called from Module.load(), whereas a module's own code is called from elsewhere.
+  return isInNodeLoader(sites[0]) || tools.test(fileOf(sites[0])) || /(^|\.)_?load$/.test(sites.find(isInNodeLoader)?.getFunctionName() ?? "");
 }
 
 /**

@@ -6,19 +6,19 @@ import {failure, inAskedOrder, isInPair, nameOf, tell, wants} from "./question.m
 import {acceptAnySpeed, isInVitest, nameInVitest} from "./vitest.mjs";
 
 const added = new WeakMap();  // tasks of a Bench, with their names
-const results = new WeakMap();  // for tasks that Vitest before version 5 created, and names itself
+const results = new WeakMap();  // for the tasks of Vitest before version 5, which names them itself
 const waiting = new WeakMap();  // the tasks of each running Bench that haven't had their turn yet
 
-const settingsOf = (bench) => bench.opts ?? bench;  // versions 3 to 5 have them in an object
+const settingsOf = (bench) => bench.opts ?? bench;  // versions 3 to 5 keep their settings in `opts`
 
-// Chooses the timing loop for a task by what its first call returned.
+// Chooses a task's timing loop based on the result of its first call.
 function loopOf(task, {fn, options}, first, waits) {
   const {beforeEach: before, afterEach: after} = options;
-  const isAsync = isPromise(first), saysItself = Object(first) === first && "overriddenDuration" in first;
-  return before || after || saysItself ? loopWithBreaks(fn, task, {isAsync, waits, before, after}) : loopAround(fn, task, isAsync);
+  const isAsync = isPromise(first), reportsDuration = Object(first) === first && "overriddenDuration" in first;
+  return before || after || reportsDuration ? loopWithBreaks(fn, task, {isAsync, waits, before, after}) : loopAround(fn, task, isAsync);
 }
 
-async function measuredTask(task, known) {
+async function measureTask(task, known) {
   const {setup, teardown} = settingsOf(known.bench), {beforeAll, beforeEach, afterEach, afterAll} = known.options;
   await setup?.(task, "run");
   await beforeAll?.call(task, "run");
@@ -32,7 +32,7 @@ async function measuredTask(task, known) {
   return result;
 }
 
-function measuredTaskAtOnce(task, known) {
+function measureTaskSync(task, known) {
   const {setup, teardown} = settingsOf(known.bench), {beforeAll, beforeEach, afterEach, afterAll} = known.options;
   setup?.(task, "run");
   beforeAll?.call(task, "run");
@@ -51,7 +51,7 @@ function makeBrief(bench) {
 
 // Returns the tasks to run when the tool reaches this one. If a whole Bench runs in a pair, its first task runs all of them,
 // so that they follow the requested order.
-const tasksInTurn = (task) => waiting.get(added.get(task)?.bench)?.splice(0) ?? [task];
+const tasksToRun = (task) => waiting.get(added.get(task)?.bench)?.splice(0) ?? [task];
 
 function reorderTasks(Bench, method) {
   const run = Bench.prototype[method];
@@ -87,7 +87,7 @@ export function observeTinybench({Bench, Task}) {
     if (!isWanted && !isInVitest()) return this;  // a test fails without all of its results
     const own = known ?? {bench: this.bench, fn: this.fn, options: this.opts ?? {}};
     try {
-      const result = isWanted && await measuredTask(this, own);
+      const result = isWanted && await measureTask(this, own);
       if (known && result) tell(known.name, result);
       results.set(this, result);
     } catch (error) {
@@ -97,11 +97,11 @@ export function observeTinybench({Bench, Task}) {
     return run.call(this);
   }
 
-  function runTaskAtOnce() {
+  function runTaskSync() {
     const known = added.get(this);
     if (!wants(known.name)) return this;
     try {
-      tell(known.name, measuredTaskAtOnce(this, known));
+      tell(known.name, measureTaskSync(this, known));
     } catch (error) {
       tell(known.name, failure(error));
     }
@@ -110,12 +110,12 @@ export function observeTinybench({Bench, Task}) {
   }
 
   Task.prototype.run = async function () {
-    for (const task of tasksInTurn(this)) await runTask.call(task);
+    for (const task of tasksToRun(this)) await runTask.call(task);
     return this;
   };
 
   Task.prototype.runSync = function () {
-    for (const task of tasksInTurn(this)) runTaskAtOnce.call(task);
+    for (const task of tasksToRun(this)) runTaskSync.call(task);
     return this;
   };
 

@@ -10,7 +10,7 @@ import {fileURLToPath, pathToFileURL} from "node:url";
 
 const require = createRequire(import.meta.url);
 
-function skipped(tool) {
+function skipReason(tool) {
   try {
     require.resolve(tool);
     return false;
@@ -19,11 +19,11 @@ function skipped(tool) {
   }
 }
 
-function ask(suite, wanted, seconds, environment = {}, asked = {}) {
+function runSuite(suite, wanted, seconds, environment = {}, extraFields = {}) {
   const folder = mkdtempSync(join(tmpdir(), "observed-"));
   try {
     const [question, answer] = ["question", "answer"].map((name) => join(folder, name));
-    writeFileSync(question, JSON.stringify({wanted, seconds, answer, ...asked}));
+    writeFileSync(question, JSON.stringify({wanted, seconds, answer, ...extraFields}));
     writeFileSync(answer, "");
     const run = spawnSync(process.execPath, [fileURLToPath(new URL(suite, new URL("fixture/", import.meta.url)))], {
       encoding: "utf8", env: {...process.env, ...environment, SWARMPERF_QUESTION: question,
@@ -44,35 +44,35 @@ const suites = {
 
 for (const [suite, names] of Object.entries(suites)) {
   const tool = suite === "vitest.mjs" ? "tinybench" : suite.replace(/js\.cjs|\.mjs/, "");
-  const options = {skip: skipped(tool)};
+  const options = {skip: skipReason(tool)};
 
-  test(`${suite}: lists what it has`, options, () => {
-    assert.deepEqual(ask(suite, [], 0).map(({name}) => name).sort(), [...names].sort());
+  test(`${suite}: lists its benchmarks`, options, () => {
+    assert.deepEqual(runSuite(suite, [], 0).map(({name}) => name).sort(), [...names].sort());
   });
 
-  test(`${suite}: a plain pair has one value for each, in the order that was asked for`, options, () => {
+  test(`${suite}: a plain pair has one value per benchmark, in the requested order`, options, () => {
     const wanted = names.filter((name) => !/broken|next/.test(name)).reverse();
-    const told = ask(suite, wanted, 0.01, {}, {is_plain: true, is_in_pair: true});
-    assert.deepEqual(told.map(({name, values}) => [name, values?.length]), wanted.map((name) => [name, 1]));
+    const records = runSuite(suite, wanted, 0.01, {}, {is_plain: true, is_in_pair: true});
+    assert.deepEqual(records.map(({name, values}) => [name, values?.length]), wanted.map((name) => [name, 1]));
   });
 
   for (const name of names) {
     test(`${suite}: measures ${name} alone`, options, () => {
-      const told = ask(suite, [name], 0.01);
-      assert.equal(told.length, 1);
-      assert.equal(told[0].name, name);
-      if (name.endsWith("broken")) return assert.equal(told[0].error, "wrong result");
-      assert.ok(told[0].values.length >= 4 && told[0].values.every((value) => value > 0), JSON.stringify(told[0]));
-      if (name.endsWith("told")) assert.ok(told[0].values.every((value) => Math.abs(value - 0.002) < 1e-9), "an operation that tells its own time took 2 ms");
+      const records = runSuite(suite, [name], 0.01);
+      assert.equal(records.length, 1);
+      assert.equal(records[0].name, name);
+      if (name.endsWith("broken")) return assert.equal(records[0].error, "wrong result");
+      assert.ok(records[0].values.length >= 4 && records[0].values.every((value) => value > 0), JSON.stringify(records[0]));
+      if (name.endsWith("told")) assert.ok(records[0].values.every((value) => Math.abs(value - 0.002) < 1e-9), "an operation that tells its own time took 2 ms");
     });
   }
 }
 
-test("tells where the time went, with lines of the source", {skip: skipped("tinybench")}, () => {
+test("a profile has source lines", {skip: skipReason("tinybench")}, () => {
   const folder = mkdtempSync(join(tmpdir(), "profiled-"));
   try {
     const file = join(folder, "profile");
-    ask("tinybench.mjs", ["sort/copy"], 0.05, {SWARMPERF_PROFILE: file});
+    runSuite("tinybench.mjs", ["sort/copy"], 0.05, {SWARMPERF_PROFILE: file});
     assert.match(readFileSync(file, "utf8"), /^\d+ the benchmark \(.*fixture\/tinybench\.mjs:7\)$/m);
   } finally {
     rmSync(folder, {recursive: true});
@@ -84,14 +84,14 @@ function functionsOf(suite, wanted, environment = {}) {
   const folder = mkdtempSync(join(tmpdir(), "functions-"));
   try {
     const file = join(folder, "functions");
-    ask(suite, wanted, 0, {SWARMPERF_FUNCTIONS: file, ...environment});
+    runSuite(suite, wanted, 0, {SWARMPERF_FUNCTIONS: file, ...environment});
     return readFileSync(file, "utf8").split("\n").filter(Boolean).map((line) => JSON.parse(line));
   } finally {
     rmSync(folder, {recursive: true});
   }
 }
 
-// The same for a project that consists of these files. Its suite is bench.mjs.
+// Like functionsOf(), for a project that consists of these files. Its suite is bench.mjs.
 function functionsOfProject(files, {wanted = ["one"], required = ""} = {}) {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "project-")));
   try {
@@ -104,13 +104,13 @@ function functionsOfProject(files, {wanted = ["one"], required = ""} = {}) {
   }
 }
 
-const textsOf = (told) => Object.assign({}, ...told.map(({texts}) => texts));
+const textsOf = (records) => Object.assign({}, ...records.map(({texts}) => texts));
 const one = 'await new Bench().add("one", () => 1).run();';
 
-test("functions: tells which ran for each benchmark, and their texts", {skip: skipped("tinybench")}, () => {
-  const told = functionsOf("tinybench.mjs", ["sort/copy", "sort/prepared"]);
-  assert.deepEqual(told.map(({benchmark}) => benchmark), [undefined, "sort/copy", "sort/prepared"]);
-  const [, copy, prepared] = told, ofProject = (functions) => functions.filter((name) => name.includes("fixture/tinybench.mjs "));
+test("functions: each benchmark reports the functions that it ran, and their text", {skip: skipReason("tinybench")}, () => {
+  const records = functionsOf("tinybench.mjs", ["sort/copy", "sort/prepared"]);
+  assert.deepEqual(records.map(({benchmark}) => benchmark), [undefined, "sort/copy", "sort/prepared"]);
+  const [, copy, prepared] = records, ofProject = (functions) => functions.filter((name) => name.includes("fixture/tinybench.mjs "));
   assert.equal(ofProject(copy.measured).length, 1);
   assert.notDeepEqual(ofProject(prepared.measured), ofProject(copy.measured));
   assert.ok(ofProject(copy.before).some((name) => name.endsWith(" ")), "the module itself ran before");
@@ -119,7 +119,7 @@ test("functions: tells which ran for each benchmark, and their texts", {skip: sk
   assert.match(text, /^\(\) => /);
 });
 
-test("functions: what others see of one counts for whoever declares it", {skip: skipped("tinybench")}, () => {
+test("functions: a function's name and kind belong to the enclosing code", {skip: skipReason("tinybench")}, () => {
   const pairs = [
     ["class A { parse(x) { return x; } }", "class A { parse(y) { return 2 * y; } }"],
     ["function structuredClone(x) {}", "function copied(x) {}"],  // a call goes to the global function now
@@ -134,26 +134,26 @@ test("functions: what others see of one counts for whoever declares it", {skip: 
   assert.deepEqual(differs, [false, true, true, true, true]);
 });
 
-test("functions: the folder of a version and source maps don't count", {skip: skipped("tinybench")}, () => {
-  const told = (map) => textsOf(functionsOfProject({"bench.mjs": `eval(\`"\${import.meta.url}"\`);\n${one}\n//# sourceMappingURL=data:${map}\n`}));
-  assert.deepEqual(told("AA"), told("AAAA"));
+test("functions: the folder of a version and source maps don't count", {skip: skipReason("tinybench")}, () => {
+  const textsWith = (map) => textsOf(functionsOfProject({"bench.mjs": `eval(\`"\${import.meta.url}"\`);\n${one}\n//# sourceMappingURL=data:${map}\n`}));
+  assert.deepEqual(textsWith("AA"), textsWith("AAAA"));
 });
 
-test("functions: nobody knows those of a thread that tells none", {skip: skipped("tinybench")}, () => {
-  const told = functionsOfProject({"bench.mjs": `import {Worker} from "node:worker_threads";
+test("functions: a thread that reports nothing is still recorded", {skip: skipReason("tinybench")}, () => {
+  const records = functionsOfProject({"bench.mjs": `import {Worker} from "node:worker_threads";
     await new Promise((end) => new Worker("1", {eval: true}).on("exit", end));\n${one}`});
-  assert.equal(new Set(told.map(({thread}) => thread)).size, 2, JSON.stringify(told));
+  assert.equal(new Set(records.map(({thread}) => thread)).size, 2, JSON.stringify(records));
 });
 
-test("functions: what ran before a benchmark that fails counts for the next one", {skip: skipped("tinybench")}, () => {
-  const told = functionsOfProject({"bench.mjs": `let calls = 0;
+test("functions: code that ran before a failed benchmark counts for the next one", {skip: skipReason("tinybench")}, () => {
+  const records = functionsOfProject({"bench.mjs": `let calls = 0;
     await new Bench().add("one", () => { if (++calls > 2) throw new Error("wrong"); }).add("two", () => 2).run();`}, {wanted: ["one", "two"]});
-  const [two, ...others] = told.filter(({benchmark}) => benchmark);
+  const [two, ...others] = records.filter(({benchmark}) => benchmark);
   assert.deepEqual([two.benchmark, others], ["two", []]);
   assert.ok(two.before.includes("bench.mjs "), two.before.join());
 });
 
-test("functions: nobody knows them if some ran before we looked", {skip: skipped("tinybench")}, () => {
-  const told = functionsOfProject({"bench.mjs": one, "early.cjs": "globalThis.isFast = true;"}, {required: "early.cjs"});
-  assert.ok(told.length > 0 && told.every((line) => !line.texts), JSON.stringify(told));
+test("functions: none are reported if project code ran before the hooks", {skip: skipReason("tinybench")}, () => {
+  const records = functionsOfProject({"bench.mjs": one, "early.cjs": "globalThis.isFast = true;"}, {required: "early.cjs"});
+  assert.ok(records.length > 0 && records.every((line) => !line.texts), JSON.stringify(records));
 });

@@ -1,5 +1,5 @@
-// Supports Vitest 5 and later, whose benchmarks are parts of its tests. Earlier versions know the names, and write them with
-// the results.
+// Supports Vitest 5 and later, whose benchmarks are parts of its tests. Earlier versions need no help, because they write the
+// benchmarks' names into their own results.
 import {relative, sep} from "node:path";
 import {nameOf} from "./question.mjs";
 

@@ -2,8 +2,8 @@
 // also steady between two compilations, which may be 30 ms apart. But the more code a benchmark has, the more time it loses in
 // its first calls and in each compilation. It counts as warm when the lost time is a small fraction of its total.
 
-const mostLost = 0.1;
-const latest = 20;  // batches that give the current speed; each of the first few may include a compilation
+const maxLostShare = 0.1;
+const recentBatches = 20;  // batches that give the current speed; each of the first few may include a compilation
 
 export function median(values) {
   const sorted = [...values].sort((a, b) => a - b), middle = sorted.length >> 1;
@@ -22,6 +22,6 @@ export class WarmUp {
   }
 
   isDone() {
-    return this.#values.length >= 2 * latest && this.#calls * median(this.#values.slice(-latest)) >= (1 - mostLost) * this.#seconds;
+    return this.#values.length >= 2 * recentBatches && this.#calls * median(this.#values.slice(-recentBatches)) >= (1 - maxLostShare) * this.#seconds;
   }
 }

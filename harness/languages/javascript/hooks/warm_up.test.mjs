@@ -11,5 +11,5 @@ function isDoneAfter(milliseconds) {
 const steady = (batches) => new Array(batches).fill(1);
 
 test("a small function is warm early", () => assert.ok(isDoneAfter([3, 2, ...steady(55)])));
-test("a pause between long compilations isn't the end", () => assert.ok(!isDoneAfter([8, ...steady(20), 15, ...steady(30)])));
+test("a steady stretch between long compilations doesn't end the warm-up", () => assert.ok(!isDoneAfter([8, ...steady(20), 15, ...steady(30)])));
 test("a few calls that all include compilations aren't steady", () => assert.ok(!isDoneAfter([17, 17, 17, 17, 17, 17])));

@@ -34,7 +34,7 @@ struct Package {
   std::set<std::string> files;
   std::vector<Script> scripts = {};                             // scripts that load a tool other than Vitest
   std::map<std::string, std::vector<std::string>> vitest = {};  // Vitest's benchmarks, by its working folder
-  std::map<std::string, std::string> uninstalled = {};          // installation or build errors, by package folder
+  std::map<std::string, std::string> install_errors = {};       // installation or build errors, by package folder
 
   // Returns the folder of the package that provides a tool to a file: the root if it depends on the tool, or else the
   // nearest package that does, as in a workspace. Returns "" if there is none.
@@ -54,23 +54,23 @@ struct Package {
   }
 };
 
-Package package_here() {
-  static const std::regex copied("(^|/)(deps|external|third[_-]party|vendor)/");
+Package scan_current_package() {
+  static const std::regex vendored("(^|/)(deps|external|third[_-]party|vendor)/");
   const std::vector<std::string> files = project_files();
   Package package = {package_in("."), {files.begin(), files.end()}};
-  std::set<std::string> own = package.files;
+  std::set<std::string> own_files = package.files;
   if (!package.text.is_object()) {
     package.text = json::object();
     // A project in another language may have packages in its folders.
-    std::erase_if(own, [&](const std::string& file) {
-      return package.folder_of_package(file) == "." || std::regex_search(file, copied);
+    std::erase_if(own_files, [&](const std::string& file) {
+      return package.folder_of_package(file) == "." || std::regex_search(file, vendored);
     });
   }
-  for (const std::string& file : own) {
+  for (const std::string& file : own_files) {
     const std::string folder = is_for_vitest(file) ? package.folder_with("vitest", file) : "";
     if (!folder.empty()) package.vitest[folder].push_back(file);
   }
-  package.scripts = measuring_scripts(own);
+  package.scripts = measuring_scripts(own_files);
   std::erase_if(package.scripts, [&](const Script& script) {
     return is_for_vitest(script.file) && !package.folder_with("vitest", script.file).empty();
   });
@@ -80,8 +80,8 @@ Package package_here() {
 // If the packages couldn't be installed, reports that error instead of the suite's own, because it may be why the suite
 // fails.
 void blame_failed_install(FoundSuite& suite, const Package& package, const std::string& folder) {
-  const auto why = package.uninstalled.find(folder);
-  if (!suite.problem.empty() && why != package.uninstalled.end()) suite.problem = why->second;
+  const auto why = package.install_errors.find(folder);
+  if (!suite.problem.empty() && why != package.install_errors.end()) suite.problem = why->second;
 }
 
 // Returns the paths of a package's own Vitest benchmarks. Vitest would also find compiled copies that a build leaves.
@@ -171,18 +171,18 @@ std::set<std::string> packages_of(const Package& package) {
 
 Recipe find(Search& search) {
   if (!search.may_build) return {};
-  Package package = package_here();
+  Package package = scan_current_package();
   if (package.scripts.empty() && package.vitest.empty()) return {};
   Recipe recipe = npm_package_recipe(package.files, search);
   if (!recipe.obstacle.empty()) return recipe;
   for (const std::string& folder : packages_of(package)) {
     if (!is_in_workspace(folder, package.text)) {
       const std::string problem = install_packages(folder, package.files, search, recipe);
-      if (!problem.empty()) package.uninstalled[folder] = problem;
+      if (!problem.empty()) package.install_errors[folder] = problem;
     }
     if (has_build(package.text) || !has_build(package_in(folder))) continue;
     if (const std::string problem = run_build_script(folder, search, recipe); !problem.empty()) {
-      package.uninstalled.emplace(folder, problem);
+      package.install_errors.emplace(folder, problem);
       recipe.remarks.push_back(problem);  // a suite may still work, with an earlier build
     }
   }

@@ -77,13 +77,13 @@ std::string install_with_fallbacks(const PackageManager& manager, std::string& c
   return problem;
 }
 
-void add_texts(const json& value, std::set<std::string>& texts) {
+void collect_json_strings(const json& value, std::set<std::string>& texts) {
   if (value.is_string()) texts.insert(value.get<std::string>());
   if (!value.is_structured()) return;
-  for (const json& element : value) add_texts(element, texts);
+  for (const json& element : value) collect_json_strings(element, texts);
 }
 
-bool depends_on_others(const json& package) {
+bool declares_dependencies(const json& package) {
   constexpr const char* kinds[] = {"dependencies", "devDependencies", "optionalDependencies", "workspaces"};
   return std::ranges::any_of(kinds, [&](const char* kind) { return package.contains(kind); });
 }
@@ -102,13 +102,13 @@ bool is_in_workspace(const std::string& folder, const json& root_package) {
   static const std::regex item(R"re((^|\n)\s*-\s*["']?([^"'\s]+))re");
   const json listed = root_package.value("workspaces", json());
   std::set<std::string> patterns;
-  add_texts(listed.is_object() ? listed.value("packages", json()) : listed, patterns);
+  collect_json_strings(listed.is_object() ? listed.value("packages", json()) : listed, patterns);
   const std::string text = harness::whole_file("pnpm-workspace.yaml").value_or("");  // pnpm lists its packages there
   for (std::sregex_iterator at(text.begin(), text.end(), item), end; at != end; ++at) patterns.insert((*at)[2].str());
   return std::any_of(patterns.begin(), patterns.end(), [&](const std::string& pattern) {
-    const fs::path plain = (fs::path(pattern) / "").lexically_normal().parent_path();
+    const fs::path normalised_pattern = (fs::path(pattern) / "").lexically_normal().parent_path();
     const int flags = pattern.find("**") == std::string::npos ? FNM_PATHNAME : 0;
-    return fnmatch(plain.c_str(), folder.c_str(), flags) == 0;
+    return fnmatch(normalised_pattern.c_str(), folder.c_str(), flags) == 0;
   });
 }
 
@@ -180,7 +180,7 @@ Recipe npm_package_recipe(const std::set<std::string>& files, const Search& sear
 
 void add_package(const Search& search, Recipe& recipe) {
   const json package = package_in(".");
-  if (!package.is_object() || (!depends_on_others(package) && !has_build(package))) return;
+  if (!package.is_object() || (!declares_dependencies(package) && !has_build(package))) return;
   const std::vector<std::string> all = project_files();
   const Recipe built = npm_package_recipe({all.begin(), all.end()}, search);
   recipe.commands.insert(recipe.commands.end(), built.commands.begin(), built.commands.end());

@@ -24,10 +24,10 @@ bool is_script(const std::string& file) {
 }
 
 // Node can run TypeScript from version 22.18 on.
-bool runs_typescript() {
-  static const bool strips =
+bool node_runs_typescript() {
+  static const bool strips_types =
       harness::shell("node -p process.features.typescript | grep -Eq 'strip|transform'").exit == 0;
-  return strips;
+  return strips_types;
 }
 
 std::optional<SuiteKind> tool_in(const std::string& script) {
@@ -71,34 +71,37 @@ std::string command_run_by(const std::vector<std::string>& words) {
   static const std::set<std::string> programs = {"bun", "npm", "pnpm", "yarn"};
   static const std::regex build_first(R"(^\s*(bun run|npm run|pnpm|pnpm run|yarn|yarn run) build\s*&&)");
   // Shells and make may call programs from installed packages, which are only in PATH if npm starts the script.
-  static const std::regex calls_others(R"((.*/)?(ba|da|z)?sh|make|.*\.sh)");
-  const std::size_t at = words.size() > 1 && words[1] == "run" ? 2 : 1;
+  static const std::regex shell_or_make(R"((.*/)?(ba|da|z)?sh|make|.*\.sh)");
+  const std::size_t name_index = words.size() > 1 && words[1] == "run" ? 2 : 1;
   const nlohmann::json package = package_in(".");
-  if (at >= words.size() || !programs.contains(words[0]) || !package.is_object()) return "";
+  if (name_index >= words.size() || !programs.contains(words[0]) || !package.is_object()) return "";
   const nlohmann::json scripts = package.value("scripts", nlohmann::json::object());
   const auto script = [&](const std::string& name) {
     const auto found = scripts.find(name);
     return found != scripts.end() && found->is_string() ? found->get<std::string>() : "";
   };
-  const std::string before = script("pre" + words[at]);
+  const std::string pre_script = script("pre" + words[name_index]);
   // init builds the package anyway.
   const std::string line =
-      std::regex_replace((before.empty() ? "" : before + " && ") + script(words[at]), build_first, "");
-  if (line.find_first_of("&|;<>()[$`*?~#\n") != std::string::npos || !script("post" + words[at]).empty()) return "";
+      std::regex_replace((pre_script.empty() ? "" : pre_script + " && ") + script(words[name_index]), build_first, "");
+  if (line.find_first_of("&|;<>()[$`*?~#\n") != std::string::npos || !script("post" + words[name_index]).empty())
+    return "";
   std::vector<std::string> command = harness::split_arguments(line);
   const auto program =
       std::ranges::find_if(command, [](const std::string& word) { return word.find('=') == std::string::npos; });
-  if (program == command.end() || std::regex_match(*program, calls_others)) return "";
-  const auto given = words.begin() + std::ptrdiff_t(at) + 1, end = std::find(given, words.end(), "--");
+  if (program == command.end() || std::regex_match(*program, shell_or_make)) return "";
+  const auto extra_arguments = words.begin() + std::ptrdiff_t(name_index) + 1,
+             end = std::find(extra_arguments, words.end(), "--");
   // npm consumes the options before "--" itself, such as --workspace.
-  if (words[0] == "npm" && std::any_of(given, end, [](const std::string& word) { return word.starts_with('-'); }))
+  if (words[0] == "npm" &&
+      std::any_of(extra_arguments, end, [](const std::string& word) { return word.starts_with('-'); }))
     return "";
   // A program that isn't found may be provided by a package that hasn't been installed yet.
   if (program->find('/') == std::string::npos &&
       (fs::exists("node_modules/.bin/" + *program) || harness::found_in_path(*program).empty()))
     program->insert(0, "node_modules/.bin/");
   if (program != command.begin()) command.insert(command.begin(), "env");
-  for (auto word = given; word != words.end(); ++word) {
+  for (auto word = extra_arguments; word != words.end(); ++word) {
     if (word != end) command.push_back(*word);
   }
   std::string text;
@@ -126,7 +129,7 @@ FoundSuite suite_of(const Script& script, bool has_tsx) {
       return suite;
     }
   }
-  if (harness::is_typescript_file(script.file) && (has_tsx || !runs_typescript())) {
+  if (harness::is_typescript_file(script.file) && (has_tsx || !node_runs_typescript())) {
     suite.command = installed_program("tsx", folder_of(script.file)) + " " + harness::quoted(script.file);
     if (!has_tsx)
       suite.problem = "this Node can't run TypeScript: npm install --save-dev tsx; or use Node 22.18 or newer";
@@ -145,13 +148,13 @@ std::vector<Script> users_of(const Script& script, const std::set<std::string>& 
 
 bool imports(const std::string& script, const std::string& other) {
   static const std::regex path(R"re((from|import|require\s*\(|import\s*\()\s*["'](\.[^"']+)["'])re");
-  static const std::regex check(R"(\bmain\b|argv|isMainThread|workerData)");
+  static const std::regex entry_point_check(R"(\bmain\b|argv|isMainThread|workerData)");
   const std::string text = harness::whole_file(script).value_or("");
   for (std::sregex_iterator at(text.begin(), text.end(), path), end; at != end; ++at) {
-    fs::path named = (fs::path(folder_of(script)) / (*at)[2].str()).lexically_normal();
-    if (is_script(named)) named.replace_extension();
-    if (named == fs::path(other).replace_extension())
-      return !std::regex_search(harness::whole_file(other).value_or(""), check);
+    fs::path imported = (fs::path(folder_of(script)) / (*at)[2].str()).lexically_normal();
+    if (is_script(imported)) imported.replace_extension();
+    if (imported == fs::path(other).replace_extension())
+      return !std::regex_search(harness::whole_file(other).value_or(""), entry_point_check);
   }
   return false;
 }

@@ -30,7 +30,7 @@ std::string declared_manager(const nlohmann::json& package) {
   return "";
 }
 
-std::string start_of_manager(const PackageManager& manager) {
+std::string manager_command_prefix(const PackageManager& manager) {
   return (manager.uses_plug_n_play ? "YARN_NODE_LINKER=node-modules " : "") + manager.program;
 }
 
@@ -47,13 +47,13 @@ std::string printed_version(const std::string& command, const std::string& folde
 std::string PackageManager::install_command() const {
   if (!has_lock_file) return unlocked_install_command();
   if (program == "npm") return "npm ci";
-  return start_of_manager(*this) + (is_modern_yarn ? " install --immutable" : " install --frozen-lockfile");
+  return manager_command_prefix(*this) + (is_modern_yarn ? " install --immutable" : " install --frozen-lockfile");
 }
 
 std::string PackageManager::unlocked_install_command() const {
   if (program == "npm") return "npm install --no-package-lock";
   if (program == "bun") return "bun install --no-save";
-  return start_of_manager(*this) + (is_modern_yarn ? " install --no-immutable" : " install --no-lockfile");
+  return manager_command_prefix(*this) + (is_modern_yarn ? " install --no-immutable" : " install --no-lockfile");
 }
 
 const char* PackageManager::skip_scripts_option() const {
@@ -61,7 +61,7 @@ const char* PackageManager::skip_scripts_option() const {
 }
 
 std::string PackageManager::run_command(const std::string& script) const {
-  return start_of_manager(*this) + " run " + script;
+  return manager_command_prefix(*this) + " run " + script;
 }
 
 // Only corepack installs the Yarn that a project declares. Since version 25, Node no longer includes corepack.

@@ -23,7 +23,7 @@ namespace {
 constexpr double warm_up_share = 0.3;  // as a fraction of the measuring time
 
 // Cuts the name at the first character that -k doesn't accept. That may select extra tests, which the plugin drops.
-std::string expression_of(const std::string& full_name) {
+std::string keyword_expression_of(const std::string& full_name) {
   const std::size_t colons = full_name.rfind("::", full_name.find('['));  // a parameter may contain "::", too
   const std::string name = colons == std::string::npos ? full_name : full_name.substr(colons + 2);
   const auto is_allowed = [](unsigned char c) {
@@ -39,8 +39,8 @@ void load_plugin(const std::string& folder, Command& command) {
     if (std::count(command.arguments.begin(), command.arguments.end(), flag) > 0) return;
   }
   write_python_hooks(folder);
-  const char* const before = std::getenv("PYTHONPATH");
-  command.added["PYTHONPATH"] = folder + (before == nullptr ? "" : std::string(":") + before);
+  const char* const inherited = std::getenv("PYTHONPATH");
+  command.added["PYTHONPATH"] = folder + (inherited == nullptr ? "" : std::string(":") + inherited);
   for (std::string& argument : command.arguments) {  // `env PYTHONPATH=...` would override ours
     if (argument.starts_with("PYTHONPATH=")) argument += ":" + folder;
   }
@@ -65,7 +65,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   const bool is_listing = request.benchmarks.empty();
   std::string selected;
   for (const Benchmark& b : request.benchmarks)
-    selected += (selected.empty() ? "" : " or ") + expression_of(b.suite_name);
+    selected += (selected.empty() ? "" : " or ") + keyword_expression_of(b.suite_name);
   if (!is_listing) command.arguments.insert(command.arguments.end(), {"-k", selected});
   if (std::count(command.arguments.begin(), command.arguments.end(), "--codspeed") > 0)
     return prepare_codspeed_command(request, command);

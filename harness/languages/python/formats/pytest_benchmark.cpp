@@ -14,22 +14,22 @@ constexpr const char* lane = "python";
 
 void read_benchmark(std::size_t number, const json& from, Launch& launch) {
   const std::string name = name_of(from, "fullname", fmt::format("record {}: ", number));
-  const std::string where = at_record(number, name);
-  const json& stats = member(from, "stats", where);
+  const std::string error_prefix = at_record(number, name);
+  const json& stats = member(from, "stats", error_prefix);
   std::vector<double> rounds;
-  for (const json& round : stats.value("data", json::array())) rounds.push_back(number_of(round, where));
-  if (rounds.empty()) rounds = {number_of(member(stats, "median", where), where)};
+  for (const json& round : stats.value("data", json::array())) rounds.push_back(number_of(round, error_prefix));
+  if (rounds.empty()) rounds = {number_of(member(stats, "median", error_prefix), error_prefix)};
   const ForeignUnit unit = foreign_unit("s");
-  launch.samples.push_back(foreign_sample(foreign_series(name, "time", unit, lane), in_batches(rounds), unit, where,
-                                          stats.value("iterations", std::int64_t{1})));
+  launch.samples.push_back(foreign_sample(foreign_series(name, "time", unit, lane), in_batches(rounds), unit,
+                                          error_prefix, stats.value("iterations", std::int64_t{1})));
   launch.benchmarks.push_back(name);
 }
 
 std::vector<Record> read(const Input& input) {
   Launch launch = foreign_launch(0, lane);
-  SkippedRecords left_out;
+  SkippedRecords skipped;
   const json rest = parse_records(input.text, "benchmarks", [&](std::size_t number, json& benchmark) {
-    left_out.attempt(fmt::format("record {}: ", number), [&] { read_benchmark(number, benchmark, launch); });
+    skipped.attempt(fmt::format("record {}: ", number), [&] { read_benchmark(number, benchmark, launch); });
   });
   const json machine = rest.value("machine_info", json::object());
   const json processor = machine.value("cpu", json::object());
@@ -38,7 +38,7 @@ std::vector<Record> read(const Input& input) {
   record.session.machine.details = machine.dump(-1, ' ', false, json::error_handler_t::replace);
   if (rest.contains("datetime") && rest["datetime"].is_string())
     record.session.started_ns = parse_time(rest["datetime"].get<std::string>()).value_or(0);
-  left_out.tell(record, !launch.samples.empty());
+  skipped.tell(record, !launch.samples.empty());
   if (!launch.samples.empty()) record.launches.push_back(std::move(launch));
   return only(std::move(record));
 }

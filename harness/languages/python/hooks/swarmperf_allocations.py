@@ -1,7 +1,7 @@
 """Counts the allocations of a benchmark, if swarmperf asks for that (allocation_counter.h). It works with Python 3.6 and newer.
 
 tracemalloc only knows the memory that's still in use, so it misses temporary objects. swarmperf therefore sets
-PYTHONMALLOC=malloc, and loads its counter of malloc. That also sees what extensions allocate.
+PYTHONMALLOC=malloc, and loads a library that counts calls to malloc. This also catches the allocations of extension modules.
 """
 import collections
 import gc
@@ -10,12 +10,12 @@ import os
 import sys
 from typing import Any, Callable, Dict
 
-JOB = os.environ.pop("SWARMPERF_ALLOCATIONS", "")  # processes that a benchmark starts don't take part
+JOB = os.environ.pop("SWARMPERF_ALLOCATIONS", "")  # removed, so that the benchmark's child processes don't inherit it
 FINDS_FUNCTIONS = "SWARMPERF_ALLOCATING_FUNCTIONS" in os.environ
-WARM_UP_CALLS = 100  # fill Python's lists of free objects
+WARM_UP_CALLS = 100  # fills Python's free lists
 
 
-def wanted_operations() -> Dict[str, int]:
+def requested_operations() -> Dict[str, int]:
     with open(JOB, encoding="utf-8") as file:
         return {name: int(count) for count, name in (line.rstrip("\n").split(" ", 1) for line in file)}
 
@@ -33,10 +33,10 @@ def name_of(frame: Any) -> str:
 
 
 class Counter:
-    """Counts between start() and stop(). These only set a flag in the library, which allocates nothing."""
+    """Counts the allocations between start() and stop(). Both methods only set a flag in the library, so they allocate nothing."""
 
     def __init__(self, name: str) -> None:
-        self.name, self.operations, self.error = name, wanted_operations().get(name, 1), ""
+        self.name, self.operations, self.error = name, requested_operations().get(name, 1), ""
         self.functions: Dict[str, float] = collections.defaultdict(float)
         self.charged = self.frame_calls = 0
         try:
@@ -103,7 +103,7 @@ class Counter:
         operations = fixed_operations or self.operations
         if not self.error:
             was_enabled = gc.isenabled()
-            gc.disable()  # a collection would empty the lists of free objects, at a moment that depends on earlier benchmarks
+            gc.disable()  # a collection would empty the free lists, at a moment that depends on earlier benchmarks
             try:
                 run(fixed_operations or min(operations, WARM_UP_CALLS))
                 self.reset()

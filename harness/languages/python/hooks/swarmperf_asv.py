@@ -14,7 +14,7 @@ import traceback
 import types
 from typing import Any, Dict, List, Tuple
 
-given_environment = dict(os.environ)  # the modules below remove their variables
+original_environment = dict(os.environ)  # the modules below remove their variables
 
 from swarmperf_allocations import JOB, Counter  # noqa: E402
 from swarmperf_beside import wait_for_other  # noqa: E402
@@ -33,7 +33,7 @@ try:
 except ImportError:
     SkipNotImplemented = ()  # type: ignore[assignment,misc]
 
-BATCHES = 10  # two versions are compared batch by batch only if they have as many
+BATCHES = 10  # two versions are compared batch by batch only if both have the same number of batches
 
 
 def names_of(benchmark: Any) -> List[str]:
@@ -50,8 +50,8 @@ def list_all() -> None:
                 print("asv benchmark: " + name, flush=True)
 
 
-def time_plainly(benchmark: Any, seconds: float) -> None:
-    """Replaces asv's loop by a plain run. The garbage collector stays on, although timeit and asv would turn it off."""
+def use_plain_run(benchmark: Any, seconds: float) -> None:
+    """Replaces asv's loop with a plain run. The garbage collector stays on, although timeit and asv would turn it off."""
     for module in timeit, sys.modules[type(benchmark).__module__]:
         setattr(module, "gc", types.SimpleNamespace(**{**vars(gc), "disable": lambda: None}))
 
@@ -63,7 +63,7 @@ def time_plainly(benchmark: Any, seconds: float) -> None:
 
 
 def count_allocations(benchmark: Any, name: str) -> None:
-    """Replaces asv's loop by a count. timeit reads its clock before and after the calls, which starts and stops the counter."""
+    """Replaces asv's loop with an allocation count. timeit reads its clock before and after the calls, which starts and stops the counter."""
     def benchmark_timing(timer: Any, *limits: Any, number: int, **others: Any) -> Tuple[List[float], int]:
         counter = Counter(name)
 
@@ -110,7 +110,7 @@ def measure(name: str) -> Dict[str, Any]:
     if benchmark.type == "time" and (question["is_in_pair"] or question["is_plain"]):
         benchmark.timer = with_waiting(benchmark.timer)
         if question["is_plain"]:
-            time_plainly(benchmark, seconds)
+            use_plain_run(benchmark, seconds)
     if benchmark.type == "time" and JOB:
         count_allocations(benchmark, name)
     let_threads_rest()
@@ -132,18 +132,18 @@ def measure(name: str) -> Dict[str, Any]:
     return {"metric": "time", "unit": "s", "values": values, "operations": result["number"] * len(samples) // count}
 
 
-def answer(name: str) -> None:
-    told = measure(name)
+def run_and_report(name: str) -> None:
+    result_fields = measure(name)
     recorder.report()
     with open(question["answer"], "a") as file:
-        file.write(json.dumps({"name": name, **told}) + "\n")
+        file.write(json.dumps({"name": name, **result_fields}) + "\n")
 
 
-def answer_in_new_python(name: str) -> None:
-    subprocess.call([*command, name], env=given_environment, cwd=given_folder)
+def run_in_new_python(name: str) -> None:
+    subprocess.call([*command, name], env=original_environment, cwd=original_folder)
 
 
-def answer_in_fork(name: str) -> None:
+def run_in_fork(name: str) -> None:
     sys.stdout.flush()
     child = os.fork()
     if child != 0:
@@ -151,7 +151,7 @@ def answer_in_fork(name: str) -> None:
         return
     try:
         enter_new_folder()
-        answer(name)
+        run_and_report(name)
     except BaseException:
         traceback.print_exc()
     finally:
@@ -160,23 +160,23 @@ def answer_in_fork(name: str) -> None:
         os._exit(0)
 
 
-def answer_all(names: List[str]) -> None:
+def run_all(names: List[str]) -> None:
     """Like asv, imports the benchmarks once, and forks a process for each, so that none sees the state that another left behind.
 
-    Some need a new interpreter: peak memory would include the imports of other benchmarks, a trial can't follow a fork, and threads and
+    Some benchmarks need a new interpreter: peak memory would include the imports of other benchmarks, a trial can't follow a fork, and threads and
     children don't survive one. A benchmark that fails gets no result, and swarmperf then requests it alone.
     """
-    is_trial = "SWARMPERF_FUNCTIONS" in given_environment
-    apart = [name for name in names if is_trial or name.split("(")[0].split(".")[-1].startswith(("peakmem_", "PeakMem"))]
-    others = [name for name in names if name not in apart]
-    for name in apart:
-        answer_in_new_python(name)
+    is_trial = "SWARMPERF_FUNCTIONS" in original_environment
+    isolated = [name for name in names if is_trial or name.split("(")[0].split(".")[-1].startswith(("peakmem_", "PeakMem"))]
+    others = [name for name in names if name not in isolated]
+    for name in isolated:
+        run_in_new_python(name)
     for name in others:
         find(name)
     threads = threads_of("self")
     can_fork = len(threads) == 1 and not descendants_of(threads)
     for name in others:
-        (answer_in_fork if can_fork else answer_in_new_python)(name)
+        (run_in_fork if can_fork else run_in_new_python)(name)
 
 
 def enter_new_folder() -> None:
@@ -186,7 +186,7 @@ def enter_new_folder() -> None:
     os.chdir(folder)
 
 
-given_folder = os.getcwd()
+original_folder = os.getcwd()
 command = [sys.executable, *getattr(subprocess, "_args_from_interpreter_flags")(), *sys.argv[:3]]
 sys.path[:] = [os.path.abspath(path) for path in sys.path[1:]]
 root = os.path.abspath(sys.argv[1])
@@ -197,6 +197,6 @@ wanted = sys.argv[3:] or question["wanted"]
 if not wanted:
     list_all()
 elif len(wanted) == 1:
-    answer(wanted[0])
+    run_and_report(wanted[0])
 else:
-    answer_all(wanted)
+    run_all(wanted)

@@ -20,8 +20,8 @@ def open_pipe(folder: str) -> int:
 
 
 def open_pipes() -> List[int]:
-    """Returns this version's pipe and the other's, or none if this one runs alone."""
-    other = os.environ.pop("SWARMPERF_BESIDE", "")  # processes that a benchmark starts don't take part
+    """Returns this version's pipe and the other's, or an empty list if this version runs alone."""
+    other = os.environ.pop("SWARMPERF_BESIDE", "")  # removed, so that the benchmark's child processes don't inherit it
     try:
         return [open_pipe(os.path.dirname(os.path.abspath(__file__))), open_pipe(other)] if other else []
     except OSError:  # not every file system has pipes
@@ -34,7 +34,7 @@ pipes = open_pipes()
 def wait_for_other(agrees: bool = False) -> bool:
     """Signals that this version is ready for its next benchmark, and waits until the other one is.
 
-    Returns whether both agree. A version that runs alone decides by itself.
+    Returns True only if both versions passed `agrees=True`. A version that runs alone gets its own value back.
     """
     if not pipes:
         return agrees

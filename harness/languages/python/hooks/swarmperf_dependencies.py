@@ -32,13 +32,13 @@ class Declared:
 
     root: Path
     pinned: dict[str, list[str]] = field(default_factory=dict)  # requirements.txt, and what it includes
-    required: dict[str, list[str]] = field(default_factory=dict)  # by the project's own package
+    required: dict[str, list[str]] = field(default_factory=dict)  # the dependencies of the project's own package
     optional: dict[str, list[str]] = field(default_factory=dict)  # extras, groups and other requirements files
     constraints: dict[str, list[str]] = field(default_factory=dict)
     # These tables hold texts that are only compared, because pip can't install them.
     locks: dict[str, str] = field(default_factory=dict)
     tool_settings: dict[str, str] = field(default_factory=dict)
-    computed: dict[str, str] = field(default_factory=dict)  # by code in setup.py
+    computed: dict[str, str] = field(default_factory=dict)  # the code in setup.py that computes dependencies
     archives: dict[str, str] = field(default_factory=dict)  # checksums of wheels in the repository
 
     def by_file(self) -> dict[str, list[Any]]:
@@ -71,8 +71,8 @@ class Declared:
             elif local:
                 # A folder holds the project's own code, which each version has in its tree.
                 # pip looks for an archive in its working folder, which may be a parent of this file's folder.
-                places = [folder / local[1].strip() for folder in [Path(next(iter(table))).parent, *Path(file).parents]]
-                archive = next((place for place in places if (self.root / place).is_file()), None)
+                candidates = [folder / local[1].strip() for folder in [Path(next(iter(table))).parent, *Path(file).parents]]
+                archive = next((candidate for candidate in candidates if (self.root / candidate).is_file()), None)
                 if archive:
                     self.archives[str(archive)] = hashlib.sha256((self.root / archive).read_bytes()).hexdigest()
                     lines.append(line)
@@ -102,7 +102,7 @@ class Declared:
             table[file] = [line.strip() for text in texts for line in text.splitlines() if line.strip() and not line.startswith("file:")]
 
     def read_setup_py(self, file: str) -> None:
-        """Reads the lists without running the script."""
+        """Reads the dependency lists without running the script."""
         try:
             tree = ast.parse(self.text_of(file))
         except SyntaxError:
@@ -134,14 +134,14 @@ class Declared:
 
 
 def read_declared(root: Path, files: list[str], pyprojects: dict[str, Any], starts: list[str], named: list[str]) -> Declared:
-    """Reads those of `files` that are relevant to suites that start in the folders `starts` and have the paths `named` in their commands."""
+    """Reads the `files` that are relevant to the suites. `starts` are the suites' working folders, and `named` the paths in their commands."""
     def nearest(start: str, names: list[str]) -> list[Path]:
         folders = [Path(start), *Path(start).parents]
         return [folder for folder in folders if any(str(folder / name) in files for name in names)][:1]
 
     declared = Declared(root)
-    homes = sorted({folder for start in starts for folder in nearest(start, PROJECT_FILES) + nearest(start, LOCK_FILES)})
-    for file in (str(home / name) for home in homes for name in PROJECT_FILES):
+    project_folders = sorted({folder for start in starts for folder in nearest(start, PROJECT_FILES) + nearest(start, LOCK_FILES)})
+    for file in (str(home / name) for home in project_folders for name in PROJECT_FILES):
         name = Path(file).name
         if file not in files:
             continue
@@ -155,7 +155,7 @@ def read_declared(root: Path, files: list[str], pyprojects: dict[str, Any], star
             declared.read_setup_py(file)
         else:
             declared.read_lock(file)
-    near = {*homes, *(folder for path in [*starts, *named] for folder in [Path(path), *Path(path).parents])}
+    near = {*project_folders, *(folder for path in [*starts, *named] for folder in [Path(path), *Path(path).parents])}
     for path in map(Path, files):
         is_near = path.parent in near or (path.parent.parent in near and re.match("requirements|bench|perf|test", path.parent.name))
         if is_near and re.search(r"(requirements|constraints)[^/]*\.txt$|requirements/[^/]*\.txt$", str(path)) and str(path) not in declared.constraints:

@@ -1,7 +1,7 @@
 """Gives each of two versions the Python packages that it declares: swarmperf_environment.py QUESTION ANSWER.
 
-The suite's own Python runs this, and its environment isn't modified. A version's packages go into a new environment, which borrows
-everything else from the user's, such as pytest and its plugins, except packages that only the other version depends on.
+This script runs in the suite's own Python, and leaves that environment unchanged. A version's packages go into a new environment.
+Everything else, such as pytest and its plugins, is borrowed from the user's environment, except packages that only the other version needs.
 """
 
 from __future__ import annotations
@@ -24,11 +24,11 @@ from typing import Any, Callable, Dict, Iterable
 from swarmperf_dependencies import Declared, name_in, normalised, read_declared
 
 BORROWED = "SWARMPERF_BORROWED_PACKAGES"
-KEPT_FOR_S = 14 * 24 * 3600
+CACHE_TTL_S = 14 * 24 * 3600
 Packages = Dict[str, importlib.metadata.Distribution]  # by normalised name
 
 
-class Impossible(Exception):
+class InstallError(Exception):
     """An environment can't be created. The message gives the reason, or is empty if the installer has printed it."""
 
 
@@ -39,17 +39,17 @@ def packages_in(folders: list[str]) -> Packages:
     return found
 
 
-def users_folders() -> list[str]:
+def user_package_folders() -> list[str]:
     given = [str(Path(__file__).parent), sysconfig.get_path("stdlib"), *os.environ.get("PYTHONPATH", "").split(":")]
     return [folder for folder in sys.path if folder not in given and os.path.isdir(folder) and not folder.endswith("lib-dynload")]
 
 
-def site_of(environment: Path) -> Path:
+def site_packages_of(environment: Path) -> Path:
     return next(environment.glob("lib/*/site-packages"))
 
 
-def kept(cache: Path, identity: Any, make: Callable[[Path], None]) -> Path:
-    """Returns the cache's folder for this identity, and makes it if there's none. An environment can't be moved, so it's made in place."""
+def cached(cache: Path, identity: Any, make: Callable[[Path], None]) -> Path:
+    """Returns the cache's folder for this identity, creating it if necessary. An environment can't be moved, so it's built in place."""
     folder = cache / hashlib.sha256(json.dumps([identity, sys.executable, sys.version]).encode()).hexdigest()[:32]
     if not (folder / "complete").exists():
         shutil.rmtree(folder, ignore_errors=True)
@@ -58,17 +58,17 @@ def kept(cache: Path, identity: Any, make: Callable[[Path], None]) -> Path:
     return folder
 
 
-def call(command: list[str], environment: Path, folder: Path, output: Path | None = None) -> None:
+def run_installer(command: list[str], environment: Path, folder: Path, output: Path | None = None) -> None:
     """Runs an installer without any user settings that would redirect it to another environment."""
     if not shutil.which(command[0]):
-        raise Impossible(f"{command[0]} isn't installed; install it: pipx install {command[0]}")
+        raise InstallError(f"{command[0]} isn't installed; install it: pipx install {command[0]}")
     unset = "PYTHONPATH", "PIP_TARGET", "PIP_PREFIX", "PIP_ROOT", "PIP_PYTHON", "CONDA_DEFAULT_ENV", "CONDA_PREFIX", "UV_SYSTEM_PYTHON", BORROWED
     variables = {name: value for name, value in os.environ.items() if name not in unset}
     variables.update(VIRTUAL_ENV=str(environment), UV_PROJECT_ENVIRONMENT=str(environment), PIP_USER="0", PIP_DISABLE_PIP_VERSION_CHECK="1",
                      POETRY_VIRTUALENVS_CREATE="true", POETRY_NO_INTERACTION="1")
     with open(output or os.devnull, "w") as file:
         if subprocess.run(command, cwd=folder, env=variables, stdout=file if output else None).returncode != 0:
-            raise Impossible("")  # the log has the installer's error
+            raise InstallError("")  # the log has the installer's error
 
 
 def pip_install(lines: list[str], constraints: list[str], environment: Path, folder: Path) -> None:
@@ -81,12 +81,12 @@ def pip_install(lines: list[str], constraints: list[str], environment: Path, fol
     elif shutil.which("uv"):
         command = ["uv", "pip", "install", "--python", python]
     else:
-        call([python, "-m", "ensurepip"], environment, folder)
+        run_installer([python, "-m", "ensurepip"], environment, folder)
         command = [python, "-m", "pip", "install"]
     for option, name, content in ("-r", "requirements.txt", lines), ("-c", "constraints.txt", constraints):
         (environment / name).write_text("\n".join(content) + "\n")
         command += [option, str(environment / name)]
-    call(command, environment, folder)
+    run_installer(command, environment, folder)
 
 
 def install_locked(lock: Path, environment: Path, with_extras: bool) -> None:
@@ -95,12 +95,12 @@ def install_locked(lock: Path, environment: Path, with_extras: bool) -> None:
     try:
         if lock.name == "uv.lock":
             extras = ["--all-extras", "--all-groups"] if with_extras else []
-            call(["uv", "sync", "--no-install-workspace", "--python", str(environment / "bin/python"), *extras], environment, lock.parent)
+            run_installer(["uv", "sync", "--no-install-workspace", "--python", str(environment / "bin/python"), *extras], environment, lock.parent)
         elif lock.name == "poetry.lock":
-            call(["poetry", "install", "--no-root", *(["--all-extras", "--all-groups"] if with_extras else [])], environment, lock.parent)
+            run_installer(["poetry", "install", "--no-root", *(["--all-extras", "--all-groups"] if with_extras else [])], environment, lock.parent)
         else:
             export = ["pdm", "export", "--no-hashes"] if lock.name == "pdm.lock" else ["pipenv", "requirements", "--dev"]
-            call(export, environment, lock.parent, exported)
+            run_installer(export, environment, lock.parent, exported)
             pip_install([line for line in exported.read_text().splitlines() if not re.match(r"-e (\.|file:)", line)], [], environment, lock.parent)
     finally:  # the tool may have updated it, and the version's tree has to stay as it was committed
         if before is None:
@@ -133,7 +133,7 @@ def environment_for(own: Declared, other: Declared, changed: list[str], users: P
     folder = (own.root / next(iter([*own.pinned, *own.required, *own.optional]), "file")).parent
 
     def make(environment: Path, with_extras: bool) -> None:
-        call([sys.executable, "-m", "venv", "--without-pip", str(environment)], environment, own.root)
+        run_installer([sys.executable, "-m", "venv", "--without-pip", str(environment)], environment, own.root)
         constraints = all_lines(own.constraints)
         if lock:
             install_locked(own.root / lock, environment, with_extras)
@@ -141,25 +141,25 @@ def environment_for(own: Declared, other: Declared, changed: list[str], users: P
             pip_install(all_lines(own.pinned), constraints, environment, folder)
         constrained = sorted({name_in(line) for line in set(constraints) ^ set(all_lines(other.constraints))} & set(users))
         pip_install([*sources, *([] if lock else all_lines(own.required)), *optional, *constrained], constraints, environment, folder)
-        (site_of(environment) / "swarmperf.pth").write_text(
+        (site_packages_of(environment) / "swarmperf.pth").write_text(
             f"import os, site; os.environ.get({BORROWED!r}) and site.addsitedir(os.environ[{BORROWED!r}])\n")
 
-    # A changed package that the user has may be what the benchmarks import, even if only an extra asks for it.
+    # If the user has installed a changed package, the benchmarks may import it, even if only an extra requires it.
     needed = {name for name, _ in own.locked_versions() - other.locked_versions()} & set(users) if lock else set()
     identity = [own.by_file(), lock, optional, sorted(set(all_lines(other.constraints)) ^ set(all_lines(own.constraints)))]
-    environment = kept(cache, [identity, False], lambda folder: make(folder, False))
-    if needed <= set(packages_in([str(site_of(environment))])):
+    environment = cached(cache, [identity, False], lambda folder: make(folder, False))
+    if needed <= set(packages_in([str(site_packages_of(environment))])):
         return environment
-    return kept(cache, [identity, True], lambda folder: make(folder, True))
+    return cached(cache, [identity, True], lambda folder: make(folder, True))
 
 
 def with_dependencies(names: Iterable[str], packages: Packages) -> set[str]:
-    found, left = set(), list(names)
-    while left:
-        name = left.pop()
+    found, pending = set(), list(names)
+    while pending:
+        name = pending.pop()
         if name in packages and name not in found:
             found.add(name)
-            left += [name_in(line) for line in packages[name].requires or [] if not re.search(r"\bextra\s*==", line)]
+            pending += [name_in(line) for line in packages[name].requires or [] if not re.search(r"\bextra\s*==", line)]
     return found
 
 
@@ -176,7 +176,7 @@ def borrowed_for(own: Packages, other: Packages, optional: list[str], users: Pac
     hidden = sorted((set(other) & set(users)) - set(own) - with_dependencies([*wanted, *map(name_in, optional)], users))
     shared = {entry for name in users if name not in hidden for entry in top_entries(users[name])} if hidden else set()
     hidden_entries = {entry for name in hidden for entry in top_entries(users[name])} - shared
-    listings = {folder: sorted(set(os.listdir(folder)) - {"__pycache__"}) for folder in users_folders()}
+    listings = {folder: sorted(set(os.listdir(folder)) - {"__pycache__"}) for folder in user_package_folders()}
     hooks = [line for folder, names in listings.items() for name in names if name.endswith(".pth") and name not in hidden_entries
              for line in Path(folder, name).read_text(errors="replace").splitlines() if line.startswith(("import ", "import\t"))]
 
@@ -196,13 +196,13 @@ def borrowed_for(own: Packages, other: Packages, optional: list[str], users: Pac
             script.write_text(f"#!/usr/bin/env python\nimport sys\nfrom {module} import {function.split('.')[0]}\nsys.exit({function}())\n")
             script.chmod(0o755)
 
-    return kept(cache, [hidden, listings, hooks], make)
+    return cached(cache, [hidden, listings, hooks], make)
 
 
 def answer(question: dict[str, Any]) -> dict[str, Any]:
     both = [read_declared(Path(one["root"]), one["files"], one["pyprojects"], question["starts"], question["named"]) for one in question["versions"]]
-    users = packages_in(users_folders())
-    for declared in both:  # a package that the user hasn't installed isn't one that the benchmarks need
+    users = packages_in(user_package_folders())
+    for declared in both:  # if the user hasn't installed a package, the benchmarks can't need it
         declared.optional = {file: [line for line in lines if name_in(line) in users or line.startswith("-")] for file, lines in declared.optional.items()}
     before, now = (declared.by_file() for declared in both)
     changed = [file for file in {**now, **before} if before.get(file) != now.get(file)]
@@ -216,13 +216,13 @@ def answer(question: dict[str, Any]) -> dict[str, Any]:
     with open(cache / "lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         for folder in cache.glob("*/"):
-            if folder.is_dir() and not any(time.time() - file.stat().st_mtime < KEPT_FOR_S for file in folder.glob("complete")):
+            if folder.is_dir() and not any(time.time() - file.stat().st_mtime < CACHE_TTL_S for file in folder.glob("complete")):
                 shutil.rmtree(folder, ignore_errors=True)
         try:
             environments = [environment_for(own, other, changed, users, cache) for own, other in (both, both[::-1])]
-        except Impossible as error:
+        except InstallError as error:
             return {"files": changed, "error": str(error)}
-        installed = [packages_in([str(site_of(environment))]) for environment in environments]
+        installed = [packages_in([str(site_packages_of(environment))]) for environment in environments]
         contents = [{name: (package.version, package.read_text("direct_url.json"), package.read_text("WHEEL")) for name, package in packages.items()}
                     for packages in installed]
         if contents[0] == contents[1]:

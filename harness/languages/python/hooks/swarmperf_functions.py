@@ -1,6 +1,6 @@
 """Records which functions of the project each benchmark runs, if swarmperf asks for that.
 
-ran_functions.h reads the result. A file that's missing from it is treated as a single unit, so this module omits any file
+executed_functions.h reads the result. A file that's missing from it is treated as a single unit, so this module omits any file
 that it isn't sure about.
 """
 import contextlib
@@ -14,14 +14,14 @@ import threading
 from types import CodeType, FrameType
 from typing import Any, Callable, Dict, Iterator, List, Optional, Set, Tuple
 
-Codes = Set[Tuple[str, int, str]]  # the file, first line and name of each
+Codes = Set[Tuple[str, int, str]]  # the file, first line and name of each code object
 
-# These read a module's source only to run it.
+# These importers read a module's source only to run it.
 IMPORTERS = ("<frozen importlib.", "/_pytest/assertion/rewrite.py")
 
 
-class Idle:
-    """A recorder that does nothing, for runs that measure."""
+class NullRecorder:
+    """A recorder that does nothing, for timed runs."""
 
     @contextlib.contextmanager
     def benchmark(self, name: str) -> Iterator[None]:
@@ -47,8 +47,8 @@ def has_children() -> bool:
     return True
 
 
-def thread_states_so_far() -> int:
-    """Python numbers its thread states, also those in which a thread of a C library calls back. A new thread has the highest number."""
+def thread_state_count() -> int:
+    """Counts the thread states created so far, including those for callbacks from C threads. A new thread's ID equals that count."""
     import ctypes  # only trials need it
     python, numbers = ctypes.PyDLL(None), []
     python.PyThreadState_Get.restype = ctypes.c_void_p
@@ -58,7 +58,7 @@ def thread_states_so_far() -> int:
     return numbers[0]
 
 
-def place_of(code: CodeType) -> Tuple[str, int, str]:
+def location_of(code: CodeType) -> Tuple[str, int, str]:
     return code.co_filename, code.co_firstlineno, code.co_name
 
 
@@ -69,7 +69,7 @@ class Calls:
         self.ran = ran
 
     def load(self, code: CodeType) -> None:
-        """Announces code that is about to run for the first time."""
+        """Registers code that is about to run for the first time."""
 
     def update(self) -> None:
         """Brings `ran` up to date."""
@@ -88,7 +88,7 @@ class FirstCallsByMonitoring(Calls):
         self.monitoring = monitoring = getattr(sys, "monitoring")
 
         def started(code: CodeType, offset: int) -> Any:
-            ran.add(place_of(code))
+            ran.add(location_of(code))
             return monitoring.DISABLE
 
         monitoring.use_tool_id(self.TOOL, "swarmperf")
@@ -120,18 +120,18 @@ class FirstCallsByCounters(Calls):
     def load(self, code: CodeType) -> None:
         if not os.path.realpath(code.co_filename).startswith(self.root):
             return
-        self.ran.add(place_of(code))
-        left = [code]
-        while left:
-            inner = [constant for constant in left.pop().co_consts if isinstance(constant, CodeType)]
+        self.ran.add(location_of(code))
+        pending = [code]
+        while pending:
+            inner = [constant for constant in pending.pop().co_consts if isinstance(constant, CodeType)]
             for one in inner:
                 self.idle.setdefault(id(one), (one, self.state_of(one)))
-            left += inner
+            pending += inner
 
     def update(self) -> None:
         for address, (code, unused) in list(self.idle.items()):
             if self.state_of(code) != unused:
-                self.ran.add(place_of(code))
+                self.ran.add(location_of(code))
                 del self.idle[address]
 
     def is_complete(self) -> bool:
@@ -139,11 +139,11 @@ class FirstCallsByCounters(Calls):
 
 
 class AllCalls(Calls):
-    """Traces every call, so it finds all benchmarks that run a function. That makes them several times as slow."""
+    """Traces every call, so it finds all benchmarks that run a function. Tracing makes the benchmarks several times slower."""
 
     def __init__(self, ran: Codes) -> None:
         super().__init__(ran)
-        self.traced_threads: List[None] = []  # Appending is atomic, unlike adding.
+        self.traced_threads: List[None] = []  # used as a counter, because append() is atomic and += isn't
         self.tracer = self.trace()
         self.untraced_at_start = self.untraced_threads()
 
@@ -167,22 +167,22 @@ class AllCalls(Calls):
         return tracer
 
     def untraced_threads(self) -> int:
-        return thread_states_so_far() - len(self.traced_threads)
+        return thread_state_count() - len(self.traced_threads)
 
     def is_complete(self) -> bool:
         # Python turns tracing off after an error.
         return sys.gettrace() is self.tracer and self.untraced_threads() == self.untraced_at_start
 
 
-class Recorder(Idle):
+class Recorder(NullRecorder):
     def __init__(self, file: str, root: str, is_full_trial: bool) -> None:
         from swarmperf_sources import Sources  # only trials need it
         self.file, self.root, self.read = file, root + "/", Sources
         self.ran: Codes = set()
-        self.benchmarks: List[Tuple[str, Codes, Codes]] = []  # with what ran before each, and in it
+        self.benchmarks: List[Tuple[str, Codes, Codes]] = []  # the name, the functions that ran before it, and those that ran in it
         self.forget_children()
-        # We don't know what these ran while they were imported. pytest itself imports pluggy, for example.
-        self.whole = {os.path.realpath(getattr(module, "__file__", None) or "/") for module in list(sys.modules.values())}
+        # These modules are already loaded, so we don't know which functions ran during their import. pytest itself imports pluggy, for example.
+        self.unsplit_files = {os.path.realpath(getattr(module, "__file__", None) or "/") for module in list(sys.modules.values())}
         # In a full trial, a benchmark has to do as many operations as if nothing were recorded.
         self.calls = (AllCalls(self.ran) if not is_full_trial else
                       FirstCallsByMonitoring(self.ran) if hasattr(sys, "monitoring") else FirstCallsByCounters(self.ran, self.root))
@@ -190,46 +190,46 @@ class Recorder(Idle):
 
     def audit(self, event: str, arguments: Tuple[Any, ...]) -> None:
         if event == "object.__getattr__":
-            # Compilers such as Numba run a function without calling it. Asking for the code again would come back here.
+            # Compilers such as Numba run a function without calling it. Reading __code__ here would trigger this hook again.
             if arguments[1] == "__code__":
                 codes = [part for part in gc.get_referents(arguments[0]) if isinstance(part, CodeType)]
-                self.ran.update(map(place_of, codes))
+                self.ran.update(map(location_of, codes))
         elif event == "exec" or event == "function.__new__":
             if isinstance(arguments[0], CodeType):
                 self.calls.load(arguments[0])
         elif event == "open" and not isinstance(arguments[0], int):
             if not is_import(sys._getframe().f_back):
-                self.whole.add(os.path.realpath(os.fsdecode(arguments[0])))
+                self.unsplit_files.add(os.path.realpath(os.fsdecode(arguments[0])))
 
     def forget_children(self) -> None:
         self.children_s = time_of_children()
 
-    def take(self) -> Codes:
+    def take_calls(self) -> Codes:
         self.calls.update()
         ran = self.ran.copy()
-        self.ran.difference_update(ran)  # Another thread may have added one since.
+        self.ran.difference_update(ran)  # Another thread may have added a function since the copy.
         return ran
 
     @contextlib.contextmanager
     def benchmark(self, name: str) -> Iterator[None]:
-        before = self.take()
+        before = self.take_calls()
         yield
-        self.benchmarks.append((name, before, self.take()))
+        self.benchmarks.append((name, before, self.take_calls()))
 
     def report(self) -> None:
-        # Nothing traces other processes.
+        # Child processes aren't traced.
         if has_children() or time_of_children() != self.children_s or not self.calls.is_complete():
             return
         paths = {path for _, before, measured in self.benchmarks for path, _, _ in before | measured}
         real = {path: os.path.realpath(path) for path in paths}
-        whole = {path for path in self.whole if path.endswith(".py") or path in real.values()}
-        sources = self.read(self.root, {path for path in (*real.values(), *whole) if path.startswith(self.root)}, whole)
+        unsplit_files = {path for path in self.unsplit_files if path.endswith(".py") or path in real.values()}
+        sources = self.read(self.root, {path for path in (*real.values(), *unsplit_files) if path.startswith(self.root)}, unsplit_files)
         idle = sources.all_texts()
         with open(self.file, "a") as file:
             for benchmark, before, measured in self.benchmarks:
                 texts = [sources.texts_of((real[path], line, name) for path, line, name in codes) for codes in (before, measured)]
-                told = {"thread": "all", "benchmark": benchmark, "before": list(texts[0]), "measured": list(texts[1]), "texts": {**texts[0], **texts[1]}}
-                file.write(json.dumps({**told, "idle": idle}) + "\n")
+                record = {"thread": "all", "benchmark": benchmark, "before": list(texts[0]), "measured": list(texts[1]), "texts": {**texts[0], **texts[1]}}
+                file.write(json.dumps({**record, "idle": idle}) + "\n")
                 idle = {}
 
 
@@ -239,12 +239,12 @@ def is_import(frame: Optional[FrameType]) -> bool:
     return frame is not None and any(name in frame.f_code.co_filename for name in IMPORTERS)
 
 
-def start() -> Idle:
+def start() -> NullRecorder:
     file = os.environ.pop("SWARMPERF_FUNCTIONS", "")
-    if not file or sys.version_info < (3, 9) or sys.implementation.name != "cpython":  # others have no audit events or thread numbers
-        return Idle()
+    if not file or sys.version_info < (3, 9) or sys.implementation.name != "cpython":  # other Pythons lack audit events or thread IDs
+        return NullRecorder()
     if importlib.util.find_spec("_ctypes") is None:
-        return Idle()
+        return NullRecorder()
     return Recorder(file, os.environ["SWARMPERF_ROOT"], "SWARMPERF_FULL_TRIAL" in os.environ)
 
 

@@ -20,8 +20,8 @@ from swarmperf_stacks import sampling_stacks
 from swarmperf_threads import let_threads_rest, watching_threads
 from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, plain_run, with_waiting
 
-SHORTEST_ROUND_S = 1e-4  # reading the clock is then less than a per cent of it
-WARM_UP_SHARE = 0.15  # of the time to measure for
+MIN_ROUND_S = 1e-4  # reading the clock then takes less than 1 % of a round
+WARM_UP_SHARE = 0.15  # as a fraction of the measuring time
 MOST_RUNS, MOST_RUNS_S = 20, 1.0  # limits for repeating a test with too few rounds: a count, and CPU time
 
 with open(os.environ["SWARMPERF_QUESTION"]) as file:
@@ -33,18 +33,18 @@ collects_garbage = True  # whether the garbage collector was on when the current
 
 @contextlib.contextmanager
 def measuring() -> Iterator[None]:
-    """Surrounds the calls of the benchmark itself, without its test's preparations and checks."""
+    """Wraps only the calls of the benchmarked function, not the test's setup and assertions."""
     let_threads_rest()
     wait_for_other()
     with watching_threads(), sampling_stacks():
         yield
 
 
-def run_plainly(timer: Timer, function: Callable[..., Any], args: Any, kwargs: Any) -> Tuple[float, int, Any]:
-    """Returns the time and the number of calls, and the result of the last one."""
+def measure_plain_run(timer: Timer, function: Callable[..., Any], args: Any, kwargs: Any) -> Tuple[float, int, Any]:
+    """Returns the total time, the number of calls, and the result of the last call."""
     result = None
 
-    def take(calls: int) -> float:
+    def time_calls(calls: int) -> float:
         nonlocal result
         others = range(calls - 1)
         start = timer()
@@ -54,7 +54,7 @@ def run_plainly(timer: Timer, function: Callable[..., Any], args: Any, kwargs: A
         result = function(*args, **kwargs)
         return timer() - start
 
-    total, calls = plain_run(question["seconds"], take)
+    total, calls = plain_run(question["seconds"], time_calls)
     return total, calls, result
 
 
@@ -76,7 +76,7 @@ def add_measured(operations: int, data: List[float]) -> None:
 
 
 def observe_codspeed() -> None:
-    """Hooks pytest-codspeed, because its own file has no individual rounds, and its name isn't known in advance."""
+    """Hooks pytest-codspeed, because its result file omits the individual rounds, and that file's name isn't known in advance."""
     try:
         from pytest_codspeed.instruments.walltime import BenchmarkStats, WallTimeInstrument
     except ImportError:
@@ -102,7 +102,7 @@ def observe_codspeed() -> None:
                 if not question["is_plain"] or "fn" not in parameters:
                     return measure(*args, **kwargs)
                 function, *arguments = args[parameters.index("fn"):]
-                total, calls, result = run_plainly(time.perf_counter, function, arguments, kwargs)
+                total, calls, result = measure_plain_run(time.perf_counter, function, arguments, kwargs)
             add_measured(calls, [total / calls])
             return result
         return observed_measure
@@ -132,7 +132,7 @@ def observe_fixture(fixture_class: Any) -> None:
             with measuring():
                 if not question["is_plain"] or has_fixed_rounds or fixture.disabled:
                     return measure(*args, **kwargs)
-                total, calls, result = run_plainly(fixture._timer, args[1], args[2:], kwargs)
+                total, calls, result = measure_plain_run(fixture._timer, args[1], args[2:], kwargs)
             fixture._make_stats(calls).update(total)
             return result
         return observed_measure
@@ -141,19 +141,19 @@ def observe_fixture(fixture_class: Any) -> None:
     fixture_class._raw_pedantic = observed(fixture_class._raw_pedantic, True)
 
 
-def calibrate_warm(fixture_class: Any) -> None:
-    """pytest-benchmark chooses the length and the number of its rounds by the first call, which may take ten times as long as
-    later ones. One version could then measure single calls for 10 ms, and the other one loops for 60 ms."""
+def patch_calibration(fixture_class: Any) -> None:
+    """Makes pytest-benchmark calibrate on warm code. It derives the length and number of its rounds from the first call, which may
+    take ten times as long as later ones. One version could then time single calls for 10 ms, while the other times loops for 60 ms."""
     calibrate = fixture_class._calibrate_timer
 
     def calibrate_again(self: Any, runner: Callable[[range], float]) -> Tuple[float, int, range]:
-        self._min_time = max(self._min_time, SHORTEST_ROUND_S)
+        self._min_time = max(self._min_time, MIN_ROUND_S)
         duration, count, loop = calibrate(self, runner)
-        if duration < self._max_time / 3:  # otherwise there's only time for the fewest rounds anyway
+        if duration < self._max_time / 3:  # otherwise there's only time for the minimum number of rounds anyway
             duration, count, loop = calibrate(self, runner)
             rounds = [duration]
             while sum(rounds) < WARM_UP_SHARE * self._max_time:
-                rounds.append(max(runner(loop), SHORTEST_ROUND_S / 10))
+                rounds.append(max(runner(loop), MIN_ROUND_S / 10))
             duration = statistics.median(rounds)
         return duration, count, loop
 
@@ -167,19 +167,19 @@ def pytest_sessionstart(session: Any) -> None:
     from pytest_benchmark.fixture import BenchmarkFixture
     observe_fixture(BenchmarkFixture)
     if question["is_in_pair"]:  # the times of single runs stay comparable with earlier ones
-        calibrate_warm(BenchmarkFixture)
+        patch_calibration(BenchmarkFixture)
 
 
 def shares_parameters(item: Any) -> bool:
-    """Whether a fixture that outlives the test has parameters. pytest then chooses an order in which it's rarely set up."""
+    """Whether a fixture that outlives the test has parameters. pytest then orders the tests to minimise that fixture's setups."""
     definitions = getattr(getattr(item, "_fixtureinfo", None), "name2fixturedefs", {})
     return any(each.scope != "function" for name in getattr(getattr(item, "callspec", None), "params", ()) for each in definitions.get(name, ()))
 
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_collection_modifyitems(items: List[Any]) -> Iterator[None]:
-    """Leaves only the wanted tests, since `-k test_1` also selects test_10. In a pair, they run in the order that was asked for,
-    but those of one module or class stay together, because they share fixtures."""
+    """Keeps only the requested tests, since `-k test_1` also selects test_10. In a pair, they run in the requested order,
+    but tests of the same module or class stay together, because they share fixtures."""
     yield
     if positions:
         items[:] = [item for item in items if item.nodeid in positions]
@@ -218,7 +218,7 @@ def pytest_runtest_call(item: Any) -> Iterator[None]:
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_protocol(item: Any, nextitem: Any) -> Iterator[None]:
     """benchmark.pedantic() has a fixed number of rounds, which may be over in less than a millisecond. A test may rely on that
-    number, so the whole test runs again, with new fixtures. A single round stays single: it may be meant to measure a first call."""
+    number, so the whole test runs again, with new fixtures. A test with one round isn't repeated: it may be measuring a first call."""
     results = getattr(getattr(item.config, "_benchmarksession", None), "benchmarks", [])
     before, started_s = len(results), time.process_time()
     yield
@@ -258,8 +258,8 @@ def pytest_benchmark_generate_commit_info(config: Any) -> Dict[str, str]:
     return {}
 
 
-# A project's settings are meant for its tests: coverage costs time and wants all tests, pytest-benchmark measures nothing
-# with several processes (pytest-xdist), and earlier results are missing here.
+# The next two hooks override settings that a project has for its ordinary test runs. Coverage costs time and expects all tests to
+# run, pytest-benchmark measures nothing under pytest-xdist, and there are no saved results to compare against.
 @pytest.hookimpl(hookwrapper=True)
 def pytest_load_initial_conftests(early_config: Any) -> Iterator[None]:
     early_config.known_args_namespace.no_cov = True

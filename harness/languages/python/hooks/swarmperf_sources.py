@@ -53,7 +53,7 @@ class Splitter(ast.NodeTransformer):
         first = min(part.lineno for part in (node, *node.decorator_list))
         self.functions.append(Function(".".join(self.names), range(first, (node.end_lineno or first) + 1), hash_of(node)))
         self.names.pop()
-        # Calling a generator doesn't enter it, so the code around it has to show whether it is one.
+        # Calling a generator doesn't enter it, so the enclosing code's hash has to record whether the function is a generator.
         is_generator = any(isinstance(part, (ast.Yield, ast.YieldFrom)) for part in ast.walk(node))
         node.body = docstring + ([ast.Pass()] if is_generator else [])
         return node
@@ -67,7 +67,7 @@ class Splitter(ast.NodeTransformer):
 
 
 class Sources:
-    """The project's files in which code ran. Those in `whole` aren't split."""
+    """The project's files in which code ran. The files in `whole` aren't split into functions."""
 
     def __init__(self, root: str, paths: AbstractSet[str], whole: AbstractSet[str]) -> None:
         self.root = root
@@ -97,14 +97,14 @@ class Sources:
                 continue
             # A lambda or a comprehension is a part of the innermost function around it.
             one = functions[-1] if name == "<module>" else next(one for one in functions if line in one.lines)
-            found[self.place_of(path, one)] = one.name, one.hash
+            found[self.id_of(path, one)] = one.name, one.hash
         return found
 
     def all_texts(self) -> Dict[str, Tuple[str, str]]:
-        """Returns the same for all functions of the files, except those of installed packages."""
-        return {self.place_of(path, one): (one.name, one.hash)
+        """Like texts_of(), but for every function in these files, except those of installed packages."""
+        return {self.id_of(path, one): (one.name, one.hash)
                 for path, functions in self.functions.items() if "/site-packages/" not in path for one in functions}
 
-    def place_of(self, path: str, function: Function) -> str:
-        number = [other for other in self.functions[path] if other.name == function.name].index(function)  # a property has two of the same name
+    def id_of(self, path: str, function: Function) -> str:
+        number = [other for other in self.functions[path] if other.name == function.name].index(function)  # a getter and a setter share a name
         return f"{path[len(self.root):]} {function.name}#{number}"

@@ -40,7 +40,7 @@ def sampling_stacks() -> Iterator[None]:
     last = perf_counter()
     is_sampling = True
 
-    def take(_: int, frame: Optional[FrameType]) -> None:
+    def take_sample(_: int, frame: Optional[FrameType]) -> None:
         nonlocal last
         elapsed = perf_counter() - last
         times.setdefault(stack_of(frame), []).append(elapsed)
@@ -48,8 +48,8 @@ def sampling_stacks() -> Iterator[None]:
         if is_sampling:
             signal.setitimer(signal.ITIMER_REAL, PERIOD_S)
 
-    # The handler stays, because a signal that is already on its way would otherwise end the process.
-    signal.signal(signal.SIGALRM, take)
+    # The handler is never removed, because a pending signal would otherwise end the process.
+    signal.signal(signal.SIGALRM, take_sample)
     signal.siginterrupt(signal.SIGALRM, False)
     signal.setitimer(signal.ITIMER_REAL, PERIOD_S)
     try:

@@ -10,7 +10,7 @@ import time
 from typing import Iterator, List, Tuple
 
 summary = os.environ.get("SWARMPERF_CLOCK_SUMMARY", "")
-patience_s = 0.3  # the remaining time for which we wait for threads to become idle
+wait_budget_s = 0.3  # the remaining time for which we wait for threads to become idle
 
 
 def text_of(path: str) -> str:
@@ -29,7 +29,7 @@ def threads_of(process: str) -> List[str]:
 
 
 def descendants_of(threads: List[str]) -> List[str]:
-    """Returns the threads of all living processes that these threads have started, directly or not."""
+    """Returns the threads of all running processes that these threads have started, directly or not."""
     started = [each for thread in threads for child in text_of(thread + "/children").split() for each in threads_of(child)]
     return started and started + descendants_of(started)
 
@@ -41,12 +41,12 @@ def time_of_children() -> float:
 
 
 def let_threads_rest() -> None:
-    """Waits for other threads to become idle. Those of OpenBLAS spin after an import or a fixture, even if the benchmark doesn't use them."""
-    global patience_s
+    """Waits for other threads to become idle. OpenBLAS's threads spin after an import or a fixture, even if the benchmark doesn't use them."""
+    global wait_budget_s
     step_s = 0.005
-    while patience_s > 0 and sum(text_of(thread + "/stat").rpartition(") ")[2].startswith("R") for thread in threads_of("self")) > 1:
+    while wait_budget_s > 0 and sum(text_of(thread + "/stat").rpartition(") ")[2].startswith("R") for thread in threads_of("self")) > 1:
         time.sleep(step_s)
-        patience_s -= step_s
+        wait_budget_s -= step_s
 
 
 def times_now() -> Tuple[float, float, float]:

@@ -7,17 +7,17 @@ from typing import Callable, Tuple
 Timer = Callable[[], float]
 
 BATCH_S = 0.005
-LONGEST_SHARE = 2  # limits the run to this multiple of the measuring time, if preparing the calls is slow
+MAX_DURATION_FACTOR = 2  # limits the run to this multiple of the measuring time, if preparing the calls is slow
 HAS_JIT = sys.implementation.name != "cpython"
 JIT_WARM_UP_S = 0.15  # any cost that comes later is part of the result
 SHORTEST_JIT_RUN_S = 0.06
 
 
-def run_for(seconds: float, take: Callable[[int], float], fixed_calls: int) -> Tuple[float, int]:
+def run_for(seconds: float, time_calls: Callable[[int], float], fixed_calls: int) -> Tuple[float, int]:
     total, calls, batch = 0.0, 0, fixed_calls or 1
     started = ended = time.perf_counter()
-    while calls == 0 or (total < seconds and ended - started < LONGEST_SHARE * seconds):
-        elapsed = take(batch)
+    while calls == 0 or (total < seconds and ended - started < MAX_DURATION_FACTOR * seconds):
+        elapsed = time_calls(batch)
         total += elapsed
         calls += batch
         began, ended = ended, time.perf_counter()
@@ -25,17 +25,17 @@ def run_for(seconds: float, take: Callable[[int], float], fixed_calls: int) -> T
     return total, calls
 
 
-def plain_run(seconds: float, take: Callable[[int], float], fixed_calls: int = 0) -> Tuple[float, int]:
-    """Returns the time and the number of all calls of one unbroken run. `take` times a number of calls.
+def plain_run(seconds: float, time_calls: Callable[[int], float], fixed_calls: int = 0) -> Tuple[float, int]:
+    """Returns the time and the number of all calls of one unbroken run. `time_calls` times one batch.
 
     As in the tools themselves, the first call doesn't count: it may import, compile or fill a cache.
     """
-    run_for(JIT_WARM_UP_S if HAS_JIT else 0, take, fixed_calls)
-    return run_for(seconds, take, fixed_calls)
+    run_for(JIT_WARM_UP_S if HAS_JIT else 0, time_calls, fixed_calls)
+    return run_for(seconds, time_calls, fixed_calls)
 
 
 @functools.lru_cache(maxsize=None)
-def is_processor_clock(timer: Timer) -> bool:
+def is_cpu_clock(timer: Timer) -> bool:
     if timer is time.perf_counter:
         return False
     if timer is time.process_time:
@@ -51,4 +51,4 @@ def is_processor_clock(timer: Timer) -> bool:
 
 def with_waiting(timer: Timer) -> Timer:
     """Replaces a CPU clock, which would miss sleeps and child processes, by the wall clock. Other clocks are kept."""
-    return time.perf_counter if is_processor_clock(timer) else timer
+    return time.perf_counter if is_cpu_clock(timer) else timer

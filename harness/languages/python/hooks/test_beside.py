@@ -1,4 +1,4 @@
-"""Both versions of a pair wait for each other before a benchmark."""
+"""Tests that both versions of a pair wait for each other before a benchmark."""
 import os
 import pathlib
 import shutil
@@ -41,7 +41,7 @@ def test_neither_version_measures_before_the_other_is_ready(start, tmp_path):
         assert lines.index(f"new ready {number}") < lines.index(f"old measures {number}")
 
 
-def test_a_version_waits_only_once_for_one_that_never_comes(start):
+def test_a_version_waits_only_once_if_the_other_never_starts(start):
     assert start("old", "new", 10_000, patience_s=0.1).wait(60) == 0
 
 

@@ -116,7 +116,7 @@ def test_a_module_counts_as_a_whole_if_it_is_read_as_text_or_may_run_elsewhere(t
     assert trial(MODULE, statement) is None
 
 
-def test_a_call_in_a_thread_of_a_c_library_is_not_missed(trial):
+def test_a_call_from_a_c_thread_is_not_missed(trial):
     ran = trial(MODULE, "import ctypes as c; libc, thread, call = c.CDLL(None), c.c_ulong(), c.CFUNCTYPE(c.c_long, c.c_long)(ours.unused); "
                         "libc.pthread_create(c.byref(thread), None, call, None); libc.pthread_join(thread, None)")
     assert "numbers_of_ours.py unused#0" in ran if trial.is_full else ran is None

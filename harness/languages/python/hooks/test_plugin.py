@@ -26,11 +26,11 @@ def work():
 """
 
 
-def run_pytest(folder, test, *options, **asked):
+def run_pytest(folder, test, *options, **extra):
     """Returns the benchmarks in pytest-benchmark's file."""
     (folder / "clock.py").write_text(CLOCK)
     (folder / "test_work.py").write_text("import clock\nimport gc\nimport time\nimport pytest\n" + test)
-    question = {"wanted": ["test_work.py::test_work"], "seconds": 0.06, "answer": "answer", "is_plain": False, "is_short": False, "is_in_pair": False, **asked}
+    question = {"wanted": ["test_work.py::test_work"], "seconds": 0.06, "answer": "answer", "is_plain": False, "is_short": False, "is_in_pair": False, **extra}
     (folder / "question").write_text(json.dumps(question))
     environment = {name: value for name, value in os.environ.items() if not name.startswith("PYTEST_")}
     environment |= {"PYTHONPATH": f"{pathlib.Path(__file__).parent}:{folder}", "PYTHONDONTWRITEBYTECODE": "1", "SWARMPERF_QUESTION": "question"}
@@ -40,8 +40,8 @@ def run_pytest(folder, test, *options, **asked):
     return json.loads((folder / "answer").read_text())["benchmarks"]
 
 
-def measured(folder, test="def test_work(benchmark):\n    benchmark(clock.work)\n", **asked):
-    (result,) = run_pytest(folder, test, **asked)
+def measured(folder, test="def test_work(benchmark):\n    benchmark(clock.work)\n", **extra):
+    (result,) = run_pytest(folder, test, **extra)
     stats = result["stats"]
     return stats["iterations"], stats["total"] * stats["iterations"]
 
@@ -104,7 +104,7 @@ def test_a_pair_counts_a_sleep_even_if_the_test_chose_processor_time(tmp_path):
     assert result["stats"]["min"] >= 0.01
 
 
-def test_a_pair_runs_only_the_wanted_tests_in_their_order_and_keeps_modules_together(tmp_path):
+def test_a_pair_runs_only_the_requested_tests_in_order_and_keeps_modules_together(tmp_path):
     tests = "".join(f"def test_{number}(benchmark):\n    benchmark(clock.work)\n" for number in (1, 2, 10))
     (tmp_path / "test_more.py").write_text("import clock\n" + tests)
     wanted = ["test_work.py::test_2", "test_more.py::test_1", "test_work.py::test_1"]

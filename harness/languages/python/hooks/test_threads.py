@@ -40,7 +40,7 @@ def test_only_work_during_the_benchmark_counts(tmp_path, before, benchmark_line,
     assert (others_ns > 10e6) == has_others
 
 
-def test_only_clocks_of_processor_time_are_replaced():
+def test_only_cpu_clocks_are_replaced():
     run("""import time
 from swarmperf_timing import with_waiting
 for timer in time.process_time, time.thread_time, lambda: time.process_time():

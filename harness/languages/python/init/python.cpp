@@ -23,12 +23,12 @@ using namespace harness;
 namespace fs = std::filesystem;
 
 // Both plugins have a fixture `benchmark`. CodSpeed's plugin also measures whole tests that only have the marker.
-bool takes_fixture(const std::string& text) {
+bool uses_benchmark_fixture(const std::string& text) {
   static const std::regex fixture(R"(def test\w*\s*\([^)]*\b(codspeed_)?benchmark\b)");
   return std::regex_search(text, fixture);
 }
 
-bool marks_tests(const std::string& text) {
+bool uses_benchmark_marker(const std::string& text) {
   static const std::regex marker(R"(\bmark\.(codspeed_)?benchmark\b)");
   return std::regex_search(text, marker);
 }
@@ -49,10 +49,10 @@ bool has_benchmarks(const std::string& file) {
                                            name.find("bench") != std::string::npos);
   if (!is_test) return false;
   const std::string text = whole_file(file).value_or("");
-  return takes_fixture(text) || marks_tests(text);
+  return uses_benchmark_fixture(text) || uses_benchmark_marker(text);
 }
 
-bool is_collected(const std::string& file) {
+bool is_collected_by_pytest(const std::string& file) {
   const std::string name = fs::path(file).filename();
   return is_python(file) && (name.starts_with("test_") || name.ends_with("_test.py"));
 }
@@ -64,14 +64,14 @@ std::vector<std::string> pytest_paths(const std::vector<std::string>& files) {
   std::map<std::string, std::vector<std::string>> benchmark_files;
   std::map<std::string, std::size_t> tests;
   for (const std::string& file : files) {
-    if (is_collected(file)) ++tests[folder_of(file)];
+    if (is_collected_by_pytest(file)) ++tests[folder_of(file)];
     if (has_benchmarks(file)) benchmark_files[folder_of(file)].push_back(file);
   }
   std::vector<std::string> paths;
   for (const auto& [folder, found] : benchmark_files) {
-    const bool is_whole =
-        folder != "." && 2 * found.size() >= tests[folder] && std::all_of(found.begin(), found.end(), is_collected);
-    if (is_whole) {
+    const bool passes_folder = folder != "." && 2 * found.size() >= tests[folder] &&
+                               std::all_of(found.begin(), found.end(), is_collected_by_pytest);
+    if (passes_folder) {
       paths.push_back(folder);
     } else {
       paths.insert(paths.end(), found.begin(), found.end());
@@ -105,12 +105,13 @@ std::string pytest_with(const Plugin& plugin) {
 
 // Returns both plugins, starting with the one that can measure all of these files.
 std::vector<Plugin> plugins_for(const std::vector<std::string>& files) {
-  const bool has_marked = std::any_of(files.begin(), files.end(), [](const std::string& file) {
+  const bool needs_codspeed = std::any_of(files.begin(), files.end(), [](const std::string& file) {
     const std::string text = has_benchmarks(file) ? whole_file(file).value_or("") : "";
     return text.find("codspeed") != std::string::npos ||
-           (marks_tests(text) && (!takes_fixture(text) || has_marker_without_fixture(text)));
+           (uses_benchmark_marker(text) && (!uses_benchmark_fixture(text) || has_marker_without_fixture(text)));
   });
-  return has_marked ? std::vector{pytest_codspeed, pytest_benchmark} : std::vector{pytest_benchmark, pytest_codspeed};
+  return needs_codspeed ? std::vector{pytest_codspeed, pytest_benchmark}
+                        : std::vector{pytest_benchmark, pytest_codspeed};
 }
 
 std::string path_arguments(const std::vector<std::string>& paths) {
@@ -122,7 +123,7 @@ std::string path_arguments(const std::vector<std::string>& paths) {
 // Returns the outermost enclosing folder of `file` that has a conftest.py and contains none of the `working` files, or
 // else `file` itself. pytest loads a folder's conftest.py even if all of the folder's tests are ignored, and that
 // conftest.py may be what fails.
-std::string part_to_ignore(const std::string& file, const std::vector<std::string>& working) {
+std::string path_to_ignore(const std::string& file, const std::vector<std::string>& working) {
   std::string part = file;
   for (std::string folder = folder_of(file); folder != "."; folder = folder_of(folder)) {
     if (std::ranges::any_of(working, [&](const std::string& other) { return other.starts_with(folder + "/"); })) break;
@@ -147,7 +148,7 @@ std::vector<FoundSuite> exclude_failing_files(const std::vector<std::string>& fi
   }
   if (working.empty()) return {};
   std::set<std::string> parts;
-  for (const std::string& file : failing) parts.insert(part_to_ignore(file, working));
+  for (const std::string& file : failing) parts.insert(path_to_ignore(file, working));
   std::string ignored;
   for (const std::string& part : parts) {
     const auto is_inside = [&](const std::string& path) { return (path + "/").starts_with(part + "/"); };
@@ -157,16 +158,17 @@ std::vector<FoundSuite> exclude_failing_files(const std::vector<std::string>& fi
   return problems;
 }
 
-// Lists the benchmarks, and deselects each test in which the listing times out. Returns these tests with their problem.
+// Lists the benchmarks, and deselects each test in which the listing times out. Returns the deselected tests, each with
+// its error.
 std::vector<FoundSuite> list_without_slow_tests(std::vector<FoundSuite>& suites, const Search& search) {
-  constexpr std::size_t most_deselected = 2;  // each costs the whole time limit
+  constexpr std::size_t max_deselected = 2;  // each costs the whole time limit
   static const std::regex timeout("(it did not end within [^\n]*); it was running ([^\n]+)");
   std::vector<FoundSuite> deselected;
   FoundSuite& suite = suites[0];
   while (true) {
     try_listing(suites, search.say);
     std::smatch match;
-    if (deselected.size() == most_deselected || !std::regex_search(suite.problem, match, timeout)) return deselected;
+    if (deselected.size() == max_deselected || !std::regex_search(suite.problem, match, timeout)) return deselected;
     deselected.push_back({"pytest/" + match.str(2), suite.command, match.str(1), SuiteKind::pytest});
     suite.command += " " + harness::quoted("--deselect=" + match.str(2));
     suite.problem.clear();
@@ -182,16 +184,16 @@ Recipe find(Search& search) {
   recipe.what = "a Python project with pytest";
   std::string pytest;
   const std::vector<Plugin> plugins = plugins_for(files);
-  const Plugin* used = nullptr;
+  const Plugin* chosen_plugin = nullptr;
   for (const Plugin& plugin : plugins) {
     if (pytest = pytest_with(plugin); pytest.empty()) continue;
-    used = &plugin;
+    chosen_plugin = &plugin;
     break;
   }
-  const char* const name = (used == nullptr ? plugins[0] : *used).name;
+  const char* const name = (chosen_plugin == nullptr ? plugins[0] : *chosen_plugin).name;
   recipe.preparation = python_preparation(files, {name, "pytest"});
   recipe.runner = python_runner();
-  if (used == nullptr) {
+  if (chosen_plugin == nullptr) {
     recipe.obstacle = explain_missing_package(name);
     return recipe;
   }
@@ -204,17 +206,17 @@ Recipe find(Search& search) {
   };
   std::string first_problem;
   std::optional<std::string> install_problem;  // The setups that install the package all do it in the same way.
-  const bool has_several = std::count_if(files.begin(), files.end(), has_benchmarks) > 1;
-  for (const bool is_whole : {true, false}) {
-    if (!is_whole && !has_several) break;
+  const bool has_several_files = std::count_if(files.begin(), files.end(), has_benchmarks) > 1;
+  for (const bool uses_all_files : {true, false}) {
+    if (!uses_all_files && !has_several_files) break;
     for (const PythonSetup& python_setup : python_setups) {
-      std::string command = fmt::format("env PYTHONPATH={} {}{}{}", python_setup.path, pytest, used->options,
+      std::string command = fmt::format("env PYTHONPATH={} {}{}{}", python_setup.path, pytest, chosen_plugin->options,
                                         python_setup.sets_no_options ? " -o addopts= -o filterwarnings=" : "");
       const bool installs = !python_setup.commands.empty();
       if (installs && !install_problem) install_problem = run_python_setup(python_setup, search.say);
       const std::string error = installs ? install_problem.value_or("") : "";
       std::vector<FoundSuite> left_out;
-      if (is_whole) {
+      if (uses_all_files) {
         command += path_arguments(paths);
       } else if (!error.empty() || (left_out = exclude_failing_files(files, command, paths, search)).empty()) {
         continue;

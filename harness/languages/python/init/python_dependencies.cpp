@@ -80,12 +80,12 @@ class PyProject {
         if (group.packages.contains(tool) && (smallest == nullptr || group.packages.size() < smallest->packages.size()))
           smallest = &group;
       }
-      if (smallest != nullptr && !provide(needed, tool)) needed.push_back(*smallest);
+      if (smallest != nullptr && !any_group_contains(needed, tool)) needed.push_back(*smallest);
     }
     return needed;
   }
 
-  static bool provide(const std::vector<DependencyGroup>& groups, const std::string& package) {
+  static bool any_group_contains(const std::vector<DependencyGroup>& groups, const std::string& package) {
     return std::ranges::any_of(groups, [&](const DependencyGroup& group) { return group.packages.contains(package); });
   }
 
@@ -175,46 +175,47 @@ std::string init_in_locked_environment(const std::string& package) {
 
 std::string python_runner() {
   // The scripts that activate an environment also set its prompt.
-  const bool is_run = std::getenv("VIRTUAL_ENV") != nullptr && std::getenv("VIRTUAL_ENV_PROMPT") == nullptr;
+  const bool is_started_by_runner =
+      std::getenv("VIRTUAL_ENV") != nullptr && std::getenv("VIRTUAL_ENV_PROMPT") == nullptr;
   const std::string tool = python_lock_tool();
-  return is_run && !tool.empty() ? tool + " run " : "";
+  return is_started_by_runner && !tool.empty() ? tool + " run " : "";
 }
 
 // The job always makes a virtual environment, because nothing may be installed into the system's Python.
 Preparation python_preparation(const std::vector<std::string>& files, std::vector<std::string> tools) {
   const PyProject project;
   const std::string tool = python_lock_tool();
-  Preparation needed = {.programs = "/tmp/python/bin", .image = "python:3"};
+  Preparation ci_job = {.programs = "/tmp/python/bin", .image = "python:3"};
   std::vector<DependencyGroup> groups = project.needed_groups(installed_python_packages(), tools);
   if (tool != "uv" && tool != "poetry") {
     if (project.has("tool.poetry.group")) std::erase_if(groups, [](const auto& group) { return !group.is_extra; });
-    needed.commands = pip_steps(files, tools, groups);
-    return needed;
+    ci_job.commands = pip_steps(files, tools, groups);
+    return ci_job;
   }
   // The build compiles the package for each version, and an editable installation could hide that copy.
   const bool is_compiled = has_extensions(files);
   const std::string options = group_options(groups, tool);
-  needed.commands = {"python3 -m venv /tmp/installer && /tmp/installer/bin/pip install " + tool};
+  ci_job.commands = {"python3 -m venv /tmp/installer && /tmp/installer/bin/pip install " + tool};
   if (tool == "uv") {
-    needed.commands.push_back(
+    ci_job.commands.push_back(
         fmt::format("UV_PROJECT_ENVIRONMENT=/tmp/python /tmp/installer/bin/uv sync --locked{}{}{}",
                     project.has("tool.uv.workspace") ? " --all-packages" : "",
                     is_compiled ? " --no-install-project" : "", options));
   } else {
-    needed.commands.push_back(
+    ci_job.commands.push_back(
         fmt::format("python3 -m venv /tmp/python && VIRTUAL_ENV=/tmp/python /tmp/installer/bin/poetry install{}{}",
                     is_compiled ? " --no-root" : "", options));
   }
   // The gate needs the tool, too, if a change edits the lock file.
-  needed.commands.push_back(fmt::format("ln -sf /tmp/installer/bin/{} /tmp/python/bin/", tool));
-  std::erase_if(tools, [&](const std::string& name) { return PyProject::provide(groups, name); });
+  ci_job.commands.push_back(fmt::format("ln -sf /tmp/installer/bin/{} /tmp/python/bin/", tool));
+  std::erase_if(tools, [&](const std::string& name) { return PyProject::any_group_contains(groups, name); });
   if (tool != "uv" && installs_with_uv()) tools.emplace_back("uv");
   if (!tools.empty()) {
-    needed.commands.push_back(fmt::format("/tmp/python/bin/{} {}",
+    ci_job.commands.push_back(fmt::format("/tmp/python/bin/{} {}",
                                           tool == "uv" ? "uv pip install --python /tmp/python" : "pip install",
                                           fmt::join(tools, " ")));
   }
-  return needed;
+  return ci_job;
 }
 
 }  // namespace setup

@@ -95,8 +95,8 @@ std::string run_python_setup(const PythonSetup& python_setup, const std::functio
 std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>& files) {
   const bool has_src = std::any_of(files.begin(), files.end(),
                                    [](const std::string& file) { return is_python(file) && file.starts_with("src/"); });
-  const PythonSetup plain = {{}, has_src ? "src" : "."}, bare = {{}, plain.path, true};
-  if (!is_python_project(files)) return {plain, bare};
+  const PythonSetup from_sources = {{}, has_src ? "src" : "."}, from_sources_no_options = {{}, from_sources.path, true};
+  if (!is_python_project(files)) return {from_sources, from_sources_no_options};
   std::vector<std::string> install = {
       // setuptools would keep the objects of another commit if only a header or a flag has changed.
       fmt::format("rm -rf {} build/lib.linux-* build/temp.linux-*", python_install_folder),
@@ -117,8 +117,9 @@ std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>&
                   "ln -sfr \"$f\" \"$to\" 2>/dev/null || ln -sf \"$PWD/$f\" \"$to\" || exit; done",
                   python_install_folder, has_src ? "src/" : ""));
   const PythonSetup installed = {install, python_install_folder};
-  const PythonSetup installed_bare = {install, python_install_folder, true};
-  return has_extensions(files) ? std::vector{installed, installed_bare} : std::vector{plain, bare, installed};
+  const PythonSetup installed_no_options = {install, python_install_folder, true};
+  return has_extensions(files) ? std::vector{installed, installed_no_options}
+                               : std::vector{from_sources, from_sources_no_options, installed};
 }
 
 }  // namespace setup

@@ -29,10 +29,10 @@ std::string CargoProgram::version_of(std::initializer_list<std::string_view> cra
   const std::string text = whole_file(source()).value_or("");
   for (const std::string_view crate : crates) {
     // An executable contains the paths of its sources, for panic messages: /…/criterion-0.5.1/src/lib.rs.
-    const std::string before =
+    const std::string version_prefix =
         is_cargo() ? "name = \"" + std::string(crate) + "\"\nversion = \"" : "/" + std::string(crate) + "-";
-    for (std::size_t at = text.find(before); at != std::string::npos; at = text.find(before, at + 1)) {
-      std::string version = version_at(text, at + before.size());
+    for (std::size_t at = text.find(version_prefix); at != std::string::npos; at = text.find(version_prefix, at + 1)) {
+      std::string version = version_at(text, at + version_prefix.size());
       if (version.find('.') != std::string::npos) return version;
     }
   }
@@ -45,8 +45,9 @@ void begin_benchmark_options(Command& command) {
   auto& arguments = command.arguments;
   const CargoProgram program = cargo_program(command);
   if (!program.is_cargo()) command.added.merge(cargo_variables(program.folder));
-  const char* const first = program.is_cargo() ? "--" : "--bench";
-  if (std::find(arguments.begin(), arguments.end(), first) == arguments.end()) arguments.emplace_back(first);
+  const char* const leading_argument = program.is_cargo() ? "--" : "--bench";
+  if (std::find(arguments.begin(), arguments.end(), leading_argument) == arguments.end())
+    arguments.emplace_back(leading_argument);
 }
 
 }  // namespace harness

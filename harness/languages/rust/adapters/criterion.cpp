@@ -48,11 +48,12 @@ bool takes_whole_seconds(const Command& command) {
 // The filter matches only the original names.
 std::string pattern_of(const std::string& title) {
   static const std::regex parts(R"((.*?)( #\d+)?)");
-  constexpr std::size_t shortest_cut = 97;  // the cut drops up to three bytes of a character
+  constexpr std::size_t min_truncated_size = 97;  // the cut drops up to three bytes of a character
   std::smatch found;
   if (!std::regex_match(title, found, parts)) return escaped(title);
   const std::string name = found[1], number = found[2];
-  if (name.size() >= shortest_cut + 3 && name.ends_with("...")) return escaped(name.substr(0, name.size() - 3)) + ".*";
+  if (name.size() >= min_truncated_size + 3 && name.ends_with("..."))
+    return escaped(name.substr(0, name.size() - 3)) + ".*";
   return escaped(name) + (number.empty() ? "" : "(" + number + ")?");
 }
 
@@ -61,7 +62,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   begin_benchmark_options(command);
   command.added["CRITERION_HOME"] = request.answer;
   if (request.benchmarks.empty()) return arguments.push_back("--list");
-  const auto time = [&](double seconds) {
+  const auto format_time = [&](double seconds) {
     return takes_whole_seconds(command) ? fmt::format("{:.0f}", std::max(1.0, std::ceil(seconds)))
                                         : fmt::format("{:.4f}", seconds);
   };
@@ -77,11 +78,11 @@ void prepare_command(const AdapterRequest& request, Command& command) {
       arguments.emplace_back("--quick");
       add_option(command, "--significance-level", "1e-12", ' ');
     }
-    add_option(command, "--measurement-time", time(quick_mode_share * request.seconds), ' ');
+    add_option(command, "--measurement-time", format_time(quick_mode_share * request.seconds), ' ');
   } else {
     if (!has_option("--quick")) add_option(command, "--sample-size", "10", ' ');
-    add_option(command, "--warm-up-time", time(warm_up_share * request.seconds), ' ');
-    add_option(command, "--measurement-time", time(request.seconds), ' ');
+    add_option(command, "--warm-up-time", format_time(warm_up_share * request.seconds), ' ');
+    add_option(command, "--measurement-time", format_time(request.seconds), ' ');
   }
   // We don't use criterion's analysis. It is multi-threaded, so a long analysis would look like a parallel benchmark.
   add_option(command, "--nresamples", "10", ' ');

@@ -16,49 +16,49 @@
 namespace harness::divan_suite {
 namespace {
 
-constexpr std::string_view threads_begin = "::t=";
+constexpr std::string_view thread_count_marker = "::t=";
 // divan spends about this long measuring its overhead, once per process, and takes that out of the first benchmark's
 // time.
 constexpr double calibration_s = 0.02;
-// That calibration takes up to this long if divan is built without optimisation.
-constexpr double longest_calibration_s = 1.5;
+// The calibration takes up to this long if divan is built without optimisation.
+constexpr double max_divan_calibration_s = 1.5;
 // A call that takes this long is hardly any slower the first time, and repeating it would be expensive.
 constexpr double slow_call_s = 0.25;
 
 // Returns the number of threads in "benches::parse::t=2", or "".
-std::string threads_in(const std::string& name) {
-  const std::size_t at = name.rfind(threads_begin);
+std::string thread_count_in(const std::string& name) {
+  const std::size_t at = name.rfind(thread_count_marker);
   if (at == std::string::npos) return "";
-  const std::string number = name.substr(at + threads_begin.size());
+  const std::string number = name.substr(at + thread_count_marker.size());
   const bool is_number = !number.empty() && number.find_first_not_of("0123456789") == std::string::npos;
   return is_number ? number : "";
 }
 
-std::string suffix_of(const std::string& threads) {
-  return threads.empty() ? "" : std::string(threads_begin) + threads;
+std::string thread_count_suffix(const std::string& threads) {
+  return threads.empty() ? "" : std::string(thread_count_marker) + threads;
 }
 
 // With a fixed time limit, the first benchmark of a short run would end after a single call. So that benchmark is
 // allowed to take longer, until it has as many samples as the slowest benchmark can get in that time.
 void limit_time(const AdapterRequest& request, Command& command) {
-  constexpr double fewest_samples = 3, most_samples = 100;  // the latter is divan's default
-  double slowest_s = request.seconds / most_samples;
+  constexpr double min_samples = 3, max_samples = 100;  // the latter is divan's default
+  double slowest_s = request.seconds / max_samples;
   for (const Benchmark& b : request.benchmarks) slowest_s = std::max(slowest_s, b.about_s);
-  const double least_s = request.seconds + (request.benchmarks.size() == 1 ? calibration_s : 0);
-  add_option(command, "--min-time", fmt::format("{:.4f}", least_s));
-  const double spare_s = slowest_s < slow_call_s ? longest_calibration_s : 3 * calibration_s;
-  add_option(command, "--max-time", fmt::format("{:.4f}", request.seconds + spare_s));
-  add_option(command, "--sample-count", fmt::format("{:.0f}", std::max(fewest_samples, request.seconds / slowest_s)));
+  const double min_time_s = request.seconds + (request.benchmarks.size() == 1 ? calibration_s : 0);
+  add_option(command, "--min-time", fmt::format("{:.4f}", min_time_s));
+  const double extra_s = slowest_s < slow_call_s ? max_divan_calibration_s : 3 * calibration_s;
+  add_option(command, "--max-time", fmt::format("{:.4f}", request.seconds + extra_s));
+  add_option(command, "--sample-count", fmt::format("{:.0f}", std::max(min_samples, request.seconds / slowest_s)));
 }
 
 // The thread count isn't part of a path, and --threads applies to all benchmarks. A benchmark whose name has no count
 // needs its own setting, so in that case the other benchmarks run with every count that they declare.
-void select(const std::vector<Benchmark>& benchmarks, Command& command) {
+void select_divan_benchmarks(const std::vector<Benchmark>& benchmarks, Command& command) {
   std::set<std::string> paths, threads;
   for (const Benchmark& b : benchmarks) {
-    const std::string number = threads_in(b.suite_name);
+    const std::string number = thread_count_in(b.suite_name);
     threads.insert(number);
-    paths.insert(b.suite_name.substr(0, b.suite_name.size() - suffix_of(number).size()));
+    paths.insert(b.suite_name.substr(0, b.suite_name.size() - thread_count_suffix(number).size()));
   }
   if (!threads.contains("")) add_option(command, "--threads", fmt::format("{}", fmt::join(threads, ",")));
   // divan can only sort its benchmarks, so a random order becomes either ascending or descending.
@@ -80,7 +80,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     return;
   }
   limit_time(request, command);
-  select(request.benchmarks, command);
+  select_divan_benchmarks(request.benchmarks, command);
 }
 
 // If a benchmark runs with only one thread count, divan omits it from the name.
@@ -89,7 +89,7 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& 
                                                  : samples_in(outcome.output, "divan");
   for (Sample& sample : samples) {
     const auto requested = std::ranges::find_if(request.benchmarks, [&](const Benchmark& b) {
-      return sample.series.benchmark + suffix_of(threads_in(b.suite_name)) == b.suite_name;
+      return sample.series.benchmark + thread_count_suffix(thread_count_in(b.suite_name)) == b.suite_name;
     });
     if (requested != request.benchmarks.end()) sample.series.benchmark = requested->suite_name;
   }
@@ -98,7 +98,8 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& 
 
 std::string version(const Command& command) { return cargo_program(command).version_of({"divan"}); }
 
-// divan rounds its times, so a process runs one benchmark, whose last sample is the last thing that it times.
+// divan rounds its times, so samples can't be identified by their duration. Instead, each process runs one benchmark,
+// and the last timed interval is that benchmark's last sample.
 std::string prepare_counting(const CountingJob& job, Command& command) {
   replace_option(command, "--min-time", "0");
   replace_option(command, "--max-time", fmt::format("{:.0f}", job.suite.limit_s));
@@ -109,13 +110,13 @@ std::string prepare_counting(const CountingJob& job, Command& command) {
 
 std::vector<AllocationCount> read_allocations(const CountingJob& job, const Command& /*command*/,
                                               std::span<const Launch> launches) {
-  if (const std::string threads = threads_in(job.benchmarks[0].suite_name); !threads.empty() && threads != "1")
+  if (const std::string threads = thread_count_in(job.benchmarks[0].suite_name); !threads.empty() && threads != "1")
     return {AllocationCount::none_because(AllocationCount::Problem::unsupported, "it runs in several threads")};
   // The median of two samples is their mean, minus divan's estimate of its own overhead.
-  constexpr double most_overhead_s = 1e-6;
+  constexpr double max_overhead_s = 1e-6;
   const auto operations = double(job.operations[0]);
   const double median_s = launches[0].samples.at(0).values.at(0);
-  return {AllocationLog(job).count_last_interval(operations, 2.1 * (median_s + most_overhead_s) * operations)};
+  return {AllocationLog(job).count_last_interval(operations, 2.1 * (median_s + max_overhead_s) * operations)};
 }
 
 ALLOCATION_COUNTER({.kind = SuiteKind::divan,

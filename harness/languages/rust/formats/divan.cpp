@@ -18,19 +18,19 @@ namespace harness::divan_format {
 namespace {
 
 constexpr const char* lane = "native";
-constexpr std::string_view column = "│";
-constexpr std::size_t columns = 6;  // fastest, slowest, median, mean, samples, iters
+constexpr std::string_view divan_column_separator = "│";
+constexpr std::size_t divan_column_count = 6;  // fastest, slowest, median, mean, samples, iters
 constexpr std::size_t median = 2, mean = 3;
-constexpr std::size_t longest_row = 12'000;  // bytes; std::regex recurses over every character
+constexpr std::size_t max_divan_row_bytes = 12'000;  // bytes; std::regex recurses over every character
 
 // Splits a line into cells; the first one contains the tree's branches and the name. A name may contain the separator,
 // so the line is split from the right.
 std::vector<std::string> cells_of(std::string line) {
   std::vector<std::string> cells;
-  while (cells.size() + 1 < columns) {
-    const std::size_t at = line.rfind(column);
+  while (cells.size() + 1 < divan_column_count) {
+    const std::size_t at = line.rfind(divan_column_separator);
     if (at == std::string::npos) return {};
-    cells.insert(cells.begin(), line.substr(at + column.size()));
+    cells.insert(cells.begin(), line.substr(at + divan_column_separator.size()));
     line.resize(at);
   }
   cells.insert(cells.begin(), line);
@@ -38,21 +38,22 @@ std::vector<std::string> cells_of(std::string line) {
 }
 
 // Parses a cell such as "12.5 µs" into base units.
-Sample time_of(const std::string& name, const std::vector<std::string>& cells, std::size_t wanted) {
-  const std::string &cell = cells[wanted], where = fmt::format("'{}': ", name.substr(0, 60));
-  const std::string no_time =
-      fmt::format("{}the {} is not a time: {}", where, wanted == mean ? "mean" : "median", cell);
+Sample time_of(const std::string& name, const std::vector<std::string>& cells, std::size_t column_index) {
+  const std::string &cell = cells[column_index], error_prefix = fmt::format("'{}': ", name.substr(0, 60));
+  const std::string error_message =
+      fmt::format("{}the {} is not a time: {}", error_prefix, column_index == mean ? "mean" : "median", cell);
   char* end = nullptr;
   const double value = std::strtod(cell.c_str(), &end);
   std::string unit = end;
   std::erase(unit, ' ');
-  if (end == cell.c_str() || unit.empty()) throw BadFormat(no_time);
+  if (end == cell.c_str() || unit.empty()) throw BadFormat(error_message);
   // foreign_unit() reads "m" as metres, which may be right for other formats, and "d" and "h" are rare, so these units
   // are converted here.
   const double seconds_per_unit = unit == "m" ? 60 : unit == "h" ? 3600 : unit == "d" ? 86400 : 1;
-  const ForeignUnit known = foreign_unit(seconds_per_unit > 1 ? "s" : unit);
-  if (known.kind != MetricKind::time) throw BadFormat(no_time);
-  return foreign_sample(foreign_series(name, "time", known, lane), {value * seconds_per_unit}, known, where);
+  const ForeignUnit time_unit = foreign_unit(seconds_per_unit > 1 ? "s" : unit);
+  if (time_unit.kind != MetricKind::time) throw BadFormat(error_message);
+  return foreign_sample(foreign_series(name, "time", time_unit, lane), {value * seconds_per_unit}, time_unit,
+                        error_prefix);
 }
 
 class Tree {
@@ -62,23 +63,23 @@ class Tree {
   std::size_t wanted_column = median;
 
   // Throws BadFormat, beginning with `where`, if the line is a benchmark's row whose time can't be read.
-  void take(const std::string& where, std::string line) {
+  void parse_line(const std::string& error_prefix, std::string line) {
     static const std::regex heading("^(.*[^ ]) +fastest +│ slowest +│ median ");
     static const std::regex leaf("^(.*[^ ]) {2,}[0-9.]+ [^ ]+ *$");
     std::smatch found;
-    const bool is_short = line.size() <= longest_row;
-    if (is_short && line.find("│ slowest ") != std::string::npos && std::regex_search(line, found, heading)) {
+    const bool is_within_limit = line.size() <= max_divan_row_bytes;
+    if (is_within_limit && line.find("│ slowest ") != std::string::npos && std::regex_search(line, found, heading)) {
       path_ = {found[1]};
       return;
     }
     std::size_t depth = 1;
-    for (; is_short && (line.starts_with("│  ") || line.starts_with("   ")); ++depth)
+    for (; is_within_limit && (line.starts_with("│  ") || line.starts_with("   ")); ++depth)
       line.erase(0, line.starts_with("   ") ? 3 : 5);
     // Other lines have the throughput and allocations of the row above, or were printed by the benchmarks.
     if (path_.empty() || (!line.starts_with("├─ ") && !line.starts_with("╰─ "))) return;
     line.erase(0, 7);
     const std::vector<std::string> cells = cells_of(line);
-    const bool is_leaf = is_short && !cells.empty() && std::regex_match(cells[0], found, leaf);
+    const bool is_leaf = is_within_limit && !cells.empty() && std::regex_match(cells[0], found, leaf);
     const bool is_group = !cells.empty() && cells[median].find_first_not_of(' ') == std::string::npos;
     path_.resize(std::min(depth, path_.size()));
     path_.push_back(is_leaf    ? found[1].str()
@@ -86,32 +87,33 @@ class Tree {
                                : line.substr(0, line.find("  ")));
     const std::string path = fmt::format("{}", fmt::join(path_, "::"));
     if (!is_leaf && is_group) return;  // a module, or a benchmark that is ignored
-    const std::string full = names.next(path);
+    const std::string unique_name = names.next(path);
     if (!is_leaf)
-      throw BadFormat(fmt::format("{}'{}': the row is cut off, or other output is in it", where, path.substr(0, 60)));
-    launch.samples.push_back(time_of(full, cells, wanted_column));
-    launch.benchmarks.push_back(full);
+      throw BadFormat(
+          fmt::format("{}'{}': the row is cut off, or other output is in it", error_prefix, path.substr(0, 60)));
+    launch.samples.push_back(time_of(unique_name, cells, wanted_column));
+    launch.benchmarks.push_back(unique_name);
   }
 
  private:
   std::vector<std::string> path_;
 };
 
-std::vector<Record> read_column(const Input& input, std::size_t wanted) {
+std::vector<Record> read_column(const Input& input, std::size_t column_index) {
   Record record = import_record(input.path, "unknown machine (divan)");
   Tree tree;
-  tree.wanted_column = wanted;
-  SkippedRecords left_out;
+  tree.wanted_column = column_index;
+  SkippedRecords skipped;
   std::istringstream lines(final_text(input.text));
   std::size_t number = 0;
   for (std::string line; std::getline(lines, line);) {
-    const std::string where = fmt::format("line {}: ", ++number);
-    left_out.attempt(where, [&] { tree.take(where, line); });
+    const std::string error_prefix = fmt::format("line {}: ", ++number);
+    skipped.attempt(error_prefix, [&] { tree.parse_line(error_prefix, line); });
   }
-  const bool any = !tree.launch.samples.empty();
+  const bool has_samples = !tree.launch.samples.empty();
   record.findings = std::move(tree.names.findings);
-  left_out.tell(record, any);
-  if (any) record.launches.push_back(std::move(tree.launch));
+  skipped.tell(record, has_samples);
+  if (has_samples) record.launches.push_back(std::move(tree.launch));
   return only(std::move(record));
 }
 

@@ -30,7 +30,7 @@ struct Bench {
 
 // Returns the folders of packages that may have benches, starting with the current folder. The packages needn't all be
 // in the same workspace. Packages that `cargo vendor` copied belong to other projects.
-std::vector<std::string> likely_folders(const std::vector<std::string>& files) {
+std::vector<std::string> candidate_package_folders(const std::vector<std::string>& files) {
   const std::set<std::string> known(files.begin(), files.end());
   std::vector<std::string> folders;
   if (fs::exists("Cargo.toml")) folders.emplace_back(".");
@@ -73,10 +73,10 @@ std::optional<SuiteKind> kind_of(const Bench& bench, const std::vector<std::stri
   static const std::regex criterion("criterion(_compat)?(::|;|_main)"), divan("divan(_compat)?(::|;)");
   std::string text = whole_file(bench.source).value_or("");
   const std::string folder = folder_of(bench.source);
-  for (const bool has_modules : {false, true}) {
+  for (const bool includes_modules : {false, true}) {
     if (std::regex_search(text, criterion)) return SuiteKind::criterion;
     if (std::regex_search(text, divan)) return SuiteKind::divan;
-    if (has_modules || text.find("#[bench]") != std::string::npos) break;
+    if (includes_modules || text.find("#[bench]") != std::string::npos) break;
     for (const std::string& file : files) {
       if (file.ends_with(".rs") && file.starts_with(folder + "/")) text += whole_file(file).value_or("");
     }
@@ -87,9 +87,9 @@ std::optional<SuiteKind> kind_of(const Bench& bench, const std::vector<std::stri
 // If a group of benchmarks sets its own times, criterion ignores the times on the command line, and a group's times are
 // often several seconds per benchmark. Quick mode, available since criterion 0.4, ends once the result is steady.
 bool needs_quick_mode(const Bench& bench, const std::string& program) {
-  const std::string all_groups = "Criterion::default()";  // the command line can override these times
+  const std::string default_config = "Criterion::default()";  // the command line can override these times
   std::string source = whole_file(bench.source).value_or("");
-  for (std::size_t at = source.find(all_groups); at != std::string::npos; at = source.find(all_groups, at))
+  for (std::size_t at = source.find(default_config); at != std::string::npos; at = source.find(default_config, at))
     source.erase(at, source.find(';', at) - at);
   const bool has_own_times =
       source.find(".measurement_time(") != std::string::npos || source.find(".warm_up_time(") != std::string::npos;
@@ -114,10 +114,10 @@ std::string cargo_command(const Bench& bench) {
 }
 
 // Returns how to build a program that the user named. Its path shows which target it is.
-Recipe recipe_for(const std::string& named) {
+Recipe recipe_for(const std::string& program_file) {
   static const std::regex pattern("target/release/(examples/)?([^/]+)");
   std::smatch found;
-  if (!fs::exists("Cargo.toml") || !std::regex_match(named, found, pattern)) return {};
+  if (!fs::exists("Cargo.toml") || !std::regex_match(program_file, found, pattern)) return {};
   const char* const kind = found[1].matched ? "example" : "bin";
   return {.what = "a Rust package",
           .commands = {fmt::format("cargo build --release --{} {}", kind, harness::quoted(found[2].str()))},
@@ -126,7 +126,7 @@ Recipe recipe_for(const std::string& named) {
 
 Recipe find(Search& search) {
   if (!search.may_build) return recipe_for(search.program);
-  const std::vector<std::string> files = project_files(), folders = likely_folders(files);
+  const std::vector<std::string> files = project_files(), folders = candidate_package_folders(files);
   if (folders.empty()) return {};
   Recipe recipe;
   recipe.what = "a Rust package";
@@ -152,10 +152,10 @@ Recipe find(Search& search) {
   }
   if (benches.empty() && recipe.suites.empty()) return {};
   for (const Bench& bench : benches) {
-    const bool is_alone = std::count_if(benches.begin(), benches.end(),
-                                        [&](const Bench& other) { return other.name == bench.name; }) == 1;
+    const bool has_unique_name = std::count_if(benches.begin(), benches.end(),
+                                               [&](const Bench& other) { return other.name == bench.name; }) == 1;
     const std::optional<SuiteKind> kind = kind_of(bench, files);
-    std::vector<FoundSuite> suite = {{is_alone ? bench.name : bench.package + "/" + bench.name, "",
+    std::vector<FoundSuite> suite = {{has_unique_name ? bench.name : bench.package + "/" + bench.name, "",
                                       kind ? "" : unsupported_reason(bench), kind.value_or(SuiteKind::criterion)}};
     make_names_unique(suite, recipe.suites, bench.folder);
     const std::string program = cargo_bench_executable(suite[0].name), command = cargo_command(bench);
