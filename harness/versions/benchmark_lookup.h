@@ -12,7 +12,7 @@ namespace harness {
 // Returns a filter that matches exactly this name.
 std::string filter_for(const std::string& benchmark);
 
-// Returns the benchmark whose name is exactly `part`, or else the only benchmark that `part` matches as a filter.
+// Returns the benchmark whose name is exactly `part`, or otherwise the only benchmark that `part` matches as a filter.
 // Throws Error(usage) if there is no match, or more than one.
 std::string resolve_benchmark_name(const std::string& part, const std::vector<std::unique_ptr<Arm>>& arms,
                                    const std::vector<std::unique_ptr<Arm>>& others = {});

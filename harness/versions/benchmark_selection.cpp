@@ -14,7 +14,7 @@
 namespace harness {
 namespace {
 
-std::vector<std::string> names_of(const std::vector<std::unique_ptr<Arm>>& arms) {
+std::vector<std::string> listed_benchmark_names(const std::vector<std::unique_ptr<Arm>>& arms) {
   std::vector<std::string> names;
   for (const auto& arm : arms) {
     for (const Benchmark& b : arm->listing.benchmarks) names.push_back(b.name);
@@ -31,9 +31,9 @@ std::string suggested_benchmark(const Filter& filter, const std::vector<std::str
 }
 
 [[noreturn]] void throw_no_match(const Selection& selection, const std::vector<std::string>& names) {
-  const bool is_filtered =
+  const bool filter_matches_nothing =
       std::none_of(names.begin(), names.end(), [&](const std::string& name) { return selection.filter.matches(name); });
-  if (is_filtered || selection.tags.empty()) {
+  if (filter_matches_nothing || selection.tags.empty()) {
     const std::string suggestion = suggested_benchmark(selection.filter, names);
     const std::string advice = suggestion.empty() ? fmt::format("list them: swarmperf list (the first is {})",
                                                                 names.empty() ? "none" : names[0])
@@ -47,8 +47,8 @@ std::string suggested_benchmark(const Filter& filter, const std::vector<std::str
                   names.size(), fmt::join(selection.tags, ", ")));
 }
 
-using ArmKey = std::tuple<std::string, std::string, std::string>;  // lane, name, impl
-using ByKey = std::map<ArmKey, std::pair<const Arm*, Benchmark>>;
+using BenchmarkKey = std::tuple<std::string, std::string, std::string>;  // lane, name, impl
+using BenchmarksByKey = std::map<BenchmarkKey, std::pair<const Arm*, Benchmark>>;
 
 // Whether the benchmark is selected by its own name, or by its name on the other side.
 bool selected_by_any_name(const Arm& arm, const Benchmark& b, const Selection& selection) {
@@ -71,43 +71,46 @@ bool matches_only_on_demand(const std::vector<std::unique_ptr<Arm>>& arms, const
   });
 }
 
-ByKey by_key(const std::vector<std::unique_ptr<Arm>>& arms, Selection selection) {
+BenchmarksByKey select_by_key(const std::vector<std::unique_ptr<Arm>>& arms, Selection selection) {
   selection.on_demand = selection.on_demand || matches_only_on_demand(arms, selection);
-  ByKey found;
+  BenchmarksByKey benchmarks;
   for (const auto& arm : arms) {
     for (const Benchmark& b : arm->listing.benchmarks) {
       if (!selected_by_any_name(*arm, b, selection)) continue;
-      const auto [other, is_new] = found.emplace(ArmKey{arm->listing.lane, b.name, b.impl}, std::pair{arm.get(), b});
+      const auto [existing, is_new] =
+          benchmarks.emplace(BenchmarkKey{arm->listing.lane, b.name, b.impl}, std::pair{arm.get(), b});
       if (!is_new) {
         throw Error(Exit::usage,
                     fmt::format("suites {0} and {1} both have a benchmark '{2}' on {3}; rename one, or add a line to "
                                 "[[suite]] {1} in bench.toml: prefix = \"{1}/\"",
-                                other->second.first->suite.name, arm->suite.name, b.name, arm->listing.lane));
+                                existing->second.first->suite.name, arm->suite.name, b.name, arm->listing.lane));
       }
     }
   }
-  return found;
+  return benchmarks;
 }
 
 // Adds benchmarks that only the other side selects. Adding or removing a tag mustn't make a benchmark appear new or
 // missing.
-void add_counterparts(const std::vector<std::unique_ptr<Arm>>& arms, const ByKey& other,
-                      const std::vector<Rename>& renames, ByKey& found) {
+void add_counterparts(const std::vector<std::unique_ptr<Arm>>& arms, const BenchmarksByKey& other,
+                      const std::vector<Rename>& renames, BenchmarksByKey& benchmarks) {
   for (const auto& arm : arms) {
     for (const Benchmark& b : arm->listing.benchmarks) {
-      const auto is_there = [&](const std::optional<std::string>& name) {
+      const auto other_side_has = [&](const std::optional<std::string>& name) {
         return name && other.contains({arm->listing.lane, *name, b.impl});
       };
-      if (is_there(b.name) || is_there(new_name(renames, b.name)) || is_there(old_name(renames, b.name)))
-        found.emplace(ArmKey{arm->listing.lane, b.name, b.impl}, std::pair{arm.get(), b});
+      if (other_side_has(b.name) || other_side_has(new_name(renames, b.name)) ||
+          other_side_has(old_name(renames, b.name)))
+        benchmarks.emplace(BenchmarkKey{arm->listing.lane, b.name, b.impl}, std::pair{arm.get(), b});
     }
   }
 }
 
 // Restores base's name for benchmarks that head renamed, so that base's policy applies. A rename only joins benchmarks
 // that are unmatched on both sides, so it can't substitute another benchmark for one that still exists.
-void undo_renames(const ByKey& base, ByKey& head, const std::vector<Rename>& renames, std::vector<Finding>& findings) {
-  for (const auto& [key, found] : base) {
+void undo_renames(const BenchmarksByKey& base, BenchmarksByKey& head, const std::vector<Rename>& renames,
+                  std::vector<Finding>& findings) {
+  for (const auto& [key, entry] : base) {
     const auto& [lane, name, impl] = key;
     const auto renamed = new_name(renames, name);
     if (!renamed || head.contains(key) || base.contains({lane, *renamed, impl})) continue;
@@ -121,29 +124,29 @@ void undo_renames(const ByKey& base, ByKey& head, const std::vector<Rename>& ren
 }
 
 // Keeps only the benchmark or family with this name, and renames it to the name that both sides share.
-ByKey select_family(const ByKey& all, const std::string& name, const std::string& shared) {
-  ByKey found;
-  for (const auto& [key, one] : all) {
-    auto [arm, benchmark] = one;
+BenchmarksByKey select_family(const BenchmarksByKey& all, const std::string& name, const std::string& shared_name) {
+  BenchmarksByKey family;
+  for (const auto& [key, entry] : all) {
+    auto [arm, benchmark] = entry;
     const std::string full_name =
         benchmark.impl == own_impl ? benchmark.name : benchmark.name + "/impl=" + benchmark.impl;
     if (full_name != name && !full_name.starts_with(name + "/") && !full_name.starts_with(name + "<")) continue;
-    benchmark.name = shared + full_name.substr(name.size());
+    benchmark.name = shared_name + full_name.substr(name.size());
     benchmark.impl = own_impl;
-    benchmark.version = 1;  // The two benchmarks differ anyway.
-    found.emplace(ArmKey{std::get<0>(key), benchmark.name, benchmark.impl}, std::pair{arm, benchmark});
+    benchmark.version = 1;  // The versions of two different benchmarks needn't match.
+    family.emplace(BenchmarkKey{std::get<0>(key), benchmark.name, benchmark.impl}, std::pair{arm, benchmark});
   }
-  return found;
+  return family;
 }
 
 // Makes two benchmarks of one build play the roles of base and head.
-void pair_two_benchmarks(ByKey& base, ByKey& head, const std::string& names) {
+void pair_two_benchmarks(BenchmarksByKey& base, BenchmarksByKey& head, const std::string& names) {
   // Names may contain commas, so look for the comma that has a benchmark on both sides.
   for (std::size_t comma = names.find(','); comma != std::string::npos; comma = names.find(',', comma + 1)) {
     const std::string first_name = names.substr(0, comma), second_name = names.substr(comma + 1);
-    const std::string shared = first_name + " -> " + second_name;
-    ByKey base_benchmarks = select_family(base, first_name, shared),
-          head_benchmarks = select_family(head, second_name, shared);
+    const std::string shared_name = first_name + " -> " + second_name;
+    BenchmarksByKey base_benchmarks = select_family(base, first_name, shared_name),
+                    head_benchmarks = select_family(head, second_name, shared_name);
     if (base_benchmarks.empty() || head_benchmarks.empty()) continue;
     base = std::move(base_benchmarks);
     head = std::move(head_benchmarks);
@@ -160,7 +163,7 @@ const MetricInfo* primary_metric_of(const Benchmark& b) {
   return found == b.metrics.end() ? nullptr : &*found;
 }
 
-std::string measure_of(const Benchmark& b) {
+std::string measured_quantity_text(const Benchmark& b) {
   const MetricInfo* const metric = primary_metric_of(b);
   return metric == nullptr ? b.clock + " time" : fmt::format("{} in {}", metric->name, metric->unit);
 }
@@ -169,8 +172,9 @@ std::string measure_of(const Benchmark& b) {
 std::string why_incomparable(const Benchmark& base, const Benchmark& head) {
   if (base.version != head.version)
     return fmt::format("version {} in the old build, {} in the new one", base.version, head.version);
-  const std::string before = measure_of(base), now = measure_of(head);
-  if (before != now) return fmt::format("{} in the old build, {} in the new one", before, now);
+  const std::string base_quantity = measured_quantity_text(base), head_quantity = measured_quantity_text(head);
+  if (base_quantity != head_quantity)
+    return fmt::format("{} in the old build, {} in the new one", base_quantity, head_quantity);
   const MetricInfo *const old_metric = primary_metric_of(base), *const new_metric = primary_metric_of(head);
   const bool is_reversed =
       old_metric != nullptr && old_metric->judged && new_metric->judged && old_metric->better != new_metric->better;
@@ -184,28 +188,28 @@ std::string why_incomparable(const Benchmark& base, const Benchmark& head) {
 std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<SuiteSpec>& suites,
                                           const std::vector<std::string>& lanes, std::vector<UnlistedSuite>* unlisted) {
   std::vector<std::unique_ptr<Arm>> arms;
-  std::set<std::string> available, found;  // existing lanes, and the patterns that matched one
-  const auto add = [&](const SuiteSpec& suite) {
+  std::set<std::string> available_lanes, matched_patterns;  // for the error if a pattern matches no lane
+  const auto add_arms = [&](const SuiteSpec& suite) {
     Listing listing = launcher.list(suite, {});
     if (listing.lanes.empty()) listing.lanes.emplace_back(listing.lane, std::vector<std::string>{});
     for (const auto& [lane, arguments] : listing.lanes) {
-      available.insert(lane);
-      bool wanted = lanes.empty() && lane == listing.lane;
+      available_lanes.insert(lane);
+      bool is_wanted = lanes.empty() && lane == listing.lane;
       for (const std::string& pattern : lanes) {
         if (!glob_matches(pattern, lane)) continue;
-        wanted = true;
-        found.insert(pattern);
+        is_wanted = true;
+        matched_patterns.insert(pattern);
       }
-      if (!wanted) continue;
+      if (!is_wanted) continue;
       // The default lane is started without arguments, so a suite never gets options that it didn't advertise.
-      const bool plain = lane == listing.lane;
-      arms.push_back(std::make_unique<Arm>(Arm{suite, plain ? listing : launcher.list(suite, arguments),
-                                               plain ? std::vector<std::string>{} : arguments}));
+      const bool is_default_lane = lane == listing.lane;
+      arms.push_back(std::make_unique<Arm>(Arm{suite, is_default_lane ? listing : launcher.list(suite, arguments),
+                                               is_default_lane ? std::vector<std::string>{} : arguments}));
     }
   };
   for (const SuiteSpec& suite : suites) {
     try {
-      add(suite);
+      add_arms(suite);
     } catch (const Error& error) {
       if (unlisted == nullptr || error.exit != Exit::benchmark) throw;
       std::erase_if(arms, [&](const auto& arm) { return arm->suite.name == suite.name; });  // Drop its other lanes.
@@ -214,10 +218,11 @@ std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<
   }
   if (arms.empty() && unlisted != nullptr && !unlisted->empty()) throw Error(unlisted->front().error);
   for (const std::string& lane : lanes) {
-    if (found.contains(lane)) continue;
-    throw Error(Exit::usage,
-                fmt::format("{}: no suite runs on this platform; available are {}", lane, fmt::join(available, ", ")),
-                Setting::lanes);
+    if (matched_patterns.contains(lane)) continue;
+    throw Error(
+        Exit::usage,
+        fmt::format("{}: no suite runs on this platform; available are {}", lane, fmt::join(available_lanes, ", ")),
+        Setting::lanes);
   }
   return arms;
 }
@@ -250,7 +255,7 @@ bool any_matches(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& fi
 void refuse_unmatched(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& filter) {
   Selection selection;
   selection.filter = filter;
-  throw_no_match(selection, names_of(arms));
+  throw_no_match(selection, listed_benchmark_names(arms));
 }
 
 bool selected(const Arm& arm, const Benchmark& b, const Selection& selection) {
@@ -266,14 +271,14 @@ bool selected(const Arm& arm, const Benchmark& b, const Selection& selection) {
 
 std::vector<Task> tasks_of(const std::vector<std::unique_ptr<Arm>>& arms, const Selection& selection) {
   std::vector<Task> tasks;
-  for (const auto& [key, found] : by_key(arms, selection)) {
+  for (const auto& [key, entry] : select_by_key(arms, selection)) {
     Task task;
-    task.base_arm = found.first;
-    task.base = found.second;
+    task.base_arm = entry.first;
+    task.base = entry.second;
     tasks.push_back(std::move(task));
   }
   if (!tasks.empty()) return tasks;
-  throw_no_match(selection, names_of(arms));
+  throw_no_match(selection, listed_benchmark_names(arms));
 }
 
 gate::Evidence unmeasured(const Benchmark& benchmark, const std::string& lane, VerdictKind kind,
@@ -298,7 +303,7 @@ void require_metric_direction(const Benchmark& benchmark) {
 
 MatchedBenchmarks match(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
                         const Selection& selection) {
-  ByKey base_benchmarks = by_key(base, selection), head_benchmarks = by_key(head, selection);
+  BenchmarksByKey base_benchmarks = select_by_key(base, selection), head_benchmarks = select_by_key(head, selection);
   MatchedBenchmarks matched;
   if (selection.pair.empty()) {
     add_counterparts(base, head_benchmarks, selection.renames, base_benchmarks);
@@ -307,35 +312,35 @@ MatchedBenchmarks match(const std::vector<std::unique_ptr<Arm>>& base, const std
   } else {
     pair_two_benchmarks(base_benchmarks, head_benchmarks, selection.pair);
   }
-  for (const auto& [key, found] : base_benchmarks) {
-    const auto other = head_benchmarks.find(key);
-    if (other == head_benchmarks.end()) {
-      matched.unmatched.push_back(unmeasured(found.second, std::get<0>(key), VerdictKind::missing, "only in base"));
-    } else if (const std::string why = why_incomparable(found.second, other->second.second); !why.empty()) {
-      matched.unmatched.push_back(unmeasured(other->second.second, std::get<0>(key), VerdictKind::incomparable, why));
+  for (const auto& [key, entry] : base_benchmarks) {
+    const auto in_head = head_benchmarks.find(key);
+    if (in_head == head_benchmarks.end()) {
+      matched.unmatched.push_back(unmeasured(entry.second, std::get<0>(key), VerdictKind::missing, "only in base"));
+    } else if (const std::string why = why_incomparable(entry.second, in_head->second.second); !why.empty()) {
+      matched.unmatched.push_back(unmeasured(in_head->second.second, std::get<0>(key), VerdictKind::incomparable, why));
     } else {
       Task task;
-      task.base_arm = found.first;
-      task.base = found.second;
-      task.head_arm = other->second.first;
-      task.head = other->second.second;
+      task.base_arm = entry.first;
+      task.base = entry.second;
+      task.head_arm = in_head->second.first;
+      task.head = in_head->second.second;
       task.pairing = best_pairing(task);
       matched.tasks.push_back(std::move(task));
     }
   }
-  for (const auto& [key, found] : head_benchmarks) {
+  for (const auto& [key, entry] : head_benchmarks) {
     if (!base_benchmarks.contains(key))
-      matched.unmatched.push_back(unmeasured(found.second, std::get<0>(key), VerdictKind::added, "only in head"));
+      matched.unmatched.push_back(unmeasured(entry.second, std::get<0>(key), VerdictKind::added, "only in head"));
   }
   if (!matched.tasks.empty() || !matched.unmatched.empty()) return matched;
-  throw_no_match(selection, names_of(head));
+  throw_no_match(selection, listed_benchmark_names(head));
 }
 
 std::string source_of(const Verdict& verdict, const std::vector<std::unique_ptr<Arm>>& head,
                       const std::vector<Rename>& renames) {
-  std::vector<gate::Evidence> one = {{.contrast = {verdict.series, {}, {}}}};
-  locate(one, head, renames);
-  return one[0].source;
+  std::vector<gate::Evidence> evidence = {{.contrast = {verdict.series, {}, {}}}};
+  locate(evidence, head, renames);
+  return evidence[0].source;
 }
 
 void locate(std::vector<gate::Evidence>& evidence, const std::vector<std::unique_ptr<Arm>>& head,
@@ -344,7 +349,8 @@ void locate(std::vector<gate::Evidence>& evidence, const std::vector<std::unique
   for (const auto& arm : head) {
     for (const Benchmark& b : arm->listing.benchmarks) {
       sources[{arm->listing.lane, b.name}] = b.source;
-      if (const auto before = old_name(renames, b.name)) sources.try_emplace({arm->listing.lane, *before}, b.source);
+      if (const auto previous_name = old_name(renames, b.name))
+        sources.try_emplace({arm->listing.lane, *previous_name}, b.source);
     }
   }
   for (gate::Evidence& e : evidence) {

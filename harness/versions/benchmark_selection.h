@@ -38,7 +38,7 @@ std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<
                                           const std::vector<std::string>& lanes,
                                           std::vector<UnlistedSuite>* unlisted = nullptr);
 
-// Returns the self-descriptions of the competitors among the arms, without duplicates.
+// Returns a finding for each distinct description that a competitor's suite gives of itself.
 std::vector<Finding> competitor_findings(const std::vector<std::unique_ptr<Arm>>& arms);
 // Returns W122 for each benchmark whose name occurs more than once in its suite.
 std::vector<Finding> duplicate_name_findings(const std::vector<Task>& tasks);
@@ -50,7 +50,7 @@ bool any_matches(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& fi
 
 bool selected(const Arm& arm, const Benchmark& benchmark, const Selection& selection);
 
-// Returns one task, without a head side, for each selected benchmark. Throws Error(usage) if nothing matches.
+// Returns one task for each selected benchmark, with only the base side set. Throws Error(usage) if nothing matches.
 std::vector<Task> tasks_of(const std::vector<std::unique_ptr<Arm>>& arms, const Selection& selection);
 
 // Returns the evidence for a benchmark that has no measured pairs.
@@ -63,7 +63,7 @@ gate::Evidence unmeasured(const Task& task, const gate::Obstacle& obstacle);
 struct MatchedBenchmarks {
   std::vector<Task> tasks;
   std::vector<gate::Evidence> unmatched;
-  std::vector<Finding> findings;  // the renames that were needed
+  std::vector<Finding> findings;  // one for each rename that was applied
 };
 MatchedBenchmarks match(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
                         const Selection& selection);

@@ -13,8 +13,8 @@ Config config_of(Repository& repository, const Checkout& checkout, const std::op
   was_absent = false;
   if (const auto text = repository.file_of(checkout, "bench.toml")) {
     // `init` writes a file without suites for a project that has no benchmarks yet.
-    const auto empty_suites = fallback ? WithoutSuites::accepted : WithoutSuites::refused;
-    Config config = parse_config(*text, checkout.label + ":bench.toml", "", empty_suites);
+    const auto if_no_suites = fallback ? WithoutSuites::accepted : WithoutSuites::refused;
+    Config config = parse_config(*text, checkout.label + ":bench.toml", "", if_no_suites);
     if (!config.suites.empty()) return config;
   }
   was_absent = true;

@@ -45,9 +45,9 @@ const Adapter* adapter_with_parts(const SuiteSpec& suite) {
 }
 
 // Checks the results, because the tools behind these adapters exit with 0 even if a benchmark throws.
-bool has_all_results(const Adapter& adapter, const std::string& answer, std::set<std::string> names) {
+bool has_all_results(const Adapter& adapter, const std::string& result_file, std::set<std::string> names) {
   try {
-    for (const Sample& sample : adapter.read({.answer = answer}, {})) names.erase(sample.series.benchmark);
+    for (const Sample& sample : adapter.read({.answer = result_file}, {})) names.erase(sample.series.benchmark);
   } catch (const std::runtime_error&) {
     return false;
   }
@@ -55,7 +55,7 @@ bool has_all_results(const Adapter& adapter, const std::string& answer, std::set
 }
 
 // A process that exits with 0 may still have failed to run a benchmark.
-bool has_run_all(const PreparedLaunch& prepared, const WatchedRun& run) {
+bool ran_all_benchmarks(const PreparedLaunch& prepared, const WatchedRun& run) {
   Outcome outcome;
   outcome.output = run.output;
   return std::ranges::all_of(prepared.finish_each(outcome),
@@ -63,7 +63,7 @@ bool has_run_all(const PreparedLaunch& prepared, const WatchedRun& run) {
 }
 
 // Trials don't claim a core, so they avoid the cores that other sessions have claimed.
-void avoid_measurements(Command& command) {
+void avoid_claimed_cores(Command& command) {
   const auto users = machine_users();
   command.gives_way = !users.empty();
   if (command.gives_way) command.cores = cores_for_untimed(users, measuring_cores(), allowed_cores());
@@ -75,14 +75,15 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   std::erase(watched, "");
   if (arm.suite.kind == SuiteKind::server) {
     return trace_server(arm.suite, benchmarks, [&](Command server) {
-      avoid_measurements(server);
+      avoid_claimed_cores(server);
       return watched_run(server, arm.suite.limit_s, watched);
     });
   }
   const TemporaryFolder temporary;
-  const std::string functions = temporary.path + "/functions", answer = temporary.path + "/answer";
+  const std::string functions = temporary.path + "/functions", result_file = temporary.path + "/answer";
   const Adapter* const adapter = adapter_with_parts(arm.suite);
-  const bool is_whole = is_whole_program(arm.suite.kind), is_long = footprint.is_full && !is_whole;
+  const bool is_timed_as_a_whole = is_whole_program(arm.suite.kind),
+             is_long_run = footprint.is_full && !is_timed_as_a_whole;
   std::optional<PreparedLaunch> prepared;
   Command command;
   if (adapter != nullptr) {
@@ -91,23 +92,23 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     use_own_folders(command, arm.suite);
     run_prepare(arm.suite, command);  // If it fails, the measurement will report that.
     adapter->ask({.benchmarks = benchmarks,
-                  .seconds = is_long ? arm.suite.long_run_s : 0,
+                  .seconds = is_long_run ? arm.suite.long_run_s : 0,
                   .repetitions = 1,
-                  .answer = answer,
-                  .is_plain = is_long},
+                  .answer = result_file,
+                  .is_plain = is_long_run},
                  command);
   } else {
     LaunchRequest request;
     request.benchmarks = benchmarks;
     request.lane_arguments = arm.lane_arguments;
-    request.min_time_s = is_long ? arm.suite.long_run_s : brief_trial_s;
-    request.is_plain = is_long;
+    request.min_time_s = is_long_run ? arm.suite.long_run_s : brief_trial_s;
+    request.is_plain = is_long_run;
     command = prepared.emplace(arm.suite, arm.listing, std::move(request)).command();
   }
   record_functions(command, functions, folders.root);
-  avoid_measurements(command);
-  double limit_s = is_whole ? std::min(whole_program_limit_s, arm.suite.limit_s) : arm.suite.limit_s;
-  if (is_long) {
+  avoid_claimed_cores(command);
+  double limit_s = is_timed_as_a_whole ? std::min(whole_program_limit_s, arm.suite.limit_s) : arm.suite.limit_s;
+  if (is_long_run) {
     command.added["SWARMPERF_FULL_TRIAL"] = "1";
     limit_s += 3 * arm.suite.long_run_s * double(benchmarks.size());
     // If timed by the wall clock, the benchmark would do fewer operations on a busy machine. Even Google Benchmark
@@ -118,16 +119,16 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     command.output = Command::Keep::nothing;
   }
   WatchedRun run = watched_run(command, limit_s, watched);
-  if (adapter != nullptr && !has_all_results(*adapter, answer, footprint.benchmarks)) run.has_succeeded = false;
-  if (run.has_succeeded && is_long && prepared) run.has_succeeded = has_run_all(*prepared, run);
+  if (adapter != nullptr && !has_all_results(*adapter, result_file, footprint.benchmarks)) run.has_succeeded = false;
+  if (run.has_succeeded && is_long_run && prepared) run.has_succeeded = ran_all_benchmarks(*prepared, run);
   footprint.functions = whole_file(functions).value_or("");
-  footprint.keeps_files = is_whole && !left_in_own_folders(arm.suite).empty();
+  footprint.keeps_files = is_timed_as_a_whole && !left_in_own_folders(arm.suite).empty();
   return run;
 }
 
 // Splits benchmarks into the groups that share a process.
-std::vector<std::vector<Benchmark>> traced_together(const Arm& arm, const std::vector<Benchmark>& benchmarks,
-                                                    TrialLength length) {
+std::vector<std::vector<Benchmark>> group_by_process(const Arm& arm, const std::vector<Benchmark>& benchmarks,
+                                                     TrialLength length) {
   std::vector<std::vector<Benchmark>> groups;
   if (const Adapter* const adapter = adapter_with_parts(arm.suite)) {
     std::map<std::string, std::vector<Benchmark>> parts;
@@ -181,11 +182,11 @@ std::string stable_environment() {
 
 // Returns a hash that changes when a Python package is installed or removed, since that may change which copy of the
 // project is imported.
-std::string state_of_installed_packages(const Footprint& footprint) {
+std::string installed_packages_hash(const Footprint& footprint) {
   std::set<std::string> folders;
   for (const std::string& file : footprint.outside) {
-    if (const std::string inside = path_in_packages(file); !inside.empty())
-      folders.insert(file.substr(0, file.size() - inside.size()));
+    if (const std::string package_path = path_in_packages(file); !package_path.empty())
+      folders.insert(file.substr(0, file.size() - package_path.size()));
   }
   std::string state;
   for (const std::string& folder : folders) {
@@ -202,7 +203,7 @@ void store_footprint(const Footprint& footprint, const fs::path& file) {
       {"loaded", footprint.loaded},           {"listed", footprint.listed},
       {"probed", footprint.probed},           {"outside", footprint.outside},
       {"functions", footprint.functions},     {"is_full", footprint.is_full},
-      {"keeps_files", footprint.keeps_files}, {"packages", state_of_installed_packages(footprint)}};
+      {"keeps_files", footprint.keeps_files}, {"packages", installed_packages_hash(footprint)}};
   std::error_code ignored;
   fs::create_directories(file.parent_path(), ignored);
   std::ofstream stream(file, std::ios::binary);
@@ -223,7 +224,7 @@ std::optional<Footprint> load_footprint(const fs::path& file) {
   stored.at("functions").get_to(footprint.functions);
   stored.at("is_full").get_to(footprint.is_full);
   stored.at("keeps_files").get_to(footprint.keeps_files);
-  if (stored.at("packages") != state_of_installed_packages(footprint)) return std::nullopt;
+  if (stored.at("packages") != installed_packages_hash(footprint)) return std::nullopt;
   return footprint;
 }
 
@@ -239,17 +240,17 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     return footprint;
   }
   const WatchedRun run = traced_run(arm, benchmarks, folders, footprint);
-  const auto classify = [&](const std::string& path, std::set<std::string>& inside) {
-    for (const std::string& own : {folders.root, folders.own_build}) {
-      if (own.empty() || !lies_in(own, path)) continue;
-      inside.insert(path.substr(std::min(own.size() + 1, path.size())));
+  const auto classify = [&](const std::string& path, std::set<std::string>& destination) {
+    for (const std::string& own_folder : {folders.root, folders.own_build}) {
+      if (own_folder.empty() || !lies_in(own_folder, path)) continue;
+      destination.insert(path.substr(std::min(own_folder.size() + 1, path.size())));
       return;
     }
     if (!folders.cache.empty() && path.starts_with(folders.cache + "/source/")) {
       // Tools also look for their settings in parent folders, where they find nothing.
       if (fs::path(path).parent_path() != folders.cache + "/source" || fs::is_directory(path))
         footprint.reaches_build_folder = true;
-    } else if (&inside == &footprint.read) {
+    } else if (&destination == &footprint.read) {
       footprint.outside.insert(path);
     }
   };
@@ -343,9 +344,9 @@ void Footprints::adopt(const Arm& arm, Footprints& other, const Arm& other_arm) 
   for (const auto& entry : other.known_for(other_arm)) {
     const Footprint& footprint = *entry.second;
     const auto is_touched = [&](const std::string& path) {
-      const bool is_in_one = manifest_.contains(path) != other.manifest_.contains(path);
+      const bool is_added_or_removed = manifest_.contains(path) != other.manifest_.contains(path);
       return footprint.read.contains(path) || footprint.probed.contains(path) || footprint.listed.contains(path) ||
-             (is_in_one && footprint.listed.contains(fs::path(path).parent_path()));
+             (is_added_or_removed && footprint.listed.contains(fs::path(path).parent_path()));
     };
     if (seen.insert(&footprint).second && footprint.blind_spot.empty() && std::ranges::none_of(differing, is_touched))
       remember(known_for(arm), entry.second);
@@ -358,7 +359,7 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
                                               const std::function<bool()>& may_begin) {
   std::vector<TraceRequest> runs;
   std::set<std::string> names;
-  TraceResult traced;
+  TraceResult result;
   for (TraceRequest request : requests) {
     const FootprintsByBenchmark& known = request.footprints->known_for(*request.arm);
     std::erase_if(request.benchmarks, [&](const Benchmark& benchmark) {
@@ -367,8 +368,8 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
              (found->second->is_full || length == TrialLength::brief);
     });
     for (const Benchmark& benchmark : request.benchmarks) names.insert(benchmark.name);
-    traced.untried += request.benchmarks.size();
-    for (std::vector<Benchmark>& group : traced_together(*request.arm, request.benchmarks, length))
+    result.untried += request.benchmarks.size();
+    for (std::vector<Benchmark>& group : group_by_process(*request.arm, request.benchmarks, length))
       runs.push_back({request.footprints, request.arm, std::move(group), request.trapped});
   }
   if (runs.empty() || !can_trace_files()) return {};
@@ -379,9 +380,9 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
     return trace_benchmarks(request.trapped != nullptr ? *request.trapped : *request.arm, request.benchmarks,
                             request.footprints->folders_, length);
   };
-  const auto keep = [&](const TraceRequest& request, Footprint footprint) {
+  const auto record_result = [&](const TraceRequest& request, Footprint footprint) {
     if (!footprint.has_failed && !footprint.has_timed_out) {
-      for (const std::string& name : footprint.benchmarks) traced.succeeded.emplace(request.arm, name);
+      for (const std::string& name : footprint.benchmarks) result.succeeded.emplace(request.arm, name);
     }
     if (request.trapped != nullptr) {  // The trapped copy ran instead of the original program.
       const auto program_of = [](const Arm& arm) {
@@ -398,19 +399,19 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
     request.footprints->add(*request.arm, std::move(footprint));
   };
   cores = std::clamp<std::size_t>(cores, 1, runs.size());
-  std::vector<std::size_t> failed;
+  std::vector<std::size_t> failed_runs;
   std::size_t finished = 0;
   parallel_for_each<Footprint>(runs.size(), cores, may_begin, trace, [&](std::size_t run, Footprint footprint) {
     listener.show(double(++finished) / double(runs.size()), std::numeric_limits<double>::infinity(),
                   "trying " + runs[run].benchmarks[0].name);
-    traced.untried -= runs[run].benchmarks.size();
+    result.untried -= runs[run].benchmarks.size();
     if (footprint.has_failed && runs[run].trapped != nullptr) return;  // The run entered changed code.
-    if (footprint.has_failed && cores > 1) return failed.push_back(run);
-    keep(runs[run], std::move(footprint));
+    if (footprint.has_failed && cores > 1) return failed_runs.push_back(run);
+    record_result(runs[run], std::move(footprint));
   });
   // Retry failures one at a time, because parallel processes may have competed for a port or a file.
-  for (const std::size_t run : failed) keep(runs[run], trace(run, 0));
-  return traced;
+  for (const std::size_t run : failed_runs) record_result(runs[run], trace(run, 0));
+  return result;
 }
 
 }  // namespace harness

@@ -30,7 +30,7 @@ struct Footprint {
   bool is_full = false;
   bool keeps_files = false;  // The process left files in its TMPDIR or XDG_CACHE_HOME.
   bool has_failed = false, has_timed_out = false;
-  std::string blind_spot = {};  // If set, this is why the benchmarks may depend on any other file, too.
+  std::string blind_spot = {};  // If set, explains why the lists of files may be incomplete.
   std::string functions = {};   // The functions that ran, in JavaScript and Python (executed_functions.h).
   // The programs and libraries in `read` that were only used as code.
   std::set<std::string> loaded = {};
@@ -58,13 +58,13 @@ class Footprints {
   // If set, calling this makes later commands build each version in a folder of its own.
   std::function<void()> separate_folders = {};
 
-  // Returns the longest known trial of the benchmark, after running a brief trial if none is known. The result lives as
-  // long as this object.
+  // Returns the footprint from the benchmark's longest recorded trial. If it has none, a brief trial is run first. The
+  // result lives as long as this object.
   const Footprint& of(const Arm& arm, const Benchmark& benchmark);
-  // Returns all known trials of the suite.
+  // Returns the footprints from all recorded trials of the suite.
   std::vector<const Footprint*> all_of(const Arm& arm);
 
-  // Reuses the trials of another version that touched none of the files that differ between the two versions. This
+  // Reuses each trial of another version if it touched none of the files that differ between the two versions. This
   // version would behave the same, because two runs can only diverge where they touch something that differs.
   void adopt(const Arm& arm, Footprints& other, const Arm& other_arm);
 
@@ -72,7 +72,8 @@ class Footprints {
     Footprints* footprints;
     const Arm* arm;
     std::vector<Benchmark> benchmarks;
-    // If set, this runs instead of `arm`, even if a trial is cached. Only successful runs are kept.
+    // If set, this copy of the program, which exits as soon as it enters changed code, runs instead of `arm`, even if a
+    // trial is cached. Only successful runs are kept.
     const Arm* trapped = nullptr;
   };
   struct TraceResult {

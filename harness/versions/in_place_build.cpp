@@ -23,11 +23,11 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::string_view in_place_key = "in-place-";  // A key is this prefix, a content hash, and the commit.
+constexpr std::string_view in_place_key_prefix = "in-place-";  // A key is this prefix, a content hash, and the commit.
 constexpr std::size_t hash_size = 32;
 
 // Returns the part of a build's key that identifies its content, without the commit.
-std::string content_key(const std::string& key) { return key.substr(0, in_place_key.size() + hash_size); }
+std::string content_key(const std::string& key) { return key.substr(0, in_place_key_prefix.size() + hash_size); }
 
 std::string executable_of(const SuiteSpec& suite) {
   return (fs::path(suite.folder) / program_path(suite.command)).string();
@@ -35,8 +35,8 @@ std::string executable_of(const SuiteSpec& suite) {
 
 // Whether the file is documentation or repository configuration, which can't affect a build.
 bool is_irrelevant_to_build(const fs::path& path) {
-  static const std::set<std::string> endings = {".adoc", ".md", ".rst"}, folders = {".github", ".gitlab"};
-  return endings.contains(path.extension().string()) || folders.contains(path.begin()->string()) ||
+  static const std::set<std::string> extensions = {".adoc", ".md", ".rst"}, folders = {".github", ".gitlab"};
+  return extensions.contains(path.extension().string()) || folders.contains(path.begin()->string()) ||
          path.stem() == "LICENSE" || path.filename() == ".gitignore";
 }
 
@@ -50,8 +50,7 @@ bool have_same_build_inputs(const std::string& a, const std::string& b, const st
   return names.exit == 0;
 }
 
-std::optional<Finding> measured_for_another_commit(const std::vector<SuiteSpec>& suites, Store& store,
-                                                   const Build& build) {
+std::optional<Finding> other_commit_warning(const std::vector<SuiteSpec>& suites, Store& store, const Build& build) {
   std::int64_t built_ns = 0;
   for (const SuiteSpec& suite : suites) {
     if (!fs::is_regular_file(executable_of(suite))) return std::nullopt;
@@ -60,16 +59,17 @@ std::optional<Finding> measured_for_another_commit(const std::vector<SuiteSpec>&
   for (const Session& session : store.sessions()) {
     if (!session.head || !session.head->key.starts_with(content_key(build.key)) || session.started_ns < built_ns)
       continue;
-    const std::string before = session.head->commit;
-    if (before.empty() || before == build.commit || have_same_build_inputs(before, build.commit, suites[0].folder))
+    const std::string earlier_commit = session.head->commit;
+    if (earlier_commit.empty() || earlier_commit == build.commit ||
+        have_same_build_inputs(earlier_commit, build.commit, suites[0].folder))
       continue;
-    return notices::doubtful_commit(program_path(suites[0].command), session.id, short_commit(before),
+    return notices::doubtful_commit(program_path(suites[0].command), session.id, short_commit(earlier_commit),
                                     short_commit(build.commit));
   }
   return std::nullopt;
 }
 
-std::optional<Finding> older_than_its_sources(const std::vector<SuiteSpec>& suites) {
+std::optional<Finding> stale_program_warning(const std::vector<SuiteSpec>& suites) {
   for (const SuiteSpec& suite : suites) {
     const std::string changed = changed_since_built(executable_of(suite));
     if (!changed.empty()) return notices::stale_program(program_path(suite.command), changed);
@@ -84,24 +84,24 @@ Build build_in_place(const std::string& label, const std::string& folder,
   XXH3_state_t* state = XXH3_createState();
   XXH3_128bits_reset(state);
   nlohmann::json files = nlohmann::json::array();
-  std::string runs;  // independent of location: the hash of each executable, and its arguments
-  bool are_files = !commands.empty();
+  std::string fingerprint;  // independent of location: the hash of each executable, and its arguments
+  bool all_executables_exist = !commands.empty();
   for (const auto& command : commands) {
-    const std::size_t program = program_index(command);
-    for (const std::string& part : command) {
-      XXH3_128bits_update(state, part.data(), part.size() + 1);
-      const bool is_executable = &part == &command[program];
-      const std::string file = is_executable ? program_path(command) : part;
+    const std::size_t program_at = program_index(command);
+    for (const std::string& argument : command) {
+      XXH3_128bits_update(state, argument.data(), argument.size() + 1);
+      const bool is_executable = &argument == &command[program_at];
+      const std::string file = is_executable ? program_path(command) : argument;
       const fs::path path = folder.empty() ? fs::path(file) : fs::path(folder) / file;
-      if (!is_executable) runs += part + '\0';
+      if (!is_executable) fingerprint += argument + '\0';
       std::error_code ignored;
       if (!fs::is_regular_file(path, ignored)) {
-        are_files = are_files && !is_executable;
+        all_executables_exist = all_executables_exist && !is_executable;
         continue;
       }
       const std::string bytes = whole_file(path.string()).value_or("");
       XXH3_128bits_update(state, bytes.data(), bytes.size());
-      runs += hash_text(bytes);
+      fingerprint += hash_text(bytes);
       files.push_back(file);
     }
   }
@@ -109,8 +109,9 @@ Build build_in_place(const std::string& label, const std::string& folder,
   XXH3_freeState(state);
   Build build;
   build.label = label;
-  build.key = std::string(in_place_key) + hash_text(hash);
-  build.details = nlohmann::json{{"files", files}, {"runs", are_files ? hash_text(runs) : ""}}.dump();
+  build.key = std::string(in_place_key_prefix) + hash_text(hash);
+  build.details =
+      nlohmann::json{{"files", files}, {"runs", all_executables_exist ? hash_text(fingerprint) : ""}}.dump();
   const Named commit = named_commit(folder, "HEAD");
   const std::string root = git("rev-parse --show-toplevel", folder).output;
   // A bare command only belongs to the current commit if it starts a file in this work tree.
@@ -130,16 +131,16 @@ Build build_in_place(const std::string& label, const std::string& folder,
 }
 
 bool run_the_same(const Build& a, const Build& b) {
-  const auto runs = [](const Build& build) {
+  const auto fingerprint_of = [](const Build& build) {
     return nlohmann::json::parse(build.details).value("runs", std::string());
   };
-  return !runs(a).empty() && runs(a) == runs(b);
+  return !fingerprint_of(a).empty() && fingerprint_of(a) == fingerprint_of(b);
 }
 
 std::optional<Finding> leave_out_doubtful_commit(const std::vector<SuiteSpec>& suites, Store& store, Build& build) {
   if (build.commit.empty()) return std::nullopt;
-  std::optional<Finding> warning = older_than_its_sources(suites);  // This warning is the more specific one.
-  if (!warning) warning = measured_for_another_commit(suites, store, build);
+  std::optional<Finding> warning = stale_program_warning(suites);  // This warning is the more specific one.
+  if (!warning) warning = other_commit_warning(suites, store, build);
   if (!warning) return std::nullopt;
   build.label = program_path(suites[0].command);
   build.key = content_key(build.key);

@@ -27,13 +27,13 @@ Families families_of(std::span<const std::string> names) {
 // Returns Dice's coefficient of the bigrams of two names.
 double similarity(const std::string& a, const std::string& b) {
   if (a.size() < 2 || b.size() < 2) return a == b ? 1 : 0;
-  std::multiset<std::string> pairs;
-  for (std::size_t i = 0; i + 1 < a.size(); ++i) pairs.insert(a.substr(i, 2));
+  std::multiset<std::string> bigrams;
+  for (std::size_t i = 0; i + 1 < a.size(); ++i) bigrams.insert(a.substr(i, 2));
   std::size_t common = 0;
   for (std::size_t i = 0; i + 1 < b.size(); ++i) {
-    const auto found = pairs.find(b.substr(i, 2));
-    if (found == pairs.end()) continue;
-    pairs.erase(found);
+    const auto found = bigrams.find(b.substr(i, 2));
+    if (found == bigrams.end()) continue;
+    bigrams.erase(found);
     ++common;
   }
   return 2.0 * double(common) / double(a.size() + b.size() - 2);
@@ -54,20 +54,20 @@ std::vector<Rename> likely_renames(std::span<const std::string> removed, std::sp
   std::vector<RenameCandidate> candidates;
   for (const auto& [from, arguments] : before) {
     if (arguments.size() > 1 && arguments.contains("")) continue;  // No pattern covers both X and X/8.
-    for (const auto& [to, others] : after) {
-      if (arguments == others && from != to) candidates.push_back({similarity(from, to), from, to});
+    for (const auto& [to, new_arguments] : after) {
+      if (arguments == new_arguments && from != to) candidates.push_back({similarity(from, to), from, to});
     }
   }
   std::stable_sort(candidates.begin(), candidates.end(),
                    [](const RenameCandidate& a, const RenameCandidate& b) { return a.similarity > b.similarity; });
-  std::vector<Rename> found;
+  std::vector<Rename> renames;
   for (const RenameCandidate& c : candidates) {
     if (c.similarity < min_name_similarity || !before.contains(c.from) || !after.contains(c.to)) continue;
-    found.push_back({pattern_of(c.from, before[c.from]), pattern_of(c.to, after[c.to])});
+    renames.push_back({pattern_of(c.from, before[c.from]), pattern_of(c.to, after[c.to])});
     before.erase(c.from);
     after.erase(c.to);
   }
-  return found;
+  return renames;
 }
 
 }  // namespace harness

@@ -33,19 +33,19 @@ void erase_each(std::vector<std::string>& from, const std::vector<std::string>& 
   }
 }
 
-// Returns the only suite that needs this build command, or "" if others need it, too.
-std::string only_suite_of(const Config& config, const std::string& command) {
+// Returns the suite that needs this build command, or "" unless exactly one does.
+std::string only_suite_needing(const Config& config, const std::string& command) {
   if (std::ranges::count(config.build.commands, command) != 1) return "";
-  for (const auto& [suite, own] : config.of_suite) {
-    if (std::ranges::count(own.commands, command) > 0) return suite;
+  for (const auto& [suite, suite_build] : config.of_suite) {
+    if (std::ranges::count(suite_build.commands, command) > 0) return suite;
   }
   return "";
 }
 
 // Removes a target, which is one of the last words of the command. Returns "" if the command names no other target.
 std::string without_target(const std::string& command, const std::string& target) {
-  const std::regex named("^(.*) " + escaped(target) + "(?= |$)");
-  const std::string rest = std::regex_replace(command, named, "$1");
+  const std::regex target_pattern("^(.*) " + escaped(target) + "(?= |$)");
+  const std::string rest = std::regex_replace(command, target_pattern, "$1");
   return std::regex_search(rest, std::regex(" (--target|-t)( -|$)")) ? "" : rest;
 }
 
@@ -59,9 +59,9 @@ std::string artefact_of_target(const std::string& target, const std::vector<std:
 }
 
 // Whether a suite starts this file, or is the only one that needs it.
-bool needs(const Config& config, const SuiteSpec& suite, const std::string& file) {
-  const auto own = config.of_suite.find(suite.name);
-  if (own != config.of_suite.end() && std::ranges::count(own->second.artefacts, file) > 0) return true;
+bool suite_needs_file(const Config& config, const SuiteSpec& suite, const std::string& file) {
+  const auto suite_build = config.of_suite.find(suite.name);
+  if (suite_build != config.of_suite.end() && std::ranges::count(suite_build->second.artefacts, file) > 0) return true;
   return std::ranges::any_of(suite.command, [&](const std::string& word) {
     return fs::path(word).lexically_normal() == fs::path(file).lexically_normal();
   });
@@ -100,11 +100,11 @@ Config without(Config config, const std::set<std::string>& suites) {
   });
   std::erase_if(config.suites, [&](const SuiteSpec& suite) { return suites.contains(suite.name); });
   for (const std::string& name : suites) {
-    const auto own = config.of_suite.find(name);
-    if (own == config.of_suite.end()) continue;
-    erase_each(config.build.commands, own->second.commands);
-    erase_each(config.build.artefacts, own->second.artefacts);
-    config.of_suite.erase(own);
+    const auto suite_build = config.of_suite.find(name);
+    if (suite_build == config.of_suite.end()) continue;
+    erase_each(config.build.commands, suite_build->second.commands);
+    erase_each(config.build.artefacts, suite_build->second.artefacts);
+    config.of_suite.erase(suite_build);
   }
   return config;
 }
@@ -112,8 +112,8 @@ Config without(Config config, const std::set<std::string>& suites) {
 std::optional<Config> without_unbuilt(Config config, const Unbuilt& unbuilt) {
   std::set<std::string> suites;
   std::string file = unbuilt.artefact;
-  if (const std::string only = only_suite_of(config, unbuilt.command); !only.empty()) {
-    suites.insert(only);
+  if (const std::string only_suite = only_suite_needing(config, unbuilt.command); !only_suite.empty()) {
+    suites.insert(only_suite);
   } else if (!unbuilt.target.empty()) {
     const auto command = std::ranges::find(config.build.commands, unbuilt.command);
     if (command == config.build.commands.end()) return std::nullopt;
@@ -130,7 +130,7 @@ std::optional<Config> without_unbuilt(Config config, const Unbuilt& unbuilt) {
   }
   for (const auto* const list : {&config.suites, &config.only_built}) {
     for (const SuiteSpec& suite : *list) {
-      if (!file.empty() && needs(config, suite, file)) suites.insert(suite.name);
+      if (!file.empty() && suite_needs_file(config, suite, file)) suites.insert(suite.name);
     }
   }
   if (suites.empty()) return std::nullopt;

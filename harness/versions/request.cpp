@@ -3,15 +3,15 @@
 namespace harness {
 
 Policy in_force(const Policy& policy, const Request& request) {
-  Policy out = policy;
+  Policy effective = policy;
   if (request.tolerance) {
-    out.tolerance = *request.tolerance;
-    out.overrides.push_back({.benchmarks = "*", .lane = "", .tolerance = out.tolerance});
+    effective.tolerance = *request.tolerance;
+    effective.overrides.push_back({.benchmarks = "*", .lane = "", .tolerance = effective.tolerance});
   }
-  if (request.measuring.time_limit_s) out.budget_s = request.measuring.time_limit_s;
-  if (!request.metrics.empty()) out.metrics = request.metrics;
-  out.strict = out.strict || request.strict;
-  return out;
+  if (request.measuring.time_limit_s) effective.budget_s = request.measuring.time_limit_s;
+  if (!request.metrics.empty()) effective.metrics = request.metrics;
+  effective.strict = effective.strict || request.strict;
+  return effective;
 }
 
 Layout layout_of(const Request& request, const Policy& in_force) {

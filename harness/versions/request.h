@@ -17,7 +17,7 @@ namespace harness {
 // Settings for all measurements.
 struct MeasurementOptions {
   Filter filter = {};
-  std::vector<std::string> lanes = {};        // globs; none: the best lane of each suite
+  std::vector<std::string> lanes = {};        // globs; if empty, each suite's best lane
   std::optional<double> time_limit_s = {};    // for the whole measurement
   std::optional<double> launch_limit_s = {};  // for one process; overrides bench.toml
   std::optional<std::uint64_t> seed = {};     // for all random choices; default: a random one
@@ -49,12 +49,12 @@ struct Request {
   std::vector<Word<Metric>> metrics = {};
   std::string release = {};                  // a ref or pattern of tags; head is also compared with this release
   bool all = false;                          // also measure benchmarks that run unchanged code
-  bool strict = false;                       // an unsure benchmark prevents a verdict
+  bool strict = false;                       // give no verdict if any benchmark is unsure
   bool resume = false;                       // continue the most recent matching comparison that was interrupted
   bool own_only = false;                     // leave competitors out
   std::vector<std::string> head_files = {};  // paths that base takes from head, such as new benchmarks; for refs
   std::size_t versions = 1;  // number of requests that compare with this base; they share the error rate
-  std::string pair = {};     // "old,new": two benchmarks of base that are compared with each other; head is base
+  std::string pair = {};     // "old,new": compare these two benchmarks of base; head is the same build
   bool find_causes = false;  // profile the worst confirmed slowdowns, and report their causes as findings
 };
 

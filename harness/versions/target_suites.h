@@ -1,5 +1,5 @@
-// Suites with the tag "targets" exist only for targets, such as a browser that is compared with Node. They're started
-// by `run` if a target needs them, or when the user names them, but never by a comparison.
+// Suites with the tag "targets" exist only to check performance targets, such as a browser's speed relative to Node.
+// They're started by `run` if a target needs them, or when the user names them, but never by a comparison.
 #pragma once
 
 #include <vector>

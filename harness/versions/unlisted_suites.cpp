@@ -11,35 +11,37 @@ namespace {
 
 bool may_have_selected_benchmark(const std::string& suite, const std::vector<std::unique_ptr<Arm>>& base,
                                  const Selection& selection) {
-  bool is_known = false;
+  bool is_in_base = false;
   for (const auto& arm : base) {
     if (arm->suite.name != suite) continue;
-    is_known = true;
+    is_in_base = true;
     for (const Benchmark& b : arm->listing.benchmarks) {
       if (selected(*arm, b, selection)) return true;
     }
   }
-  return !is_known && !selection.filter.includes();
+  return !is_in_base && !selection.filter.includes();
 }
 
 std::set<std::string> suites_with(const std::string& benchmark, const std::vector<std::unique_ptr<Arm>>& arms) {
-  const Filter part({benchmark}), whole({filter_for(benchmark)});
+  const Filter partial_match({benchmark}), exact_match({filter_for(benchmark)});
   std::set<std::string> suites;
   for (const auto& arm : arms) {
-    const bool has_benchmark = std::ranges::any_of(
-        arm->listing.benchmarks, [&](const Benchmark& b) { return part.matches(b.name) || whole.matches(b.name); });
+    const bool has_benchmark = std::ranges::any_of(arm->listing.benchmarks, [&](const Benchmark& b) {
+      return partial_match.matches(b.name) || exact_match.matches(b.name);
+    });
     if (has_benchmark) suites.insert(arm->suite.name);
   }
   return suites;
 }
 
 // Reports the suites that can't be listed. If one of them may have the benchmark, and no other suite has it, throws
-// that suite's error. `elsewhere` holds the suites that have the benchmark in another version.
+// that suite's error. `other_version_suites` lists the suites that have the benchmark in the other version.
 void report_or_throw(const std::string& benchmark, const std::vector<std::unique_ptr<Arm>>& arms,
-                     const std::vector<UnlistedSuite>& unlisted, const std::set<std::string>& elsewhere, Tools& tools) {
-  const bool is_there = !suites_with(benchmark, arms).empty();
+                     const std::vector<UnlistedSuite>& unlisted, const std::set<std::string>& other_version_suites,
+                     Tools& tools) {
+  const bool is_found = !suites_with(benchmark, arms).empty();
   for (const UnlistedSuite& failure : unlisted) {
-    if (is_there || (!elsewhere.empty() && !elsewhere.contains(failure.suite))) continue;
+    if (is_found || (!other_version_suites.empty() && !other_version_suites.contains(failure.suite))) continue;
     throw Error(failure.error.exit, "no suite that can be listed has " + benchmark + "; " + failure.error.what(),
                 failure.error.setting);
   }
@@ -84,16 +86,16 @@ MatchedBenchmarks match_listed(std::vector<std::unique_ptr<Arm>>& base,
                                const std::vector<std::unique_ptr<Arm>>& head,
                                const std::vector<UnlistedSuite>& unlisted_in_head, const Selection& selection) {
   std::vector<gate::Evidence> failed;
-  std::vector<UnlistedSuite> others;
+  std::vector<UnlistedSuite> unselected;
   for (const UnlistedSuite& failure : unlisted_in_head) {
     if (!may_have_selected_benchmark(failure.suite, base, selection)) {
-      others.push_back(failure);
+      unselected.push_back(failure);
       continue;
     }
-    Benchmark whole;
-    whole.name = "suite " + failure.suite;
+    Benchmark whole_suite;
+    whole_suite.name = "suite " + failure.suite;
     failed.push_back(
-        unmeasured(whole, Listing().lane, VerdictKind::failed, std::string("head: ") + failure.error.what()));
+        unmeasured(whole_suite, Listing().lane, VerdictKind::failed, std::string("head: ") + failure.error.what()));
   }
   for (const UnlistedSuite& failure : unlisted_in_head) {
     std::erase_if(base, [&](const auto& arm) { return arm->suite.name == failure.suite; });
@@ -108,7 +110,7 @@ MatchedBenchmarks match_listed(std::vector<std::unique_ptr<Arm>>& base,
   }
   for (const Task& task : matched.tasks) require_metric_direction(task.head);
   matched.unmatched.insert(matched.unmatched.end(), failed.begin(), failed.end());
-  for (const auto& findings : {findings_of(unlisted_in_base, "base"), findings_of(others, "head")})
+  for (const auto& findings : {findings_of(unlisted_in_base, "base"), findings_of(unselected, "head")})
     matched.findings.insert(matched.findings.end(), findings.begin(), findings.end());
   return matched;
 }

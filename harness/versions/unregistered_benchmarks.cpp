@@ -44,7 +44,7 @@ const BenchmarkSyntax* benchmark_syntax_for(const std::string& file) {
 
 // Returns the benchmark that a line declares, or "". The declaration may continue on the following lines. std::regex
 // recurses for every character, so its input is kept short.
-std::string declared_at(const std::string& text, std::size_t begin, const BenchmarkSyntax& syntax) {
+std::string benchmark_declared_at(const std::string& text, std::size_t begin, const BenchmarkSyntax& syntax) {
   constexpr std::size_t max_length = 600;
   const std::string line = text.substr(begin, std::min(text.find('\n', begin) - begin, max_length));
   if (std::ranges::none_of(syntax.declaration.words,
@@ -64,7 +64,7 @@ bool has_name(const Benchmark& benchmark, const std::string& name) {
 }
 
 // Another Go package may well have a benchmark with the same name.
-bool may_run(const SuiteSpec& suite, const std::string& file) {
+bool suite_may_run_file(const SuiteSpec& suite, const std::string& file) {
   const std::string package = std::filesystem::path(file).parent_path();
   return !file.ends_with("_test.go") || std::ranges::any_of(suite.command, [&](const std::string& part) {
     return part.find(package) != std::string::npos || part.find("...") != std::string::npos;
@@ -82,7 +82,7 @@ std::string benchmark_source_pathspecs() {
 }
 
 std::map<std::string, std::vector<std::string>> added_benchmarks(std::string_view diff) {
-  std::map<std::string, std::string> texts;
+  std::map<std::string, std::string> added_text_by_file;
   std::string file;
   for (std::size_t at = 0; at < diff.size();) {
     const std::size_t end = std::min(diff.find('\n', at), diff.size());
@@ -91,14 +91,15 @@ std::map<std::string, std::vector<std::string>> added_benchmarks(std::string_vie
     if (line.starts_with("+++ ")) {
       file = line.starts_with("+++ b/") ? line.substr(6) : "";
     } else if (line.starts_with('+') && !file.empty()) {
-      texts[file].append(line.substr(1)).append("\n");
+      added_text_by_file[file].append(line.substr(1)).append("\n");
     }
   }
   std::map<std::string, std::vector<std::string>> added;
-  for (const auto& [path, text] : texts) {
+  for (const auto& [path, text] : added_text_by_file) {
     const BenchmarkSyntax* const syntax = benchmark_syntax_for(path);
     for (std::size_t at = 0; syntax != nullptr && at < text.size(); at = text.find('\n', at) + 1) {
-      if (std::string name = declared_at(text, at, *syntax); !name.empty()) added[path].push_back(std::move(name));
+      if (std::string name = benchmark_declared_at(text, at, *syntax); !name.empty())
+        added[path].push_back(std::move(name));
     }
   }
   return added;
@@ -108,7 +109,8 @@ std::vector<Finding> find_unregistered_benchmarks(const std::map<std::string, st
                                                   const std::vector<std::unique_ptr<Arm>>& head) {
   const auto is_run = [&](const std::string& file, const std::vector<std::string>& names) {
     return std::ranges::any_of(head, [&](const auto& arm) {
-      return may_run(arm->suite, file) && std::ranges::any_of(arm->listing.benchmarks, [&](const Benchmark& b) {
+      return suite_may_run_file(arm->suite, file) &&
+             std::ranges::any_of(arm->listing.benchmarks, [&](const Benchmark& b) {
                return std::ranges::any_of(names, [&](const std::string& name) { return has_name(b, name); });
              });
     });

@@ -10,7 +10,7 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Pair;
 
-std::string adding(const std::string& file, const std::string& line) {
+std::string diff_adding_line(const std::string& file, const std::string& line) {
   return "diff --git a/" + file + " b/" + file + "\n--- /dev/null\n+++ b/" + file + "\n@@ -0,0 +1,3 @@\n+\n+" + line +
          "\n";
 }
@@ -28,10 +28,10 @@ TEST(AddedBenchmarks, AreFoundInEachLanguage) {
       {"bench/a.cpp", "BENCHMARK(BM_Sum)->Arg(8);", "BM_Sum"},
   };
   for (const auto& c : cases)
-    EXPECT_THAT(added_benchmarks(adding(c.file, c.line)), ElementsAre(Pair(c.file, ElementsAre(c.name))));
-  EXPECT_THAT(added_benchmarks(adding("a.py", "def test_a(" + std::string(1 << 20, 'x'))), IsEmpty());
-  EXPECT_THAT(added_benchmarks(adding("a_test.go", "func TestSum(t *testing.T) {")), IsEmpty());
-  EXPECT_THAT(added_benchmarks(adding("src/list.js", "list.add('sum');")), IsEmpty());
+    EXPECT_THAT(added_benchmarks(diff_adding_line(c.file, c.line)), ElementsAre(Pair(c.file, ElementsAre(c.name))));
+  EXPECT_THAT(added_benchmarks(diff_adding_line("a.py", "def test_a(" + std::string(1 << 20, 'x'))), IsEmpty());
+  EXPECT_THAT(added_benchmarks(diff_adding_line("a_test.go", "func TestSum(t *testing.T) {")), IsEmpty());
+  EXPECT_THAT(added_benchmarks(diff_adding_line("src/list.js", "list.add('sum');")), IsEmpty());
   EXPECT_THAT(added_benchmarks("--- a/a_test.go\n+++ b/a_test.go\n@@ -1 +0,0 @@\n-func BenchmarkSum(b *testing.B) {\n"),
               IsEmpty());
 }

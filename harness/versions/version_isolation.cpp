@@ -50,7 +50,7 @@ bool is_code(const std::string& path) {
              "ELF");
 }
 
-std::string below(const std::string& folder, const std::string& path) {
+std::string path_relative_to_folder(const std::string& folder, const std::string& path) {
   return path.starts_with(folder + "/") ? path.substr(folder.size() + 1) : "";
 }
 std::string without_first_component(const std::string& path) {
@@ -60,13 +60,13 @@ std::string without_first_component(const std::string& path) {
 // Prepends the folders to the PYTHONPATH that the command sets, or else to the inherited PYTHONPATH.
 void prepend_python_path(SuiteSpec& suite, const std::set<std::string>& folders) {
   const std::string name = "PYTHONPATH=", path = fmt::format("{}", fmt::join(folders, ":"));
-  bool has_own = false;
+  bool sets_python_path = false;
   for (std::string& word : suite.command) {
     if (!word.starts_with(name)) continue;
     word.insert(name.size(), path + ":");
-    has_own = true;
+    sets_python_path = true;
   }
-  if (has_own) return;
+  if (sets_python_path) return;
   const char* const inherited = std::getenv("PYTHONPATH");
   suite.command.insert(
       suite.command.begin(),
@@ -80,8 +80,8 @@ class IsolationCheck {
         repository_(repository),
         checkout_(*commit.checkout),
         manifest_(version_.footprints->manifest()),
-        copies_(fs::path(repository.build_folder("")).parent_path()),
-        own_(version_.footprints->folders().root) {
+        builds_folder_(fs::path(repository.build_folder("")).parent_path()),
+        version_root_(version_.footprints->folders().root) {
     if (version_.footprints->folders().own_build.empty())
       version_.footprints->separate_folders = [repository] { remember_separate_folders(repository); };
   }
@@ -143,8 +143,8 @@ class IsolationCheck {
       if (found == manifest_.end() || found->second.is_tracked || found->second.type != ManifestEntry::Type::link)
         return false;
       std::error_code ignored;
-      const fs::path target = fs::canonical(own_ + "/" + path, ignored);
-      return fs::is_directory(target, ignored) && !lies_in(own_, target);
+      const fs::path target = fs::canonical(version_root_ + "/" + path, ignored);
+      return fs::is_directory(target, ignored) && !lies_in(version_root_, target);
     });
   }
 
@@ -159,42 +159,43 @@ class IsolationCheck {
     const bool has_built_files = std::ranges::any_of(manifest_, [](const auto& file) {
       return !file.second.is_tracked && file.second.type != ManifestEntry::Type::folder;
     });
-    const bool reaches = footprint.reaches_build_folder || follows_link_to_build(footprint);
-    if (!reaches && !(footprint.has_timed_out && has_built_files)) return;
+    const bool uses_build_folder = footprint.reaches_build_folder || follows_link_to_build(footprint);
+    if (!uses_build_folder && !(footprint.has_timed_out && has_built_files)) return;
     remember_separate_folders(repository_);
     throw NeedsSeparateFolders(
         fmt::format("{} {} the build folder, so each version is now built in a folder of its own", benchmark.name,
-                    reaches ? "uses" : "runs too long to see whether it uses"));
+                    uses_build_folder ? "uses" : "runs too long to see whether it uses"));
   }
 
   std::vector<ForeignFile> foreign_files(const Footprint& footprint) {
     std::vector<ForeignFile> foreign;
     for (const std::string& file : footprint.outside) {
-      const auto [known, is_new] = foreign_.try_emplace(file);
-      if (is_new) known->second = find(file);
-      if (is_new && known->second && matches_this_version(*known->second)) known->second.reset();
-      if (known->second) foreign.push_back(*known->second);
+      const auto [cached, is_new] = foreign_by_path_.try_emplace(file);
+      if (is_new) cached->second = identify_foreign_file(file);
+      if (is_new && cached->second && matches_this_version(*cached->second)) cached->second.reset();
+      if (cached->second) foreign.push_back(*cached->second);
     }
     for (const std::string& file : footprint.read) {
-      if (installed_self.empty() && is_installed_self(own_ + "/" + file)) installed_self = file;
+      if (installed_self.empty() && is_installed_self(version_root_ + "/" + file)) installed_self = file;
     }
     return foreign;
   }
 
   // Returns nothing if the file belongs to this version, or to no version at all.
-  std::optional<ForeignFile> find(const std::string& file) {
+  std::optional<ForeignFile> identify_foreign_file(const std::string& file) {
     if (const std::string package = path_in_packages(file); !package.empty()) {
       const std::string project_path = project_path_of(package);
       if (project_path.empty()) return std::nullopt;
       return ForeignFile{file, project_path, "an installed copy (" + file + ")"};
     }
-    if (const std::string project_path = below(copies_, file); !project_path.empty())
+    if (const std::string project_path = path_relative_to_folder(builds_folder_, file); !project_path.empty())
       return ForeignFile{file, without_first_component(project_path), "the build of another version"};
-    const std::string cache = fs::path(copies_).parent_path();
-    if (!below(cache, file).empty()) return std::nullopt;
-    const std::string project_path = below(repository_.root(), file);
+    const std::string cache = fs::path(builds_folder_).parent_path();
+    if (!path_relative_to_folder(cache, file).empty()) return std::nullopt;
+    const std::string project_path = path_relative_to_folder(repository_.root(), file);
     // Tools look for their settings in the parents of their working directory.
-    if (project_path.empty() || (!below(repository_.root(), cache).empty() && !is_code(file))) return std::nullopt;
+    if (project_path.empty() || (!path_relative_to_folder(repository_.root(), cache).empty() && !is_code(file)))
+      return std::nullopt;
     return ForeignFile{file, project_path, "your checkout"};
   }
 
@@ -210,27 +211,27 @@ class IsolationCheck {
     const std::string folder = "/node_modules/" + *npm_name_ + "/";
     const std::size_t at = npm_name_->empty() ? std::string::npos : file.find(folder);
     if (at == std::string::npos) return false;
-    const std::string inside = repository_.inside().empty() ? "" : repository_.inside() + "/";
-    return repository_.has_content(checkout_, inside + file.substr(at + folder.size()), file) == false;
+    const std::string project_prefix = repository_.inside().empty() ? "" : repository_.inside() + "/";
+    return repository_.has_content(checkout_, project_prefix + file.substr(at + folder.size()), file) == false;
   }
 
   // Finds the project's own copy of an installed file: in one of the usual layouts, in a member of a workspace, or in a
   // folder into which the project's build installed the file.
   std::string project_path_of(const std::string& package) {
-    if (by_name_.empty()) {
+    if (paths_by_file_name_.empty()) {
       for (const auto& [path, entry] : manifest_) {
         if (entry.type == ManifestEntry::Type::file && path_in_packages("/" + path).empty())
-          by_name_.emplace(fs::path(path).filename(), path);
+          paths_by_file_name_.emplace(fs::path(path).filename(), path);
       }
     }
-    const std::string inside = repository_.inside().empty() ? "" : repository_.inside() + "/";
-    for (const std::string& start : {inside, std::string()}) {
+    const std::string project_prefix = repository_.inside().empty() ? "" : repository_.inside() + "/";
+    for (const std::string& start : {project_prefix, std::string()}) {
       for (const char* folder : {"", "src/", "lib/", "python/"}) {
         std::string project_path = start + folder + package;
         if (manifest_.contains(project_path)) return project_path;
       }
     }
-    const auto [first, end] = by_name_.equal_range(fs::path(package).filename());
+    const auto [first, end] = paths_by_file_name_.equal_range(fs::path(package).filename());
     for (auto at = first; at != end; ++at) {
       const std::string& path = at->second;
       const bool is_built_package = !manifest_.at(path).is_tracked && path.ends_with("/" + package) &&
@@ -241,14 +242,14 @@ class IsolationCheck {
   }
 
   bool matches_this_version(const ForeignFile& found) {
-    const std::string own = own_ + "/" + found.project_path;
-    if (fs::is_regular_file(own)) return whole_file(own) == whole_file(found.file);
+    const std::string own_file = version_root_ + "/" + found.project_path;
+    if (fs::is_regular_file(own_file)) return whole_file(own_file) == whole_file(found.file);
     return repository_.has_content(checkout_, found.project_path, found.file).value_or(!is_code(found.file));
   }
 
   // Returns the sys.path entry from which Python imports the file.
   std::string import_root_of(const std::string& project_path) const {
-    fs::path folder = (fs::path(own_) / project_path).parent_path();
+    fs::path folder = (fs::path(version_root_) / project_path).parent_path();
     while (fs::exists(folder / "__init__.py")) folder = folder.parent_path();
     return folder;
   }
@@ -269,14 +270,15 @@ class IsolationCheck {
   Repository& repository_;
   const Checkout& checkout_;
   const Manifest& manifest_;
-  const std::string copies_, own_;  // the folder of all cached builds, and that of this one
+  const std::string builds_folder_, version_root_;  // the parent of all cached builds, and this version's build
   std::vector<std::unique_ptr<Arm>> arms_;
-  std::multimap<std::string, std::string> by_name_;            // the version's paths, by file name
-  std::map<std::string, std::optional<ForeignFile>> foreign_;  // by path; nothing if the file is harmless
-  std::optional<std::string> npm_name_;                        // the name in its package.json, or ""
+  std::multimap<std::string, std::string> paths_by_file_name_;         // the version's paths, by file name
+  std::map<std::string, std::optional<ForeignFile>> foreign_by_path_;  // by path; nothing if the file is harmless
+  std::optional<std::string> npm_name_;                                // the name in its package.json, or ""
 };
 
-// Without ptrace, each version has its own build folder, but Python can also find packages elsewhere.
+// Without ptrace, each version gets its own build folder. That doesn't isolate Python code, which can also import
+// packages from elsewhere.
 void refuse_untraced_python(std::span<const BuiltCommit> commits) {
   const Version &first = *commits.front().version, &last = *commits.back().version;
   const auto suite = std::ranges::find_if(last.suites, suite_runs_python);

@@ -105,8 +105,8 @@ void read_policy_here(const std::string& project, VersionPair& sides) {
 }
 
 // Returns the words to search for in the sources, to see whether a filter can match anything.
-std::vector<std::string> words_of(const Filter& filter) {
-  constexpr std::size_t shortest = 3;
+std::vector<std::string> search_words_of(const Filter& filter) {
+  constexpr std::size_t min_word_length = 3;
   std::vector<std::string> words;
   for (const std::string& pattern : filter.patterns()) {
     if (pattern.starts_with('!')) continue;
@@ -115,7 +115,7 @@ std::vector<std::string> words_of(const Filter& filter) {
       if (std::isalnum(static_cast<unsigned char>(c)) || c == '_') {
         word += c;
       } else {
-        if (word.size() >= shortest) words.push_back(word);
+        if (word.size() >= min_word_length) words.push_back(word);
         word.clear();
       }
     }
@@ -126,15 +126,15 @@ std::vector<std::string> words_of(const Filter& filter) {
 // It's cheaper to notice a typo in a filter before anything is built. Macros may assemble benchmark names, so this only
 // prints a note.
 void warn_about_filter_typo(const Filter& filter, Repository& repository, const Checkout& head, Tools& tools) {
-  const std::vector<std::string> words = words_of(filter);
-  if (!filter.includes() || words.empty() || has_local_build(tools)) return;  // Done by preflight.h.
-  std::vector<std::string> known;
+  const std::vector<std::string> words = search_words_of(filter);
+  if (!filter.includes() || words.empty() || has_local_build(tools)) return;  // preflight.h checks local builds
+  std::vector<std::string> known_names;
   for (const StoredSeries& s : tools.store.history().series()) {
     if (filter.matches(s.series.benchmark)) return;
-    known.push_back(s.series.benchmark);
+    known_names.push_back(s.series.benchmark);
   }
   if (repository.mentions(head, words)) return;
-  const std::string suggestion = did_you_mean(filter.patterns().front(), known);
+  const std::string suggestion = did_you_mean(filter.patterns().front(), known_names);
   tools.listener.say(
       fmt::format("note: nothing in this project is called '{}'{}; it's built all the same, to make sure",
                   fmt::join(words, "', '"), suggestion.empty() ? "" : "; did you mean '" + suggestion + "'?"));
@@ -148,18 +148,18 @@ bool have_same_commands(const std::vector<SuiteSpec>& a, const std::vector<Suite
 
 // Removes the artefacts that exist only in the new version's tree, such as the data of a new benchmark, because no
 // build can produce them.
-void leave_out_new_files(BuildRecipe& build, Repository& repository, const Checkout& base, const Checkout& head) {
-  const std::set<std::string> before = repository.files_of(base), now = repository.files_of(head);
+void remove_new_artefacts(BuildRecipe& build, Repository& repository, const Checkout& base, const Checkout& head) {
+  const std::set<std::string> base_files = repository.files_of(base), head_files = repository.files_of(head);
   std::vector<std::string> remaining = build.artefacts;
   std::erase_if(remaining, [&](const std::string& artefact) {
     std::string path = (fs::path(repository.inside()) / artefact).lexically_normal();
     if (path.ends_with('/')) path.pop_back();  // `init` ends folders with a slash.
     const std::string folder = path + "/";
-    const auto has = [&](const std::set<std::string>& files) {
+    const auto has_artefact = [&](const std::set<std::string>& files) {
       const auto next = files.lower_bound(folder);
       return files.contains(path) || (next != files.end() && next->starts_with(folder));
     };
-    return has(now) && !has(before);
+    return has_artefact(head_files) && !has_artefact(base_files);
   });
   build.artefacts = std::move(remaining);
 }
@@ -189,28 +189,30 @@ VersionPair from_refs(const Request& request, Tools& tools) {
   const std::string project = find_project(".");
   Repository repository = repository_here(tools.store.path());
   const Checkout head = repository.resolve(request.head.text);
-  const DefaultBase chosen = request.base.text.empty() ? repository.default_base() : DefaultBase{request.base.text, ""};
-  const Checkout base = repository.resolve(chosen.ref);
+  const DefaultBase chosen_base =
+      request.base.text.empty() ? repository.default_base() : DefaultBase{request.base.text, ""};
+  const Checkout base = repository.resolve(chosen_base.ref);
 
   VersionPair sides;
-  std::optional<Config> here;
+  std::optional<Config> local_config;
   // Commits have a bench.toml of their own.
   const auto without_suites = request.head.text.empty() ? WithoutSuites::refused : WithoutSuites::accepted;
-  if (!project.empty()) here = read_config(project, without_suites);
-  bool head_absent = false, base_absent = false;
+  if (!project.empty()) local_config = read_config(project, without_suites);
+  bool head_lacks_config = false, base_lacks_config = false;
   const std::set<std::string> unneeded =
-      here ? needless_suites(*here, request.measuring, tools) : std::set<std::string>();
-  const Config head_config = without(config_of(repository, head, here, head_absent), unneeded);
-  const Config base_config = without(config_of(repository, base, head_config, base_absent), unneeded);
+      local_config ? needless_suites(*local_config, request.measuring, tools) : std::set<std::string>();
+  const Config head_config = without(config_of(repository, head, local_config, head_lacks_config), unneeded);
+  const Config base_config = without(config_of(repository, base, head_config, base_lacks_config), unneeded);
   Policy head_policy = head_config.policy;
   head_policy.acknowledgements = acknowledgements_of(repository, head);
   sides.policy = base_config.policy;
   sides.policy.acknowledgements = acknowledgements_of(repository, base);
   sides.findings = gate::policy_edits(sides.policy, head_policy);
-  if (!chosen.remark.empty()) sides.findings.push_back(notices::part_of_branch("", chosen.remark));
+  if (!chosen_base.remark.empty()) sides.findings.push_back(notices::part_of_branch("", chosen_base.remark));
   sides.renames = head_config.renames;
-  if (base_absent) {
-    sides.findings.push_back((head_absent ? notices::policy_of_work_tree : notices::policy_of_change)("bench.toml"));
+  if (base_lacks_config) {
+    sides.findings.push_back(
+        (head_lacks_config ? notices::policy_of_work_tree : notices::policy_of_change)("bench.toml"));
   }
   const Layout layout = layout_of(request, in_force(sides.policy, request));
   warn_about_filter_typo(request.measuring.filter, repository, head, tools);
@@ -220,7 +222,7 @@ VersionPair from_refs(const Request& request, Tools& tools) {
     std::vector<UnlistedSuite> reported_later;
     const auto arms = arms_of(tools.launcher, sides.head.suites, request.measuring.lanes, &reported_later);
     if (!any_matches(arms, request.measuring.filter)) {
-      const std::vector<std::string> words = words_of(request.measuring.filter);
+      const std::vector<std::string> words = search_words_of(request.measuring.filter);
       const bool may_be_in_base = !reported_later.empty() || words.empty() ||
                                   !have_same_commands(base_config.suites, head_config.suites) ||
                                   repository.differ_in(base, head, words);
@@ -228,18 +230,19 @@ VersionPair from_refs(const Request& request, Tools& tools) {
       say("no benchmark of the new version matches the filter; building the old one to see if it does");
     }
   }
-  Checkout built = base;
+  Checkout base_to_build = base;
   if (!request.head_files.empty()) {
-    built = repository.with_files_of(base, head, request.head_files);
+    base_to_build = repository.with_files_of(base, head, request.head_files);
     say(fmt::format("the old version takes from the new one: {}", fmt::join(request.head_files, ", ")));
   }
   try {
-    if (base_absent) {
+    if (base_lacks_config) {
       Config borrowed_config = base_config;
-      leave_out_new_files(borrowed_config.build, repository, built, head);
-      sides.base = built_without_new_suites(repository, built, std::move(borrowed_config), layout, say, sides.findings);
+      remove_new_artefacts(borrowed_config.build, repository, base_to_build, head);
+      sides.base =
+          built_without_new_suites(repository, base_to_build, std::move(borrowed_config), layout, say, sides.findings);
     } else {
-      sides.base = built_version(repository, built, base_config, layout, say);
+      sides.base = built_version(repository, base_to_build, base_config, layout, say);
     }
   } catch (const Error& error) {
     if (error.exit == Exit::build && !request.head_files.empty()) {
@@ -247,27 +250,28 @@ VersionPair from_refs(const Request& request, Tools& tools) {
                                            fmt::join(request.head_files, ", "), error.what()));
     }
     if (error.exit != Exit::build) throw;
-    if (!base_absent) throw Error(error.exit, error.what(), Setting::old_version);
+    if (!base_lacks_config) throw Error(error.exit, error.what(), Setting::old_version);
     const bool has_file = repository.file_of(base, "bench.toml").has_value();
-    const std::string first = has_file ? "" : repository.first_commit_with("bench.toml");
-    throw Error(Exit::incomparable,
-                fmt::format("base {} has no bench.toml{}, and does not build with the one of {}{}\n{}", base.label,
-                            has_file ? " that measures anything" : "", head_absent ? "the work tree" : "this change",
-                            first.empty() ? "" : "; the first commit that has one is " + first, error.what()));
+    const std::string first_commit = has_file ? "" : repository.first_commit_with("bench.toml");
+    throw Error(
+        Exit::incomparable,
+        fmt::format("base {} has no bench.toml{}, and does not build with the one of {}{}\n{}", base.label,
+                    has_file ? " that measures anything" : "", head_lacks_config ? "the work tree" : "this change",
+                    first_commit.empty() ? "" : "; the first commit that has one is " + first_commit, error.what()));
   }
   sides.is_one_build = sides.base.build.key == sides.head.build.key;
-  const bool is_here = request.head.text.empty() || request.head.text == "HEAD";
-  sides.commits = judged_commits(repository.root(), base.commit, head.commit, is_here);
+  const bool is_checked_out = request.head.text.empty() || request.head.text == "HEAD";
+  sides.commits = judged_commits(repository.root(), base.commit, head.commit, is_checked_out);
   if (!sides.is_one_build) {
-    use_own_python_packages(sides, repository, built, head, tools.listener);
-    sides.edited = EditedFunctions(repository.source_changes(built, head), [&](const std::vector<std::string>& words) {
-      return repository.sources_with(head, words);
-    });
+    use_own_python_packages(sides, repository, base_to_build, head, tools.listener);
+    sides.edited =
+        EditedFunctions(repository.source_changes(base_to_build, head),
+                        [&](const std::vector<std::string>& words) { return repository.sources_with(head, words); });
     sides.added_benchmarks = added_benchmarks(repository.additions(base, head, benchmark_source_pathspecs()));
     for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
-    refuse_changed_cargo_runner(sides.head, repository, built, head);
+    refuse_changed_cargo_runner(sides.head, repository, base_to_build, head);
     follow_changed_npm_scripts(sides.base, sides.head);
-    const BuiltCommit commits[] = {{&sides.base, &built}, {&sides.head, &head}};
+    const BuiltCommit commits[] = {{&sides.base, &base_to_build}, {&sides.head, &head}};
     const std::string installed = ensure_isolation(commits, repository, selection_of(request, sides), request.measuring,
                                                    tools.launcher, tools.listener, !request.all);
     add_first_runs(sides.base, sides.head, tools.listener);

@@ -27,7 +27,7 @@ struct VersionPair {
   Version base, head;
   Policy policy;                  // base's policy, if it has one
   std::vector<Rename> renames;    // declared by head
-  std::vector<Finding> findings;  // about the sides themselves
+  std::vector<Finding> findings;  // about the versions, rather than their benchmarks
   std::string layout;             // code layout: "shuffled", "aligned" (a single order) or "as-built"
   // "executable" or "build" if the two versions may have different layouts, which can change times by a few per cent.
   // Otherwise "".

@@ -41,10 +41,10 @@ void remove_build(const Repository& repository, const std::string& key) {
 }  // namespace
 
 std::string cache_folder() {
-  const auto from = [](const char* name) { return std::string(std::getenv(name) ? std::getenv(name) : ""); };
-  if (!from("SWARMPERF_CACHE").empty()) return fs::absolute(from("SWARMPERF_CACHE")).string();
-  if (!from("XDG_CACHE_HOME").empty()) return from("XDG_CACHE_HOME") + "/swarmperf";
-  if (!from("HOME").empty()) return from("HOME") + "/.cache/swarmperf";
+  const auto env_value = [](const char* name) { return std::string(std::getenv(name) ? std::getenv(name) : ""); };
+  if (!env_value("SWARMPERF_CACHE").empty()) return fs::absolute(env_value("SWARMPERF_CACHE")).string();
+  if (!env_value("XDG_CACHE_HOME").empty()) return env_value("XDG_CACHE_HOME") + "/swarmperf";
+  if (!env_value("HOME").empty()) return env_value("HOME") + "/.cache/swarmperf";
   throw Error(Exit::usage, "no folder for builds: HOME is not set; set SWARMPERF_CACHE to a folder");
 }
 
@@ -74,7 +74,7 @@ void prune_builds(const Repository& repository, const CacheLimit& limit) {
   std::sort(builds.begin(), builds.end(), std::greater<>());
   std::uint64_t bytes = 0;
   std::size_t count = 0;
-  for (const auto& [used, key] : builds) {
+  for (const auto& [last_used, key] : builds) {
     const std::string folder = repository.build_folder(key);
     bytes += manifest_bytes(folder) * (fs::exists(repository.source_folder(key)) ? 2 : 1);
     if (++count <= limit.builds && bytes <= limit.bytes) continue;

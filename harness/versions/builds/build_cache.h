@@ -17,11 +17,11 @@ struct CacheLimit {
   std::size_t builds = 64;
 };
 
-// Removes the least recently used builds until the rest fits. Claimed builds are kept.
+// Removes the least recently used builds until the cache is within `limit`. Claimed builds are kept.
 void prune_builds(const Repository& repository, const CacheLimit& limit = {});
 
 // Whether each version is built in a folder of its own, which is necessary if benchmarks use absolute paths into the
-// build folder, or if the system doesn't let us see whether they do.
+// build folder, or if the system doesn't allow the tracing that would detect such paths.
 bool needs_separate_folders(const Repository& repository);
 void remember_separate_folders(const Repository& repository);
 

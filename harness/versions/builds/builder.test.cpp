@@ -26,8 +26,8 @@ class Builds : public testing::Test {
   }
 
   // Builds a commit, and returns what its program prints.
-  std::string printed(const std::string& ref, const std::vector<std::string>& commands,
-                      const std::vector<std::string>& artefacts = {"tool"}) {
+  std::string output_of_build(const std::string& ref, const std::vector<std::string>& commands,
+                              const std::vector<std::string>& artefacts = {"tool"}) {
     Config config;
     config.build = {commands, artefacts};
     config.suites.emplace_back();
@@ -37,16 +37,16 @@ class Builds : public testing::Test {
     return shell("./tool", built.folder).output;
   }
 
-  std::string refusal(const std::string& ref, const std::vector<std::string>& commands) {
+  std::string build_error_of(const std::string& ref, const std::vector<std::string>& commands) {
     try {
-      return "it printed " + printed(ref, commands);
+      return "it printed " + output_of_build(ref, commands);
     } catch (const Error& error) {
       EXPECT_EQ(error.exit, Exit::build);
       return error.what();
     }
   }
 
-  static std::string main_of(const std::string& text) {
+  static std::string program_printing(const std::string& text) {
     return "#include <stdio.h>\nint main(void) { puts(" + text + "); }\n";
   }
 
@@ -57,74 +57,76 @@ class Builds : public testing::Test {
 const std::string makefile = "tool: tool.c\n\tcc tool.c -o tool\n";
 
 TEST_F(Builds, RebuildACommittedProgram) {
-  project_.write("tree/tool.c", main_of("\"old\""));
+  project_.write("tree/tool.c", program_printing("\"old\""));
   ASSERT_EQ(shell("cc tool.c -o tool", project_.root()).exit, 0);
   commit({{"Makefile", makefile}});
-  commit({{"tool.c", main_of("\"new\"")}});
-  EXPECT_EQ(printed("HEAD~1", {"make"}), "old");
-  EXPECT_EQ(printed("HEAD", {"make"}), "new");
-  EXPECT_THAT(refusal("HEAD", {"true"}), HasSubstr("the build commands made no tool; the one there is committed"));
+  commit({{"tool.c", program_printing("\"new\"")}});
+  EXPECT_EQ(output_of_build("HEAD~1", {"make"}), "old");
+  EXPECT_EQ(output_of_build("HEAD", {"make"}), "new");
+  EXPECT_THAT(build_error_of("HEAD", {"true"}),
+              HasSubstr("the build commands made no tool; the one there is committed"));
 }
 
 TEST_F(Builds, RebuildAProgramBehindACommittedSymlink) {
-  project_.write("tree/tool.c", main_of("\"old\""));
+  project_.write("tree/tool.c", program_printing("\"old\""));
   ASSERT_EQ(shell("mkdir bin; cc tool.c -o bin/tool-1; ln -s bin/tool-1 tool", project_.root()).exit, 0);
   commit({{"Makefile", "bin/tool-1: tool.c\n\tcc tool.c -o $@\n"}});
-  commit({{"tool.c", main_of("\"new\"")}});
-  EXPECT_EQ(printed("HEAD~1", {"make"}), "old");
-  EXPECT_EQ(printed("HEAD", {"make"}), "new");
+  commit({{"tool.c", program_printing("\"new\"")}});
+  EXPECT_EQ(output_of_build("HEAD~1", {"make"}), "old");
+  EXPECT_EQ(output_of_build("HEAD", {"make"}), "new");
 }
 
 TEST_F(Builds, RebuildACommittedObjectFile) {
-  project_.write("tree/tool.c", main_of("\"old\""));
+  project_.write("tree/tool.c", program_printing("\"old\""));
   ASSERT_EQ(shell("cc -c tool.c", project_.root()).exit, 0);
   commit({{"Makefile", "tool: tool.o\n\tcc tool.o -o tool\n"}});
-  commit({{"tool.c", main_of("\"new\"")}});
-  EXPECT_EQ(printed("HEAD", {"make"}), "new");
+  commit({{"tool.c", program_printing("\"new\"")}});
+  EXPECT_EQ(output_of_build("HEAD", {"make"}), "new");
 }
 
 TEST_F(Builds, RefuseACopyOfACommittedProgram) {
-  project_.write("tree/tool.c", main_of("\"old\""));
+  project_.write("tree/tool.c", program_printing("\"old\""));
   ASSERT_EQ(shell("mkdir ready; cc tool.c -o ready/tool", project_.root()).exit, 0);
   commit({{"Makefile", makefile}});
-  EXPECT_THAT(refusal("HEAD", {"cp ready/tool tool"}), HasSubstr("tool is only a copy of ready/tool"));
-  EXPECT_EQ(printed("HEAD", {"make"}), "old") << "the compiler made the same again";
+  EXPECT_THAT(build_error_of("HEAD", {"cp ready/tool tool"}), HasSubstr("tool is only a copy of ready/tool"));
+  EXPECT_EQ(output_of_build("HEAD", {"make"}), "old") << "the compiler made the same again";
 }
 
 TEST_F(Builds, KeepACommittedLibraryWithoutSource) {
   project_.write("tree/part.c", "const char* text(void) { return \"part\"; }\n");
   ASSERT_EQ(shell("cc -c part.c && rm part.c", project_.root()).exit, 0);
-  commit({{"tool.c", "const char* text(void);\n" + main_of("text()")}});
-  EXPECT_EQ(printed("HEAD", {"cc tool.c part.o -o tool"}, {"tool", "part.o"}), "part");
+  commit({{"tool.c", "const char* text(void);\n" + program_printing("text()")}});
+  EXPECT_EQ(output_of_build("HEAD", {"cc tool.c part.o -o tool"}, {"tool", "part.o"}), "part");
 }
 
 TEST_F(Builds, KeepTheOutputOfAllCommandsIfOneFails) {
-  const std::string message = refusal("HEAD", {"echo 'CMake Warning at x:1'; echo found >&2", "echo no; false"});
+  const std::string message = build_error_of("HEAD", {"echo 'CMake Warning at x:1'; echo found >&2", "echo no; false"});
   EXPECT_THAT(message, HasSubstr("warnings of the configuration:\nCMake Warning at x:1\n"));
-  const std::string named = "whole output: ";
-  const std::size_t at = message.find(named);
+  const std::string log_path_label = "whole output: ";
+  const std::size_t at = message.find(log_path_label);
   ASSERT_NE(at, std::string::npos) << message;
-  const std::size_t begin = at + named.size();
+  const std::size_t begin = at + log_path_label.size();
   EXPECT_THAT(whole_file(message.substr(begin, message.find('\n', begin) - begin)).value_or(""),
               HasSubstr("\nCMake Warning at x:1\nfound\n$ echo no; false\nno\n"));
 }
 
 TEST_F(Builds, RecompileIfAMakefileOmitsDependencies) {
   const std::string rules = "tool: tool.o\n\tcc tool.o -o tool\ntool.o: tool.c\n\tcc $(MORE) -c tool.c\n";
-  commit({{"Makefile", rules},
-          {".gitignore", "*.o\ntool\n"},
-          {"text.h", "#define TEXT \"old\"\n"},
-          {"tool.c", "#include \"text.h\"\n#ifdef OTHER\n#define TEXT \"other\"\n#endif\n" + main_of("TEXT")}});
+  commit(
+      {{"Makefile", rules},
+       {".gitignore", "*.o\ntool\n"},
+       {"text.h", "#define TEXT \"old\"\n"},
+       {"tool.c", "#include \"text.h\"\n#ifdef OTHER\n#define TEXT \"other\"\n#endif\n" + program_printing("TEXT")}});
   commit({{"text.h", "#ifndef OTHER\n#define TEXT \"new\"\n#endif\n"}});
   commit({{"Makefile", "MORE = -DOTHER\n" + rules}});
-  EXPECT_EQ(printed("HEAD~2", {"make"}), "old");
-  EXPECT_EQ(printed("HEAD~1", {"make"}), "new") << "no rule names the header";
-  EXPECT_EQ(printed("HEAD", {"make"}), "other") << "no rule names its own flags";
-  EXPECT_EQ(printed("HEAD~1", {"make MORE=-DOTHER"}), "other");
+  EXPECT_EQ(output_of_build("HEAD~2", {"make"}), "old");
+  EXPECT_EQ(output_of_build("HEAD~1", {"make"}), "new") << "no rule names the header";
+  EXPECT_EQ(output_of_build("HEAD", {"make"}), "other") << "no rule names its own flags";
+  EXPECT_EQ(output_of_build("HEAD~1", {"make MORE=-DOTHER"}), "other");
 }
 
 TEST_F(Builds, KeepTheCodeOfSuitesThatTheNextComparisonMayMeasure) {
-  commit({{"Makefile", makefile}, {"tool.c", main_of("\"text\"")}});
+  commit({{"Makefile", makefile}, {"tool.c", program_printing("\"text\"")}});
   Config config;
   config.build = {{"make"}, {"tool"}};
   config.only_built.emplace_back().command = {"./tool"};
@@ -133,20 +135,20 @@ TEST_F(Builds, KeepTheCodeOfSuitesThatTheNextComparisonMayMeasure) {
 }
 
 TEST_F(Builds, ForgetCachedOptionsAndKeepObjectsWithTheSameCommand) {
-  const auto lists = [](const std::string& text) {
+  const auto cmake_lists = [](const std::string& text) {
     return "cmake_minimum_required(VERSION 3.20)\nproject(tool C)\nset(TEXT " + text +
            " CACHE STRING \"\")\nconfigure_file(same.h.in same.h)\nadd_executable(tool tool.c same.c)\n"
            "target_include_directories(tool PRIVATE ${CMAKE_BINARY_DIR})\n"
            "set_source_files_properties(tool.c PROPERTIES COMPILE_DEFINITIONS TEXT=\"${TEXT}\")\n";
   };
   commit({{".gitignore", "build\nlog\ntool\n"},
-          {"CMakeLists.txt", lists("old")},
-          {"tool.c", main_of("TEXT")},
+          {"CMakeLists.txt", cmake_lists("old")},
+          {"tool.c", program_printing("TEXT")},
           {"same.h.in", "int same;\n"},
           {"same.c", "#include \"same.h\"\n"}});
-  commit({{"CMakeLists.txt", lists("new")}});
+  commit({{"CMakeLists.txt", cmake_lists("new")}});
   const std::vector<std::string> commands = {"cmake -G Ninja -B build", "ninja -C build > log", "cp build/tool ."};
-  EXPECT_EQ(printed("HEAD~1", commands), "old");
+  EXPECT_EQ(output_of_build("HEAD~1", commands), "old");
   Config config;
   config.build.commands = commands;
   const Built built = build_ref(repository_, repository_.resolve("HEAD"), config, Layout::as_built, [](const auto&) {});
@@ -161,12 +163,12 @@ TEST_F(Builds, RerunConfigureChecksThatReadAChangedHeader) {
            "cmake_minimum_required(VERSION 3.20)\nproject(tool C)\ninclude(CheckIncludeFile)\n"
            "check_include_file(${CMAKE_SOURCE_DIR}/simd.h HAVE)\nadd_executable(tool tool.c)\n"
            "target_compile_definitions(tool PRIVATE TEXT=\"has${HAVE}\")\n"},
-          {"tool.c", main_of("TEXT")},
+          {"tool.c", program_printing("TEXT")},
           {"simd.h", "\n"}});
   commit({{"simd.h", "#error\n"}});
   const std::vector<std::string> commands = {"cmake -G Ninja -B build", "ninja -C build", "cp build/tool ."};
-  EXPECT_EQ(printed("HEAD~1", commands), "has1");
-  EXPECT_EQ(printed("HEAD", commands), "has");
+  EXPECT_EQ(output_of_build("HEAD~1", commands), "has1");
+  EXPECT_EQ(output_of_build("HEAD", commands), "has");
 }
 
 TEST_F(Builds, RecompileIfAHiddenDependencyChanges) {
@@ -178,12 +180,12 @@ TEST_F(Builds, RecompileIfAHiddenDependencyChanges) {
           {"README.md", "old"},
           {"tool.c", R"(__asm__(".data\ntext: .incbin \"README.md\"\n.byte 0\n.text"); extern char text[];)"
                      "\n" +
-                         main_of("text + START")}});
+                         program_printing("text + START")}});
   commit({{"README.md", "new"}});
   commit({{"flags", "-DSTART=1"}});
-  EXPECT_EQ(printed("HEAD~2", {"ninja"}), "old");
-  EXPECT_EQ(printed("HEAD~1", {"ninja"}), "new");
-  EXPECT_EQ(printed("HEAD", {"ninja"}), "ew");
+  EXPECT_EQ(output_of_build("HEAD~2", {"ninja"}), "old");
+  EXPECT_EQ(output_of_build("HEAD~1", {"ninja"}), "new");
+  EXPECT_EQ(output_of_build("HEAD", {"ninja"}), "ew");
 }
 
 TEST_F(Builds, ContainTheWholeCheckoutAndNoStaleFiles) {
@@ -223,7 +225,7 @@ TEST_F(Builds, AddFlagsWithoutReplacingTheProjectsFlags) {
           {"tool.c",
            "#ifdef __OPTIMIZE__\n#define TEXT \"fast\"\n#else\n#define TEXT \"slow\"\n#endif\n"
            "const char* text(void) { return TEXT; }\n" +
-               main_of("text()")}});
+               program_printing("text()")}});
   const std::vector<std::string> builds[] = {{"make"}, {"sh configure", "make"}, {"cmake -E true", "(make)"}};
   for (const std::vector<std::string>& commands : builds) {
     Config config;
@@ -237,7 +239,7 @@ TEST_F(Builds, AddFlagsWithoutReplacingTheProjectsFlags) {
 
 // The other build calls its compilers through scripts that this build would overwrite.
 TEST_F(Builds, TouchNothingWhileAnotherOneRuns) {
-  commit({{"Makefile", makefile}, {"tool.c", main_of("\"text\"")}});
+  commit({{"Makefile", makefile}, {"tool.c", program_printing("\"text\"")}});
   Config config;
   config.build = {{"make"}, {"tool"}};
   std::optional<FileLock> other;
@@ -258,9 +260,9 @@ TEST_F(Builds, AreRepeatedIfTheCompilerChanges) {
   ASSERT_EQ(shell("chmod +x ../bin/*", project_.root()).exit, 0);
   const std::string path = std::getenv("PATH");
   setenv("PATH", ((project_.folder / "bin").string() + ":" + path).c_str(), 1);
-  EXPECT_EQ(printed("HEAD", {"cargo build"}), "1");
+  EXPECT_EQ(output_of_build("HEAD", {"cargo build"}), "1");
   project_.write("bin/rustc", "#!/bin/sh\necho 2\n");
-  EXPECT_EQ(printed("HEAD", {"cargo build"}), "2");
+  EXPECT_EQ(output_of_build("HEAD", {"cargo build"}), "2");
   setenv("PATH", path.c_str(), 1);
 }
 

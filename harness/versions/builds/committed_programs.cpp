@@ -24,35 +24,36 @@ bool is_machine_code(const fs::path& file) {
       "\xca\xfe\xba\xbe"sv};
   std::error_code error;
   if (!fs::is_regular_file(fs::symlink_status(file, error))) return false;
-  std::string head(8, '\0');
+  std::string first_bytes(8, '\0');
   std::ifstream stream(file, std::ios::binary);
-  stream.read(head.data(), std::streamsize(head.size()));
-  head.resize(std::size_t(stream.gcount()));
-  return std::ranges::any_of(magic_numbers, [&](std::string_view magic) { return head.starts_with(magic); });
+  stream.read(first_bytes.data(), std::streamsize(first_bytes.size()));
+  first_bytes.resize(std::size_t(stream.gcount()));
+  return std::ranges::any_of(magic_numbers, [&](std::string_view magic) { return first_bytes.starts_with(magic); });
 }
 
 std::vector<fs::path> committed_programs(const std::set<std::string>& tracked, const std::vector<std::string>& patterns,
                                          const Place& place) {
-  std::set<fs::path> named;
+  std::set<fs::path> matched_paths;
   for (const fs::path& path : named_by(patterns, place)) {
-    named.insert(path.has_filename() ? path : path.parent_path());
+    matched_paths.insert(path.has_filename() ? path : path.parent_path());
     std::error_code error;
-    named.insert(fs::weakly_canonical(path, error));
+    matched_paths.insert(fs::weakly_canonical(path, error));
   }
   // make would link an object file that was committed along with its source.
-  std::set<std::string> sources;
+  std::set<std::string> source_stems;
   for (const fs::path file : tracked) {
-    if (file.extension().string().starts_with(".c") || file.extension() == ".f90") sources.insert(file.stem());
+    if (file.extension().string().starts_with(".c") || file.extension() == ".f90") source_stems.insert(file.stem());
   }
-  std::vector<fs::path> found;
+  std::vector<fs::path> programs;
   for (const std::string& file : tracked) {
     const fs::path path = place.root / file;
     const bool is_object = path.extension() == ".o" || path.extension() == ".obj";
-    bool is_named = is_object && sources.contains(path.stem());
-    for (fs::path at = path; !is_named && at != place.root; at = at.parent_path()) is_named = named.contains(at);
-    if (is_named && is_machine_code(path)) found.push_back(path);
+    bool is_candidate = is_object && source_stems.contains(path.stem());
+    for (fs::path ancestor = path; !is_candidate && ancestor != place.root; ancestor = ancestor.parent_path())
+      is_candidate = matched_paths.contains(ancestor);
+    if (is_candidate && is_machine_code(path)) programs.push_back(path);
   }
-  return found;
+  return programs;
 }
 
 fs::path committed_duplicate(const std::set<std::string>& tracked, const fs::path& program, const Place& place) {

@@ -22,7 +22,7 @@ bool is_runfiles_manifest(const fs::path& path) {
 class DetachedCopier {
  public:
   DetachedCopier(const fs::path& from, const fs::path& checkout)
-      : checkout_(checkout), is_made_outside_(!lies_in(checkout, from)) {}
+      : checkout_(checkout), is_built_outside_checkout_(!lies_in(checkout, from)) {}
 
   void add(const fs::path& from, const fs::path& to) {
     const fs::file_status status = fs::symlink_status(from);
@@ -41,10 +41,10 @@ class DetachedCopier {
 
   void add_folder(const fs::path& from, const fs::path& to) {
     fs::create_directories(to);
-    open_.push_back({from, to});
+    folder_stack_.push_back({from, to});
     for (const fs::directory_entry& entry : fs::directory_iterator(from))
       add(entry.path(), to / entry.path().filename());
-    open_.pop_back();
+    folder_stack_.pop_back();
   }
 
   void add_link(const fs::path& from, const fs::path& to) {
@@ -52,9 +52,9 @@ class DetachedCopier {
     const fs::path target = fs::canonical(from, ignored);
     if (target.empty()) return;  // A dangling link could later resolve to another commit's file.
     const auto contains_target = [&](const Folder& folder) { return lies_in(folder.from, target); };
-    const auto inside = std::find_if(open_.begin(), open_.end(), contains_target);
-    if (inside != open_.end()) {
-      const fs::path copied = inside->to / target.lexically_relative(inside->from);
+    const auto containing_folder = std::find_if(folder_stack_.begin(), folder_stack_.end(), contains_target);
+    if (containing_folder != folder_stack_.end()) {
+      const fs::path copied = containing_folder->to / target.lexically_relative(containing_folder->from);
       fs::create_symlink(copied.lexically_normal().lexically_relative(to.parent_path()), to);
     } else if (!may_change(target)) {
       fs::create_symlink(target, to);
@@ -66,20 +66,20 @@ class DetachedCopier {
   bool may_change(const fs::path& target) const {
     const auto contains_target = [&](const char* folder) { return lies_in(folder, target); };
     return lies_in(checkout_, target) ||
-           (is_made_outside_ &&
+           (is_built_outside_checkout_ &&
             std::none_of(std::begin(system_package_folders), std::end(system_package_folders), contains_target));
   }
 
   const fs::path checkout_;
-  const bool is_made_outside_;
-  std::vector<Folder> open_;  // the folders being copied, outermost first
+  const bool is_built_outside_checkout_;
+  std::vector<Folder> folder_stack_;  // the folders being copied, outermost first
 };
 
 }  // namespace
 
 void copy_detached(const fs::path& from, const fs::path& to, const fs::path& checkout) {
-  const fs::path real = fs::canonical(from);
-  DetachedCopier(real, fs::canonical(checkout)).add(real, to);
+  const fs::path canonical_source = fs::canonical(from);
+  DetachedCopier(canonical_source, fs::canonical(checkout)).add(canonical_source, to);
 }
 
 }  // namespace harness

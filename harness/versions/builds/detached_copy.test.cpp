@@ -31,12 +31,12 @@ TEST(DetachedCopy, CopiesTheTargetsOfSymlinks) {
   copy_artefacts({"bazel-bin/bench.runfiles"}, {tree, tree}, copy);
   for (const char* file : {"tree/data/words.txt", "tree/data/sub/more.txt", "tree/data/absent", "out/bin/made.txt"})
     project.write(file, "new");
-  const fs::path kept = copy / "bazel-bin/bench.runfiles";
+  const fs::path copied_runfiles = copy / "bazel-bin/bench.runfiles";
   for (const char* file :
        {"absolute", "relative", "second", "folder/words.txt", "folder/sub/more.txt", "made", "itself/absolute"})
-    EXPECT_EQ(whole_file(kept / file), "old") << file;
-  for (const char* file : {"nowhere", "loop", "MANIFEST"}) EXPECT_FALSE(fs::exists(kept / file)) << file;
-  EXPECT_EQ(fs::read_symlink(kept / "program"), fs::canonical("/usr/bin/env"));
+    EXPECT_EQ(whole_file(copied_runfiles / file), "old") << file;
+  for (const char* file : {"nowhere", "loop", "MANIFEST"}) EXPECT_FALSE(fs::exists(copied_runfiles / file)) << file;
+  EXPECT_EQ(fs::read_symlink(copied_runfiles / "program"), fs::canonical("/usr/bin/env"));
 }
 
 TEST(DetachedCopy, KeepsSymlinksToDataOutsideTheCheckout) {

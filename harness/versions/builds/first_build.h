@@ -19,8 +19,8 @@ class FirstBuild {
   // Runs build commands, and copies their outputs to the work tree. Returns whether both steps succeeded.
   virtual bool run(const std::vector<std::string>& commands) = 0;
 
-  // Hands the folder over to commits that are built with these commands. The commands must compile each file exactly as
-  // those passed to run() did, because the object files are reused.
+  // Marks the folder as reusable for commits that are built with these commands. The commands must compile each file
+  // exactly as those passed to run() did, because the object files are reused.
   virtual void keep_for(const std::vector<std::string>& commands) = 0;
 };
 

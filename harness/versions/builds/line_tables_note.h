@@ -22,8 +22,8 @@ inline void write_line_tables_note(const std::filesystem::path& checkout, const 
   std::ofstream(checkout.string() + ".line-tables") << line_tables_note(config);
 }
 
-// Whether the last build, whose files are `built`, left machine code with line tables although `config` wants none, or
-// the other way round.
+// Whether the last build left machine code whose line table setting differs from the one that `config` needs. `built`
+// lists the files of that build.
 inline bool has_other_line_tables(const std::filesystem::path& checkout, const Manifest& built, const Config& config) {
   if (whole_file(checkout.string() + ".line-tables").value_or("") == line_tables_note(config)) return false;
   const auto is_compiled = [&](const auto& entry) {

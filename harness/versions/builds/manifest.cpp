@@ -19,8 +19,8 @@ std::string hash_of_content(const fs::path& file) {
   const std::unique_ptr<XXH3_state_t, XXH_errorcode (*)(XXH3_state_t*)> state(XXH3_createState(), XXH3_freeState);
   XXH3_128bits_reset(state.get());
   std::ifstream stream(file, std::ios::binary);
-  for (char part[1 << 16]; stream.read(part, sizeof part), stream.gcount() > 0;)
-    XXH3_128bits_update(state.get(), part, std::size_t(stream.gcount()));
+  for (char buffer[1 << 16]; stream.read(buffer, sizeof buffer), stream.gcount() > 0;)
+    XXH3_128bits_update(state.get(), buffer, std::size_t(stream.gcount()));
   return hash_text(XXH3_128bits_digest(state.get()));
 }
 
@@ -30,28 +30,29 @@ std::int64_t nanoseconds_of(const timespec& time) { return time.tv_sec * 1'000'0
 
 Manifest scan_checkout(const fs::path& root, const std::set<std::string>& tracked, const Manifest& earlier) {
   Manifest manifest;
-  const std::size_t prefix = (root / "").string().size();
-  for (const fs::directory_entry& found : fs::recursive_directory_iterator(root)) {
+  const std::size_t root_length = (root / "").string().size();
+  for (const fs::directory_entry& item : fs::recursive_directory_iterator(root)) {
     struct stat info = {};
-    if (lstat(found.path().c_str(), &info) != 0) continue;
-    const std::string path = found.path().string().substr(prefix);
+    if (lstat(item.path().c_str(), &info) != 0) continue;
+    const std::string path = item.path().string().substr(root_length);
     ManifestEntry entry{.is_tracked = tracked.contains(path)};
     if (S_ISDIR(info.st_mode)) {
       entry.type = ManifestEntry::Type::folder;
       entry.hash = "folder";
     } else if (S_ISLNK(info.st_mode)) {
       entry.type = ManifestEntry::Type::link;
-      entry.hash = "l" + hash_text(fs::read_symlink(found.path()).string());
+      entry.hash = "l" + hash_text(fs::read_symlink(item.path()).string());
     } else if (S_ISREG(info.st_mode)) {
       entry.bytes = std::uint64_t(info.st_size);
       entry.modified_ns = nanoseconds_of(info.st_mtim);
       // Archivers can set any modification time, but the status change time can't be set.
       entry.changed_ns = nanoseconds_of(info.st_ctim);
-      const auto known = earlier.find(path);
-      const bool is_untouched = known != earlier.end() && known->second.changed_ns == entry.changed_ns &&
-                                known->second.modified_ns == entry.modified_ns && known->second.bytes == entry.bytes;
-      entry.hash = is_untouched ? known->second.hash
-                                : ((info.st_mode & S_IXUSR) != 0 ? "x" : "f") + hash_of_content(found.path());
+      const auto previous = earlier.find(path);
+      const bool is_unchanged = previous != earlier.end() && previous->second.changed_ns == entry.changed_ns &&
+                                previous->second.modified_ns == entry.modified_ns &&
+                                previous->second.bytes == entry.bytes;
+      entry.hash = is_unchanged ? previous->second.hash
+                                : ((info.st_mode & S_IXUSR) != 0 ? "x" : "f") + hash_of_content(item.path());
     } else {
       continue;  // a socket or pipe left by a program that has exited
     }

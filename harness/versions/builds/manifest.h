@@ -28,7 +28,7 @@ using Manifest = std::map<std::string, ManifestEntry>;
 Manifest scan_checkout(const std::filesystem::path& root, const std::set<std::string>& tracked,
                        const Manifest& earlier);
 
-// A folder's manifest is stored next to it, so that no benchmark comes across it.
+// A folder's manifest is stored next to it, rather than inside it, so that benchmarks never see the file.
 std::string manifest_file(const std::filesystem::path& folder);
 void write_manifest(const Manifest& manifest, const std::filesystem::path& folder);
 std::optional<Manifest> read_manifest(const std::filesystem::path& folder);

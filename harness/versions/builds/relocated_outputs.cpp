@@ -32,21 +32,21 @@ fs::path path_in_cargo_folder(const fs::path& file, const Manifest& manifest) {
   return {};
 }
 
-bool has_part(const fs::path& path, const char* name) {
+bool has_path_component(const fs::path& path, const char* name) {
   return std::find(path.begin(), path.end(), name) != path.end();
 }
 
 bool is_only_for_build_tools(const fs::path& file, const Manifest& manifest) {
-  static const std::set<std::string> endings = {".a", ".dwo", ".gch", ".o", ".pch", ".rlib", ".rmeta"};
+  static const std::set<std::string> extensions = {".a", ".dwo", ".gch", ".o", ".pch", ".rlib", ".rmeta"};
   // `run` needs the lists of sources, to notice that a program is out of date.
-  if (has_part(file, "node_modules") || file.extension() == ".d") return false;
-  if (endings.contains(file.extension()) || file.filename() == ".ninja_log") return true;
+  if (has_path_component(file, "node_modules") || file.extension() == ".d") return false;
+  if (extensions.contains(file.extension()) || file.filename() == ".ninja_log") return true;
   for (const char* folder : {".git", "CMakeFiles", "meson-info", "meson-logs", "meson-private"}) {
-    if (has_part(file, folder)) return true;
+    if (has_path_component(file, folder)) return true;
   }
   // Programs are placed directly in target/release, and build scripts write to folders called "out".
-  const fs::path inside = path_in_cargo_folder(file, manifest);
-  return std::distance(inside.begin(), inside.end()) > 2 && !has_part(inside, "out");
+  const fs::path cargo_path = path_in_cargo_folder(file, manifest);
+  return std::distance(cargo_path.begin(), cargo_path.end()) > 2 && !has_path_component(cargo_path, "out");
 }
 
 // The destructor removes the copied files, unless complete() was called.
@@ -96,7 +96,7 @@ bool is_built_file(const ManifestEntry& entry) {
 std::optional<std::string> with_moved_root(std::string bytes, const fs::path& from, const fs::path& to) {
   const std::string old_root = from, hash = from.filename();
   std::string new_root = to;
-  const bool is_text = bytes.find('\0') == std::string::npos, is_linked = bytes.starts_with("\177ELF");
+  const bool is_text = bytes.find('\0') == std::string::npos, is_elf = bytes.starts_with("\177ELF");
   const bool fits = is_text || new_root.size() <= old_root.size();
   if (!is_text) new_root.resize(old_root.size(), '/');
   // A path that stays in the debug information can't make the program use the old folder.
@@ -106,17 +106,18 @@ std::optional<std::string> with_moved_root(std::string bytes, const fs::path& fr
   };
   for (std::size_t at = 0; (at = find_bytes(bytes, old_root, at)) != std::string::npos; at += new_root.size()) {
     // A linker may store a short string, such as "0", as the tail of a longer one.
-    const bool may_share_its_end = is_linked && bytes[at + old_root.size()] == '\0';
-    if (fits && !may_share_its_end) {
+    const bool may_be_tail_merged = is_elf && bytes[at + old_root.size()] == '\0';
+    if (fits && !may_be_tail_merged) {
       bytes.replace(at, old_root.size(), new_root);
     } else if (!is_in_debug_information(at)) {
       return std::nullopt;
     }
   }
-  // Compilers split some strings into pieces of 8 bytes or more. One of these parts of the hash then stays intact.
-  constexpr std::size_t piece = 8;
-  for (std::size_t begin = 0; begin < piece && begin + piece <= hash.size(); ++begin) {
-    for (std::size_t at = 0; (at = find_bytes(bytes, hash.substr(begin, piece), at)) != std::string::npos; ++at) {
+  // Compilers split some strings into pieces of 8 bytes or more. In that case, at least one of these substrings of the
+  // folder's hash stays intact, and reveals the old path.
+  constexpr std::size_t piece_size = 8;
+  for (std::size_t begin = 0; begin < piece_size && begin + piece_size <= hash.size(); ++begin) {
+    for (std::size_t at = 0; (at = find_bytes(bytes, hash.substr(begin, piece_size), at)) != std::string::npos; ++at) {
       if (!is_in_debug_information(at)) return std::nullopt;
     }
   }
@@ -138,10 +139,10 @@ bool copy_products(const fs::path& from, const Manifest& manifest, const fs::pat
 bool copy_cargo_folders(const fs::path& from, const Manifest& manifest, const fs::path& to) {
   RelocatedCopy copy(from, to);
   for (const auto& [path, entry] : manifest) {
-    const fs::path inside = is_built_file(entry) ? path_in_cargo_folder(path, manifest) : fs::path();
-    if (inside.empty() || copy.add(path, entry)) continue;
+    const fs::path cargo_path = is_built_file(entry) ? path_in_cargo_folder(path, manifest) : fs::path();
+    if (cargo_path.empty() || copy.add(path, entry)) continue;
     // Cargo rebuilds a missing program, but doesn't notice that a build script's output is missing.
-    if (has_part(inside, "out") || !is_machine_code(from / path)) return false;
+    if (has_path_component(cargo_path, "out") || !is_machine_code(from / path)) return false;
   }
   return copy.complete() > 0;
 }

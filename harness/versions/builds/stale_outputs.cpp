@@ -20,11 +20,11 @@ namespace fs = std::filesystem;
 
 // Returns the calls in the build system's files that read or compile something while the build is configured.
 std::string configure_checks(const fs::path& root, const Manifest& now) {
-  static const std::set<std::string> endings = {".ac", ".build", ".cmake", ".m4"};
+  static const std::set<std::string> extensions = {".ac", ".build", ".cmake", ".m4"};
   std::string calls;
   for (const auto& [name, entry] : now) {
     const fs::path path = name;
-    if (!entry.is_tracked || !(endings.contains(path.extension()) || path.filename() == "CMakeLists.txt")) continue;
+    if (!entry.is_tracked || !(extensions.contains(path.extension()) || path.filename() == "CMakeLists.txt")) continue;
     const std::string text = lower_case(whole_file(root / path).value_or(""));
     for (const char* call : {"try_compile", "try_run", "check_", "file(read", "file(strings", "file(sha", "file(md5",
                              "execute_process", "compiles(", "has_header", "run_command", "fs.read"}) {
@@ -36,7 +36,7 @@ std::string configure_checks(const fs::path& root, const Manifest& now) {
 }
 
 // Projects also keep their configure tests in a "cmake" folder, and refer to them through a variable.
-bool may_configure(const fs::path& file, const std::string& checks) {
+bool may_affect_configuration(const fs::path& file, const std::string& checks) {
   return checks.find(lower_case(file.filename())) != std::string::npos ||
          std::any_of(file.begin(), file.end(), [](const fs::path& part) { return lower_case(part) == "cmake"; });
 }
@@ -72,14 +72,14 @@ bool is_tracked_in(const Manifest& manifest, const std::string& path) {
 
 // Ninja's rules list these files, and any effect that they have is visible in the build commands.
 bool is_known_to_ninja(const fs::path& file) {
-  static const std::set<std::string> endings = {".build", ".c",  ".cc",    ".cmake",  ".cpp",
-                                                ".cxx",   ".in", ".ninja", ".options"};
-  return endings.contains(file.extension()) || file.filename() == "CMakeLists.txt" ||
+  static const std::set<std::string> extensions = {".build", ".c",  ".cc",    ".cmake",  ".cpp",
+                                                   ".cxx",   ".in", ".ninja", ".options"};
+  return extensions.contains(file.extension()) || file.filename() == "CMakeLists.txt" ||
          file.filename() == "meson_options.txt";
 }
 
 // Whether a quote or an angle bracket follows the name, as it does if the text opens or includes that file.
-bool quotes_name(const std::string& text, const std::string& name) {
+bool has_quoted_file_name(const std::string& text, const std::string& name) {
   for (std::size_t at = text.find(name); at != std::string::npos; at = text.find(name, at + 1)) {
     if (std::string_view("\"\\>").find(text[at + name.size()]) != std::string_view::npos) return true;
   }
@@ -94,49 +94,49 @@ bool only_sources_differ(const fs::path& root, const Manifest& before, const Man
     const bool was_tracked = is_tracked_in(before, path), is_tracked = is_tracked_in(now, path);
     if (!was_tracked && !is_tracked) return true;
     return (is_document(path) || is_written_by_init(path) || (was_tracked && is_tracked && is_compiled_source(path))) &&
-           !may_configure(path, checks);
+           !may_affect_configuration(path, checks);
   });
 }
 
 void remove_configured_outputs(const fs::path& root, const Manifest& now) {
-  std::set<std::string> managed;
-  const auto lies_in_managed = [&](fs::path path) {
-    while (!path.empty() && !managed.contains(path)) path = path.parent_path();
+  std::set<std::string> managed_folders;
+  const auto is_in_managed_folder = [&](fs::path path) {
+    while (!path.empty() && !managed_folders.contains(path)) path = path.parent_path();
     return !path.empty();
   };
   for (const auto& [path, entry] : now) {
-    if (entry.type == ManifestEntry::Type::folder && is_managed_by_its_tool(path, now)) managed.insert(path);
+    if (entry.type == ManifestEntry::Type::folder && is_managed_by_its_tool(path, now)) managed_folders.insert(path);
   }
-  // A folder comes after its files in this order, and is only removed if it's empty then.
+  // In reverse order, each folder comes after its files, and is only removed if it's empty by then.
   for (auto at = now.rbegin(); at != now.rend(); ++at) {
     const auto& [path, entry] = *at;
-    std::error_code not_empty;
-    if (!entry.is_tracked && !lies_in_managed(path) && !is_checked_by_ninja(path, now))
-      fs::remove(root / path, not_empty);
+    std::error_code ignored;
+    if (!entry.is_tracked && !is_in_managed_folder(path) && !is_checked_by_ninja(path, now))
+      fs::remove(root / path, ignored);
   }
 }
 
 void outdate_hidden_dependents(const fs::path& root, const Manifest& before, const Manifest& now) {
   const std::set<std::string> differing = differing_paths(before, now);
-  std::set<std::string> names;
+  std::set<std::string> changed_names;
   for (const std::string& path : differing) {
     const bool was_tracked = is_tracked_in(before, path), is_tracked = is_tracked_in(now, path);
     const bool is_edited_source = was_tracked && is_tracked && is_compiled_source(path);
     if ((was_tracked || is_tracked) && !is_edited_source && !is_known_to_ninja(path))
-      names.insert(fs::path(path).filename());
+      changed_names.insert(fs::path(path).filename());
   }
-  if (names.empty()) return;
+  if (changed_names.empty()) return;
   for (const auto& [name, entry] : now) {
     const fs::path path = name;
-    const bool is_rules = path.extension() == ".ninja";
+    const bool is_ninja_file = path.extension() == ".ninja";
     const bool is_source = is_compiled_source(path) || path.extension() == ".S" || path.extension() == ".s";
-    if (entry.type != ManifestEntry::Type::file || !(is_rules || (is_source && entry.is_tracked))) continue;
+    if (entry.type != ManifestEntry::Type::file || !(is_ninja_file || (is_source && entry.is_tracked))) continue;
     const std::string text = whole_file(root / path).value_or("");
-    const auto is_named = [&](const std::string& changed) {
-      return is_rules ? text.find(changed) != std::string::npos : quotes_name(text, changed);
+    const auto is_mentioned = [&](const std::string& changed) {
+      return is_ninja_file ? text.find(changed) != std::string::npos : has_quoted_file_name(text, changed);
     };
-    if (std::ranges::none_of(names, is_named)) continue;
-    if (is_rules) {
+    if (std::ranges::none_of(changed_names, is_mentioned)) continue;
+    if (is_ninja_file) {
       fs::remove(root / path.parent_path() / ".ninja_log");
     } else {
       utimensat(AT_FDCWD, (root / path).c_str(), nullptr, 0);
@@ -145,11 +145,11 @@ void outdate_hidden_dependents(const fs::path& root, const Manifest& before, con
 }
 
 void restore_times_of_generated(const fs::path& root, const Manifest& before) {
-  constexpr std::int64_t billion = 1'000'000'000;
+  constexpr std::int64_t ns_per_second = 1'000'000'000;
   for (const auto& [path, entry] : before) {
     if (entry.is_tracked || entry.type != ManifestEntry::Type::file || !is_c_source(path)) continue;
     const std::string file = root / path;
-    const timespec times[2] = {{0, UTIME_OMIT}, {entry.modified_ns / billion, entry.modified_ns % billion}};
+    const timespec times[2] = {{0, UTIME_OMIT}, {entry.modified_ns / ns_per_second, entry.modified_ns % ns_per_second}};
     struct stat info = {};
     if (stat(file.c_str(), &info) != 0) continue;
     if (info.st_mtim.tv_sec == times[1].tv_sec && info.st_mtim.tv_nsec == times[1].tv_nsec) continue;

@@ -9,17 +9,18 @@
 
 namespace harness {
 
-// Whether the commit that's checked out `now` differs from the one built `before` only in documents and in the text of
-// sources. Any other file may affect the build's configuration, and so may a source that a configure check names.
+// Whether the current checkout (`now`) differs from the previous build (`before`) only in documentation and in the
+// contents of source files. Any other file may affect the build's configuration, and so may a source that a configure
+// check refers to.
 bool only_sources_differ(const std::filesystem::path& root, const Manifest& before, const Manifest& now);
 
 // Removes all build outputs below `root`, except those that a tool itself checks against their command and inputs:
 // Ninja's objects, cargo's folder, and installed or downloaded packages.
 void remove_configured_outputs(const std::filesystem::path& root, const Manifest& now);
 
-// Forces sources that name a changed file to be recompiled, because dependency files don't show `.incbin "table.bin"`,
-// a build script's input, or a new header that shadows another. If a Ninja command names a changed file, everything is
-// recompiled.
+// Forces the recompilation of sources that mention a changed file. This is needed because dependency files don't show
+// `.incbin "table.bin"`, a build script's input, or a new header that shadows another. If a Ninja command names a
+// changed file, everything is recompiled.
 void outdate_hidden_dependents(const std::filesystem::path& root, const Manifest& before, const Manifest& now);
 
 // Restores the modification times of generated sources whose text didn't change, so that they aren't recompiled.

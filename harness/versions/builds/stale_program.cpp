@@ -29,7 +29,7 @@ struct CompilationUnit {
   std::int64_t compiled_ns;
 };
 
-std::string with_blanks(std::string text) {
+std::string as_space_separated_paths(std::string text) {
   std::replace_if(
       text.begin(), text.end(), [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
   // After `init` has relocated a build, its paths are padded with slashes.
@@ -38,23 +38,23 @@ std::string with_blanks(std::string text) {
 }
 
 // Returns the units of the objects that Ninja links into the program.
-std::vector<CompilationUnit> units_of_ninja(const std::string& folder, const fs::path& program) {
-  const std::string target = quoted(program.lexically_relative(folder).string()), in = "ninja -C " + quoted(folder);
-  const ShellResult commands = shell(in + " -t commands " + target, "", {}, 60, Command::Keep::whole);
-  const ShellResult known = shell(in + " -t deps", "", {}, 60, Command::Keep::whole);
-  if (commands.exit != 0 || known.exit != 0) return {};
+std::vector<CompilationUnit> units_from_ninja_log(const std::string& folder, const fs::path& program) {
+  const std::string target = quoted(program.lexically_relative(folder).string()), ninja = "ninja -C " + quoted(folder);
+  const ShellResult commands = shell(ninja + " -t commands " + target, "", {}, 60, Command::Keep::whole);
+  const ShellResult deps = shell(ninja + " -t deps", "", {}, 60, Command::Keep::whole);
+  if (commands.exit != 0 || deps.exit != 0) return {};
   std::vector<CompilationUnit> units;
   bool is_linked = false;
-  std::istringstream lines(known.output);  // "main.o: #deps 3, deps mtime 1797960037928204516 (VALID)", then the files
-  constexpr std::string_view mark = ": #deps ", time_mark = "deps mtime ";
+  std::istringstream lines(deps.output);  // "main.o: #deps 3, deps mtime 1797960037928204516 (VALID)", then the files
+  constexpr std::string_view deps_marker = ": #deps ", mtime_marker = "deps mtime ";
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with(' ')) {
-      if (is_linked) units.back().files += with_blanks(line);
-    } else if (const std::size_t at = line.find(mark); at != std::string::npos) {
+      if (is_linked) units.back().files += as_space_separated_paths(line);
+    } else if (const std::size_t at = line.find(deps_marker); at != std::string::npos) {
       is_linked = contains_text(commands.output, " -o " + line.substr(0, at) + " ");
-      const std::size_t time = line.find(time_mark);
+      const std::size_t mtime_at = line.find(mtime_marker);
       const std::int64_t compiled_ns =
-          time == std::string::npos ? 0 : std::atoll(line.c_str() + time + time_mark.size());
+          mtime_at == std::string::npos ? 0 : std::atoll(line.c_str() + mtime_at + mtime_marker.size());
       if (is_linked) units.push_back({" ", compiled_ns});
     }
   }
@@ -62,22 +62,22 @@ std::vector<CompilationUnit> units_of_ninja(const std::string& folder, const fs:
 }
 
 // CMake and Meson generate build.ninja from these files, and list them there.
-bool describes_build(const fs::path& file) {
+bool is_build_system_file(const fs::path& file) {
   const std::string name = file.filename();
   return name == "CMakeLists.txt" || name == "meson.build" || name == "meson_options.txt" ||
          file.extension() == ".cmake";
 }
 
-CompilationUnit rules_of_ninja(const std::string& folder) {
+CompilationUnit ninja_file_as_unit(const std::string& folder) {
   const fs::path rules = fs::path(folder) / "build.ninja";
-  return {with_blanks(whole_file(rules.string()).value_or("")), changed_ns(rules)};
+  return {as_space_separated_paths(whole_file(rules.string()).value_or("")), changed_ns(rules)};
 }
 
 // Returns the top folder of the build, or else the program's own folder.
 fs::path build_root(const fs::path& program) {
   for (fs::path folder = program.parent_path(); folder != folder.root_path(); folder = folder.parent_path()) {
-    for (const char* mark : {"CMakeCache.txt", "config.status", "CACHEDIR.TAG"}) {  // The last is cargo's.
-      if (fs::exists(folder / mark)) return folder;
+    for (const char* marker_file : {"CMakeCache.txt", "config.status", "CACHEDIR.TAG"}) {  // The last one is cargo's.
+      if (fs::exists(folder / marker_file)) return folder;
     }
   }
   return program.parent_path();
@@ -85,7 +85,7 @@ fs::path build_root(const fs::path& program) {
 
 // Reads the dependency files that compilers write for make and cargo: "main.o: main.cpp parse.h". The same folders hold
 // the dependency files of other programs, so a C or C++ unit only counts if `program` contains the name of its source.
-std::vector<CompilationUnit> units_of_depfiles(const fs::path& program, const std::string& bytes) {
+std::vector<CompilationUnit> units_from_depfiles(const fs::path& program, const std::string& bytes) {
   std::vector<CompilationUnit> units;
   std::error_code error;
   for (const fs::directory_entry& entry :
@@ -93,14 +93,14 @@ std::vector<CompilationUnit> units_of_depfiles(const fs::path& program, const st
     const fs::path& path = entry.path();
     const bool is_depfile = path.extension() == ".d" || path.extension() == ".Po" || path.extension() == ".Plo";
     if (!is_depfile || !entry.is_regular_file(error)) continue;
-    std::string text = with_blanks(whole_file(path.string()).value_or(""));
+    std::string text = as_space_separated_paths(whole_file(path.string()).value_or(""));
     std::istringstream words(text.substr(std::min(text.find(": "), text.size() - 1) + 1));
     std::string source;
     while (words >> source && source == "\\") continue;
     using namespace std::string_literals;
-    const bool is_part =
+    const bool belongs_to_program =
         source.ends_with(".rs") || contains_text(bytes, "\0"s + fs::path(source).filename().string() + "\0"s);
-    if (is_part) units.push_back({std::move(text), changed_ns(path)});
+    if (belongs_to_program) units.push_back({std::move(text), changed_ns(path)});
   }
   return units;
 }
@@ -109,13 +109,14 @@ class StalenessCheck {
  public:
   StalenessCheck(fs::path program, std::string root) : program_(std::move(program)), root_(std::move(root)) {}
 
-  std::string changed() {
+  std::string first_changed_source() {
     const std::int64_t built_ns = changed_ns(program_);
     const ShellResult listed =
         git("ls-files -z --cached --others --exclude-standard", root_, {}, 60, Command::Keep::whole);
     for (const std::string& path : split_at_nul(listed.output)) {
-      const std::int64_t changed = changed_ns(fs::path(root_) / path);
-      if (changed > built_ns && is_built_from(path, changed) && !was_only_rewritten(path, built_ns)) return path;
+      const std::int64_t modified_ns = changed_ns(fs::path(root_) / path);
+      if (modified_ns > built_ns && is_built_from(path, modified_ns) && !was_only_rewritten(path, built_ns))
+        return path;
     }
     return "";
   }
@@ -123,18 +124,18 @@ class StalenessCheck {
  private:
   // A Go program contains the names of its files, and a jar contains the names of its classes. Every build rewrites the
   // program or jar.
-  bool is_built_from(const std::string& path, std::int64_t changed) {
+  bool is_built_from(const std::string& path, std::int64_t modified_ns) {
     const std::string full_path = root_ + "/" + path, extension = fs::path(path).extension();
     if (extension == ".go") {
-      const bool may_be_new = !path.ends_with("_test.go");  // Files that are new or have no functions aren't named.
+      const bool may_be_new = !path.ends_with("_test.go");  // New or function-less files aren't listed.
       return contains_text(bytes(), full_path) ||
-             (may_be_new && names_file_in(fs::path(full_path).parent_path().string() + "/"));
+             (may_be_new && mentions_go_file_in(fs::path(full_path).parent_path().string() + "/"));
     }
     if (extension == ".java") return contains_text(bytes(), "/" + fs::path(path).stem().string() + ".class");
-    return was_compiled_before(path, changed);
+    return was_compiled_before(path, modified_ns);
   }
 
-  bool names_file_in(const std::string& folder) {
+  bool mentions_go_file_in(const std::string& folder) {
     const std::string& text = bytes();
     for (std::size_t at = text.find(folder); at != std::string::npos; at = text.find(folder, at + 1)) {
       const std::size_t end = text.find_first_of(std::string_view("/\0", 2), at + folder.size());
@@ -143,30 +144,30 @@ class StalenessCheck {
     return false;
   }
 
-  bool was_compiled_before(const std::string& path, std::int64_t changed) {
+  bool was_compiled_before(const std::string& path, std::int64_t modified_ns) {
     const std::string folder = ninja_folder(program_);
-    if (describes_build(path)) {
+    if (is_build_system_file(path)) {
       if (folder.empty()) return false;
-      const CompilationUnit rules = rules_of_ninja(folder);
-      return rules.compiled_ns < changed && names(rules, fs::path(root_) / path);
+      const CompilationUnit rules = ninja_file_as_unit(folder);
+      return rules.compiled_ns < modified_ns && lists_file(rules, fs::path(root_) / path);
     }
     if (!units_) {
-      units_ = folder.empty() ? units_of_depfiles(program_, bytes()) : units_of_ninja(folder, program_);
+      units_ = folder.empty() ? units_from_depfiles(program_, bytes()) : units_from_ninja_log(folder, program_);
     }
     const fs::path full_path = fs::path(root_) / path;
     std::int64_t newest = 0;
     bool is_outdated = false;
     for (const CompilationUnit& unit : *units_) {
-      if (!names(unit, full_path)) continue;
+      if (!lists_file(unit, full_path)) continue;
       newest = std::max(newest, unit.compiled_ns);
-      is_outdated = is_outdated || unit.compiled_ns < changed;
+      is_outdated = is_outdated || unit.compiled_ns < modified_ns;
     }
     // cargo also keeps the dependency files of other profiles, so only the newest one counts.
-    return path.ends_with(".rs") ? newest > 0 && newest < changed : is_outdated;
+    return path.ends_with(".rs") ? newest > 0 && newest < modified_ns : is_outdated;
   }
 
   // Whether the unit lists the file, by its absolute path or relative to a folder where the compiler may have run.
-  bool names(const CompilationUnit& unit, const fs::path& file) const {
+  bool lists_file(const CompilationUnit& unit, const fs::path& file) const {
     if (contains_text(unit.files, " " + file.string() + " ")) return true;
     for (fs::path folder = program_.parent_path(); folder != folder.root_path(); folder = folder.parent_path()) {
       if (contains_text(unit.files, " " + file.lexically_relative(folder).string() + " ")) return true;
@@ -178,49 +179,52 @@ class StalenessCheck {
   // Whether the file has the same content as in the commit that was checked out when the program was built, and was
   // only rewritten by a later checkout.
   bool was_only_rewritten(const std::string& path, std::int64_t built_ns) {
-    if (!visited_) read_visited(built_ns);
-    if (before_.empty() || differs(before_, path)) return false;
-    return std::any_of(visited_->begin(), visited_->end(), [&](const std::string& one) { return differs(one, path); });
+    if (!commits_since_build_) read_reflog(built_ns);
+    if (commit_at_build_.empty() || differs_from_commit(commit_at_build_, path)) return false;
+    return std::any_of(commits_since_build_->begin(), commits_since_build_->end(),
+                       [&](const std::string& commit) { return differs_from_commit(commit, path); });
   }
 
   // Reads the reflog to find the commit that was checked out at the time of the build, and all commits checked out
   // since.
-  void read_visited(std::int64_t built_ns) {
-    visited_.emplace();
+  void read_reflog(std::int64_t built_ns) {
+    commits_since_build_.emplace();
     std::istringstream lines(
         git("log --walk-reflogs --date=unix --format='%H %gd' HEAD", root_).output);  // newest first
     std::string commit, name;
-    while (before_.empty() && lines >> commit >> name) {
-      const std::int64_t then_s = std::atoll(name.c_str() + std::min(name.find('{') + 1, name.size()));
-      if (then_s > built_ns / 1'000'000'000) {
-        if (std::find(visited_->begin(), visited_->end(), commit) == visited_->end()) visited_->push_back(commit);
+    while (commit_at_build_.empty() && lines >> commit >> name) {
+      const std::int64_t checkout_time_s = std::atoll(name.c_str() + std::min(name.find('{') + 1, name.size()));
+      if (checkout_time_s > built_ns / 1'000'000'000) {
+        if (std::find(commits_since_build_->begin(), commits_since_build_->end(), commit) ==
+            commits_since_build_->end())
+          commits_since_build_->push_back(commit);
       } else {
-        before_ = commit;
+        commit_at_build_ = commit;
       }
     }
   }
 
-  bool differs(const std::string& commit, const std::string& path) const {
+  bool differs_from_commit(const std::string& commit, const std::string& path) const {
     return git(fmt::format("diff --quiet {} -- {}", commit, quoted(":(top,literal)" + path)), root_).exit != 0;
   }
 
   // Returns the contents of the program, and of the project's libraries that it loads.
   const std::string& bytes() {
-    if (!bytes_) {
-      bytes_ = whole_file(program_.string()).value_or("");
+    if (!program_bytes_) {
+      program_bytes_ = whole_file(program_.string()).value_or("");
       for (const fs::path& library : loaded_by(program_)) {
-        if (library.string().starts_with(root_ + "/")) *bytes_ += whole_file(library.string()).value_or("");
+        if (library.string().starts_with(root_ + "/")) *program_bytes_ += whole_file(library.string()).value_or("");
       }
     }
-    return *bytes_;
+    return *program_bytes_;
   }
 
   const fs::path program_;
   const std::string root_;
-  std::optional<std::string> bytes_;
+  std::optional<std::string> program_bytes_;
   std::optional<std::vector<CompilationUnit>> units_;
-  std::optional<std::vector<std::string>> visited_;
-  std::string before_;
+  std::optional<std::vector<std::string>> commits_since_build_;
+  std::string commit_at_build_;
 };
 
 }  // namespace
@@ -236,7 +240,7 @@ std::string changed_since_built(const std::string& program) {
   const fs::path full_path = fs::canonical(program, error);
   if (error || !fs::is_regular_file(full_path)) return "";
   const std::string root = git("rev-parse --show-toplevel", full_path.parent_path().string()).output;
-  return root.empty() ? "" : StalenessCheck(full_path, root).changed();
+  return root.empty() ? "" : StalenessCheck(full_path, root).first_changed_source();
 }
 
 }  // namespace harness

@@ -28,17 +28,17 @@ class StaleProgram : public testing::Test {
     ASSERT_EQ(result.exit, 0) << result.output << result.errors;
   }
   // Sets the file's modification time to the future, so that no test has to wait for the clock.
-  void change_in_an_hour(const std::string& path) const {
+  void touch_in_future(const std::string& path) const {
     fs::last_write_time(fs::path(project.root()) / path, fs::file_time_type::clock::now() + std::chrono::hours(1));
   }
-  std::string changed() const { return changed_since_built(project.root() + "/bench"); }
+  std::string changed_source() const { return changed_since_built(project.root() + "/bench"); }
   // This must hold for every build system.
   void expect_only_its_sources_to_count() const {
-    EXPECT_EQ(changed(), "");
-    change_in_an_hour("other.cpp");
-    EXPECT_EQ(changed(), "") << "the program isn't built from it";
-    change_in_an_hour("parse.h");
-    EXPECT_EQ(changed(), "parse.h");
+    EXPECT_EQ(changed_source(), "");
+    touch_in_future("other.cpp");
+    EXPECT_EQ(changed_source(), "") << "the program isn't built from it";
+    touch_in_future("parse.h");
+    EXPECT_EQ(changed_source(), "parse.h");
   }
 
   const Project project{"bench\n*.o\n*.d\nother\n.ninja_*\nbuild.ninja\n"};
@@ -65,11 +65,11 @@ TEST_F(StaleProgram, IsDetectedForGo) {
   project.write("tree/main.go", "package main\n\nfunc main() { println(1) }\n");
   project.write("tree/other/other.go", "package other\n\nfunc Other() { println(2) }\n");
   build("rm *.cpp && GO111MODULE=off go build -o bench main.go");
-  EXPECT_EQ(changed(), "");
-  change_in_an_hour("other/other.go");
-  EXPECT_EQ(changed(), "");
-  change_in_an_hour("main.go");
-  EXPECT_EQ(changed(), "main.go");
+  EXPECT_EQ(changed_source(), "");
+  touch_in_future("other/other.go");
+  EXPECT_EQ(changed_source(), "");
+  touch_in_future("main.go");
+  EXPECT_EQ(changed_source(), "main.go");
 }
 
 // Git rewrites a file if it differs between two commits.
@@ -81,12 +81,12 @@ TEST_F(StaleProgram, IgnoresSwitchingToAnotherCommitAndBack) {
   for (const char* to : {"HEAD~1", "-"}) {
     const std::string line = "git checkout --quiet " + std::string(to);
     ASSERT_EQ(shell(line, project.root(), {{"GIT_COMMITTER_DATE", "@" + in_an_hour + " +0000"}}).exit, 0);
-    change_in_an_hour("parse.h");
-    EXPECT_EQ(changed(), to == std::string("-") ? "" : "parse.h") << to;
+    touch_in_future("parse.h");
+    EXPECT_EQ(changed_source(), to == std::string("-") ? "" : "parse.h") << to;
   }
   project.write("tree/parse.h", "static int x = 2;\n");
-  change_in_an_hour("parse.h");
-  EXPECT_EQ(changed(), "parse.h") << "it was edited since";
+  touch_in_future("parse.h");
+  EXPECT_EQ(changed_source(), "parse.h") << "it was edited since";
 }
 
 TEST_F(StaleProgram, IgnoresPathsThatAreNotProgramsOfARepository) {

@@ -17,13 +17,13 @@ std::string path_in_diff_header(const std::string& line, std::string_view prefix
 
 // Returns the Sørensen-Dice coefficient of the two lines' bigrams: 1 for equal texts, 0 for unrelated ones.
 double similarity_of_lines(const std::string& a, const std::string& b) {
-  const auto pairs_of = [](std::string_view text) {
-    std::set<std::string_view> pairs;
-    for (std::size_t i = 0; i + 1 < text.size(); ++i) pairs.insert(text.substr(i, 2));
-    return pairs;
+  const auto bigrams_of = [](std::string_view text) {
+    std::set<std::string_view> bigrams;
+    for (std::size_t i = 0; i + 1 < text.size(); ++i) bigrams.insert(text.substr(i, 2));
+    return bigrams;
   };
-  const std::set<std::string_view> first = pairs_of(a), second = pairs_of(b);
-  const auto common = std::ranges::count_if(first, [&](std::string_view pair) { return second.contains(pair); });
+  const std::set<std::string_view> first = bigrams_of(a), second = bigrams_of(b);
+  const auto common = std::ranges::count_if(first, [&](std::string_view bigram) { return second.contains(bigram); });
   return common == 0 ? 0 : 2 * double(common) / double(first.size() + second.size());
 }
 
@@ -32,14 +32,14 @@ double similarity_of_lines(const std::string& a, const std::string& b) {
 ChangedLines::ChangedLines(std::string_view diff) {
   std::istringstream lines{std::string(diff)};
   std::string old_path, path;
-  std::size_t hunks = 0;
+  std::size_t next_hunk_id = 0;
   Hunk* hunk = nullptr;  // Inside a hunk, "--- a/x" is a removed line.
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with("diff ")) {
       hunk = nullptr;
     } else if (line.starts_with("@@ -")) {
       const auto number_at = [&](std::size_t at) { return int(std::strtol(line.c_str() + at, nullptr, 10)); };
-      hunk = &files_[path].emplace_back(Hunk{hunks++, number_at(4), number_at(line.find('+') + 1)});
+      hunk = &files_[path].emplace_back(Hunk{next_hunk_id++, number_at(4), number_at(line.find('+') + 1)});
     } else if (hunk != nullptr) {
       if (line.starts_with('-') || line.starts_with('+'))
         (line[0] == '-' ? hunk->removed : hunk->added).push_back(trimmed(std::string_view(line).substr(1), " \t\r"));
@@ -74,23 +74,23 @@ std::optional<ChangedLines::Line> ChangedLines::added(const std::string& file, i
 }
 
 std::optional<ChangedLines::Line> ChangedLines::replacement_of(const std::string& file, int old_number) const {
-  constexpr std::size_t shortest_moved = 8;  // Braces and the like occur everywhere.
-  constexpr double least_similarity = 0.3;
+  constexpr std::size_t min_moved_line_length = 8;  // Braces and the like occur everywhere.
+  constexpr double min_similarity = 0.3;
   const std::vector<Hunk>& hunks = hunks_of(file);
-  const auto own = std::ranges::find_if(hunks, [&](const Hunk& hunk) {
+  const auto own_hunk = std::ranges::find_if(hunks, [&](const Hunk& hunk) {
     return old_number >= hunk.old_first && old_number < hunk.old_first + int(hunk.removed.size());
   });
-  if (own == hunks.end()) return std::nullopt;
-  const std::string& text = own->removed[std::size_t(old_number - own->old_first)];
-  Line best{own->id, 0};
-  double best_similarity = least_similarity;
-  for (std::size_t i = 0; i < own->added.size(); ++i) {
-    const double similarity = similarity_of_lines(text, own->added[i]);
+  if (own_hunk == hunks.end()) return std::nullopt;
+  const std::string& text = own_hunk->removed[std::size_t(old_number - own_hunk->old_first)];
+  Line best{own_hunk->id, 0};
+  double best_similarity = min_similarity;
+  for (std::size_t i = 0; i < own_hunk->added.size(); ++i) {
+    const double similarity = similarity_of_lines(text, own_hunk->added[i]);
     if (similarity <= best_similarity) continue;
     best_similarity = similarity;
-    best.number = own->new_first + int(i);
+    best.number = own_hunk->new_first + int(i);
   }
-  if (best_similarity == 1 || text.size() < shortest_moved) return best;
+  if (best_similarity == 1 || text.size() < min_moved_line_length) return best;
   for (const Hunk& hunk : hunks) {
     const auto moved = std::ranges::find(hunk.added, text);
     if (moved != hunk.added.end()) return Line{hunk.id, hunk.new_first + int(moved - hunk.added.begin())};

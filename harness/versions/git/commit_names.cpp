@@ -19,8 +19,8 @@ std::vector<CommitName> commit_names(const std::string& folder, const std::vecto
   if (hashes.empty()) return {};
   const std::string command = "log --no-walk=unsorted --ignore-missing --format=%H%x09%an%x09%s --stdin <<'END'\n";
   const ShellResult result = git(command + hashes + "END", folder, not_fetching, limit_s, Command::Keep::whole);
-  std::vector<CommitName> found;
-  if (result.exit != 0) return found;
+  std::vector<CommitName> commits;
+  if (result.exit != 0) return commits;
   std::istringstream lines(result.output);
   for (std::string line; std::getline(lines, line);) {
     std::istringstream fields(line);
@@ -28,9 +28,9 @@ std::vector<CommitName> commit_names(const std::string& folder, const std::vecto
     std::getline(fields, name.id, '\t');
     std::getline(fields, name.author, '\t');
     std::getline(fields, name.subject);  // This comes last, because it may contain a tab.
-    found.push_back(std::move(name));
+    commits.push_back(std::move(name));
   }
-  return found;
+  return commits;
 }
 
 std::string with_commit_name(const std::string& details, const std::string& folder, const std::string& id) {

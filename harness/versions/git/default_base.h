@@ -17,7 +17,7 @@ struct DefaultBase {
 //
 // If the chosen branch already has the first commits of the current branch in another form, for example squashed, those
 // commits aren't judged again. If HEAD is on the chosen branch, or no branch is found, the result is the commit before
-// HEAD, or HEAD itself if the work tree `is_changed`.
+// HEAD, or HEAD itself if the work tree has uncommitted changes (`is_changed`).
 DefaultBase default_base(const std::string& root, bool is_changed);
 
 }  // namespace harness

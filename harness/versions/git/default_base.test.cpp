@@ -10,8 +10,8 @@
 namespace harness {
 namespace {
 
-// The tests may run in a CI, whose variables name a branch of another repository.
-[[maybe_unused]] const bool is_outside_of_a_ci = [] {
+// The tests may run in a CI job, whose variables name a branch of another repository.
+[[maybe_unused]] const bool has_cleared_ci_variables = [] {
   for (const char* variable :
        {"CI_MERGE_REQUEST_TARGET_BRANCH_SHA", "CI_MERGE_REQUEST_DIFF_BASE_SHA", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME",
         "GITHUB_BASE_REF", "CHANGE_TARGET", "SYSTEM_PULLREQUEST_TARGETBRANCH", "BITBUCKET_PR_DESTINATION_BRANCH"})
@@ -25,7 +25,7 @@ TEST(DefaultBase, IsTheForkPointFromTheDefaultBranch) {
   struct Case {
     const char* name;
     std::vector<std::string> commands;  // git commands, run after three commits on a branch of develop
-    bool finds_it;
+    bool finds_fork_point;
   };
   const Case cases[] = {
       {"as the remote says", {"symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/develop"}, true},
@@ -71,14 +71,15 @@ TEST(DefaultBase, IsTheForkPointFromTheDefaultBranch) {
     for (const char* text : {"one", "two", "three"}) project.git(commit + text);
     for (const std::string& command : c.commands) project.git(command);
     const DefaultBase base = default_base(project.root(), false);
-    EXPECT_EQ(base.ref, c.finds_it ? fork_point.substr(0, 10) : "HEAD~1") << c.name;
-    EXPECT_EQ(base.remark.find("only the last commit is judged: no default branch") == 0, !c.finds_it) << base.remark;
-    EXPECT_EQ(default_base(project.root(), true).ref, c.finds_it ? fork_point.substr(0, 10) : "HEAD") << c.name;
+    EXPECT_EQ(base.ref, c.finds_fork_point ? fork_point.substr(0, 10) : "HEAD~1") << c.name;
+    EXPECT_EQ(base.remark.find("only the last commit is judged: no default branch") == 0, !c.finds_fork_point)
+        << base.remark;
+    EXPECT_EQ(default_base(project.root(), true).ref, c.finds_fork_point ? fork_point.substr(0, 10) : "HEAD") << c.name;
   }
 }
 
 // Commits a new version of one file.
-void write(const Project& project, const std::string& text) {
+void commit_text_file(const Project& project, const std::string& text) {
   project.write("tree/text", text);
   project.git("add text");
   project.git(commit + "text");
@@ -107,13 +108,13 @@ TEST(DefaultBase, UsesTheNewestCopyOfTheDefaultBranchInAFork) {
 TEST(DefaultBase, SkipsCommitsThatWereSquashMerged) {
   const Project project;
   project.git("checkout --quiet -B main");
-  write(project, "a\n\n\n\n\n\nb\n");
+  commit_text_file(project, "a\n\n\n\n\n\nb\n");
   project.git("checkout --quiet -b first");
-  write(project, "a 1\n\n\n\n\n\nb\n");
-  write(project, "a 2\n\n\n\n\n\nb\n");
+  commit_text_file(project, "a 1\n\n\n\n\n\nb\n");
+  commit_text_file(project, "a 2\n\n\n\n\n\nb\n");
   const std::string first = project.git("rev-parse HEAD");
   project.git("checkout --quiet -b second");
-  write(project, "a 2\n\n\n\n\n\nb 1\n");
+  commit_text_file(project, "a 2\n\n\n\n\n\nb 1\n");
   project.git("checkout --quiet main");
   const std::string start = project.git("rev-parse HEAD");
   project.git("update-ref refs/remotes/origin/main HEAD");  // as in a fork that never gets the later commits
@@ -181,7 +182,7 @@ TEST(DefaultBase, IsTheForkPointFromTheCiTargetBranch) {
   project.git("update-ref refs/remotes/origin/main HEAD");
   project.git(commit + "released");
   project.git("update-ref refs/remotes/origin/release/1.0 HEAD");
-  const std::string usual = project.git("rev-parse HEAD~1"), release = project.git("rev-parse HEAD");
+  const std::string main_commit = project.git("rev-parse HEAD~1"), release = project.git("rev-parse HEAD");
   for (const char* text : {"one", "two"}) project.git(commit + text);
   project.git("checkout --quiet --detach");
   project.git("branch --quiet --force main origin/main");
@@ -192,9 +193,9 @@ TEST(DefaultBase, IsTheForkPointFromTheCiTargetBranch) {
       {"GITHUB_BASE_REF", "release/1.0", release},
       {"SYSTEM_PULLREQUEST_TARGETBRANCH", "refs/heads/release/1.0", release},
       {"CI_MERGE_REQUEST_DIFF_BASE_SHA", release, release},
-      {"CI_MERGE_REQUEST_DIFF_BASE_SHA", std::string(40, 'a'), usual},  // a shallow clone lacks it
-      {"GITHUB_BASE_REF", "gone", usual},
-      {"GITHUB_BASE_REF", "", usual},
+      {"CI_MERGE_REQUEST_DIFF_BASE_SHA", std::string(40, 'a'), main_commit},  // a shallow clone lacks it
+      {"GITHUB_BASE_REF", "gone", main_commit},
+      {"GITHUB_BASE_REF", "", main_commit},
   };
   for (const auto& c : cases) {
     setenv(c.variable, c.value.c_str(), 1);
@@ -228,8 +229,8 @@ TEST(DefaultBase, ExplainsHowToFetchTheDefaultBranch) {
     const DefaultBase base = default_base(clone, false);
     EXPECT_EQ(base.ref, "HEAD~1");
     EXPECT_NE(base.remark.find(missing), std::string::npos) << base.remark;
-    const ShellResult advised = shell(base.remark.substr(base.remark.find(": git ") + 2), clone);
-    EXPECT_EQ(advised.exit, 0) << advised.errors;
+    const ShellResult advice_result = shell(base.remark.substr(base.remark.find(": git ") + 2), clone);
+    EXPECT_EQ(advice_result.exit, 0) << advice_result.errors;
   }
   EXPECT_EQ(default_base(clone, false).ref, project.git("rev-parse trunk").substr(0, 10));
 }

@@ -8,7 +8,7 @@
 namespace harness {
 namespace {
 
-constexpr int rounds = 3;                      // how many levels of callers are followed, to allow for inlining
+constexpr int max_caller_depth = 3;            // how many levels of callers are followed, to allow for inlining
 constexpr std::size_t max_search_words = 200;  // With more callers, a name is too common to be useful.
 
 // The new version of a file in a diff. A line counts as edited if it was added, or follows a deleted line.
@@ -17,25 +17,25 @@ struct EditedFile {
   std::vector<bool> is_edited = {};  // by line, from 0; blank lines and comments don't count
 };
 
-std::vector<EditedFile> files_of(std::string_view diff) {
+std::vector<EditedFile> files_in_diff(std::string_view diff) {
   std::vector<EditedFile> files;
-  bool is_body = false, was_deleted = false;
+  bool is_in_hunk = false, follows_deletion = false;
   while (!diff.empty()) {
     const std::size_t end = std::min(diff.find('\n'), diff.size());
     const std::string_view line = diff.substr(0, end);
     diff.remove_prefix(std::min(end + 1, diff.size()));
     if (line.starts_with("diff --git ")) {
       files.emplace_back();
-      is_body = false;
+      is_in_hunk = false;
     } else if (line.starts_with("@@ ")) {
-      is_body = true;
-    } else if (is_body && !files.empty() && line.starts_with('-')) {
-      was_deleted = true;
-    } else if (is_body && !files.empty() && !line.starts_with('\\')) {
+      is_in_hunk = true;
+    } else if (is_in_hunk && !files.empty() && line.starts_with('-')) {
+      follows_deletion = true;
+    } else if (is_in_hunk && !files.empty() && !line.starts_with('\\')) {
       const std::string_view text = line.substr(std::min<std::size_t>(1, line.size()));
       const std::string_view code = text.substr(std::min(text.find_first_not_of(" \t\r"), text.size()));
       files.back().text += std::string(text) + "\n";
-      const bool is_edited = std::exchange(was_deleted, false) || line.starts_with('+');
+      const bool is_edited = std::exchange(follows_deletion, false) || line.starts_with('+');
       files.back().is_edited.push_back(is_edited && !code.empty() && !code.starts_with("//"));
     }
   }
@@ -44,9 +44,9 @@ std::vector<EditedFile> files_of(std::string_view diff) {
 
 bool is_standard_library_function(std::string_view function) {
   if (function.starts_with("(anonymous namespace)::")) return false;
-  for (const std::string_view begin :
+  for (const std::string_view library_prefix :
        {"std::", "__gnu_cxx::", "__", "operator new", "operator delete", "benchmark::"}) {
-    if (function.starts_with(begin)) return true;
+    if (function.starts_with(library_prefix)) return true;
   }
   return false;
 }
@@ -54,7 +54,7 @@ bool is_standard_library_function(std::string_view function) {
 }  // namespace
 
 EditedFunctions::EditedFunctions(std::string_view diff, const SourcesWith& sources_with) {
-  for (const EditedFile& file : files_of(diff)) {
+  for (const EditedFile& file : files_in_diff(diff)) {
     for (SourceFunction& function : functions_in(file.text)) {
       bool is_edited = false;
       for (std::size_t line = function.first; line <= function.last && line <= file.is_edited.size(); ++line)
@@ -64,33 +64,33 @@ EditedFunctions::EditedFunctions(std::string_view diff, const SourcesWith& sourc
       words_[function.name].merge(function.words);
     }
   }
-  std::vector<std::string> wanted = names_;
+  std::vector<std::string> callees = names_;
   std::set<std::string> searched;
-  for (int round = 0; round < rounds && !wanted.empty() && wanted.size() <= max_search_words; ++round) {
-    searched.insert(wanted.begin(), wanted.end());
+  for (int depth = 0; depth < max_caller_depth && !callees.empty() && callees.size() <= max_search_words; ++depth) {
+    searched.insert(callees.begin(), callees.end());
     std::vector<std::string> callers;
-    for (SourceFunction& function : functions_in(sources_with(wanted))) {
-      const bool calls = std::any_of(wanted.begin(), wanted.end(),
-                                     [&](const std::string& name) { return function.words.contains(name); });
-      if (calls && !searched.contains(function.name)) callers.push_back(function.name);
+    for (SourceFunction& function : functions_in(sources_with(callees))) {
+      const bool is_caller = std::any_of(callees.begin(), callees.end(),
+                                         [&](const std::string& name) { return function.words.contains(name); });
+      if (is_caller && !searched.contains(function.name)) callers.push_back(function.name);
       words_[function.name].merge(function.words);
     }
     std::sort(callers.begin(), callers.end());
     callers.erase(std::unique(callers.begin(), callers.end()), callers.end());
-    wanted = std::move(callers);
+    callees = std::move(callers);
   }
 }
 
 bool EditedFunctions::leads_to(const std::string& from, const std::string& to) const {
   std::set<std::string> seen = {from};
-  std::vector<std::string> next = {from};
-  while (!next.empty()) {
-    const auto found = words_.find(next.back());
-    next.pop_back();
+  std::vector<std::string> pending = {from};
+  while (!pending.empty()) {
+    const auto found = words_.find(pending.back());
+    pending.pop_back();
     if (found == words_.end()) continue;
     if (found->second.contains(to)) return true;
     for (const std::string& word : found->second) {
-      if (words_.contains(word) && seen.insert(word).second) next.push_back(word);
+      if (words_.contains(word) && seen.insert(word).second) pending.push_back(word);
     }
   }
   return false;
@@ -98,7 +98,7 @@ bool EditedFunctions::leads_to(const std::string& from, const std::string& to) c
 
 std::vector<std::string> EditedFunctions::likeliest_first(const std::vector<std::string>& changed) const {
   std::vector<std::string> causes, others, library;
-  std::set<std::string> own;
+  std::set<std::string> project_functions;
   for (const std::string& symbol : changed) {
     const std::string function = symbol.substr(0, symbol.find("[abi:"));  // The ABI tag isn't in the source.
     const std::string name = last_name(function);
@@ -106,25 +106,25 @@ std::vector<std::string> EditedFunctions::likeliest_first(const std::vector<std:
       library.push_back(function);
     } else if (std::find(names_.begin(), names_.end(), name) != names_.end()) {
       causes.push_back(function);
-      own.insert(name);
+      project_functions.insert(name);
     } else {
       others.push_back(function);
-      own.insert(name);
+      project_functions.insert(name);
     }
   }
   for (const std::string& name : names_) {
-    const bool is_inlined = !own.contains(name) && std::any_of(own.begin(), own.end(), [&](const std::string& caller) {
-      return leads_to(caller, name);
-    });
+    const bool is_inlined = !project_functions.contains(name) &&
+                            std::any_of(project_functions.begin(), project_functions.end(),
+                                        [&](const std::string& caller) { return leads_to(caller, name); });
     if (is_inlined) causes.push_back(name);
   }
-  // Put callees before their callers, because they're more informative.
+  // Put callees before their callers, because a callee locates the change more precisely.
   std::vector<std::string> ordered;
   for (const std::string& function : causes) {
-    const auto callee_of = [&](const std::string& earlier) {
+    const auto is_its_caller = [&](const std::string& earlier) {
       return !leads_to(last_name(function), last_name(earlier)) && leads_to(last_name(earlier), last_name(function));
     };
-    ordered.insert(std::find_if(ordered.begin(), ordered.end(), callee_of), function);
+    ordered.insert(std::find_if(ordered.begin(), ordered.end(), is_its_caller), function);
   }
   ordered.insert(ordered.end(), others.begin(), others.end());
   ordered.insert(ordered.end(), library.begin(), library.end());

@@ -10,7 +10,7 @@ namespace {
 
 using testing::ElementsAre;
 
-std::vector<std::string> names_in(const std::string& source) {
+std::vector<std::string> function_names_in(const std::string& source) {
   std::vector<std::string> names;
   for (const SourceFunction& function : functions_in(source)) names.push_back(function.name);
   return names;
@@ -35,7 +35,7 @@ TEST(SourceFunctions, AreFoundByTheirText) {
       {"void f() {", {}},
       {"}}}} int f() {}", {"f"}},
   };
-  for (const auto& c : cases) EXPECT_EQ(names_in(c.source), c.names) << c.source;
+  for (const auto& c : cases) EXPECT_EQ(function_names_in(c.source), c.names) << c.source;
 }
 
 TEST(SourceFunctions, HaveLineRangesAndIdentifiers) {

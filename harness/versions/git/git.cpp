@@ -9,7 +9,7 @@ namespace harness {
 namespace {
 
 // None of these settings affects which files a commit has.
-constexpr const char* settings[] = {
+constexpr const char* git_config_overrides[] = {
     // These affect the output: gpg's messages, the root commit, renamed files, the encoding and colours.
     "log.showSignature=false", "log.showRoot=true", "log.follow=false", "i18n.logOutputEncoding=UTF-8",
     "color.ui=false",
@@ -29,17 +29,17 @@ std::string locate_repository(const std::string& folder, const Environment& adde
 // without the work tree, so every folder would count as the top level. In that case nothing is returned, because git
 // finds the same repository by itself.
 Environment repository_from_environment(const std::string& folder) {
-  Environment named;
+  Environment git_variables;
   for (const char* name : {"GIT_DIR", "GIT_WORK_TREE"}) {
-    if (const char* value = std::getenv(name); value && *value) named[name] = value;
+    if (const char* value = std::getenv(name); value && *value) git_variables[name] = value;
   }
-  if (named.empty()) return {};
-  const std::string selected = locate_repository("", named), found = locate_repository(folder, {});
-  const std::size_t line = selected.find('\n');
-  if (line == std::string::npos || selected == found) return {};
-  const bool is_same_repository = found.starts_with(selected.substr(0, line + 1));
-  if (is_same_repository && !named.contains("GIT_WORK_TREE")) return {};
-  return {{"GIT_DIR", selected.substr(0, line)}, {"GIT_WORK_TREE", selected.substr(line + 1)}};
+  if (git_variables.empty()) return {};
+  const std::string selected = locate_repository("", git_variables), discovered = locate_repository(folder, {});
+  const std::size_t line_end = selected.find('\n');
+  if (line_end == std::string::npos || selected == discovered) return {};
+  const bool is_same_repository = discovered.starts_with(selected.substr(0, line_end + 1));
+  if (is_same_repository && !git_variables.contains("GIT_WORK_TREE")) return {};
+  return {{"GIT_DIR", selected.substr(0, line_end)}, {"GIT_WORK_TREE", selected.substr(line_end + 1)}};
 }
 
 }  // namespace
@@ -51,7 +51,7 @@ bool is_hash(const std::string& name) {
 ShellResult git(const std::string& arguments, const std::string& folder, const Environment& added, double limit_s,
                 Command::Keep kept) {
   std::string line = "git";
-  for (const char* setting : settings) line += fmt::format(" -c {}", setting);
+  for (const char* setting : git_config_overrides) line += fmt::format(" -c {}", setting);
   Environment environment = added;
   // We parse git's messages, nobody is there to type a password, and read-only commands shouldn't take locks.
   environment.insert({{"LANGUAGE", "C"}, {"GIT_TERMINAL_PROMPT", "0"}, {"GIT_OPTIONAL_LOCKS", "0"}});

@@ -15,7 +15,7 @@ using Environment = std::map<std::string, std::string>;
 // Pass this to git() to stop a partial clone from fetching each missing commit or file from its remote.
 inline const Environment not_fetching = {{"GIT_NO_LAZY_FETCH", "1"}};
 
-// Whether `name` is a commit's hash, or at least 7 digits of one.
+// Whether `name` looks like a commit hash, possibly abbreviated to as few as 7 digits.
 bool is_hash(const std::string& name);
 
 // The user's clone. We never write to it.
@@ -24,8 +24,9 @@ struct Clone {
   std::string objects;  // "" if there is no clone
 };
 
-// Runs git in `folder` ("" = here), with `arguments` that the caller has quoted for the shell. Unless `added` names a
-// repository, git uses the repository in the user's $GIT_DIR, or else the repository that contains the folder.
+// Runs git in `folder` ("" for the current folder), with `arguments` that the caller has quoted for the shell. Unless
+// the variables in `added` select a repository, git uses the repository in the user's $GIT_DIR, or else the repository
+// that contains the folder.
 ShellResult git(const std::string& arguments, const std::string& folder, const Environment& added = {},
                 double limit_s = 3600, Command::Keep kept = Command::Keep::end);
 

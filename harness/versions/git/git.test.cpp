@@ -15,19 +15,21 @@
 namespace harness {
 namespace {
 
-const std::string as_somebody = "-c user.name=t -c user.email=t@example.org ";
+const std::string git_identity_options = "-c user.name=t -c user.email=t@example.org ";
 
 // Sets an environment variable for the duration of a test.
-struct Variable {
+struct ScopedGitTestVariable {
   const char* name;
-  Variable(const char* called, const std::string& value) : name(called) { setenv(called, value.c_str(), 1); }
-  Variable(const Variable&) = delete;
-  Variable& operator=(const Variable&) = delete;
-  ~Variable() { unsetenv(name); }
+  ScopedGitTestVariable(const char* variable_name, const std::string& value) : name(variable_name) {
+    setenv(variable_name, value.c_str(), 1);
+  }
+  ScopedGitTestVariable(const ScopedGitTestVariable&) = delete;
+  ScopedGitTestVariable& operator=(const ScopedGitTestVariable&) = delete;
+  ~ScopedGitTestVariable() { unsetenv(name); }
 };
 
-std::string checked_out(const Project& project, const fs::path& clone, const std::string& ref,
-                        const std::string& file) {
+std::string checked_out_text(const Project& project, const fs::path& clone, const std::string& ref,
+                             const std::string& file) {
   Repository repository(clone, project.folder / "cache", "elsewhere.db");
   repository.check_out(repository.resolve(ref), "variant", false);
   return whole_file(repository.source_folder("variant") + "/" + file).value_or("absent");
@@ -41,7 +43,7 @@ TEST(Git, IgnoresTheUsersDisplaySettings) {
                 "printf -- '-----BEGIN PGP SIGNATURE-----\\n\\nx\\n-----END PGP SIGNATURE-----\\n';;\nesac\n");
   fs::permissions(project.folder / "gpg", fs::perms::owner_all);
   project.git("config gpg.program " + quoted(project.folder / "gpg"));
-  project.git(as_somebody + "commit --quiet --allow-empty -S -m 'gr\xc3\xbcn'");
+  project.git(git_identity_options + "commit --quiet --allow-empty -S -m 'gr\xc3\xbcn'");
   for (const char* setting : {"log.showSignature true", "log.showRoot false", "log.follow true", "color.ui always",
                               "i18n.logOutputEncoding ISO-8859-1", "submodule.recurse true", "core.safecrlf true",
                               "core.autocrlf input", "status.branch true", "core.fsmonitor false"})
@@ -66,8 +68,8 @@ TEST(Git, ACheckoutAppliesTheUsersFilters) {
   project.write("tree/.gitattributes", "*.txt filter=loud\n");
   project.write("tree/a.txt", "quiet\n");
   project.git("add --all");
-  project.git(as_somebody + "commit --quiet -m second");
-  EXPECT_EQ(checked_out(project, project.root(), "HEAD", "a.txt"), "quiet\n");
+  project.git(git_identity_options + "commit --quiet -m second");
+  EXPECT_EQ(checked_out_text(project, project.root(), "HEAD", "a.txt"), "quiet\n");
   project.git("config filter.loud.clean 'tr A-Z a-z'");
   project.git("config filter.loud.smudge 'tr a-z A-Z'");
   Repository repository(project.root(), project.folder / "cache", "elsewhere.db");
@@ -82,14 +84,14 @@ TEST(Git, AGlobalFilterInvalidatesCachedBuilds) {
   const Project project;
   const std::string before = Repository(project.root(), project.folder / "cache", "elsewhere.db").conversions();
   project.write("gitconfig", "[filter \"lfs\"]\n\tsmudge = git-lfs smudge -- %f\n");
-  const Variable installed("GIT_CONFIG_GLOBAL", project.folder / "gitconfig");
+  const ScopedGitTestVariable installed("GIT_CONFIG_GLOBAL", project.folder / "gitconfig");
   EXPECT_NE(Repository(project.root(), project.folder / "cache", "elsewhere.db").conversions(), before);
 }
 
 TEST(Git, APartialCloneFetchesWhatItLacks) {
   const Project project;
   project.write("tree/main.cpp", "int main() { return 1; }\n");
-  project.git(as_somebody + "commit --quiet -a -m second");
+  project.git(git_identity_options + "commit --quiet -a -m second");
   project.git("config uploadpack.allowFilter true");
   project.git("config uploadpack.allowAnySHA1InWant true");
   for (const char* filter : {"blob:none", "tree:0"}) {
@@ -97,7 +99,7 @@ TEST(Git, APartialCloneFetchesWhatItLacks) {
     project.git(
         fmt::format("clone --quiet --filter={} {} {}", filter, quoted("file://" + project.root()), quoted(clone)));
     const std::string objects = shell("git count-objects -v", clone).output;
-    EXPECT_EQ(checked_out(project, clone, "HEAD~1", "main.cpp"), "int main() {}\n") << filter;
+    EXPECT_EQ(checked_out_text(project, clone, "HEAD~1", "main.cpp"), "int main() {}\n") << filter;
     EXPECT_EQ(shell("git count-objects -v", clone).output, objects) << "the user's clone is only read";
   }
 }
@@ -107,13 +109,13 @@ TEST(Git, SupportsSha256Repositories) {
   const fs::path other = project.folder / "sha256";
   shell("git init --quiet --object-format=sha256 " + quoted(other));
   project.write("sha256/main.cpp", "int main() {}\n");
-  shell("git add --all && git " + as_somebody + "commit --quiet -m first", other);
-  EXPECT_EQ(checked_out(project, other, "HEAD", "main.cpp"), "int main() {}\n");
+  shell("git add --all && git " + git_identity_options + "commit --quiet -m first", other);
+  EXPECT_EQ(checked_out_text(project, other, "HEAD", "main.cpp"), "int main() {}\n");
   const std::string commit = shell("git rev-parse HEAD", other).output;
   EXPECT_EQ(commit.size(), 64u);
   EXPECT_TRUE(unreachable(other, {commit}).empty());
   project.write("sha256/main.cpp", "int main() { return 1; }\n");
-  EXPECT_EQ(checked_out(project, other, "", "main.cpp"), "int main() { return 1; }\n");
+  EXPECT_EQ(checked_out_text(project, other, "", "main.cpp"), "int main() { return 1; }\n");
 }
 
 TEST(Git, FindsTheRightRepositoryInsideAHook) {
@@ -121,10 +123,10 @@ TEST(Git, FindsTheRightRepositoryInsideAHook) {
   const fs::path linked = project.folder / "linked";
   project.write("tree/bench/bench.toml", "");
   project.git("add --all");
-  project.git(as_somebody + "commit --quiet -m second");
+  project.git(git_identity_options + "commit --quiet -m second");
   project.git("worktree add --quiet -b side " + quoted(linked));
-  const Variable folder("GIT_DIR", project.root() + "/.git/worktrees/linked");
-  const Variable index("GIT_INDEX_FILE", project.root() + "/.git/worktrees/linked/index");
+  const ScopedGitTestVariable folder("GIT_DIR", project.root() + "/.git/worktrees/linked");
+  const ScopedGitTestVariable index("GIT_INDEX_FILE", project.root() + "/.git/worktrees/linked/index");
   Repository repository(linked / "bench", project.folder / "cache", "elsewhere.db");
   EXPECT_EQ(repository.root(), linked);
   EXPECT_EQ(repository.inside(), "bench");
@@ -135,13 +137,13 @@ TEST(Git, FindsTheRightRepositoryInsideAHook) {
 TEST(Git, FindsARepositoryThroughEnvironmentVariables) {
   const Project project;
   fs::rename(project.folder / "tree/.git", project.folder / "kept");
-  const Variable folder("GIT_DIR", project.folder / "kept"), tree("GIT_WORK_TREE", project.root());
-  EXPECT_EQ(checked_out(project, project.root(), "HEAD", "main.cpp"), "int main() {}\n");
+  const ScopedGitTestVariable folder("GIT_DIR", project.folder / "kept"), tree("GIT_WORK_TREE", project.root());
+  EXPECT_EQ(checked_out_text(project, project.root(), "HEAD", "main.cpp"), "int main() {}\n");
 }
 
 TEST(Git, AnErrorIncludesGitsReasonAndAdvice) {
   const Project project;
-  const Variable other("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1");
+  const ScopedGitTestVariable other("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1");
   try {
     Repository(project.root(), project.folder / "cache", "elsewhere.db");
     FAIL() << "it was accepted";
@@ -157,11 +159,11 @@ TEST(Git, ASubmoduleIsCheckedOutWithItsOwnRepository) {
   project.git("clone --quiet . ../library");
   project.git("-c protocol.file.allow=always submodule --quiet add " + quoted((project.folder / "library").string()) +
               " lib");
-  project.git(as_somebody + "commit --quiet -m 'with library'");
+  project.git(git_identity_options + "commit --quiet -m 'with library'");
   Repository repository(project.root(), project.folder / "cache", "elsewhere.db");
   const std::string folder = repository.source_folder("variant") + "/lib";
-  for (const bool afresh : {true, false}) {
-    repository.check_out(repository.resolve("HEAD"), "variant", afresh);
+  for (const bool from_scratch : {true, false}) {
+    repository.check_out(repository.resolve("HEAD"), "variant", from_scratch);
     EXPECT_TRUE(fs::exists(folder + "/.git")) << "projects look for it";
     EXPECT_EQ(shell("git rev-parse HEAD", folder).output, project.git("rev-parse HEAD:lib"));
     EXPECT_EQ(shell("git status --porcelain", folder).output, "");
@@ -175,12 +177,12 @@ TEST(Git, ASubmoduleThatWasNotFetchedHasNoFilesOfAnotherCommit) {
   project.git("clone --quiet . ../library");
   project.git("-c protocol.file.allow=always submodule --quiet add " + quoted((project.folder / "library").string()) +
               " lib");
-  project.git(as_somebody + "commit --quiet -m 'with library'");
+  project.git(git_identity_options + "commit --quiet -m 'with library'");
   project.git("update-index --cacheinfo 160000," + std::string(40, '1') + ",lib");
-  project.git(as_somebody + "commit --quiet -m 'newer library'");
+  project.git(git_identity_options + "commit --quiet -m 'newer library'");
   for (const char* ref : {"HEAD~1", "HEAD", "HEAD~1"}) {
-    const bool is_there = std::string(ref) == "HEAD~1";
-    EXPECT_EQ(checked_out(project, project.root(), ref, "lib/main.cpp"), is_there ? "int main() {}\n" : "absent")
+    const bool is_fetched = std::string(ref) == "HEAD~1";
+    EXPECT_EQ(checked_out_text(project, project.root(), ref, "lib/main.cpp"), is_fetched ? "int main() {}\n" : "absent")
         << ref;
   }
 }
@@ -192,32 +194,34 @@ TEST(Git, ASubmoduleIsCheckedOutWithItsLocalChanges) {
       "git -c protocol.file.allow=always submodule --quiet add " + quoted((project.folder / "library").string()) + " ";
   const std::string lib = project.root() + "/my lib";
   ASSERT_EQ(shell(add + "'my lib'", project.root()).exit, 0);
-  ASSERT_EQ(shell(add + "inner && git " + as_somebody + "commit --quiet -m 'with another one'", lib).exit, 0);
-  project.git(as_somebody + "commit --quiet -a -m 'with library'");
+  ASSERT_EQ(shell(add + "inner && git " + git_identity_options + "commit --quiet -m 'with another one'", lib).exit, 0);
+  project.git(git_identity_options + "commit --quiet -a -m 'with library'");
   const std::string objects = shell("git count-objects -v", lib).output;
-  const auto built = [&](const std::string& file) { return checked_out(project, project.root(), "", file); };
+  const auto work_tree_text = [&](const std::string& file) {
+    return checked_out_text(project, project.root(), "", file);
+  };
   project.write("tree/my lib/new.cpp", "new\n");
-  EXPECT_EQ(built("my lib/new.cpp"), "absent") << "a build may have left it there";
+  EXPECT_EQ(work_tree_text("my lib/new.cpp"), "absent") << "a build may have left it there";
   project.write("tree/my lib/inner/main.cpp", "changed\n");
-  EXPECT_EQ(built("my lib/inner/main.cpp"), "changed\n");
-  EXPECT_EQ(built("my lib/new.cpp"), "new\n") << "somebody works there";
-  EXPECT_EQ(built("my lib/main.cpp"), "int main() {}\n");
+  EXPECT_EQ(work_tree_text("my lib/inner/main.cpp"), "changed\n");
+  EXPECT_EQ(work_tree_text("my lib/new.cpp"), "new\n") << "somebody works there";
+  EXPECT_EQ(work_tree_text("my lib/main.cpp"), "int main() {}\n");
   Repository repository(project.root(), project.folder / "cache", "elsewhere.db");
   EXPECT_EQ(repository.resolve("").tree, repository.resolve("").tree) << "the same files are built once";
   EXPECT_EQ(shell("git count-objects -v", lib).output, objects) << "the user's clone is only read";
-  EXPECT_EQ(checked_out(project, project.root(), "HEAD", "my lib/inner/main.cpp"), "int main() {}\n");
+  EXPECT_EQ(checked_out_text(project, project.root(), "HEAD", "my lib/inner/main.cpp"), "int main() {}\n");
 }
 
 TEST(Git, IncludesChangesOutsideASparseCheckout) {
   const Project project;
   for (const char* name : {"edited", "left out"}) project.write(fs::path("tree/out") / name, name);
   project.git("add --all");
-  project.git(as_somebody + "commit --quiet -m second");
+  project.git(git_identity_options + "commit --quiet -m second");
   project.git("sparse-checkout set --no-cone /main.cpp");
   project.write("tree/out/edited", "now");
   project.write("tree/out/new", "new");
   for (const auto& [name, text] : {std::pair{"edited", "now"}, {"left out", "left out"}, {"new", "new"}})
-    EXPECT_EQ(checked_out(project, project.root(), "", std::string("out/") + name), text);
+    EXPECT_EQ(checked_out_text(project, project.root(), "", std::string("out/") + name), text);
 }
 
 TEST(Git, ASubmoduleIsFoundWhereverItsCloneIs) {
@@ -225,20 +229,20 @@ TEST(Git, ASubmoduleIsFoundWhereverItsCloneIs) {
   project.git("clone --quiet . ../library");
   const std::string add = "-c protocol.file.allow=always submodule --quiet add ";
   project.git(add + quoted((project.folder / "library").string()) + " lib");
-  project.git(as_somebody + "commit --quiet -m 'with library'");
+  project.git(git_identity_options + "commit --quiet -m 'with library'");
   project.git("mv lib moved");
   project.write("tree/moved/main.cpp", "changed\n");
-  EXPECT_EQ(checked_out(project, project.root(), "", "moved/main.cpp"), "changed\n");
+  EXPECT_EQ(checked_out_text(project, project.root(), "", "moved/main.cpp"), "changed\n");
   project.git("-C moved checkout --quiet .");
-  project.git(as_somebody + "commit --quiet -a -m moved");
-  EXPECT_EQ(checked_out(project, project.root(), "HEAD~1", "lib/main.cpp"), "int main() {}\n");
+  project.git(git_identity_options + "commit --quiet -a -m moved");
+  EXPECT_EQ(checked_out_text(project, project.root(), "HEAD~1", "lib/main.cpp"), "int main() {}\n");
   project.git("submodule --quiet deinit --force moved");
-  EXPECT_EQ(checked_out(project, project.root(), "HEAD", "moved/main.cpp"), "int main() {}\n");
+  EXPECT_EQ(checked_out_text(project, project.root(), "HEAD", "moved/main.cpp"), "int main() {}\n");
   project.git("config --file .gitmodules --rename-section submodule.lib submodule.other");
-  project.git(as_somebody + "commit --quiet -a -m 'another name'");
-  EXPECT_EQ(checked_out(project, project.root(), "HEAD", "moved/main.cpp"), "int main() {}\n");
+  project.git(git_identity_options + "commit --quiet -a -m 'another name'");
+  EXPECT_EQ(checked_out_text(project, project.root(), "HEAD", "moved/main.cpp"), "int main() {}\n");
   project.git("worktree add --quiet ../linked");
-  EXPECT_EQ(checked_out(project, project.folder / "linked", "HEAD", "moved/main.cpp"), "int main() {}\n");
+  EXPECT_EQ(checked_out_text(project, project.folder / "linked", "HEAD", "moved/main.cpp"), "int main() {}\n");
 }
 
 }  // namespace

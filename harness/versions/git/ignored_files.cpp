@@ -15,14 +15,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* ignored_list = "/swarmperf-ignored";
-constexpr const char* finding_ignored = "looking for ignored files";
+constexpr const char* ignored_list_file = "/swarmperf-ignored";
+constexpr const char* ignored_files_action = "looking for ignored files";
 
 using IgnoreRules = std::map<std::string, std::string>;  // the blob of each .gitignore, by its path
 
 IgnoreRules ignore_rules_of(const std::string& root, const std::string& commit) {
   IgnoreRules rules;
-  for (const std::string& entry : split_at_nul(checked_git("ls-tree -r -z " + commit, root, finding_ignored))) {
+  for (const std::string& entry : split_at_nul(checked_git("ls-tree -r -z " + commit, root, ignored_files_action))) {
     // An entry is "100644 blob HASH", a tab, and the path. Git doesn't read a .gitignore that is a link.
     const std::size_t tab = entry.find('\t'), blob = entry.rfind(' ', tab) + 1;
     if (entry.starts_with("100") && (entry.ends_with("\t.gitignore") || entry.ends_with("/.gitignore")))
@@ -38,25 +38,25 @@ std::vector<std::string> ignored_by_rules(const IgnoreRules& rules, const std::v
   for (const auto& [path, blob] : rules) {
     const fs::path copy = fs::path(tree.path) / path;
     fs::create_directories(copy.parent_path());
-    checked_git("cat-file blob " + blob + " > " + quoted(copy.string()), root, finding_ignored);
+    checked_git("cat-file blob " + blob + " > " + quoted(copy.string()), root, ignored_files_action);
   }
   std::vector<std::string> queries;
-  std::map<std::string, std::string> original;
+  std::map<std::string, std::string> path_by_query;
   for (const std::string& path : paths) {
     queries.push_back("./" + path);  // a colon at the start would have a special meaning
     if (path.ends_with('/')) {
       queries.back().pop_back();
-      std::error_code none;
-      fs::create_directories(fs::path(tree.path) / path, none);
+      std::error_code ignored_error;
+      fs::create_directories(fs::path(tree.path) / path, ignored_error);
     }
-    original[queries.back()] = path;
+    path_by_query[queries.back()] = path;
   }
-  const ShellResult found = git_with_paths("check-ignore --no-index -z --stdin", queries, tree.path,
-                                           {{"GIT_DIR", git_folder}, {"GIT_WORK_TREE", tree.path}});
-  if (found.exit == 1 && found.errors.empty()) return {};  // none is ignored
+  const ShellResult result = git_with_paths("check-ignore --no-index -z --stdin", queries, tree.path,
+                                            {{"GIT_DIR", git_folder}, {"GIT_WORK_TREE", tree.path}});
+  if (result.exit == 1 && result.errors.empty()) return {};  // no path is ignored
   std::vector<std::string> ignored;
-  for (const std::string& path : split_at_nul(checked_output(found, root, finding_ignored)))
-    ignored.push_back(original.at(path));
+  for (const std::string& path : split_at_nul(checked_output(result, root, ignored_files_action)))
+    ignored.push_back(path_by_query.at(path));
   return ignored;
 }
 
@@ -75,7 +75,7 @@ IgnoredFiles::IgnoredFiles(std::string root, std::string git_folder, std::vector
 
 std::set<std::string> IgnoredFiles::among(const std::vector<std::string>& paths) const {
   if (paths.empty()) return {};
-  const std::vector<std::string> recorded = split_at_nul(whole_file(git_folder_ + ignored_list).value_or(""));
+  const std::vector<std::string> recorded = split_at_nul(whole_file(git_folder_ + ignored_list_file).value_or(""));
   const std::set<std::string> remembered(recorded.begin(), recorded.end());
   std::set<std::string> ignored;
   for (const std::string& path : paths) {
@@ -94,19 +94,19 @@ void IgnoredFiles::remember(const std::vector<std::string>& extra_files) const {
   // With "matching", git only lists a folder if a rule matches it, not because it happens to hold only ignored files.
   const std::string status =
       checked_git("status --porcelain -z --no-renames --ignore-submodules --untracked-files=all --ignored=matching",
-                  root_, finding_ignored);
-  const std::string list = git_folder_ + ignored_list, unfinished = list + ".new";
-  std::ofstream file(unfinished);
+                  root_, ignored_files_action);
+  const std::string list_file = git_folder_ + ignored_list_file, partial_file = list_file + ".new";
+  std::ofstream file(partial_file);
   for (const std::string& entry : split_at_nul(status)) {
     if (entry.starts_with("!! ")) file << entry.substr(3) << '\0';
   }
   for (const std::string& path : extra_files) file << path << '\0';
   file.close();
-  std::error_code failed;
-  if (file) fs::rename(unfinished, list, failed);
-  if (file && !failed) return;
-  throw_if_disk_is_full("can't write " + list, git_folder_);
-  throw Error(Exit::usage, "can't write " + list + "; make its folder writable");
+  std::error_code rename_error;
+  if (file) fs::rename(partial_file, list_file, rename_error);
+  if (file && !rename_error) return;
+  throw_if_disk_is_full("can't write " + list_file, git_folder_);
+  throw Error(Exit::usage, "can't write " + list_file + "; make its folder writable");
 }
 
 }  // namespace harness

@@ -14,22 +14,22 @@ constexpr double limit_s = 60;
 
 JudgedCommits judged_commits(const std::string& folder, const std::string& base, const std::string& head,
                              bool is_checked_out) {
-  JudgedCommits found;
-  if (is_checked_out) found.branch = branch_here(folder);
+  JudgedCommits judged;
+  if (is_checked_out) judged.branch = branch_here(folder);
   // A shallow clone's history may end between the two commits, so the count would be too low.
-  if (base.empty() || head.empty() || git("rev-parse --is-shallow-repository", folder).output != "false") return found;
+  if (base.empty() || head.empty() || git("rev-parse --is-shallow-repository", folder).output != "false") return judged;
   const ShellResult listed =
       git("rev-list --no-merges " + quoted(base + ".." + head), folder, {}, limit_s, Command::Keep::whole);
-  if (listed.exit != 0) return found;
+  if (listed.exit != 0) return judged;
   std::istringstream lines(listed.output);
   std::string first;
-  for (std::string id; std::getline(lines, id); ++found.count) {
+  for (std::string id; std::getline(lines, id); ++judged.count) {
     if (first.empty()) first = id;
   }
-  if (found.count != 1) return found;
+  if (judged.count != 1) return judged;
   const std::vector<CommitName> names = commit_names(folder, {first});
-  found.only = names.empty() ? CommitName{first, "", ""} : names[0];
-  return found;
+  judged.only = names.empty() ? CommitName{first, "", ""} : names[0];
+  return judged;
 }
 
 nlohmann::json json_of(const JudgedCommits& commits) {

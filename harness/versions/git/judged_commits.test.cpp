@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-std::string committed(const Project& project, const std::string& subject) {
+std::string make_empty_commit(const Project& project, const std::string& subject) {
   project.git("-c user.name=Ann -c user.email=t@example.org commit --quiet --allow-empty -m '" + subject + "'");
   return project.git("rev-parse HEAD");
 }
@@ -16,9 +16,9 @@ TEST(JudgedCommits, ExcludeThePullRequestsMergeCommit) {
   const Project project;
   const std::string start = project.git("rev-parse HEAD");
   project.git("checkout --quiet -b feature");
-  const std::string first = committed(project, "Count faster");
+  const std::string first = make_empty_commit(project, "Count faster");
   project.git("checkout --quiet --detach " + start);
-  const std::string main = committed(project, "Meanwhile");
+  const std::string main = make_empty_commit(project, "Meanwhile");
   // Merges as GitHub does: the first parent is the target branch.
   const auto merged_with = [&](const std::string& tip) {
     project.git("checkout --quiet --detach " + main);
@@ -32,7 +32,7 @@ TEST(JudgedCommits, ExcludeThePullRequestsMergeCommit) {
   EXPECT_EQ(one.only.subject, "Count faster");
   EXPECT_EQ(one.only.author, "Ann");
   project.git("checkout --quiet feature");
-  const std::string second = committed(project, "Describe it");
+  const std::string second = make_empty_commit(project, "Describe it");
   const JudgedCommits two = judged_commits(project.root(), main, merged_with(second), false);
   EXPECT_EQ(two.count, 2U);
   EXPECT_TRUE(two.only.id.empty()) << "nobody knows yet which of them it was";

@@ -23,8 +23,9 @@ std::vector<std::string> hashes_printed_by(const std::string& arguments, const s
 }  // namespace
 
 std::vector<std::string> branch_commits(const std::string& folder, const std::string& base, const std::string& head) {
-  constexpr double most_s = 60;
-  return hashes_printed_by("rev-list --no-merges --topo-order --reverse " + quoted(base + ".." + head), folder, most_s);
+  constexpr double timeout_s = 60;
+  return hashes_printed_by("rev-list --no-merges --topo-order --reverse " + quoted(base + ".." + head), folder,
+                           timeout_s);
 }
 
 std::vector<std::string> commits_editing_line(const std::string& folder, const std::string& base,

@@ -9,7 +9,7 @@ namespace {
 
 constexpr double limit_s = 60;
 constexpr std::size_t max_sources = 300;  // files to scan for functions
-constexpr const char* native_sources =
+constexpr const char* native_source_pathspecs =
     " -- ':/*.c' ':/*.cc' ':/*.cpp' ':/*.cxx' ':/*.h' ':/*.hh' ':/*.hpp' ':/*.hxx' ':/*.inc' ':/*.inl' ':/*.ipp' "
     "':/*.rs' ':/*.tcc'";
 
@@ -18,7 +18,7 @@ constexpr const char* native_sources =
 std::string source_changes(const std::string& folder, const std::string& before, const std::string& after,
                            const Environment& environment) {
   const std::string diff = "diff --no-ext-diff --no-textconv --no-color ",
-                    trees = before + " " + after + native_sources;
+                    trees = before + " " + after + native_source_pathspecs;
   const std::string names =
       git(diff + "--name-only " + trees, folder, environment, limit_s, Command::Keep::whole).output;
   if (names.empty() || std::size_t(std::count(names.begin(), names.end(), '\n')) >= max_sources) return "";
@@ -31,7 +31,7 @@ std::string sources_with(const std::string& folder, const std::string& tree, con
   std::string command = "grep -I -l -z --full-name --word-regexp --fixed-strings";
   for (const std::string& word : words) command += " -e " + quoted(word);
   const ShellResult listed =
-      git(command + " " + tree + native_sources, folder, environment, limit_s, Command::Keep::whole);
+      git(command + " " + tree + native_source_pathspecs, folder, environment, limit_s, Command::Keep::whole);
   const std::vector<std::string> found = split_at_nul(listed.output);  // TREE:PATH
   if (found.empty() || found.size() > max_sources) return "";          // The name is too common.
   std::string blobs;

@@ -116,13 +116,13 @@ void write_for_linker(const std::filesystem::path& file, const std::string& byte
 
 LinkedFunctions linked_functions(std::string_view program) {
   const ElfBytes file(program);
-  const auto head = file.head();
-  if (!head) return {};
-  const auto sections = file.table<Elf64_Shdr>(head->e_shoff, head->e_shnum);
-  if (head->e_shstrndx >= sections.size()) return {};
+  const auto elf_header = file.head();
+  if (!elf_header) return {};
+  const auto sections = file.table<Elf64_Shdr>(elf_header->e_shoff, elf_header->e_shnum);
+  if (elf_header->e_shstrndx >= sections.size()) return {};
   const auto is_text = [&](std::size_t at) {
     return at < sections.size() &&
-           file.text(sections[head->e_shstrndx].sh_offset + sections[at].sh_name).starts_with(".text");
+           file.text(sections[elf_header->e_shstrndx].sh_offset + sections[at].sh_name).starts_with(".text");
   };
   std::set<std::string> names;
   for (const Elf64_Shdr& table : sections) {
@@ -132,14 +132,15 @@ LinkedFunctions linked_functions(std::string_view program) {
         names.insert(file.text(sections[table.sh_link].sh_offset + symbol.st_name));
     }
   }
-  return {{names.begin(), names.end()}, head->e_machine, head->e_flags};
+  return {{names.begin(), names.end()}, elf_header->e_machine, elf_header->e_flags};
 }
 
 std::size_t padding_bytes(std::size_t layout) {
   // Any four consecutive entries cover all offsets that a 4-byte-aligned function can have, as on arm64.
-  constexpr std::array<std::size_t, 12> earlier_by = {0, 10, 5, 15, 2, 8, 7, 13, 1, 11, 4, 14};
+  constexpr std::array<std::size_t, 12> shift_by_round = {0, 10, 5, 15, 2, 8, 7, 13, 1, 11, 4, 14};
   const std::size_t offset = layout % alignment_count * (cache_line_bytes / alignment_count);
-  return (cache_line_bytes + offset - earlier_by[layout / alignment_count % earlier_by.size()]) % cache_line_bytes;
+  return (cache_line_bytes + offset - shift_by_round[layout / alignment_count % shift_by_round.size()]) %
+         cache_line_bytes;
 }
 
 void write_function_order(const LinkedFunctions& functions, std::size_t layout, const std::filesystem::path& folder,
@@ -149,7 +150,7 @@ void write_function_order(const LinkedFunctions& functions, std::size_t layout, 
     shuffled.emplace_back(XXH3_64bits_withSeed(name.data(), name.size(), layout), name);
   std::ranges::sort(shuffled);
   // lld itself shuffles the code that has no name.
-  std::string order, lines = fmt::format("--shuffle-sections=.text*={}\n", layout + 1);
+  std::string order, linker_options = fmt::format("--shuffle-sections=.text*={}\n", layout + 1);
   for (std::size_t first = 0; first < shuffled.size(); first += max_paddings_per_file) {
     PaddingObject object;
     for (std::size_t i = first; i < std::min(first + max_paddings_per_file, shuffled.size()); ++i) {
@@ -158,11 +159,12 @@ void write_function_order(const LinkedFunctions& functions, std::size_t layout, 
     }
     const std::string name = fmt::format("{}.{}.o", options, first);
     write_for_linker(folder / name, object.finish(functions));
-    lines += name + '\n';
+    linker_options += name + '\n';
   }
   write_for_linker(folder / (options + ".order"), order);
-  write_for_linker(folder / options,
-                   lines + fmt::format("--symbol-ordering-file={}.order\n--no-warn-symbol-ordering\n", options));
+  write_for_linker(
+      folder / options,
+      linker_options + fmt::format("--symbol-ordering-file={}.order\n--no-warn-symbol-ordering\n", options));
 }
 
 }  // namespace harness

@@ -23,13 +23,13 @@ struct LinkedFunctions {
 // Reads the functions of a program or a shared library. It finds none if the file is stripped, or isn't 64-bit ELF.
 LinkedFunctions linked_functions(std::string_view program);
 
-// Returns the padding of a layout in bytes; the first layout is 0. Functions that are aligned to 16 bytes begin at 16 *
-// (layout % 4). Functions with smaller alignment, as with -Os, also get the offsets in between, over twelve rounds of
-// four layouts.
+// Returns the padding of a layout in bytes; layouts are numbered from 0. Functions that are aligned to 16 bytes begin
+// at 16 * (layout % 4). Functions with smaller alignment, as with -Os, also get the offsets in between, over twelve
+// rounds of four layouts.
 std::size_t padding_bytes(std::size_t layout);
 
-// Writes the padding and the order of a layout into `folder`, and the file `options`, which makes lld use them. Two
-// versions of a program get the same order for the functions that they have in common.
+// Writes a layout's padding objects and function order into `folder`, along with a file named `options` that has the
+// lld options for using them. Two versions of a program get the same order for the functions that they have in common.
 void write_function_order(const LinkedFunctions& functions, std::size_t layout, const std::filesystem::path& folder,
                           const std::string& options);
 

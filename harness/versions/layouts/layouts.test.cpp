@@ -20,14 +20,14 @@ TEST(Layouts, ALinkCommandMayReadAResponseFile) {
                 "rule link\n  command = c++ @$out.rsp -o $out \n  rspfile = $out.rsp\n  rspfile_content = $in\n"
                 "build main.o: compile main.cpp\nbuild bench: link main.o\n");
   ASSERT_EQ(shell("ninja", project.root()).exit, 0);
-  const std::string kept = project.folder / "bench";
-  EXPECT_EQ(keep_link(project.root() + "/bench", kept, "/old", "/new"), "");
-  const std::vector<std::string> names = layout_names(kept);
+  const std::string saved_program = project.folder / "bench";
+  EXPECT_EQ(keep_link(project.root() + "/bench", saved_program, "/old", "/new"), "");
+  const std::vector<std::string> names = layout_names(saved_program);
   ASSERT_EQ(names.size(), 48U);
   EXPECT_FALSE(fs::exists(names[0])) << "nobody measures yet";
-  link_layouts(kept);
+  link_layouts(saved_program);
   for (const std::string& name : names) EXPECT_EQ(shell(quoted(name)).exit, 0) << name;
-  EXPECT_EQ(layout_names(kept), names);
+  EXPECT_EQ(layout_names(saved_program), names);
   EXPECT_EQ(shell("./bench", project.root()).exit, 0) << "the build is left whole";
 }
 
@@ -55,52 +55,52 @@ std::string offsets_in_layouts(const std::string& flags, const std::string& libr
 
 TEST(Layouts, PutFunctionsAtEachOffsetThatTheirFlagsAllow) {
   if (shell("command -v ninja && command -v ld.lld").exit != 0) GTEST_SKIP() << "ninja or lld is not installed";
-  const std::string all = "0 0,16 16,32 32,48 48,";
-  EXPECT_EQ(offsets_in_layouts("", "places.o"), all);
-  EXPECT_EQ(offsets_in_layouts("-Os -s -Wl,--gc-sections", "places.o"), all);
-  EXPECT_EQ(offsets_in_layouts("-flto", "places.o"), all);
-  EXPECT_EQ(offsets_in_layouts("", "libplaces.so"), all);
+  const std::string every_offset = "0 0,16 16,32 32,48 48,";
+  EXPECT_EQ(offsets_in_layouts("", "places.o"), every_offset);
+  EXPECT_EQ(offsets_in_layouts("-Os -s -Wl,--gc-sections", "places.o"), every_offset);
+  EXPECT_EQ(offsets_in_layouts("-flto", "places.o"), every_offset);
+  EXPECT_EQ(offsets_in_layouts("", "libplaces.so"), every_offset);
   EXPECT_EQ(offsets_in_layouts("-falign-functions=32", "places.o"), "0 0,32 32,32 32,0 0,");
   EXPECT_EQ(offsets_in_layouts("-falign-functions=64", "places.o"), "0 0,0 0,0 0,0 0,");
 }
 
 TEST(Layouts, UseEachOffsetEquallyOften) {
   for (const std::size_t alignment : {4U, 8U, 16U, 32U}) {
-    std::multiset<std::size_t> places;
+    std::multiset<std::size_t> offsets;
     for (std::size_t layout = 0; layout < 48; ++layout)
-      places.insert((padding_bytes(layout) + alignment - 1) / alignment * alignment % 64);
-    for (std::size_t place = 0; place < 64; place += alignment)
-      EXPECT_EQ(places.count(place), 48 * alignment / 64) << alignment << " " << place;
+      offsets.insert((padding_bytes(layout) + alignment - 1) / alignment * alignment % 64);
+    for (std::size_t offset = 0; offset < 64; offset += alignment)
+      EXPECT_EQ(offsets.count(offset), 48 * alignment / 64) << alignment << " " << offset;
   }
 }
 
-constexpr const char* greets_before_main = "#include <cstdio>\nstatic int unused = std::puts(\"registered\");\n";
+constexpr const char* prints_before_main_source = "#include <cstdio>\nstatic int unused = std::puts(\"registered\");\n";
 
 // lld alone would link such objects as if they were empty, or without their optimisation.
 TEST(Layouts, SupportLinkTimeOptimisation) {
   if (shell("command -v ninja && command -v ld.lld && command -v g++").exit != 0) GTEST_SKIP() << "tools are missing";
   for (const std::string flags : {"-flto -g", "-flto -ffat-lto-objects"}) {
     const Project project;
-    project.write("tree/early.cpp", greets_before_main);
+    project.write("tree/early.cpp", prints_before_main_source);
     project.write("tree/build.ninja", "rule compile\n  command = g++ -O1 " + flags + " -c $in -o $out\n" +
                                           "rule link\n  command = : && g++ -O1 " + flags +
                                           " $in -o $out && echo >> linked\n"
                                           "build main.o: compile main.cpp\nbuild early.o: compile early.cpp\n"
                                           "build bench: link main.o early.o\n");
     ASSERT_EQ(shell("ninja", project.root()).exit, 0);
-    const std::string kept = project.folder / "bench";
-    ASSERT_EQ(shuffle_layouts(project.root() + "/bench", kept, 1), "") << flags;
-    EXPECT_EQ(shell(quoted(kept + ".layout-01")).output, "registered") << flags;
+    const std::string saved_program = project.folder / "bench";
+    ASSERT_EQ(shuffle_layouts(project.root() + "/bench", saved_program, 1), "") << flags;
+    EXPECT_EQ(shell(quoted(saved_program + ".layout-01")).output, "registered") << flags;
     EXPECT_EQ(shell("wc -l < linked; ls | grep temp", project.root()).output, "1") << "the build is left as it was";
   }
 }
 
-// The version is built in its final folder, and then again.
+// Simulates a version that is built in its final folder, which still contains a layout from an earlier build.
 TEST(Layouts, LoadTheLibrariesOfTheirOriginal) {
   if (shell("command -v ninja && command -v ld.lld").exit != 0) GTEST_SKIP() << "ninja or lld is not installed";
   const Project project;
   const std::string root = project.root(), program = root + "/bench";
-  project.write("tree/early.cpp", greets_before_main);
+  project.write("tree/early.cpp", prints_before_main_source);
   project.write("tree/build.ninja",
                 "rule run\n  command = c++ $flags -o $out $in\n"
                 "build libearly.so: run early.cpp\n  flags = -shared -fPIC -Wl,-soname,libearly.so\n"
@@ -140,10 +140,10 @@ TEST(Layouts, FollowASymlinkToTheExecutable) {
                 "rule link\n  command = ln -s $in $out\n"
                 "build bench-1.2: make main.cpp\nbuild bench: link bench-1.2\n");
   ASSERT_EQ(shell("ninja", project.root()).exit, 0);
-  const std::string kept = project.folder / "bench";
-  EXPECT_EQ(shuffle_layouts(project.root() + "/bench", kept, 2), "");
-  EXPECT_TRUE(fs::exists(kept + ".layout-02"));
-  EXPECT_FALSE(fs::exists(kept + ".layout-03"));
+  const std::string saved_program = project.folder / "bench";
+  EXPECT_EQ(shuffle_layouts(project.root() + "/bench", saved_program, 2), "");
+  EXPECT_TRUE(fs::exists(saved_program + ".layout-02"));
+  EXPECT_FALSE(fs::exists(saved_program + ".layout-03"));
 }
 
 }  // namespace

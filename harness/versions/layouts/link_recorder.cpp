@@ -25,8 +25,9 @@ namespace fs = std::filesystem;
 // part of its build ID, which stays the same when the go tool writes the final ID into the file. The linker's arguments
 // are saved together with the environment variables that it reads.
 //
-// Go's linker can't put functions at an offset in their cache lines. So layouts keep the project's own alignment, and
-// each order puts each function at one of its possible offsets at random. Only the original is aligned to 64 bytes.
+// Go's linker can't put functions at an offset in their cache lines. Layouts therefore keep the project's own
+// alignment, and shuffling the functions gives each one a random offset among those that its alignment allows. Only the
+// original program is aligned to 64 bytes.
 constexpr const char* go_script = R"(#!/bin/sh
 keep() {
   id= packages= left=$#
@@ -128,17 +129,17 @@ std::string search_path() {
 // Finds the compilers in PATH, including names such as gcc-12 or aarch64-linux-gnu-g++. A configure script uses the
 // first compiler that it finds, so a wrapper for a missing compiler would mislead it.
 std::set<std::string> installed_compilers() {
-  static const std::regex names(R"((.+-)?(cc|c\+\+|gcc|g\+\+|clang|clang\+\+)(-[\d.]+)?)");
-  std::set<std::string> found;
+  static const std::regex compiler_name(R"((.+-)?(cc|c\+\+|gcc|g\+\+|clang|clang\+\+)(-[\d.]+)?)");
+  std::set<std::string> compilers;
   std::istringstream folders(search_path());
   for (std::string folder; std::getline(folders, folder, ':');) {
     std::error_code ignored;
     for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
       const std::string name = entry.path().filename();
-      if (std::regex_match(name, names)) found.insert(name);
+      if (std::regex_match(name, compiler_name)) compilers.insert(name);
     }
   }
-  return found;
+  return compilers;
 }
 
 bool calls_program(const std::string& command, const char* name) {
@@ -165,9 +166,9 @@ std::string link_inputs_id(const std::string& program, Linker linker) {
 
 // Whether layouts.h can determine the build's link commands. A CMake preset usually chooses Ninja.
 bool exposes_link_commands(const std::vector<std::string>& commands, const std::string& cmake_generator) {
-  static const std::regex by_ninja(R"(\b([Nn]inja|meson|preset)\b|-GNinja)");
+  static const std::regex uses_ninja(R"(\b([Nn]inja|meson|preset)\b|-GNinja)");
   return std::ranges::any_of(commands, [&](const std::string& command) {
-    return calls_compilers(command) || std::regex_search(command, by_ninja) ||
+    return calls_compilers(command) || std::regex_search(command, uses_ninja) ||
            (calls_program(command, "cmake") && cmake_generator.starts_with("Ninja"));
   });
 }
@@ -237,7 +238,7 @@ bool LinkRecorder::keep(const std::string& program, const std::string& kept) con
       const fs::path inputs = folder_ / "programs" / name;
       return !name.empty() && fs::exists(inputs) ? inputs : fs::path();
     };
-    const auto keep_as = [](const fs::path& inputs, const fs::path& copy) {
+    const auto save_inputs = [](const fs::path& inputs, const fs::path& copy) {
       fs::create_directories(copy.parent_path());
       fs::copy(inputs, copy, fs::copy_options::create_hard_links | fs::copy_options::recursive);
       fs::last_write_time(inputs, fs::file_time_type::clock::now());
@@ -245,11 +246,11 @@ bool LinkRecorder::keep(const std::string& program, const std::string& kept) con
     const fs::path inputs = inputs_of(program);
     if (inputs.empty()) continue;
     remove_layouts(kept);
-    keep_as(inputs, link_inputs_of(kept, linker));
+    save_inputs(inputs, link_inputs_of(kept, linker));
     if (linker == Linker::go) return true;
     for (const fs::path& library : loaded_by(program)) {
       if (const fs::path library_inputs = inputs_of(library); !library_inputs.empty())
-        keep_as(library_inputs, library_inputs_of(kept) / library.filename());
+        save_inputs(library_inputs, library_inputs_of(kept) / library.filename());
     }
     return true;
   }

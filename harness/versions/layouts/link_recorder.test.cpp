@@ -17,17 +17,17 @@ bool has_cargo() { return shell("command -v cargo && command -v ld.lld").exit ==
 // Builds the program with `command`, relinks it in two other orders, and returns the output of each.
 std::vector<std::string> outputs_of_layouts(const Project& project, const std::string& command,
                                             const std::string& program) {
-  const LinkRecorder watch(project.root(), {command});
+  const LinkRecorder recorder(project.root(), {command});
   std::map<std::string, std::string> variables = {{"GOFLAGS", "-mod=mod"}, {"GOTOOLCHAIN", "local"}};
-  watch.add_to(variables);
+  recorder.add_to(variables);
   const ShellResult built = shell(command, project.root(), variables);
   EXPECT_EQ(built.exit, 0) << built.errors;
-  const std::string kept = project.folder / "kept";
-  EXPECT_TRUE(watch.keep(project.root() + "/" + program, kept));
-  watch.forget_unused();
-  link_layouts(kept, 2);
+  const std::string saved_program = project.folder / "kept";
+  EXPECT_TRUE(recorder.keep(project.root() + "/" + program, saved_program));
+  recorder.forget_unused();
+  link_layouts(saved_program, 2);
   std::vector<std::string> outputs;
-  for (const std::string& name : {layout_names(kept).at(0), layout_names(kept).at(1)})
+  for (const std::string& name : {layout_names(saved_program).at(0), layout_names(saved_program).at(1)})
     outputs.push_back(shell(harness::quoted(name)).output);
   return outputs;
 }
@@ -39,8 +39,8 @@ TEST(LinkRecorder, RelinksGoPrograms) {
   project.write("tree/main.go", "package main\n\nimport \"fmt\"\n\nfunc main() { fmt.Println(\"hello\") }\n");
   EXPECT_EQ(outputs_of_layouts(project, "go build -ldflags '-X main.a=b' -o program main.go", "program"),
             (std::vector<std::string>{"hello", "hello"}));
-  const std::string kept = project.folder / "kept";
-  EXPECT_NE(whole_file(layout_names(kept)[0]), whole_file(layout_names(kept)[1]));
+  const std::string saved_program = project.folder / "kept";
+  EXPECT_NE(whole_file(layout_names(saved_program)[0]), whole_file(layout_names(saved_program)[1]));
 }
 
 TEST(LinkRecorder, GoFunctionsKeepTheirAlignmentInLayouts) {
@@ -70,8 +70,8 @@ TEST(LinkRecorder, RelinksCargoPrograms) {
   project.write("tree/src/main.rs", "fn main() { println!(\"hello\"); }\n");
   const std::string command = "cargo build --release --offline && cp target/release/program copy";
   EXPECT_EQ(outputs_of_layouts(project, command, "copy"), (std::vector<std::string>{"hello", "hello"}));
-  const std::string kept = project.folder / "kept";
-  EXPECT_NE(whole_file(layout_names(kept)[0]), whole_file(layout_names(kept)[1]));
+  const std::string saved_program = project.folder / "kept";
+  EXPECT_NE(whole_file(layout_names(saved_program)[0]), whole_file(layout_names(saved_program)[1]));
 }
 
 TEST(LinkRecorder, MovesRustFunctionsAndKeepsTheUsersFlagsAndWrapper) {
@@ -147,7 +147,7 @@ TEST(LinkRecorder, WritesNoWrapperForAMissingCompiler) {
   project.write("programs/g++-12", "");
   const std::string path = std::getenv("PATH");
   setenv("PATH", (project.folder / "programs").c_str(), 1);
-  const LinkRecorder watch(project.root(), {"make"});
+  const LinkRecorder recorder(project.root(), {"make"});
   setenv("PATH", path.c_str(), 1);
   EXPECT_TRUE(fs::exists(project.folder / "tree.links/bin/g++-12"));
   EXPECT_FALSE(fs::exists(project.folder / "tree.links/bin/gcc"));
@@ -155,12 +155,12 @@ TEST(LinkRecorder, WritesNoWrapperForAMissingCompiler) {
 
 TEST(LinkRecorder, LeavesCMakeCommandsAloneInAMixedBuild) {
   const Project project;
-  const LinkRecorder watch(project.root(), {"cmake -B build", "(cd lib; make)"});
+  const LinkRecorder recorder(project.root(), {"cmake -B build", "(cd lib; make)"});
   const std::map<std::string, std::string> before = {{"CFLAGS", "-O1"}};
   std::map<std::string, std::string> variables = before;
-  watch.add_to(variables, "cmake -B build");
+  recorder.add_to(variables, "cmake -B build");
   EXPECT_EQ(variables, before);
-  watch.add_to(variables, "(cd lib; make)");
+  recorder.add_to(variables, "(cd lib; make)");
   EXPECT_FALSE(variables.contains("CFLAGS")) << "the scripts add to the user's own";
 }
 
@@ -169,11 +169,11 @@ TEST(LinkRecorder, LeavesOtherBuildsAlone) {
   EXPECT_FALSE(LinkRecorder::serves({"cmake --build build", "meson compile", "./go build"}));
   EXPECT_TRUE(LinkRecorder::serves({"cd x && go test -c"}) &&
               LinkRecorder::serves({"cp \"$(cargo bench --no-run)\" x"}));
-  const LinkRecorder watch(project.root(), {"ninja"});
+  const LinkRecorder recorder(project.root(), {"ninja"});
   std::map<std::string, std::string> variables;
-  watch.add_to(variables);
+  recorder.add_to(variables);
   EXPECT_TRUE(variables.empty());
-  EXPECT_FALSE(watch.keep("/bin/true", project.folder / "kept"));
+  EXPECT_FALSE(recorder.keep("/bin/true", project.folder / "kept"));
 }
 
 }  // namespace

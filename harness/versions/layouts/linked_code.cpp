@@ -28,15 +28,16 @@ namespace fs = std::filesystem;
 
 // Returns the dynamic symbols that the executable has in common with its libraries. A library then uses the
 // executable's definition, as with a project's own operator new.
-std::set<std::string> called_back(const std::string& executable, const std::vector<fs::path>& libraries) {
+std::set<std::string> symbols_shared_with_libraries(const std::string& executable,
+                                                    const std::vector<fs::path>& libraries) {
   const std::set<std::string> exported = dynamic_names(whole_file(executable).value_or(""));
-  std::set<std::string> found;
+  std::set<std::string> shared_symbols;
   for (const fs::path& library : libraries) {
-    const std::set<std::string> known = dynamic_names(whole_file(library.string()).value_or(""));
-    std::set_intersection(exported.begin(), exported.end(), known.begin(), known.end(),
-                          std::inserter(found, found.end()));
+    const std::set<std::string> library_symbols = dynamic_names(whole_file(library.string()).value_or(""));
+    std::set_intersection(exported.begin(), exported.end(), library_symbols.begin(), library_symbols.end(),
+                          std::inserter(shared_symbols, shared_symbols.end()));
   }
-  return found;
+  return shared_symbols;
 }
 
 // Resolves `word`, such as -lz, to a static library of this build, by searching the folders of the -L options. Returns
@@ -60,7 +61,7 @@ std::string static_library(const std::string& word, const std::vector<std::strin
 }
 
 // Whether an option hands a library or its folder straight to the linker, as -Wl,-lz and -Wl,--whole-archive,libz.a do.
-bool names_library(const std::string& word) {
+bool passes_library_to_linker(const std::string& word) {
   static const std::regex library(R"(,(-l|-L|--library|[^-,][^,]*\.a(,|$)))");
   return word.starts_with("-Wl,") && std::regex_search(word, library);
 }
@@ -68,7 +69,7 @@ bool names_library(const std::string& word) {
 // Resolves the graph's symbols once all objects are added, and records the project's own shared libraries.
 void finish_record(CodeRecord& record, const std::string& executable, const std::string& root) {
   const std::vector<fs::path> libraries = loaded_by(executable);
-  record.graph.join(called_back(executable, libraries));
+  record.graph.join(symbols_shared_with_libraries(executable, libraries));
   for (const fs::path& path : libraries) {
     if (lies_in(root, path))
       record.libraries[path.lexically_relative(root)] =
@@ -90,14 +91,14 @@ std::string stable_link_options(const std::string& response) {
 }  // namespace
 
 std::vector<fs::path> loaded_by(const std::string& executable) {
-  std::vector<fs::path> found;
+  std::vector<fs::path> libraries;
   std::istringstream lines(shell("ldd " + quoted(executable)).output);  // <tab>NAME => PATH (ADDRESS)
   for (std::string line; std::getline(lines, line);) {
     const std::size_t begin = line.find('/'), end = line.rfind(" (0x");
     if (begin == std::string::npos || end == std::string::npos || end < begin) continue;
-    found.push_back(fs::path(line.substr(begin, end - begin)).lexically_normal());
+    libraries.push_back(fs::path(line.substr(begin, end - begin)).lexically_normal());
   }
-  return found;
+  return libraries;
 }
 
 CodeRecord code_of(const std::string& named_executable, const std::string& root) {
@@ -116,29 +117,30 @@ CodeRecord code_of(const std::string& named_executable, const std::string& root)
       shell(fmt::format("ninja -C {} -t commands {} | tail -n 1", quoted(folder), quoted(target)));
   if (commands.exit != 0 || (commands.output + ' ').find(" -o " + target + " ") == std::string::npos)
     return fail("its link command is not known to Ninja");
-  const fs::file_time_type linked = fs::last_write_time(executable);
+  const fs::file_time_type link_time = fs::last_write_time(executable);
   const std::vector<std::string> words = split_arguments(commands.output);
-  for (const std::string& given : words) {
-    const std::string library = given.starts_with("-l") ? static_library(given, words, folder, root) : "";
-    const std::string& word = library.empty() ? given : library;
-    const std::string ending = fs::path(word).extension().string();
-    const bool is_input = !word.starts_with("-") && (ending == ".o" || ending == ".obj" || ending == ".a");
+  for (const std::string& argument : words) {
+    const std::string library = argument.starts_with("-l") ? static_library(argument, words, folder, root) : "";
+    const std::string& word = library.empty() ? argument : library;
+    const std::string extension = fs::path(word).extension().string();
+    const bool is_input = !word.starts_with("-") && (extension == ".o" || extension == ".obj" || extension == ".a");
     if (word.starts_with("@")) return fail("its link command uses a response file");
-    if (word == "-L" || word == "-l" || names_library(word))
+    if (word == "-L" || word == "-l" || passes_library_to_linker(word))
       return fail("its link command names a library in another way than by its path or -LFOLDER -lNAME");
     if (!is_input) {
       if (word != target) record.link_flags += (record.link_flags.empty() ? "" : " ") + word;
       // This may be a linker script, or a tool that post-processes the executable.
       std::error_code ignored;
-      const fs::path named = fs::weakly_canonical(fs::path(folder) / word, ignored);
-      if (named != executable && lies_in(root, named) && fs::is_regular_file(named, ignored))
-        record.link_flags += " " + hash_text(whole_file(named.string()).value_or(""));
+      const fs::path referenced_file = fs::weakly_canonical(fs::path(folder) / word, ignored);
+      if (referenced_file != executable && lies_in(root, referenced_file) &&
+          fs::is_regular_file(referenced_file, ignored))
+        record.link_flags += " " + hash_text(whole_file(referenced_file.string()).value_or(""));
       continue;
     }
     const fs::path input = fs::path(folder) / word;
     const auto bytes = whole_file(input.string());
     if (!bytes) return fail(word + " no longer exists");
-    if (fs::last_write_time(input) > linked) return fail(word + " is newer than it");
+    if (fs::last_write_time(input) > link_time) return fail(word + " is newer than it");
     if (const std::string problem = record.graph.add(word, *bytes); !problem.empty()) return fail(problem);
   }
   finish_record(record, executable, root);

@@ -20,17 +20,17 @@ TEST(LinkedCode, ComesFromTheLinkInputsOfAMakeBuild) {
   project.write("tree/main.cpp",
                 "int twice(int n) { return 2 * n; }\nint main(int n, char**) { return twice(n) - 2; }\n");
   project.write("tree/Makefile", "program: main.cpp\n\t$(CXX) -o $@ $<\n");
-  const auto built = [&] {
-    const LinkRecorder watch(project.root(), {"make"});
+  const auto build_and_record = [&] {
+    const LinkRecorder recorder(project.root(), {"make"});
     std::map<std::string, std::string> variables;
-    watch.add_to(variables);
+    recorder.add_to(variables);
     EXPECT_EQ(shell("make --always-make", project.root(), variables).exit, 0);
-    const std::string program = project.root() + "/program", kept = project.folder / "kept";
-    fs::remove(link_inputs_of(kept, Linker::lld));
-    EXPECT_TRUE(watch.keep(program, kept));
-    return code_in(link_inputs_of(kept, Linker::lld), program, project.root());
+    const std::string program = project.root() + "/program", saved_program = project.folder / "kept";
+    fs::remove(link_inputs_of(saved_program, Linker::lld));
+    EXPECT_TRUE(recorder.keep(program, saved_program));
+    return code_in(link_inputs_of(saved_program, Linker::lld), program, project.root());
   };
-  const CodeRecord first = built(), second = built();
+  const CodeRecord first = build_and_record(), second = build_and_record();
   EXPECT_EQ(first.obstacle, "");
   EXPECT_TRUE(std::ranges::any_of(first.graph.parts(), [](const CodePart& part) { return part.name == "_Z5twicei"; }));
   EXPECT_EQ(first.graph.text(), second.graph.text());

@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t tar_block = 512;  // bytes; a header fills one block, and its file starts at the next
+constexpr std::size_t tar_block_size = 512;  // A header fills one block, and the file's data follows.
 
 // A string that is shorter than its field is NUL-terminated.
 std::string_view header_field(std::string_view header, std::size_t at, std::size_t size) {
@@ -27,26 +27,26 @@ std::string path_in_records(std::string_view records) {
 }  // namespace
 
 std::vector<PackedFile> files_in_tar(std::string_view tar) {
-  std::vector<PackedFile> found;
+  std::vector<PackedFile> files;
   std::string long_path;  // A path too long for the header is stored in a preceding pax record.
-  while (tar.size() >= tar_block) {
-    const std::string_view header = tar.substr(0, tar_block), digits = header_field(header, 124, 12);
+  while (tar.size() >= tar_block_size) {
+    const std::string_view header = tar.substr(0, tar_block_size), digits = header_field(header, 124, 12);
     std::size_t size = 0;
     const bool has_size = std::from_chars(digits.data(), digits.data() + digits.size(), size, 8).ec == std::errc();
-    tar.remove_prefix(tar_block);
+    tar.remove_prefix(tar_block_size);
     if (header_field(header, 257, 6) != "ustar" || !has_size || size > tar.size()) break;
     const std::string_view bytes = tar.substr(0, size);
-    tar.remove_prefix(std::min(tar.size(), (size + tar_block - 1) / tar_block * tar_block));
+    tar.remove_prefix(std::min(tar.size(), (size + tar_block_size - 1) / tar_block_size * tar_block_size));
     if (header[156] == 'x') {
       long_path = path_in_records(bytes);
       continue;
     }
     std::string path(header_field(header, 345, 155));
     path += (path.empty() ? "" : "/") + std::string(header_field(header, 0, 100));
-    found.push_back({long_path.empty() ? path : long_path, bytes});
+    files.push_back({long_path.empty() ? path : long_path, bytes});
     long_path.clear();
   }
-  return found;
+  return files;
 }
 
 }  // namespace harness
