@@ -64,7 +64,8 @@ std::vector<int> version_components(const std::string& version) {
 // Caches the results of the last process. Its benchmarks are finished one by one, and parsing all results for each
 // benchmark would take quadratic time. Returns no results if a benchmark failed, because only a separate request for
 // each benchmark can show which one it was.
-const std::vector<Sample>& all_results(const Adapter& adapter, const AdapterRequest& request, const Outcome& outcome) {
+const std::vector<Sample>& cached_process_results(const Adapter& adapter, const AdapterRequest& request,
+                                                  const Outcome& outcome) {
   thread_local std::pair<std::string, std::int64_t> last_process;
   thread_local std::vector<Sample> results;
   const std::pair<std::string, std::int64_t> process(request.answer, outcome.started_ns);
@@ -84,7 +85,7 @@ std::vector<Sample> results_for(const Adapter& adapter, const AdapterRequest& re
                                 std::span<const Benchmark> benchmarks, const Outcome& outcome) {
   if (benchmarks.size() == 1 && request.benchmarks.size() > 1) {
     std::vector<Sample> matching;
-    std::ranges::copy_if(all_results(adapter, request, outcome), std::back_inserter(matching),
+    std::ranges::copy_if(cached_process_results(adapter, request, outcome), std::back_inserter(matching),
                          [&](const Sample& sample) { return sample.series.benchmark == benchmarks[0].suite_name; });
     if (!matching.empty()) return matching;
   }
@@ -106,11 +107,11 @@ const Adapter& adapter_of(SuiteKind kind) {
 
 std::string why_untested(const TestedVersions& tested, const std::string& version) {
   if (std::atoi(version.c_str()) == 0 && !version.starts_with("0.")) return "";  // the version is unknown
-  for (const std::string& limit : {tested.oldest, tested.newest}) {
+  for (const std::string& bound : {tested.oldest, tested.newest}) {
     std::vector<int> actual = version_components(version);
-    const std::vector<int> known = version_components(limit);
-    actual.resize(known.size());
-    if (limit == tested.oldest ? actual >= known : actual <= known) continue;
+    const std::vector<int> bound_components = version_components(bound);
+    actual.resize(bound_components.size());
+    if (bound == tested.oldest ? actual >= bound_components : actual <= bound_components) continue;
     const std::string tested_range =
         tested.oldest == tested.newest ? tested.newest + " is" : tested.oldest + " to " + tested.newest + " are";
     return fmt::format("this is {0} {1}, and only {0} {2} known to work", tested.tool, fmt::join(actual, "."),
@@ -120,8 +121,8 @@ std::string why_untested(const TestedVersions& tested, const std::string& versio
 }
 
 void add_option(Command& command, const std::string& name, const std::string& value, char joint) {
-  const auto& given = command.arguments;
-  const bool is_present = std::any_of(given.begin(), given.end(), [&](const std::string& argument) {
+  const auto& arguments = command.arguments;
+  const bool is_present = std::any_of(arguments.begin(), arguments.end(), [&](const std::string& argument) {
     return argument == name || argument.starts_with(name + "=");
   });
   if (is_present) return;
@@ -155,21 +156,21 @@ Listing list_adapted(const SuiteSpec& suite) {
   command.folder = suite.folder;
   command.output = Command::Keep::whole;
   use_own_folders(command, suite);
-  const Command given = command;
+  const Command original_command = command;
   adapter.ask(request, command);
   Limits limits;
   limits.seconds = suite.limit_s;
   limits.from = suite.limit_from;
   const RunWithClock listed = run_with_clock(command, limits);
   const Outcome& outcome = listed.outcome;
-  const auto fail = [&](const std::string& what) {
-    const std::string failed =
+  const auto fail = [&](const std::string& reason) {
+    const std::string message =
         fmt::format("{} did not list its benchmarks (kind = \"{}\"): {}", fmt::join(suite.command, " "),
-                    suite.kind.text(), untested_version_prefix(adapter, given) + what);
-    refuse_full_disk(failed);
-    throw Error(Exit::benchmark, failed, outcome.took_too_long ? Setting::launch_limit : Setting::none);
+                    suite.kind.text(), untested_version_prefix(adapter, original_command) + reason);
+    refuse_full_disk(message);
+    throw Error(Exit::benchmark, message, outcome.took_too_long ? Setting::launch_limit : Setting::none);
   };
-  if (const std::string ended = tool_failure_reason(adapter, outcome); !ended.empty()) fail(ended);
+  if (const std::string failure = tool_failure_reason(adapter, outcome); !failure.empty()) fail(failure);
   Listing listing;
   listing.lane = adapter.lane;
   listing.loads_libraries = listed.loads_clock;
@@ -177,7 +178,7 @@ Listing list_adapted(const SuiteSpec& suite) {
   listing.takes_several = adapter.takes_several;
   listing.measures_all = adapter.measures_all;
   std::set<std::string> seen;
-  const auto add = [&](const std::string& name, double about_s) {
+  const auto add_benchmark = [&](const std::string& name, double estimated_s) {
     if (!seen.insert(name).second) return;  // criterion lists a benchmark once for each group that has it
     Benchmark b;
     b.name = b.suite_name = name;
@@ -185,15 +186,15 @@ Listing list_adapted(const SuiteSpec& suite) {
     b.version = adapter.version;
     b.clock = wall_clock;
     b.twin = listed.loads_clock;
-    b.about_s = about_s;
+    b.about_s = estimated_s;
     listing.benchmarks.push_back(std::move(b));
   };
   try {
     if (adapter.names) {
-      for (const std::string& name : adapter.names(outcome.output)) add(name, 0);
+      for (const std::string& name : adapter.names(outcome.output)) add_benchmark(name, 0);
     } else {
       for (const Sample& sample : adapter.read(request, outcome))
-        add(sample.series.benchmark, sample.series.kind == MetricKind::time ? sample.values.at(0) : 0);
+        add_benchmark(sample.series.benchmark, sample.series.kind == MetricKind::time ? sample.values.at(0) : 0);
     }
   } catch (const std::runtime_error& error) {
     fail(error.what());
@@ -206,12 +207,13 @@ Listing list_adapted(const SuiteSpec& suite) {
 
 std::vector<Sample> adapted_samples(const Adapter& adapter, const AdapterRequest& request,
                                     std::span<const Benchmark> benchmarks, const Outcome& outcome) {
-  if (const std::string ended = tool_failure_reason(adapter, outcome); !ended.empty()) throw std::runtime_error(ended);
-  const std::vector<Sample> found = results_for(adapter, request, benchmarks, outcome);
+  if (const std::string failure = tool_failure_reason(adapter, outcome); !failure.empty())
+    throw std::runtime_error(failure);
+  const std::vector<Sample> results = results_for(adapter, request, benchmarks, outcome);
   std::vector<Sample> samples;
   for (const Benchmark& b : benchmarks) {
     bool is_first = true;  // only the benchmark's first sample is judged
-    for (const Sample& sample : found) {
+    for (const Sample& sample : results) {
       if (sample.series.benchmark != b.suite_name) continue;
       Sample& adapted = samples.emplace_back(sample);
       adapted.series.benchmark = b.name;

@@ -62,14 +62,14 @@ struct Adapter {
   // Returns the part of the suite that contains a benchmark, such as a file, or "" if the suite has no parts. Only set
   // for tools that run a benchmark once when given no time, and load only what that part needs.
   std::function<std::string(const std::string& name)> part_of = {};
-  // The version of the tool's benchmarks. Raise it if the tool is started differently, so that new times aren't
-  // compared with old ones.
+  // The version number given to the tool's benchmarks. Increment it if the tool is started differently, so that new
+  // times aren't compared with old ones.
   std::int64_t version = 1;
   // Extracts the reason for a failure, or "", for tools whose last lines of output are about something else.
   std::function<std::string(const Outcome&)> reason = {};
   std::vector<TestedVersions> tested = {};
-  // Checks `takes_several` for a tool whose older versions can't select several benchmarks. It receives the command
-  // that listed the benchmarks.
+  // Determines `takes_several` at run time, for a tool whose older versions can't select several benchmarks. It
+  // receives the command that listed the benchmarks.
   std::function<bool(Command, const Limits&)> can_select_several = {};
 };
 
@@ -84,7 +84,8 @@ struct AdapterRegistration {
 // a space.
 void add_option(Command& command, const std::string& name, const std::string& value, char joint = '=');
 
-// Runs a command in the folder of `like`, and returns the first group that `expression` matches in its output, or "".
+// Runs `arguments` in the same folder as the command `like`, and returns the first group that `expression` matches in
+// its output, or "".
 std::string match_command_output(const std::vector<std::string>& arguments, const Command& like,
                                  const char* expression);
 

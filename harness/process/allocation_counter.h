@@ -26,7 +26,7 @@ struct CodePlace {
 
 struct AllocatingStack {
   std::vector<CodePlace> callers = {};  // innermost first
-  double calls = 0;                     // for each operation
+  double calls = 0;                     // per operation
 };
 
 // The allocations of one operation of a benchmark, in one process.
@@ -34,7 +34,7 @@ struct AllocationCount {
   std::optional<double> calls = {};  // the JVM and V8 only count bytes
   double bytes = 0;
   double operations = 1;   // how many operations were counted
-  double bytes_error = 0;  // how far the counter's own allocations can move `bytes`
+  double bytes_error = 0;  // the largest error in `bytes` due to the counter's own allocations
   // If functions were requested, a counter fills in one of these two.
   std::map<std::string, double> calls_by_function = {};
   std::vector<AllocatingStack> stacks = {};
@@ -58,7 +58,7 @@ struct CountingJob {
   std::vector<Benchmark> benchmarks;
   std::vector<std::int64_t> operations;  // how many to count for each benchmark; the same in both versions
   bool finds_functions = false;
-  std::string folder = {};  // empty at first, for the counter's files
+  std::string folder = {};  // an initially empty folder for the counter's files
   std::string output = {};  // stdout, once the process has ended, if the adapter keeps it
 };
 

@@ -36,39 +36,41 @@ class BatchSearch {
     const std::int64_t ns = std::llround(1e9 * batches.back().seconds);
     const auto earlier = batches.first(batches.size() - 1);
     TimedIntervals intervals;
-    if (const std::size_t start = start_with_pauses(end, ns); start < end && come_before(start, earlier)) {
+    if (const std::size_t start = start_with_pauses(end, ns); start < end && is_preceded_by(start, earlier)) {
       for (std::size_t i = start; i < end; i += 2) intervals.emplace_back(i, i + 1);
-    } else if (const std::size_t only = start_without_pauses(end, ns); only < end && come_before(only, earlier)) {
-      intervals.emplace_back(only, end);
+    } else if (const std::size_t unpaused_start = start_without_pauses(end, ns);
+               unpaused_start < end && is_preceded_by(unpaused_start, earlier)) {
+      intervals.emplace_back(unpaused_start, end);
     }
     return intervals;
   }
 
  private:
   // Between two batches, criterion stops and starts a second stopwatch.
-  bool come_before(std::size_t start, std::span<const ReportedBatch> batches) const {
+  bool is_preceded_by(std::size_t start, std::span<const ReportedBatch> batches) const {
     return batches.empty() || (start > 1 && !ending_at(start - 1, batches).empty()) ||
            (start > 3 && !ending_at(start - 3, batches).empty());
   }
 
-  // Assumes that the readings start and stop the clock in turn. Returns `end` if no start fits.
+  // Assumes that the readings alternately start and stop the timer. Returns `end` if no start fits.
   std::size_t start_with_pauses(std::size_t end, std::int64_t ns) const {
-    std::size_t fewest = 1, most = (end + 1) / 2;  // the number of intervals
+    std::size_t low = 1, high = (end + 1) / 2;  // the number of intervals
     const auto total_ns = [&](std::size_t intervals) {
       return timed_ns_[end + 1] - timed_ns_[end + 1 - 2 * intervals];
     };
-    while (fewest < most) {
-      const std::size_t middle = (fewest + most) / 2;
+    while (low < high) {
+      const std::size_t middle = (low + high) / 2;
       if (total_ns(middle) < ns) {
-        fewest = middle + 1;
+        low = middle + 1;
       } else {
-        most = middle;
+        high = middle;
       }
     }
-    return total_ns(fewest) == ns ? end + 1 - 2 * fewest : end;
+    return total_ns(low) == ns ? end + 1 - 2 * low : end;
   }
 
-  // Assumes that the readings in between are the benchmark's own. Returns `end` if no start fits.
+  // Assumes that any readings between the start and the end come from the benchmark itself. Returns `end` if no start
+  // fits.
   std::size_t start_without_pauses(std::size_t end, std::int64_t ns) const {
     const std::int64_t start_ns = readings_[end].ns - ns;
     const auto before = readings_.first(end);
@@ -90,20 +92,20 @@ class MappedFiles {
       std::istringstream fields(line);
       std::uint64_t start = 0, end = 0, offset = 0;
       char dash = 0;
-      std::string rights;
+      std::string permissions;
       const std::size_t file = line.find('/');
-      if (fields >> std::hex >> start >> dash >> end >> rights >> offset && file != std::string::npos)
+      if (fields >> std::hex >> start >> dash >> end >> permissions >> offset && file != std::string::npos)
         by_end_[end] = {start, {line.substr(file), offset}};
     }
   }
 
   // Adds the call that returns to this address, unless it's in the counter itself or in no file.
-  void add_caller(std::uint64_t returns_to, std::vector<CodePlace>& callers) const {
-    const auto found = by_end_.upper_bound(returns_to);
+  void add_caller(std::uint64_t return_address, std::vector<CodePlace>& callers) const {
+    const auto found = by_end_.upper_bound(return_address);
     if (found == by_end_.end()) return;
     const auto& [start, mapped] = found->second;
-    if (returns_to > start && !mapped.file.ends_with(counter_library))
-      callers.push_back({mapped.file, mapped.offset + returns_to - start - 1});
+    if (return_address > start && !mapped.file.ends_with(counter_library))
+      callers.push_back({mapped.file, mapped.offset + return_address - start - 1});
   }
 
  private:
@@ -111,27 +113,27 @@ class MappedFiles {
 };
 
 // Returns no stacks if later allocations have overwritten some of the stacks.
-std::vector<AllocatingStack> logged_stacks(const std::string& process, std::uint64_t all_calls,
+std::vector<AllocatingStack> logged_stacks(const std::string& process, std::uint64_t total_calls,
                                            std::span<const Reading> readings, const TimedIntervals& intervals,
                                            double operations) {
-  using Returns = std::array<std::uint64_t, allocation_log::stack_depth>;
-  static_assert(sizeof(Returns) == sizeof(allocation_log::Stack));
+  using ReturnAddresses = std::array<std::uint64_t, allocation_log::stack_depth>;
+  static_assert(sizeof(ReturnAddresses) == sizeof(allocation_log::Stack));
   const std::string ring = whole_file(process + ".stacks").value_or("");
-  std::map<Returns, double> calls;
+  std::map<ReturnAddresses, double> calls;
   for (const auto& [start, stop] : intervals) {
     for (std::uint64_t call = readings[start].calls; call < readings[stop].calls; ++call) {
-      const std::size_t at = call % allocation_log::kept_stacks * sizeof(Returns);
-      if (at + sizeof(Returns) > ring.size() || all_calls - call > allocation_log::kept_stacks) return {};
-      Returns returns{};
-      std::memcpy(returns.data(), ring.data() + at, sizeof returns);
-      calls[returns] += 1 / operations;
+      const std::size_t at = call % allocation_log::kept_stacks * sizeof(ReturnAddresses);
+      if (at + sizeof(ReturnAddresses) > ring.size() || total_calls - call > allocation_log::kept_stacks) return {};
+      ReturnAddresses return_addresses{};
+      std::memcpy(return_addresses.data(), ring.data() + at, sizeof return_addresses);
+      calls[return_addresses] += 1 / operations;
     }
   }
   const MappedFiles files(process + ".maps");
   std::vector<AllocatingStack> stacks;
-  for (const auto& [returns, per_operation] : calls) {
+  for (const auto& [return_addresses, per_operation] : calls) {
     stacks.push_back({.calls = per_operation});
-    for (const std::uint64_t address : returns) files.add_caller(address, stacks.back().callers);
+    for (const std::uint64_t address : return_addresses) files.add_caller(address, stacks.back().callers);
   }
   return stacks;
 }
@@ -143,10 +145,10 @@ std::string load_allocation_counter(const CountingJob& job, Command& command) {
   if (!can_preload(counter_library)) return std::string(counter_library) + " isn't installed next to swarmperf";
   if (!job.listing.loads_libraries)
     return "the program can't load the counter, because it's linked statically or with a sanitizer";
-  const auto others = command.added.extract("LD_PRELOAD");
+  const auto other_preloads = command.added.extract("LD_PRELOAD");
   preload(command, counter_library, job.folder);
   preload_installed(command, "libdl.so.2");  // for dlsym(), before glibc 2.34
-  if (others) preload_installed(command, others.mapped());
+  if (other_preloads) preload_installed(command, other_preloads.mapped());
   return "";
 }
 
@@ -160,8 +162,8 @@ std::string start_allocation_log(const CountingJob& job, Command& command) {
 std::vector<ReportedBatch> batches_of(const Sample& times) {
   std::vector<ReportedBatch> batches;
   batches.reserve(times.values.size());
-  for (const double each_s : times.values)
-    batches.push_back({double(times.iterations), each_s * double(times.iterations)});
+  for (const double operation_s : times.values)
+    batches.push_back({double(times.iterations), operation_s * double(times.iterations)});
   return batches;
 }
 
@@ -171,13 +173,14 @@ TimedIntervals find_last_batch(std::span<const Reading> readings, std::span<cons
   for (std::size_t end = readings.size(); end-- > 1;) {
     TimedIntervals intervals = search.ending_at(end, batches);
     if (intervals.empty()) continue;
-    // Among many closely spaced readings, as when a benchmark pauses, some fit by accident. Each batch can fit in four
-    // ways.
-    constexpr double ways_to_fit = 4, most_accidents = 0.05;
+    // Among many closely spaced readings, as when a benchmark pauses, some match a batch's duration by chance. Each
+    // batch can match in four ways.
+    constexpr double ways_to_fit = 4, max_chance_matches = 0.05;
     const double spacing_ns =
         double(readings[end].ns - readings[intervals[0].first].ns) / double(end - intervals[0].first);
-    const double accidents = double(readings.size() - end) * std::pow(ways_to_fit / spacing_ns, batches.size());
-    if (accidents <= most_accidents) return intervals;
+    const double expected_chance_matches =
+        double(readings.size() - end) * std::pow(ways_to_fit / spacing_ns, batches.size());
+    if (expected_chance_matches <= max_chance_matches) return intervals;
   }
   return {};
 }
@@ -233,8 +236,8 @@ AllocationCount AllocationLog::count_last_interval(double operations, double mos
 AllocationCount AllocationLog::count_in(const ClockReadings& clock, const TimedIntervals& intervals,
                                         double operations) {
   // Each tool allocates far more often than this while it writes its results.
-  constexpr std::uint64_t fewest_program_calls = 10;
-  if (clock.header.program_calls < fewest_program_calls) {
+  constexpr std::uint64_t min_program_calls = 10;
+  if (clock.header.program_calls < min_program_calls) {
     return AllocationCount::none_because(AllocationCount::Problem::own_allocator,
                                          "the program has an allocator of its own, and doesn't call malloc");
   }

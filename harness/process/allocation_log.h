@@ -1,8 +1,8 @@
 // Counts the allocations of native benchmarks with swarmperf-allocations.so.
 //
-// A tool reads a clock wherever it starts or stops timing, and the library logs the allocations so far at each reading.
-// The tool also reports how long its batches took, to the nanosecond. These durations identify the readings between
-// which the batches ran. So exactly the timed code is counted, without warm-ups, pauses and preparations.
+// A tool reads a clock wherever it starts or stops timing, and the library logs the running allocation totals at each
+// reading. The tool also reports how long its batches took, to the nanosecond. These durations identify the readings
+// between which the batches ran. As a result, only the timed code is counted, and not warm-ups, pauses or setup.
 #pragma once
 
 #include <cstddef>
@@ -47,12 +47,12 @@ class AllocationLog {
 
   // Counts the last of these consecutive batches. Their times are real (wall-clock) times, unless `is_cpu_time` is set.
   AllocationCount count(std::span<const ReportedBatch> batches, bool is_cpu_time = false) const;
-  // Counts the intervals that `find` chooses among the readings of the steady clock. Of several threads and processes,
-  // the one that read the clock most often counts.
+  // Counts the intervals that `find` chooses among the readings of the steady clock. If there are several threads or
+  // processes, it uses the one that read the clock most often.
   using IntervalFinder = std::function<TimedIntervals(std::span<const allocation_log::Reading>)>;
   AllocationCount count_intervals(double operations, const IntervalFinder& find) const;
-  // Counts the last interval of that clock, for tools that round their times. It has to be a batch that took at most
-  // `most_s`.
+  // Counts the last interval of the steady clock, for tools that round their times. The interval is only accepted as a
+  // batch if it lasted at most `most_s`.
   AllocationCount count_last_interval(double operations, double most_s) const;
 
  private:

@@ -15,9 +15,9 @@ namespace {
 double seconds(const timeval& time) { return double(time.tv_sec) + 1e-6 * double(time.tv_usec); }
 
 double cpu_seconds_of(int who) {
-  rusage used = {};
-  getrusage(who, &used);
-  return seconds(used.ru_utime) + seconds(used.ru_stime);
+  rusage usage = {};
+  getrusage(who, &usage);
+  return seconds(usage.ru_utime) + seconds(usage.ru_stime);
 }
 
 }  // namespace
@@ -46,22 +46,22 @@ std::optional<BackgroundLoad::Seconds> BackgroundLoad::read() {
 CoreContention::CoreContention(std::vector<int> cores) : cores_(std::move(cores)), before_(read()) {}
 
 std::optional<double> CoreContention::share(double own_s) const {
-  constexpr double fewest_ticks = 3;
+  constexpr double min_ticks = 3;
   const Seconds now = read();
   const double all_s = now.all - before_.all, others_s = now.taken - before_.taken - own_s;
   if (all_s <= 0) return std::nullopt;
-  return others_s * double(sysconf(_SC_CLK_TCK)) < fewest_ticks ? 0 : std::min(1.0, others_s / all_s);
+  return others_s * double(sysconf(_SC_CLK_TCK)) < min_ticks ? 0 : std::min(1.0, others_s / all_s);
 }
 
 CoreContention::Seconds CoreContention::read() const {
-  constexpr std::size_t idle = 3, waiting = 4;
+  constexpr std::size_t idle = 3, iowait = 4;
   const auto ticks_per_s = double(sysconf(_SC_CLK_TCK));
   Seconds totals;
   for (const int core : cores_) {
     const CoreTicks ticks = core_ticks(core).value_or(CoreTicks());
     for (std::size_t i = 0; i < ticks.size(); ++i) {
       totals.all += ticks[i] / ticks_per_s;
-      if (i != idle && i != waiting) totals.taken += ticks[i] / ticks_per_s;
+      if (i != idle && i != iowait) totals.taken += ticks[i] / ticks_per_s;
     }
   }
   // If all cores are used for measuring, this program starts processes and stores their results on these cores, too.

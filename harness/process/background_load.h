@@ -22,7 +22,8 @@ class BackgroundLoad {
   std::optional<Seconds> before_;
 };
 
-// The same for the cores of a single process, while other processes of this program may run on other cores.
+// Measures the background load on the cores of a single process. Other processes of this program may be running on
+// other cores at the same time.
 class CoreContention {
  public:
   explicit CoreContention(std::vector<int> cores);  // starts measuring the cores that the process may use

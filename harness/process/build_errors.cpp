@@ -34,30 +34,30 @@ bool is_maven_advice(const std::string& line) {
 // Returns the first messages that match the pattern, each with its continuation lines.
 std::vector<std::string> matching_messages(std::istringstream& lines, const std::regex& pattern,
                                            std::size_t max_messages) {
-  std::vector<std::string> found;
-  std::size_t count = 0;  // lines in the current message; 0 once it has ended
+  std::vector<std::string> messages;
+  std::size_t line_count = 0;  // lines in the current message; 0 once it has ended
   for (std::string line; std::getline(lines, line);) {
     line = without_escapes(line);
     if (line.empty()) continue;  // CMake leaves an empty line before its reasons
     // Maven marks each line, and ends with advice on its own options.
     const bool is_continuation = line.starts_with("  ") || (line.starts_with("[ERROR] ") && !is_maven_advice(line));
-    if (count > 0 && (!is_continuation || count == max_error_lines)) count = 0;
-    if (count == 0) {
-      if (found.size() == max_messages) break;
+    if (line_count > 0 && (!is_continuation || line_count == max_error_lines)) line_count = 0;
+    if (line_count == 0) {
+      if (messages.size() == max_messages) break;
       if (!std::regex_search(line, pattern)) continue;
-      found.emplace_back();
+      messages.emplace_back();
     }
-    found.back() += line + "\n";
-    ++count;
+    messages.back() += line + "\n";
+    ++line_count;
   }
-  return found;
+  return messages;
 }
 
 // npm prints an error code first and its log's path last. The explanation is in between, with a prefix on each line.
 std::string npm_error(const std::string& output) {
   static const std::regex npm_line(R"(^npm (error|ERR!) ?(.*))");
   std::istringstream lines(output);
-  std::string found;
+  std::string message;
   std::size_t count = 0;
   std::smatch match;
   for (std::string line; count < 3 && std::getline(lines, line);) {
@@ -65,10 +65,10 @@ std::string npm_error(const std::string& output) {
     const std::string text = match[2];
     if (text.starts_with("code ") || text.starts_with("A complete log") || text.find(' ') == std::string::npos)
       continue;
-    found += text + "\n";
+    message += text + "\n";
     ++count;
   }
-  return found;
+  return message;
 }
 
 // Gradle ends with advice on its options, and its wrapper with a stack trace. The explanation comes before them.
@@ -94,12 +94,12 @@ std::string first_error(const std::string& output) {
 
 std::string configuration_warnings(const std::string& output) {
   constexpr std::size_t max_messages = 3;
-  static const std::regex warnings(R"(^CMake Warning(?! \(dev\))|^(configure: )?WARNING: )");
+  static const std::regex warning_pattern(R"(^CMake Warning(?! \(dev\))|^(configure: )?WARNING: )");
   std::istringstream lines(output);
-  std::string all;
-  for (const std::string& message : matching_messages(lines, warnings, max_messages)) all += message;
-  while (all.ends_with('\n')) all.pop_back();
-  return all;
+  std::string text;
+  for (const std::string& message : matching_messages(lines, warning_pattern, max_messages)) text += message;
+  while (text.ends_with('\n')) text.pop_back();
+  return text;
 }
 
 std::string missing_program(const std::string& output) {
@@ -122,9 +122,9 @@ std::string missing_program(const std::string& output) {
   };
   const std::string error = first_error(output);
   const std::string line = error.substr(0, error.find('\n'));
-  const bool by_shell = line.ends_with(": not found") || line.ends_with(": command not found");
+  const bool is_shell_error = line.ends_with(": not found") || line.ends_with(": command not found");
   for (const MissingTool& tool : tools) {
-    if ((by_shell || !tool.marker.starts_with(": ")) && error.find(tool.marker) != std::string::npos)
+    if ((is_shell_error || !tool.marker.starts_with(": ")) && error.find(tool.marker) != std::string::npos)
       return fmt::format("{} is not installed: apt-get install {}", tool.program, tool.package);
   }
   return "";

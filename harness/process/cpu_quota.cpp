@@ -35,11 +35,11 @@ std::optional<double> cpu_quota(const std::string& root) {
     if (second == std::string::npos) continue;
     const std::string controllers = line.substr(first + 1, second - first - 1);
     if (!controls_cpu(controllers)) continue;
-    const fs::path mounted = fs::path(root) / "sys/fs/cgroup" / controllers;
+    const fs::path mount_point = fs::path(root) / "sys/fs/cgroup" / controllers;
     // A container may see the host's path for its group, while the mount begins at that group. So the parent paths are
     // checked, too.
     for (fs::path group = fs::path(line.substr(second + 1)).relative_path();; group = group.parent_path()) {
-      if (const auto quota = quota_in(mounted / group)) tightest = std::min(*quota, tightest.value_or(*quota));
+      if (const auto quota = quota_in(mount_point / group)) tightest = std::min(*quota, tightest.value_or(*quota));
       if (group.empty()) break;
     }
   }

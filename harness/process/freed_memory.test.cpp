@@ -9,9 +9,10 @@
 namespace harness {
 namespace {
 
-constexpr const char *trim = "MALLOC_TRIM_THRESHOLD_", *map = "MALLOC_MMAP_THRESHOLD_";
+constexpr const char *trim_threshold_variable = "MALLOC_TRIM_THRESHOLD_",
+                     *mmap_threshold_variable = "MALLOC_MMAP_THRESHOLD_";
 
-std::map<std::string, std::string> added_for(SuiteKind kind) {
+std::map<std::string, std::string> variables_added_for(SuiteKind kind) {
   SuiteSpec suite;
   suite.kind = kind;
   suite.command = {"/bin/true"};
@@ -21,20 +22,20 @@ std::map<std::string, std::string> added_for(SuiteKind kind) {
 }
 
 TEST(FreedMemory, IsKeptByBenchmarksButNotByWholePrograms) {
-  unsetenv(trim);
-  unsetenv(map);
-  EXPECT_EQ(added_for(SuiteKind::benchmark).at(map), "33554432");
-  EXPECT_TRUE(added_for(SuiteKind::catch2).contains(trim));
-  EXPECT_FALSE(added_for(SuiteKind::command).contains(trim));
+  unsetenv(trim_threshold_variable);
+  unsetenv(mmap_threshold_variable);
+  EXPECT_EQ(variables_added_for(SuiteKind::benchmark).at(mmap_threshold_variable), "33554432");
+  EXPECT_TRUE(variables_added_for(SuiteKind::catch2).contains(trim_threshold_variable));
+  EXPECT_FALSE(variables_added_for(SuiteKind::command).contains(trim_threshold_variable));
 }
 
 TEST(FreedMemory, RespectsTheUsersThreshold) {
-  setenv(trim, "131072", 1);
+  setenv(trim_threshold_variable, "131072", 1);
   Command command;
   keep_freed_memory(command);
-  unsetenv(trim);
-  EXPECT_FALSE(command.added.contains(trim));
-  EXPECT_TRUE(command.added.contains(map));
+  unsetenv(trim_threshold_variable);
+  EXPECT_FALSE(command.added.contains(trim_threshold_variable));
+  EXPECT_TRUE(command.added.contains(mmap_threshold_variable));
 }
 
 }  // namespace

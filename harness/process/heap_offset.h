@@ -4,7 +4,8 @@
 // offset determines whether the object straddles cache lines, and which other addresses it collides with. A change that
 // allocates 16 bytes more at the start can therefore make an unrelated loop 14 % slower in every process, and so can
 // one more environment variable in Go. With a different offset in each pair, the effect becomes noise, which the
-// interval accounts for. Both versions get the same offset, so it adds no noise if they allocate the same way.
+// confidence interval accounts for. Both versions get the same offset, so it adds no noise if they allocate the same
+// way.
 #pragma once
 
 #include <cstdint>

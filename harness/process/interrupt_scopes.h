@@ -4,7 +4,8 @@
 
 namespace harness {
 
-// Keeps a signal from ending the process while code computes for up to a minute. A second signal still ends it at once.
+// After a signal, gives running code up to a minute to finish, instead of the usual second, before the process is
+// ended. A second signal still ends it at once.
 class PatientInterrupts {
  public:
   PatientInterrupts();

@@ -26,13 +26,13 @@ namespace {
 
 constexpr auto queue_poll_interval = std::chrono::milliseconds(100);
 constexpr auto estimate_update_interval = std::chrono::seconds(1);
-constexpr std::size_t longest_entry = 4096;
+constexpr std::size_t max_queue_entry_bytes = 4096;
 
 // The folder is in /tmp and open to all users, because they share the machine. SWARMPERF_LOCK names another location,
 // for measurements that don't need a quiet machine, such as those with scripted times.
 std::string queue_folder() {
-  const char* const own = std::getenv("SWARMPERF_LOCK");
-  return (own && *own ? std::string(own) : "/tmp/swarmperf.lock") + ".d";
+  const char* const lock_path = std::getenv("SWARMPERF_LOCK");
+  return (lock_path && *lock_path ? std::string(lock_path) : "/tmp/swarmperf.lock") + ".d";
 }
 
 // Locks the queue's folder, so that only one process at a time reads or changes the queue.
@@ -54,18 +54,18 @@ class LockedQueueFolder {
 
   // Returns the entries of live processes, in order. Removes stale entries if this user is allowed to.
   std::vector<MachineUser> queue() const {
-    std::vector<MachineUser> found;
+    std::vector<MachineUser> users;
     DIR* const entries = fd_ < 0 ? nullptr : opendir(path_.c_str());
-    if (entries == nullptr) return found;
+    if (entries == nullptr) return users;
     while (const dirent* entry = readdir(entries)) {
       const std::string name = entry->d_name;
       if (name.size() != 9 || !std::all_of(name.begin(), name.end(), [](char c) { return c >= '0' && c <= '9'; }))
         continue;
-      if (auto user = read_live_entry(std::stoll(name))) found.push_back(std::move(*user));
+      if (auto user = read_live_entry(std::stoll(name))) users.push_back(std::move(*user));
     }
     closedir(entries);
-    std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) { return a.number < b.number; });
-    return found;
+    std::sort(users.begin(), users.end(), [](const auto& a, const auto& b) { return a.number < b.number; });
+    return users;
   }
 
  private:
@@ -73,7 +73,7 @@ class LockedQueueFolder {
     const int fd = open(file(number).c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
     if (fd < 0) return std::nullopt;
     const bool is_held = flock(fd, LOCK_SH | LOCK_NB) != 0;
-    std::string text(longest_entry, '\0');
+    std::string text(max_queue_entry_bytes, '\0');
     const auto length = is_held ? read(fd, text.data(), text.size()) : 0;
     close(fd);
     if (!is_held) {
@@ -109,16 +109,17 @@ class LockedQueueFolder {
 
 // Returns swarmperf's subcommand, or the name of another program that embeds the engine.
 std::string own_command() {
-  std::string line(longest_entry, '\0');
+  std::string line(max_queue_entry_bytes, '\0');
   const int fd = open("/proc/self/cmdline", O_RDONLY | O_CLOEXEC);
   const auto length = fd < 0 ? 0 : read(fd, line.data(), line.size());
   if (fd >= 0) close(fd);
   line.resize(std::size_t(std::max<ssize_t>(length, 0)));
   const std::string program = std::filesystem::path(line.c_str()).filename();
-  const std::string first = program.size() < line.size() ? line.c_str() + std::string(line.c_str()).size() + 1 : "";
-  const bool is_command =
-      program == "swarmperf" && !first.empty() && std::isalpha(static_cast<unsigned char>(first[0]));
-  return is_command ? first : program;
+  const std::string first_argument =
+      program.size() < line.size() ? line.c_str() + std::string(line.c_str()).size() + 1 : "";
+  const bool has_subcommand =
+      program == "swarmperf" && !first_argument.empty() && std::isalpha(static_cast<unsigned char>(first_argument[0]));
+  return has_subcommand ? first_argument : program;
 }
 
 std::string own_folder() {
@@ -147,38 +148,38 @@ bool is_waiting(const MachineUser& user) { return user.cores.empty(); }
 
 // Returns the user that `self` waits for: the one that ends first, or last if `self` needs the whole machine.
 const MachineUser& blocking_user(std::span<const MachineUser> queue, std::size_t self) {
-  const MachineUser* next = nullptr;
+  const MachineUser* blocker = nullptr;
   for (const MachineUser& user : queue) {
     if (&user == &queue[self] || is_waiting(user)) continue;
-    const bool ends_first = next != nullptr && user.until_s != 0 && user.until_s < next->until_s;
-    const bool ends_last = next != nullptr && user.until_s > next->until_s;
-    if (next == nullptr || (queue[self].alone ? ends_last : ends_first)) next = &user;
+    const bool ends_first = blocker != nullptr && user.until_s != 0 && user.until_s < blocker->until_s;
+    const bool ends_last = blocker != nullptr && user.until_s > blocker->until_s;
+    if (blocker == nullptr || (queue[self].alone ? ends_last : ends_first)) blocker = &user;
   }
-  return next == nullptr ? queue[self == 0 ? queue.size() - 1 : self - 1] : *next;
+  return blocker == nullptr ? queue[self == 0 ? queue.size() - 1 : self - 1] : *blocker;
 }
 
 }  // namespace
 
 std::vector<int> granted_cores(std::span<const MachineUser> queue, std::size_t self, std::span<const int> cores,
                                std::size_t max_cores) {
-  const MachineUser& me = queue[self];
-  if (me.alone) return self == 0 ? std::vector<int>(cores.begin(), cores.end()) : std::vector<int>();
-  for (const MachineUser& before : queue.first(self)) {
-    if (before.alone || before.cores.empty()) return {};
+  const MachineUser& requester = queue[self];
+  if (requester.alone) return self == 0 ? std::vector<int>(cores.begin(), cores.end()) : std::vector<int>();
+  for (const MachineUser& earlier_user : queue.first(self)) {
+    if (earlier_user.alone || earlier_user.cores.empty()) return {};
   }
   // The cores are divided among all users ahead of the first one that needs the whole machine.
   std::size_t sharers = 0;
   while (sharers < queue.size() && !queue[sharers].alone) ++sharers;
-  const std::size_t fair = std::min(max_cores, std::max<std::size_t>(1, cores.size() / sharers));
+  const std::size_t fair_share = std::min(max_cores, std::max<std::size_t>(1, cores.size() / sharers));
   const auto is_taken = [&](int core) {
     return std::any_of(queue.begin(), queue.end(), [&](const MachineUser& user) {
-      return &user != &me && std::ranges::count(user.cores, core) + std::ranges::count(user.siblings, core) > 0;
+      return &user != &requester && std::ranges::count(user.cores, core) + std::ranges::count(user.siblings, core) > 0;
     });
   };
-  std::vector<int> granted = me.cores;
-  if (granted.size() > fair) granted.resize(fair);
+  std::vector<int> granted = requester.cores;
+  if (granted.size() > fair_share) granted.resize(fair_share);
   // Start with the last core, because interrupts and other programs tend to use the first ones.
-  for (auto core = cores.rbegin(); core != cores.rend() && granted.size() < fair; ++core) {
+  for (auto core = cores.rbegin(); core != cores.rend() && granted.size() < fair_share; ++core) {
     if (std::count(granted.begin(), granted.end(), *core) == 0 && !is_taken(*core)) granted.push_back(*core);
   }
   return granted;
@@ -212,17 +213,18 @@ std::string user_text(const MachineUser& user, std::int64_t now_s) {
 }
 
 std::string waiting_text(std::span<const MachineUser> queue, std::size_t self, std::int64_t now_s) {
-  const auto before = std::count_if(queue.begin(), queue.begin() + std::ptrdiff_t(self), is_waiting);
+  const auto waiting_ahead = std::count_if(queue.begin(), queue.begin() + std::ptrdiff_t(self), is_waiting);
   std::string text = "waiting for " + user_text(blocking_user(queue, self), now_s);
-  if (before > 0) text += fmt::format("; {} more {} ahead of you in the queue", before, before == 1 ? "is" : "are");
+  if (waiting_ahead > 0)
+    text += fmt::format("; {} more {} ahead of you in the queue", waiting_ahead, waiting_ahead == 1 ? "is" : "are");
   return text;
 }
 
 std::string waiting_news(std::span<const MachineUser> queue, std::size_t self, std::int64_t now_s,
                          std::set<std::int64_t>& announced, std::int64_t& last_message_s) {
   constexpr std::int64_t longest_silence_s = 60;
-  const bool is_known = !announced.insert(blocking_user(queue, self).process).second;
-  if (is_known && now_s - last_message_s < longest_silence_s) return "";
+  const bool was_announced = !announced.insert(blocking_user(queue, self).process).second;
+  if (was_announced && now_s - last_message_s < longest_silence_s) return "";
   last_message_s = now_s;
   return waiting_text(queue, self, now_s);
 }
@@ -239,11 +241,11 @@ MachineClaim::MachineClaim(std::size_t most_cores, const Say& say)
     const LockedQueueFolder folder;
     const std::vector<MachineUser> queue = folder.queue();
     self_.number = queue.empty() ? 1 : queue.back().number + 1;
-    const auto add = [&] {
+    const auto create_entry = [&] {
       return open(folder.file(self_.number).c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644);
     };
     // Another user's stale entry may still be there, and only that user can remove it.
-    while (folder.is_open() && (file_ = add()) < 0 && errno == EEXIST) ++self_.number;
+    while (folder.is_open() && (file_ = create_entry()) < 0 && errno == EEXIST) ++self_.number;
     if (file_ < 0) {
       say("note: cannot write to " + queue_folder() + ", so a second swarmperf could measure at the same time");
       self_.cores = {measuring_core()};
@@ -315,7 +317,7 @@ void MachineClaim::write() const {
                      {"alone", self_.alone},      {"cores", self_.cores},     {"until", self_.until_s},
                      {"siblings", self_.siblings}}
           .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-  [[maybe_unused]] const bool is_whole =
+  [[maybe_unused]] const bool is_written =
       ftruncate(file_, 0) == 0 && pwrite(file_, text.data(), text.size(), 0) == ssize_t(text.size());
 }
 

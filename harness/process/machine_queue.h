@@ -37,8 +37,8 @@ struct MachineUser {
 std::vector<int> granted_cores(std::span<const MachineUser> queue, std::size_t self, std::span<const int> cores,
                                std::size_t max_cores);
 
-// Returns those of `cores` on which nobody measures. The siblings of measuring cores are left out, too, unless nothing
-// else remains.
+// Returns the `cores` that aren't being used for measuring. The siblings of measuring cores are left out, too, unless
+// nothing else remains.
 std::vector<int> unclaimed(std::span<const MachineUser> queue, std::vector<int> cores);
 
 // Chooses cores for work that isn't timed, and so doesn't queue: the `measuring` cores that nobody has claimed, or else

@@ -22,58 +22,66 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-constexpr std::size_t all = 99;
-MachineUser on(std::vector<int> cores) {
+constexpr std::size_t no_core_limit = 99;
+MachineUser user_on_cores(std::vector<int> cores) {
   return {.process = 1, .command = "gate", .folder = "~/a", .cores = std::move(cores)};
 }
-MachineUser waits() { return on({}); }
-MachineUser wants_all(std::vector<int> cores = {}) {
-  MachineUser user = on(std::move(cores));
+MachineUser waiting_user() { return user_on_cores({}); }
+MachineUser whole_machine_user(std::vector<int> cores = {}) {
+  MachineUser user = user_on_cores(std::move(cores));
   user.alone = true;
   return user;
 }
 
-std::vector<int> granted(std::vector<MachineUser> queue, std::size_t self, std::size_t most = all) {
-  return granted_cores(queue, self, std::vector{0, 1, 2, 3}, most);
+std::vector<int> granted(std::vector<MachineUser> queue, std::size_t self, std::size_t max_cores = no_core_limit) {
+  return granted_cores(queue, self, std::vector{0, 1, 2, 3}, max_cores);
 }
 
 TEST(MachineQueue, ACoresSiblingThreadsAreClaimedWithIt) {
-  MachineUser gate = on({1});
+  MachineUser gate = user_on_cores({1});
   gate.siblings = {3};
   EXPECT_THAT(unclaimed(std::vector{gate}, {0, 1, 2, 3}), ElementsAre(0, 2));
   EXPECT_THAT(unclaimed(std::vector{gate}, {1, 3}), ElementsAre(3)) << "that's better than the measuring thread";
-  EXPECT_THAT(granted_cores(std::vector{gate, waits()}, 1, std::vector{2, 3}, 1), ElementsAre(2));
+  EXPECT_THAT(granted_cores(std::vector{gate, waiting_user()}, 1, std::vector{2, 3}, 1), ElementsAre(2));
 }
 
 TEST(MachineQueue, GivesOneComparisonAllCoresAndSeveralAnEqualShare) {
-  EXPECT_THAT(granted({waits()}, 0), ElementsAre(3, 2, 1, 0));
-  EXPECT_THAT(granted({waits()}, 0, 2), ElementsAre(3, 2)) << "what it asked for";
-  EXPECT_THAT(granted({on({3, 2, 1, 0}), waits()}, 0), ElementsAre(3, 2)) << "it gives half of them back";
-  EXPECT_THAT(granted({on({3, 2, 1, 0}), waits()}, 1), IsEmpty()) << "until then the other one waits";
-  EXPECT_THAT(granted({on({3, 2}), waits()}, 1), ElementsAre(1, 0));
-  EXPECT_THAT(granted({on({3, 2})}, 0), ElementsAre(3, 2, 1, 0)) << "and has them again when it is alone";
+  EXPECT_THAT(granted({waiting_user()}, 0), ElementsAre(3, 2, 1, 0));
+  EXPECT_THAT(granted({waiting_user()}, 0, 2), ElementsAre(3, 2)) << "what it asked for";
+  EXPECT_THAT(granted({user_on_cores({3, 2, 1, 0}), waiting_user()}, 0), ElementsAre(3, 2))
+      << "it gives half of them back";
+  EXPECT_THAT(granted({user_on_cores({3, 2, 1, 0}), waiting_user()}, 1), IsEmpty()) << "until then the other one waits";
+  EXPECT_THAT(granted({user_on_cores({3, 2}), waiting_user()}, 1), ElementsAre(1, 0));
+  EXPECT_THAT(granted({user_on_cores({3, 2})}, 0), ElementsAre(3, 2, 1, 0)) << "and has them again when it is alone";
 }
 
 TEST(MachineQueue, ServesUsersInOrder) {
-  EXPECT_THAT(granted({on({3}), on({2}), on({1}), on({0}), waits(), waits()}, 4), IsEmpty());
-  EXPECT_THAT(granted({on({3}), waits(), waits()}, 2), IsEmpty()) << "the one before it waits";
-  EXPECT_THAT(granted({wants_all({0}), waits()}, 1), IsEmpty());
-  EXPECT_THAT(granted({on({3}), wants_all(), waits()}, 2), IsEmpty()) << "or the machine would never be free";
-  EXPECT_THAT(granted({on({3}), wants_all()}, 1), IsEmpty());
-  EXPECT_THAT(granted({wants_all(), waits()}, 0), ElementsAre(0, 1, 2, 3));
-  EXPECT_THAT(granted({on({3, 2, 1, 0}), wants_all()}, 0), ElementsAre(3, 2, 1, 0)) << "it could not use one of them";
+  EXPECT_THAT(granted({user_on_cores({3}), user_on_cores({2}), user_on_cores({1}), user_on_cores({0}), waiting_user(),
+                       waiting_user()},
+                      4),
+              IsEmpty());
+  EXPECT_THAT(granted({user_on_cores({3}), waiting_user(), waiting_user()}, 2), IsEmpty()) << "the one before it waits";
+  EXPECT_THAT(granted({whole_machine_user({0}), waiting_user()}, 1), IsEmpty());
+  EXPECT_THAT(granted({user_on_cores({3}), whole_machine_user(), waiting_user()}, 2), IsEmpty())
+      << "or the machine would never be free";
+  EXPECT_THAT(granted({user_on_cores({3}), whole_machine_user()}, 1), IsEmpty());
+  EXPECT_THAT(granted({whole_machine_user(), waiting_user()}, 0), ElementsAre(0, 1, 2, 3));
+  EXPECT_THAT(granted({user_on_cores({3, 2, 1, 0}), whole_machine_user()}, 0), ElementsAre(3, 2, 1, 0))
+      << "it could not use one of them";
 }
 
 TEST(MachineQueue, LeavesClaimedCoresAloneWhileOthersAreFree) {
   const std::vector<int> measuring = {1, 2, 3}, allowed = {0, 1, 2, 3};
   EXPECT_THAT(cores_for_untimed({}, measuring, allowed), ElementsAre(1, 2, 3));
-  EXPECT_THAT(cores_for_untimed(std::vector{on({3, 2}), waits()}, measuring, allowed), ElementsAre(1));
-  EXPECT_THAT(cores_for_untimed(std::vector{wants_all({1, 2, 3})}, measuring, allowed), ElementsAre(0));
-  EXPECT_THAT(cores_for_untimed(std::vector{on({1}), on({0})}, {0, 1}, {0, 1}), ElementsAre(0, 1));
+  EXPECT_THAT(cores_for_untimed(std::vector{user_on_cores({3, 2}), waiting_user()}, measuring, allowed),
+              ElementsAre(1));
+  EXPECT_THAT(cores_for_untimed(std::vector{whole_machine_user({1, 2, 3})}, measuring, allowed), ElementsAre(0));
+  EXPECT_THAT(cores_for_untimed(std::vector{user_on_cores({1}), user_on_cores({0})}, {0, 1}, {0, 1}),
+              ElementsAre(0, 1));
 }
 
 TEST(MachineQueue, DescribesTheBlockingProcessAndItsRemainingTime) {
-  std::vector<MachineUser> queue = {on({1}), on({0}), waits(), waits()};
+  std::vector<MachineUser> queue = {user_on_cores({1}), user_on_cores({0}), waiting_user(), waiting_user()};
   queue[0].until_s = 1000 + 300;
   queue[1] = {.process = 4711, .command = "gate", .folder = "~/parser", .cores = {0}, .until_s = 1000 + 120};
   EXPECT_EQ(waiting_text(queue, 3, 1000),
@@ -87,7 +95,7 @@ TEST(MachineQueue, DescribesTheBlockingProcessAndItsRemainingTime) {
 }
 
 TEST(MachineQueue, RepeatsAMessageOnlyAfterAMinute) {
-  std::vector<MachineUser> queue = {on({1}), on({0}), waits()};
+  std::vector<MachineUser> queue = {user_on_cores({1}), user_on_cores({0}), waiting_user()};
   queue[0].process = 12, queue[0].until_s = 1000 + 300;
   queue[1].process = 4711, queue[1].until_s = 1000 + 120;
   std::set<std::int64_t> announced;
@@ -154,9 +162,9 @@ TEST_F(MachineClaims, EndWithAProcessThatIsKilled) {
 TEST_F(MachineClaims, SkipAnotherUsersStaleEntry) {
   // A folder can't be unlinked, so it behaves like another user's file.
   std::filesystem::create_directories(folder_ / "lock.d/000000001");
-  const mode_t usual = umask(077);
+  const mode_t old_umask = umask(077);
   const MachineClaim claim(1, say_);
-  umask(usual);
+  umask(old_umask);
   EXPECT_EQ(messages_, "");
   ASSERT_EQ(machine_users().size(), 1u);
   const auto entry = std::filesystem::status(folder_ / "lock.d/000000002");

@@ -1,7 +1,7 @@
-// The reasons why versions that time themselves by the wall clock take turns instead of sharing a core: they don't load
-// the fair clock, read a different clock, or wait for busy threads or processes; or the fair clock is wrong on this
-// machine. After a collision, as when both versions need the same port, a benchmark runs alone, whichever clock it
-// uses.
+// The reasons why two versions that time themselves by the wall clock can't share a core, and run one after the other.
+// They may not load the fair clock, may read a different clock, or may wait for busy threads or processes. The fair
+// clock may also be wrong on this machine. After a collision, as when both versions need the same port, a benchmark
+// runs alone, whichever clock it uses.
 #pragma once
 
 namespace harness {

@@ -90,7 +90,8 @@ constexpr PathCall path_calls[] = {
 
 // pytest asks for the status of every file next to the tests, to see whether it's a folder. Our plugin probes these two
 // marker paths before and after that scan, so that the scan is ignored: it only affects which tests are found.
-constexpr std::string_view ignore_probes = "/swarmperf/ignore-probes", heed_probes = "/swarmperf/heed-probes";
+constexpr std::string_view ignore_probes_path = "/swarmperf/ignore-probes",
+                           resume_probes_path = "/swarmperf/heed-probes";
 
 // The tracer prefixes each record with one of these, and ends it with a NUL.
 constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_mark = 'c', slowed_mark = 's',
@@ -98,9 +99,9 @@ constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_
 // An ELF file that is read gets a second record, which shows whether it's loaded as code or opened as data.
 constexpr char loaded_mark = 'x', data_mark = 'd';
 
-// A stop takes some tens of microseconds. No interpreter asks for the files of one folder this often while it starts,
+// Each ptrace stop takes tens of microseconds. No interpreter accesses the files of one folder this often at startup,
 // but a benchmark that opens a file in its loop does.
-constexpr int most_stops = 5000;
+constexpr int max_stops_per_cause = 5000;
 
 bool install_seccomp_filter() {
   std::vector<sock_filter> rules = {
@@ -164,9 +165,9 @@ bool is_in_dynamic_loader(const std::string& proc_folder, std::uint64_t address)
 
 class FileTracer {
  public:
-  FileTracer(const std::vector<std::string>& folders, int list) : folders_(folders), list_(list) {}
+  FileTracer(const std::vector<std::string>& folders, int record_fd) : folders_(folders), record_fd_(record_fd) {}
 
-  void note_call(pid_t process) {
+  void record_system_call(pid_t process) {
     __ptrace_syscall_info info{};
     if (ptrace(PTRACE_GET_SYSCALL_INFO, process, sizeof info, &info) <= 0) return;
     const auto call = std::find_if(std::begin(path_calls), std::end(path_calls), [&](const PathCall& candidate) {
@@ -174,11 +175,11 @@ class FileTracer {
     });
     if (call == std::end(path_calls)) return;
     const auto& arguments = info.seccomp.args;
-    if (call->number == SYS_connect) return note_connection(process, arguments[call->path]);
+    if (call->number == SYS_connect) return record_connection(process, arguments[call->path]);
     std::string path = read_tracee_string(process, arguments[call->path]);
     if (path.empty()) return;
-    if (path == ignore_probes) return void(ignoring_probes_.insert(process));
-    if (path == heed_probes) return void(ignoring_probes_.erase(process));
+    if (path == ignore_probes_path) return void(ignoring_probes_.insert(process));
+    if (path == resume_probes_path) return void(ignoring_probes_.erase(process));
     if (!call->reads && ignoring_probes_.contains(process)) return;
     const std::string self = "/proc/self/", proc_folder = "/proc/" + std::to_string(process) + "/";
     if (path.starts_with(self)) path.replace(0, self.size(), proc_folder);
@@ -192,9 +193,9 @@ class FileTracer {
     const bool only_writes = call->flags >= 0 && (arguments[call->flags] & O_ACCMODE) == O_WRONLY;
     const bool reads = call->reads && !only_writes;
     const auto [resolved, is_new] = elf_files_.try_emplace({path, reads});
-    if (is_new) resolved->second = follow(path, reads);
+    if (is_new) resolved->second = resolve_and_record(path, reads);
     const std::string& elf_file = resolved->second;
-    if (elf_file.empty() || seen_.contains(data_mark + elf_file)) return;
+    if (elf_file.empty() || sent_records_.contains(data_mark + elf_file)) return;
     const bool loads = call->number == SYS_execve || call->number == SYS_execveat ||
                        is_in_dynamic_loader(proc_folder, info.instruction_pointer);
     send(loads ? loaded_mark : data_mark, elf_file);
@@ -214,14 +215,14 @@ class FileTracer {
       unsigned long long begin = 0, end = 0, offset = 0;
       if (std::sscanf(line.c_str(), "%llx-%llx %*s %llx", &begin, &end, &offset) != 3) continue;
       if (address < begin || address >= end || !line.ends_with(breakpoints.file)) continue;
-      const std::uint64_t in_file = address - begin + offset;
+      const std::uint64_t file_offset = address - begin + offset;
       std::array<char, breakpoint_size> instruction;
       for (std::size_t i = 0; i < breakpoint_size; ++i) {
-        const auto original = breakpoints.originals.find(in_file + i);
+        const auto original = breakpoints.originals.find(file_offset + i);
         if (original == breakpoints.originals.end()) return false;
         instruction[i] = original->second;
       }
-      send(breakpoint_mark, std::to_string(in_file));
+      send(breakpoint_mark, std::to_string(file_offset));
       const int memory = open((proc_folder + "/mem").c_str(), O_WRONLY | O_CLOEXEC);
       const bool is_restored =
           pwrite(memory, instruction.data(), breakpoint_size, off_t(address)) == ssize_t(breakpoint_size);
@@ -233,82 +234,85 @@ class FileTracer {
   }
 
   void count_stop(const std::string& cause) {
-    if (++stops_[cause] == most_stops) send(slowed_mark, "");
+    if (++stops_[cause] == max_stops_per_cause) send(slowed_mark, "");
   }
 
  private:
   // Ignores connections to nscd and systemd, which the C library uses to look up the names of users and hosts.
-  void note_connection(pid_t process, std::uint64_t address) {
+  void record_connection(pid_t process, std::uint64_t address) {
     const std::string path = read_tracee_string(process, address + sizeof(sa_family_t));
     if (path.find("/nscd/") == std::string::npos && !path.starts_with("/run/systemd/")) send(connected_mark, "");
   }
 
   // Resolves the path as the kernel does, because each link on the way, and the first missing part, affect the result.
   // Returns the result if that's an ELF file in one of the folders, and is read. Otherwise returns "".
-  std::string follow(const fs::path& path, bool reads) {
-    constexpr int most_links = 40;
+  std::string resolve_and_record(const fs::path& path, bool reads) {
+    constexpr int max_links = 40;
     std::deque<fs::path> parts(path.begin(), path.end());
     fs::path at = "/";
     struct stat info = {};
-    for (int links = 0; !parts.empty() && links <= most_links;) {
+    for (int links = 0; !parts.empty() && links <= max_links;) {
       const fs::path part = std::move(parts.front());
       parts.pop_front();
       if (part.empty() || part == ".") continue;
       at = part == ".." ? at.parent_path() : at / part;
       if (lstat(at.c_str(), &info) != 0) {
-        note(probed_mark, at);
+        record_if_watched(probed_mark, at);
         return "";
       }
       if (!S_ISLNK(info.st_mode)) continue;
-      note(probed_mark, at);
+      record_if_watched(probed_mark, at);
       std::error_code ignored;
       const fs::path target = fs::read_symlink(at, ignored);
       parts.insert(parts.begin(), target.begin(), target.end());
       at = at.parent_path();
       ++links;
     }
-    note(reads && S_ISREG(info.st_mode) ? read_mark : reads && S_ISDIR(info.st_mode) ? listed_mark : probed_mark, at);
+    record_if_watched(reads && S_ISREG(info.st_mode)   ? read_mark
+                      : reads && S_ISDIR(info.st_mode) ? listed_mark
+                                                       : probed_mark,
+                      at);
     return reads && S_ISREG(info.st_mode) && is_in_any_folder(folders_, at.native()) && has_elf_magic(at) ? at.string()
                                                                                                           : "";
   }
 
-  void note(char mark, const std::string& path) {
+  void record_if_watched(char mark, const std::string& path) {
     if (is_in_any_folder(folders_, path) || (mark != probed_mark && !path_in_packages(path).empty())) send(mark, path);
   }
 
   void send(char mark, const std::string& path) {
     const std::string record = mark + path;
-    if (!seen_.insert(record).second) return;
-    [[maybe_unused]] const auto written = write(list_, record.c_str(), record.size() + 1);
+    if (!sent_records_.insert(record).second) return;
+    [[maybe_unused]] const auto written = write(record_fd_, record.c_str(), record.size() + 1);
   }
 
   std::set<pid_t> ignoring_probes_;                                // by thread
   std::map<std::string, int> stops_;                               // by folder
-  std::map<std::pair<std::string, bool>, std::string> elf_files_;  // the results of follow()
+  std::map<std::pair<std::string, bool>, std::string> elf_files_;  // from resolve_and_record()
   const std::vector<std::string>& folders_;
-  const int list_;
-  std::set<std::string> seen_;
+  const int record_fd_;
+  std::set<std::string> sent_records_;
 };
 
 // The tracer's main function, which runs in its own process. It forks a child that executes the command, and exits when
 // that child does, with 0 if it succeeded.
-[[noreturn]] void run_tracer(const std::vector<std::string>& folders, const Breakpoints& breakpoints, int list,
+[[noreturn]] void run_tracer(const std::vector<std::string>& folders, const Breakpoints& breakpoints, int record_fd,
                              const std::function<void()>& exec_command) {
   int ready[2] = {-1, -1};
-  char is_watched = 0;
+  char is_traced = 0;
   if (pipe2(ready, O_CLOEXEC) != 0) _exit(127);
   const pid_t process = fork();
   if (process < 0) _exit(127);
   if (process == 0) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (read(ready[0], &is_watched, 1) == 1 && is_watched != 0 && install_seccomp_filter()) exec_command();
+    if (read(ready[0], &is_traced, 1) == 1 && is_traced != 0 && install_seccomp_filter()) exec_command();
     _exit(127);
   }
   constexpr long options =
       PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACECLONE | PTRACE_O_EXITKILL;
-  is_watched = ptrace(PTRACE_SEIZE, process, 0, options) == 0;
-  [[maybe_unused]] const auto written = write(ready[1], &is_watched, 1);
-  FileTracer tracer(folders, list);
+  is_traced = ptrace(PTRACE_SEIZE, process, 0, options) == 0;
+  [[maybe_unused]] const auto written = write(ready[1], &is_traced, 1);
+  FileTracer tracer(folders, record_fd);
   while (true) {
     int status = 0;
     const pid_t tracee = waitpid(-1, &status, __WALL);
@@ -318,12 +322,12 @@ class FileTracer {
       continue;
     }
     const int event = status >> 16, signal = WSTOPSIG(status);
-    if (event == PTRACE_EVENT_SECCOMP) tracer.note_call(tracee);
+    if (event == PTRACE_EVENT_SECCOMP) tracer.record_system_call(tracee);
     if (event == PTRACE_EVENT_CLONE || event == PTRACE_EVENT_FORK || event == PTRACE_EVENT_VFORK)
       tracer.count_stop("new threads and processes");
     const bool is_stopped = event == PTRACE_EVENT_STOP && signal != SIGTRAP;  // by job control, until it's continued
-    const bool is_for_process = event == 0 && !(signal == SIGTRAP && tracer.remove_breakpoint(tracee, breakpoints));
-    ptrace(is_stopped ? PTRACE_LISTEN : PTRACE_CONT, tracee, 0, is_for_process ? signal : 0);
+    const bool forwards_signal = event == 0 && !(signal == SIGTRAP && tracer.remove_breakpoint(tracee, breakpoints));
+    ptrace(is_stopped ? PTRACE_LISTEN : PTRACE_CONT, tracee, 0, forwards_signal ? signal : 0);
   }
 }
 
@@ -365,16 +369,18 @@ class TracerProcess {
   TracerProcess(const TracerProcess&) = delete;
   TracerProcess& operator=(const TracerProcess&) = delete;
   ~TracerProcess() {
-    if (process_ < 0 || is_over_) return;
+    if (process_ < 0 || has_exited_) return;
     kill(process_, SIGKILL);
     waitpid(process_, nullptr, 0);
   }
-  bool is_over() { return is_over_ = is_over_ || process_ < 0 || waitpid(process_, &status_, WNOHANG) == process_; }
+  bool has_exited() {
+    return has_exited_ = has_exited_ || process_ < 0 || waitpid(process_, &status_, WNOHANG) == process_;
+  }
   bool has_succeeded() const { return status_ == 0; }
 
  private:
   const pid_t process_;
-  bool is_over_ = false;
+  bool has_exited_ = false;
   int status_ = -1;
 };
 
@@ -392,13 +398,13 @@ struct MemoryFile {
 };
 
 std::vector<std::string> split_records(const std::string& text) {
-  std::vector<std::string> lines;
+  std::vector<std::string> records;
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find('\0', at), text.size());
-    lines.push_back(text.substr(at, end - at));
+    records.push_back(text.substr(at, end - at));
     at = end + 1;
   }
-  return lines;
+  return records;
 }
 
 }  // namespace
@@ -410,21 +416,21 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders,
                        const Breakpoints& breakpoints) {
   constexpr int tick_ms = 5;
-  const MemoryFile list, output;
+  const MemoryFile records, output;
   const Command portable = for_busybox_env(command);
   TracerProcess process(
-      [&] { run_tracer(folders, breakpoints, list.file, [&] { exec_traced_command(portable, output.file); }); });
+      [&] { run_tracer(folders, breakpoints, records.file, [&] { exec_traced_command(portable, output.file); }); });
   const auto end = std::chrono::steady_clock::now() + std::chrono::duration<double>(limit_s);
-  while (!process.is_over() && std::chrono::steady_clock::now() < end) {
+  while (!process.has_exited() && std::chrono::steady_clock::now() < end) {
     pollfd interrupt = {interrupt_fd(), POLLIN, 0};
     poll(&interrupt, 1, tick_ms);
     throw_if_interrupted();
   }
   WatchedRun run{.files = {}, .folders = {}, .has_succeeded = process.has_succeeded()};
-  run.has_timed_out = !process.is_over();
+  run.has_timed_out = !process.has_exited();
   run.output = output.text();
   std::set<std::string> read_as_data;
-  for (const std::string& record : split_records(list.text())) {
+  for (const std::string& record : split_records(records.text())) {
     if (record[0] == loaded_mark) {
       run.loaded.push_back(record.substr(1));
     } else if (record[0] == data_mark) {

@@ -27,13 +27,13 @@ void preload(Command& command, const std::string& library, const std::string& fo
 }
 
 void preload_installed(Command& command, const std::string& library) {
-  std::string& all = command.added[preload_variable];
-  all += (all.empty() ? "" : ":") + library;
+  std::string& libraries = command.added[preload_variable];
+  libraries += (libraries.empty() ? "" : ":") + library;
 }
 
 void remove_preload(Command& command, const std::string& library) {
-  const auto before = command.added.extract(preload_variable);
-  std::istringstream paths(before ? before.mapped() : "");
+  const auto previous = command.added.extract(preload_variable);
+  std::istringstream paths(previous ? previous.mapped() : "");
   for (std::string path; std::getline(paths, path, ':');) {
     if (std::filesystem::path(path).filename() != library) preload_installed(command, path);
   }

@@ -42,10 +42,10 @@ bool begins_with_number(const std::string& text) {
 // Finds "METRIC loss=2.31". It may follow a log prefix or an unfinished progress bar, but then the value must be a
 // number, to distinguish it from a sentence about such lines.
 std::optional<PrintedMetric> metric_in(const std::string& line) {
-  constexpr std::string_view mark = "METRIC ";
-  const std::size_t at = line.rfind(mark), equals = line.find('=', at);
+  constexpr std::string_view marker = "METRIC ";
+  const std::size_t at = line.rfind(marker), equals = line.find('=', at);
   if (equals == std::string::npos) return std::nullopt;
-  const std::string name = trimmed(line.substr(at + mark.size(), equals - at - mark.size()), " \t\r");
+  const std::string name = trimmed(line.substr(at + marker.size(), equals - at - marker.size()), " \t\r");
   if (name.empty() || name.find(' ') != std::string::npos) return std::nullopt;
   const std::string value = trimmed(line.substr(equals + 1), " \t\r");
   if (at == line.find_first_not_of(" \t")) return PrintedMetric{name, value};
@@ -56,10 +56,10 @@ std::optional<PrintedMetric> metric_in(const std::string& line) {
 // Returns the first group of the last match. std::regex recurses over every character, so a long line is searched in
 // pieces, from its end. The pieces overlap, because a match may reach into its neighbours.
 std::optional<std::string> last_match(const std::string& line, const std::regex& expression) {
-  constexpr std::size_t piece = 2000, margin = 1000;
+  constexpr std::size_t piece_size = 2000, overlap = 1000;
   for (std::size_t end = line.size(); end > 0;) {
-    const std::size_t begin = end - std::min(end, piece);
-    const std::size_t from = begin - std::min(begin, margin), to = std::min(end + margin, line.size());
+    const std::size_t begin = end - std::min(end, piece_size);
+    const std::size_t from = begin - std::min(begin, overlap), to = std::min(end + overlap, line.size());
     auto flags = std::regex_constants::match_default;
     if (from > 0) flags |= std::regex_constants::match_prev_avail | std::regex_constants::match_not_bol;
     if (to < line.size()) flags |= std::regex_constants::match_not_eol;
@@ -78,7 +78,7 @@ std::optional<std::string> last_match(const std::string& line, const std::regex&
   return std::nullopt;
 }
 
-double number_in(const std::string& text, const std::string& what) {
+double parse_printed_number(const std::string& text, const std::string& what) {
   char* end = nullptr;
   const double value = std::strtod(text.c_str(), &end);
   const std::string rest = trimmed(end, " \t\r");
@@ -94,7 +94,7 @@ double number_in(const std::string& text, const std::string& what) {
 }
 
 // Describes what the program printed instead of the number, for an error message.
-std::string last_line(const Outcome& outcome) {
+std::string last_line_description(const Outcome& outcome) {
   const std::string tail = last_words(outcome.output.empty() ? outcome.errors : outcome.output);
   return tail.empty() ? "it printed nothing" : "its last line is: " + tail;
 }
@@ -105,12 +105,13 @@ std::string value_by_pattern(const std::string& pattern, const Outcome& outcome)
   for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
     if (const std::optional<std::string> value = last_match(*line, expression)) return *value;
   }
-  throw std::runtime_error(fmt::format("no line matches the pattern {}; {}", pattern, last_line(outcome)));
+  throw std::runtime_error(fmt::format("no line matches the pattern {}; {}", pattern, last_line_description(outcome)));
 }
 
 std::string value_by_name(std::string name, const Outcome& outcome) {
   const std::vector<std::string> names = metric_names(outcome);
-  if (names.empty()) throw std::runtime_error("it printed no line such as METRIC loss=2.31; " + last_line(outcome));
+  if (names.empty())
+    throw std::runtime_error("it printed no line such as METRIC loss=2.31; " + last_line_description(outcome));
   if (name.empty() && names.size() > 1) {
     throw std::runtime_error(fmt::format(
         "it prints {} numbers: {}; say in bench.toml which of them count, and what is better: better = {{ {} = "
@@ -156,12 +157,12 @@ std::vector<Benchmark> benchmarks_of_numbers(const SuiteSpec& suite) {
 }
 
 double printed_number(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome) {
-  const bool is_only = benchmark.suite_name == suite.name;
-  const std::string name = is_only ? "" : benchmark.suite_name.substr(suite.name.size() + 1);
+  const bool is_only_number = benchmark.suite_name == suite.name;
+  const std::string name = is_only_number ? "" : benchmark.suite_name.substr(suite.name.size() + 1);
   const std::string& pattern = suite.numbers.pattern;
   const std::string value = pattern.empty() ? value_by_name(name, outcome) : value_by_pattern(pattern, outcome);
   std::string unit = suite.numbers.unit;
-  return number_in(value, name.empty() ? "its number" : name) * scale_to_base(unit);
+  return parse_printed_number(value, name.empty() ? "its number" : name) * scale_to_base(unit);
 }
 
 std::string printed_name(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome) {

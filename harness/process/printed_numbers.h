@@ -17,7 +17,8 @@ std::vector<Benchmark> benchmarks_of_numbers(const SuiteSpec& suite);
 // something else instead.
 double printed_number(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome);
 
-// Returns the program's name for that number, or "" if the benchmark's name includes it or a pattern finds it.
+// Returns the name under which the program prints that number, or "" if the benchmark's name includes it or a pattern
+// finds it.
 std::string printed_name(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome);
 
 // Parses "less" or "more", or one of them for each number, as in "loss=less". Throws Error(usage).

@@ -8,14 +8,14 @@
 namespace harness {
 
 std::string printed_warnings(const Outcome& outcome) {
-  constexpr std::size_t most_bytes = 4000;
+  constexpr std::size_t max_bytes = 4000;
   std::string warnings;
   for (const std::string* text : {&outcome.errors, &outcome.output}) {
     std::istringstream lines(*text);
-    for (std::string line; warnings.size() < most_bytes && std::getline(lines, line);) {
-      const std::size_t word = std::min({line.find("arning:"), line.find("WARN"), line.find("warn:")});
-      if (word == std::string::npos) continue;
-      const std::string warning = without_escapes(line.substr(line.rfind(' ', word) + 1)) + "\n";
+    for (std::string line; warnings.size() < max_bytes && std::getline(lines, line);) {
+      const std::size_t keyword_at = std::min({line.find("arning:"), line.find("WARN"), line.find("warn:")});
+      if (keyword_at == std::string::npos) continue;
+      const std::string warning = without_escapes(line.substr(line.rfind(' ', keyword_at) + 1)) + "\n";
       if (warnings.find(warning) == std::string::npos) warnings += warning;
     }
   }

@@ -36,8 +36,8 @@ constexpr ToolCache tool_caches[] = {{"bazelisk", "BAZELISK_HOME", "bazelisk"},
                                      {"zig", "ZIG_GLOBAL_CACHE_DIR", "zig"}};
 
 fs::path users_cache_folder() {
-  const char *const given = std::getenv("XDG_CACHE_HOME"), *const home = std::getenv("HOME");
-  if (given != nullptr && *given == '/') return given;
+  const char *const xdg_cache_home = std::getenv("XDG_CACHE_HOME"), *const home = std::getenv("HOME");
+  if (xdg_cache_home != nullptr && *xdg_cache_home == '/') return xdg_cache_home;
   return home == nullptr ? fs::path() : fs::path(home) / ".cache";
 }
 
@@ -56,14 +56,14 @@ class OwnFolders {
  public:
   OwnFolders() {
     const fs::path folder = temporary.path, link = "/tmp" / folder.filename();
-    std::error_code failed;
-    fs::permissions(folder, fs::status(folder.parent_path(), failed).permissions(),
-                    failed);  // a server may change user
+    std::error_code fs_error;
+    fs::permissions(folder, fs::status(folder.parent_path(), fs_error).permissions(),
+                    fs_error);  // a server may switch to another user
     // A socket's path has at most 107 characters, and a socket name that fits in the user's TMPDIR has to fit in this
     // folder, too.
     if (folder.parent_path().native().size() <= link.native().size()) return;
-    fs::create_directory_symlink(folder, link, failed);
-    if (!failed) link_ = link;
+    fs::create_directory_symlink(folder, link, fs_error);
+    if (!fs_error) link_ = link;
   }
   OwnFolders(const OwnFolders&) = delete;
   OwnFolders& operator=(const OwnFolders&) = delete;
@@ -141,10 +141,10 @@ std::string run_prepare(const SuiteSpec& suite, const Command& command) {
   if (suite.prepare == empty_own_folders) {
     const OwnFolders& folders = folders_of_version(suite);
     for (const TemporaryFolder* folder : {&folders.temporary, &folders.cache}) {
-      std::error_code failed;
-      for (const fs::directory_entry& entry : fs::directory_iterator(folder->path, failed)) {
-        fs::remove_all(entry.path(), failed);
-        if (failed) return "what it left in " + entry.path().string() + " can't be removed: " + failed.message();
+      std::error_code fs_error;
+      for (const fs::directory_entry& entry : fs::directory_iterator(folder->path, fs_error)) {
+        fs::remove_all(entry.path(), fs_error);
+        if (fs_error) return "what it left in " + entry.path().string() + " can't be removed: " + fs_error.message();
       }
     }
     return "";
@@ -153,8 +153,8 @@ std::string run_prepare(const SuiteSpec& suite, const Command& command) {
   prepare.arguments = {"/bin/sh", "-c", suite.prepare};
   prepare.folder = command.folder;
   prepare.added = command.added;
-  const std::string ended = how_it_ended(run(prepare, {suite.limit_s, "", 0, {}, suite.limit_from}));
-  return ended.empty() ? "" : "its prepare command failed: " + ended;
+  const std::string failure = how_it_ended(run(prepare, {suite.limit_s, "", 0, {}, suite.limit_from}));
+  return failure.empty() ? "" : "its prepare command failed: " + failure;
 }
 
 }  // namespace harness

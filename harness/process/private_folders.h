@@ -1,5 +1,5 @@
-// Each version of a suite has its own TMPDIR and XDG_CACHE_HOME, so that it never finds what the other one computed.
-// The folders are empty at first, and last until swarmperf ends.
+// Each version of a suite has its own TMPDIR and XDG_CACHE_HOME, so that it can't reuse results that the other version
+// cached. The folders are empty at first, and last until swarmperf ends.
 #pragma once
 
 #include <string>

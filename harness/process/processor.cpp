@@ -14,7 +14,7 @@ namespace harness {
 namespace {
 
 // Cores of one design can differ by a few per cent in their highest frequency.
-constexpr double least_speed_of_same_kind = 0.9;
+constexpr double min_speed_ratio_of_same_kind = 0.9;
 
 // Parses a list such as "0-3,8".
 std::vector<int> cores_in_list(const std::string& list) {
@@ -77,9 +77,9 @@ bool Processor::is_virtual() const {
   if (product.find(".metal") != std::string::npos || product.ends_with("-metal")) return false;
   const std::string firmware =
       line_of("sys/class/dmi/id/sys_vendor") + product + line_of("sys/firmware/devicetree/base/compatible");
-  for (const std::string_view sign : {"Virtual", "-virt", "QEMU", "KVM", "VMware", "Parallels", "Xen", "xen,",
-                                      "Amazon EC2", "Google Compute Engine"}) {
-    if (firmware.find(sign) != std::string::npos) return true;
+  for (const std::string_view marker : {"Virtual", "-virt", "QEMU", "KVM", "VMware", "Parallels", "Xen", "xen,",
+                                        "Amazon EC2", "Google Compute Engine"}) {
+    if (firmware.find(marker) != std::string::npos) return true;
   }
   std::error_code ignored;
   return std::filesystem::exists(root_ + "sys/bus/virtio/devices/virtio0", ignored);
@@ -88,15 +88,15 @@ bool Processor::is_virtual() const {
 // Only the ratio between two cores is meaningful. Intel's hybrid processors list their efficiency cores (Linux,
 // tools/perf/Documentation/intel-hybrid.txt), and other processors may give each core a capacity.
 double Processor::relative_speed(int core) const {
-  if (const std::string efficient = line_of("sys/devices/cpu_atom/cpus"); !efficient.empty())
-    return has_core(cores_in_list(efficient), core) ? 1 : 2;
+  if (const std::string efficiency_cores = line_of("sys/devices/cpu_atom/cpus"); !efficiency_cores.empty())
+    return has_core(cores_in_list(efficiency_cores), core) ? 1 : 2;
   return std::strtod(line_of(fmt::format("sys/devices/system/cpu/cpu{}/cpu_capacity", core)).c_str(), nullptr);
 }
 
 std::vector<int> Processor::fastest_of(std::vector<int> cores) const {
   double highest = 0;
   for (const int core : cores) highest = std::max(highest, relative_speed(core));
-  std::erase_if(cores, [&](int core) { return relative_speed(core) < least_speed_of_same_kind * highest; });
+  std::erase_if(cores, [&](int core) { return relative_speed(core) < min_speed_ratio_of_same_kind * highest; });
   return cores;
 }
 

@@ -15,13 +15,13 @@ struct RuntimeTraits {
   SuiteKind kind;
   // The shortest repetition that gives steady times within a process.
   double least_repetition_s = 0;
-  // Gives a command that was prepared for a shared core as many threads as it would have if it ran alone, to find out
-  // whether it uses them.
+  // Lifts the thread limit of a command that was prepared for a shared core. This shows whether the benchmark would use
+  // several threads if it ran alone.
   std::function<void(Command&)> let_spread = {};
   // The first pairs of a benchmark measure for this fraction of the usual time. It's 1 if shorter pairs are useless.
   double first_share = default_first_share;
-  // The runtime's linker can't put functions at a chosen offset, so a process for each offset would only shorten the
-  // batches.
+  // The runtime's linker can't put functions at a chosen offset, so running a separate process for each offset would
+  // shorten the batches for no benefit.
   bool has_random_alignment = false;
 };
 

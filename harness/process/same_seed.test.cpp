@@ -15,7 +15,7 @@
 namespace harness {
 namespace {
 
-std::string printed(SuiteKind kind, const std::vector<std::string>& program, std::uint32_t seed) {
+std::string output_with_seed(SuiteKind kind, const std::vector<std::string>& program, std::uint32_t seed) {
   SuiteSpec suite;
   suite.kind = kind;
   suite.command = program;
@@ -39,22 +39,22 @@ struct Program {
 class SameSeed : public testing::TestWithParam<Program> {};
 TEST_P(SameSeed, DependsOnlyOnThePairsSeed) {
   const auto& [name, kind, command] = GetParam();
-  const std::string first = printed(kind, command, 7);
+  const std::string first = output_with_seed(kind, command, 7);
   EXPECT_THAT(first, testing::Not(testing::IsEmpty()));
-  EXPECT_EQ(first, printed(kind, command, 7));
-  EXPECT_NE(first, printed(kind, command, 8));
+  EXPECT_EQ(first, output_with_seed(kind, command, 7));
+  EXPECT_NE(first, output_with_seed(kind, command, 8));
 }
 
-const std::string thread = R"js(new (require("worker_threads").Worker)("console.log(Math.random())",
+const std::string node_worker_script = R"js(new (require("worker_threads").Worker)("console.log(Math.random())",
     {eval: true, execArgv: process.execArgv}))js";
-const std::string process = R"js(require("child_process").spawn(process.execPath, ["-p", "Math.random()"],
+const std::string node_child_script = R"js(require("child_process").spawn(process.execPath, ["-p", "Math.random()"],
     {stdio: "inherit"}))js";
 const Program programs[] = {{"Python", SuiteKind::command, {"python3", "-c", "print(hash('a'))"}},
                             {"Perl", SuiteKind::command, {"perl", "-e", "print keys %{{map {$_ => 1} 1..99}}"}},
                             {"Node", SuiteKind::tinybench, {"node", "-p", "Math.random()"}},
                             {"NodeInAScript", SuiteKind::tinybench, {"sh", "-c", "node -p 'Math.random()'"}},
-                            {"ThreadOfNode", SuiteKind::tinybench, {"node", "-e", thread}},
-                            {"ProcessOfNode", SuiteKind::tinybench, {"node", "-e", process}}};
+                            {"ThreadOfNode", SuiteKind::tinybench, {"node", "-e", node_worker_script}},
+                            {"ProcessOfNode", SuiteKind::tinybench, {"node", "-e", node_child_script}}};
 INSTANTIATE_TEST_SUITE_P(Programs, SameSeed, testing::ValuesIn(programs),
                          [](const auto& param_info) { return param_info.param.name; });
 
@@ -65,8 +65,8 @@ TEST(SameSeedOfNode, WorksThroughAVersionManager) {
   std::ofstream(node) << fmt::format("#!/bin/sh\nPATH=$(echo \"$PATH\" | sed s,{}:,,) exec node \"$@\"\n", folder.path);
   std::filesystem::permissions(node, std::filesystem::perms::owner_all);
   setenv("PATH", (folder.path + ":" + path).c_str(), 1);
-  const std::string first = printed(SuiteKind::tinybench, {"node", "-p", "Math.random()"}, 7);
-  const std::string second = printed(SuiteKind::tinybench, {"node", "-p", "Math.random()"}, 7);
+  const std::string first = output_with_seed(SuiteKind::tinybench, {"node", "-p", "Math.random()"}, 7);
+  const std::string second = output_with_seed(SuiteKind::tinybench, {"node", "-p", "Math.random()"}, 7);
   setenv("PATH", path.c_str(), 1);
   EXPECT_THAT(first, testing::Not(testing::IsEmpty()));
   EXPECT_EQ(first, second);

@@ -34,16 +34,16 @@ void create_report_file(Command& command, const char* variable, const std::strin
   command.added[variable] = path;
 }
 
-std::vector<std::vector<double>> read_report_lines(const Command& command, const char* variable, std::size_t numbers,
-                                                   const char* ending = "") {
+std::vector<std::vector<double>> read_report_lines(const Command& command, const char* variable,
+                                                   std::size_t numbers_per_line, const char* suffix = "") {
   std::vector<std::vector<double>> lines;
   const auto file = command.added.find(variable);
   if (file == command.added.end()) return lines;
   std::vector<double> line;
   double number = 0;
-  for (std::ifstream text(file->second + ending); text >> number;) {
+  for (std::ifstream text(file->second + suffix); text >> number;) {
     line.push_back(number);
-    if (line.size() < numbers) continue;
+    if (line.size() < numbers_per_line) continue;
     lines.push_back(std::move(line));
     line.clear();
   }
@@ -102,7 +102,7 @@ NoSharingReason turns_for(const Command& command) {
     return std::all_of(measured.begin(), measured.end(), uses_one_thread) ? NoSharingReason::nothing
                                                                           : NoSharingReason::several_threads;
   }
-  // The process whose clock-reading thread computed most is the one that measured.
+  // Assume that the measuring process is the one whose clock-reading thread used the most CPU time.
   const auto& busiest = *std::max_element(process_reports.begin(), process_reports.end());
   if (busiest[0] == 0) return NoSharingReason::other_clock;
   return is_single_threaded(busiest[0], busiest[1], busiest[2]) ? NoSharingReason::nothing
@@ -138,9 +138,9 @@ bool has_right_clock(int core) {
   constexpr double tolerance = 0.05;
   // A correct clock seems wrong while the host takes the core away. A broken one is always three times too fast,
   // because three processes share the core.
-  constexpr int tries = 5;
+  constexpr int max_attempts = 5;
   if (!has_shared_core_clock()) return false;
-  for (int i = 0; i < tries; ++i) {
+  for (int i = 0; i < max_attempts; ++i) {
     const std::optional<double> ratio = clock_to_cpu_time_ratio(core);
     if (!ratio) return false;
     if (std::abs(*ratio - 1) <= tolerance) return true;

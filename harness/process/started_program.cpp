@@ -14,7 +14,7 @@ bool is_env(const std::string& word) {
 }
 
 // Returns "-Cpart" for "--chdir=part".
-std::string with_short_name(const std::string& option) {
+std::string with_short_option_name(const std::string& option) {
   constexpr std::pair<std::string_view, const char*> names[] = {
       {"--chdir", "-C"}, {"--split-string", "-S"}, {"--unset", "-u"}};
   for (const auto& [name, letter] : names) {
@@ -25,12 +25,12 @@ std::string with_short_name(const std::string& option) {
 }
 
 // Removes env, which is the first word, with its options and variables.
-void leave_out_env(StartedCommand& started) {
+void strip_env_invocation(StartedCommand& started) {
   std::vector<std::string>& words = started.arguments;
   fs::path folder;
   std::size_t at = 1;
   while (at < words.size() && words[at].starts_with('-')) {
-    const std::string option = with_short_name(words[at++]);
+    const std::string option = with_short_option_name(words[at++]);
     if (option == "-" || option == "--") break;
     const std::size_t letter = option.starts_with("--") ? std::string::npos : option.find_first_of("CSu");
     if (letter == std::string::npos) continue;  // the option takes no value
@@ -51,7 +51,7 @@ void leave_out_env(StartedCommand& started) {
 
 StartedCommand without_env_prefix(std::vector<std::string> command) {
   StartedCommand started = {.arguments = std::move(command)};
-  while (!started.arguments.empty() && is_env(started.arguments[0])) leave_out_env(started);
+  while (!started.arguments.empty() && is_env(started.arguments[0])) strip_env_invocation(started);
   return started;
 }
 

@@ -9,7 +9,7 @@ namespace {
 TEST(StartedPrograms, AreFoundBehindEnv) {
   const struct {
     std::vector<std::string> command;
-    std::size_t word;
+    std::size_t expected_index;
     const char* path;
   } cases[] = {
       {{"./bench", "-C", "part"}, 0, "./bench"},
@@ -27,7 +27,7 @@ TEST(StartedPrograms, AreFoundBehindEnv) {
       {{"env", "-C", "part"}, 0, "env"},
   };
   for (const auto& c : cases) {
-    EXPECT_EQ(program_index(c.command), c.word) << c.path;
+    EXPECT_EQ(program_index(c.command), c.expected_index) << c.path;
     EXPECT_EQ(program_path(c.command), c.path);
   }
 }

@@ -19,12 +19,13 @@
 namespace harness {
 namespace {
 
-std::string pattern() { return (std::filesystem::temp_directory_path() / "swarmperf-XXXXXX").string(); }
+std::string temporary_path_template() { return (std::filesystem::temp_directory_path() / "swarmperf-XXXXXX").string(); }
 
-// A program that failed has often removed the file that didn't fit, so a little space counts as none.
+// A program that failed has often removed the file that didn't fit, so a disk with less free space than this counts as
+// full.
 constexpr std::uint64_t min_free_bytes = 16 << 20;
 
-bool is_full(const std::string& folder) {
+bool is_disk_nearly_full(const std::string& folder) {
   struct statvfs disk = {};
   if (statvfs(folder.c_str(), &disk) != 0) return false;
   const std::uint64_t blocks = geteuid() == 0 ? disk.f_bfree : disk.f_bavail;
@@ -42,11 +43,11 @@ int open_folder(const std::string& path) { return open(path.c_str(), O_RDONLY | 
 
 // Removes the empty folders of processes that were killed. A live process keeps its folders locked.
 void remove_abandoned(const std::filesystem::path& folder) {
-  const std::string begin = "swarmperf-";
+  const std::string folder_prefix = "swarmperf-";
   std::error_code ignored;
   for (std::filesystem::directory_iterator at(folder, ignored), end; !ignored && at != end; at.increment(ignored)) {
     const std::string name = at->path().filename();
-    if (!name.starts_with(begin) || name.size() != begin.size() + 6) continue;
+    if (!name.starts_with(folder_prefix) || name.size() != folder_prefix.size() + 6) continue;
     const int fd = open_folder(at->path());
     if (fd < 0) continue;
     if (flock(fd, LOCK_EX | LOCK_NB) == 0) rmdir(at->path().c_str());  // fails unless it's empty
@@ -57,16 +58,17 @@ void remove_abandoned(const std::filesystem::path& folder) {
 std::mutex temporary_folders_mutex;
 
 void remove_abandoned_once() {
-  static std::filesystem::path seen;
+  static std::filesystem::path cleaned_folder;
   const std::lock_guard lock(temporary_folders_mutex);
   std::error_code ignored;
   const std::filesystem::path folder = std::filesystem::temp_directory_path(ignored);
-  if (folder != seen) remove_abandoned(folder);
-  seen = folder;
+  if (folder != cleaned_folder) remove_abandoned(folder);
+  cleaned_folder = folder;
 }
 
-// Maps each folder to its lock. The map is never destroyed, because older static variables may still hold folders.
-std::map<std::string, int>& locks() {
+// Maps each folder to its lock. The map is never destroyed, because static variables that were created before it may
+// still own folders at exit.
+std::map<std::string, int>& temporary_folder_locks() {
   static auto& held = *new std::map<std::string, int>;
   return held;
 }
@@ -74,7 +76,7 @@ std::map<std::string, int>& locks() {
 std::string temporary_folder() {
   remove_abandoned_once();
   while (true) {
-    std::string path = pattern();
+    std::string path = temporary_path_template();
     if (mkdtemp(path.data()) == nullptr) throw_cannot_create("folder", path);
     const int fd = open_folder(path);
     if (fd < 0 && errno == ENOENT) continue;  // another process removed it before it was opened
@@ -84,7 +86,7 @@ std::string temporary_folder() {
       continue;
     }
     const std::lock_guard lock(temporary_folders_mutex);
-    locks()[path] = fd;
+    temporary_folder_locks()[path] = fd;
     return path;
   }
 }
@@ -92,7 +94,7 @@ std::string temporary_folder() {
 }  // namespace
 
 std::string temporary_file() {
-  std::string path = pattern();
+  std::string path = temporary_path_template();
   const int fd = mkstemp(path.data());
   if (fd < 0) throw_cannot_create("file", path);
   close(fd);
@@ -100,7 +102,7 @@ std::string temporary_file() {
 }
 
 void refuse_full_disk(const std::string& failed, const std::string& folder, const std::string& variable) {
-  if (!is_full(folder)) return;
+  if (!is_disk_nearly_full(folder)) return;
   throw Error(Exit::store, failed + "; the disk of " + folder + " is full: free some space, or set " + variable +
                                " to another folder");
 }
@@ -116,9 +118,9 @@ TemporaryFolder::~TemporaryFolder() {
   std::error_code ignored;
   std::filesystem::remove_all(path, ignored);
   const std::lock_guard lock(temporary_folders_mutex);
-  if (const auto held = locks().find(path); held != locks().end()) {
+  if (const auto held = temporary_folder_locks().find(path); held != temporary_folder_locks().end()) {
     if (held->second >= 0) close(held->second);
-    locks().erase(held);
+    temporary_folder_locks().erase(held);
   }
 }
 

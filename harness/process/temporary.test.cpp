@@ -24,7 +24,7 @@ void make_folders_and_die(int folders) {
   waitpid(process, nullptr, 0);
 }
 
-std::size_t count(const fs::path& folder) {
+std::size_t count_folder_entries(const fs::path& folder) {
   return std::size_t(std::distance(fs::directory_iterator(folder), fs::directory_iterator()));
 }
 
@@ -36,9 +36,9 @@ TEST(TemporaryFolder, IsRemovedByALaterProcessIfItsOwnerWasKilled) {
   const std::string original = before == nullptr ? "" : before;
   setenv("TMPDIR", folder.c_str(), 1);
   make_folders_and_die(3);
-  EXPECT_EQ(count(folder), 4U);
+  EXPECT_EQ(count_folder_entries(folder), 4U);
   make_folders_and_die(1);
-  EXPECT_EQ(count(folder), 2U) << "its own, and one that isn't empty";
+  EXPECT_EQ(count_folder_entries(folder), 2U) << "its own, and one that isn't empty";
   before == nullptr ? unsetenv("TMPDIR") : setenv("TMPDIR", original.c_str(), 1);
   fs::remove_all(folder);
 }

@@ -29,7 +29,7 @@ class TerminalOutputParser {
   }
 
  private:
-  static bool continues_character(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
+  static bool is_utf8_continuation(char c) { return (static_cast<unsigned char>(c) & 0xC0) == 0x80; }
 
   char take() {
     const char c = rest_.front();
@@ -37,21 +37,21 @@ class TerminalOutputParser {
     return c;
   }
 
-  std::string_view take_all(char least, char most) {
+  std::string_view take_range(char low, char high) {
     std::size_t size = 0;
-    while (size < rest_.size() && rest_[size] >= least && rest_[size] <= most) ++size;
+    while (size < rest_.size() && rest_[size] >= low && rest_[size] <= high) ++size;
     const std::string_view taken = rest_.substr(0, size);
     rest_.remove_prefix(size);
     return taken;
   }
 
   // Returns 0 if the sequence was cut off, so that it doesn't swallow the end of its line.
-  char take_final() { return !rest_.empty() && rest_.front() >= '0' && rest_.front() <= '~' ? take() : '\0'; }
+  char take_final_byte() { return !rest_.empty() && rest_.front() >= '0' && rest_.front() <= '~' ? take() : '\0'; }
 
   void read_escape() {
-    const bool selects_characters = !take_all(' ', '/').empty();  // as in ESC ( B, which tput sgr0 writes
-    const char kind = take_final();
-    if (selects_characters) return;
+    const bool selects_character_set = !take_range(' ', '/').empty();  // as in ESC ( B, which tput sgr0 writes
+    const char kind = take_final_byte();
+    if (selects_character_set) return;
     if (kind == '[') {
       read_control_sequence();
     } else if (is_one_of(kind, "]P^_X")) {  // a title, a link or the like; BEL or ESC \ ends it
@@ -66,11 +66,11 @@ class TerminalOutputParser {
   }
 
   void read_control_sequence() {
-    const std::string_view parameters = take_all(' ', '?');
+    const std::string_view parameters = take_range(' ', '?');
     std::size_t number = 0;
     std::from_chars(parameters.data(), parameters.data() + parameters.size(), number);
-    const std::size_t count = std::clamp<std::size_t>(number, 1, most_columns);
-    const char action = take_final();
+    const std::size_t count = std::clamp<std::size_t>(number, 1, max_columns);
+    const char action = take_final_byte();
     if (action == 'C') {
       line_.append(count, ' ');
     } else if (action == 'D') {
@@ -86,24 +86,24 @@ class TerminalOutputParser {
     }
   }
 
-  static bool is_one_of(char c, std::string_view these) { return these.find(c) != std::string_view::npos; }
+  static bool is_one_of(char c, std::string_view characters) { return characters.find(c) != std::string_view::npos; }
 
   void move_left(std::size_t columns) {
-    for (; columns > 0 && !line_.empty(); line_.pop_back()) columns -= continues_character(line_.back()) ? 0U : 1U;
+    for (; columns > 0 && !line_.empty(); line_.pop_back()) columns -= is_utf8_continuation(line_.back()) ? 0U : 1U;
   }
 
   void move_to_column(std::size_t column) {
     std::size_t size = 0;
-    for (; size < line_.size() && (column > 0 || continues_character(line_[size])); ++size)
-      column -= continues_character(line_[size]) ? 0U : 1U;
+    for (; size < line_.size() && (column > 0 || is_utf8_continuation(line_[size])); ++size)
+      column -= is_utf8_continuation(line_[size]) ? 0U : 1U;
     line_.resize(size);
     line_.append(column, ' ');
   }
 
-  void save_cursor() { before_cursor_ = line_.substr(0, most_columns); }
+  void save_cursor() { saved_line_ = line_.substr(0, max_columns); }
   void restore_cursor() {
     end_line();
-    line_ = before_cursor_;
+    line_ = saved_line_;
   }
 
   void end_line() {
@@ -111,10 +111,10 @@ class TerminalOutputParser {
     line_.clear();
   }
 
-  static constexpr std::size_t most_columns = 1000;  // so that a short sequence can't make a huge line
+  static constexpr std::size_t max_columns = 1000;  // so that a short sequence can't make a huge line
 
   std::string_view rest_;
-  std::string line_, before_cursor_;
+  std::string line_, saved_line_;
   std::vector<std::string> lines_;
 };
 

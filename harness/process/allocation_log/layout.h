@@ -24,7 +24,7 @@ struct Reading {
   std::uint64_t calls = 0, bytes = 0;
 };
 
-// PID.stacks is a ring: the stack of call number n, counted from 0, is at the position n % kept_stacks.
+// PID.stacks is a ring buffer: the stack of call number n, counted from 0, is at the position n % kept_stacks.
 inline constexpr std::size_t stack_depth = 16, kept_stacks = std::size_t(1) << 18;
 struct Stack {
   void* returns[stack_depth];  // innermost first; unused ones are null

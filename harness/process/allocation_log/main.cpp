@@ -1,4 +1,4 @@
-// swarmperf-allocations.so: counts the calls to malloc and its relatives, and logs the totals whenever the program
+// swarmperf-allocations.so: counts the calls to malloc and related functions, and logs the totals whenever the program
 // reads a clock. allocation_log.h explains how the totals become counts per operation. The library is never loaded into
 // timed runs.
 #include <fcntl.h>
@@ -32,32 +32,32 @@ using allocation_log::Stack;
 using harness::address_of;
 using harness::system_call;
 
-// The log is a ring, because the last readings enclose the batches that are counted.
-constexpr std::size_t most_readings = std::size_t(1) << 21;
+// The log is a ring buffer. Only the last readings are needed, because they enclose the batches that are counted.
+constexpr std::size_t max_readings = std::size_t(1) << 21;
 
 struct AddressRange {
   std::uintptr_t start, end;
 };
-AddressRange c_library[8];
-std::size_t c_library_parts = 0;
+AddressRange c_library_ranges[8];
+std::size_t c_library_range_count = 0;
 
-char folder[4000];
+char log_folder[4000];
 Reading* readings = nullptr;
 Stack* stacks = nullptr;
 std::uint64_t reading_count = 0, program_calls = 0;
-thread_local bool is_inside = false;  // dlsym() and backtrace() allocate
+thread_local bool is_in_nested_call = false;  // dlsym() and backtrace() allocate
 thread_local std::int32_t thread_id = 0;
 
 bool is_in_c_library(const void* code) {
   const auto address = reinterpret_cast<std::uintptr_t>(code);
-  for (std::size_t i = 0; i < c_library_parts; ++i) {
-    if (address >= c_library[i].start && address < c_library[i].end) return true;
+  for (std::size_t i = 0; i < c_library_range_count; ++i) {
+    if (address >= c_library_ranges[i].start && address < c_library_ranges[i].end) return true;
   }
   return false;
 }
 
-void count(std::size_t bytes, const void* caller) {
-  if (is_inside || swarmperf_allocations_paused != 0) return;
+void count_allocation(std::size_t bytes, const void* caller) {
+  if (is_in_nested_call || swarmperf_allocations_paused != 0) return;
   const std::uint64_t number = __atomic_fetch_add(&swarmperf_allocation_calls, 1, __ATOMIC_RELAXED);
   __atomic_fetch_add(&swarmperf_allocation_bytes, bytes, __ATOMIC_RELAXED);
   if (__atomic_load_n(&reading_count, __ATOMIC_RELAXED) == 0) return;
@@ -65,29 +65,30 @@ void count(std::size_t bytes, const void* caller) {
   if (stacks == nullptr) return;
   Stack& stack = stacks[number % allocation_log::kept_stacks];
   stack = {};
-  is_inside = true;
+  is_in_nested_call = true;
   backtrace(stack.returns, int(allocation_log::stack_depth));
-  is_inside = false;
+  is_in_nested_call = false;
 }
 
 // Returns null if it's called from within the lookup itself. Older versions of dlsym() call calloc(), and tolerate a
 // null result.
 template <class Function>
-Function original(Function& cached, const char* name) {
-  if (const Function known = __atomic_load_n(&cached, __ATOMIC_RELAXED); known != nullptr || is_inside) return known;
-  is_inside = true;
+Function find_original(Function& cached, const char* name) {
+  if (const Function known = __atomic_load_n(&cached, __ATOMIC_RELAXED); known != nullptr || is_in_nested_call)
+    return known;
+  is_in_nested_call = true;
   const Function found = fair_clock::next(cached, name);
-  is_inside = false;
+  is_in_nested_call = false;
   return found;
 }
 
 template <class... Arguments>
 void* allocate(void* (*&cached)(Arguments...), const char* name, Arguments... arguments) {
-  const auto function = original(cached, name);
+  const auto function = find_original(cached, name);
   return function == nullptr ? nullptr : function(arguments...);
 }
 
-int note_if_c_library(dl_phdr_info* library, std::size_t /*size*/, void* /*data*/) {
+int record_c_library_ranges(dl_phdr_info* library, std::size_t /*size*/, void* /*data*/) {
   const char* const slash = std::strrchr(library->dlpi_name, '/');
   bool matches = false;
   for (const char* prefix : {"/libc.so", "/libc-", "/libpthread", "/libdl", "/ld-"})
@@ -96,8 +97,8 @@ int note_if_c_library(dl_phdr_info* library, std::size_t /*size*/, void* /*data*
     const auto& segment = library->dlpi_phdr[i];
     if (segment.p_type != PT_LOAD || (segment.p_flags & PF_X) == 0) continue;
     const std::uintptr_t start = library->dlpi_addr + segment.p_vaddr;
-    if (c_library_parts < sizeof c_library / sizeof c_library[0])
-      c_library[c_library_parts++] = {start, start + segment.p_memsz};
+    if (c_library_range_count < sizeof c_library_ranges / sizeof c_library_ranges[0])
+      c_library_ranges[c_library_range_count++] = {start, start + segment.p_memsz};
   }
   return 0;
 }
@@ -110,28 +111,29 @@ Item* reserve(std::size_t items) {
 }
 
 __attribute__((constructor)) void start_log() {
-  const char* const given = std::getenv(allocation_log::folder_variable);
-  if (given == nullptr || std::strlen(given) >= sizeof folder) return;
-  std::memcpy(folder, given, std::strlen(given) + 1);
-  dl_iterate_phdr(note_if_c_library, nullptr);
+  const char* const requested_folder = std::getenv(allocation_log::folder_variable);
+  if (requested_folder == nullptr || std::strlen(requested_folder) >= sizeof log_folder) return;
+  std::memcpy(log_folder, requested_folder, std::strlen(requested_folder) + 1);
+  dl_iterate_phdr(record_c_library_ranges, nullptr);
   if (std::getenv(allocation_log::stacks_variable) != nullptr && backtrace != nullptr) {
     void* first[1];
     backtrace(first, 1);  // the first call loads a library, which isn't safe inside malloc
     stacks = reserve<Stack>(allocation_log::kept_stacks);
   }
-  readings = reserve<Reading>(most_readings);
-  // Page faults among the first readings would hide Catch2's trials from the clock that shortens them
-  // (fair_clock/clock_readings.h), and the full trials take seconds.
-  constexpr std::size_t first_readings = std::size_t(1) << 16;
-  if (readings != nullptr) std::memset(static_cast<void*>(readings), 0, first_readings * sizeof(Reading));
+  readings = reserve<Reading>(max_readings);
+  // Touch the first pages now. Page faults during the first readings would keep the fair clock from detecting Catch2's
+  // resolution trials (fair_clock/clock_readings.h), which take seconds unless it shortens them.
+  constexpr std::size_t prefaulted_readings = std::size_t(1) << 16;
+  if (readings != nullptr) std::memset(static_cast<void*>(readings), 0, prefaulted_readings * sizeof(Reading));
 }
 
-long create_log(const char* ending) {
-  char path[sizeof folder + 40];
-  char* end = stpcpy(stpcpy(path, folder), "/");
+long create_log(const char* extension) {
+  char path[sizeof log_folder + 40];
+  char* end = stpcpy(stpcpy(path, log_folder), "/");
   long process = system_call(SYS_getpid);
-  for (long place = 1'000'000'000; place > 0; process %= place, place /= 10) *end++ = char('0' + process / place);
-  stpcpy(end, ending);
+  for (long divisor = 1'000'000'000; divisor > 0; process %= divisor, divisor /= 10)
+    *end++ = char('0' + process / divisor);
+  stpcpy(end, extension);
   return system_call(SYS_openat, AT_FDCWD, address_of(path), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 }
 
@@ -148,7 +150,7 @@ void write_stacks(std::uint64_t calls) {
   char text[4096];
   for (long size = 0; (size = system_call(SYS_read, maps, address_of(text), sizeof text)) > 0;)
     write_all(copy, text, std::size_t(size));
-  for (const long each : {file, maps, copy}) system_call(SYS_close, each);
+  for (const long descriptor : {file, maps, copy}) system_call(SYS_close, descriptor);
 }
 
 __attribute__((destructor)) void write_log() {
@@ -156,8 +158,8 @@ __attribute__((destructor)) void write_log() {
   const allocation_log::Header header{swarmperf_allocation_calls, program_calls};
   const long file = create_log(".readings");
   write_all(file, &header, sizeof header);
-  const std::size_t next = reading_count % most_readings;
-  if (reading_count >= most_readings) write_all(file, readings + next, sizeof(Reading) * (most_readings - next));
+  const std::size_t next = reading_count % max_readings;
+  if (reading_count >= max_readings) write_all(file, readings + next, sizeof(Reading) * (max_readings - next));
   write_all(file, readings, sizeof(Reading) * next);
   system_call(SYS_close, file);
   if (stacks != nullptr) write_stacks(header.calls);
@@ -169,52 +171,52 @@ extern "C" {
 
 EXPORTED int clock_gettime(clockid_t clock, timespec* time) noexcept {
   static int (*cached)(clockid_t, timespec*) = nullptr;
-  const auto function = original(cached, "clock_gettime");
+  const auto function = find_original(cached, "clock_gettime");
   const int result =
       function != nullptr ? function(clock, time) : int(system_call(SYS_clock_gettime, clock, address_of(time)));
-  if (result != 0 || readings == nullptr || is_inside) return result;
+  if (result != 0 || readings == nullptr || is_in_nested_call) return result;
   if (thread_id == 0) thread_id = std::int32_t(system_call(SYS_gettid));
   const std::uint64_t position = __atomic_fetch_add(&reading_count, 1, __ATOMIC_RELAXED);
-  readings[position % most_readings] = {thread_id, clock, time->tv_sec * 1'000'000'000 + time->tv_nsec,
-                                        __atomic_load_n(&swarmperf_allocation_calls, __ATOMIC_RELAXED),
-                                        __atomic_load_n(&swarmperf_allocation_bytes, __ATOMIC_RELAXED)};
+  readings[position % max_readings] = {thread_id, clock, time->tv_sec * 1'000'000'000 + time->tv_nsec,
+                                       __atomic_load_n(&swarmperf_allocation_calls, __ATOMIC_RELAXED),
+                                       __atomic_load_n(&swarmperf_allocation_bytes, __ATOMIC_RELAXED)};
   return result;
 }
 
 EXPORTED void* malloc(std::size_t size) noexcept {
   static void* (*cached)(std::size_t) = nullptr;
-  count(size, __builtin_return_address(0));
+  count_allocation(size, __builtin_return_address(0));
   return allocate(cached, "malloc", size);
 }
 
 EXPORTED void* calloc(std::size_t nmemb, std::size_t size) noexcept {
   static void* (*cached)(std::size_t, std::size_t) = nullptr;
-  count(nmemb * size, __builtin_return_address(0));
+  count_allocation(nmemb * size, __builtin_return_address(0));
   return allocate(cached, "calloc", nmemb, size);
 }
 
 EXPORTED void* realloc(void* ptr, std::size_t size) noexcept {
   static void* (*cached)(void*, std::size_t) = nullptr;
-  count(size, __builtin_return_address(0));
+  count_allocation(size, __builtin_return_address(0));
   return allocate(cached, "realloc", ptr, size);
 }
 
 EXPORTED void* memalign(std::size_t alignment, std::size_t size) noexcept {
   static void* (*cached)(std::size_t, std::size_t) = nullptr;
-  count(size, __builtin_return_address(0));
+  count_allocation(size, __builtin_return_address(0));
   return allocate(cached, "memalign", alignment, size);
 }
 
 EXPORTED void* aligned_alloc(std::size_t alignment, std::size_t size) noexcept {
   static void* (*cached)(std::size_t, std::size_t) = nullptr;
-  count(size, __builtin_return_address(0));
+  count_allocation(size, __builtin_return_address(0));
   return allocate(cached, "aligned_alloc", alignment, size);
 }
 
 EXPORTED int posix_memalign(void** memptr, std::size_t alignment, std::size_t size) noexcept {
   static int (*cached)(void**, std::size_t, std::size_t) = nullptr;
-  count(size, __builtin_return_address(0));
-  const auto function = original(cached, "posix_memalign");
+  count_allocation(size, __builtin_return_address(0));
+  const auto function = find_original(cached, "posix_memalign");
   return function == nullptr ? ENOMEM : function(memptr, alignment, size);
 }
 

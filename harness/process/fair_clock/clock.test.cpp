@@ -22,13 +22,13 @@ const std::string probe = SWARMPERF_BINARIES "/clock_probe", library = SWARMPERF
 
 // Runs several probes at once on one core, and returns the numbers that each printed.
 std::vector<std::vector<double>> run_probes(const std::string& mode, std::map<std::string, std::string> environment,
-                                            int count = 3, const std::string& also_loaded = {}) {
+                                            int count = 3, const std::string& extra_library = {}) {
   Command command;
   command.arguments = {probe, mode};
   command.cores = {measuring_core()};
   command.output = Command::Keep::whole;
   command.added = std::move(environment);
-  command.added["LD_PRELOAD"] = library + (also_loaded.empty() ? "" : ":" + also_loaded);
+  command.added["LD_PRELOAD"] = library + (extra_library.empty() ? "" : ":" + extra_library);
   std::vector<std::vector<double>> printed;
   for (const Outcome& outcome :
        run_all(std::vector(std::size_t(count), command), std::vector(std::size_t(count), Limits()))) {
@@ -48,14 +48,14 @@ class FairClock : public testing::TestWithParam<std::string> {
 
 TEST_P(FairClock, StopsWhileAThreadWaitsForItsProcessor) {
   harness::mark_as_measuring();
-  double kernel_time = 0, ran = 0;
+  double kernel_time = 0, cpu_time = 0;
   for (const auto& times : run_probes("compute", environment_)) {
     ASSERT_EQ(times.size(), 3u);
     EXPECT_NEAR(times[0] / times[1], 1, 0.3);
-    ran += times[1];
+    cpu_time += times[1];
     kernel_time += times[2];
   }
-  EXPECT_GT(kernel_time, 1.5 * ran) << "they did not share a core, so this test has seen nothing";
+  EXPECT_GT(kernel_time, 1.5 * cpu_time) << "they did not share a core, so this test has seen nothing";
 }
 
 INSTANTIATE_TEST_SUITE_P(ByLibrary, FairClock, testing::Values("", "glibc.pthread.rseq=0"),
@@ -124,10 +124,10 @@ TEST(DeadlinesOfASharedCore, AreForwardedToTheCurrentSymbolVersion) {
 
 TEST(SelfCheckOfASharedCore, ReportsNothingIfTimedWaitsAreBroken) {
   const TemporaryFolder folder;
-  const auto report_with = [&](const std::string& also_loaded) {
+  const auto report_with = [&](const std::string& extra_library) {
     const std::string file = folder.path + "/told";
     std::ofstream(file).flush();
-    run_probes("silent", {{fair_clock::check_variable, file}}, 1, also_loaded);
+    run_probes("silent", {{fair_clock::check_variable, file}}, 1, extra_library);
     return whole_file(file).value();
   };
   EXPECT_NE(report_with(""), "");

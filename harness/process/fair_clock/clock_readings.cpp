@@ -14,9 +14,9 @@ bool keeps_readings = false;
 
 namespace {
 
-constexpr std::size_t most_intervals = 1 << 18;  // twice as many as 50 benchmarks with 1200 samples need
+constexpr std::size_t max_intervals = 1 << 18;  // twice as many as 50 benchmarks with 1200 samples need
 
-std::int64_t intervals[most_intervals];  // untouched pages take no memory
+std::int64_t intervals[max_intervals];  // untouched pages take no memory
 std::size_t interval_count;
 IntervalFilter interval_filter;
 const char* readings_file;
@@ -47,7 +47,7 @@ ResolutionTrialDetector trial_detector;
 bool keep_reading(std::int64_t now_ns) {
   if (!is_main_thread) return false;
   const std::int64_t interval_ns = interval_filter.until(now_ns);
-  if (interval_ns != 0 && interval_count < most_intervals) intervals[interval_count++] = interval_ns;
+  if (interval_ns != 0 && interval_count < max_intervals) intervals[interval_count++] = interval_ns;
   if (trials_to_shorten == 0 || !trial_detector.end_with_reading(interval_filter.follows_a_pause())) return false;
   --trials_to_shorten;
   set_forward(longest_trial_ns);

@@ -17,7 +17,8 @@ inline constexpr const char* readings_variable = "SWARMPERF_CLOCK_READINGS";
 // times without measuring anything. So only the first of several consecutive short intervals is kept.
 class IntervalFilter {
  public:
-  // Returns the interval since the last reading: 0 if it's dropped, and negated if the previous one was dropped.
+  // Returns the interval since the last reading, or 0 if this interval is dropped. The result is negated if the
+  // previous interval was dropped.
   std::int64_t until(std::int64_t now_ns) {
     constexpr std::int64_t short_ns = 5000;  // a Catch2 sample takes at least as long as a thousand readings
     const std::int64_t passed_ns = std::max<std::int64_t>(1, now_ns - last_ns_);

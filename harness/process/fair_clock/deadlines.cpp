@@ -27,17 +27,19 @@ using fair_clock::next;
 
 constexpr std::time_t longest_uptime_s = 1'000'000'000;
 // Updating the clock takes a few microseconds, which the clock doesn't count.
-constexpr std::int64_t tolerated_ns = 50'000;
+constexpr std::int64_t early_wakeup_tolerance_ns = 50'000;
 
 // Converts a deadline from the program's clock to the kernel's.
 class KernelDeadline {
  public:
-  explicit KernelDeadline(const timespec* own) : deadline_(own) {
-    if (own == nullptr || own->tv_sec >= longest_uptime_s || own->tv_sec < 0 || (own->tv_sec == 0 && own->tv_nsec == 0))
+  explicit KernelDeadline(const timespec* program_deadline) : deadline_(program_deadline) {
+    if (program_deadline == nullptr || program_deadline->tv_sec >= longest_uptime_s || program_deadline->tv_sec < 0 ||
+        (program_deadline->tv_sec == 0 && program_deadline->tv_nsec == 0))
       return;  // a time of day, an invalid time, or zero, which disarms a timer
-    if (own->tv_nsec < 0 || own->tv_nsec >= fair_clock::second_ns) return;  // the callee rejects it
-    own_ns_ = fair_clock::ns_of(*own);
-    converted_ = fair_clock::time_of(own_ns_ + fair_clock::behind_ns());
+    if (program_deadline->tv_nsec < 0 || program_deadline->tv_nsec >= fair_clock::second_ns)
+      return;  // the callee rejects it
+    program_deadline_ns_ = fair_clock::ns_of(*program_deadline);
+    converted_ = fair_clock::time_of(program_deadline_ns_ + fair_clock::behind_ns());
     deadline_ = &converted_;
   }
   operator const timespec*() const { return deadline_; }
@@ -47,23 +49,23 @@ class KernelDeadline {
     if (deadline_ != &converted_) return false;
     timespec now;
     fair_clock::kernel_clock(CLOCK_MONOTONIC, &now);
-    return fair_clock::ns_of(now) - fair_clock::behind_ns() < own_ns_ - tolerated_ns;
+    return fair_clock::ns_of(now) - fair_clock::behind_ns() < program_deadline_ns_ - early_wakeup_tolerance_ns;
   }
 
  private:
   const timespec* deadline_;
   timespec converted_ = {};
-  std::int64_t own_ns_ = 0;
+  std::int64_t program_deadline_ns_ = 0;
 };
 
 // Calls `wait` with the converted deadline, and calls it again if it timed out early.
 template <class Wait, class HasTimedOut>
 auto wait_until(const timespec* deadline, const Wait& wait, const HasTimedOut& has_timed_out) {
   for (;;) {
-    const KernelDeadline later(deadline);
-    const auto result = wait(later);
+    const KernelDeadline kernel_deadline(deadline);
+    const auto result = wait(kernel_deadline);
     const int error = errno;
-    if (!has_timed_out(result) || !later.is_early()) {
+    if (!has_timed_out(result) || !kernel_deadline.is_early()) {
       errno = error;
       return result;
     }
@@ -75,42 +77,43 @@ auto wait_until(const timespec* deadline, const Wait& wait, const HasTimedOut& h
 #pragma GCC visibility push(default)
 
 // The signatures below are taken from the C library's manual.
-#define WRAP_TIMED_WAIT(function, timed_out, parameters, arguments)                                                 \
-  extern "C" int function parameters {                                                                              \
-    static decltype(&function) cached;                                                                              \
-    const auto original = next(cached, #function);                                                                  \
-    return wait_until(                                                                                              \
-        deadline, [&](const timespec* later) { return original arguments; }, [](int result) { return timed_out; }); \
+#define WRAP_TIMED_WAIT(function, timed_out, parameters, arguments)                    \
+  extern "C" int function parameters {                                                 \
+    static decltype(&function) cached;                                                 \
+    const auto original = next(cached, #function);                                     \
+    return wait_until(                                                                 \
+        deadline, [&](const timespec* kernel_deadline) { return original arguments; }, \
+        [](int result) { return timed_out; });                                         \
   }
 
 WRAP_TIMED_WAIT(pthread_mutex_clocklock, result == ETIMEDOUT,
-                (pthread_mutex_t * mutex, clockid_t clock, const timespec* deadline), (mutex, clock, later))
+                (pthread_mutex_t * mutex, clockid_t clock, const timespec* deadline), (mutex, clock, kernel_deadline))
 WRAP_TIMED_WAIT(pthread_rwlock_clockrdlock, result == ETIMEDOUT,
-                (pthread_rwlock_t * lock, clockid_t clock, const timespec* deadline), (lock, clock, later))
+                (pthread_rwlock_t * lock, clockid_t clock, const timespec* deadline), (lock, clock, kernel_deadline))
 WRAP_TIMED_WAIT(pthread_rwlock_clockwrlock, result == ETIMEDOUT,
-                (pthread_rwlock_t * lock, clockid_t clock, const timespec* deadline), (lock, clock, later))
+                (pthread_rwlock_t * lock, clockid_t clock, const timespec* deadline), (lock, clock, kernel_deadline))
 WRAP_TIMED_WAIT(pthread_clockjoin_np, result == ETIMEDOUT,
                 (pthread_t thread, void** returned, clockid_t clock, const timespec* deadline),
-                (thread, returned, clock, later))
+                (thread, returned, clock, kernel_deadline))
 WRAP_TIMED_WAIT(sem_clockwait, result != 0 && errno == ETIMEDOUT,
-                (sem_t * semaphore, clockid_t clock, const timespec* deadline), (semaphore, clock, later))
+                (sem_t * semaphore, clockid_t clock, const timespec* deadline), (semaphore, clock, kernel_deadline))
 
 // Another thread may have signalled since the timeout, and a second wait would miss that. So these two report an early
 // timeout as a spurious wake-up, which their callers must handle anyway.
 extern "C" int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex, const timespec* deadline) {
   static decltype(&pthread_cond_timedwait) cached;
   const auto original = next(cached, "pthread_cond_timedwait", "GLIBC_2.3.2");
-  const KernelDeadline later(deadline);
-  const int result = original(condition, mutex, later);
-  return result == ETIMEDOUT && later.is_early() ? 0 : result;
+  const KernelDeadline kernel_deadline(deadline);
+  const int result = original(condition, mutex, kernel_deadline);
+  return result == ETIMEDOUT && kernel_deadline.is_early() ? 0 : result;
 }
 extern "C" int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
                                       const timespec* deadline) {
   static decltype(&pthread_cond_clockwait) cached;
   const auto original = next(cached, "pthread_cond_clockwait");
-  const KernelDeadline later(deadline);
-  const int result = original(condition, mutex, clock, later);
-  return result == ETIMEDOUT && later.is_early() ? 0 : result;
+  const KernelDeadline kernel_deadline(deadline);
+  const int result = original(condition, mutex, clock, kernel_deadline);
+  return result == ETIMEDOUT && kernel_deadline.is_early() ? 0 : result;
 }
 
 extern "C" int clock_nanosleep(clockid_t clock, int flags, const timespec* time, timespec* remaining) {
@@ -118,7 +121,7 @@ extern "C" int clock_nanosleep(clockid_t clock, int flags, const timespec* time,
   const auto original = next(cached, "clock_nanosleep");
   if ((flags & TIMER_ABSTIME) == 0 || !fair_clock::is_steady(clock)) return original(clock, flags, time, remaining);
   return wait_until(
-      time, [&](const timespec* later) { return original(clock, flags, later, remaining); },
+      time, [&](const timespec* kernel_deadline) { return original(clock, flags, kernel_deadline, remaining); },
       [](int result) { return result == 0; });
 }
 
@@ -127,8 +130,8 @@ extern "C" int timerfd_settime(int file, int flags, const itimerspec* when, itim
   if ((flags & TFD_TIMER_ABSTIME) == 0 || when == nullptr)
     return next(cached, "timerfd_settime")(file, flags, when, before);
   const auto original = next(cached, "timerfd_settime");
-  const KernelDeadline later(&when->it_value);
-  const itimerspec shifted = {.it_interval = when->it_interval, .it_value = *later};
+  const KernelDeadline kernel_deadline(&when->it_value);
+  const itimerspec shifted = {.it_interval = when->it_interval, .it_value = *kernel_deadline};
   return original(file, flags, &shifted, before);
 }
 
@@ -136,8 +139,8 @@ extern "C" int timer_settime(timer_t timer, int flags, const itimerspec* when, i
   static decltype(&timer_settime) cached;
   const auto original = next(cached, "timer_settime", "GLIBC_2.3.3");
   if ((flags & TIMER_ABSTIME) == 0 || when == nullptr) return original(timer, flags, when, before);
-  const KernelDeadline later(&when->it_value);
-  const itimerspec shifted = {.it_interval = when->it_interval, .it_value = *later};
+  const KernelDeadline kernel_deadline(&when->it_value);
+  const itimerspec shifted = {.it_interval = when->it_interval, .it_value = *kernel_deadline};
   return original(timer, flags, &shifted, before);
 }
 
@@ -146,12 +149,14 @@ extern "C" int timer_settime(timer_t timer, int flags, const itimerspec* when, i
 extern "C" long fair_clock_syscall(long number, long a, long b, long c, long d, long e, long f) asm("syscall");
 extern "C" long fair_clock_syscall(long number, long a, long b, long c, long d, long e, long f) {
   static decltype(&fair_clock_syscall) cached;
-  constexpr long command = ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
-  if (number != SYS_futex || (b & command) != FUTEX_WAIT_BITSET || (b & FUTEX_CLOCK_REALTIME) != 0)
+  constexpr long futex_command_mask = ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
+  if (number != SYS_futex || (b & futex_command_mask) != FUTEX_WAIT_BITSET || (b & FUTEX_CLOCK_REALTIME) != 0)
     return next(cached, "syscall")(number, a, b, c, d, e, f);
   const auto original = next(cached, "syscall");
   return wait_until(
       reinterpret_cast<const timespec*>(d),
-      [&](const timespec* later) { return original(number, a, b, c, reinterpret_cast<long>(later), e, f); },
+      [&](const timespec* kernel_deadline) {
+        return original(number, a, b, c, reinterpret_cast<long>(kernel_deadline), e, f);
+      },
       [](long result) { return result != 0 && errno == ETIMEDOUT; });
 }

@@ -7,10 +7,10 @@
 namespace fair_clock {
 namespace {
 
-constexpr int longest_number = 20;
+constexpr int max_digits = 20;
 
 char* write_number(char* at, std::int64_t number) {
-  char digits[longest_number];
+  char digits[max_digits];
   int count = 0;
   do digits[count++] = char('0' + number % 10);
   while ((number /= 10) > 0);
@@ -23,7 +23,7 @@ char* write_number(char* at, std::int64_t number) {
 void add_line(const char* file, std::initializer_list<std::int64_t> numbers) {
   using harness::address_of;
   using harness::system_call;
-  char line[4 * (longest_number + 1)], *at = line;
+  char line[4 * (max_digits + 1)], *at = line;
   for (const std::int64_t number : numbers) {
     at = write_number(at, number < 0 ? 0 : number);
     *at++ = ' ';

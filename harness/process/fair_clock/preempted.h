@@ -2,8 +2,7 @@
 //
 // Restartable sequences (the kernel's include/uapi/linux/rseq.h) let a thread register a critical section in the field
 // rseq_cs. The kernel clears the field when it preempts the thread outside that section. This file registers a section
-// that is never executed, so the thread has run without a break if the field is still set. It needs glibc 2.35 or
-// later.
+// that is never executed, so the thread hasn't been preempted if the field is still set. It needs glibc 2.35 or later.
 #pragma once
 
 #include <cstddef>

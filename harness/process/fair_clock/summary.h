@@ -1,13 +1,13 @@
 // Summarises the activity of a process's threads in one line, from which the harness decides whether its times are
 // valid on a shared core.
 //
-// A time is valid if one thread does the work. It isn't if that thread only waits for other threads or child processes,
-// because the time that they spend waiting for the processor is missing from that thread's counter.
+// A measured time is valid if a single thread does the work. It's invalid if that thread only waits for other threads
+// or child processes, because the time that they spend waiting for the processor is missing from that thread's counter.
 //
 // The measuring thread has to be guessed. It reads the clock before and after the work, but worker threads may do so,
 // too, and use more CPU time. They start later, though, so the oldest thread that reads the clock more than once is
 // chosen, unless a tool is known to measure in a different thread. If the chosen thread waits for others without
-// measuring anything, the only harm is that the versions take turns needlessly.
+// measuring anything, the only harm is that the versions needlessly run one after the other instead of sharing a core.
 #pragma once
 
 #include <cstdint>

@@ -15,11 +15,11 @@ namespace {
 
 // How long the counters are trusted after an update, which bounds the length of a missed wait. With rseq, waits are
 // only missed on kernels that don't clear the field when a thread blocks. Without rseq, time is the only signal.
-constexpr std::int64_t trusted_ns = 1'000'000, trusted_without_rseq_ns = 50'000;
+constexpr std::int64_t max_counter_age_ns = 1'000'000, max_counter_age_without_rseq_ns = 50'000;
 // An update that takes longer than this was interrupted, and the next update accounts for the wait.
 constexpr std::int64_t longest_update_ns = 50'000;
 constexpr int max_update_attempts = 10;
-constexpr int clocks = CLOCK_BOOTTIME + 1;
+constexpr int clock_count = CLOCK_BOOTTIME + 1;
 
 // Used until constructors have run: looking up the C library's function may allocate, and allocators read the clock.
 int clock_by_system_call(clockid_t clock, timespec* time) noexcept {
@@ -35,13 +35,14 @@ __attribute__((constructor)) void find_clock() {
 
 struct ThreadClock {
   std::int64_t behind_ns, ran_ns, waited_ns, updated_ns, others_ns, blocked_ns;
-  std::int64_t updated_at[clocks], last[clocks];  // for each clock: its value at the last update; its last result
-  bool is_known;
+  std::int64_t updated_at[clock_count],
+      last[clock_count];  // for each clock: its value at the last update; its last result
+  bool is_initialised;
 };
 thread_local ThreadClock thread_clock;  // zero-initialised
 
 std::int64_t process_behind_ns;  // the lag of the thread that waited most
-std::int64_t forward_ns;         // how far all threads were set forward
+std::int64_t forward_offset_ns;  // how far all threads were set forward
 
 // Reads the second field of the thread's schedstat. The file isn't kept open, because a program may close descriptors
 // that it didn't open, and a forked child is a different thread.
@@ -75,28 +76,29 @@ void update_counters() {
   // The first field of schedstat isn't used, because it may be a tick old.
   const std::int64_t ran_so_far = now_ns(CLOCK_THREAD_CPUTIME_ID);
   // If the counters went backwards, this is a forked child, whose counters start at 0.
-  const bool continues =
-      thread_clock.is_known && ran_so_far >= thread_clock.ran_ns && waited_so_far >= thread_clock.waited_ns;
-  const std::int64_t ran_ns = continues ? ran_so_far - thread_clock.ran_ns : 0;
-  const std::int64_t waited_ns = continues ? waited_so_far - thread_clock.waited_ns : 0;
-  const std::int64_t passed_ns = continues ? began_ns - thread_clock.updated_ns : 0;
-  const std::int64_t slept_ns = std::max<std::int64_t>(0, passed_ns - ran_ns - waited_ns);
+  const bool has_previous_update =
+      thread_clock.is_initialised && ran_so_far >= thread_clock.ran_ns && waited_so_far >= thread_clock.waited_ns;
+  const std::int64_t ran_ns = has_previous_update ? ran_so_far - thread_clock.ran_ns : 0;
+  const std::int64_t waited_ns = has_previous_update ? waited_so_far - thread_clock.waited_ns : 0;
+  const std::int64_t elapsed_ns = has_previous_update ? began_ns - thread_clock.updated_ns : 0;
+  const std::int64_t slept_ns = std::max<std::int64_t>(0, elapsed_ns - ran_ns - waited_ns);
   const std::int64_t process_ns = __atomic_load_n(&process_behind_ns, __ATOMIC_RELAXED);
   thread_clock.behind_ns += waited_ns;
-  if (!thread_clock.is_known || slept_ns > passed_ns / 2) {
+  if (!thread_clock.is_initialised || slept_ns > elapsed_ns / 2) {
     thread_clock.behind_ns = std::max(thread_clock.behind_ns, process_ns);
   } else if (thread_clock.behind_ns > process_ns) {
     __atomic_store_n(&process_behind_ns, thread_clock.behind_ns, __ATOMIC_RELAXED);
   }
   if (is_summed_up()) {
     const std::int64_t others_ns = processor_time_ns() - ran_so_far;
-    if (continues) thread_clock.blocked_ns += std::clamp<std::int64_t>(others_ns - thread_clock.others_ns, 0, slept_ns);
+    if (has_previous_update)
+      thread_clock.blocked_ns += std::clamp<std::int64_t>(others_ns - thread_clock.others_ns, 0, slept_ns);
     thread_clock.others_ns = others_ns;
-    sum_up({.ran_ns = ran_so_far, .blocked_ns = thread_clock.blocked_ns, .has_read_before = continues});
+    sum_up({.ran_ns = ran_so_far, .blocked_ns = thread_clock.blocked_ns, .has_read_before = has_previous_update});
   }
   thread_clock.ran_ns = ran_so_far;
   thread_clock.waited_ns = waited_so_far;
-  thread_clock.is_known = true;
+  thread_clock.is_initialised = true;
   // The update itself must not be measured.
   thread_clock.updated_ns = now_ns();
   if (const std::int64_t update_ns = thread_clock.updated_ns - began_ns; update_ns < longest_update_ns)
@@ -109,9 +111,9 @@ int kernel_clock(clockid_t clock, timespec* time) { return original_clock_gettim
 
 std::int64_t own_time_ns(clockid_t clock, std::int64_t kernel_ns) {
   const bool has_rseq = can_tell_preemption();
-  const std::int64_t since_ns = kernel_ns - thread_clock.updated_at[clock];
-  const bool is_up_to_date =
-      has_rseq ? ran_without_break() && since_ns < trusted_ns : since_ns < trusted_without_rseq_ns;
+  const std::int64_t counter_age_ns = kernel_ns - thread_clock.updated_at[clock];
+  const bool is_up_to_date = has_rseq ? ran_without_break() && counter_age_ns < max_counter_age_ns
+                                      : counter_age_ns < max_counter_age_without_rseq_ns;
   // The thread may be preempted between an update and the clock reading that belongs to it. Newer kernels (seen in 7.3)
   // don't clear the rseq field if that happens in a system call, and an update makes several, so the update is timed,
   // too.
@@ -122,7 +124,8 @@ std::int64_t own_time_ns(clockid_t clock, std::int64_t kernel_ns) {
     if ((!has_rseq || ran_without_break()) && kernel_ns - began_ns < longest_update_ns) break;
   }
   // The scheduler's clock and this one differ by a few parts per million.
-  const std::int64_t own_ns = kernel_ns - thread_clock.behind_ns + __atomic_load_n(&forward_ns, __ATOMIC_RELAXED);
+  const std::int64_t own_ns =
+      kernel_ns - thread_clock.behind_ns + __atomic_load_n(&forward_offset_ns, __ATOMIC_RELAXED);
   // If too much was subtracted, the clock advances by 1 ns per reading until it has caught up. It doesn't stop
   // entirely, because criterion drops a benchmark that took no time.
   return thread_clock.last[clock] = own_ns < thread_clock.last[clock] ? thread_clock.last[clock] + 1 : own_ns;
@@ -130,9 +133,9 @@ std::int64_t own_time_ns(clockid_t clock, std::int64_t kernel_ns) {
 
 std::int64_t behind_ns() {
   update_counters();
-  return thread_clock.behind_ns - __atomic_load_n(&forward_ns, __ATOMIC_RELAXED);
+  return thread_clock.behind_ns - __atomic_load_n(&forward_offset_ns, __ATOMIC_RELAXED);
 }
 
-void set_forward(std::int64_t ns) { __atomic_store_n(&forward_ns, forward_ns + ns, __ATOMIC_RELAXED); }
+void set_forward(std::int64_t ns) { __atomic_store_n(&forward_offset_ns, forward_offset_ns + ns, __ATOMIC_RELAXED); }
 
 }  // namespace fair_clock

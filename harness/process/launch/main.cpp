@@ -34,7 +34,7 @@ asm(".globl _start\n_start: mov x0, sp\n and sp, x0, #-16\n bl launch\n");
 long fork_process() { return system_call(SYS_fork); }
 asm(".globl _start\n_start: mov %rsp, %rdi\n and $-16, %rsp\n call launch\n");
 #endif
-[[noreturn]] void end(int code) {
+[[noreturn]] void exit_process(int code) {
   while (true) system_call(SYS_exit_group, code);
 }
 
@@ -71,12 +71,12 @@ SchedulerTimes scheduler_times(long process) {
   const long size = system_call(SYS_read, file, address_of(text), sizeof text);
   system_call(SYS_close, file);
   std::int64_t numbers[2] = {0, 0};
-  int which = 0;
-  for (long i = 0; i < size && which < 2; ++i) {
+  int field = 0;
+  for (long i = 0; i < size && field < 2; ++i) {
     if (text[i] < '0' || text[i] > '9') {
-      ++which;
+      ++field;
     } else {
-      numbers[which] = 10 * numbers[which] + (text[i] - '0');
+      numbers[field] = 10 * numbers[field] + (text[i] - '0');
     }
   }
   return {numbers[0], numbers[1]};
@@ -122,12 +122,12 @@ void kill_daemons() {
 [[noreturn]] void kill_tree(int /*signal*/) {
   kill_daemons();
   system_call(SYS_kill, -system_call(SYS_getpid), SIGKILL);  // the group, in case the kernel doesn't list children
-  end(128 + SIGKILL);
+  exit_process(128 + SIGKILL);
 }
 
 // The harness arranged for this process to get SIGKILL if the harness dies, but that would leave the program's children
 // running. This switches to a signal whose handler kills the whole tree.
-void kill_tree_with_harness() {
+void kill_tree_if_harness_dies() {
   constexpr std::uintptr_t has_restorer = 0x04000000;  // x86-64 requires one, although the handler never returns
   kill_tree_action.handler = kill_tree_action.restorer = reinterpret_cast<std::uintptr_t>(&kill_tree);
   kill_tree_action.flags = has_restorer;
@@ -140,27 +140,27 @@ void write_report(int report_fd) { system_call(SYS_write, report_fd, address_of(
 
 [[noreturn]] void exec_program(int report_fd, const char** command, char** environment, long launcher) {
   system_call(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
-  if (system_call(SYS_getppid) != launcher) end(127);  // the launcher has already died
+  if (system_call(SYS_getppid) != launcher) exit_process(127);  // the launcher has already died
   system_call(SYS_rt_sigaction, SIGTERM, address_of(&original_action), 0, sizeof original_action.mask);
-  long failed = system_call(SYS_execve, address_of(command[0]), address_of(command + 1), address_of(environment));
-  if (failed == -ENOEXEC) {  // a script without #!, which execvp() also runs with the shell
+  long result = system_call(SYS_execve, address_of(command[0]), address_of(command + 1), address_of(environment));
+  if (result == -ENOEXEC) {  // a script without #!, which execvp() also runs with the shell
     command[1] = command[0];
     command[0] = "/bin/sh";
-    failed = system_call(SYS_execve, address_of(command[0]), address_of(command), address_of(environment));
+    result = system_call(SYS_execve, address_of(command[0]), address_of(command), address_of(environment));
   }
-  report.error = int(-failed);
+  report.error = int(-result);
   report.status = harness::not_started;
   write_report(report_fd);  // the harness reads only the first report
-  end(127);
+  exit_process(127);
 }
 
 }  // namespace
 
 // `stack` is the kernel's initial stack: argc, the arguments, a null pointer, and the environment.
 extern "C" [[noreturn]] void launch(long* stack) {
-  const long count = stack[0];
+  const long argument_count = stack[0];
   auto* const arguments = reinterpret_cast<char**>(stack + 1);
-  if (count < 4) end(2);
+  if (argument_count < 4) exit_process(2);
   int report_fd = 0;
   for (const char* digit = arguments[1]; *digit != 0; ++digit) report_fd = 10 * report_fd + (*digit - '0');
   system_call(SYS_fcntl, report_fd, F_SETFD, FD_CLOEXEC);
@@ -169,25 +169,26 @@ extern "C" [[noreturn]] void launch(long* stack) {
   system_call(SYS_rt_sigaction, SIGTERM, address_of(&ignore_action), address_of(&original_action),
               sizeof ignore_action.mask);
   system_call(SYS_prctl, PR_SET_CHILD_SUBREAPER, 1);
-  kill_tree_with_harness();
+  kill_tree_if_harness_dies();
   const long launcher = system_call(SYS_getpid);
   const std::int64_t started_ns = now_ns();
-  const long process = fork_process();
-  if (process == 0) exec_program(report_fd, const_cast<const char**>(arguments + 2), arguments + count + 1, launcher);
-  if (process < 0) end(1);
+  const long child = fork_process();
+  if (child == 0)
+    exec_program(report_fd, const_cast<const char**>(arguments + 2), arguments + argument_count + 1, launcher);
+  if (child < 0) exit_process(1);
   // From here on, the launcher only waits for a processor after the child has ended. Its earlier waits overlap time
   // in which the child waited or ran.
   const std::int64_t waited_before_ns = scheduler_times(launcher).waited_ns;
-  while (system_call(SYS_waitid, P_PID, process, 0, WEXITED | WNOWAIT) == -EINTR) continue;
+  while (system_call(SYS_waitid, P_PID, child, 0, WEXITED | WNOWAIT) == -EINTR) continue;
   report.elapsed_ns = now_ns() - started_ns;
-  const SchedulerTimes child_times = scheduler_times(process);
+  const SchedulerTimes child_times = scheduler_times(child);
   const std::int64_t waited_ns = child_times.waited_ns + scheduler_times(launcher).waited_ns - waited_before_ns;
-  while (system_call(SYS_wait4, process, address_of(&report.status), 0, address_of(&report.used)) == -EINTR) continue;
-  if (const char* const file = environment_value(fair_clock::waiting_variable, arguments + count + 1)) {
-    const std::int64_t all_ns = ns_of(report.used.ru_utime) + ns_of(report.used.ru_stime);
-    fair_clock::add_line(file, {child_times.ran_ns, all_ns - child_times.ran_ns, waited_ns});
+  while (system_call(SYS_wait4, child, address_of(&report.status), 0, address_of(&report.used)) == -EINTR) continue;
+  if (const char* const file = environment_value(fair_clock::waiting_variable, arguments + argument_count + 1)) {
+    const std::int64_t total_cpu_ns = ns_of(report.used.ru_utime) + ns_of(report.used.ru_stime);
+    fair_clock::add_line(file, {child_times.ran_ns, total_cpu_ns - child_times.ran_ns, waited_ns});
   }
   write_report(report_fd);
   kill_daemons();
-  end(0);
+  exit_process(0);
 }

@@ -60,8 +60,8 @@ const std::vector<OutputRule>& error_rules() {
   return rules;
 }
 
-// Calls `use` for each matching line, passing the line with its whitespace collapsed, and the sum of its counts.
-void for_each_count(const std::string& output, const OutputRule& rule, const auto& use) {
+// Calls `on_match` for each matching line, passing the line with its whitespace collapsed, and the sum of its counts.
+void for_each_count(const std::string& output, const OutputRule& rule, const auto& on_match) {
   const std::size_t start = output.find(rule.start);
   if (start == std::string::npos) return;
   std::istringstream lines(output.substr(output.rfind('\n', start) + 1));
@@ -73,7 +73,7 @@ void for_each_count(const std::string& output, const OutputRule& rule, const aut
     if (!std::regex_search(line, match, rule.line)) continue;
     std::int64_t count = match.size() == 1 ? 1 : 0;
     for (std::size_t i = 1; i < match.size(); ++i) count += std::atoll(match.str(i).c_str());
-    use(line, count);
+    on_match(line, count);
   }
 }
 
@@ -82,15 +82,15 @@ std::string with_json_as_text(const std::string& output) {
   if (output.find("\"statusCodeDistribution\"") == std::string::npos) return output;
   const auto summary = nlohmann::json::parse(output, nullptr, false);
   if (!summary.is_object()) return output;
-  const auto lines = [&](const char* key, fmt::string_view format) {
+  const auto format_counts = [&](const char* key, fmt::string_view format) {
     const nlohmann::json counts = summary.value(key, nlohmann::json::object());
     std::string text;
     for (const auto& entry : counts.items())
       text += fmt::format(fmt::runtime(format), entry.key(), entry.value().dump());
     return text;
   };
-  return "Status code distribution:\n" + lines("statusCodeDistribution", "[{0}] {1} responses\n") +
-         "Error distribution:\n" + lines("errorDistribution", "[{1}] {0}\n");
+  return "Status code distribution:\n" + format_counts("statusCodeDistribution", "[{0}] {1} responses\n") +
+         "Error distribution:\n" + format_counts("errorDistribution", "[{1}] {0}\n");
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Knows the flags and the output of load tools: ab, hey, oha, k6, h2load, wrk, pgbench and redis-benchmark. Most of
-// them exit with 0 even if every request fails. The output is recognised by its text, so this also works if a script
+// Parses the flags and the output of load generators: ab, hey, oha, k6, h2load, wrk, pgbench and redis-benchmark. Most
+// of them exit with 0 even if every request fails. The output is recognised by its text, so this also works if a script
 // starts the tool.
 #pragma once
 

@@ -60,9 +60,9 @@ FileDescriptor lock_port(int port) {
 ReservedPort::ReservedPort() {
   // Linux assigns ports from 32768 upwards to outgoing connections, so no connection takes the port before the server
   // does.
-  constexpr int first = 12000, last = 26999, tries = 200;
+  constexpr int first = 12000, last = 26999, max_attempts = 200;
   std::random_device random;  // not the session's seed, which parallel sessions may share
-  for (int i = 0; i < tries; ++i) {
+  for (int i = 0; i < max_attempts; ++i) {
     number_ = std::uniform_int_distribution(first, last)(random);
     lock_ = lock_port(number_);
     if (lock_.is_open() && is_port_free(number_)) return;
@@ -97,7 +97,7 @@ bool accepts_connections(Loopback address, int port) {
 }
 
 std::vector<ListeningSocket> listening_sockets() {
-  std::vector<ListeningSocket> found;
+  std::vector<ListeningSocket> sockets;
   for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
     std::ifstream lines(table);
     std::string line;
@@ -113,10 +113,10 @@ std::vector<ListeningSocket> listening_sockets() {
       entry.port = std::stoi(local.substr(address.size() + 1), nullptr, 16);
       // The address consists of little-endian words: 127.0.0.1 is 0100007F.
       entry.is_loopback = address.ends_with("0100007F") || address == "00000000000000000000000001000000";
-      found.push_back(entry);
+      sockets.push_back(entry);
     }
   }
-  return found;
+  return sockets;
 }
 
 }  // namespace harness

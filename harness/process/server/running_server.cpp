@@ -15,7 +15,7 @@
 namespace harness {
 namespace {
 
-constexpr const char* use_the_port = "use {port} in its command, or let it read PORT from the environment";
+constexpr const char* port_usage_advice = "use {port} in its command, or let it read PORT from the environment";
 
 double monotonic_s() {
   return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
@@ -29,7 +29,7 @@ std::string with_each_replaced(std::string text, const std::string& from, const 
 
 // Returns the last three lines, or only the line that names the error if a stack trace follows it.
 std::string last_output_lines(const std::string& output) {
-  constexpr std::size_t most_lines = 3, longest_line = 200;
+  constexpr std::size_t max_lines = 3, max_line_length = 200;
   std::vector<std::string> lines;
   std::istringstream text(output);
   for (std::string line; std::getline(text, line);) {
@@ -38,8 +38,8 @@ std::string last_output_lines(const std::string& output) {
   }
   if (const std::string error = last_words(output); !error.empty() && !lines.empty() && error != lines.back())
     lines = {error};
-  lines.erase(lines.begin(), lines.end() - std::ptrdiff_t(std::min(lines.size(), most_lines)));
-  for (std::string& line : lines) line = line.substr(line.find_first_not_of(" \t"), longest_line);
+  lines.erase(lines.begin(), lines.end() - std::ptrdiff_t(std::min(lines.size(), max_lines)));
+  for (std::string& line : lines) line = line.substr(line.find_first_not_of(" \t"), max_line_length);
   return fmt::format("{}", fmt::join(lines, " | "));
 }
 
@@ -124,30 +124,30 @@ RunningServer::OwnPorts RunningServer::own_ports() const {
 
 void RunningServer::fail_for_other_port(const OwnPorts& ports) {
   fail(fmt::format("the server listens on port {}, and not on the one that swarmperf chose; {}",
-                   fmt::join(ports.others, " and "), use_the_port),
+                   fmt::join(ports.others, " and "), port_usage_advice),
        false);
 }
 
 void RunningServer::wait_until_ready() {
   // A server may open other ports first. It has probably finished starting once it has been idle for this long.
-  constexpr double check_s = 3, idle_cpu_s = 0.02;
-  const std::vector<std::string>& ready = suite_.server.ready;
+  constexpr double check_interval_s = 3, idle_cpu_s = 0.02;
+  const std::vector<std::string>& ready_command = suite_.server.ready;
   const double start_s = monotonic_s();
-  double checked_s = start_s;
-  std::string not_ready;
+  double last_check_s = start_s;
+  std::string ready_failure;
   while (true) {
     const double left_s = start_s + suite_.limit_s - monotonic_s();
-    if (!ready.empty()) {
-      const Outcome outcome =
-          run(client_command(suite_, ready, port_.number()), {.seconds = std::max(1.0, left_s), .watched_file = ""});
+    if (!ready_command.empty()) {
+      const Outcome outcome = run(client_command(suite_, ready_command, port_.number()),
+                                  {.seconds = std::max(1.0, left_s), .watched_file = ""});
       if (!outcome.failure.empty() && !outcome.took_too_long) fail("its ready command: " + outcome.failure, false);
-      not_ready = client_failure(outcome);
+      ready_failure = client_failure(outcome);
     }
     address_ = open_address(port_.number());
-    if (ready.empty() ? address_.has_value() : not_ready.empty()) break;
-    fail_if_ended("before it was ready", ready.empty() ? 5 : 50);
-    if (left_s > 0 && monotonic_s() < checked_s + check_s) continue;
-    checked_s = monotonic_s();
+    if (ready_command.empty() ? address_.has_value() : ready_failure.empty()) break;
+    fail_if_ended("before it was ready", ready_command.empty() ? 5 : 50);
+    if (left_s > 0 && monotonic_s() < last_check_s + check_interval_s) continue;
+    last_check_s = monotonic_s();
     process_->output();
     const TreeUsage before = std::exchange(usage_, usage_of_tree(process_->id()));
     const bool is_idle = !usage_.is_busy && 1e-9 * double(usage_.cpu_ns - before.cpu_ns) < idle_cpu_s;
@@ -155,8 +155,8 @@ void RunningServer::wait_until_ready() {
     if ((is_idle || left_s <= 0) && !ports.has_given && !ports.others.empty()) fail_for_other_port(ports);
     if (left_s > 0) continue;
     const std::string within = fmt::format("within {:g} s ({})", suite_.limit_s, suite_.limit_from);
-    if (!ready.empty()) fail(fmt::format("its ready command didn't succeed {}: {}", within, not_ready));
-    fail(fmt::format("the server didn't listen on 127.0.0.1:{{port}} {}; {}", within, use_the_port));
+    if (!ready_command.empty()) fail(fmt::format("its ready command didn't succeed {}: {}", within, ready_failure));
+    fail(fmt::format("the server didn't listen on 127.0.0.1:{{port}} {}; {}", within, port_usage_advice));
   }
   fail_if_ended("before it was ready");
   const OwnPorts ports = own_ports();
@@ -190,12 +190,12 @@ std::optional<Traffic> RunningServer::count_traffic(const ServerLoad& load, cons
     if (outcome.took_too_long) fail("the load failed: " + outcome.failure + "; let it send fewer requests");
     const LoadReport report = read_load_output(outcome.output, load.suite->server.pattern);
     // A failure may be due to going through the relay's port. If it isn't, the next turn reports it.
-    const bool has_worked = outcome.exit == 0 && report.errors.empty() && traffic->is_complete;
+    const bool has_succeeded = outcome.exit == 0 && report.errors.empty() && traffic->is_complete;
     was_missed_by_load_ = traffic->connections == 0 && traffic->is_complete && outcome.failure.empty();
-    if (has_worked && was_missed_by_load_)
-      fail(fmt::format("the load never connected to the server; {}", use_the_port), false);
+    if (has_succeeded && was_missed_by_load_)
+      fail(fmt::format("the load never connected to the server; {}", port_usage_advice), false);
     traffic->requests = std::max<std::int64_t>(1, report.requests);
-    if (!has_worked) traffic.reset();
+    if (!has_succeeded) traffic.reset();
   }
   wait_until_idle(0.1);
   return traffic;

@@ -58,7 +58,7 @@ class RunningServer {
   void wait_until_ready();
   // Runs the load once through a TrafficCounter. Returns nothing if that doesn't work with this server or load.
   std::optional<Traffic> count_traffic(const ServerLoad& load, const std::vector<int>& cores);
-  // Runs the load once, and waits until the server has finished the work that's left, such as collecting garbage.
+  // Runs the load once, and waits until the server has finished any remaining work, such as garbage collection.
   ServerTurn take_turn(const ServerLoad& load, const std::vector<int>& cores);
   void ask_to_end();
 

@@ -44,8 +44,8 @@ void check_server_starts(const SuiteSpec& suite) {
 }
 
 // Returns false if the server ended before it was ready.
-bool load_traced_server(const SuiteSpec& suite, const std::vector<Benchmark>& benchmarks, int port,
-                        const std::atomic<bool>& has_ended) {
+bool run_loads_on_traced_server(const SuiteSpec& suite, const std::vector<Benchmark>& benchmarks, int port,
+                                const std::atomic<bool>& has_ended) {
   const auto succeeds = [&](const std::vector<std::string>& arguments) {
     return run(client_command(suite, arguments, port), {.seconds = suite.limit_s, .watched_file = ""}).exit == 0;
   };
@@ -54,9 +54,9 @@ bool load_traced_server(const SuiteSpec& suite, const std::vector<Benchmark>& be
     std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }
   for (const ServerSettings::Load& load : suite.server.loads) {
-    const auto uses_it = [&](const Benchmark& benchmark) { return load_of(suite, benchmark).load == &load; };
+    const auto uses_load = [&](const Benchmark& benchmark) { return load_of(suite, benchmark).load == &load; };
     // If a load fails, the measurement will report that.
-    if (!has_ended && std::ranges::any_of(benchmarks, uses_it)) succeeds(load.command);
+    if (!has_ended && std::ranges::any_of(benchmarks, uses_load)) succeeds(load.command);
   }
   return true;
 }
@@ -94,14 +94,14 @@ WatchedRun trace_server(const SuiteSpec& suite, const std::vector<Benchmark>& be
                         const std::function<WatchedRun(Command)>& trace) {
   const ReservedPort port;
   const TemporaryFolder folder;
-  const std::string id_file = folder.path + "/process";
+  const std::string pid_file = folder.path + "/process";
   Command command = server_command(suite, port.number());
   run_prepare(suite, command);  // If it fails, the measurement will report that.
-  command.arguments.insert(command.arguments.begin(), {"/bin/sh", "-c", R"(echo $$ >"$0"; exec "$@")", id_file});
+  command.arguments.insert(command.arguments.begin(), {"/bin/sh", "-c", R"(echo $$ >"$0"; exec "$@")", pid_file});
   std::atomic<bool> has_ended = false;
-  std::future<bool> was_loaded = std::async(std::launch::async, [&] {
-    if (!load_traced_server(suite, benchmarks, port.number(), has_ended)) return false;
-    const int process = std::atoi(whole_file(id_file).value_or("").c_str());
+  std::future<bool> has_run_loads = std::async(std::launch::async, [&] {
+    if (!run_loads_on_traced_server(suite, benchmarks, port.number(), has_ended)) return false;
+    const int process = std::atoi(whole_file(pid_file).value_or("").c_str());
     if (process > 0 && !has_ended) kill(process, SIGKILL);  // The tracer then kills the other processes.
     return true;
   });
@@ -113,7 +113,7 @@ WatchedRun trace_server(const SuiteSpec& suite, const std::vector<Benchmark>& be
     throw;
   }
   has_ended = true;
-  run.has_succeeded = was_loaded.get() && !run.has_timed_out;
+  run.has_succeeded = has_run_loads.get() && !run.has_timed_out;
   return run;
 }
 
