@@ -26,7 +26,7 @@ namespace fs = std::filesystem;
 
 // Limits on processor time. A program that only prints its usage exits immediately. A long-running program is too
 // expensive, because each gate starts it about twenty times.
-constexpr double shortest_work_s = 0.02, longest_work_s = 20;
+constexpr double min_program_cpu_s = 0.02, max_program_cpu_s = 20;
 constexpr double busy_machine_factor = 6;  // wall time may be this many times the processor time on a busy machine
 
 bool is_executable(const fs::path& path) {
@@ -42,25 +42,25 @@ std::string program_contents(const fs::path& path) {
   return text;
 }
 
-double processor_s(const Outcome& outcome) { return double(outcome.user_ns + outcome.system_ns) * 1e-9; }
+double cpu_time_used_s(const Outcome& outcome) { return double(outcome.user_ns + outcome.system_ns) * 1e-9; }
 
 // Limits the command's processor time, because wall time means little on a busy machine.
-Command with_limit(Command command, const std::string& wrapper, double most_s) {
-  const std::string limit = std::to_string(int(std::ceil(most_s)));
+Command with_cpu_time_limit(Command command, const std::string& wrapper, double max_cpu_s) {
+  const std::string limit = std::to_string(int(std::ceil(max_cpu_s)));
   command.arguments.insert(command.arguments.begin(),
                            {"sh", "-c", "ulimit -t \"$0\" && exec " + wrapper + "\"$@\"", limit});
   return command;
 }
 
-// Returns the processor time of a command under Valgrind, or nothing if it exceeds `most_s`. Instructions are
+// Returns the processor time of a command under Valgrind, or nothing if it exceeds `max_cpu_s`. Instructions are
 // translated one by one, because with larger blocks, a simple loop takes barely twice its native time.
-std::optional<double> time_under_valgrind_s(const Command& plain, double most_s) {
-  const Command command =
-      with_limit(plain, "valgrind --quiet --tool=none --vex-guest-max-insns=1 --trace-children=yes ", most_s);
+std::optional<double> time_under_valgrind_s(const Command& native_command, double max_cpu_s) {
+  const Command command = with_cpu_time_limit(
+      native_command, "valgrind --quiet --tool=none --vex-guest-max-insns=1 --trace-children=yes ", max_cpu_s);
   Limits limits;
-  limits.seconds = 30 * most_s;  // other programs may be using the processor
+  limits.seconds = 30 * max_cpu_s;  // other programs may be using the processor
   const Outcome outcome = run(command, limits);
-  return outcome.exit < 0 || outcome.took_too_long ? std::nullopt : std::optional(processor_s(outcome));
+  return outcome.exit < 0 || outcome.took_too_long ? std::nullopt : std::optional(cpu_time_used_s(outcome));
 }
 
 // Some programs count how much they can do in a second, so they take equally long in any version. Valgrind makes a
@@ -70,30 +70,30 @@ std::string fixed_duration_problem(const Command& command, double native_s) {
     return "valgrind has to check that it always does the same work: apt-get install valgrind";
   Command empty_command;
   empty_command.arguments = {"true"};
-  const double start_s = time_under_valgrind_s(empty_command, 60).value_or(0);
-  const std::optional<double> slowed = time_under_valgrind_s(command, start_s + 2 * native_s + 1);
-  const bool has_fixed_work = !slowed || *slowed - start_s > 2 * native_s;
+  const double startup_s = time_under_valgrind_s(empty_command, 60).value_or(0);
+  const std::optional<double> valgrind_s = time_under_valgrind_s(command, startup_s + 2 * native_s + 1);
+  const bool has_fixed_work = !valgrind_s || *valgrind_s - startup_s > 2 * native_s;
   return has_fixed_work ? "" : "it works for a fixed time, so it takes equally long in any version";
 }
 
 // Returns the program's shared libraries that are below this folder, but that the loader doesn't find, as after
 // `c++ -L. -lparse`.
 std::vector<std::string> libraries_not_found_by(const std::string& program) {
-  std::vector<std::string> found;
+  std::vector<std::string> libraries;
   std::istringstream lines(shell("ldd " + harness::quoted(program)).output);  // <tab>NAME => not found
   for (std::string line; std::getline(lines, line);) {
     const std::size_t begin = line.find_first_not_of('\t'), end = line.find(" => not found");
     if (end == std::string::npos) continue;
     const std::string name = line.substr(begin, end - begin);
-    std::error_code failed, ignored_error;
-    for (fs::recursive_directory_iterator at(".", fs::directory_options::skip_permission_denied, failed), last;
-         !failed && at != last; at.increment(failed)) {
+    std::error_code iteration_error, ignored_error;
+    for (fs::recursive_directory_iterator at(".", fs::directory_options::skip_permission_denied, iteration_error), last;
+         !iteration_error && at != last; at.increment(iteration_error)) {
       if (at->path().filename() != name || !at->is_regular_file(ignored_error)) continue;
-      found.push_back(at->path().lexically_normal());
+      libraries.push_back(at->path().lexically_normal());
       break;
     }
   }
-  return found;
+  return libraries;
 }
 
 // Returns whether the program is an ELF binary rather than a script.
@@ -107,10 +107,10 @@ bool is_machine_code(const fs::path& path) {
 
 std::optional<SuiteKind> framework_of(const std::string& path) {
   const std::string text = program_contents(path);
-  const auto has = [&](std::string_view words) { return text.find(words) != std::string::npos; };
+  const auto contains_marker = [&](std::string_view marker) { return text.find(marker) != std::string::npos; };
   for (const harness::Language& language : harness::all_languages()) {
     for (const harness::BenchmarkTool& tool : language.tools) {
-      if (std::ranges::any_of(tool.texts_in_executable, has)) return tool.kind;
+      if (std::ranges::any_of(tool.texts_in_executable, contains_marker)) return tool.kind;
     }
   }
   return std::nullopt;
@@ -124,27 +124,27 @@ std::string problem_of_program(const FoundSuite& suite) {
   Command command;
   command.arguments = split_arguments(suite.command);
   Limits limits;
-  limits.seconds = busy_machine_factor * longest_work_s;
-  const Outcome outcome = run(with_limit(command, "", longest_work_s), limits);
+  limits.seconds = busy_machine_factor * max_program_cpu_s;
+  const Outcome outcome = run(with_cpu_time_limit(command, "", max_program_cpu_s), limits);
   // The kernel kills a process at its CPU time limit, give or take a clock tick.
-  if (outcome.took_too_long || processor_s(outcome) >= 0.99 * longest_work_s)
-    return fmt::format("it runs for more than {:.0f} s", longest_work_s);
+  if (outcome.took_too_long || cpu_time_used_s(outcome) >= 0.99 * max_program_cpu_s)
+    return fmt::format("it runs for more than {:.0f} s", max_program_cpu_s);
   if (outcome.exit != 0 || !outcome.failure.empty()) return "it fails without arguments: " + how_it_ended(outcome);
-  if (processor_s(outcome) < shortest_work_s) return "it ends at once, so it probably needs arguments";
-  return fixed_duration_problem(command, processor_s(outcome));
+  if (cpu_time_used_s(outcome) < min_program_cpu_s) return "it ends at once, so it probably needs arguments";
+  return fixed_duration_problem(command, cpu_time_used_s(outcome));
 }
 
 bool has_benchmark_name(const std::string& path) {
-  static const std::regex names(
+  static const std::regex name_pattern(
       R"((^|[^a-z])(micro)?(bench|perf)(mark)?(s|es|ing|er)?([^a-z]|$)|bench(mark)?s?$|^bench)", std::regex::icase);
-  return std::regex_search(fs::path(path).stem().string(), names);
+  return std::regex_search(fs::path(path).stem().string(), name_pattern);
 }
 
 std::vector<std::string> executables_below(const std::string& folder) {
-  std::vector<std::string> found;
-  std::error_code failed, ignored_error;
-  for (fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, failed), end;
-       !failed && at != end; at.increment(failed)) {
+  std::vector<std::string> executables;
+  std::error_code iteration_error, ignored_error;
+  for (fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, iteration_error), end;
+       !iteration_error && at != end; at.increment(iteration_error)) {
     const fs::path& path = at->path();
     const std::string name = path.filename();
     if (at->is_directory(ignored_error)) {
@@ -152,20 +152,20 @@ std::vector<std::string> executables_below(const std::string& folder) {
           fs::exists(path / ".git", ignored_error))
         at.disable_recursion_pending();
     } else if (is_executable(path) && name.find(".so") == std::string::npos && is_machine_code(path)) {
-      found.push_back(path.lexically_normal());
+      executables.push_back(path.lexically_normal());
     }
   }
-  std::sort(found.begin(), found.end());
-  return found;
+  std::sort(executables.begin(), executables.end());
+  return executables;
 }
 
 void add_programs(const std::vector<Program>& programs, Search& search, Recipe& recipe) {
-  std::set<std::string> seen;
+  std::set<std::string> seen_hashes;
   for (const Program& program : programs) {
     const std::optional<SuiteKind> kind = framework_of(program.path);
     const bool is_benchmark = program.is_benchmark || has_benchmark_name(program.path);
     if (!kind && !is_benchmark) continue;
-    if (!seen.insert(hash_text(program_contents(program.path))).second) continue;  // a duplicate program
+    if (!seen_hashes.insert(hash_text(program_contents(program.path))).second) continue;  // a duplicate program
     std::string command = program.path.find('/') == std::string::npos ? "./" + program.path : program.path;
     command = harness::quoted(command);
     for (const std::string& variable : program.variables) command.insert(0, harness::quoted(variable) + " ");

@@ -19,21 +19,21 @@ namespace fs = std::filesystem;
 
 // A wrapper program or shell builtin that may precede the actual command.
 struct CommandWrapper {
-  std::set<std::string> with_value = {};  // options whose value is the next word
-  std::size_t own_words = 0;              // its positional arguments: the cores for taskset, "run" for uv
+  std::set<std::string> value_options = {};  // options whose value is the next word
+  std::size_t operand_count = 0;             // its positional arguments: the cores for taskset, "run" for uv
 };
 
 // Returns whether an option's value is the next word, as after -o and -euo, but not after -oL.
 bool takes_next_word(const CommandWrapper& wrapper, const std::string& option) {
-  if (option.starts_with("--")) return wrapper.with_value.contains(option);
-  const auto with_value = std::ranges::find_if(option, [&](char letter) {
-    return wrapper.with_value.contains(std::string{'-', letter});
+  if (option.starts_with("--")) return wrapper.value_options.contains(option);
+  const auto flag_with_value = std::ranges::find_if(option, [&](char flag) {
+    return wrapper.value_options.contains(std::string{'-', flag});
   });
-  return with_value != option.end() && with_value + 1 == option.end();
+  return flag_with_value != option.end() && flag_with_value + 1 == option.end();
 }
 
 // Returns the first command in the argument of `sh -c`, or nothing if the argument begins with a loop or a condition.
-std::vector<std::string> command_in(std::string text) {
+std::vector<std::string> first_command_in_script(std::string text) {
   static const std::set<std::string> keywords = {"case", "for", "if", "test", "until", "while"};
   std::ranges::replace_if(
       text, [](char c) { return std::string_view(";&|()<>`").find(c) != std::string_view::npos; }, ' ');
@@ -85,13 +85,13 @@ harness::StartedCommand strip_wrappers(std::vector<std::string> words) {
     const fs::path program = remaining[0];  // ./time is the project's program, not the wrapper
     const auto wrapper = wrappers.find(program.is_absolute() ? program.filename() : program);
     if (wrapper == wrappers.end()) return command;
-    std::size_t at = 1, own_words = wrapper->second.own_words;
+    std::size_t at = 1, operand_count = wrapper->second.operand_count;
     for (; at < remaining.size(); ++at) {
       if (remaining[at].starts_with('-') || remaining[at].starts_with('+')) {  // `set +e` turns an option off
         if (takes_next_word(wrapper->second, remaining[at])) ++at;
       } else if (remaining[at].find('=') == std::string::npos) {
-        if (own_words == 0) break;
-        --own_words;
+        if (operand_count == 0) break;
+        --operand_count;
       }
     }
     if (at >= remaining.size()) return command;
@@ -113,7 +113,7 @@ std::string suite_name_from_command(const std::vector<std::string>& words) {
   for (std::size_t i = 1; i < command.size(); ++i) {
     if (command[i - 1] == "-m") return command[i];
     if (program.string().ends_with("sh") && std::regex_match(command[i - 1], command_option)) {
-      const std::vector<std::string> inner = command_in(command[i]);
+      const std::vector<std::string> inner = first_command_in_script(command[i]);
       return inner.empty() ? program.string() : suite_name_from_command(inner);
     }
     std::error_code ignored_error;

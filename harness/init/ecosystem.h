@@ -1,5 +1,6 @@
-// The kinds of projects that init supports. Each is one source file that registers itself with ECOSYSTEM. An ecosystem
-// checks whether the folder has such a project, builds it once, and lists the benchmarks of each suite.
+// The kinds of projects that init supports. Each kind, called an ecosystem, is one source file that registers itself
+// with ECOSYSTEM. An ecosystem checks whether the folder has such a project, builds it once, and lists the benchmarks
+// of each suite.
 #pragma once
 
 #include <functional>
@@ -29,7 +30,8 @@ struct Ecosystem {
   int rank;
   // A C or C++ project often supports several build systems. The first one that yields a suite is used.
   bool builds_native = false;
-  // If set, this ecosystem is searched only if no other has a suite. Many projects use a Makefile just for chores.
+  // If set, this ecosystem is searched only if no other has a suite. For example, many projects use a Makefile only as
+  // a task runner.
   bool is_last_resort = false;
   std::function<Recipe(Search&)> find;
 };

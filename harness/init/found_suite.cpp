@@ -31,17 +31,17 @@ void set_built_by(FoundSuite& suite, const std::string& built_by, const std::str
 std::string failed_attempt_line(const std::string& problem) {
   const std::string line = problem.substr(0, problem.find('\n'));
   // A listing's error begins with the command, which the previous progress line already showed.
-  const std::size_t reason = line.find("\"): ", line.find("(kind = \""));
-  return "  that failed: " + (reason == std::string::npos ? line : line.substr(reason + 4));
+  const std::size_t reason_at = line.find("\"): ", line.find("(kind = \""));
+  return "  that failed: " + (reason_at == std::string::npos ? line : line.substr(reason_at + 4));
 }
 
 void try_listing(std::vector<FoundSuite>& suites, const std::function<void(const std::string&)>& say) {
   for (FoundSuite& suite : suites) {
     if (!suite.problem.empty()) continue;
     say("listing the benchmarks: " + suite.command);
-    std::vector<FoundSuite> one = {suite};
-    list_benchmarks_of(one);
-    suite = one[0];
+    std::vector<FoundSuite> single_suite = {suite};
+    list_benchmarks_of(single_suite);
+    suite = single_suite[0];
     if (!suite.problem.empty()) say(failed_attempt_line(suite.problem));
   }
 }

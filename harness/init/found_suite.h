@@ -24,7 +24,7 @@ struct FoundSuite {
   std::vector<std::string> build = {}, artefacts = {};
   std::string prefix = {};     // added to its benchmarks' names if they collide with another suite's
   TakenNames benchmarks = {};  // the benchmarks that it listed, without the prefix
-  // If `built_by` is set, bench.toml has these two keys instead of `command` and `build`.
+  // If `built_by` is set, these two keys are written to bench.toml instead of `command` and `build`.
   std::string built_by = {}, folder = ".";
 };
 

@@ -12,14 +12,14 @@
 namespace setup {
 namespace {
 
-constexpr const char* job = "performance";
+constexpr const char* performance_job_key = "performance";
 constexpr const char* swarmperf_build_job = "swarmperf";  // the job that builds swarmperf (ci/sources/gitlab.yml)
 constexpr const char* gitlab_ci_file = ".gitlab-ci.yml";
 
 struct YamlSection {
   std::string key, text;  // a comment has no key
 
-  bool is_ours() const { return key == job || key == swarmperf_build_job; }
+  bool is_ours() const { return key == performance_job_key || key == swarmperf_build_job; }
 };
 
 constexpr std::string_view yaml_padding = " \t\r\n\"'";
@@ -29,9 +29,9 @@ std::vector<YamlSection> yaml_sections(const std::string& text) {
   std::vector<YamlSection> sections;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
-    const bool begins = !harness::trimmed(line, yaml_padding).empty() &&
-                        std::string_view(" \t-").find(line[0]) == std::string_view::npos;
-    if (begins || sections.empty())
+    const bool begins_section = !harness::trimmed(line, yaml_padding).empty() &&
+                                std::string_view(" \t-").find(line[0]) == std::string_view::npos;
+    if (begins_section || sections.empty())
       sections.push_back({line[0] == '#' ? "" : harness::trimmed(line.substr(0, line.find(':')), yaml_padding), ""});
     sections.back().text += line + "\n";
   }
@@ -47,11 +47,11 @@ std::string yaml_section(const std::string& text, const std::string& key) {
 
 // Returns whether the section is one of the project's own jobs. The jobs that init wrote already run on merge requests.
 bool is_job(const YamlSection& section) {
-  constexpr std::array<std::string_view, 12> settings = {"",      "---",      "default",       "include",
-                                                         "image", "services", "before_script", "after_script",
-                                                         "cache", "stages",   "variables",     "workflow"};
-  return !section.key.starts_with('.') && !section.key.starts_with(job) && !section.is_ours() &&
-         std::find(settings.begin(), settings.end(), section.key) == settings.end();
+  constexpr std::array<std::string_view, 12> global_keywords = {"",      "---",      "default",       "include",
+                                                                "image", "services", "before_script", "after_script",
+                                                                "cache", "stages",   "variables",     "workflow"};
+  return !section.key.starts_with('.') && !section.key.starts_with(performance_job_key) && !section.is_ours() &&
+         std::find(global_keywords.begin(), global_keywords.end(), section.key) == global_keywords.end();
 }
 
 // The list is either inline, as in [build, test], or has one stage per line.
@@ -72,7 +72,7 @@ std::vector<std::string> stages_in(const std::string& text) {
 
 }  // namespace
 
-std::string performance_job_in(const std::string& text) { return yaml_section(text, job); }
+std::string performance_job_in(const std::string& text) { return yaml_section(text, performance_job_key); }
 
 std::string without_performance_job(const std::string& text) {
   std::string rest;
@@ -87,10 +87,11 @@ bool has_other_content(const std::string& text) {
 }
 
 std::string gitlab_config_with_includes(const std::string& root) {
-  static const std::regex local(R"re((?:^|[\s"'\[,])/?([\w./-]+\.ya?ml)["']?\s*(?:$|[\n,\]}]))re");
+  static const std::regex local_file_pattern(R"re((?:^|[\s"'\[,])/?([\w./-]+\.ya?ml)["']?\s*(?:$|[\n,\]}]))re");
   std::string text = harness::whole_file(root + "/" + gitlab_ci_file).value_or("");
   const std::string include = yaml_section(text, "include");
-  for (std::sregex_iterator file(include.begin(), include.end(), local); file != std::sregex_iterator(); ++file)
+  for (std::sregex_iterator file(include.begin(), include.end(), local_file_pattern); file != std::sregex_iterator();
+       ++file)
     text += "\n" + harness::whole_file(root + "/" + (*file)[1].str()).value_or("");
   return text;
 }

@@ -14,7 +14,7 @@ std::string without_performance_job(const std::string& text);
 // Returns whether the text has anything other than comments and the two jobs that init writes.
 bool has_other_content(const std::string& text);
 
-// Returns the text of the repository's .gitlab-ci.yml, followed by the local files that it includes.
+// Returns the text of the repository's .gitlab-ci.yml, followed by the text of the local files that it includes.
 std::string gitlab_config_with_includes(const std::string& root);
 
 // Returns the stage for a new job, or "" if the default stage `test` will do. A job in an unlisted stage makes the

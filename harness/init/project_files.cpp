@@ -16,9 +16,9 @@ std::vector<std::string> git_ls_files(const std::string& arguments) {
 
 std::vector<std::string> files_below(const fs::path& root) {
   std::vector<std::string> files;
-  std::error_code failed, ignored_error;
-  for (fs::recursive_directory_iterator at(root, fs::directory_options::skip_permission_denied, failed), end;
-       !failed && at != end; at.increment(failed)) {
+  std::error_code iteration_error, ignored_error;
+  for (fs::recursive_directory_iterator at(root, fs::directory_options::skip_permission_denied, iteration_error), end;
+       !iteration_error && at != end; at.increment(iteration_error)) {
     const std::string name = at->path().filename();
     if (name.starts_with('.') || name == "node_modules") {
       at.disable_recursion_pending();

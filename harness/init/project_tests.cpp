@@ -26,25 +26,25 @@ using namespace harness;
 using ProjectFileList = std::vector<std::string>;
 
 // Tests get a separate folder with no build type, because a release build removes the assertions that they rely on.
-constexpr const char* test_build = "build-swarmperf-tests";
+constexpr const char* test_build_folder = "build-swarmperf-tests";
 
 bool has_file(const ProjectFileList& files, const char* name) {
   return std::binary_search(files.begin(), files.end(), name);
 }
 
-// Returns whether any file has a path that matches `name` and contents that match `text`.
-bool any_file_matches(const ProjectFileList& files, const std::regex& name, const std::regex& text) {
+// Returns whether any file matches both patterns.
+bool any_file_matches(const ProjectFileList& files, const std::regex& path_pattern, const std::regex& content_pattern) {
   return std::any_of(files.begin(), files.end(), [&](const std::string& file) {
-    return std::regex_search(file, name) && std::regex_search(whole_file(file).value_or(""), text);
+    return std::regex_search(file, path_pattern) && std::regex_search(whole_file(file).value_or(""), content_pattern);
   });
 }
 
-OwnTests run_by(const std::string& program, const std::string& arguments) {
+OwnTests tests_run_by(const std::string& program, const std::string& arguments) {
   return {{program + " " + arguments}, is_installed(program) ? "" : program + " is not installed"};
 }
 
 // Uses the test target of the project's own Makefile, which may run tests in any language.
-OwnTests run_by_make() {
+OwnTests make_tests() {
   std::optional<std::string> makefile;
   for (const char* file : {"GNUmakefile", "makefile", "Makefile"}) {  // make reads the first that exists
     if (!makefile) makefile = whole_file(file);
@@ -52,7 +52,7 @@ OwnTests run_by_make() {
   if (!makefile || makefile->find("CMAKE generated file") != std::string::npos) return {};
   for (const char* target : {"check", "test"}) {
     if (!has_target(*makefile, target)) continue;
-    OwnTests tests = run_by("make", target);
+    OwnTests tests = tests_run_by("make", target);
     if (const std::string change = dry_run_make(target).outside_change; !change.empty())
       tests.problem = fmt::format("check first that you want `{}`, which `make {}` runs", change, target);
     return tests;
@@ -60,26 +60,27 @@ OwnTests run_by_make() {
   return {};
 }
 
-OwnTests run_by_ctest(std::vector<std::string> cmake_arguments) {
-  std::string configure = configure_command({".", test_build, cmake_arguments}), error = run_and_get_error({configure});
+OwnTests ctest_tests(std::vector<std::string> cmake_arguments) {
+  std::string configure = configure_command({".", test_build_folder, cmake_arguments}),
+              error = run_and_get_error({configure});
   if (const std::string option = option_for_old_project(error); !option.empty()) {
     cmake_arguments.push_back(option);
-    configure = configure_command({".", test_build, cmake_arguments});
+    configure = configure_command({".", test_build_folder, cmake_arguments});
     error = run_and_get_error({configure});
   }
-  OwnTests tests = {{configure, fmt::format("cmake --build {} --parallel \"$(nproc)\"", test_build),
-                     fmt::format("cd {} && ctest --output-on-failure", test_build)}};
+  OwnTests tests = {{configure, fmt::format("cmake --build {} --parallel \"$(nproc)\"", test_build_folder),
+                     fmt::format("cd {} && ctest --output-on-failure", test_build_folder)}};
   if (!error.empty()) {
     tests.problem = "CMake can't configure this project: " + error;
-  } else if (shell("ctest --show-only", test_build).output.ends_with("Total Tests: 0")) {
+  } else if (shell("ctest --show-only", test_build_folder).output.ends_with("Total Tests: 0")) {
     std::error_code ignored_error;
-    std::filesystem::remove_all(test_build, ignored_error);
+    std::filesystem::remove_all(test_build_folder, ignored_error);
     return {};  // the tests need an option, or belong to a bundled library
   }
   return tests;
 }
 
-OwnTests run_by_pytest(const ProjectFileList& files, bool have_benchmarks) {
+OwnTests pytest_tests(const ProjectFileList& files, bool have_benchmarks) {
   const PythonSetup python_setup = candidate_python_setups(files).front();
   const auto has_module = [](const std::string& name) { return shell("python3 -c 'import " + name + "'").exit == 0; };
   OwnTests tests = {python_setup.commands};
@@ -107,40 +108,42 @@ bool has_npm_test() {
 
 OwnTests find_project_tests(const std::vector<std::string>& cmake_arguments,
                             const std::function<void(const std::string&)>& say) {
-  static const std::regex cmake(R"((^|/)CMakeLists\.txt$|\.cmake$)"), ctest("add_test|discover_tests");
-  static const std::regex go(R"(_test\.go$)"), go_test(R"((^|\n)func (Test|Example|Fuzz))");
-  static const std::regex rust(R"(\.rs$)"), rust_test(R"(#\[(\w+::)*test\b)");
-  static const std::regex java(R"((^|/)src/test/.*\.java$)"), java_test("@Test");
-  static const std::regex python(R"((^|/)(test_[^/]*|[^/]*_test)\.py$)"), python_test(R"((^|\n)\s*(async )?def test)");
-  if (OwnTests tests = run_by_make(); !tests.commands.empty()) return tests;
+  static const std::regex cmake_file(R"((^|/)CMakeLists\.txt$|\.cmake$)"), cmake_test("add_test|discover_tests");
+  static const std::regex go_file(R"(_test\.go$)"), go_test(R"((^|\n)func (Test|Example|Fuzz))");
+  static const std::regex rust_file(R"(\.rs$)"), rust_test(R"(#\[(\w+::)*test\b)");
+  static const std::regex java_file(R"((^|/)src/test/.*\.java$)"), java_test("@Test");
+  static const std::regex python_file(R"((^|/)(test_[^/]*|[^/]*_test)\.py$)"),
+      python_test(R"((^|\n)\s*(async )?def test)");
+  if (OwnTests tests = make_tests(); !tests.commands.empty()) return tests;
   const ProjectFileList files = project_files();
   std::vector<OwnTests> found;
-  if (has_file(files, "CMakeLists.txt") && is_installed("cmake") && any_file_matches(files, cmake, ctest)) {
+  if (has_file(files, "CMakeLists.txt") && is_installed("cmake") && any_file_matches(files, cmake_file, cmake_test)) {
     say("asking CMake for the tests");
-    found.push_back(run_by_ctest(cmake_arguments));
+    found.push_back(ctest_tests(cmake_arguments));
   }
-  if (has_file(files, "go.mod") && any_file_matches(files, go, go_test)) found.push_back(run_by("go", "test ./..."));
-  if (has_file(files, "Cargo.toml") && any_file_matches(files, rust, rust_test))
-    found.push_back(run_by("cargo", "test"));
-  if (has_file(files, "pom.xml") && any_file_matches(files, java, java_test))
-    found.push_back(run_by("mvn", "--quiet test"));
-  if (!has_file(files, "pom.xml") && has_file(files, "gradlew") && any_file_matches(files, java, java_test))
-    found.push_back(run_by("sh", "gradlew --quiet test"));
+  if (has_file(files, "go.mod") && any_file_matches(files, go_file, go_test))
+    found.push_back(tests_run_by("go", "test ./..."));
+  if (has_file(files, "Cargo.toml") && any_file_matches(files, rust_file, rust_test))
+    found.push_back(tests_run_by("cargo", "test"));
+  if (has_file(files, "pom.xml") && any_file_matches(files, java_file, java_test))
+    found.push_back(tests_run_by("mvn", "--quiet test"));
+  if (!has_file(files, "pom.xml") && has_file(files, "gradlew") && any_file_matches(files, java_file, java_test))
+    found.push_back(tests_run_by("sh", "gradlew --quiet test"));
   if (has_npm_test()) {
     const std::string manager = manager_for_scripts(".").program;
-    found.push_back(run_by(manager, manager == "bun" ? "run test" : "test"));  // `bun test` ignores the script.
+    found.push_back(tests_run_by(manager, manager == "bun" ? "run test" : "test"));  // `bun test` ignores the script.
   }
   std::erase_if(found, [](const OwnTests& tests) { return tests.commands.empty(); });
   // Projects in other languages have Python scripts too, so a Python test alone doesn't make a Python project.
-  if ((found.empty() || is_python_project(files)) && any_file_matches(files, python, python_test))
-    found.push_back(run_by_pytest(files, any_file_matches(files, python, std::regex("benchmark"))));
+  if ((found.empty() || is_python_project(files)) && any_file_matches(files, python_file, python_test))
+    found.push_back(pytest_tests(files, any_file_matches(files, python_file, std::regex("benchmark"))));
   if (found.empty()) return {};
-  OwnTests all = found.front();
+  OwnTests combined = found.front();
   for (std::size_t i = 1; i < found.size(); ++i) {
-    all.commands.insert(all.commands.end(), found[i].commands.begin(), found[i].commands.end());
-    all.problem = "there are tests of several kinds; keep the commands that you need";
+    combined.commands.insert(combined.commands.end(), found[i].commands.begin(), found[i].commands.end());
+    combined.problem = "there are tests of several kinds; keep the commands that you need";
   }
-  return all;
+  return combined;
 }
 
 }  // namespace setup

@@ -10,7 +10,7 @@
 namespace setup {
 namespace {
 
-std::vector<Ecosystem>& all() {
+std::vector<Ecosystem>& registered_ecosystems() {
   static std::vector<Ecosystem> ecosystems;
   return ecosystems;
 }
@@ -22,28 +22,28 @@ void append(std::vector<T>& to, const std::vector<T>& more) {
 
 // Merges the recipe of one ecosystem into the project's recipe. A project can have several ecosystems, such as Go and
 // Python.
-void add(Recipe& all, Recipe more) {
-  if (!more.has_suite()) {  // keep its suites only to report their problems
-    if (!more.obstacle.empty()) all.left_out.push_back(more.what + ": " + more.obstacle);
-    return append(all.suites, more.suites);
+void merge_recipe(Recipe& combined, Recipe part) {
+  if (!part.has_suite()) {  // keep its suites only to report their problems
+    if (!part.obstacle.empty()) combined.left_out.push_back(part.what + ": " + part.obstacle);
+    return append(combined.suites, part.suites);
   }
-  if (all.what.empty()) all.build_folder = more.build_folder;
-  all.what += (all.what.empty() ? "" : " and ") + more.what;
-  make_names_unique(more.suites, all.suites, more.what);
-  append(all.commands, more.commands);
-  append(all.suites, more.suites);
-  append(all.left_out, more.left_out);
-  append(all.remarks, more.remarks);
-  append_new(all.preparation.packages, more.preparation.packages);
-  append_new(all.preparation.commands, more.preparation.commands);
-  for (const SetupAction& action : more.preparation.actions) {
-    if (std::ranges::count(all.preparation.actions, action) == 0) all.preparation.actions.push_back(action);
+  if (combined.what.empty()) combined.build_folder = part.build_folder;
+  combined.what += (combined.what.empty() ? "" : " and ") + part.what;
+  make_names_unique(part.suites, combined.suites, part.what);
+  append(combined.commands, part.commands);
+  append(combined.suites, part.suites);
+  append(combined.left_out, part.left_out);
+  append(combined.remarks, part.remarks);
+  append_new(combined.preparation.packages, part.preparation.packages);
+  append_new(combined.preparation.commands, part.preparation.commands);
+  for (const SetupAction& action : part.preparation.actions) {
+    if (std::ranges::count(combined.preparation.actions, action) == 0) combined.preparation.actions.push_back(action);
   }
-  std::string& programs = all.preparation.programs;
-  if (programs.find(more.preparation.programs) == std::string::npos)
-    programs += (programs.empty() ? "" : ":") + more.preparation.programs;
-  if (all.runner.empty()) all.runner = more.runner;
-  if (all.preparation.image.empty()) all.preparation.image = more.preparation.image;
+  std::string& programs = combined.preparation.programs;
+  if (programs.find(part.preparation.programs) == std::string::npos)
+    programs += (programs.empty() ? "" : ":") + part.preparation.programs;
+  if (combined.runner.empty()) combined.runner = part.runner;
+  if (combined.preparation.image.empty()) combined.preparation.image = part.preparation.image;
 }
 
 // Turns an error into an obstacle, so that one failing ecosystem doesn't lose the results of the others.
@@ -68,7 +68,9 @@ void append_new(std::vector<std::string>& to, const std::vector<std::string>& mo
   }
 }
 
-EcosystemRegistration::EcosystemRegistration(Ecosystem ecosystem) { all().push_back(std::move(ecosystem)); }
+EcosystemRegistration::EcosystemRegistration(Ecosystem ecosystem) {
+  registered_ecosystems().push_back(std::move(ecosystem));
+}
 
 bool Recipe::has_suite() const {
   return sure &&
@@ -86,41 +88,41 @@ std::string Recipe::problem() const {
 }
 
 Recipe recipe_here(Search search) {
-  std::vector<Ecosystem>& ecosystems = all();
+  std::vector<Ecosystem>& ecosystems = registered_ecosystems();
   std::stable_sort(ecosystems.begin(), ecosystems.end(),
                    [](const Ecosystem& a, const Ecosystem& b) { return a.rank < b.rank; });
-  Recipe found;
-  std::vector<Recipe> unfinished;  // recipes without a usable suite
+  Recipe combined;
+  std::vector<Recipe> unusable;  // recipes without a usable suite
   bool has_native = false;
   for (const Ecosystem& ecosystem : ecosystems) {
     if (ecosystem.builds_native && (has_native || !search.has_native)) continue;
-    if (ecosystem.is_last_resort && found.has_suite()) continue;
+    if (ecosystem.is_last_resort && combined.has_suite()) continue;
     Recipe recipe = search_ecosystem(ecosystem, search);
     if (recipe.what.empty()) continue;
     has_native = has_native || (ecosystem.builds_native && recipe.has_suite());
     if (recipe.has_suite()) {
-      add(found, std::move(recipe));
+      merge_recipe(combined, std::move(recipe));
     } else {
-      unfinished.push_back(std::move(recipe));
+      unusable.push_back(std::move(recipe));
     }
   }
-  if (found.what.empty()) {
+  if (combined.what.empty()) {
     // An ecosystem that failed may be the one with the benchmarks, so prefer it to those that simply have none.
     std::vector<Recipe> failed;
-    std::ranges::copy_if(unfinished, std::back_inserter(failed),
+    std::ranges::copy_if(unusable, std::back_inserter(failed),
                          [](const Recipe& recipe) { return !recipe.problem().empty(); });
     for (std::size_t i = 1; i < failed.size(); ++i)
       failed[0].left_out.push_back(failed[i].what + ": " + failed[i].problem());
     if (!failed.empty()) return failed[0];
-    Recipe recipe = unfinished.empty() ? unknown_project() : unfinished.front();
+    Recipe recipe = unusable.empty() ? unknown_project() : unusable.front();
     if (recipe.suites.empty()) recipe.sure = false;
     return recipe;
   }
-  for (Recipe& recipe : unfinished) {
+  for (Recipe& recipe : unusable) {
     std::erase_if(recipe.suites, [](const FoundSuite& suite) { return suite.problem.empty(); });  // unconfirmed guesses
-    add(found, std::move(recipe));
+    merge_recipe(combined, std::move(recipe));
   }
-  return found;
+  return combined;
 }
 
 }  // namespace setup

@@ -24,13 +24,13 @@ std::string toml_list(const std::vector<std::string>& items) {
 }
 
 // Replaces control characters, so that any output of a program fits into a one-line comment.
-std::string in_one_line(const std::string& text) {
+std::string as_single_line(const std::string& text) {
   std::string out;
   for (const char c : text) out += static_cast<unsigned char>(c) < ' ' || c == '\x7f' ? ' ' : c;
   return out;
 }
 
-std::string commented(const std::string& text) {
+std::string commented_out(const std::string& text) {
   std::string out;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) out += "# " + line + "\n";
@@ -41,17 +41,18 @@ std::string commented(const std::string& text) {
 // are measured.
 std::string better_line(std::vector<harness::PrintedNumbers::Number> numbers) {
   const auto has_no_direction = [](const harness::PrintedNumbers::Number& number) { return !number.better; };
-  const bool is_alone = numbers.size() < 2,
-             have_no_direction = std::all_of(numbers.begin(), numbers.end(), has_no_direction);
-  if (!have_no_direction) std::erase_if(numbers, has_no_direction);
-  std::string words;
+  const bool is_single_metric = numbers.size() < 2,
+             lack_all_directions = std::all_of(numbers.begin(), numbers.end(), has_no_direction);
+  if (!lack_all_directions) std::erase_if(numbers, has_no_direction);
+  std::string setting;
   for (const auto& [name, better] : numbers) {
-    const std::string word = toml_string(harness::text_of(better.value_or(harness::Better::less)));
-    words += is_alone ? word : fmt::format("{}{} = {}", words.empty() ? "" : ", ", toml_string(name), word);
+    const std::string direction = toml_string(harness::text_of(better.value_or(harness::Better::less)));
+    setting += is_single_metric ? direction
+                                : fmt::format("{}{} = {}", setting.empty() ? "" : ", ", toml_string(name), direction);
   }
-  if (!is_alone) words = "{ " + words + " }";
-  return have_no_direction ? "# better = " + words + "        # or \"more\"; needed for a verdict"
-                           : "better = " + words;
+  if (!is_single_metric) setting = "{ " + setting + " }";
+  return lack_all_directions ? "# better = " + setting + "        # or \"more\"; needed for a verdict"
+                             : "better = " + setting;
 }
 
 // If there are several suites, each gets its own commands, because an older commit may lack one of the suites.
@@ -65,7 +66,7 @@ void move_builds_to_suites(Recipe& recipe) {
   }
 }
 
-constexpr const char* no_suite =
+constexpr const char* no_suite_comment =
     R"(# TO CHANGE: nothing can be measured yet. Name a program or script whose run time matters, or one that prints
 # METRIC name=value: swarmperf init --force --suite 'COMMAND'
 )";
@@ -77,7 +78,7 @@ std::string command_lines(const FoundSuite& suite) {
 }
 
 std::string suites_text(const Recipe& recipe) {
-  std::string text = recipe.sure ? "" : no_suite;
+  std::string text = recipe.sure ? "" : no_suite_comment;
   for (const FoundSuite& suite : recipe.suites) {
     const std::string kind =
         suite.kind == SuiteKind::benchmark ? "" : fmt::format("kind = \"{}\"\n", suite.kind.text());
@@ -92,7 +93,7 @@ std::string suites_text(const Recipe& recipe) {
       text += entry + "\n";
       continue;
     }
-    text += fmt::format("# Left out: {}\n", in_one_line(suite.problem)) + commented(entry);
+    text += fmt::format("# Left out: {}\n", as_single_line(suite.problem)) + commented_out(entry);
   }
   return text;
 }
@@ -100,8 +101,9 @@ std::string suites_text(const Recipe& recipe) {
 std::string checks_text(const OwnTests& tests) {
   if (tests.commands.empty()) return "";
   const std::string entry = fmt::format("[try]\nchecks = {}\n", toml_list(tests.commands));
-  return "\n" + (tests.can_run() ? "# swarmperf try keeps a change only if these tests pass.\n" + entry
-                                 : fmt::format("# Left out: {}\n", in_one_line(tests.problem)) + commented(entry));
+  return "\n" + (tests.can_run()
+                     ? "# swarmperf try keeps a change only if these tests pass.\n" + entry
+                     : fmt::format("# Left out: {}\n", as_single_line(tests.problem)) + commented_out(entry));
 }
 
 bool takes_compiler_flags(const FoundSuite& suite) { return harness::language_of(suite.kind).takes_compiler_flags; }

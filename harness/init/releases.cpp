@@ -14,9 +14,9 @@ using namespace harness;
 
 constexpr double download_limit_s = 120;
 
-void replace_all(std::string& text, const std::string& what, const std::string& by) {
-  for (std::size_t at = 0; (at = text.find(what, at)) != std::string::npos; at += by.size())
-    text.replace(at, what.size(), by);
+void replace_all(std::string& text, const std::string& from, const std::string& to) {
+  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size())
+    text.replace(at, from.size(), to);
 }
 
 }  // namespace
@@ -25,44 +25,44 @@ std::string built_in_releases() { return SWARMPERF_RELEASES; }
 
 std::string archive_at(const std::string& address) {
   // The address becomes part of a script, so it must have no quotes, spaces or dollar signs.
-  static const std::regex plain(R"((https?|file)://[A-Za-z0-9._~:/?#@%+=&,{}-]+)");
-  static const std::regex on_github(R"((https://github\.com/[^/]+/[^/]+?)(\.git)?(/releases)?/?)");
-  if (!std::regex_match(address, plain)) {
+  static const std::regex safe_address(R"((https?|file)://[A-Za-z0-9._~:/?#@%+=&,{}-]+)");
+  static const std::regex github_project(R"((https://github\.com/[^/]+/[^/]+?)(\.git)?(/releases)?/?)");
+  if (!std::regex_match(address, safe_address)) {
     throw Error(Exit::usage, fmt::format("releases at '{}': give the address of a folder of releases, such as "
                                          "https://example.org/swarmperf/{{version}}",
                                          address));
   }
-  std::string folder = address;
-  if (std::smatch project; std::regex_match(address, project, on_github))
-    folder = project[1].str() + "/releases/download/v{version}";
-  while (folder.ends_with('/')) folder.pop_back();
+  std::string url = address;
+  if (std::smatch project; std::regex_match(address, project, github_project))
+    url = project[1].str() + "/releases/download/v{version}";
+  while (url.ends_with('/')) url.pop_back();
   // The job runs on an x86-64 runner by default, regardless of this machine's processor.
-  if (!folder.ends_with(".tar.xz")) folder += "/swarmperf-{version}-linux-x86_64.tar.xz";
-  replace_all(folder, "{version}", SWARMPERF_VERSION);
-  return folder;
+  if (!url.ends_with(".tar.xz")) url += "/swarmperf-{version}-linux-x86_64.tar.xz";
+  replace_all(url, "{version}", SWARMPERF_VERSION);
+  return url;
 }
 
 std::string sha256_of(const std::string& archive) {
   // Return the download's exit status, because an empty file has a checksum, too.
-  const std::string from = harness::quoted(archive);
+  const std::string quoted_url = harness::quoted(archive);
   const std::string line = fmt::format(
       "f=$(mktemp) && {{ if command -v curl > /dev/null; then curl -fsSL --max-time 100 -o \"$f\" {0}; "
       "else wget -q -T 100 -O \"$f\" {0}; fi; }} && sha256sum < \"$f\"; s=$?; rm -f \"$f\"; exit $s",
-      from);
-  const ShellResult sum = shell(line, "", {}, download_limit_s);
-  return sum.exit == 0 ? sum.output.substr(0, sum.output.find(' ')) : "";
+      quoted_url);
+  const ShellResult result = shell(line, "", {}, download_limit_s);
+  return result.exit == 0 ? result.output.substr(0, result.output.find(' ')) : "";
 }
 
 Sources sources_at(const std::string& text) {
-  // The address and the commit become part of a script that everybody can read.
-  static const std::regex plain(R"(((?:https?|file)://[A-Za-z0-9._~:/%+-]+)(?:#([0-9a-f]{7,64}))?)");
-  std::smatch found;
-  if (!std::regex_match(text, found, plain)) {
+  // The address and the commit become part of a script that anyone can read, so they must not contain a password.
+  static const std::regex safe_address(R"(((?:https?|file)://[A-Za-z0-9._~:/%+-]+)(?:#([0-9a-f]{7,64}))?)");
+  std::smatch match;
+  if (!std::regex_match(text, match, safe_address)) {
     throw Error(Exit::usage, fmt::format("sources at '{}': give an address that git can clone without a password, such "
                                          "as https://example.org/swarmperf.git",
                                          text));
   }
-  const Sources sources = {found[1], found[2].matched ? found[2].str() : built_from.commit};
+  const Sources sources = {match[1], match[2].matched ? match[2].str() : built_from.commit};
   if (sources.commit.empty())
     throw Error(Exit::usage, fmt::format("sources at '{}': say which commit of it: {}#COMMIT", text, text));
   return sources;

@@ -22,7 +22,7 @@ using WordList = std::initializer_list<std::string_view>;
 
 bool is_listed(std::string_view word, WordList list) { return std::ranges::find(list, word) != list.end(); }
 
-bool has_listed(const ShellWords& words, WordList list) {
+bool has_any_listed_word(const ShellWords& words, WordList list) {
   return std::ranges::any_of(words, [&](const std::string& word) { return is_listed(word, list); });
 }
 
@@ -68,8 +68,8 @@ ShellWords without_command_prefix(ShellWords words) {
 
 bool is_compiler_call(const std::string& program, const ShellWords& words) {
   if (is_listed(program, {"c++", "cc", "clang", "clang++", "cmake", "g++", "gcc", "meson", "ninja"})) return true;
-  // Compilers have many names, but the same arguments.
-  return has_listed(words, {"-c", "-o"}) && std::ranges::any_of(words, [](const std::string& word) {
+  // Other compilers are recognised by their arguments, because their names vary.
+  return has_any_listed_word(words, {"-c", "-o"}) && std::ranges::any_of(words, [](const std::string& word) {
            return harness::is_c_translation_unit(word) || fs::path(word).extension() == ".o";
          });
 }
@@ -78,9 +78,9 @@ bool installs_or_publishes(const std::string& program, const ShellWords& words) 
   if (is_listed(program, {"apk", "apt", "apt-get", "brew", "dnf", "doas", "docker", "ldconfig", "pacman", "podman",
                           "scp", "ssh", "su", "sudo", "systemctl", "twine", "yum"}))
     return true;
-  if (program == "git") return has_listed(words, {"push", "--global", "--system"});
+  if (program == "git") return has_any_listed_word(words, {"push", "--global", "--system"});
   if (is_listed(program, {"npm", "pnpm", "yarn"}))
-    return has_listed(words, {"-g", "--global", "global", "link", "publish"});
+    return has_any_listed_word(words, {"-g", "--global", "global", "link", "publish"});
   const bool is_installer =
       program.starts_with("pip") || program.starts_with("python") ||
       is_listed(program, {"cargo", "cmake", "conda", "corepack", "cypress", "gem", "go", "make", "mamba", "maturin",
@@ -90,8 +90,8 @@ bool installs_or_publishes(const std::string& program, const ShellWords& words) 
   if (program == "make" &&
       std::ranges::any_of(words, [](const std::string& word) { return word.find('=') != std::string::npos; }))
     return false;
-  return is_installer &&
-         has_listed(words, {"--install", "deploy", "develop", "enable", "install", "publish", "sync", "uninstall"});
+  return is_installer && has_any_listed_word(words, {"--install", "deploy", "develop", "enable", "install", "publish",
+                                                     "sync", "uninstall"});
 }
 
 ShellWords paths_written_by(const std::string& program, const ShellWords& words) {
@@ -118,28 +118,28 @@ fs::path resolved_from(const fs::path& folder, const std::string& path) {
 }  // namespace
 
 ShellEffects effects_of(const std::string& lines, const std::string& folder) {
-  const std::string top = harness::git("rev-parse --show-toplevel", "").output;
-  const fs::path root = fs::canonical(top.empty() ? "." : top);
-  std::vector<fs::path> entered = {fs::weakly_canonical(fs::absolute(folder))};
+  const std::string repository_root = harness::git("rev-parse --show-toplevel", "").output;
+  const fs::path root = fs::canonical(repository_root.empty() ? "." : repository_root);
+  std::vector<fs::path> folder_stack = {fs::weakly_canonical(fs::absolute(folder))};
   ShellEffects effects;
   for (std::size_t at = 0; at < lines.size();) {
-    fs::path here = entered.back();
+    fs::path working_folder = folder_stack.back();
     const auto is_outside = [&](const std::string& path) {
-      return !path.starts_with("/dev/") && !harness::lies_in(root, resolved_from(here, path));
+      return !path.starts_with("/dev/") && !harness::lies_in(root, resolved_from(working_folder, path));
     };
     for (const ShellWords& command : next_shell_line(lines, at)) {
       const ShellWords words = without_command_prefix(command);
       if (words.empty()) continue;
       if (words[0].starts_with('#')) break;
       const std::string program = fs::path(words[0]).filename();
-      if (words.size() == 4 && words[1] == "Entering") entered.emplace_back(words[3]);
-      if (words.size() == 4 && words[1] == "Leaving" && entered.size() > 1) entered.pop_back();
-      if (program == "cd") here = resolved_from(here, words.size() > 1 ? words[1] : "~");
+      if (words.size() == 4 && words[1] == "Entering") folder_stack.emplace_back(words[3]);
+      if (words.size() == 4 && words[1] == "Leaving" && folder_stack.size() > 1) folder_stack.pop_back();
+      if (program == "cd") working_folder = resolved_from(working_folder, words.size() > 1 ? words[1] : "~");
       effects.builds = effects.builds || is_compiler_call(program, words);
       effects.calls_make = effects.calls_make || program == "make" || program == "gmake";
       // An environment such as .venv belongs to the project.
-      const bool is_own_python = words[0].find("venv/bin/") != std::string::npos && !is_outside(words[0]);
-      if (effects.outside_change.empty() && ((!is_own_python && installs_or_publishes(program, words)) ||
+      const bool is_project_venv = words[0].find("venv/bin/") != std::string::npos && !is_outside(words[0]);
+      if (effects.outside_change.empty() && ((!is_project_venv && installs_or_publishes(program, words)) ||
                                              std::ranges::any_of(paths_written_by(program, words), is_outside)))
         effects.outside_change = fmt::format("{}", fmt::join(words, " "));
     }

@@ -1,4 +1,4 @@
-// Reads shell commands without running them, so that init can tell a build from a chore such as `pip install`.
+// Reads shell commands without running them, so that init can distinguish a build from a task like `pip install`.
 #pragma once
 
 #include <string>

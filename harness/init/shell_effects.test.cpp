@@ -26,11 +26,11 @@ class ProjectChores : public testing::Test {
   }
   ~ProjectChores() override {
     EXPECT_FALSE(fs::exists("../changed"));
-    fs::current_path(before_);
+    fs::current_path(original_folder_);
   }
 
  private:
-  const fs::path before_ = fs::current_path();
+  const fs::path original_folder_ = fs::current_path();
   const harness::TemporaryFolder folder_;
 };
 

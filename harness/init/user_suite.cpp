@@ -36,7 +36,7 @@ namespace fs = std::filesystem;
 constexpr double trial_limit_s = 60;  // the same as a suite's default limit
 
 // Returns the environment prefix of a command, such as "env PYTHONPATH=src", so that another suite can reuse it.
-std::string variables_of(const std::string& command) {
+std::string env_prefix_of(const std::string& command) {
   std::string env_prefix;
   const std::vector<std::string> words = split_arguments(command);
   for (std::size_t i = 1; i < words.size() && words[0] == "env" && words[i].find('=') != std::string::npos; ++i)
@@ -51,22 +51,22 @@ bool tool_runs_suite(SuiteKind tool, SuiteKind suite) {
 
 // Returns the options that affect the build. init builds the programs itself, without these options.
 std::string build_options_in(const std::vector<std::string>& words) {
-  static const std::set<std::string> known = {"--all-features", "--features", "--no-default-features",
-                                              "--profile",      "-F",         "-gcflags",
-                                              "-ldflags",       "-race",      "-tags"};
+  static const std::set<std::string> build_options = {"--all-features", "--features", "--no-default-features",
+                                                      "--profile",      "-F",         "-gcflags",
+                                                      "-ldflags",       "-race",      "-tags"};
   std::string found;
   for (const std::string& word : words) {
     const std::string name = word.substr(0, word.find('='));
-    if (known.contains(name)) found += (found.empty() ? "" : " and ") + name;
+    if (build_options.contains(name)) found += (found.empty() ? "" : " and ") + name;
   }
   return found;
 }
 
 // Returns whether `cargo bench --bench NAME` or `go test ./FOLDER` would run this suite.
 bool is_selected_by(const FoundSuite& suite, const std::vector<std::string>& words) {
-  const auto named = std::find(words.begin(), words.end(), "--bench");
-  if (named != words.end() && named + 1 != words.end())
-    return suite.name == named[1] || suite.name.ends_with("/" + named[1]);
+  const auto bench_option = std::find(words.begin(), words.end(), "--bench");
+  if (bench_option != words.end() && bench_option + 1 != words.end())
+    return suite.name == bench_option[1] || suite.name.ends_with("/" + bench_option[1]);
   for (const std::string& word : words) {
     if (!word.starts_with("./") || word.ends_with("...") || !fs::is_directory(word)) continue;
     return fs::path(word).lexically_normal() / "" == fs::path(suite.name).lexically_normal() / "";
@@ -106,7 +106,7 @@ Recipe recipe_for_tool(const std::string& command, SuiteKind kind, Search& searc
     recipe = {.what = "a project", .has_build = false};
     if (language_of(kind).needs_npm_package) add_package(search, recipe);
   } else {
-    env_prefix = variables_of(recipe.suites[0].command);
+    env_prefix = env_prefix_of(recipe.suites[0].command);
   }
   recipe.suites = {{tool.is_loaded_by_script ? suite_name_from_command(words) : std::string(text_of(kind)),
                     (words[0] == "env" ? "" : env_prefix) + command, "", kind}};
@@ -128,23 +128,23 @@ std::string without_numbers(const std::string& text) {
   return out;
 }
 
-Outcome run_with(const std::string& command, const std::vector<std::string>& more) {
-  Command started;
-  started.arguments = split_arguments(command);
-  started.arguments.insert(started.arguments.end(), more.begin(), more.end());
-  started.output = Command::Keep::whole;
+Outcome run_with_arguments(const std::string& command, const std::vector<std::string>& extra_arguments) {
+  Command invocation;
+  invocation.arguments = split_arguments(command);
+  invocation.arguments.insert(invocation.arguments.end(), extra_arguments.begin(), extra_arguments.end());
+  invocation.output = Command::Keep::whole;
   Limits limits;
   limits.seconds = trial_limit_s;
-  return run(started, limits);
+  return run(invocation, limits);
 }
 
 // Returns whether the command lists benchmarks on request, as a wrapper script for Google Benchmark does. Other
 // programs ignore the flags, and print the same output with any filter.
 bool lists_benchmarks(const std::string& command) {
   const std::string list_flag = "--benchmark_list_tests=true";
-  const Outcome listed = run_with(command, {list_flag});
+  const Outcome listed = run_with_arguments(command, {list_flag});
   if (listed.exit != 0 || !listed.failure.empty()) return false;
-  const Outcome filtered = run_with(command, {list_flag, "--benchmark_filter=^no benchmark has this name$"});
+  const Outcome filtered = run_with_arguments(command, {list_flag, "--benchmark_filter=^no benchmark has this name$"});
   return without_numbers(listed.output) != without_numbers(filtered.output);
 }
 
@@ -164,13 +164,13 @@ std::optional<SuiteKind> tool_that_printed(const Outcome& outcome) {
 // Runs the suite once to detect its kind, judging by its output. Throws Error(usage) if the run fails.
 void detect_kind_by_running(FoundSuite& suite, const std::string& program) {
   const std::string& command = suite.command;
-  const Outcome outcome = run_with(command, {});
+  const Outcome outcome = run_with_arguments(command, {});
   if (outcome.took_too_long)
     throw Error(Exit::usage, fmt::format("--suite: {} runs for more than {:.0f} s; give one that ends sooner", command,
                                          trial_limit_s));
-  if (const std::string ended = how_it_ended(outcome); !ended.empty())
+  if (const std::string failure = how_it_ended(outcome); !failure.empty())
     throw Error(Exit::usage, fmt::format("--suite: {} fails: {}; if it needs arguments, give them, too: --suite {}",
-                                         command, ended, harness::quoted(command + " 1000")));
+                                         command, failure, harness::quoted(command + " 1000")));
   if (const auto kind = tool_that_printed(outcome)) {
     suite.kind = *kind;
     return;
@@ -183,9 +183,9 @@ void detect_kind_by_running(FoundSuite& suite, const std::string& program) {
   }
 }
 
-// Returns the relative path of a command's program: the project's program that nice or env starts, or else the first
-// word.
-std::string program_in(const std::vector<std::string>& words) {
+// Returns the relative path of the project's program that a command starts, even through a wrapper such as nice or env.
+// If it starts no such program, returns the command's first word.
+std::string project_program_in(const std::vector<std::string>& words) {
   const StartedCommand started = strip_wrappers(words);
   const std::string& name = started.arguments[0];
   const fs::path path = started.entered / name;
@@ -194,8 +194,9 @@ std::string program_in(const std::vector<std::string>& words) {
 }
 
 bool runs_node(const std::vector<std::string>& words) {
-  static const std::set<std::string> known = {"bun", "node", "npm", "npx", "pnpm", "ts-node", "tsx", "yarn"};
-  return std::ranges::any_of(words, [](const std::string& word) { return known.contains(fs::path(word).filename()); });
+  static const std::set<std::string> node_programs = {"bun", "node", "npm", "npx", "pnpm", "ts-node", "tsx", "yarn"};
+  return std::ranges::any_of(words,
+                             [](const std::string& word) { return node_programs.contains(fs::path(word).filename()); });
 }
 
 bool runs_python(const std::vector<std::string>& words) {
@@ -208,19 +209,20 @@ bool runs_python(const std::vector<std::string>& words) {
 std::string with_python_extensions(const std::string& command, const Search& search, Recipe& recipe) {
   const std::vector<std::string> files = project_files();
   if (!has_extensions(files)) return command;
-  const PythonSetup way = candidate_python_setups(files).front();
+  const PythonSetup python_setup = candidate_python_setups(files).front();
   search.say("compiling the Python package");
-  if (const std::string error = run_and_get_error(way.commands); !error.empty())
+  if (const std::string error = run_and_get_error(python_setup.commands); !error.empty())
     throw Error(Exit::build, fmt::format("the Python package cannot be installed: {}\nif it's built in another way: "
                                          "swarmperf init --build COMMAND --suite {}",
                                          error, harness::quoted(command)));
   recipe.what = "a Python project";
-  recipe.commands = way.commands;
+  recipe.commands = python_setup.commands;
   recipe.preparation = python_preparation(files, {});
   recipe.runner = python_runner();
   recipe.remarks = remarks_on_extensions(files);
   recipe.has_build = true;
-  return command.find("PYTHONPATH=") == std::string::npos ? "env PYTHONPATH=" + way.path + " " + command : command;
+  return command.find("PYTHONPATH=") == std::string::npos ? "env PYTHONPATH=" + python_setup.path + " " + command
+                                                          : command;
 }
 
 }  // namespace
@@ -251,7 +253,8 @@ std::optional<SuiteKind> tool_in(const std::vector<std::string>& words) {
 }
 
 Recipe recipe_for_command(const std::string& given, const std::vector<std::string>& build, Search search) {
-  const std::string run = command_run_by(split_arguments(given)), command = run.empty() ? given : run;
+  const std::string script_command = command_run_by(split_arguments(given)),
+                    command = script_command.empty() ? given : script_command;
   const std::vector<std::string> words = split_arguments(command);
   if (words.empty()) throw Error(Exit::usage, "--suite: give a command, such as './my_bench'");
   if (found_in_path(words[0]).empty())
@@ -267,28 +270,30 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
     }
     return recipe;
   }
-  const std::string typed = program_in(words), program = fs::path(typed).lexically_normal();
+  const std::string program_as_typed = project_program_in(words),
+                    program = fs::path(program_as_typed).lexically_normal();
   const bool is_system_program =
-      program.starts_with("node_modules/") || (typed.find('/') == std::string::npos && !fs::exists(program));
-  const bool is_built = !is_system_program && (is_machine_code(program) || !fs::exists(program));
+      program.starts_with("node_modules/") || (program_as_typed.find('/') == std::string::npos && !fs::exists(program));
+  const bool is_build_product = !is_system_program && (is_machine_code(program) || !fs::exists(program));
   search.may_build = false;
-  if (is_built) search.program = program;
+  if (is_build_product) search.program = program;
   Recipe recipe = recipe_here(search);
-  if (build.empty() && (!run.empty() || (!is_built && runs_node(words)))) add_package(search, recipe);
+  if (build.empty() && (!script_command.empty() || (!is_build_product && runs_node(words))))
+    add_package(search, recipe);
   if (!build.empty()) {
     recipe.commands = build;
-  } else if (!recipe.has_build && is_built) {
+  } else if (!recipe.has_build && is_build_product) {
     recipe.remarks.push_back(unknown_build_message(program, command));
   }
   recipe.suites = {{suite_name_from_command(words), command, "", kind_of(program)}};
-  if (build.empty() && !is_built && runs_python(words))
+  if (build.empty() && !is_build_product && runs_python(words))
     recipe.suites[0].command = with_python_extensions(command, search, recipe);
   recipe.sure = true;
   // Don't build in the user's own build folder, so that it keeps its settings.
-  const bool is_free =
+  const bool may_use_build_folder =
       recipe.build_folder.empty() || !fs::exists(recipe.build_folder) || recipe.build_folder == free_build_folder();
   std::string why = program + " isn't there yet";
-  if (!is_system_program && !fs::exists(program) && !recipe.commands.empty() && is_free) {
+  if (!is_system_program && !fs::exists(program) && !recipe.commands.empty() && may_use_build_folder) {
     search.say("building " + program + ", to try it");
     const std::string error = run_and_get_error(recipe.commands);
     why = error.empty() ? "the build makes no " + program : fmt::format("{} doesn't build: {}", program, error);
@@ -306,14 +311,15 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
     search.say("running it once, to see what it measures");
     detect_kind_by_running(recipe.suites[0], program);
   }
-  std::vector<std::string> known;
+  std::vector<std::string> inferred_directions;
   for (const PrintedNumbers::Number& number : recipe.suites[0].numbers) {
-    if (number.better) known.push_back(fmt::format("{} {}", text_of(*number.better), number.name));
+    if (number.better) inferred_directions.push_back(fmt::format("{} {}", text_of(*number.better), number.name));
   }
-  if (!known.empty()) {
+  if (!inferred_directions.empty()) {
     recipe.remarks.push_back(
         fmt::format("going by the name{}, {} {} better; if that's wrong, change `better` in bench.toml",
-                    known.size() == 1 ? "" : "s", fmt::join(known, " and "), known.size() == 1 ? "is" : "are"));
+                    inferred_directions.size() == 1 ? "" : "s", fmt::join(inferred_directions, " and "),
+                    inferred_directions.size() == 1 ? "is" : "are"));
   }
   return recipe;
 }

@@ -22,7 +22,7 @@ using harness::SuiteKind;
 class UserSuites : public testing::Test {
  protected:
   UserSuites() { fs::current_path(folder_.path); }
-  ~UserSuites() override { fs::current_path(before_); }
+  ~UserSuites() override { fs::current_path(original_folder_); }
 
   static void write_script(const std::string& lines) {
     std::ofstream("tool") << "#!/bin/sh\n" << lines << "\n";
@@ -39,7 +39,7 @@ class UserSuites : public testing::Test {
   }
 
  private:
-  const fs::path before_ = fs::current_path();
+  const fs::path original_folder_ = fs::current_path();
   const harness::TemporaryFolder folder_;
 };
 

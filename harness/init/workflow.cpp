@@ -33,43 +33,44 @@ void replace_template_lines(std::string& text, const std::string& first, const s
 
 std::string yaml_string(const std::string& text) { return nlohmann::json(text).dump(); }
 
-std::string line_of_folder(Ci ci, const std::string& folder) {
+std::string project_folder_line(Ci ci, const std::string& folder) {
   return (ci == Ci::github ? "working-directory: " : "PROJECT: ") + (folder.empty() ? "." : yaml_string(folder)) + "\n";
 }
 
 // The templates install the packages that a CMake project needs.
 constexpr const char* cmake_packages = "g++ cmake ninja-build";
 
-void insert_preparation(std::string& text, Ci ci, const Preparation& needed) {
+void insert_preparation(std::string& text, Ci ci, const Preparation& preparation) {
   const bool is_github = ci == Ci::github;
   std::string packages, lines;
-  for (const std::string& package : needed.packages) {
+  for (const std::string& package : preparation.packages) {
     if (text.find(" " + package + " ") == std::string::npos ||
         std::string(cmake_packages).find(package) != std::string::npos)
       packages += (packages.empty() ? "" : " ") + package;
   }
-  for (const std::string& command : needed.commands)
+  for (const std::string& command : preparation.commands)
     lines += is_github ? "          " + command + "\n"
                        : "    - " + yaml_string("(cd \"$PROJECT\" && " + command + ")") + "\n";
-  if (!needed.programs.empty()) {
-    lines += is_github ? "          echo " + needed.programs + " >> \"$GITHUB_PATH\"\n"
-                       : "    - export PATH=" + needed.programs + ":$PATH\n";
+  if (!preparation.programs.empty()) {
+    lines += is_github ? "          echo " + preparation.programs + " >> \"$GITHUB_PATH\"\n"
+                       : "    - export PATH=" + preparation.programs + ":$PATH\n";
   }
   if (!is_github) {
     replace_in_template(text, std::string(" ") + cmake_packages + "\n",
                         (packages.empty() ? "" : " ") + packages + "\n" + lines);
-    if (!needed.image.empty()) replace_in_template(text, "image: debian:12", "image: " + needed.image);
+    if (!preparation.image.empty()) replace_in_template(text, "image: debian:12", "image: " + preparation.image);
     return;
   }
   const std::string install = "sudo apt-get update && sudo apt-get install --yes --no-install-recommends ";
-  const std::string all = packages.empty() ? "" : install + packages + "\n";
-  const std::string step = "      - name: install what the build needs\n", before = "        run: ";
-  std::string actions, run;
-  for (const SetupAction& action : needed.actions)
+  const std::string install_line = packages.empty() ? "" : install + packages + "\n";
+  const std::string step_header = "      - name: install what the build needs\n", run_key = "        run: ";
+  std::string actions, install_step;
+  for (const SetupAction& action : preparation.actions)
     actions += "      - uses: " + action.uses + "\n        with: {" + action.inputs + "}\n";
-  if (lines.empty() && !all.empty()) run = step + before + all;
-  if (!lines.empty()) run = step + before + "|\n" + (all.empty() ? "" : "          " + all) + lines;
-  replace_in_template(text, step + before + install + cmake_packages + "\n", actions + run);
+  if (lines.empty() && !install_line.empty()) install_step = step_header + run_key + install_line;
+  if (!lines.empty())
+    install_step = step_header + run_key + "|\n" + (install_line.empty() ? "" : "          " + install_line) + lines;
+  replace_in_template(text, step_header + run_key + install + cmake_packages + "\n", actions + install_step);
 }
 
 void insert_stage(std::string& text, const std::string& stage) {
@@ -115,21 +116,21 @@ bool uses_lfs(const std::string& root) {
 }
 
 JobFile file_of_job(Ci ci, const std::string& root, const std::string& folder) {
-  const std::string main_file = ".gitlab-ci.yml", workflows = ".github/workflows/", parts = ".gitlab/";
+  const std::string main_file = ".gitlab-ci.yml", github_folder = ".github/workflows/", gitlab_folder = ".gitlab/";
   const auto text_of = [&](const std::string& path) { return whole_file(root + "/" + path).value_or(""); };
-  const auto is_free = [&](const std::string& text) {
-    return text.empty() || text.find(line_of_folder(ci, folder)) != std::string::npos;
+  const auto may_overwrite = [&](const std::string& text) {
+    return text.empty() || text.find(project_folder_line(ci, folder)) != std::string::npos;
   };
   // In GitLab, a job in the main file overrides a job of the same name in an included file.
-  const std::string first = ci == Ci::gitlab ? text_of(main_file) : "", job = performance_job_in(first);
-  if (ci == Ci::gitlab && (first.empty() || (!job.empty() && !has_other_content(first))) && is_free(job))
+  const std::string main_text = ci == Ci::gitlab ? text_of(main_file) : "", job = performance_job_in(main_text);
+  if (ci == Ci::gitlab && (main_text.empty() || (!job.empty() && !has_other_content(main_text))) && may_overwrite(job))
     return {main_file, Job().name};
-  const std::string plain = (ci == Ci::github ? workflows : parts) + "performance.yml";
-  if (is_free(job) && is_free(text_of(plain))) return {plain, Job().name};
+  const std::string default_path = (ci == Ci::github ? github_folder : gitlab_folder) + "performance.yml";
+  if (may_overwrite(job) && may_overwrite(text_of(default_path))) return {default_path, Job().name};
   std::string slug = folder.empty() ? "root" : folder;
   std::replace_if(
       slug.begin(), slug.end(), [](unsigned char c) { return !std::isalnum(c) && c != '_'; }, '-');
-  return {(ci == Ci::github ? workflows : parts) + "performance-" + slug + ".yml",
+  return {(ci == Ci::github ? github_folder : gitlab_folder) + "performance-" + slug + ".yml",
           "performance of " + (folder.empty() ? "the root" : folder)};
 }
 
@@ -144,18 +145,18 @@ std::string with_include(std::string text, const std::string& path) {
 
 std::string job_text(Ci ci, const Job& job) {
   std::string text = ci == Ci::github ? pull_request_workflow : gitlab_job;
-  Preparation needed = job.preparation;
+  Preparation preparation = job.preparation;
   // GitLab leaves the job's token in the clone, so Git LFS can fetch the files of each commit that's checked out.
-  if (ci == Ci::gitlab && job.uses_lfs) needed.packages.emplace_back("git-lfs");
+  if (ci == Ci::gitlab && job.uses_lfs) preparation.packages.emplace_back("git-lfs");
   if (ci == Ci::github && !job.uses_lfs) replace_template_lines(text, "      - name: fetch the files", "      - ", "");
-  insert_preparation(text, ci, needed);
+  insert_preparation(text, ci, preparation);
   if (job.name != Job().name) {
     if (ci == Ci::github) replace_in_template(text, "\nname: performance\n", "\nname: " + yaml_string(job.name) + "\n");
     if (ci == Ci::gitlab) replace_in_template(text, "\nperformance:\n", "\n" + yaml_string(job.name) + ":\n");
   }
   if (ci == Ci::gitlab) insert_stage(text, job.stage);
   if (!job.folder.empty()) {
-    replace_in_template(text, line_of_folder(ci, ""), line_of_folder(ci, job.folder));
+    replace_in_template(text, project_folder_line(ci, ""), project_folder_line(ci, job.folder));
     if (ci == Ci::github) {
       replace_in_template(text, "path: performance/", "path: " + yaml_string(job.folder + "/performance/"));
     } else {
