@@ -18,11 +18,11 @@ std::string quoted_toml(const std::string& text) {
   return out + "\"";
 }
 
-std::string entry_text(const Acknowledgement& a) {
-  std::string text = "[[acknowledged]]\nbenchmarks = " + quoted_toml(a.benchmarks) + "\n";
-  if (!a.lane.empty()) text += "lane = " + quoted_toml(a.lane) + "\n";
-  return text + fmt::format("reason = {}\nowner = {}\nlimit = \"+{:g}%\"\nuntil = {}\n", quoted_toml(a.reason),
-                            quoted_toml(a.owner), 100 * a.limit, date_text(a.until));
+std::string entry_text(const Acknowledgement& accepted) {
+  std::string text = "[[acknowledged]]\nbenchmarks = " + quoted_toml(accepted.benchmarks) + "\n";
+  if (!accepted.lane.empty()) text += "lane = " + quoted_toml(accepted.lane) + "\n";
+  return text + fmt::format("reason = {}\nowner = {}\nlimit = \"+{:g}%\"\nuntil = {}\n", quoted_toml(accepted.reason),
+                            quoted_toml(accepted.owner), 100 * accepted.limit, date_text(accepted.until));
 }
 
 }  // namespace harness

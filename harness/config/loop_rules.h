@@ -10,7 +10,7 @@ namespace harness {
 
 class TomlReader;
 
-// The command that starts a suite. It reveals where the benchmarks' own files are.
+// The command that starts a suite, which is used to locate the benchmarks' own files.
 struct SuiteCommand {
   SuiteKind kind;
   std::string line;
@@ -20,8 +20,8 @@ struct LoopRules {
   std::vector<std::string> checks = {};      // must succeed; the shell runs them in bench.toml's folder
   std::vector<std::string> benchmarks = {};  // Filter patterns for the benchmarks to speed up; empty means all
   double least = 0.005;                      // the smallest gain worth keeping, as a fraction
-  // Git pathspecs, relative to bench.toml. They override the guess about which files an attempted optimisation must not
-  // change.
+  // Git pathspecs, relative to bench.toml. They override swarmperf's automatic choice of the files that an attempted
+  // optimisation must not change.
   std::vector<std::string> protected_paths = {}, editable_paths = {};
   std::vector<SuiteCommand> suites = {};
 };
