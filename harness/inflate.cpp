@@ -14,7 +14,7 @@ InflateStatus inflate_onto(std::string& text, std::string_view& packed, DeflateF
   z_stream stream{};
   if (inflateInit2(&stream, kind == DeflateFormat::gzip ? with_gzip_header : without_header) != Z_OK)
     throw std::bad_alloc();
-  const std::unique_ptr<z_stream, int (*)(z_stream*)> end(&stream, inflateEnd);
+  const std::unique_ptr<z_stream, int (*)(z_stream*)> cleanup(&stream, inflateEnd);
   std::array<char, 1 << 16> buffer;
   while (true) {
     // zlib's sizes are 32 bits wide.

@@ -10,7 +10,7 @@ class Listener {
   virtual ~Listener() = default;
   // Called with a line for the log, such as the start of a step.
   virtual void say(const std::string&) {}
-  // Called with a warning that a result is unsure, partial or incomparable. Show it even if the user has turned
+  // Called with a warning that a result is uncertain, partial or incomparable. Show it even if the user has turned
   // progress messages off.
   virtual void remark(const std::string& line) { say(line); }
   // Called while a step runs. `share` is the fraction that's done, `left_s` the estimated number of seconds left

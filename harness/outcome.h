@@ -1,5 +1,5 @@
-// Describes how a comparison ended. Each screen writes its own sentences from these values, and code that makes
-// decisions reads the values, never the sentences.
+// Describes how a comparison ended. Each output format builds its own text from these values. Code that makes decisions
+// must read the values, never the text.
 #pragma once
 
 #include <fmt/core.h>
@@ -38,11 +38,12 @@ constexpr std::array<std::string_view, 15> words_of(Result) {
           "not built", "stopped",      "error"};
 }
 
-// In each session, swarmperf also measures programs with a known difference. `unfinished`: time ran out.
+// In each session, swarmperf also measures programs with a known difference. `unfinished` means that time ran out.
 enum class SelfCheck { none, passed, failed, unfinished };
 constexpr std::array<std::string_view, 4> words_of(SelfCheck) { return {"", "passed", "failed", "unfinished"}; }
 
-// Every screen begins with `headline` and `grounds`, which are stored for screens that aren't written in C++.
+// Every report begins with `headline`, followed by its justification, `grounds`. Both are stored, for front ends that
+// aren't written in C++.
 struct Conclusion {
   Word<Result> result;
   std::optional<int> exit = {};  // exit code of the command that measured it
@@ -56,12 +57,12 @@ enum class Unmeasured {
   none,
   unchanged_code,  // both versions execute the same machine code on the same data
   only_in_base,
-  only_in_head,  // also if only the new version can run it
+  only_in_head,  // or both have it, but only the new version can run it
   incomparable,  // its version, clock or metric changed
   skipped,       // both versions skip it
   failed,
   no_time,
-  not_counted,    // also if the counts aren't reproducible
+  not_counted,    // no counts are available, or they aren't reproducible
   unpaired,       // no round in a file has values for both versions
   failed_in_both  // both fail in the same way, so the change isn't to blame
 };
@@ -77,7 +78,7 @@ struct Acceptance {
   double limit = 0;        // the largest accepted slowdown, as a fraction
   std::string reason = {};
 
-  bool empty() const { return owner.empty(); }  // nobody accepts it
+  bool empty() const { return owner.empty(); }  // true if the slowdown wasn't accepted
   std::string text() const {
     if (empty()) return "";
     std::string out = "by " + owner;

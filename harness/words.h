@@ -1,5 +1,5 @@
-// Enums for the words in the database, in files and on the command line, so that a misspelt word doesn't compile. Next
-// to each enum, words_of() lists its words in the order of the enumerators:
+// Enums for the keywords that appear in the database, in files and on the command line, so that a misspelt keyword
+// doesn't compile. Next to each enum, words_of() lists its words in the order of the enumerators:
 //
 //   enum class Side { base, head, solo };
 //   constexpr std::array<std::string_view, 3> words_of(Side) { return {"base", "head", "solo"}; }
