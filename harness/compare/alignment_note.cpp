@@ -35,15 +35,16 @@ void add_by_alignment(const Launch& launch, const Task& task, ValuesByAlignment&
 
 // Returns the fraction by which the slowest alignment exceeds the fastest, or 0 if that's small or could be noise.
 double spread_of_alignments(const PairedTask& task, bool is_head) {
-  constexpr std::size_t fewest_values = 4;
-  constexpr double clear_ratio = 1.1;
+  constexpr std::size_t min_values = 4;
+  constexpr double min_clear_ratio = 1.1;
   ValuesByAlignment values;
   for (const auto& pair : task.pairs) add_by_alignment(pair[is_head], task.task, values);
-  if (std::ranges::any_of(values, [](const auto& some) { return some.size() < fewest_values; })) return 0;
-  const auto [least, most] = std::ranges::minmax(values, {}, [](const auto& some) { return stats::median(some); });
+  if (std::ranges::any_of(values, [](const auto& sample) { return sample.size() < min_values; })) return 0;
+  const auto [fastest, slowest] =
+      std::ranges::minmax(values, {}, [](const auto& sample) { return stats::median(sample); });
   const bool is_clear =
-      stats::median(least) > 0 && stats::quantile(most, 0.25) >= clear_ratio * stats::quantile(least, 0.75);
-  return is_clear ? stats::median(most) / stats::median(least) - 1 : 0;
+      stats::median(fastest) > 0 && stats::quantile(slowest, 0.25) >= min_clear_ratio * stats::quantile(fastest, 0.75);
+  return is_clear ? stats::median(slowest) / stats::median(fastest) - 1 : 0;
 }
 
 }  // namespace

@@ -11,8 +11,8 @@
 
 namespace harness {
 
-// Returns N131 if one alignment is clearly slower than another in either version. `changed_functions` are those that
-// the benchmark reaches, the likeliest cause first.
+// Returns N131 if one alignment is clearly slower than another in either version. `changed_functions` lists the changed
+// functions that the benchmark reaches, with the likeliest cause first.
 std::optional<Finding> alignment_note(const BenchmarkState& state, const std::vector<std::string>& changed_functions);
 
 }  // namespace harness

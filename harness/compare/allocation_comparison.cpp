@@ -38,7 +38,7 @@ bool has_metric(const Policy& policy, Metric metric) {
   return std::count(policy.metrics.begin(), policy.metrics.end(), metric) > 0;
 }
 
-// Returns why no process is started to count this task, or nothing.
+// Returns why the runtime's allocation counter can't be used for this task, or nothing if it can.
 std::optional<AllocationCount> why_not_launched(const Task& task, bool needs_verdict) {
   const auto unsupported = [](std::string why) {
     return AllocationCount::none_because(AllocationCount::Problem::unsupported, std::move(why));
@@ -57,8 +57,8 @@ std::optional<AllocationCount> why_not_launched(const Task& task, bool needs_ver
   return std::nullopt;
 }
 
-// Throws Error(usage) if neither a runtime's counter nor Valgrind suits any of the tasks.
-void refuse_if_none_is_countable(std::span<const Task> tasks) {
+// Throws Error(usage) unless at least one task can be counted, either by its runtime's counter or by Valgrind.
+void require_countable_benchmark(std::span<const Task> tasks) {
   if (tasks.empty()) return;  // New, missing and failed benchmarks have their own verdicts.
   std::string why;
   for (const Task& task : tasks) {
@@ -77,7 +77,7 @@ std::vector<AllocationState> allocation_states(std::span<const BenchmarkState> t
         state.measured.pairs.empty() ? needs_verdicts && state.measured.failure.empty() : !evidence_of(state).obstacle;
     if (!state.is_control && is_comparable) runnable.push_back(&state);
   }
-  // Count the benchmarks whose time may have changed first, in case time runs out.
+  // Start with the benchmarks that may have become slower or faster, in case time runs out.
   std::stable_partition(runnable.begin(), runnable.end(),
                         [](const BenchmarkState* state) { return state->judged.judgement.call != gate::Call::same; });
   std::vector<AllocationState> states;
@@ -135,13 +135,13 @@ AllocationChange change_of_allocations(const AllocationState& state, bool finds_
   return change;
 }
 
-gate::Evidence without_allocation_verdict(const AllocationState& state, const std::string& why,
+gate::Evidence unsure_allocation_evidence(const AllocationState& state, const std::string& why,
                                           Unmeasured reason = Unmeasured::not_counted) {
   return {.contrast = {state.calls().contrast.series, {}, {}},
           .obstacle = gate::Obstacle{VerdictKind::unsure, why, reason}};
 }
 
-gate::Evidence allocation_verdict(const JudgedAllocations& counts, gate::Call call, double tolerance) {
+gate::Evidence decided_allocation_evidence(const JudgedAllocations& counts, gate::Call call, double tolerance) {
   const stats::Contrast& contrast = counts.contrast;
   const double base = stats::median(contrast.base), head = stats::median(contrast.head);
   gate::Judged judged;
@@ -153,27 +153,30 @@ gate::Evidence allocation_verdict(const JudgedAllocations& counts, gate::Call ca
   return {.contrast = contrast, .judged = judged, .tolerance = tolerance};
 }
 
-// A benchmark gets one row. The row reports the calls, unless the bytes have a worse result or are the only metric that
-// changed.
+// Each benchmark gets one row in the results. It reports the number of allocation calls, unless the allocated bytes
+// have a worse result or are the only metric that changed.
 gate::Evidence allocation_evidence(const AllocationState& state, const Policy& policy) {
   using gate::AllocationShift;
   std::vector<JudgedAllocations> metrics = {state.calls(), state.bytes()};
-  std::erase_if(metrics, [](const JudgedAllocations& one) { return one.contrast.base.empty(); });
-  const auto with = [&](AllocationShift shift) { return std::ranges::find(metrics, shift, &JudgedAllocations::shift); };
-  if (with(AllocationShift::more) != metrics.end())
-    return allocation_verdict(*with(AllocationShift::more), gate::Call::suspect, state.tolerance);
-  const bool is_unsteady = with(AllocationShift::unsteady) != metrics.end();
-  if (state.pairs.size() < (is_unsteady ? gate::allocation_pairs : 2) || with(AllocationShift::open) != metrics.end())
-    return without_allocation_verdict(state, "time ran out before its allocations were counted", Unmeasured::no_time);
+  std::erase_if(metrics, [](const JudgedAllocations& metric) { return metric.contrast.base.empty(); });
+  const auto find_shift = [&](AllocationShift shift) {
+    return std::ranges::find(metrics, shift, &JudgedAllocations::shift);
+  };
+  if (find_shift(AllocationShift::more) != metrics.end())
+    return decided_allocation_evidence(*find_shift(AllocationShift::more), gate::Call::suspect, state.tolerance);
+  const bool is_unsteady = find_shift(AllocationShift::unsteady) != metrics.end();
+  if (state.pairs.size() < (is_unsteady ? gate::allocation_pairs : 2) ||
+      find_shift(AllocationShift::open) != metrics.end())
+    return unsure_allocation_evidence(state, "time ran out before its allocations were counted", Unmeasured::no_time);
   for (const auto& [contrast, least_change, shift] : metrics) {
     const double tolerance = std::max(least_change, policy.tolerance * stats::median(contrast.base));
     if (shift == AllocationShift::unsteady && !gate::stays_within(contrast.base, contrast.head, tolerance))
-      return without_allocation_verdict(state, "its allocations differ too much from process to process");
+      return unsure_allocation_evidence(state, "its allocations differ too much from process to process");
   }
-  if (with(AllocationShift::fewer) != metrics.end())
-    return allocation_verdict(*with(AllocationShift::fewer), gate::Call::faster, state.tolerance);
-  gate::Evidence same =
-      allocation_verdict(metrics[0], gate::Call::same, std::max(state.tolerance, is_unsteady ? policy.tolerance : 0));
+  if (find_shift(AllocationShift::fewer) != metrics.end())
+    return decided_allocation_evidence(*find_shift(AllocationShift::fewer), gate::Call::faster, state.tolerance);
+  gate::Evidence same = decided_allocation_evidence(metrics[0], gate::Call::same,
+                                                    std::max(state.tolerance, is_unsteady ? policy.tolerance : 0));
   if (is_unsteady) same.remark = "its allocations vary, but within the tolerance";
   return same;
 }
@@ -210,8 +213,7 @@ class AllocationVerdicts {
              (series.lane == lane || (state.failure && lane == avx512_platform && series.lane == avx2_platform));
     };
     using Problem = AllocationCount::Problem;
-    // If the times have a verdict, a benchmark that can't be judged only gets a warning, unless its allocations grew in
-    // every pair.
+    // If time is also measured, allocations that can't be judged only cause a warning, unless they grew in every pair.
     const bool is_timed = measures_time(context_.policy.metrics);
     // If instructions are a metric, Valgrind has already counted.
     const bool may_start_valgrind =
@@ -238,12 +240,12 @@ class AllocationVerdicts {
       std::erase_if(evidence_, [&](const gate::Evidence& e) { return is_from_valgrind(e) && !has_calls(e); });
     if (std::ranges::any_of(evidence_, is_from_valgrind)) return;
     if (may_start_valgrind && add_from_valgrind(state.task, needs_calls)) return;
-    // A gate that relies on Valgrind mustn't begin to pass if that is no longer installed.
+    // A gate that relies on Valgrind mustn't start passing just because Valgrind was uninstalled.
     const std::string no_valgrind = uncountable(state.task).empty() ? context_.tools.launcher.counting_obstacle() : "";
     if (is_timed && state.failure->problem != Problem::failed && no_valgrind.empty())
       return unsupported_[state.failure->why].push_back(state.task.base.name);
     const std::string why = state.failure->why + (no_valgrind.empty() ? "" : "; " + no_valgrind);
-    evidence_.push_back(without_allocation_verdict(state, "its allocations weren't counted: " + why));
+    evidence_.push_back(unsure_allocation_evidence(state, "its allocations weren't counted: " + why));
   }
 
   std::vector<Finding> findings() const {
@@ -272,16 +274,16 @@ class AllocationVerdicts {
   std::map<std::string, std::vector<std::string>> unsupported_;  // benchmarks by reason
 };
 
-// If no verdicts are needed, the first pairs of all benchmarks together get a tenth of the time that timing took. If
-// verdicts are needed, counting continues even if timing has used up the limit, because the gate would otherwise have
-// no verdict.
+// If no verdicts are needed, the first pairs of all benchmarks together get a tenth as long as the timing step took. If
+// verdicts are needed, counting continues even if that step has used up the limit, because the gate would otherwise
+// have no verdict.
 AllocationPlan allocation_plan(const AllocationInput& input, const Policy& policy, const Launcher& launcher) {
-  constexpr double first_looks_share = 0.1, shortest_s = 2;
+  constexpr double first_pairs_fraction = 0.1, min_first_pairs_s = 2;
   if (has_metric(policy, Metric::allocations)) {
     const Deadline end = after(launcher, std::max(input.left_s, counting_share * input.timing_s));
     return {true, end, end};
   }
-  return {false, after(launcher, std::max(shortest_s, first_looks_share * input.timing_s)),
+  return {false, after(launcher, std::max(min_first_pairs_s, first_pairs_fraction * input.timing_s)),
           after(launcher, input.left_s)};
 }
 
@@ -294,7 +296,7 @@ std::vector<Finding> compare_allocations(const AllocationInput& input, const Com
   PairedResults untimed;
   std::unique_ptr<const FileLock> claim;
   if (has_metric(policy, Metric::allocations) && !measures_time(policy.metrics)) {
-    if (!has_metric(policy, Metric::instructions)) refuse_if_none_is_countable(input.selected);
+    if (!has_metric(policy, Metric::instructions)) require_countable_benchmark(input.selected);
     if (policy.metrics.size() == 1)  // no other step has claimed a core
       claim = launcher.claim_cores(1, [&](const std::string& line) { context.tools.listener.say(line); });
     untimed = calibrate_benchmarks({input.selected.begin(), input.selected.end()}, trying_share * input.left_s,
@@ -320,9 +322,9 @@ std::vector<Finding> compare_allocations(const AllocationInput& input, const Com
     }
     if (!state.failure && (has_changed || plan.needs_verdicts)) store_allocation_pairs(state, context);
     if (plan.needs_verdicts) verdicts.add(state, plan.end);
-    const bool is_open = state.pairs.empty() || state.calls().shift == gate::AllocationShift::open ||
-                         state.bytes().shift == gate::AllocationShift::open;
-    if (!state.failure && is_open) ++left_out;
+    const bool is_undecided = state.pairs.empty() || state.calls().shift == gate::AllocationShift::open ||
+                              state.bytes().shift == gate::AllocationShift::open;
+    if (!state.failure && is_undecided) ++left_out;
   }
   if (left_out > 0 && !plan.needs_verdicts && input.left_s > 0) findings.push_back(allocations_left_out("", left_out));
   std::ranges::move(verdicts.findings(), std::back_inserter(findings));

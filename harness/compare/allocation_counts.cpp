@@ -15,12 +15,12 @@ namespace {
 using gate::AllocationShift;
 using CountProblem = AllocationCount::Problem;
 
-// A change of less than half a call per operation is a cost that's spread over many operations. Eight bytes is the
-// smallest object size in most runtimes.
-constexpr double least_calls_change = 0.5, least_bytes_change = 8, least_bytes_share = 0.01;
-// A smaller change needs this many calls in the whole counted run. Fewer may come from a container that grows once
-// more.
-constexpr double least_calls_in_run = 8;
+// A change of less than half a call per operation is an occasional cost that's amortised over many operations. Eight
+// bytes is the smallest object size in most runtimes.
+constexpr double min_calls_change = 0.5, min_bytes_change = 8, min_bytes_change_fraction = 0.01;
+// A smaller change only counts if it adds up to this many calls over the whole run. A few extra calls may just be a
+// container growing one more time.
+constexpr double min_calls_change_per_run = 8;
 
 JudgedAllocations judged_allocations(const AllocationState& state, stats::Contrast contrast, bool is_bytes,
                                      double least_change) {
@@ -39,9 +39,9 @@ JudgedAllocations judged_allocations(const AllocationState& state, stats::Contra
 }
 
 bool needs_allocation_pair(const AllocationState& state, bool needs_verdict) {
-  constexpr std::size_t fewest_for_verdict = 2;
+  constexpr std::size_t min_pairs_for_verdict = 2;
   if (state.failure || state.pairs.size() >= gate::allocation_pairs) return false;
-  if (state.pairs.size() < (needs_verdict ? fewest_for_verdict : 1)) return true;
+  if (state.pairs.size() < (needs_verdict ? min_pairs_for_verdict : 1)) return true;
   return std::ranges::any_of(std::array{state.calls().shift, state.bytes().shift}, [&](AllocationShift shift) {
     return shift == AllocationShift::open || (needs_verdict && shift == AllocationShift::unsteady);
   });
@@ -63,7 +63,7 @@ void add_allocation_pair(AllocationState& state, std::array<CountedAllocations, 
   state.failure = problem_in(pair);
   if (state.failure) return;
   state.pairs.push_back(std::move(pair));
-  // A rough pair only shows whether a closer look is worthwhile.
+  // A rough pair only screens for changes. If it suggests one, discard it and count again precisely.
   if (is_rough && needs_allocation_pair(state, false)) state.pairs.clear();
 }
 
@@ -72,10 +72,10 @@ std::vector<std::vector<AllocationState*>> counting_groups(const std::vector<All
   for (const auto& positions : groups_of(states, [](const AllocationState* one) -> const Task& { return one->task; })) {
     const Task& first = states[positions[0]]->task;
     const AllocationCounter& counter = *allocation_counter_of(first.base_arm->suite.kind);
-    const bool joins = counter.takes_several(first.base_arm->suite, first.base_arm->listing) &&
-                       counter.takes_several(first.head_arm->suite, first.head_arm->listing);
+    const bool can_share_process = counter.takes_several(first.base_arm->suite, first.base_arm->listing) &&
+                                   counter.takes_several(first.head_arm->suite, first.head_arm->listing);
     for (const std::size_t position : positions) {
-      if (!joins || position == positions[0]) groups.emplace_back();
+      if (!can_share_process || position == positions[0]) groups.emplace_back();
       groups.back().push_back(states[position]);
     }
   }
@@ -84,25 +84,25 @@ std::vector<std::vector<AllocationState*>> counting_groups(const std::vector<All
 
 AllocationRound new_allocation_round(Launcher& launcher, Random& random) {
   AllocationRound round;
-  for (const Launcher* place : launcher.places()) round.cores.push_back(place->core());
+  for (const Launcher* core_launcher : launcher.places()) round.cores.push_back(core_launcher->core());
   round.seed = std::uint32_t(1 + random() % 0x7ffffffe);
   return round;
 }
 
-// Takes one more pair for each benchmark, as long as there's time.
+// Counts one more pair for each benchmark, until time runs out.
 void take_allocation_round(const std::vector<AllocationState*>& states, bool is_rough, Deadline end, Launcher& launcher,
                            Random& random) {
   const std::vector<std::vector<AllocationState*>> groups = counting_groups(states);
-  AllocationRound common = new_allocation_round(launcher, random);
-  common.excludes_fixed_costs = !is_rough;
+  AllocationRound round_template = new_allocation_round(launcher, random);
+  round_template.excludes_fixed_costs = !is_rough;
   const bool fit_one_core = std::ranges::all_of(states, [](const auto* state) { return fits_one_core(state->task); });
-  Launcher& counting = *launcher.untimed_places().at(0);
+  Launcher& untimed_launcher = *launcher.untimed_places().at(0);
   parallel_for_each<AllocationRound>(
-      groups.size(), fit_one_core ? (common.cores.size() + 1) / 2 : 1, [&] { return launcher.now() < end; },
+      groups.size(), fit_one_core ? (round_template.cores.size() + 1) / 2 : 1, [&] { return launcher.now() < end; },
       [&](std::size_t group, std::size_t /*core*/) {
-        AllocationRound round = common;
+        AllocationRound round = round_template;
         for (const AllocationState* state : groups[group]) round.tasks.push_back(&state->task);
-        counting.count_allocations(round);
+        untimed_launcher.count_allocations(round);
         return round;
       },
       [&](std::size_t group, AllocationRound round) {
@@ -117,9 +117,9 @@ void take_allocation_round(const std::vector<AllocationState*>& states, bool is_
       });
 }
 
-// Removes the benchmarks whose operations are too slow for the time that's left. A deadline alone isn't enough, because
-// one process counts a whole group, and isn't interrupted.
-void keep_affordable(std::vector<AllocationState*>& states, double left_s) {
+// Removes the benchmarks whose operations are too slow to count in the remaining time. A deadline alone isn't enough,
+// because one process counts a whole group, and isn't interrupted.
+void drop_too_slow_to_count(std::vector<AllocationState*>& states, double left_s) {
   constexpr double versions = 2, fewest_operations = 4;  // including warm-up operations
   std::vector<AllocationState*> kept;
   for (AllocationState* state : states) {
@@ -147,21 +147,22 @@ JudgedAllocations AllocationState::calls() const {
   const auto shows_change = [](const JudgedAllocations& judged) {
     return judged.is_clear() || judged.shift == AllocationShift::open;
   };
-  JudgedAllocations large = judged_allocations(*this, std::move(rounded), false, least_calls_change);
+  JudgedAllocations large = judged_allocations(*this, std::move(rounded), false, min_calls_change);
   if (!judges_small_changes || shows_change(large)) return large;
-  JudgedAllocations small = judged_allocations(*this, std::move(exact), false, least_calls_in_run / fewest_operations);
+  JudgedAllocations small =
+      judged_allocations(*this, std::move(exact), false, min_calls_change_per_run / fewest_operations);
   return shows_change(small) ? std::move(small) : std::move(large);
 }
 
 JudgedAllocations AllocationState::bytes() const {
   stats::Contrast contrast;
-  double least_change = least_bytes_change;
+  double least_change = min_bytes_change;
   for (const auto& [base, head] : pairs) {
     contrast.base.push_back(std::round(base.count.bytes));
     contrast.head.push_back(std::round(head.count.bytes));
     // If calls aren't counted, the bytes alone have to reveal one extra small object.
     least_change = std::max({least_change, base.count.bytes_error, head.count.bytes_error,
-                             base.count.calls ? least_bytes_share * base.count.bytes : 0});
+                             base.count.calls ? min_bytes_change_fraction * base.count.bytes : 0});
   }
   return judged_allocations(*this, std::move(contrast), true, least_change);
 }
@@ -185,15 +186,15 @@ Task task_for_counting(Task task, double operation_s) {
 void take_allocation_pairs(std::span<AllocationState> states, const AllocationPlan& plan, Launcher& launcher,
                            Random& random) {
   for (bool is_first = true; launcher.now() < plan.end; is_first = false) {
-    std::vector<AllocationState*> open;
+    std::vector<AllocationState*> pending;
     for (AllocationState& state : states) {
       if ((is_first || state.has_first_look) && needs_allocation_pair(state, plan.needs_verdicts))
-        open.push_back(&state);
+        pending.push_back(&state);
     }
     const Deadline end = is_first ? std::min(plan.first_looks_end, plan.end) : plan.end;
-    if (is_first && !plan.needs_verdicts) keep_affordable(open, seconds_until(launcher, end));
-    if (open.empty()) return;
-    take_allocation_round(open, is_first && !plan.needs_verdicts, end, launcher, random);
+    if (is_first && !plan.needs_verdicts) drop_too_slow_to_count(pending, seconds_until(launcher, end));
+    if (pending.empty()) return;
+    take_allocation_round(pending, is_first && !plan.needs_verdicts, end, launcher, random);
   }
 }
 

@@ -1,4 +1,4 @@
-// Takes pairs of allocation counts: one pair for each benchmark, and more only if its versions differ.
+// Counts the allocations of both versions in pairs. Each benchmark gets one pair, and more only if the counts differ.
 #pragma once
 
 #include <array>

@@ -13,8 +13,8 @@ namespace {
 class AnnouncedTimes : public Sessions {
  protected:
   // Once the plan is printed, each estimate of the remaining time has to be right to within a factor of two, give or
-  // take `spare_s`.
-  void expect_right_times(const Request& request = {}, double spare_s = 0.01) {
+  // take `slack_s`.
+  void expect_accurate_estimates(const Request& request = {}, double slack_s = 0.01) {
     struct Announced : Listener {
       explicit Announced(const ScriptedLauncher& launcher) : clock(launcher) {}
       void say(const std::string& line) override { is_planned = is_planned || line.starts_with("plan"); }
@@ -29,9 +29,9 @@ class AnnouncedTimes : public Sessions {
     harness::compare(request, sides_of("suite", ""), tools);
     EXPECT_GT(announced.all.size(), 30u);
     for (const auto& [at, left_s] : announced.all) {
-      const double rest_s = seconds_since(launcher_, at);
-      EXPECT_LE(left_s, 2 * rest_s + spare_s) << rest_s << " s before the end";
-      EXPECT_GE(2 * left_s + spare_s, rest_s) << rest_s << " s before the end";
+      const double actual_left_s = seconds_since(launcher_, at);
+      EXPECT_LE(left_s, 2 * actual_left_s + slack_s) << actual_left_s << " s before the end";
+      EXPECT_GE(2 * left_s + slack_s, actual_left_s) << actual_left_s << " s before the end";
     }
   }
 };
@@ -45,25 +45,25 @@ TEST_F(AnnouncedTimes, IncludeStartupCostWhenFewBenchmarksRemain) {
     };
   }
   launcher_.start_s = 20;
-  expect_right_times();
+  expect_accurate_estimates();
 }
 
 TEST_F(AnnouncedTimes, AdaptToABusyMachineFromTheFirstPair) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.predicted_fraction = 0.3;
-  expect_right_times();
+  expect_accurate_estimates();
 }
 
 TEST_F(AnnouncedTimes, IncludeTheConfirmation) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1.2)}};
-  expect_right_times();
+  expect_accurate_estimates();
 }
 
 TEST_F(AnnouncedTimes, EndWithTheTimeLimit) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   Request request;
   request.measuring.time_limit_s = 100 * ScriptedLauncher::pair_s;
-  expect_right_times(request, 7 * ScriptedLauncher::pair_s);  // it stops once more pairs can't decide anything
+  expect_accurate_estimates(request, 7 * ScriptedLauncher::pair_s);  // it stops once more pairs can't decide anything
 }
 
 TEST_F(AnnouncedTimes, AreUnknownDuringInitialInstructionCounting) {

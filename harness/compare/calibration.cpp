@@ -21,10 +21,10 @@
 namespace harness {
 namespace {
 
-constexpr double notable_preparation_s = 1;  // a shorter preparation may be due to a busy machine
+constexpr double notable_preparation_s = 1;  // anything shorter may just be a busy machine
 
 // Returns the name of the group's first benchmark, followed by the number of other benchmarks.
-std::string names_of(const std::vector<Task>& tasks, const std::vector<std::size_t>& group) {
+std::string calibration_group_label(const std::vector<Task>& tasks, const std::vector<std::size_t>& group) {
   const std::string& first = tasks[group[0]].base.name;
   return group.size() == 1 ? first : fmt::format("{} and {} more", first, group.size() - 1);
 }
@@ -67,7 +67,7 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
     return 2 * (double(calibration.elapsed_ns) * 1e-9 + longer_than_calibration_s(task, task.measured_s)) /
            double(cores_of(task));
   };
-  const auto add_result = [&](const Task& task, const Launch& calibration, std::size_t together) {
+  const auto add_result = [&](const Task& task, const Launch& calibration, std::size_t group_size) {
     if (!calibration.failure.empty() && !are_controls)
       return results.uncalibrated.push_back(
           unmeasured(task, why_not_run(task, calibration, effort, tools.launcher, random)));
@@ -79,59 +79,60 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
     results.states.push_back({.measured = {.task = task,
                                            .wanted = first_look_of(task),
                                            .pair_s = pair_s(task, calibration),
-                                           .together = together,
+                                           .together = group_size,
                                            .cores = cores_of(task)},
                               .is_control = are_controls});
   };
   for (Task& task : tasks) task.compares_clocks = !are_controls && may_need_real_time(task);
-  CalibrationForecast pace;
-  for (const Task& task : tasks) pace.expect(task);
+  CalibrationForecast forecast;
+  for (const Task& task : tasks) forecast.expect(task);
   const std::vector<std::vector<std::size_t>> groups = groups_of(tasks, std::identity());
   std::vector<std::optional<GroupCalibration>> calibrations(groups.size());
-  const auto is_in_time = [&] { return seconds_since(tools.launcher, start) <= limit_s; };
-  const auto show = [&](std::size_t group) {
+  const auto has_time_left = [&] { return seconds_since(tools.launcher, start) <= limit_s; };
+  const auto show_progress = [&](std::size_t group) {
     const double elapsed_s = seconds_since(tools.launcher, start);
-    const double left_s = std::min(pace.left_s(), limit_s / trying_share - elapsed_s);
-    // Calibrating the self-checks is instant, and doesn't predict how long the benchmarks take.
+    const double left_s = std::min(forecast.left_s(), limit_s / trying_share - elapsed_s);
+    // Self-checks calibrate almost instantly, so they don't predict how long the benchmarks take.
     if (!are_controls)
-      tools.listener.show(elapsed_s / (elapsed_s + left_s + 1e-9), left_s, "trying " + names_of(tasks, groups[group]));
+      tools.listener.show(elapsed_s / (elapsed_s + left_s + 1e-9), left_s,
+                          "trying " + calibration_group_label(tasks, groups[group]));
   };
-  const auto keep = [&](std::size_t group, GroupCalibration calibration) {
+  const auto record_calibration = [&](std::size_t group, GroupCalibration calibration) {
     for (std::size_t i = 0; i < calibration.tasks.size(); ++i) {
       const Task& task = calibration.tasks[i];
-      const double later_s = calibration.launches[i].failure.empty()
-                                 ? double(first_look_of(task)) * pair_s(task, calibration.launches[i])
-                                 : 0;
-      pace.tried(task, calibration.seconds / double(calibration.tasks.size()), later_s);
+      const double measuring_s = calibration.launches[i].failure.empty()
+                                     ? double(first_look_of(task)) * pair_s(task, calibration.launches[i])
+                                     : 0;
+      forecast.tried(task, calibration.seconds / double(calibration.tasks.size()), measuring_s);
     }
     calibrations[group] = std::move(calibration);
   };
 
-  std::vector<std::size_t> at_once;
-  std::vector<Random> seeded;  // drawn first, so that the seeds don't depend on which core is faster
+  std::vector<std::size_t> parallel_groups;
+  std::vector<Random> generators;  // drawn first, so that the seeds don't depend on which core is faster
   for (std::size_t group = 0; group < groups.size() && cores > 1; ++group) {
     if (tasks[groups[group][0]].pairing != Pairing::twin) continue;
-    at_once.push_back(group);
-    seeded.emplace_back(random());
+    parallel_groups.push_back(group);
+    generators.emplace_back(random());
   }
-  if (at_once.size() > 1) {
-    show(at_once[0]);
+  if (parallel_groups.size() > 1) {
+    show_progress(parallel_groups[0]);
     parallel_for_each<GroupCalibration>(
-        at_once.size(), std::min(cores, at_once.size()), is_in_time,
+        parallel_groups.size(), std::min(cores, parallel_groups.size()), has_time_left,
         [&](std::size_t i, std::size_t) {
-          return calibrate_task_group(tasks, groups[at_once[i]], effort, tools.launcher, seeded[i]);
+          return calibrate_task_group(tasks, groups[parallel_groups[i]], effort, tools.launcher, generators[i]);
         },
         [&](std::size_t i, GroupCalibration calibration) {
           if (may_have_collided(calibration)) return;
           calibration.seconds /= double(cores);
-          keep(at_once[i], std::move(calibration));
-          show(at_once[i]);
+          record_calibration(parallel_groups[i], std::move(calibration));
+          show_progress(parallel_groups[i]);
         });
   }
   for (std::size_t group = 0; group < groups.size(); ++group) {
-    if (!calibrations[group] && is_in_time()) {
-      show(group);
-      keep(group, calibrate_task_group(tasks, groups[group], effort, tools.launcher, random));
+    if (!calibrations[group] && has_time_left()) {
+      show_progress(group);
+      record_calibration(group, calibrate_task_group(tasks, groups[group], effort, tools.launcher, random));
     }
     for (std::size_t i = 0; i < groups[group].size(); ++i) {
       if (calibrations[group]) {

@@ -23,7 +23,7 @@ struct PairedResults {
 
 // Benchmarks that can't start within `limit_s` stay uncalibrated.
 PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random);
-// The same for self-checks, which have no time limit. If a self-check fails here, its pairs will report the failure.
+// Calibrates the self-checks, without a time limit. If a self-check fails here, its pairs will report the failure.
 PairedResults calibrate_self_checks(std::vector<Task> tasks, Tools& tools, Random& random);
 
 }  // namespace harness

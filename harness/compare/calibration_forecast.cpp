@@ -13,17 +13,17 @@ void CalibrationForecast::tried(const Task& task, double calibration_s, double l
 }
 
 double CalibrationForecast::left_s() const {
-  Suite all;
+  Suite total;
   for (const auto& [arm, suite] : suites_) {
-    all.tried += suite.tried;
-    all.calibration_s += suite.calibration_s;
-    all.later_s += suite.later_s;
+    total.tried += suite.tried;
+    total.calibration_s += suite.calibration_s;
+    total.later_s += suite.later_s;
   }
-  if (all.tried == 0) return std::numeric_limits<double>::infinity();
-  double left_s = all.later_s;
+  if (total.tried == 0) return std::numeric_limits<double>::infinity();
+  double left_s = total.later_s;
   for (const auto& [arm, suite] : suites_) {
-    const Suite& like = suite.tried > 0 ? suite : all;
-    left_s += suite.left * (like.calibration_s + like.later_s) / like.tried;
+    const Suite& reference = suite.tried > 0 ? suite : total;
+    left_s += suite.left * (reference.calibration_s + reference.later_s) / reference.tried;
   }
   return left_s;
 }

@@ -85,24 +85,25 @@ constexpr Notice<std::size_t, std::string> several_may_be_renamed{
 
 // Returns one finding for each likely rename, or a single one if there are many.
 std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatched) {
-  constexpr std::size_t most_separate = 2, most_named = 10;
-  std::vector<std::string> gone, added;
+  constexpr std::size_t max_separate_findings = 2, max_listed = 10;
+  std::vector<std::string> removed, added;
   for (const gate::Evidence& e : unmatched) {
     const VerdictKind kind = e.obstacle ? e.obstacle->kind : VerdictKind::same;
-    if (kind == VerdictKind::missing) gone.push_back(e.contrast.series.benchmark);
+    if (kind == VerdictKind::missing) removed.push_back(e.contrast.series.benchmark);
     if (kind == VerdictKind::added) added.push_back(e.contrast.series.benchmark);
   }
-  const std::vector<Rename> renames = likely_renames(gone, added);
+  const std::vector<Rename> renames = likely_renames(removed, added);
   std::vector<Finding> findings;
-  std::string all;
+  std::string rename_list;
   for (std::size_t i = 0; i < renames.size(); ++i) {
-    if (renames.size() <= most_separate)
+    if (renames.size() <= max_separate_findings)
       findings.push_back(notices::may_be_renamed("", renames[i].from, renames[i].to));
-    if (i < most_named) all += fmt::format("{}{} is now {}", i == 0 ? "" : ", ", renames[i].from, renames[i].to);
+    if (i < max_listed)
+      rename_list += fmt::format("{}{} is now {}", i == 0 ? "" : ", ", renames[i].from, renames[i].to);
   }
-  if (renames.size() <= most_separate) return findings;
-  if (renames.size() > most_named) all += fmt::format(" and {} more", renames.size() - most_named);
-  return {several_may_be_renamed("", renames.size(), all)};
+  if (renames.size() <= max_separate_findings) return findings;
+  if (renames.size() > max_listed) rename_list += fmt::format(" and {} more", renames.size() - max_listed);
+  return {several_may_be_renamed("", renames.size(), rename_list)};
 }
 
 // Lists the benchmarks of both sides, and selects those that the request asks for. `policy` is the effective policy.
@@ -110,12 +111,12 @@ std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatche
 // nothing to measure.
 SelectedBenchmarks select_benchmarks(const Request& request, const VersionPair& sides, const Policy& policy,
                                      Launcher& launcher) {
-  std::vector<UnlistedSuite> not_in_base, not_in_head;
+  std::vector<UnlistedSuite> unlisted_in_base, unlisted_in_head;
   SelectedBenchmarks benchmarks{selection_of(request, sides)};
-  benchmarks.base_arms = arms_of(launcher, sides.base.suites, request.measuring.lanes, &not_in_base);
-  benchmarks.head_arms = arms_of(launcher, sides.head.suites, request.measuring.lanes, &not_in_head);
-  benchmarks.matched =
-      match_listed(benchmarks.base_arms, not_in_base, benchmarks.head_arms, not_in_head, benchmarks.selection);
+  benchmarks.base_arms = arms_of(launcher, sides.base.suites, request.measuring.lanes, &unlisted_in_base);
+  benchmarks.head_arms = arms_of(launcher, sides.head.suites, request.measuring.lanes, &unlisted_in_head);
+  benchmarks.matched = match_listed(benchmarks.base_arms, unlisted_in_base, benchmarks.head_arms, unlisted_in_head,
+                                    benchmarks.selection);
   const std::vector<Task>& tasks = benchmarks.matched.tasks;
   if (request.pairing) override_pairing(benchmarks.matched.tasks, *request.pairing);
 
@@ -126,7 +127,7 @@ SelectedBenchmarks select_benchmarks(const Request& request, const VersionPair& 
     add({notices::layouts_differ("", sides.unlike_layouts)});
   add(sides.findings);
   add(benchmarks.matched.findings);
-  if (not_in_head.empty()) add(find_unregistered_benchmarks(sides.added_benchmarks, benchmarks.head_arms));
+  if (unlisted_in_head.empty()) add(find_unregistered_benchmarks(sides.added_benchmarks, benchmarks.head_arms));
   add(competitor_findings(benchmarks.base_arms));
   add(competitor_findings(benchmarks.head_arms));
   add(duplicate_name_findings(tasks));
@@ -143,7 +144,7 @@ SelectedBenchmarks select_benchmarks(const Request& request, const VersionPair& 
 
 constexpr double suspicious_speedup = 5;
 
-// The referee of `try` looks for the fact "suspicious_speedup".
+// `swarmperf try` recognises these findings by their "suspicious_speedup" key.
 constexpr Notice<double, std::string> enters_fewer_functions{
     "W132",
     "it's {:.0f} times as fast, and no longer enters {}; check that it still does its work",
@@ -152,7 +153,7 @@ constexpr Notice<double, std::string> prints_new_warning{
     "W133", "it's {:.0f} times as fast, and only the new version prints: {}", {"suspicious_speedup", "warning"}};
 
 // Removes numbers and paths from a warning, because they differ between any two runs.
-std::string wording_of(const std::string& warning) {
+std::string normalised_warning(const std::string& warning) {
   std::istringstream words(warning);
   std::string wording;
   for (std::string word; words >> word;) {
@@ -162,41 +163,41 @@ std::string wording_of(const std::string& warning) {
   return wording;
 }
 
-std::vector<std::string> warnings_only_in(const std::string& now, const std::string& before) {
+std::vector<std::string> warnings_only_in(const std::string& head_output, const std::string& base_output) {
   std::set<std::string> known;
-  std::istringstream old_lines(before), new_lines(now);
-  for (std::string line; std::getline(old_lines, line);) known.insert(wording_of(line));
-  std::vector<std::string> fresh;
+  std::istringstream old_lines(base_output), new_lines(head_output);
+  for (std::string line; std::getline(old_lines, line);) known.insert(normalised_warning(line));
+  std::vector<std::string> added;
   for (std::string line; std::getline(new_lines, line);) {
-    if (known.insert(wording_of(line)).second) fresh.push_back(line);
+    if (known.insert(normalised_warning(line)).second) added.push_back(line);
   }
-  return fresh;
+  return added;
 }
 
 std::vector<std::string> new_warnings(const Task& task, std::span<const std::array<Launch, 2>> pairs,
                                       Launcher& launcher) {
-  std::string before, now;
+  std::string base_output, head_output;
   for (const auto& [base, head] : pairs) {
-    before += base.printed_errors;
-    now += head.printed_errors;
+    base_output += base.printed_errors;
+    head_output += head.printed_errors;
   }
-  if (warnings_only_in(now, before).empty() || !launcher.measures()) return {};
+  if (warnings_only_in(head_output, base_output).empty() || !launcher.measures()) return {};
   // The pairs' processes may have run other benchmarks, too, so launch this benchmark alone.
   Task alone;
   alone.base = task.head;
   alone.base_arm = task.head_arm;
   Random random;
-  return warnings_only_in(launcher.alone(alone, -1, random, {}).printed_errors, before);
+  return warnings_only_in(launcher.alone(alone, -1, random, {}).printed_errors, base_output);
 }
 
-// A benchmark that has become five times as fast may no longer do its work. This reports functions of the project that
-// it no longer enters (W132), and warnings that only the new version prints (W133).
-// If the new version is faster and leaves coroutines that never run, the evidence becomes `incomparable`. `pairs` are
-// the benchmark's measured pairs.
+// A benchmark that has become five times as fast may no longer do its work. This function reports the project's
+// functions that the benchmark no longer calls (W132), and warnings that only the new version prints (W133). If the new
+// version is faster and creates coroutines that it never awaits, the evidence becomes `incomparable`. `pairs` are the
+// benchmark's measured pairs.
 std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Task& task,
                                               std::span<const std::array<Launch, 2>> pairs, const VersionPair& sides,
                                               const Policy& policy, Launcher& launcher) {
-  constexpr std::size_t most_named = 3;
+  constexpr std::size_t max_listed = 3;
   const Verdict verdict = gate::decide(evidence, policy, today());
   if (verdict.verdict != VerdictKind::faster || verdict.series.kind != MetricKind::time || !verdict.change) return {};
   const double speedup = std::exp(-*verdict.change);
@@ -210,19 +211,21 @@ std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Ta
   }
   if (speedup < suspicious_speedup && !skips_work) return {};
   std::vector<Finding> findings;
-  if (std::vector<std::string> lost = functions_no_longer_entered(task, sides.base, sides.head); !lost.empty()) {
-    const std::string others = lost.size() > most_named ? fmt::format(" and {} more", lost.size() - most_named) : "";
-    lost.resize(std::min(lost.size(), most_named));
-    findings.push_back(
-        enters_fewer_functions(task.base.name, speedup, fmt::format("{}{}", fmt::join(lost, ", "), others)));
+  if (std::vector<std::string> skipped_functions = functions_no_longer_entered(task, sides.base, sides.head);
+      !skipped_functions.empty()) {
+    const std::string others =
+        skipped_functions.size() > max_listed ? fmt::format(" and {} more", skipped_functions.size() - max_listed) : "";
+    skipped_functions.resize(std::min(skipped_functions.size(), max_listed));
+    findings.push_back(enters_fewer_functions(task.base.name, speedup,
+                                              fmt::format("{}{}", fmt::join(skipped_functions, ", "), others)));
   }
-  warnings.resize(std::min(warnings.size(), most_named));
+  warnings.resize(std::min(warnings.size(), max_listed));
   for (const std::string& warning : warnings) findings.push_back(prints_new_warning(task.base.name, speedup, warning));
   return findings;
 }
 
 // If other programs use more than this fraction of the CPU time, a gate without a verdict mentions the load.
-constexpr double busy_share = 0.25;
+constexpr double busy_machine_cpu_fraction = 0.25;
 
 // Returns the JSON details that every session of the comparison stores.
 std::string details_of(const Request& request, const VersionPair& sides, const Policy& policy,
@@ -236,8 +239,8 @@ std::string details_of(const Request& request, const VersionPair& sides, const P
                             {"pairing", request.pairing ? text_of(*request.pairing) : "auto"},
                             {"judged", json_of(sides.commits)}};
   // The live view lists the edited functions as possible causes. A long list wouldn't help.
-  constexpr std::size_t most_edited = 10;
-  if (const auto& edited = sides.edited.names(); !edited.empty() && edited.size() <= most_edited)
+  constexpr std::size_t max_edited_functions = 10;
+  if (const auto& edited = sides.edited.names(); !edited.empty() && edited.size() <= max_edited_functions)
     details["edited"] = edited;
   if (options.shard.of > 1) details["shard"] = fmt::format("{}/{}", options.shard.number, options.shard.of);
   if (!options.release.empty()) details["release"] = options.release;
@@ -245,9 +248,9 @@ std::string details_of(const Request& request, const VersionPair& sides, const P
 }
 
 // Records in the store why the comparison failed.
-void record_comparison_error(const Error& error, const NewSession& wanted, std::unique_ptr<OpenSession> session,
+void record_comparison_error(const Error& error, const NewSession& new_session, std::unique_ptr<OpenSession> session,
                              Store& store) {
-  if (!session) return store_failed_gate(store, wanted, error);
+  if (!session) return store_failed_gate(store, new_session, error);
   const std::int64_t id = session->id();
   session.reset();
   try {
@@ -259,7 +262,7 @@ void record_comparison_error(const Error& error, const NewSession& wanted, std::
 
 // Stores the code identities of both builds, and drops the benchmarks that can't reach any change.
 std::vector<Finding> skip_unaffected_benchmarks(const ComparisonContext& context, std::vector<Task>& tasks,
-                                                ImpactAnalysis& untouched) {
+                                                ImpactAnalysis& impact) {
   const Version &base_side = context.sides.base, &head_side = context.sides.head;
   const bool are_refs = context.request.base.kind == Source::Kind::ref;
   BuildCode base = are_refs ? BuildCode(base_side) : code_in_place(base_side);
@@ -270,11 +273,11 @@ std::vector<Finding> skip_unaffected_benchmarks(const ComparisonContext& context
   }
   const bool is_launched = measures_time(context.policy.metrics) || measures_memory(context.policy.metrics);
   if (!is_launched || !are_refs || context.request.all) return {};
-  return untouched.leave_out(tasks, {std::move(base), std::move(head)});
+  return impact.leave_out(tasks, {std::move(base), std::move(head)});
 }
 
 // Returns how many cores to claim. Multi-core benchmarks are measured alone, and counting needs only one core.
-std::size_t cores_for(std::span<const Task> tasks) {
+std::size_t cores_to_claim(std::span<const Task> tasks) {
   const bool fits = std::ranges::any_of(tasks, fits_one_core);
   return fits ? std::numeric_limits<std::size_t>::max() : 1;
 }
@@ -306,15 +309,15 @@ struct ComparisonEvidence {
   std::vector<Finding> coverage_notes = {};
 };
 
-// The search for causes needs these parts of the measurement.
+// The parts of the measurement that add_causes() needs.
 struct MeasuredBenchmarks {
   std::vector<PairedTask> tasks = {};
   std::unique_ptr<const FileLock> claim = {};
   double measuring_s = 0;
-  std::optional<Deadline> end = {};  // The user's time limit ends here, if there is one.
+  std::optional<Deadline> end = {};  // when the user's time limit expires, if one was set
 };
 
-ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard, bool counts,
+ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard, bool should_count,
                            SelectedBenchmarks& benchmarks, const StoppingRule* rule, MeasuredBenchmarks& measured) {
   const auto& [request, sides, policy, tools, random, wanted, session] = context;
   const bool timed = measures_time(policy.metrics), compares_memory = measures_memory(policy.metrics);
@@ -324,9 +327,9 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
     std::ranges::move(more, std::back_inserter(collected.evidence));
   };
   collected.diagnostics.add(benchmarks.findings);
-  ImpactAnalysis untouched(policy.tolerance);
+  ImpactAnalysis impact(policy.tolerance);
   const std::vector<Task> selected = tasks;
-  if (request.pair.empty()) collected.diagnostics.add(skip_unaffected_benchmarks(context, tasks, untouched));
+  if (request.pair.empty()) collected.diagnostics.add(skip_unaffected_benchmarks(context, tasks, impact));
   // If time isn't a metric, only whole programs need pairs, for their peak memory.
   if (rule == nullptr && !timed)
     std::erase_if(tasks, [&](const Task& task) { return !compares_memory || !is_program(task); });
@@ -336,31 +339,31 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
     for (const Task& task : remove_other_shards(tasks, shard, tools.store, sides.head.build))
       collected.evidence.push_back(unmeasured(task, {VerdictKind::missing, "the part that has it did not report"}));
   }
-  const std::size_t most_cores = request.measuring.cores.value_or(std::numeric_limits<std::size_t>::max());
-  const Deadline trials_start = tools.launcher.now();
+  const std::size_t max_cores = request.measuring.cores.value_or(std::numeric_limits<std::size_t>::max());
+  const Deadline probes_start = tools.launcher.now();
   collected.diagnostics.add(
-      untouched.leave_out_unentered(tasks, tools, random, TimeLimit::for_entering_s(policy.budget_s), most_cores));
-  const auto budget_s = TimeLimit::after_entering_s(policy.budget_s, seconds_since(tools.launcher, trials_start));
+      impact.leave_out_unentered(tasks, tools, random, TimeLimit::for_entering_s(policy.budget_s), max_cores));
+  const auto budget_s = TimeLimit::after_entering_s(policy.budget_s, seconds_since(tools.launcher, probes_start));
   if (request.pair.empty() && shard.of == 1) {
     collected.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
     // A benchmark that is new, or that a filter leaves out, may well run the functions that seem uncovered.
-    const bool has_all = collected.evidence.empty() && request.measuring.filter.patterns().empty();
-    if (timed && has_all && !selected.empty())
-      collected.coverage_notes = find_uncovered_functions(sides.edited, untouched, tasks);
+    const bool covers_all_benchmarks = collected.evidence.empty() && request.measuring.filter.patterns().empty();
+    if (timed && covers_all_benchmarks && !selected.empty())
+      collected.coverage_notes = find_uncovered_functions(sides.edited, impact, tasks);
     collected.diagnostics.add(collected.coverage_notes);
   }
   // If no benchmark runs changed code, there's no need to wait for other measurements.
-  if (counts || !tasks.empty())
+  if (should_count || !tasks.empty())
     measured.claim =
-        tools.launcher.claim_cores(std::min(most_cores, cores_for(tasks)),
+        tools.launcher.claim_cores(std::min(max_cores, cores_to_claim(tasks)),
                                    [&listener = tools.listener](const std::string& line) { listener.say(line); });
 
-  collected.diagnostics.add(check_layouts(tasks, benchmarks));  // like the builds, this precedes the time limit
+  collected.diagnostics.add(check_layouts(tasks, benchmarks));  // like building, not counted against the limit
   const TimeLimit limit(budget_s, tools.launcher);
   const Deadline measuring_start = tools.launcher.now();
   if (budget_s) measured.end = after(tools.launcher, *budget_s);
   CountResults counted;
-  if (counts) {
+  if (should_count) {
     const Effort effort;
     const double limit_s = (timed ? counting_share : 1) * budget_s.value_or(0);
     counted = count_both({tools, session.id(), effort, random, limit_s, !tasks.empty()}, policy, sides,
@@ -387,7 +390,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
     if (state.is_control || (!timed && has_pairs)) continue;
     collected.evidence.push_back(evidence_of(state));
     collected.evidence.back().changed_functions =
-        sides.edited.likeliest_first(untouched.changed_functions(state.measured.task));
+        sides.edited.likeliest_first(impact.changed_functions(state.measured.task));
     collected.diagnostics.add(check_server(collected.evidence.back(), state.measured, policy));
     collected.diagnostics.add(check_suspicious_speedup(collected.evidence.back(), state.measured.task,
                                                        state.measured.pairs, sides, policy, tools.launcher));
@@ -395,7 +398,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
       collected.diagnostics.add(*note);
   }
   if (compares_memory) add(judge_memory(paired.states, policy));
-  add(untouched.evidence());
+  add(impact.evidence());
   add(std::move(counted.evidence));
   if (rule == nullptr) {
     const AllocationInput input{paired.states, selected, seconds_since(tools.launcher, timing_start), limit.left_s()};
@@ -427,14 +430,15 @@ void add_causes(ComparisonResult& result, const ComparisonContext& context, cons
     if (task != measured.tasks.end()) slowdowns.push_back({&verdict, &*task});
   }
   if (slowdowns.empty()) return;
-  const Deadline allowed = after(launcher, cause_allowance_s(spent_s)), end = measured.end.value_or(allowed);
-  const double profiling_s = seconds_until(launcher, std::min(allowed, end));
+  const Deadline allowance_end = after(launcher, cause_allowance_s(spent_s)),
+                 end = measured.end.value_or(allowance_end);
+  const double profiling_s = seconds_until(launcher, std::min(allowance_end, end));
   try {
     const PatientInterrupts patient;  // Reading debug information can take seconds.
     for (const Cause& cause : find_causes(slowdowns, context.sides, context.tools, profiling_s))
       result.findings.push_back(finding_of(cause));
     measured.claim.reset();
-    // A bisection may use all that is left of a limit that the user has set.
+    // If the user set a time limit, the bisection may use all of the remaining time.
     if (options.find_commits)
       options.find_commits(result, measured.measuring_s / double(measured.tasks.size()), seconds_until(launcher, end));
     throw_if_interrupted();
@@ -447,14 +451,14 @@ void add_causes(ComparisonResult& result, const ComparisonContext& context, cons
 
 // Finds the source lines that declare changed benchmarks, so that CI can show each verdict next to the code.
 void find_declarations(std::vector<Verdict>& verdicts, const Build& head, const Launcher& launcher) {
-  constexpr int most = 30;  // git reads all files for each search
-  constexpr double most_s = 5;
-  const Deadline end = after(launcher, most_s);
+  constexpr int max_searches = 30;  // git reads all files for each search
+  constexpr double max_search_s = 5;
+  const Deadline end = after(launcher, max_search_s);
   int searches = 0;
   for (Verdict& v : verdicts) {
-    const Shown word = shown_as(v);
-    if (!v.source.empty() || word == Shown::same || word == Shown::added || word == Shown::skipped) continue;
-    if (++searches > most || launcher.now() > end) return;
+    const Shown status = shown_as(v);
+    if (!v.source.empty() || status == Shown::same || status == Shown::added || status == Shown::skipped) continue;
+    if (++searches > max_searches || launcher.now() > end) return;
     v.source = declaration_of(v.series.benchmark, "", head.dirty ? "" : head.commit);
   }
 }
@@ -475,16 +479,17 @@ ComparisonResult judge(const ComparisonContext& context, bool is_shard, Comparis
     const std::vector<bool> withholds = gate::withholding(verdicts, policy.strict);
     for (std::size_t i = 0; i < verdicts.size(); ++i) verdicts[i].withholds = withholds[i];
     const std::vector<Finding> blocking = gate::withheld_by(verdicts, policy.strict, is_gate);
-    if (!blocking.empty() && collected.others_share >= busy_share)
+    if (!blocking.empty() && collected.others_share >= busy_machine_cpu_fraction)
       collected.diagnostics.add(notices::busy_machine("", 100 * collected.others_share));
     collected.diagnostics.add_blocking(blocking);
   }
   store.add(session, verdicts);
   // A resumed session has already stored some of the findings.
-  const std::vector<Finding> known = store.findings(session);
-  std::vector<Finding> fresh = collected.diagnostics.findings;
-  std::erase_if(fresh, [&](const Finding& f) { return std::ranges::find(known, f) != known.end(); });
-  store.add(session, fresh);
+  const std::vector<Finding> stored_findings = store.findings(session);
+  std::vector<Finding> new_findings = collected.diagnostics.findings;
+  std::erase_if(new_findings,
+                [&](const Finding& f) { return std::ranges::find(stored_findings, f) != stored_findings.end(); });
+  store.add(session, new_findings);
   if (is_gate && is_trustworthy) update_regressions(store, context.session.record(), verdicts);
   std::vector<Exit> exits = gate::exits(verdicts, policy.strict, is_trustworthy);
   Session record = context.session.record();

@@ -1,5 +1,6 @@
-// Compares two sides and returns verdicts. The steps are calibration, self-checks, counting, the rule of runner.h, the
-// layout probe, and the policy. It stores one session, and a second one if something has to be confirmed.
+// Compares two versions and returns verdicts. The steps are calibration, self-checks, counting, paired timing
+// (runner.h), the layout probe, and applying the policy. A comparison stores one session, plus a second one if a change
+// has to be confirmed.
 #pragma once
 
 #include <functional>

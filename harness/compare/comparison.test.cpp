@@ -86,7 +86,7 @@ TEST_F(EditedCode, HasLessTimeForPairsAfterLongTrials) {
 }
 
 // If one processor lacks instructions that the other one has, a benchmark runs different functions on each.
-TEST_F(EditedCode, IsJudgedAsAWholeIfMachinesRunDifferentPartsOfIt) {
+TEST_F(EditedCode, IsFullyJudgedIfShardsRunDifferentFunctions) {
   sides_.head.build.commit_time_s = 1;  // so that no shard uses the times of another
   Tools tools{*store_, launcher_, listener_};
   launcher_.run_changes = {"BM_a", "BM_c"};

@@ -9,27 +9,27 @@ namespace {
 
 constexpr std::size_t max_grounds_bytes = 300;  // an error may be a compiler's whole output
 
-bool any_shown_as(const std::vector<Verdict>& verdicts, Shown word) {
-  return std::any_of(verdicts.begin(), verdicts.end(), [&](const Verdict& v) { return shown_as(v) == word; });
+bool any_shown_as(const std::vector<Verdict>& verdicts, Shown status) {
+  return std::any_of(verdicts.begin(), verdicts.end(), [&](const Verdict& v) { return shown_as(v) == status; });
 }
 
 bool was_compared(const Verdict& v) { return v.verdict != VerdictKind::added && v.verdict != VerdictKind::skipped; }
 
-bool is_unchecked(const ComparisonResult& comparison) {
+bool has_failed_self_check(const ComparisonResult& comparison) {
   return comparison.session.conclusion.self_check == SelfCheck::failed;
 }
-bool is_withheld(const ComparisonResult& comparison) {
+bool has_withheld_verdict(const ComparisonResult& comparison) {
   return std::any_of(comparison.verdicts.begin(), comparison.verdicts.end(),
                      [](const Verdict& v) { return v.withholds; });
 }
 
-// Returns why there is no verdict. The comparison with the release counts as much as the comparison with base.
+// Returns why there is no verdict. The cause may be in either comparison: against base, or against the release.
 Result why_no_verdict(const ComparisonResult& comparison) {
   const auto holds_for_either = [&](auto holds) {
     return holds(comparison) || std::any_of(comparison.since_release.begin(), comparison.since_release.end(), holds);
   };
-  if (holds_for_either(is_unchecked)) return Result::unchecked;
-  return holds_for_either(is_withheld) ? Result::unsure : Result::unmeasured;
+  if (holds_for_either(has_failed_self_check)) return Result::unchecked;
+  return holds_for_either(has_withheld_verdict) ? Result::unsure : Result::unmeasured;
 }
 
 Result result_of(const ComparisonResult& comparison) {
@@ -62,7 +62,8 @@ Result result_of(const ComparisonResult& comparison) {
 
 std::vector<Exit> command_exits(const ComparisonResult& comparison) {
   std::vector<Exit> exits = comparison.exits;
-  // An interrupt after the verdict doesn't change the result, but the shell and scripts have to learn of it.
+  // An interrupt after the verdict doesn't change the result, but the shell and scripts still need to see it in the
+  // exit code.
   std::stable_partition(exits.begin(), exits.end(),
                         [](Exit exit) { return exit == Exit::interrupted || exit == Exit::terminated; });
   if (comparison.session.kind != SessionKind::ab) return exits;

@@ -11,7 +11,7 @@ std::vector<Exit> command_exits(const ComparisonResult& comparison);
 
 // The self-check is taken from the session. The rest follows from the verdicts against base and the last release.
 Conclusion conclusion_of(const ComparisonResult& comparison);
-// For a comparison that ended with an error.
+// Returns the conclusion of a comparison that ended with an error.
 Conclusion conclusion_of(const Error& error);
 Result result_of(Exit error);
 

@@ -15,39 +15,39 @@ namespace harness {
 namespace {
 
 // Fewer recorded pairs than this couldn't confirm a change at an error rate of 1 %.
-constexpr std::size_t fewest_unused_pairs = 8;
+constexpr std::size_t min_unused_recorded_pairs = 8;
 
 // Returns the recorded pairs that follow the first look at which a session would have stopped to confirm a change.
 std::vector<std::array<Launch, 2>> unused_recorded_pairs(const BenchmarkState& state) {
-  const gate::Judged& whole = state.judged;
+  const gate::Judged& overall = state.judged;
   const double slack = gate::slack(contrast_of(state.measured));
   const auto& pairs = state.measured.pairs;
   for (const gate::Look& look : gate::looks) {
-    if (look.pairs + fewest_unused_pairs > pairs.size()) break;
-    const std::span<const double> first = std::span(whole.differences).first(look.pairs);
-    if (gate::judge(first, whole.tolerance, false, slack).call != whole.judgement.call) continue;
-    const std::size_t most = gate::confirmation_pairs(whole.judgement.spread);
+    if (look.pairs + min_unused_recorded_pairs > pairs.size()) break;
+    const std::span<const double> first = std::span(overall.differences).first(look.pairs);
+    if (gate::judge(first, overall.tolerance, false, slack).call != overall.judgement.call) continue;
+    const std::size_t max_pairs = gate::confirmation_pairs(overall.judgement.spread);
     const auto begin = pairs.begin() + std::ptrdiff_t(look.pairs);
-    return {begin, begin + std::ptrdiff_t(std::min(most, pairs.size() - look.pairs))};
+    return {begin, begin + std::ptrdiff_t(std::min(max_pairs, pairs.size() - look.pairs))};
   }
   return {};
 }
 
-// Another benchmark in the same process may leave state behind, so new pairs run nothing else. Processes are only
-// shared if starting them would take too long.
+// Another benchmark in the same process may leave state behind, so each confirmation normally gets its own processes.
+// Processes are only shared if starting them would take too long.
 Grouping grouping_of_new_pairs(std::span<BenchmarkState* const> suspects, std::size_t pairs, double left_s) {
-  constexpr double longest_s = 60;
-  double alone_s = 0;
-  for (const BenchmarkState* suspect : suspects) alone_s += pair_cost_s(suspect->measured, 1) * double(pairs);
-  return alone_s <= std::min(left_s / 2, longest_s) ? Grouping::never : Grouping::if_start_is_slow;
+  constexpr double max_ungrouped_s = 60;
+  double ungrouped_s = 0;
+  for (const BenchmarkState* suspect : suspects) ungrouped_s += pair_cost_s(suspect->measured, 1) * double(pairs);
+  return ungrouped_s <= std::min(left_s / 2, max_ungrouped_s) ? Grouping::never : Grouping::if_start_is_slow;
 }
 
-// A change of many times the noise shows in short launches, too. That matters, because new pairs are most of the work
-// if a change affects many benchmarks.
+// Short launches are enough to confirm a change that is many times larger than the noise. This saves a lot of time,
+// because confirmations are most of the work if a change affects many benchmarks.
 void choose_length_of_new_pairs(BenchmarkState& suspect) {
-  constexpr double obvious = 8;
+  constexpr double min_signal_to_noise = 8;
   const gate::Judgement& j = suspect.judged.judgement;
-  const bool is_obvious = std::abs(j.estimate) >= obvious * j.spread;
+  const bool is_obvious = std::abs(j.estimate) >= min_signal_to_noise * j.spread;
   const Task& task = suspect.fresh.task;
   if (const std::optional<Task>& usual = suspect.usual_task) {
     set_length(suspect.fresh, is_obvious ? shortened(*usual, first_share(task.base_arm->suite.kind)) : *usual);
@@ -57,15 +57,15 @@ void choose_length_of_new_pairs(BenchmarkState& suspect) {
 }
 
 std::vector<gate::Settled> settled_by_new_pairs(std::span<BenchmarkState* const> suspects) {
-  std::vector<gate::Suspect> known;
+  std::vector<gate::Suspect> inputs;
   for (const BenchmarkState* suspect : suspects) {
-    known.push_back({suspect->judged, {}, 0});
+    inputs.push_back({suspect->judged, {}, 0});
     const gate::Contrast contrast = contrast_of(suspect->fresh);
     if (contrast.base.empty()) continue;
-    known.back().fresh = gate::judge(contrast, suspect->tolerance, true).differences;
-    known.back().slack = gate::slack(contrast);
+    inputs.back().fresh = gate::judge(contrast, suspect->tolerance, true).differences;
+    inputs.back().slack = gate::slack(contrast);
   }
-  return gate::settle(known);
+  return gate::settle(inputs);
 }
 
 void store_confirmation(BenchmarkState& suspect, const gate::Settled& settled, const SessionRule& rule,
@@ -129,22 +129,23 @@ void settle_suspects(std::span<BenchmarkState* const> suspects, const SessionRul
   for (std::size_t i = 0; i < suspects.size(); ++i) store_confirmation(*suspects[i], settled[i], rule, false);
 }
 
-// A file doesn't have more rounds just because it has more benchmarks. But its measurement wasn't stopped early based
-// on the data, so all rounds can be used for the multiple-comparison correction, and the later rounds only have to
-// reproduce the result. Eight rounds suffice, however many benchmarks there are.
+// An imported file has a fixed number of rounds, so a larger number of benchmarks can't be offset by measuring more.
+// However, its measurement wasn't stopped early based on the data, so all rounds can be used for the
+// multiple-comparison correction, and the later rounds only have to reproduce the result. Eight later rounds suffice
+// for any number of benchmarks.
 void settle_recorded_suspects(std::span<BenchmarkState> states, const SessionRule& rule) {
   std::vector<BenchmarkState*> suspects = suspects_among(states);
   for (BenchmarkState* suspect : suspects) suspect->fresh.pairs = unused_recorded_pairs(*suspect);
   std::erase_if(suspects, [](const BenchmarkState* suspect) { return suspect->fresh.pairs.empty(); });
   if (suspects.empty()) return;
-  std::vector<double> p;
+  std::vector<double> p_values;
   std::map<const BenchmarkState*, std::size_t> position;
   for (const BenchmarkState& state : states) {
     if (state.is_control || state.judged.differences.empty()) continue;
-    position[&state] = p.size();
-    p.push_back(gate::confirm(state.judged.differences, state.judged.judgement.estimate > 0).p);
+    position[&state] = p_values.size();
+    p_values.push_back(gate::confirm(state.judged.differences, state.judged.judgement.estimate > 0).p);
   }
-  const std::vector<double> adjusted = stats::holm(p);
+  const std::vector<double> adjusted = stats::holm(p_values);
   std::vector<gate::Settled> settled = settled_by_new_pairs(suspects);
   for (std::size_t i = 0; i < suspects.size(); ++i) {
     settled[i].adjusted_p = std::max(settled[i].confirmation.p, adjusted[position.at(suspects[i])]);

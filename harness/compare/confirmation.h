@@ -1,4 +1,5 @@
-// A benchmark that looks slower or faster is measured again with new pairs, and only confirmed changes are reported.
+// A benchmark that looks slower or faster, called a suspect, is measured again with new pairs, and only confirmed
+// changes are reported.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +23,7 @@ bool is_clearly_confirmed(const BenchmarkState& suspect);
 // Judges the suspects by their new pairs, corrected for multiple comparisons.
 void settle_suspects(std::span<BenchmarkState* const> suspects, const SessionRule& rule);
 
-// The same for pairs from a file, whose later rounds serve as the new pairs.
+// Like settle_suspects(), but for pairs from a file. The file's later rounds serve as the new pairs.
 void settle_recorded_suspects(std::span<BenchmarkState> states, const SessionRule& rule);
 
 }  // namespace harness

@@ -34,14 +34,14 @@ std::vector<Finding> judge_controls(std::span<const BenchmarkState> states) {
     const PairedTask& task = state.measured;
     const bool injected = task.task.base_arm->suite.command != task.task.head_arm->suite.command;
     const gate::Judgement& j = state.judged.judgement;
-    const double seen_percent = 100 * std::expm1(j.estimate);
+    const double measured_percent = 100 * std::expm1(j.estimate);
     if (!task.failure.empty()) {
       failed.push_back(notices::self_check_broke("control", task.failure));
     } else if (!injected && (j.call == gate::Call::suspect || j.call == gate::Call::faster)) {
-      failed.push_back(notices::saw_identical_code_change("control", seen_percent, task.pairs.size()));
+      failed.push_back(notices::saw_identical_code_change("control", measured_percent, task.pairs.size()));
     } else if (injected && j.call == gate::Call::same) {
       failed.push_back(notices::missed_injected_slowdown("control", injected_percent_for(state.tolerance.share),
-                                                         seen_percent, task.pairs.size()));
+                                                         measured_percent, task.pairs.size()));
     }
   }
   return failed;

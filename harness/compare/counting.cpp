@@ -28,17 +28,17 @@ constexpr std::size_t repeats = 2;
 bool is_counted(Metric metric) { return metric == Metric::instructions || metric == Metric::allocations; }
 
 // Ignores suites that can't be listed, because the caller reports them.
-std::vector<std::unique_ptr<Arm>> listed(Launcher& launcher, const std::vector<SuiteSpec>& suites,
-                                         const std::vector<std::string>& lanes) {
-  std::vector<UnlistedSuite> told;
-  return arms_of(launcher, suites, lanes, &told);
+std::vector<std::unique_ptr<Arm>> listable_arms(Launcher& launcher, const std::vector<SuiteSpec>& suites,
+                                                const std::vector<std::string>& lanes) {
+  std::vector<UnlistedSuite> unlisted;
+  return arms_of(launcher, suites, lanes, &unlisted);
 }
 
 // Returns the timed lanes that can be counted, with native/avx2 standing in for native/avx512.
 std::vector<std::string> countable_lanes(Launcher& launcher, const std::vector<SuiteSpec>& suites,
-                                         const std::vector<std::string>& asked) {
+                                         const std::vector<std::string>& requested) {
   std::set<std::string> lanes;
-  for (const auto& arm : listed(launcher, suites, asked)) {
+  for (const auto& arm : listable_arms(launcher, suites, requested)) {
     const std::string& lane = arm->listing.lane;
     const auto& all = arm->listing.lanes;
     const bool has_avx2 =
@@ -54,7 +54,7 @@ std::vector<std::string> countable_lanes(Launcher& launcher, const std::vector<S
   return {lanes.begin(), lanes.end()};
 }
 
-// The values of one metric over the rounds.
+// Collects both versions' values of one metric from all rounds.
 gate::Contrast contrast_of(const std::vector<std::vector<CountedLaunch>>& rounds, const std::string& metric) {
   gate::Contrast c;
   for (const auto& pair : rounds) {
@@ -69,7 +69,7 @@ gate::Contrast contrast_of(const std::vector<std::vector<CountedLaunch>>& rounds
   return c;
 }
 
-double spread_share(const std::vector<double>& values) {
+double relative_count_range(const std::vector<double>& values) {
   const auto [least, most] = std::minmax_element(values.begin(), values.end());
   return *most > 0 ? (*most - *least) / *most : 0;
 }
@@ -83,12 +83,13 @@ std::string change_note(double change, double base) {
 
 // Names the function whose own instruction count changed most, if its change is 0.5 to 1.5 times the total change.
 // Functions that were only renamed or inlined change by more than that, in opposite directions.
-std::string moved_most(const std::vector<CountedLaunch>& pair, double change) {
-  const std::map<std::string, double> moved = changed_functions(pair[0].counts, pair[1].counts);
-  const auto most = std::max_element(
-      moved.begin(), moved.end(), [](const auto& a, const auto& b) { return std::abs(a.second) < std::abs(b.second); });
-  if (most == moved.end() || most->second / change < 0.5 || most->second / change > 1.5) return "";
-  return fmt::format(", {:+.6g} in {}", most->second, most->first);
+std::string most_changed_function_note(const std::vector<CountedLaunch>& pair, double change) {
+  const std::map<std::string, double> changes = changed_functions(pair[0].counts, pair[1].counts);
+  const auto largest = std::max_element(changes.begin(), changes.end(), [](const auto& a, const auto& b) {
+    return std::abs(a.second) < std::abs(b.second);
+  });
+  if (largest == changes.end() || largest->second / change < 0.5 || largest->second / change > 1.5) return "";
+  return fmt::format(", {:+.6g} in {}", largest->second, largest->first);
 }
 
 // `benchmarks` is the number of affected benchmarks, and `name` is the first of them.
@@ -108,7 +109,7 @@ std::string leave_out_uncountable(std::vector<Task>& tasks, std::vector<Finding>
   return left_out.empty() ? "" : left_out.begin()->first;
 }
 
-[[noreturn]] void nothing_to_count(const std::string& why) {
+[[noreturn]] void throw_nothing_to_count(const std::string& why) {
   throw Error(Exit::usage,
               fmt::format("instructions and allocations cannot be counted for any of the benchmarks: {}",
                           why.empty() ? "no benchmark is in both versions" : why),
@@ -116,21 +117,21 @@ std::string leave_out_uncountable(std::vector<Task>& tasks, std::vector<Finding>
 }
 
 // A benchmark's counted launches, two for each side, or the reason why counting failed.
-struct Rounds {
+struct CountedRounds {
   std::vector<std::vector<CountedLaunch>> launches;
   std::string why;
-  Launch tried = {};                            // an uncounted launch; if it failed, nothing was counted
+  Launch calibration_launch = {};               // an uncounted launch; if it failed, nothing was counted
   Unmeasured reason = Unmeasured::not_counted;  // only meaningful if `why` isn't empty
 };
 
-Rounds counted_rounds(const CountingContext& with, Task& task) {
-  Rounds rounds;
-  rounds.tried = calibrate(task, with.effort, with.tools.launcher, with.random);
-  rounds.why = rounds.tried.failure;
+CountedRounds counted_rounds(const CountingContext& context, Task& task) {
+  CountedRounds rounds;
+  rounds.calibration_launch = calibrate(task, context.effort, context.tools.launcher, context.random);
+  rounds.why = rounds.calibration_launch.failure;
   while (rounds.why.empty() && rounds.launches.size() < repeats) {
     const auto round = std::int64_t(rounds.launches.size());
-    rounds.launches.push_back(with.tools.launcher.counted(task, round, counted_operations(task, with.effort),
-                                                          Misses::ignored, std::numeric_limits<double>::infinity()));
+    rounds.launches.push_back(context.tools.launcher.counted(task, round, counted_operations(task, context.effort),
+                                                             Misses::ignored, std::numeric_limits<double>::infinity()));
     for (const CountedLaunch& counted : rounds.launches.back()) {
       const Launch& launch = counted.launch;
       // A benchmark that runs natively may be too slow under the counter, or use an unsupported instruction.
@@ -144,28 +145,28 @@ Rounds counted_rounds(const CountingContext& with, Task& task) {
       if (rounds.why.empty() || !counted.launch.failure.empty()) kept.push_back(counted.launch);
     }
   }
-  with.tools.store.add(with.session, kept);
+  context.tools.store.add(context.session, kept);
   return rounds;
 }
 
-// Counts the tasks one after the other, until the time limit is reached, and passes each result to `take`.
-void count_each(const CountingContext& with, std::vector<Task>& tasks, std::vector<Finding>& findings,
-                const std::function<void(const Task&, const Rounds&)>& take) {
-  const Deadline start = with.tools.launcher.now();
+// Counts the tasks one after the other, until the time limit is reached, and passes each result to `on_result`.
+void count_each(const CountingContext& context, std::vector<Task>& tasks, std::vector<Finding>& findings,
+                const std::function<void(const Task&, const CountedRounds&)>& on_result) {
+  const Deadline start = context.tools.launcher.now();
   for (std::size_t i = 0; i < tasks.size(); ++i) {
-    const double spent_s = seconds_since(with.tools.launcher, start);
-    if (with.limit_s > 0 && spent_s > with.limit_s) {
+    const double spent_s = seconds_since(context.tools.launcher, start);
+    if (context.limit_s > 0 && spent_s > context.limit_s) {
       const std::string why = "time ran out";
       findings.push_back(not_counted(tasks[i].base.name, tasks.size() - i, why));
-      for (; i < tasks.size(); ++i) take(tasks[i], {.launches = {}, .why = why, .reason = Unmeasured::no_time});
+      for (; i < tasks.size(); ++i) on_result(tasks[i], {.launches = {}, .why = why, .reason = Unmeasured::no_time});
       return;
     }
     const double left_s =
-        with.more_follows ? std::numeric_limits<double>::infinity() : extrapolate_left_s(spent_s, i, tasks.size());
-    with.tools.listener.show(double(i) / double(tasks.size()), left_s, "counting " + tasks[i].base.name);
-    const Rounds rounds = counted_rounds(with, tasks[i]);
+        context.more_follows ? std::numeric_limits<double>::infinity() : extrapolate_left_s(spent_s, i, tasks.size());
+    context.tools.listener.show(double(i) / double(tasks.size()), left_s, "counting " + tasks[i].base.name);
+    const CountedRounds rounds = counted_rounds(context, tasks[i]);
     if (!rounds.why.empty()) findings.push_back(not_counted(tasks[i].base.name, 1, rounds.why));
-    take(tasks[i], rounds);
+    on_result(tasks[i], rounds);
   }
 }
 
@@ -178,7 +179,7 @@ Series instructions_of(const Task& task) {
 }
 
 // Judges one counted metric. Counts that can't be judged get an unsure verdict, unless time is measured, too.
-void judge(const Policy& policy, const Rounds& rounds, Metric metric, CountResults& found) {
+void judge(const Policy& policy, const CountedRounds& rounds, Metric metric, CountResults& results) {
   const gate::Contrast c = contrast_of(rounds.launches, text_of(metric));
   const gate::Tolerance tolerance = gate::tolerance_of(policy, c.series, c.base);
   const gate::Judged judged = gate::judge(c, tolerance, true);
@@ -186,16 +187,16 @@ void judge(const Policy& policy, const Rounds& rounds, Metric metric, CountResul
     const double change = judged.judgement.estimate;
     std::string remark = change_note(change, stats::median(c.base));
     if (metric == Metric::instructions && judged.judgement.call != gate::Call::same)
-      remark += moved_most(rounds.launches[0], change);
-    found.evidence.push_back({.contrast = c, .judged = judged, .tolerance = tolerance.share, .remark = remark});
+      remark += most_changed_function_note(rounds.launches[0], change);
+    results.evidence.push_back({.contrast = c, .judged = judged, .tolerance = tolerance.share, .remark = remark});
     return;
   }
-  const double spread_percent = 100 * std::max(spread_share(c.base), spread_share(c.head));
-  found.findings.push_back(notices::unsteady_counts(c.series.benchmark, c.series.metric, spread_percent));
+  const double spread_percent = 100 * std::max(relative_count_range(c.base), relative_count_range(c.head));
+  results.findings.push_back(notices::unsteady_counts(c.series.benchmark, c.series.metric, spread_percent));
   if (!measures_time(policy.metrics))
-    found.evidence.push_back(
+    results.evidence.push_back(
         {.contrast = {c.series, {}, {}},
-         .obstacle = gate::Obstacle{VerdictKind::unsure, found.findings.back().text, Unmeasured::not_counted}});
+         .obstacle = gate::Obstacle{VerdictKind::unsure, results.findings.back().text, Unmeasured::not_counted}});
 }
 
 }  // namespace
@@ -211,53 +212,55 @@ bool counts_instructions(const Launcher& launcher, std::span<const Word<Metric>>
   return std::count(metrics.begin(), metrics.end(), Metric::instructions) > 0 && counts_something(launcher, metrics);
 }
 
-std::optional<gate::Evidence> count_allocations_with_valgrind(const CountingContext& with, const Policy& policy,
+std::optional<gate::Evidence> count_allocations_with_valgrind(const CountingContext& context, const Policy& policy,
                                                               Task task) {
-  if (!uncountable(task).empty() || !with.tools.launcher.counting_obstacle().empty()) return std::nullopt;
-  const Rounds rounds = counted_rounds(with, task);
-  CountResults found;
-  if (rounds.why.empty()) judge(policy, rounds, Metric::allocations, found);
-  if (found.evidence.empty() || found.evidence[0].obstacle) return std::nullopt;
-  return found.evidence[0];
+  if (!uncountable(task).empty() || !context.tools.launcher.counting_obstacle().empty()) return std::nullopt;
+  const CountedRounds rounds = counted_rounds(context, task);
+  CountResults results;
+  if (rounds.why.empty()) judge(policy, rounds, Metric::allocations, results);
+  if (results.evidence.empty() || results.evidence[0].obstacle) return std::nullopt;
+  return results.evidence[0];
 }
 
-CountResults count_both(const CountingContext& with, const Policy& policy, const VersionPair& sides,
+CountResults count_both(const CountingContext& context, const Policy& policy, const VersionPair& sides,
                         const std::vector<std::string>& lanes, const Selection& selection) {
-  Launcher& launcher = with.tools.launcher;
+  Launcher& launcher = context.tools.launcher;
   const std::vector<std::string> countable = countable_lanes(launcher, sides.head.suites, lanes);
-  const auto base_arms = listed(launcher, sides.base.suites, countable);
-  const auto head_arms = listed(launcher, sides.head.suites, countable);
+  const auto base_arms = listable_arms(launcher, sides.base.suites, countable);
+  const auto head_arms = listable_arms(launcher, sides.head.suites, countable);
   std::vector<Task> tasks = match(base_arms, head_arms, selection).tasks;
-  CountResults found;
-  const std::string why = leave_out_uncountable(tasks, found.findings);
-  if (tasks.empty() && !measures_time(policy.metrics)) nothing_to_count(why);
-  count_each(with, tasks, found.findings, [&](const Task& task, const Rounds& rounds) {
+  CountResults results;
+  const std::string why = leave_out_uncountable(tasks, results.findings);
+  if (tasks.empty() && !measures_time(policy.metrics)) throw_nothing_to_count(why);
+  count_each(context, tasks, results.findings, [&](const Task& task, const CountedRounds& rounds) {
     if (!rounds.why.empty()) {
       if (measures_time(policy.metrics)) return;
-      found.evidence.push_back({.contrast = {instructions_of(task), {}, {}},
-                                .obstacle = rounds.tried.failure.empty()
-                                                ? gate::Obstacle{VerdictKind::unsure, rounds.why, rounds.reason}
-                                                : why_not_run(task, rounds.tried, with.effort, launcher, with.random)});
+      results.evidence.push_back(
+          {.contrast = {instructions_of(task), {}, {}},
+           .obstacle = rounds.calibration_launch.failure.empty()
+                           ? gate::Obstacle{VerdictKind::unsure, rounds.why, rounds.reason}
+                           : why_not_run(task, rounds.calibration_launch, context.effort, launcher, context.random)});
       return;
     }
     for (const Metric metric : policy.metrics) {
-      if (is_counted(metric)) judge(policy, rounds, metric, found);
+      if (is_counted(metric)) judge(policy, rounds, metric, results);
     }
   });
-  return found;
+  return results;
 }
 
-SoloCountResults count_alone(const CountingContext& with, const std::vector<SuiteSpec>& suites,
+SoloCountResults count_alone(const CountingContext& context, const std::vector<SuiteSpec>& suites,
                              const std::vector<std::string>& lanes, const Selection& selection) {
-  const auto arms = listed(with.tools.launcher, suites, countable_lanes(with.tools.launcher, suites, lanes));
+  const auto arms =
+      listable_arms(context.tools.launcher, suites, countable_lanes(context.tools.launcher, suites, lanes));
   std::vector<Task> tasks = tasks_of(arms, selection);
-  SoloCountResults found;
-  const std::string why = leave_out_uncountable(tasks, found.findings);
-  if (tasks.empty()) nothing_to_count(why);
-  count_each(with, tasks, found.findings, [&](const Task& task, const Rounds& rounds) {
-    if (!rounds.tried.failure.empty()) found.failed.emplace_back(task, rounds.tried);
+  SoloCountResults results;
+  const std::string why = leave_out_uncountable(tasks, results.findings);
+  if (tasks.empty()) throw_nothing_to_count(why);
+  count_each(context, tasks, results.findings, [&](const Task& task, const CountedRounds& rounds) {
+    if (!rounds.calibration_launch.failure.empty()) results.failed.emplace_back(task, rounds.calibration_launch);
   });
-  return found;
+  return results;
 }
 
 }  // namespace harness

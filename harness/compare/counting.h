@@ -27,7 +27,8 @@ struct CountingContext {
 // Whether any of the metrics is a counted one. Throws Error(no_verdict) if one is but the launcher can't count.
 bool counts_something(const Launcher& launcher, std::span<const Word<Metric>> metrics);
 
-// The same for comparisons, which count allocations without Valgrind if they can (allocation_comparison.h).
+// Like counts_something(), but only checks for instructions, because comparisons count allocations without Valgrind if
+// they can (allocation_comparison.h).
 bool counts_instructions(const Launcher& launcher, std::span<const Word<Metric>> metrics);
 
 struct CountResults {
@@ -48,7 +49,7 @@ struct SoloCountResults {
   std::vector<Finding> findings;
   std::vector<std::pair<Task, Launch>> failed;  // the launch that failed without the counter
 };
-// The same for a single build. It stores two launches of each benchmark.
+// Like count_both(), but for a single build. Stores two launches of each benchmark.
 SoloCountResults count_alone(const CountingContext& context, const std::vector<SuiteSpec>& suites,
                              const std::vector<std::string>& lanes, const Selection& selection);
 

@@ -17,15 +17,15 @@ namespace harness {
 namespace {
 
 // A single process may be unlucky, so a disagreement has to persist. Four pairs also cover all code alignments.
-constexpr std::size_t most_long_pairs = 4, disagreeing_long_pairs = 3;
+constexpr std::size_t max_long_pairs = 4, min_disagreeing_long_pairs = 3;
 // Single pairs differ by this much by chance, however small the tolerance is.
-constexpr double least_long_run_margin = 0.02;
+constexpr double min_long_run_margin = 0.02;
 // A large change rarely has exactly the same size in short and long runs.
-constexpr double margin_share_of_change = 0.15;
+constexpr double margin_fraction_of_change = 0.15;
 // If CPU time is below this fraction of real time, it can't be used instead of real time.
-constexpr double least_long_run_cpu_share = 0.97;
+constexpr double min_long_run_cpu_fraction = 0.97;
 // Runs that replace the short pairs are longer, so that they include a rare cost often enough to get its size right.
-constexpr double replacing_length = 1.4;
+constexpr double replacement_length_factor = 1.4;
 
 using LongPair = std::array<Launch, 2>;
 
@@ -40,7 +40,7 @@ double long_run_seconds(const BenchmarkState& state) {
     const double starts_s = start_s(measured.task) * double(measured.task.parts) / double(measured.together);
     slowdown = std::max(1.0, (launch_s - starts_s) / measured.task.measured_s);
   }
-  // A smaller factor may only be the effect of short batches, or of a busy machine.
+  // A smaller slowdown may just be caused by short batches or a busy machine.
   constexpr double significant_slowdown = 20;
   if (slowdown < significant_slowdown) slowdown = 1;
   return std::min(suite.long_run_s, suite.limit_s / runs_in_limit / slowdown);
@@ -66,7 +66,7 @@ PairedTask plain_pairs(const BenchmarkState& state, double seconds) {
 std::array<double, 2> cpu_shares_of(const LongPair& pair) { return {cpu_share(pair[0]), cpu_share(pair[1])}; }
 
 bool has_waited(const Task& task, const LongPair& pair) {
-  return task.compares_clocks && std::ranges::min(cpu_shares_of(pair)) < least_long_run_cpu_share;
+  return task.compares_clocks && std::ranges::min(cpu_shares_of(pair)) < min_long_run_cpu_fraction;
 }
 
 // Returns the log ratio of each long pair, based on real time if a version waited.
@@ -81,11 +81,11 @@ std::vector<double> long_differences(const PairedTask& task) {
   return differences;
 }
 
-double margin_of(const gate::Judged& judged) {
+double disagreement_margin(const gate::Judged& judged) {
   const gate::Judgement& j = judged.judgement;
   const double margin =
-      std::max({judged.tolerance, least_long_run_margin, margin_share_of_change * std::abs(j.estimate)});
-  // `same` claims that the change is small, however wide its interval is.
+      std::max({judged.tolerance, min_long_run_margin, margin_fraction_of_change * std::abs(j.estimate)});
+  // The verdict `same` asserts that the change is small, so a wide interval doesn't widen its margin.
   return j.call == gate::Call::same ? margin : margin + 0.5 * (j.hi - j.lo);
 }
 
@@ -93,8 +93,8 @@ std::string percent_text(double difference) { return fmt::format("{:+.1f} %", 10
 
 void replace_short_pairs(BenchmarkState& state) {
   const PairedTask& long_task = state.long_pairs;
-  PairedTask plain = plain_pairs(state, replacing_length * long_run_seconds(state));
-  plain.pair_s = replacing_length * long_task.pair_s;
+  PairedTask plain = plain_pairs(state, replacement_length_factor * long_run_seconds(state));
+  plain.pair_s = replacement_length_factor * long_task.pair_s;
   plain.together = long_task.together;
   plain.task.pairing = long_task.task.pairing;
   plain.task.turns_for = long_task.task.turns_for;
@@ -143,31 +143,32 @@ std::size_t check_long_runs(BenchmarkState& state) {
     return 0;
   }
   if (long_task.pairs.empty()) {
-    // By now, more is known about how long each version takes.
-    const double seconds = long_run_seconds(state), asked_s = measured.task.base_arm->suite.long_run_s;
+    // Plan again, because the short pairs have shown how long each version takes.
+    const double seconds = long_run_seconds(state), requested_s = measured.task.base_arm->suite.long_run_s;
     if (long_task.task.turns_for != NoSharingReason::collision) long_task = plain_pairs(state, seconds);
-    if (seconds < 0.8 * asked_s)
+    if (seconds < 0.8 * requested_s)
       state.long_run_note =
           fmt::format("its long run was cut to {:.2g} s to fit into the suite's limit; raise that", seconds);
     return 1;
   }
-  const double estimate = state.judged.judgement.estimate, margin = margin_of(state.judged);
+  const double estimate = state.judged.judgement.estimate, margin = disagreement_margin(state.judged);
   const std::vector<double> differences = long_differences(long_task);
-  const double excess =
+  const double discrepancy =
       std::accumulate(differences.begin(), differences.end(), 0.0) / double(differences.size()) - estimate;
-  if (std::abs(excess) > margin && differences.size() < most_long_pairs)
-    return std::min(differences.size(), most_long_pairs - differences.size());
+  if (std::abs(discrepancy) > margin && differences.size() < max_long_pairs)
+    return std::min(differences.size(), max_long_pairs - differences.size());
   state.needs_long_run = false;
-  if (!(std::abs(excess) > margin)) return 0;
-  const auto disagreeing = std::size_t(std::ranges::count_if(
-      differences, [&](double difference) { return std::copysign(1.0, excess) * (difference - estimate) > margin; }));
-  if (disagreeing >= disagreeing_long_pairs) {
+  if (!(std::abs(discrepancy) > margin)) return 0;
+  const auto disagreeing = std::size_t(std::ranges::count_if(differences, [&](double difference) {
+    return std::copysign(1.0, discrepancy) * (difference - estimate) > margin;
+  }));
+  if (disagreeing >= min_disagreeing_long_pairs) {
     replace_short_pairs(state);
   } else {
     state.long_run_note = fmt::format(
         "{} of {} long runs showed up to {}; if that's a rare cost, a larger long_run in its [[suite]] measures it",
         disagreeing, differences.size(),
-        percent_text(excess > 0 ? std::ranges::max(differences) : std::ranges::min(differences)));
+        percent_text(discrepancy > 0 ? std::ranges::max(differences) : std::ranges::min(differences)));
   }
   return 0;
 }
@@ -183,7 +184,7 @@ std::array<Launch, 2> stored_long_pair(std::span<const Launch> pair) {
 std::string method_note(const BenchmarkState& state) {
   const auto& shares = state.measured.task.cpu_shares;
   if (!shares) return state.long_run_note;
-  const auto waits = [](double share) { return share < least_long_run_cpu_share; };
+  const auto waits = [](double share) { return share < min_long_run_cpu_fraction; };
   const char* const why = waits((*shares)[0]) && waits((*shares)[1]) ? "both versions wait"
                           : waits((*shares)[1])                      ? "the new version waits"
                           : waits((*shares)[0])                      ? "the old version waits"

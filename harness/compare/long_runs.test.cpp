@@ -97,7 +97,7 @@ TEST_F(LongRuns, ATimeLimitIsNotBlamedOnTheTolerance) {
   EXPECT_GT(cut_off, 0u);
 }
 
-TEST_F(LongRuns, AlsoCheckTheAnswerOfAnotherRule) {
+TEST_F(LongRuns, AlsoCheckTheResultOfACustomRule) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 0.4)}};
   launcher_.plain = {{"a", scattered(1e-3, 2)}};
   const StoppingRule rule{.judge = [](std::span<const double> differences, std::size_t, bool) {

@@ -43,17 +43,17 @@ std::string pairings_text(std::span<const BenchmarkState> states, Launcher& laun
   std::map<Pairing, std::size_t> by_pairing;
   for (const BenchmarkState& state : states) ++by_pairing[state.measured.task.pairing];
   const std::size_t cores = launcher.places().size();
-  std::string ways;
-  for (const auto& [pairing, way] :
+  std::string text;
+  for (const auto& [pairing, description] :
        {std::pair{Pairing::twin, cores == 1 ? fmt::format("share core {}", launcher.core())
                                             : fmt::format("share a core, {} pairs at once", cores)},
         {Pairing::lockstep, "take turns, batch by batch"},
         {Pairing::alternate, "run one after the other"}}) {
     if (!by_pairing.contains(pairing)) continue;
-    ways += (ways.empty() ? "; both versions " : ", or ") + way;
-    if (by_pairing.size() > 1) ways += fmt::format(" ({} of them)", by_pairing.at(pairing));
+    text += (text.empty() ? "; both versions " : ", or ") + description;
+    if (by_pairing.size() > 1) text += fmt::format(" ({} of them)", by_pairing.at(pairing));
   }
-  return ways;
+  return text;
 }
 
 std::string limit_text(double estimate_s, const TimeForPairs& time) {
@@ -70,28 +70,29 @@ std::string limit_text(double estimate_s, const TimeForPairs& time) {
 std::string plan_text(std::span<const BenchmarkState> states, const TimeForPairs& time, std::uint64_t seed,
                       Launcher& launcher) {
   std::vector<RemainingWork> pairs;
-  std::size_t known = 0, controls = 0;
-  double all_s = 0, preparing_s = 0;
+  std::size_t with_history = 0, controls = 0;
+  double total_s = 0, preparing_s = 0;
   for (const BenchmarkState& state : states) {
     const PairedTask& measured = state.measured;
-    known += state.usual_pairs > 0;
+    with_history += state.usual_pairs > 0;
     controls += state.is_control;
     const double total_pairs = std::max(state.usual_pairs, double(first_look_of(measured.task)));
-    const double more = std::max(0.0, total_pairs - double(measured.pairs.size()));
-    pairs.push_back(remaining_work(measured, more));
+    const double remaining_pairs = std::max(0.0, total_pairs - double(measured.pairs.size()));
+    pairs.push_back(remaining_work(measured, remaining_pairs));
     if (state.needs_long_run) pairs.push_back(remaining_work(state.long_pairs, 1));
-    all_s += more * measured.pair_s;
-    preparing_s += more * 2 * measured.task.prepared_s / double(measured.cores);
+    total_s += remaining_pairs * measured.pair_s;
+    preparing_s += remaining_pairs * 2 * measured.task.prepared_s / double(measured.cores);
   }
   const double estimate_s = time_left(pairs, true);
-  return fmt::format(
-      "plan   {} and {}{}; about {} if nothing changed{}{}, {}; seed {}",
-      number_of(states.size() - controls, "benchmark"), number_of(controls, "self-check"),
-      pairings_text(states, launcher), duration_text(estimate_s), known > 0 ? " (judging by earlier sessions)" : "",
-      preparing_s > 0.5 * all_s ? ", most of it to prepare data (W125)" : "", limit_text(estimate_s, time), seed);
+  return fmt::format("plan   {} and {}{}; about {} if nothing changed{}{}, {}; seed {}",
+                     number_of(states.size() - controls, "benchmark"), number_of(controls, "self-check"),
+                     pairings_text(states, launcher), duration_text(estimate_s),
+                     with_history > 0 ? " (judging by earlier sessions)" : "",
+                     preparing_s > 0.5 * total_s ? ", most of it to prepare data (W125)" : "",
+                     limit_text(estimate_s, time), seed);
 }
 
-constexpr Notice<std::string, std::string> keeps_files{
+constexpr Notice<std::string, std::string> leaves_files_behind{
     "W128",
     "it left {} for its later runs, so work that it caches there wasn't measured; to start each run without it, add to "
     "its [[suite]]: prepare = 'rm -rf \"{}\"'",
@@ -105,14 +106,14 @@ std::vector<std::vector<double>> batches_of(const PairedTask& task, std::size_t 
 
 // Returns the ratio of the two versions' batch durations, at least 1. Iterations aren't compared, because a slower
 // version needs fewer of them for the same time.
-double unequal_batches(const PairedTask& task) {
+double batch_duration_ratio(const PairedTask& task) {
   std::vector<double> ratios;
   for (const auto& [base, head] : task.pairs) {
     if (batch_s(base) > 0 && batch_s(head) > 0) ratios.push_back(batch_s(head) / batch_s(base));
   }
   if (ratios.empty()) return 1;
-  const double middle = stats::median(ratios);
-  return std::max(middle, 1 / middle);
+  const double median_ratio = stats::median(ratios);
+  return std::max(median_ratio, 1 / median_ratio);
 }
 
 std::vector<Finding> findings_of(const PairedTask& task) {
@@ -123,15 +124,15 @@ std::vector<Finding> findings_of(const PairedTask& task) {
     const auto& notice = could_take_turns ? notices::disturbed_together : notices::disturbed;
     findings.push_back(notice(name, task.disturbed, task.pairs.size(), task.disturbance, task.repeated));
   }
-  if (const std::optional<Finding> changing = never_steady(task)) findings.push_back(*changing);
+  if (const std::optional<Finding> warm_up_warning = never_steady(task)) findings.push_back(*warm_up_warning);
   const bool is_program = task.task.base_arm != nullptr && is_whole_program(task.task.base_arm->suite.kind);
   // Plain runs are long enough for warm caches, and a version that waits has shorter batches on purpose.
   const bool should_be_equal = task.task.iterations == 0 && !is_program && !task.task.is_plain && !task.task.cpu_shares;
-  if (const double ratio = unequal_batches(task); should_be_equal && ratio > 2)
+  if (const double ratio = batch_duration_ratio(task); should_be_equal && ratio > 2)
     findings.push_back(notices::unequal_iterations(name, ratio));
   if (is_program && task.task.head_arm != nullptr && task.task.head_arm->suite.prepare.empty()) {
     if (const std::string file = left_in_own_folders(task.task.head_arm->suite); !file.empty())
-      findings.push_back(keeps_files(name, file, file));
+      findings.push_back(leaves_files_behind(name, file, file));
   }
   return findings;
 }
@@ -141,25 +142,27 @@ std::vector<Finding> findings_of(const PairedTask& task) {
 std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_one_build) {
   std::vector<Finding> findings;
   std::vector<BenchmarkState*> judged;
-  std::vector<gate::Judged> all;
+  std::vector<gate::Judged> judgements;
   for (BenchmarkState& state : states) {
     if (state.is_control || state.measured.pairs.empty() || !state.measured.failure.empty()) continue;
     std::ranges::copy(findings_of(state.measured), std::back_inserter(findings));
     judged.push_back(&state);
-    all.push_back(state.judged);
+    judgements.push_back(state.judged);
   }
-  const std::vector<bool> real = gate::small_changes(all);
+  const std::vector<bool> is_real_change = gate::small_changes(judgements);
   for (std::size_t i = 0; i < judged.size(); ++i) {
     const PairedTask& task = judged[i]->measured;
-    judged[i]->remark = real[i] && !is_one_build ? "a real change, but within the tolerance"
-                                                 : gate::noise_note(all[i], batches_of(task, 0), batches_of(task, 1));
-    if (const std::string note = gate::load_note(all[i], contrast_of(task)); !note.empty())
+    judged[i]->remark = is_real_change[i] && !is_one_build
+                            ? "a real change, but within the tolerance"
+                            : gate::noise_note(judgements[i], batches_of(task, 0), batches_of(task, 1));
+    if (const std::string note = gate::load_note(judgements[i], contrast_of(task)); !note.empty())
       judged[i]->remark += (judged[i]->remark.empty() ? "" : "; ") + note;
   }
   return findings;
 }
 
-// Most benchmarks are decided by short batches, for which sharing a process pays. The long pair checks the result.
+// Most benchmarks are decided by short batches, so it pays to run several in one process. The long pair checks the
+// result.
 void plan_rounds(BenchmarkState& state) {
   Task& task = state.measured.task;
   if (can_shorten(task) && first_share(task.base_arm->suite.kind) < 1) {
@@ -170,7 +173,7 @@ void plan_rounds(BenchmarkState& state) {
   plan_long_run(state);
 }
 
-TimeForPairs time_for(std::span<const BenchmarkState> states, const TimeLimit& limit) {
+TimeForPairs time_budget_for_pairs(std::span<const BenchmarkState> states, const TimeLimit& limit) {
   double first_look_s = 0, confirmations_s = 0;
   for (const BenchmarkState& state : states) {
     first_look_s += state.measured.pair_s * double(state.measured.wanted);
@@ -180,9 +183,10 @@ TimeForPairs time_for(std::span<const BenchmarkState> states, const TimeLimit& l
   return limit.for_pairs(first_look_s, confirmations_s);
 }
 
-// Notes how many pairs each benchmark needed in earlier comparisons on this kind of machine. A benchmark whose values
-// never vary needs only one pair.
-void remember_pairs(std::span<BenchmarkState> states, const RememberedSpreads& remembered, double tolerance) {
+// Predicts how many pairs each benchmark needs, from its noise in earlier comparisons on this kind of machine. A
+// benchmark whose values never vary needs only one pair.
+void predict_pairs_from_history(std::span<BenchmarkState> states, const RememberedSpreads& remembered,
+                                double tolerance) {
   for (BenchmarkState& state : states) {
     const std::optional<double> spread = remembered.of(state.measured.task);
     if (spread && !state.measured.task.seen) state.usual_pairs = gate::expected_pairs(*spread, tolerance);
@@ -191,14 +195,15 @@ void remember_pairs(std::span<BenchmarkState> states, const RememberedSpreads& r
 
 // Returns text such as ", +49 % so far", once there are a few pairs.
 std::string change_so_far(const PairedTask& task) {
-  constexpr std::size_t fewest = 3;
+  constexpr std::size_t min_pairs = 3;
   const gate::Contrast contrast = contrast_of(task);
-  if (contrast.base.size() < fewest || !has_ratios(contrast.series.kind)) return "";
+  if (contrast.base.size() < min_pairs || !has_ratios(contrast.series.kind)) return "";
   const double base = stats::median(contrast.base), head = stats::median(contrast.head);
   return base > 0 && head > 0 ? fmt::format(", {:+.1f} % so far", 100 * (head / base - 1)) : "";
 }
 
-// Runs the rule of runner.h. Confirmations get a session of their own, with new processes, layouts and start orders.
+// Runs the session (runner.h), and stores its pairs. Confirmations get a session of their own, with new processes,
+// layouts and start orders.
 void measure(std::span<BenchmarkState> states, const ComparisonContext& context, const TimeForPairs& time) {
   Tools& tools = context.tools;
   std::optional<OpenSession> confirmation_session;
@@ -224,9 +229,9 @@ void measure(std::span<BenchmarkState> states, const ComparisonContext& context,
                          .longest_s = time.longest_s,
                          .versions = context.request.versions,
                          .precision = context.request.precision.value_or(0)};
-  Deferred storing;
-  storing.set([&] { buffer.store(); });
-  finishing(storing, [&] {
+  Deferred final_flush;
+  final_flush.set([&] { buffer.store(); });
+  finishing(final_flush, [&] {
     run_session(states, tools.launcher, context.random, rule,
                 {.looked = on_pair, .rechecked = on_pair, .will_recheck = will_recheck});
   });
@@ -257,18 +262,18 @@ PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& co
                     std::back_inserter(states));
   if (context.request.resume) restore_pairs(tools.store, session, states);
 
-  const TimeForPairs time = time_for(states, limit);
-  remember_pairs(states, RememberedSpreads(tools.store, context.session.record().machine.machine_class),
-                 context.policy.tolerance);
+  const TimeForPairs time = time_budget_for_pairs(states, limit);
+  predict_pairs_from_history(states, RememberedSpreads(tools.store, context.session.record().machine.machine_class),
+                             context.policy.tolerance);
   tools.listener.say(plan_text(states, time, context.wanted.seed, tools.launcher));
-  std::size_t taken = 0;
-  for (const BenchmarkState& state : states) taken += state.measured.pairs.size();
-  if (taken > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", taken));
+  std::size_t restored_pairs = 0;
+  for (const BenchmarkState& state : states) restored_pairs += state.measured.pairs.size();
+  if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));
   const Deadline start = tools.launcher.now();
-  const BackgroundLoad others;
+  const BackgroundLoad background_load;
   measure(states, context, time);
   results.diagnostics.add(core_sharing_notes(states));
-  results.others_share = others.share().value_or(0);
+  results.others_share = background_load.share().value_or(0);
   if (has_controls) results.self_check = self_check_of(states, results.diagnostics);
   results.diagnostics.add(add_noise_notes(states, context.sides.is_one_build));
   results.diagnostics.add(probe_layouts(states, tools.launcher, context.random, time.usual_s * layout_share,

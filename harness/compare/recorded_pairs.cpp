@@ -17,23 +17,23 @@
 namespace harness {
 namespace {
 
-constexpr double outlier_ratio = 20;   // relative to the median of its side
-constexpr std::size_t most_named = 3;  // rounds listed in one finding
+constexpr double outlier_ratio = 20;          // relative to the median of its side
+constexpr std::size_t max_listed_rounds = 3;  // rounds listed in one finding
 
-struct Rounds {
+struct RecordedRounds {
   Series series;
   std::map<std::int64_t, std::vector<double>> base, head;  // by round
 };
 using RecordedKey = std::tuple<std::string, std::string, std::string, std::string, std::int64_t, std::string>;
 
-std::map<RecordedKey, Rounds> rounds_of(const std::vector<Launch>& launches, const Filter& filter) {
-  std::map<RecordedKey, Rounds> found;
+std::map<RecordedKey, RecordedRounds> rounds_of(const std::vector<Launch>& launches, const Filter& filter) {
+  std::map<RecordedKey, RecordedRounds> found;
   for (const Launch& launch : launches) {
     if ((launch.side != Side::base && launch.side != Side::head) || !launch.failure.empty()) continue;
     for (const Sample& sample : launch.samples) {
       const Series& s = sample.series;
       if (!s.primary || !filter.matches(s.benchmark)) continue;
-      Rounds& rounds = found[{s.benchmark, s.impl, s.lane, s.metric, s.version, s.clock}];
+      RecordedRounds& rounds = found[{s.benchmark, s.impl, s.lane, s.metric, s.version, s.clock}];
       rounds.series = s;
       auto& values = (launch.side == Side::base ? rounds.base : rounds.head)[launch.round];
       values.insert(values.end(), sample.values.begin(), sample.values.end());
@@ -42,36 +42,41 @@ std::map<RecordedKey, Rounds> rounds_of(const std::vector<Launch>& launches, con
   return found;
 }
 
-std::string rounds_text(const std::vector<std::string>& named) {
+std::string rounds_text(const std::vector<std::string>& descriptions) {
   std::string text;
-  for (std::size_t i = 0; i < std::min(named.size(), most_named); ++i) text += (i == 0 ? "" : ", ") + named[i];
-  return text + (named.size() > most_named ? fmt::format(" and {} more", named.size() - most_named) : "");
+  for (std::size_t i = 0; i < std::min(descriptions.size(), max_listed_rounds); ++i)
+    text += (i == 0 ? "" : ", ") + descriptions[i];
+  return text + (descriptions.size() > max_listed_rounds
+                     ? fmt::format(" and {} more", descriptions.size() - max_listed_rounds)
+                     : "");
 }
 
-void report_outlier_rounds(const Rounds& recorded_rounds, std::vector<Finding>& findings) {
-  std::vector<std::string> named;
-  for (const auto& [word, rounds] : {std::pair{"base", &recorded_rounds.base}, {"head", &recorded_rounds.head}}) {
+void report_outlier_rounds(const RecordedRounds& recorded_rounds, std::vector<Finding>& findings) {
+  std::vector<std::string> descriptions;
+  for (const auto& [side_name, rounds] : {std::pair{"base", &recorded_rounds.base}, {"head", &recorded_rounds.head}}) {
     std::vector<double> values;
     for (const auto& [round, batch] : *rounds) values.push_back(stats::median(batch));
-    const double middle = stats::median(values);
+    const double overall_median = stats::median(values);
     for (const auto& [round, batch] : *rounds) {
       const double value = stats::median(batch);
-      const double ratio = middle != 0 ? std::abs(value / middle) : 1;
+      const double ratio = overall_median != 0 ? std::abs(value / overall_median) : 1;
       if (ratio > outlier_ratio || ratio < 1 / outlier_ratio)
-        named.push_back(fmt::format("round {}, {}: {:.3g} times the median of this version", round, word, ratio));
+        descriptions.push_back(
+            fmt::format("round {}, {}: {:.3g} times the median of this version", round, side_name, ratio));
     }
   }
-  if (!named.empty()) findings.push_back(notices::odd_rounds(recorded_rounds.series.benchmark, rounds_text(named)));
+  if (!descriptions.empty())
+    findings.push_back(notices::odd_rounds(recorded_rounds.series.benchmark, rounds_text(descriptions)));
 }
 
-Launch launch_of(const Rounds& recorded_rounds, const std::vector<double>& values) {
+Launch launch_of(const RecordedRounds& recorded_rounds, const std::vector<double>& values) {
   Launch launch;
   launch.samples = {{recorded_rounds.series, 1, values}};
   return launch;
 }
 
 // Returns the pairs in the order of their rounds. Adds findings for unpaired rounds and implausible values.
-PairedTask pairs_of(const Rounds& rounds, std::vector<Finding>& findings) {
+PairedTask pairs_of(const RecordedRounds& rounds, std::vector<Finding>& findings) {
   PairedTask task;
   std::vector<std::string> unpaired;
   for (const auto& [round, values] : rounds.base) {
@@ -91,16 +96,16 @@ PairedTask pairs_of(const Rounds& rounds, std::vector<Finding>& findings) {
   report_outlier_rounds(rounds, findings);
   if (task.pairs.size() == 1) findings.push_back(notices::one_pair(name));
   const gate::Contrast contrast = contrast_of(task);
-  const auto constant = [](const std::vector<double>& v) {
+  const auto is_constant = [](const std::vector<double>& v) {
     return v.size() > 1 && std::all_of(v.begin(), v.end(), [&](double x) { return x == v[0]; });
   };
-  if (!rounds.series.exact && constant(contrast.base) && constant(contrast.head)) {
+  if (!rounds.series.exact && is_constant(contrast.base) && is_constant(contrast.head)) {
     findings.push_back(notices::equal_values(name));
   }
   return task;
 }
 
-gate::Obstacle why_unpaired(const Rounds& rounds) {
+gate::Obstacle why_unpaired(const RecordedRounds& rounds) {
   if (rounds.head.empty()) return {VerdictKind::missing, "only in base"};
   if (rounds.base.empty()) return {VerdictKind::added, "only in head"};
   return {VerdictKind::unsure, "no round has a value of both versions", Unmeasured::unpaired};
@@ -128,13 +133,13 @@ ComparisonResult judge_recorded(const std::vector<Launch>& launches, const std::
   result.base.label = "base of " + label;
   result.head.label = "head of " + label;
   std::vector<BenchmarkState> states;
-  std::vector<std::pair<const Rounds*, std::size_t>> found;  // with the index into `states`
+  std::vector<std::pair<const RecordedRounds*, std::size_t>> state_indices;  // each series, and its index in `states`
   for (const auto& [key, rounds] : series) {
-    found.emplace_back(&rounds, states.size());
+    state_indices.emplace_back(&rounds, states.size());
     PairedTask task = pairs_of(rounds, result.findings);
     if (task.pairs.empty()) {
       result.findings.push_back(notices::odd_rounds(rounds.series.benchmark, why_unpaired(rounds).why));
-      found.back().second = series.size();
+      state_indices.back().second = series.size();
     } else {
       states.push_back({.measured = std::move(task)});
     }
@@ -142,7 +147,7 @@ ComparisonResult judge_recorded(const std::vector<Launch>& launches, const std::
   RecordedDataLauncher launcher;
   Random random;
   run_session(states, launcher, random, {.policy = policy});
-  for (const auto& [rounds, position] : found) {
+  for (const auto& [rounds, position] : state_indices) {
     const bool is_paired = position < series.size();
     const gate::Evidence evidence =
         is_paired ? evidence_of(states[position])

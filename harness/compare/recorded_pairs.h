@@ -1,5 +1,6 @@
-// Judges pairs that another tool measured, following the rule in runner.h as closely as possible. All rounds form one
-// look. A suspect is confirmed by the rounds after the look that would have found it, if there are enough such rounds.
+// Judges pairs that another tool measured, following the rule in runner.h as closely as possible. All rounds are judged
+// at once. An apparent change is confirmed with the rounds that follow the point at which a live session would have
+// detected it, if there are enough of them.
 #pragma once
 
 #include <string>

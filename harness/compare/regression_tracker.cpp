@@ -12,8 +12,8 @@
 namespace harness {
 namespace {
 
-constexpr const char* bisect_event = "bisect";  // the author of such events
-constexpr std::size_t shortest_hash = 40;
+constexpr const char* bisect_event_author = "bisect";  // marks the events that a bisection recorded
+constexpr std::size_t min_commit_hash_length = 40;
 
 }  // namespace
 
@@ -27,9 +27,10 @@ Regression regression_of(Store& store, std::int64_t id) {
 std::string cause_of(Store& store, std::int64_t regression) {
   std::string cause;
   for (const RegressionEvent& event : store.history().events(regression)) {
-    const bool is_commit = event.note.size() >= shortest_hash && event.note.find_first_not_of("0123456789abcdef") ==
-                                                                     std::string::npos;  // old notes have other text
-    if (event.who == bisect_event && is_commit) cause = event.note;
+    const bool is_commit =
+        event.note.size() >= min_commit_hash_length &&
+        event.note.find_first_not_of("0123456789abcdef") == std::string::npos;  // old notes have other text
+    if (event.who == bisect_event_author && is_commit) cause = event.note;
   }
   return cause;
 }
@@ -50,7 +51,7 @@ std::vector<std::int64_t> record_cause(Store& store, const Series& series, const
     // The commit range stays unchanged, because a gate uses the range to recognise its regression.
     r.note += fmt::format("{}caused by {} {}", r.note.empty() ? "" : "; ", short_commit(culprit.id), culprit.subject);
     r.changed_ns = now_ns();
-    store.history().save(r, {r.id, r.changed_ns, r.state, session, bisect_event, culprit.id});
+    store.history().save(r, {r.id, r.changed_ns, r.state, session, bisect_event_author, culprit.id});
     updated.push_back(r.id);
   }
   return updated;

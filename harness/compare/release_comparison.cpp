@@ -17,11 +17,11 @@ bool is_pattern(const std::string& name) { return name.find_first_of("*?[") != s
 
 // Returns the ref to compare with, or "" if no tag matches the pattern yet. Throws Error(usage) if the ref isn't a
 // commit.
-std::string release_ref(const std::string& wanted, const Build& base, const std::string& store) {
+std::string release_ref(const std::string& release_name, const Build& base, const std::string& store) {
   Repository repository = repository_here(store);
-  if (is_pattern(wanted)) return repository.newest_tag(wanted, base.commit);
-  repository.resolve(wanted);
-  return wanted;
+  if (is_pattern(release_name)) return repository.newest_tag(release_name, base.commit);
+  repository.resolve(release_name);
+  return release_name;
 }
 
 std::string change_of(const Verdict& v) {
@@ -64,22 +64,22 @@ void add_exit(std::vector<Exit>& exits, Exit exit) {
   exits.push_back(exit);
   // Sort the worst first. An error that prevented judging is worse than any verdict.
   const auto rank = [](Exit e) {
-    constexpr Exit judged[] = {Exit::no_verdict, Exit::incomparable, Exit::regression, Exit::benchmark};
-    return std::find(std::begin(judged), std::end(judged), e) - std::begin(judged);
+    constexpr Exit verdict_exits[] = {Exit::no_verdict, Exit::incomparable, Exit::regression, Exit::benchmark};
+    return std::find(std::begin(verdict_exits), std::end(verdict_exits), e) - std::begin(verdict_exits);
   };
   std::stable_sort(exits.begin(), exits.end(), [&](Exit a, Exit b) { return rank(a) > rank(b); });
 }
 
 std::optional<Release> release_of(const Request& request, VersionPair& sides, Tools& tools) {
-  const std::string wanted = request.release.empty() ? sides.policy.release : request.release;
-  if (request.kind != SessionKind::gate || wanted.empty()) return std::nullopt;
+  const std::string release_name = request.release.empty() ? sides.policy.release : request.release;
+  if (request.kind != SessionKind::gate || release_name.empty()) return std::nullopt;
   if (request.base.kind != Source::Kind::ref) {
-    sides.findings.push_back(notices::no_release_of_builds(wanted));
+    sides.findings.push_back(notices::no_release_of_builds(release_name));
     return std::nullopt;
   }
-  const std::string ref = release_ref(wanted, sides.base.build, tools.store.path());
+  const std::string ref = release_ref(release_name, sides.base.build, tools.store.path());
   if (ref.empty()) {
-    sides.findings.push_back(notices::no_release_tag(wanted));
+    sides.findings.push_back(notices::no_release_tag(release_name));
     return std::nullopt;
   }
   tools.listener.say("release  " + ref);

@@ -25,8 +25,8 @@ std::optional<Release> release_of(const Request& request, VersionPair& sides, To
 // reported, because releases lack new benchmarks, unless the versions have no benchmark in common.
 void compare_with_release(const Release& release, Tools& tools, ComparisonResult& result);
 
-// The same in two steps, for shards: each machine measures its part against the release without judging it, and then
-// the joined parts are added to the result.
+// These two functions split compare_with_release() into steps, for shards: each machine measures its part against the
+// release without judging it, and then the joined parts are added to the result.
 void measure_shard_against_release(const Release& release, const Shard& shard, Tools& tools, ComparisonResult& result);
 void add_release_result(ComparisonResult against_release, const std::string& release, ComparisonResult& result);
 // Adds an exit code, and keeps the worst one first.

@@ -38,24 +38,25 @@ class ProgressForecast {
                    const TimeBudget& budget)
       : states_(states), launcher_(launcher), rule_(rule), budget_(budget) {}
 
-  // From now on, only the suspects are measured: up to `most` pairs each, until `end`.
-  void expect_confirmation(std::span<BenchmarkState* const> suspects, std::span<const std::size_t> most, Deadline end);
+  // From now on, only the suspects are measured: up to `max_pairs` pairs each, until `end`.
+  void expect_confirmation(std::span<BenchmarkState* const> suspects, std::span<const std::size_t> max_pairs,
+                           Deadline end);
 
   Estimate after_pair_of(const PairedTask& task);
 
  private:
-  // How many pairs a benchmark will probably have in the end, predicted when it had `from` pairs.
+  // How many pairs a benchmark will probably have in the end, predicted when it had `predicted_at` pairs.
   struct ExpectedPairs {
-    std::size_t from = 0, of_looks = 0;
+    std::size_t predicted_at = 0, to_decide = 0;
     bool seems_changed = false;
   };
   struct NewPairs {
-    std::size_t most = 0, judged = 0;
-    bool are_clear = true;  // the first `judged` pairs all agree
+    std::size_t max_pairs = 0, judged = 0;
+    bool all_agree = true;  // the first `judged` pairs all agree
   };
   const ExpectedPairs& expected_pairs(const BenchmarkState& state);
-  double seconds_of_looks();
-  double seconds_of_confirmation();
+  double remaining_test_s();
+  double remaining_confirmation_s();
 
   const std::span<const BenchmarkState> states_;
   const Launcher& launcher_;
@@ -69,93 +70,97 @@ class ProgressForecast {
   Estimate estimate_;
 };
 
-std::size_t likely_pairs_of_looks(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
-  constexpr std::size_t few = 4;  // enough for a rough estimate of the noise
-  const std::size_t have = state.measured.pairs.size(), first = gate::looks.front().pairs;
-  std::size_t next = have + pairs_until_next_look(state, judged, rule);
-  if (next == have) return have;
-  const double size = std::abs(judged.judgement.estimate), tolerance = judged.tolerance;
-  double enough = state.usual_pairs;
-  if (have >= (enough > 0 ? first : few)) {
-    const double wider = excess_width(state, judged, rule);
-    enough = std::max(gate::expected_pairs(judged.judgement.spread, std::max(size, tolerance)),
-                      double(have) * wider * wider);
+std::size_t likely_pairs_to_decide(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
+  constexpr std::size_t min_pairs_for_noise = 4;  // enough for a rough estimate of the noise
+  const std::size_t pairs_done = state.measured.pairs.size(), first = gate::looks.front().pairs;
+  std::size_t next = pairs_done + pairs_until_next_look(state, judged, rule);
+  if (next == pairs_done) return pairs_done;
+  const double change_size = std::abs(judged.judgement.estimate), tolerance = judged.tolerance;
+  double needed = state.usual_pairs;
+  if (pairs_done >= (needed > 0 ? first : min_pairs_for_noise)) {
+    const double width_ratio = excess_width(state, judged, rule);
+    needed = std::max(gate::expected_pairs(judged.judgement.spread, std::max(change_size, tolerance)),
+                      double(pairs_done) * width_ratio * width_ratio);
   }
-  // The first interval spans all pairs, so a single bad one leaves the benchmark undecided.
-  const auto is_wrong = [&](double difference) { return std::abs(difference) >= tolerance; };
-  if (have < first && size < tolerance && std::ranges::any_of(judged.differences, is_wrong)) next = next_look(next);
-  return std::size_t(std::clamp(enough, double(next), double(gate::looks.back().pairs)));
+  // At the first look, the confidence interval spans all pairs, so a single outlier leaves the benchmark undecided.
+  const auto exceeds_tolerance = [&](double difference) { return std::abs(difference) >= tolerance; };
+  if (pairs_done < first && change_size < tolerance && std::ranges::any_of(judged.differences, exceeds_tolerance))
+    next = next_look(next);
+  return std::size_t(std::clamp(needed, double(next), double(gate::looks.back().pairs)));
 }
 
 // Returns the extra seconds that later looks take because their batches are longer than the latest pair's.
-double seconds_of_growth(const BenchmarkState& state, std::size_t total_pairs) {
+double extra_seconds_for_longer_batches(const BenchmarkState& state, std::size_t total_pairs) {
   const PairedTask& task = state.measured;
-  const std::size_t from = std::max(gate::looks[1].pairs, task.pairs.size());
-  if (!state.usual_task || total_pairs <= from) return 0;
-  return double(total_pairs - from) * 2 * (state.usual_task->measured_s - task.task.measured_s) / double(task.cores);
+  const std::size_t short_pairs = std::max(gate::looks[1].pairs, task.pairs.size());
+  if (!state.usual_task || total_pairs <= short_pairs) return 0;
+  return double(total_pairs - short_pairs) * 2 * (state.usual_task->measured_s - task.task.measured_s) /
+         double(task.cores);
 }
 
-void ProgressForecast::expect_confirmation(std::span<BenchmarkState* const> suspects, std::span<const std::size_t> most,
-                                           Deadline end) {
-  for (std::size_t i = 0; i < suspects.size(); ++i) new_pairs_[suspects[i]].most = most[i];
+void ProgressForecast::expect_confirmation(std::span<BenchmarkState* const> suspects,
+                                           std::span<const std::size_t> max_pairs, Deadline end) {
+  for (std::size_t i = 0; i < suspects.size(); ++i) new_pairs_[suspects[i]].max_pairs = max_pairs[i];
   end_ = end;
   estimated_at_.reset();
 }
 
 const ProgressForecast::ExpectedPairs& ProgressForecast::expected_pairs(const BenchmarkState& state) {
-  const std::size_t have = state.measured.pairs.size();
+  const std::size_t pairs_done = state.measured.pairs.size();
   const auto [found, is_new] = expected_.try_emplace(&state);
   ExpectedPairs& expected = found->second;
   // After the first look, nothing new is known until the next look.
-  const bool is_current = have == expected.from || (expected.from >= gate::looks.front().pairs &&
-                                                    have > expected.from && have < next_look(expected.from));
+  const bool is_current = pairs_done == expected.predicted_at ||
+                          (expected.predicted_at >= gate::looks.front().pairs && pairs_done > expected.predicted_at &&
+                           pairs_done < next_look(expected.predicted_at));
   if (!is_new && is_current) return expected;
   gate::Judged judged;
-  if (have > 0) {
+  if (pairs_done > 0) {
     const gate::Contrast contrast = contrast_of(state.measured);
     judged = gate::judge(contrast, gate::tolerance_of(rule_.policy, contrast.series, contrast.base), false);
   }
   const bool seems_changed = urgency_of(state, judged) > 0 || gate::needs_confirmation(judged);
-  return expected = {have, likely_pairs_of_looks(state, judged, rule_), seems_changed && !state.is_control};
+  return expected = {pairs_done, likely_pairs_to_decide(state, judged, rule_), seems_changed && !state.is_control};
 }
 
-double ProgressForecast::seconds_of_looks() {
+double ProgressForecast::remaining_test_s() {
   std::vector<RemainingWork> all, requested;
   double growth_s = 0;
   const auto add = [&](const PairedTask& task, std::size_t total_pairs) {
-    const std::size_t have = task.pairs.size();
-    if (total_pairs > have) all.push_back(remaining_work(task, double(total_pairs - have)));
-    if (task.wanted > have) requested.push_back(remaining_work(task, double(task.wanted - have)));
+    const std::size_t pairs_done = task.pairs.size();
+    if (total_pairs > pairs_done) all.push_back(remaining_work(task, double(total_pairs - pairs_done)));
+    if (task.wanted > pairs_done) requested.push_back(remaining_work(task, double(task.wanted - pairs_done)));
   };
   for (const BenchmarkState& state : states_) {
     if (!state.measured.failure.empty()) continue;
     const ExpectedPairs& expected = expected_pairs(state);
-    const std::size_t of_looks = std::max(expected.of_looks, state.measured.wanted);
-    add(state.measured, of_looks + (expected.seems_changed ? gate::clear_pairs(rule_.versions) : 0));
-    if (!needs_no_longer_batches(state, rule_)) growth_s += seconds_of_growth(state, of_looks);
+    const std::size_t to_decide = std::max(expected.to_decide, state.measured.wanted);
+    add(state.measured, to_decide + (expected.seems_changed ? gate::clear_pairs(rule_.versions) : 0));
+    if (!needs_no_longer_batches(state, rule_)) growth_s += extra_seconds_for_longer_batches(state, to_decide);
     if (state.needs_long_run) add(state.long_pairs, std::max<std::size_t>(1, state.long_pairs.wanted));
   }
   end_ = budget_.likely_end(time_left(requested, true));
   return time_left(all, true) + growth_s;
 }
 
-double ProgressForecast::seconds_of_confirmation() {
+double ProgressForecast::remaining_confirmation_s() {
   std::vector<RemainingWork> all;
-  for (auto& [suspect, known] : new_pairs_) {
+  for (auto& [suspect, progress] : new_pairs_) {
     const PairedTask& fresh = suspect->fresh;
-    const std::size_t have = fresh.pairs.size();
-    if (std::exchange(known.judged, have) != have) known.are_clear = is_clearly_confirmed(*suspect);
-    const std::size_t total_pairs = known.are_clear ? fresh.wanted : known.most;
-    if (fresh.failure.empty() && total_pairs > have) all.push_back(remaining_work(fresh, double(total_pairs - have)));
+    const std::size_t pairs_done = fresh.pairs.size();
+    if (std::exchange(progress.judged, pairs_done) != pairs_done) progress.all_agree = is_clearly_confirmed(*suspect);
+    const std::size_t total_pairs = progress.all_agree ? fresh.wanted : progress.max_pairs;
+    if (fresh.failure.empty() && total_pairs > pairs_done)
+      all.push_back(remaining_work(fresh, double(total_pairs - pairs_done)));
   }
   return time_left(all, true);
 }
 
 ProgressForecast::Estimate ProgressForecast::after_pair_of(const PairedTask& task) {
   // One process reports the pairs of many benchmarks at once, and each estimate looks at all of them.
-  constexpr double least_interval_s = 0.05;
-  if (estimated_at_ && seconds_since(launcher_, *estimated_at_) < least_interval_s) return estimate_;
-  const double needed_s = new_pairs_.empty() ? seconds_of_looks() : seconds_of_confirmation();
+  constexpr double min_update_interval_s = 0.05;
+  if (estimated_at_ && seconds_since(launcher_, *estimated_at_) < min_update_interval_s) return estimate_;
+  const double needed_s = new_pairs_.empty() ? remaining_test_s() : remaining_confirmation_s();
   const double launch_s = task.pair_s * double(task.together * task.cores);  // A running launch always finishes.
   estimate_.left_s = std::min(needed_s, std::max(seconds_until(launcher_, end_), launch_s));
   const double spent_s = seconds_since(launcher_, start_);
@@ -213,20 +218,20 @@ class Runner {
     const std::vector<BenchmarkState*> suspects = suspects_among(states_);
     if (suspects.empty()) return;
     const Deadline end = budget_.likely_end(0);
-    const std::vector<std::size_t> most = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
-    const std::size_t clear = gate::clear_pairs(rule_.versions * suspects.size());
+    const std::vector<std::size_t> max_pairs = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
+    const std::size_t pairs_if_all_agree = gate::clear_pairs(rule_.versions * suspects.size());
     if (events_.will_recheck) events_.will_recheck(suspects);
-    forecast_.expect_confirmation(suspects, most, end);
-    std::vector<PairRequest> first, more;
+    forecast_.expect_confirmation(suspects, max_pairs, end);
+    std::vector<PairRequest> first_requests, extra_requests;
     for (std::size_t i = 0; i < suspects.size(); ++i)
-      first.push_back({suspects[i], &suspects[i]->fresh, std::min(most[i], clear)});
-    if (take(first, end, events_.rechecked)) {
+      first_requests.push_back({suspects[i], &suspects[i]->fresh, std::min(max_pairs[i], pairs_if_all_agree)});
+    if (take(first_requests, end, events_.rechecked)) {
       for (std::size_t i = 0; i < suspects.size(); ++i) {
         PairedTask& fresh = suspects[i]->fresh;
-        if (most[i] > fresh.pairs.size() && fresh.failure.empty() && !is_clearly_confirmed(*suspects[i]))
-          more.push_back({suspects[i], &fresh, most[i] - fresh.pairs.size()});
+        if (max_pairs[i] > fresh.pairs.size() && fresh.failure.empty() && !is_clearly_confirmed(*suspects[i]))
+          extra_requests.push_back({suspects[i], &fresh, max_pairs[i] - fresh.pairs.size()});
       }
-      take(more, end, events_.rechecked);
+      take(extra_requests, end, events_.rechecked);
     }
     settle_suspects(suspects, rule_);
   }

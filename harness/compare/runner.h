@@ -21,7 +21,7 @@ namespace harness {
 // A benchmark and its results so far. The caller fills in `measured`.
 struct BenchmarkState {
   PairedTask measured;
-  bool is_control = false;  // a self-check of the session: judged, never confirmed
+  bool is_control = false;  // a self-check, which is judged but never confirmed
   gate::Judged judged = {};
   gate::Tolerance tolerance = 0.0;
   PairedTask fresh = {};                                 // the confirmation's new pairs
@@ -51,7 +51,8 @@ struct SessionRule {
 
 // Callbacks while a session runs. Each may be empty.
 struct SessionEvents {
-  // Called for every pair of the looks or of the confirmation, with the fraction that's done and the seconds left.
+  // `looked` is called for every pair of the sequential test, and `rechecked` for every pair of the confirmation. Both
+  // get the fraction that's done and the seconds left.
   PairEvent looked = {}, rechecked = {};
   // Called before the confirmation's first pair.
   std::function<void(std::span<BenchmarkState* const>)> will_recheck = {};
@@ -66,7 +67,7 @@ gate::Evidence evidence_of(const BenchmarkState& state);
 // How many pairs the first look needs: only one if all launches of a version have the same value.
 std::size_t first_look_of(const Task& task);
 
-// One value per pair and side, of the primary series.
+// Returns the values of the primary series, one per pair and side.
 gate::Contrast contrast_of(const PairedTask& task);
 
 }  // namespace harness

@@ -51,30 +51,33 @@ double excess_width(const BenchmarkState& state, const gate::Judged& judged, con
 
 std::size_t pairs_until_next_look(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
   const PairedTask& task = state.measured;
-  const std::size_t have = task.pairs.size(), first = first_look_of(task.task);
-  if (!task.failure.empty() || have >= gate::looks.back().pairs) return 0;
-  if (have < first) return first - have;
+  const std::size_t pairs_done = task.pairs.size(), first_look_pairs = first_look_of(task.task);
+  if (!task.failure.empty() || pairs_done >= gate::looks.back().pairs) return 0;
+  if (pairs_done < first_look_pairs) return first_look_pairs - pairs_done;
   const gate::Call call = judged.judgement.call;
-  const bool may_get_quieter = call == gate::Call::unsure && state.usual_task && have < pairs_before_giving_up;
-  const bool is_open = call == gate::Call::open || may_get_quieter || excess_width(state, judged, rule) > 1;
-  return is_open ? next_look(have) - have : 0;
+  const bool may_get_quieter = call == gate::Call::unsure && state.usual_task && pairs_done < pairs_before_giving_up;
+  const bool needs_more_pairs = call == gate::Call::open || may_get_quieter || excess_width(state, judged, rule) > 1;
+  return needs_more_pairs ? next_look(pairs_done) - pairs_done : 0;
 }
 
 bool needs_no_longer_batches(const BenchmarkState& state, const SessionRule& rule) {
-  constexpr double most_spread_share = 0.6;  // fraction of the distance to the tolerance; 16 pairs then usually decide
+  // A fraction of the distance to the tolerance. With less spread than this, 16 pairs usually decide.
+  constexpr double max_spread_fraction = 0.6;
   const gate::Judgement& j = state.judged.judgement;
   if (state.measured.pairs.size() >= pairs_before_giving_up || rule.precision > 0) return false;
   // If most of the time goes into starting processes, longer batches cost little, and save pairs.
   if (state.judged.differences.empty() || start_s(state.measured.task) >= slow_start_s) return false;
-  return j.spread < most_spread_share * std::abs(state.judged.tolerance - std::abs(j.estimate));
+  return j.spread < max_spread_fraction * std::abs(state.judged.tolerance - std::abs(j.estimate));
 }
 
 void grow_batches(BenchmarkState& state) {
   if (!state.usual_task) return;
-  const std::size_t have = state.measured.pairs.size();
-  const double first = first_share(state.usual_task->base_arm->suite.kind);
-  const double share = have < gate::looks[0].pairs ? first : have < gate::looks[1].pairs ? std::sqrt(first) : 1;
-  set_length(state.measured, share < 1 ? shortened(*state.usual_task, share) : *state.usual_task);
+  const std::size_t pairs_done = state.measured.pairs.size();
+  const double first_fraction = first_share(state.usual_task->base_arm->suite.kind);
+  const double fraction = pairs_done < gate::looks[0].pairs   ? first_fraction
+                          : pairs_done < gate::looks[1].pairs ? std::sqrt(first_fraction)
+                                                              : 1;
+  set_length(state.measured, fraction < 1 ? shortened(*state.usual_task, fraction) : *state.usual_task);
 }
 
 }  // namespace harness

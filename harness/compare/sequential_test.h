@@ -1,5 +1,5 @@
-// The sequential test of one benchmark: it's judged after 8, 12, 16, 24, 32 and 40 pairs, until it's decided. Nothing
-// here knows how much time is left, and nothing is launched.
+// The sequential test of one benchmark: it's judged after 8, 12, 16, 24, 32 and 40 pairs, until it's decided. Each of
+// these interim analyses is called a look. This code neither tracks time nor launches processes.
 #pragma once
 
 #include <cstddef>
@@ -17,8 +17,8 @@ std::size_t pairs_until_next_look(const BenchmarkState& state, const gate::Judge
 // Returns the number of pairs at the first look after `pairs`.
 std::size_t next_look(std::size_t pairs);
 
-// The width of a decided benchmark's interval, divided by the width that the rule's precision allows; 0 if the rule
-// sets no precision.
+// Returns the width of a decided benchmark's interval, divided by the width that the rule's precision allows; 0 if the
+// rule sets no precision.
 double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule);
 
 // Whether the benchmark is only undecided because of a few outliers, which more pairs of the same length will outweigh.

@@ -41,7 +41,7 @@ constexpr Notice<> server_ignores_children{"W194",
 constexpr Notice<> server_is_reachable{
     "W195", "the server listens on all interfaces, so other machines can reach it; let it listen on 127.0.0.1", {}};
 
-// Returns the metric's values in the launches of one version that have it.
+// Returns one version's values of the metric. Launches without the metric are skipped.
 std::vector<double> server_metric(const PairedTask& measured, std::size_t side, std::string_view metric) {
   std::vector<double> values;
   for (const auto& pair : measured.pairs) {
@@ -69,7 +69,7 @@ double relative_range(const std::vector<double>& values) {
 // A load script doesn't report how many requests it sent. If the request bytes vary far more than the script's
 // duration, it probably stops after a fixed time.
 bool seems_to_run_for_fixed_time(const PairedTask& measured) {
-  constexpr double least_range = 0.05, clearly_more = 3;
+  constexpr double min_range = 0.05, min_range_ratio = 3;
   const Launch& first = measured.pairs[0][0];
   const Sample& time = primary_sample(first);
   const bool counts_requests = time.iterations * std::ssize(time.values) > std::ssize(first.batches);
@@ -80,7 +80,7 @@ bool seems_to_run_for_fixed_time(const PairedTask& measured) {
     std::ranges::copy(turn_durations_s(measured, side), std::back_inserter(durations));
   }
   if (bytes.empty() || durations.empty() || stats::median(bytes) <= 0) return false;
-  return relative_range(bytes) > std::max(least_range, clearly_more * relative_range(durations));
+  return relative_range(bytes) > std::max(min_range, min_range_ratio * relative_range(durations));
 }
 
 std::string peak_memory_note(const PairedTask& measured) {
@@ -92,16 +92,16 @@ std::string peak_memory_note(const PairedTask& measured) {
                      with_unit(stats::median(peaks[1]), "B"));
 }
 
-// These findings apply to both benchmarks of a load, and are reported once.
+// These findings apply to both benchmarks of a load (CPU time and wall time), and are reported once.
 std::vector<Finding> setup_findings(const PairedTask& measured, const std::string& load) {
   constexpr double long_turn_s = 1;
   std::vector<Finding> findings;
-  const auto applies = [&](std::string_view metric) { return !server_metric(measured, 1, metric).empty(); };
+  const auto has_flag = [&](std::string_view metric) { return !server_metric(measured, 1, metric).empty(); };
   if (const std::vector<double> turns = turn_durations_s(measured, 0);
       !turns.empty() && stats::median(turns) > long_turn_s && measured.task.base.clock != wall_clock)
     findings.push_back(load_is_long(load, stats::median(turns)));
-  if (applies(server_metrics::ignores_children)) findings.push_back(server_ignores_children(load));
-  if (applies(server_metrics::listens_beyond_loopback))
+  if (has_flag(server_metrics::ignores_children)) findings.push_back(server_ignores_children(load));
+  if (has_flag(server_metrics::listens_beyond_loopback))
     findings.push_back(server_is_reachable(measured.task.head_arm->suite.name));
   return findings;
 }
@@ -109,7 +109,7 @@ std::vector<Finding> setup_findings(const PairedTask& measured, const std::strin
 }  // namespace
 
 std::vector<Finding> check_server(gate::Evidence& evidence, const PairedTask& measured, const Policy& policy) {
-  constexpr double much_more = 1.2, bottleneck_share = 0.9;
+  constexpr double max_size_ratio = 1.2, bottleneck_cpu_fraction = 0.9;
   const Task& task = measured.task;
   if (!is_server(task) || !measured.failure.empty() || measured.pairs.empty()) return {};
   const std::string load = task.head.name.substr(0, task.head.name.rfind('/'));
@@ -117,7 +117,7 @@ std::vector<Finding> check_server(gate::Evidence& evidence, const PairedTask& me
   if (task.base.clock != wall_clock) {
     evidence.remark += (evidence.remark.empty() ? "" : "; ") + peak_memory_note(measured);
   } else if (const auto shares = server_metric(measured, 1, server_metrics::load_cpu_share);
-             !shares.empty() && stats::median(shares) > bottleneck_share && !task.is_plain) {
+             !shares.empty() && stats::median(shares) > bottleneck_cpu_fraction && !task.is_plain) {
     findings.push_back(load_is_bottleneck(task.head.name, 100 * std::min(1.0, stats::median(shares))));
   }
   const VerdictKind verdict = gate::decide(evidence, policy, today()).verdict;
@@ -133,18 +133,18 @@ std::vector<Finding> check_server(gate::Evidence& evidence, const PairedTask& me
     if (verdict == VerdictKind::faster) findings.push_back(responses_uncounted(load));
     return findings;
   }
-  const double before = stats::median(base), now = stats::median(head);
-  if (std::max(before, now) <= much_more * std::min(before, now)) return findings;
+  const double base_bytes = stats::median(base), head_bytes = stats::median(head);
+  if (std::max(base_bytes, head_bytes) <= max_size_ratio * std::min(base_bytes, head_bytes)) return findings;
   if (verdict != VerdictKind::faster) {
     if (task.base.clock != wall_clock)
-      findings.push_back(responses_differ(load, with_unit(before, "B"), with_unit(now, "B")));
+      findings.push_back(responses_differ(load, with_unit(base_bytes, "B"), with_unit(head_bytes, "B")));
     return findings;
   }
   evidence = unmeasured(
       task, {VerdictKind::incomparable,
              fmt::format("it takes less time, but sends {} instead of {}, so it may answer with errors: swarmperf "
                          "explain W190",
-                         with_unit(now, "B"), with_unit(before, "B"))});
+                         with_unit(head_bytes, "B"), with_unit(base_bytes, "B"))});
   return findings;
 }
 

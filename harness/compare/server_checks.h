@@ -1,5 +1,5 @@
-// Checks that the pairs of a server mean what they seem to: that both versions did the same work, and that the load
-// measured the server. It also adds the peak memory to the verdict's note.
+// Sanity checks for server benchmarks: both versions have to do the same work, and the load generator mustn't be the
+// bottleneck. Also adds the peak memory to the verdict's note.
 #pragma once
 
 #include <vector>
@@ -10,7 +10,7 @@
 
 namespace harness {
 
-// Does nothing unless the task is a server's. The evidence becomes `incomparable` if the new version is faster but
+// Does nothing unless the task measures a server. The evidence becomes `incomparable` if the new version is faster but
 // sends much more or much less data, or if the load seems to run for a fixed time.
 std::vector<Finding> check_server(gate::Evidence& evidence, const PairedTask& measured, const Policy& policy);
 

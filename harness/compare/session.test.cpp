@@ -71,14 +71,14 @@ TEST_F(Sessions, DoNotPassIfAnApparentSpeedupTurnsOutSlower) {
 }
 
 TEST_F(Sessions, NeverShowZeroTimeLeftWhileARuleIsUndecided) {
-  struct Plans : Listener {
+  struct EstimateRecorder : Listener {
     void show(double, double left_s, const std::string& now) override {
       if (now == "a") left.push_back(left_s);
     }
     std::vector<double> left;
-  } plans;
+  } recorder;
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
-  Tools tools{*store_, launcher_, plans};
+  Tools tools{*store_, launcher_, recorder};
   StoppingRule rule{.judge =
                         [](std::span<const double> differences, std::size_t, bool) {
                           gate::Judgement judgement;
@@ -88,28 +88,28 @@ TEST_F(Sessions, NeverShowZeroTimeLeftWhileARuleIsUndecided) {
                         },
                     .usual_pairs = 12};
   harness::compare({}, sides_of("suite", ""), tools, rule);
-  EXPECT_GE(plans.left.size(), 30u);
-  EXPECT_THAT(plans.left, testing::Each(testing::Gt(0)));
-  EXPECT_EQ(launcher_.announced_s, plans.left.back()) << "others who wait for the core are told, too";
-  plans.left.clear();
+  EXPECT_GE(recorder.left.size(), 30u);
+  EXPECT_THAT(recorder.left, testing::Each(testing::Gt(0)));
+  EXPECT_EQ(launcher_.announced_s, recorder.left.back()) << "others who wait for the core are told, too";
+  recorder.left.clear();
   rule.fewest_pairs = 30, rule.usual_pairs = 0;  // so the number of pairs is known in advance
   harness::compare({}, sides_of("suite", ""), tools, rule);
-  ASSERT_EQ(plans.left.size(), 30u);
-  EXPECT_DOUBLE_EQ(plans.left.front() - plans.left.back(), 29 * ScriptedLauncher::pair_s);
+  ASSERT_EQ(recorder.left.size(), 30u);
+  EXPECT_DOUBLE_EQ(recorder.left.front() - recorder.left.back(), 29 * ScriptedLauncher::pair_s);
 }
 
 TEST_F(Sessions, ShowNoEstimateBeforeAnyProgress) {
-  struct Beginnings : Listener {
+  struct InitialEstimateRecorder : Listener {
     void show(double share, double left_s, const std::string&) override {
       if (share == 0) left.push_back(left_s);
     }
     std::vector<double> left;
-  } beginnings;
+  } initial_estimates;
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.calibration_s = 0.1;
-  Tools tools{*store_, launcher_, beginnings};
+  Tools tools{*store_, launcher_, initial_estimates};
   harness::compare({}, sides_of("suite", ""), tools);
-  EXPECT_THAT(beginnings.left,
+  EXPECT_THAT(initial_estimates.left,
               testing::AllOf(testing::Not(testing::IsEmpty()), testing::Each(std::numeric_limits<double>::infinity())));
 }
 
@@ -166,9 +166,9 @@ TEST_F(Sessions, SkipABenchmarkThatFailsTheSameWayInBothVersions) {
   EXPECT_EQ(verdict(result, "rival").note, "fails in both versions: no arrays");
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   launcher_.broken["rival new"] = "rival: no objects";
-  const ComparisonResult otherwise = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(verdict(otherwise, "rival").note, "base: rival: no arrays");
-  EXPECT_EQ(otherwise.exits, std::vector{Exit::benchmark});
+  const ComparisonResult different_failures = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(verdict(different_failures, "rival").note, "base: rival: no arrays");
+  EXPECT_EQ(different_failures.exits, std::vector{Exit::benchmark});
 }
 
 TEST_F(Sessions, FailOnACommonFailureIfNothingElseIsMeasured) {
@@ -234,9 +234,9 @@ TEST_F(Sessions, DecideSomeBenchmarksIfThePlanExceedsTheDefaultLimit) {
   for (int i = 0; i < 300; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.predicted_fraction = 0.3;
   const ComparisonResult result = compare({.kind = SessionKind::gate});
-  const auto settled = std::count_if(result.verdicts.begin(), result.verdicts.end(),
+  const auto decided = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                      [](const Verdict& v) { return v.verdict == VerdictKind::same; });
-  EXPECT_GE(settled, 80) << "900 pairs are 110 first looks";
+  EXPECT_GE(decided, 80) << "900 pairs are 110 first looks";
 }
 
 TEST_F(Sessions, GiveALargePlanTheTimeThatItNeeds) {

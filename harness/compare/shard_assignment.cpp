@@ -12,8 +12,8 @@
 namespace harness {
 namespace {
 
-constexpr int sessions_read = 20;
-constexpr std::size_t most_parts = 1000;
+constexpr int max_sessions_for_costs = 20;
+constexpr std::size_t max_shard_count = 1000;
 
 using SeriesKey = std::tuple<std::string, std::string, std::string>;  // benchmark, lane, implementation
 
@@ -21,7 +21,7 @@ using SeriesKey = std::tuple<std::string, std::string, std::string>;  // benchma
 std::map<SeriesKey, double> earlier_costs(Store& store, std::int64_t before_ns) {
   std::map<SeriesKey, double> costs;
   const std::vector<Session> all = store.sessions();
-  int left = sessions_read;
+  int left = max_sessions_for_costs;
   for (auto s = all.rbegin(); s != all.rend() && left > 0; ++s) {
     if (!s->base || s->kind == SessionKind::confirm || s->started_ns >= before_ns) continue;
     --left;
@@ -45,7 +45,7 @@ Shard parse_shard(const std::string& text) {
     return is_number ? std::size_t(std::stoul(digits)) : 0;
   };
   const Shard shard = {number(text.substr(0, slash)), slash == std::string::npos ? 0 : number(text.substr(slash + 1))};
-  if (shard.number == 0 || shard.number > shard.of || shard.of > most_parts) {
+  if (shard.number == 0 || shard.number > shard.of || shard.of > max_shard_count) {
     throw Error(Exit::usage,
                 fmt::format("'{}': expected the number of a part and how many there are, such as 2/5", text));
   }
@@ -57,27 +57,27 @@ std::vector<Task> remove_other_shards(std::vector<Task>& tasks, const Shard& sha
   const std::map<SeriesKey, double> costs = earlier_costs(store, before_ns);
   const double sum =
       std::accumulate(costs.begin(), costs.end(), 0.0, [](double s, const auto& cost) { return s + cost.second; });
-  const double usual = costs.empty() ? 1 : sum / double(costs.size());
+  const double mean_cost = costs.empty() ? 1 : sum / double(costs.size());
   struct Item {
     double cost;
-    SeriesKey place;
+    SeriesKey key;
     std::size_t task;
   };
   std::vector<Item> items;
   for (std::size_t i = 0; i < tasks.size(); ++i) {
-    const SeriesKey place = {tasks[i].base.name, tasks[i].base_arm->listing.lane, tasks[i].base.impl};
-    const auto known = costs.find(place);
-    items.push_back({known == costs.end() ? usual : known->second, place, i});
+    const SeriesKey key = {tasks[i].base.name, tasks[i].base_arm->listing.lane, tasks[i].base.impl};
+    const auto known = costs.find(key);
+    items.push_back({known == costs.end() ? mean_cost : known->second, key, i});
   }
   // Assign the longest benchmark first, each to the shard with the least work (Graham 1969).
   std::sort(items.begin(), items.end(),
-            [](const Item& l, const Item& r) { return std::tie(r.cost, l.place) < std::tie(l.cost, r.place); });
-  std::vector<double> parts(shard.of);
+            [](const Item& l, const Item& r) { return std::tie(r.cost, l.key) < std::tie(l.cost, r.key); });
+  std::vector<double> shard_costs(shard.of);
   std::vector<bool> is_ours(tasks.size());
   for (const Item& item : items) {
-    const auto least = std::min_element(parts.begin(), parts.end());
-    *least += item.cost;
-    is_ours[item.task] = std::size_t(least - parts.begin()) + 1 == shard.number;
+    const auto lightest = std::min_element(shard_costs.begin(), shard_costs.end());
+    *lightest += item.cost;
+    is_ours[item.task] = std::size_t(lightest - shard_costs.begin()) + 1 == shard.number;
   }
   std::vector<Task> ours, others;
   for (std::size_t i = 0; i < tasks.size(); ++i) (is_ours[i] ? ours : others).push_back(tasks[i]);

@@ -32,22 +32,23 @@ std::optional<Shard> shard_of(const Session& session) {
 
 bool was_strict(const Session& session) { return parse_session_details(session).is_strict; }
 
-bool is_same(const Build& l, const Build& r) {
+bool is_same_shard_build(const Build& l, const Build& r) {
   return l.commit == r.commit && l.dirty == r.dirty && (!l.commit.empty() || l.key == r.key);
 }
 
 // Returns the newest session of each shard that compared the same versions.
-std::map<std::size_t, Session> newest_parts(Store& store, const std::string& commit) {
+std::map<std::size_t, Session> newest_shard_sessions(Store& store, const std::string& commit) {
   const std::vector<Session> all = store.sessions();
   std::map<std::size_t, Session> parts;
-  std::size_t of = 0;
+  std::size_t shard_count = 0;
   for (auto s = all.rbegin(); s != all.rend(); ++s) {
     if (s->state != SessionState::done || !s->base || !s->head || !s->head->commit.starts_with(commit)) continue;
     const auto shard = shard_of(*s);
     if (!shard) continue;
-    if (parts.empty()) of = shard->of;
+    if (parts.empty()) shard_count = shard->of;
     const Session& first = parts.empty() ? *s : parts.begin()->second;
-    if (shard->of == of && is_same(*s->base, *first.base) && is_same(*s->head, *first.head))
+    if (shard->of == shard_count && is_same_shard_build(*s->base, *first.base) &&
+        is_same_shard_build(*s->head, *first.head))
       parts.emplace(shard->number, *s);
   }
   return parts;
@@ -55,29 +56,29 @@ std::map<std::size_t, Session> newest_parts(Store& store, const std::string& com
 
 // Returns one verdict per series, from the shard that measured it. All other shards report it as missing.
 std::vector<Verdict> merge_shard_verdicts(const std::vector<std::vector<Verdict>>& parts) {
-  std::vector<Verdict> out;
-  std::map<std::pair<SeriesKey, std::string>, std::size_t> known;
+  std::vector<Verdict> merged;
+  std::map<std::pair<SeriesKey, std::string>, std::size_t> index_of;
   std::map<SeriesKey, bool> is_present;
-  const auto place = [](const Verdict& v) { return SeriesKey{v.series.benchmark, v.series.lane, v.series.impl}; };
+  const auto series_key = [](const Verdict& v) { return SeriesKey{v.series.benchmark, v.series.lane, v.series.impl}; };
   for (const auto& verdicts : parts) {
-    for (const Verdict& v : verdicts) is_present[place(v)] |= v.verdict != VerdictKind::missing;
+    for (const Verdict& v : verdicts) is_present[series_key(v)] |= v.verdict != VerdictKind::missing;
   }
   for (const auto& verdicts : parts) {
     for (const Verdict& v : verdicts) {
-      if (v.verdict == VerdictKind::missing && is_present[place(v)]) continue;
-      const auto [found, is_new] = known.try_emplace({place(v), v.series.metric}, out.size());
+      if (v.verdict == VerdictKind::missing && is_present[series_key(v)]) continue;
+      const auto [found, is_new] = index_of.try_emplace({series_key(v), v.series.metric}, merged.size());
       if (is_new) {
-        out.push_back(v);
-      } else if (v.pairs > out[found->second].pairs) {
-        out[found->second] = v;
+        merged.push_back(v);
+      } else if (v.pairs > merged[found->second].pairs) {
+        merged[found->second] = v;
       }
     }
   }
-  return out;
+  return merged;
 }
 
 // Returns the worst self-check of all shards. A shard without benchmarks has none.
-SelfCheck worst_check(const std::vector<Session>& parts) {
+SelfCheck worst_self_check(const std::vector<Session>& parts) {
   SelfCheck worst = SelfCheck::none;
   for (const SelfCheck check : {SelfCheck::passed, SelfCheck::unfinished, SelfCheck::failed}) {
     if (std::ranges::any_of(parts, [&](const Session& part) { return part.conclusion.self_check == check; }))
@@ -109,7 +110,7 @@ class ShardJoiner {
         if (f.urgency == Urgency::withholds) result_.doubts.push_back(f);
       }
     }
-    result_.session.conclusion.self_check = worst_check(parts);
+    result_.session.conclusion.self_check = worst_self_check(parts);
     result_.verdicts = merge_shard_verdicts(verdicts);
     gate::fail_if_nothing_was_measured(result_.verdicts);
     const bool is_trustworthy = result_.session.conclusion.self_check != SelfCheck::failed;
@@ -144,9 +145,9 @@ class ShardJoiner {
 
 // The shards' comparisons with the last release.
 struct ReleaseShards {
-  std::string release;         // its name
-  std::vector<Session> parts;  // the sessions that compare with it
-  bool is_lost = false;        // a shard failed to compare with it, and reported why
+  std::string release;         // the release's name
+  std::vector<Session> parts;  // each shard's comparison with the release
+  bool is_lost = false;        // a shard's comparison failed, and the shard reported why
 };
 ReleaseShards release_shards_of(Store& store, const std::vector<Session>& parts) {
   ReleaseShards out;
@@ -183,7 +184,7 @@ ComparisonResult measure_shard(const Request& request, const Shard& shard, Store
 }
 
 ComparisonResult join_shards(Store& store, const std::string& commit, bool strict) {
-  const std::map<std::size_t, Session> found = newest_parts(store, commit);
+  const std::map<std::size_t, Session> found = newest_shard_sessions(store, commit);
   if (found.empty()) {
     throw Error(Exit::incomparable,
                 "no part of a gate was measured" + (commit.empty() ? "" : " for " + short_commit(commit)));
@@ -192,23 +193,23 @@ ComparisonResult join_shards(Store& store, const std::string& commit, bool stric
   parts.reserve(found.size());
   for (const auto& [number, part] : found) parts.push_back(part);
   strict = strict || std::ranges::any_of(parts, was_strict);
-  const std::size_t of = shard_of(parts.front())->of;
-  ShardJoiner whole(store, parts, {}, {{"joined", of}, {"strict", strict}}, strict);
+  const std::size_t shard_count = shard_of(parts.front())->of;
+  ShardJoiner combined(store, parts, {}, {{"joined", shard_count}, {"strict", strict}}, strict);
   const ReleaseShards against_release = release_shards_of(store, parts);
   if (!against_release.parts.empty()) {
-    ShardJoiner release(store, against_release.parts, whole.result().session.id,
-                        {{"joined", of}, {"strict", strict}, {"release", against_release.release}}, strict);
-    add_release_result(release.conclude_session(), against_release.release, whole.result());
+    ShardJoiner release(store, against_release.parts, combined.result().session.id,
+                        {{"joined", shard_count}, {"strict", strict}, {"release", against_release.release}}, strict);
+    add_release_result(release.conclude_session(), against_release.release, combined.result());
     if (against_release.parts.size() < parts.size() && !against_release.is_lost) {
       add_release_error(against_release.release,
                         Error(Exit::incomparable, number_of(parts.size() - against_release.parts.size(), "part") +
                                                       " found no such release; fetch all tags on every machine"),
-                        whole.result());
+                        combined.result());
     }
   }
   // The shard's own explanation is already among the findings.
-  if (against_release.is_lost) add_exit(whole.result().exits, Exit::incomparable);
-  return whole.conclude_session();
+  if (against_release.is_lost) add_exit(combined.result().exits, Exit::incomparable);
+  return combined.conclude_session();
 }
 
 }  // namespace harness

@@ -44,9 +44,9 @@ TEST_F(Sessions, DecideSomeIfTheLimitIsTooShortForAll) {
   // another 12, 6 and 3 pairs follow.
   request.measuring.time_limit_s = 100 * ScriptedLauncher::pair_s;
   const ComparisonResult result = compare(request);
-  const auto settled = std::count_if(result.verdicts.begin(), result.verdicts.end(),
+  const auto decided = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                      [](const Verdict& v) { return v.verdict == VerdictKind::same; });
-  EXPECT_GE(settled, 7);
+  EXPECT_GE(decided, 7);
   for (const Verdict& v : result.verdicts) EXPECT_GE(v.pairs, 1) << "every benchmark gets a pair first";
   EXPECT_LE(launcher_.pairs, 95u);
 }
@@ -65,8 +65,8 @@ TEST_F(Sessions, DecideTheLargestChangeFirst) {
   EXPECT_GT(unsure, 0) << "the time would have sufficed";
 }
 
-// One start takes as long as measuring 60 benchmarks. If each benchmark were charged only its share of a start, many
-// would be started but none decided.
+// Starting a process takes as long as measuring 60 benchmarks. If each benchmark were charged only its share of that
+// time, many would be started but none decided.
 TEST_F(Sessions, DecideASlowStartingSuiteWithinAShortLimit) {
   for (int i = 0; i < 30; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.start_s = 8;
@@ -134,9 +134,9 @@ TEST_F(Sessions, DecideSomeIfCalibrationUnderestimatesTheCost) {
   Request request;
   request.measuring.time_limit_s = 100 * ScriptedLauncher::pair_s;
   const ComparisonResult result = compare(request);
-  const auto settled = std::count_if(result.verdicts.begin(), result.verdicts.end(),
+  const auto decided = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                      [](const Verdict& v) { return v.verdict == VerdictKind::same; });
-  EXPECT_GE(settled, 4) << "of the 6 that there is time for";
+  EXPECT_GE(decided, 4) << "of the 6 that there is time for";
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ class SlowPlans : public Sessions {
     return harness::compare({.kind = SessionKind::gate}, sides_of("suite", ""), tools);
   }
   // Returns the text of each benchmark's W125.
-  std::vector<std::string> remarks() {
+  std::vector<std::string> preparation_warnings() {
     std::vector<std::string> texts;
     for (const Finding& f : run_gate().findings) {
       if (f.code == "W125") texts.push_back(f.text);
@@ -27,7 +27,7 @@ class SlowPlans : public Sessions {
     return texts;
   }
   // Simulates a suite that chooses its own iterations, and whose processes spend most of their time preparing data.
-  void prepare_for_long() {
+  void simulate_slow_preparation() {
     launcher_.start_s = 0.01;
     launcher_.takes_s = 10;
   }
@@ -46,13 +46,13 @@ class SlowPlans : public Sessions {
 
 TEST_F(SlowPlans, WarnIfPreparingDataTakesMostOfTheTime) {
   for (int i = 0; i < 5; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
-  EXPECT_THAT(remarks(), testing::IsEmpty());
+  EXPECT_THAT(preparation_warnings(), testing::IsEmpty());
   EXPECT_THAT(log_.line("plan"), testing::Not(HasSubstr("W125")));
-  prepare_for_long();
-  EXPECT_THAT(remarks(), testing::AllOf(testing::SizeIs(5), testing::Each(HasSubstr("static variable"))));
+  simulate_slow_preparation();
+  EXPECT_THAT(preparation_warnings(), testing::AllOf(testing::SizeIs(5), testing::Each(HasSubstr("static variable"))));
   EXPECT_THAT(log_.line("plan"), HasSubstr(", most of it to prepare data (W125), at most "));
   launcher_.accepts_iterations = true;
-  EXPECT_THAT(remarks(), testing::AllOf(testing::SizeIs(5), testing::Each(HasSubstr("with less data"))));
+  EXPECT_THAT(preparation_warnings(), testing::AllOf(testing::SizeIs(5), testing::Each(HasSubstr("with less data"))));
 }
 
 TEST_F(SlowPlans, DoNotCountCalibrationTimeTwice) {
@@ -60,7 +60,8 @@ TEST_F(SlowPlans, DoNotCountCalibrationTimeTwice) {
   launcher_.start_s = 0.01;
   launcher_.takes_s = 20;  // per pair
   launcher_.accepts_iterations = true;
-  EXPECT_THAT(remarks(), testing::ElementsAre(HasSubstr("each process takes about 10 s to measure for 3")));
+  EXPECT_THAT(preparation_warnings(),
+              testing::ElementsAre(HasSubstr("each process takes about 10 s to measure for 3")));
 }
 
 TEST_F(SlowPlans, ReserveTheExtraTimeForASlowFirstLook) {
@@ -80,7 +81,7 @@ TEST_F(SlowPlans, SkipCountingIfPreparationWouldTakeTooLong) {
   run_gate();
   EXPECT_THAT(log_.line("count"), HasSubstr("because times alone"));
   log_.lines.clear();
-  prepare_for_long();
+  simulate_slow_preparation();
   run_gate();
   EXPECT_EQ(log_.line("count"), "");
 }

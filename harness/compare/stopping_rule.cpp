@@ -31,22 +31,22 @@ void judge(BenchmarkState& state, const StoppingRule& rule, std::size_t benchmar
     unit = std::abs(stats::median(contrast.base));
     if (unit == 0) return;
   }
-  std::vector<double> shares;
-  for (const double difference : judged.differences) shares.push_back(difference / unit);
-  gate::Judgement judgement = rule.judge(shares, benchmarks, final);
+  std::vector<double> relative_differences;
+  for (const double difference : judged.differences) relative_differences.push_back(difference / unit);
+  gate::Judgement judgement = rule.judge(relative_differences, benchmarks, final);
   for (double* value : {&judgement.lo, &judgement.estimate, &judgement.hi, &judgement.spread}) *value *= unit;
   judged.judgement = judgement;
   if (judgement.call != gate::Call::faster) return;
   state.recheck = gate::ConfirmationResult{.confirmation = {judgement.lo, judgement.estimate, judgement.hi, 0},
                                            .adjusted_p = 0,
-                                           .pairs = shares.size(),
+                                           .pairs = relative_differences.size(),
                                            .is_first_look = true};
 }
 
 // Adds one pair per core, or an eighth of the pairs so far if that's more, because by then a single pair changes
 // little.
-std::size_t next_pairs(std::size_t have, std::size_t fewest, std::size_t cores) {
-  return std::max(fewest, have + std::max(cores, have / 8));
+std::size_t next_pairs(std::size_t pairs_done, std::size_t min_pairs, std::size_t cores) {
+  return std::max(min_pairs, pairs_done + std::max(cores, pairs_done / 8));
 }
 
 // The next look may not be the last one, so the displayed estimate allows for more pairs.
@@ -55,10 +55,10 @@ std::size_t expected_pairs(std::size_t wanted, const StoppingRule& rule) {
 }
 
 // Returns false if the deadline came first.
-bool take_until_answered(std::span<BenchmarkState* const> open, std::size_t benchmarks, Launcher& launcher,
-                         Random& random, const StoppingRule& rule, Deadline deadline, const PairEvent& on_progress) {
+bool measure_until_decided(std::span<BenchmarkState* const> undecided, std::size_t benchmarks, Launcher& launcher,
+                           Random& random, const StoppingRule& rule, Deadline deadline, const PairEvent& on_progress) {
   std::vector<PairedTask*> tasks;
-  for (BenchmarkState* state : open) {
+  for (BenchmarkState* state : undecided) {
     PairedTask& task = state->measured;
     task.wanted = task.task.seen ? 1 : exact_pairs;
     task.expected = task.task.seen ? 1 : expected_pairs(task.wanted, rule);
@@ -67,10 +67,10 @@ bool take_until_answered(std::span<BenchmarkState* const> open, std::size_t benc
   const OnPair on_pair = progress_callback(tasks, on_progress, &launcher, deadline);
   const std::size_t cores = launcher.places().size();
   bool in_time = true;
-  for (bool is_open = true; is_open;) {
+  for (bool any_undecided = true; any_undecided;) {
     in_time = take_pairs(tasks, launcher, random, deadline, on_pair);
-    is_open = false;
-    for (BenchmarkState* state : open) {
+    any_undecided = false;
+    for (BenchmarkState* state : undecided) {
       PairedTask& task = state->measured;
       const bool was_settled = task.wanted == 0;
       if (was_settled || !task.failure.empty()) continue;
@@ -78,7 +78,7 @@ bool take_until_answered(std::span<BenchmarkState* const> open, std::size_t benc
       const bool wants_more = in_time && state->judged.judgement.call == gate::Call::open;
       task.wanted = wants_more ? next_pairs(task.pairs.size(), rule.fewest_pairs, cores) : 0;
       task.expected = wants_more ? expected_pairs(task.wanted, rule) : 0;
-      is_open |= wants_more;
+      any_undecided |= wants_more;
     }
   }
   return in_time;
@@ -86,7 +86,7 @@ bool take_until_answered(std::span<BenchmarkState* const> open, std::size_t benc
 
 void take_long_pairs(std::span<BenchmarkState* const> states, Launcher& launcher, Random& random, Deadline deadline,
                      const PairEvent& on_progress) {
-  const PairEvent stored = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
+  const PairEvent on_long_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     if (on_progress) on_progress(task, stored_long_pair(pair), done, left_s);
   };
   while (true) {
@@ -97,7 +97,7 @@ void take_long_pairs(std::span<BenchmarkState* const> states, Launcher& launcher
       if (more > 0) tasks.push_back(&state->long_pairs);
     }
     if (tasks.empty() || launcher.now() >= deadline) return;
-    take_pairs(tasks, launcher, random, deadline, progress_callback(tasks, stored, &launcher, deadline));
+    take_pairs(tasks, launcher, random, deadline, progress_callback(tasks, on_long_pair, &launcher, deadline));
   }
 }
 
@@ -105,12 +105,13 @@ void take_long_pairs(std::span<BenchmarkState* const> states, Launcher& launcher
 
 void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const StoppingRule& rule,
                  Deadline deadline, const PairEvent& on_progress) {
-  std::vector<BenchmarkState*> open;
-  for (BenchmarkState& state : states) open.push_back(&state);
-  while (!open.empty() && take_until_answered(open, states.size(), launcher, random, rule, deadline, on_progress)) {
-    take_long_pairs(open, launcher, random, deadline, on_progress);
+  std::vector<BenchmarkState*> undecided;
+  for (BenchmarkState& state : states) undecided.push_back(&state);
+  while (!undecided.empty() &&
+         measure_until_decided(undecided, states.size(), launcher, random, rule, deadline, on_progress)) {
+    take_long_pairs(undecided, launcher, random, deadline, on_progress);
     // Benchmarks whose pairs were replaced by long runs have to be measured again.
-    std::erase_if(open,
+    std::erase_if(undecided,
                   [](const BenchmarkState* s) { return !s->measured.pairs.empty() || !s->measured.failure.empty(); });
   }
 }
@@ -126,9 +127,9 @@ PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& 
     tools.launcher.will_take(left_s);
     tools.listener.show(done, left_s, task.name());
   };
-  Deferred storing;
-  storing.set([&] { buffer.store(); });
-  finishing(storing, [&] {
+  Deferred final_flush;
+  final_flush.set([&] { buffer.store(); });
+  finishing(final_flush, [&] {
     run_by_rule(results.states, tools.launcher, context.random, rule, after(tools.launcher, limit.left_s()),
                 on_progress);
   });

@@ -47,7 +47,7 @@ class ScriptedLauncher final : public Launcher {
   std::map<std::string, double> longer;  // extra factor on a pair's duration that calibration misses
   double predicted_fraction = 1;         // the fraction of a pair's time that calibration predicts
   double calibration_s = 0;              // the duration of a calibration
-  double usual_s = 0;                    // a usual launch's measuring time; shorter ones save time
+  double usual_s = 0;                    // a full-length launch's measuring time; shorter ones cost less
   bool accepts_iterations = false;       // the suite accepts a number of iterations
   double start_s = 0;                    // process start-up; if set, benchmarks can share a process
   std::size_t starts = 0;                // counts pairs of processes, without calibration
@@ -243,10 +243,11 @@ inline ScriptedLauncher::Times scattered(double seconds, double factor, double s
   };
 }
 
-// Runs whole sessions with such a launcher.
+// A fixture that runs whole sessions with a ScriptedLauncher.
 class Sessions : public testing::Test {
  protected:
-  // Inside this repository, each gate would search all of the repository's files for the benchmarks' declarations.
+  // Moves to an empty folder, because each gate would otherwise search this whole repository for the benchmarks'
+  // declarations.
   Sessions() { std::filesystem::current_path(folder_.path); }
   ~Sessions() override { std::filesystem::current_path(first_folder_); }
 

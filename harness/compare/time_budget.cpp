@@ -40,17 +40,18 @@ double cost_of_requests_s(const PairRequests& requests) {
   return time_left(all, true);
 }
 
-// Returns infinity if all looks together wouldn't decide the benchmark.
+// Estimates how many more pairs will decide the benchmark. Returns infinity if even the last look wouldn't.
 double pairs_until_decided(const PairRequest& request) {
-  const std::size_t have = request.task->pairs.size();
-  if (is_for_long_pairs(request) || have < gate::looks.front().pairs) return double(request.pairs);
+  const std::size_t pairs_done = request.task->pairs.size();
+  if (is_for_long_pairs(request) || pairs_done < gate::looks.front().pairs) return double(request.pairs);
   const gate::Judged& judged = request.state->judged;
   const gate::Judgement& j = judged.judgement;
-  const std::size_t needed = gate::pairs_to_decide({j.lo, j.estimate, j.hi, j.error, j.spread}, have, judged.tolerance);
-  if (needed > 0) return double(std::max(next_look(needed - 1), have + request.pairs) - have);
+  const std::size_t needed =
+      gate::pairs_to_decide({j.lo, j.estimate, j.hi, j.error, j.spread}, pairs_done, judged.tolerance);
+  if (needed > 0) return double(std::max(next_look(needed - 1), pairs_done + request.pairs) - pairs_done);
   // Longer batches may be much less noisy.
-  const bool is_short = request.state->usual_task && have < gate::looks[2].pairs;
-  return is_short ? double(gate::looks[3].pairs - have) : std::numeric_limits<double>::infinity();
+  const bool has_short_batches = request.state->usual_task && pairs_done < gate::looks[2].pairs;
+  return has_short_batches ? double(gate::looks[3].pairs - pairs_done) : std::numeric_limits<double>::infinity();
 }
 
 double urgency_of_request(const PairRequest& request) {
@@ -59,19 +60,21 @@ double urgency_of_request(const PairRequest& request) {
   return urgency_of(*request.state, judged);
 }
 
-// Adds other benchmarks that the chosen processes can measure, because they cost little extra if a start takes seconds.
-void fill_processes(const PairRequests& open, const std::vector<std::vector<std::size_t>>& groups, double left_s,
-                    std::vector<bool>& chosen) {
-  const auto own_s = [&](std::size_t i) { return own_cost_s(*open[i].task) * double(open[i].pairs); };
+// Adds other benchmarks that the chosen processes can measure, because they cost little extra if starting a process
+// takes seconds.
+void add_benchmarks_to_chosen_processes(const PairRequests& candidates,
+                                        const std::vector<std::vector<std::size_t>>& groups, double left_s,
+                                        std::vector<bool>& chosen) {
+  const auto own_s = [&](std::size_t i) { return own_cost_s(*candidates[i].task) * double(candidates[i].pairs); };
   std::vector<double> starts_s;
   for (const std::vector<std::size_t>& group : groups) {
-    double& most_s = starts_s.emplace_back(0.0);
+    double& max_start_s = starts_s.emplace_back(0.0);
     for (const std::size_t i : group) {
       if (!chosen[i]) continue;
-      most_s = std::max(most_s, start_cost_s(*open[i].task) * double(open[i].pairs));
+      max_start_s = std::max(max_start_s, start_cost_s(*candidates[i].task) * double(candidates[i].pairs));
       left_s -= own_s(i);
     }
-    left_s -= most_s;
+    left_s -= max_start_s;
   }
   for (std::size_t launch = 0; launch < groups.size(); ++launch) {
     const std::vector<std::size_t>& group = groups[launch];
@@ -88,27 +91,27 @@ void fill_processes(const PairRequests& open, const std::vector<std::vector<std:
 }
 
 // Chooses the self-checks, without which no result is trusted, and the benchmarks that can be decided in time. If no
-// benchmark can be, and `begins_one` is set, chooses the most urgent benchmark, or else the cheapest.
-PairRequests affordable_requests(const PairRequests& requests, double left_s, bool begins_one) {
+// benchmark can be, and `at_least_one` is set, chooses the most urgent benchmark, or else the cheapest.
+PairRequests affordable_requests(const PairRequests& requests, double left_s, bool at_least_one) {
   const auto is_self_check = [](const PairRequest& r) { return r.state->is_control && is_essential(r); };
   PairRequests granted = requests_where(requests, is_self_check);
-  const PairRequests open = requests_where(requests, std::not_fn(is_self_check));
+  const PairRequests candidates = requests_where(requests, std::not_fn(is_self_check));
   left_s -= cost_of_requests_s(granted);
-  const std::vector<std::vector<std::size_t>> groups = groups_of(open, requested_task);
-  std::vector<Cost> costs(open.size());
+  const std::vector<std::vector<std::size_t>> groups = groups_of(candidates, requested_task);
+  std::vector<Cost> costs(candidates.size());
   for (std::size_t launch = 0; launch < groups.size(); ++launch) {
     for (const std::size_t i : groups[launch]) {
-      const double pairs = pairs_until_decided(open[i]), start_s = start_cost_s(*open[i].task);
-      costs[i] = {.own_s = own_cost_s(*open[i].task) * pairs,
+      const double pairs = pairs_until_decided(candidates[i]), start_s = start_cost_s(*candidates[i].task);
+      costs[i] = {.own_s = own_cost_s(*candidates[i].task) * pairs,
                   .start_s = start_s > 0 ? start_s * pairs : 0,
                   .launch = launch,
-                  .urgent = urgency_of_request(open[i])};
+                  .urgent = urgency_of_request(candidates[i])};
     }
   }
-  std::vector<bool> chosen = affordable_together(costs, left_s, begins_one);
-  fill_processes(open, groups, left_s, chosen);
-  for (std::size_t i = 0; i < open.size(); ++i) {
-    if (chosen[i]) granted.push_back(open[i]);
+  std::vector<bool> chosen = affordable_together(costs, left_s, at_least_one);
+  add_benchmarks_to_chosen_processes(candidates, groups, left_s, chosen);
+  for (std::size_t i = 0; i < candidates.size(); ++i) {
+    if (chosen[i]) granted.push_back(candidates[i]);
   }
   return granted;
 }
@@ -138,27 +141,32 @@ TimeBudget::TimeBudget(const Launcher& launcher, const SessionRule& rule)
 // lot, and what pairs really cost. The exception is benchmarks that showed a large change in calibration: they go
 // first, and may use half the time.
 PairRequests TimeBudget::first_pairs(const PairRequests& requests, double left_s) const {
-  constexpr double busy = 3;  // On a busy machine, pairs take this many times as long as calibration predicted.
-  const auto is_unseen = [](const PairRequest& r) { return !r.state->is_control && r.state->measured.pairs.empty(); };
-  PairRequests unseen = requests_where(requests, is_unseen);
-  if (unseen.empty() || busy * cost_of_requests_s(requests) <= left_s) return {};
-  const PairRequests urgent = requests_where(unseen, [](const PairRequest& r) { return urgency_of_request(r) > 0; });
-  for (PairRequest& request : unseen) request.pairs = 1;
-  if (urgent.empty() || 2 * cost_of_requests_s(unseen) <= left_s) return unseen;
+  // On a busy machine, pairs take this many times as long as calibration predicted.
+  constexpr double busy_slowdown = 3;
+  const auto is_unmeasured = [](const PairRequest& r) {
+    return !r.state->is_control && r.state->measured.pairs.empty();
+  };
+  PairRequests without_pairs = requests_where(requests, is_unmeasured);
+  if (without_pairs.empty() || busy_slowdown * cost_of_requests_s(requests) <= left_s) return {};
+  const PairRequests urgent =
+      requests_where(without_pairs, [](const PairRequest& r) { return urgency_of_request(r) > 0; });
+  for (PairRequest& request : without_pairs) request.pairs = 1;
+  if (urgent.empty() || 2 * cost_of_requests_s(without_pairs) <= left_s) return without_pairs;
   if (PairRequests decidable = affordable_requests(urgent, left_s / 2, false); !decidable.empty()) return decidable;
-  if (cost_of_requests_s(unseen) <= left_s) return unseen;
-  return requests_where(unseen, [](const PairRequest& r) { return urgency_of_request(r) > 0; });
+  if (cost_of_requests_s(without_pairs) <= left_s) return without_pairs;
+  return requests_where(without_pairs, [](const PairRequest& r) { return urgency_of_request(r) > 0; });
 }
 
-// Looks may borrow the time for confirmations while there are no suspects. They get half of the remaining time on each
-// call, so that a later suspect can still be confirmed, and no time at all if half wouldn't decide anything.
+// While no benchmark looks slower or faster, the sequential test may borrow the time reserved for confirmations. It
+// gets half of the remaining time on each call, so that a later suspect can still be confirmed, and no time at all if
+// half wouldn't decide anything.
 double TimeBudget::spare_confirmation_s(std::span<const PairRequest> requests) const {
-  double cheapest_s = std::numeric_limits<double>::infinity(), whole_s = usual_s_;
+  double cheapest_s = std::numeric_limits<double>::infinity(), total_s = usual_s_;
   for (const PairRequest& request : requests) {
     cheapest_s = std::min(cheapest_s, request.task->pair_s * pairs_until_decided(request));
-    if (is_essential(request)) whole_s = longest_s_;
+    if (is_essential(request)) total_s = longest_s_;
   }
-  const double half_s = (whole_s * (1 - layout_share) - seconds_since(launcher_, start_)) / 2;
+  const double half_s = (total_s * (1 - layout_share) - seconds_since(launcher_, start_)) / 2;
   return cheapest_s < half_s ? half_s : 0;
 }
 
@@ -183,8 +191,8 @@ std::optional<TimeGrant> TimeBudget::grant(const PairRequests& requests, bool ar
 
 Deadline TimeBudget::likely_end(double needed_s) const {
   const double spent_s = seconds_since(launcher_, start_);
-  const auto end_of = [&](double whole_s) {
-    return after(launcher_, std::isinf(whole_s) ? whole_s : whole_s - usual_s_ * layout_share - spent_s);
+  const auto end_of = [&](double total_s) {
+    return after(launcher_, std::isinf(total_s) ? total_s : total_s - usual_s_ * layout_share - spent_s);
   };
   if (planned_s_ == longest_s_) return end_of(longest_s_);
   const Deadline needed = after(launcher_, needed_s + recheck_share * usual_s_);

@@ -1,4 +1,4 @@
-// Rations a session's time: which benchmarks get the pairs that they want, and until when.
+// Rations a session's time: decides which benchmarks get the pairs that they request, and sets the deadline.
 #pragma once
 
 #include <cstddef>

@@ -11,13 +11,13 @@ double TimeLimit::left_s() const {
 }
 
 double TimeLimit::for_entering_s(std::optional<double> set_s) {
-  constexpr double least_s = 15;
-  return set_s ? std::max(*set_s / 2, least_s) : std::numeric_limits<double>::infinity();
+  constexpr double min_s = 15;
+  return set_s ? std::max(*set_s / 2, min_s) : std::numeric_limits<double>::infinity();
 }
 
 std::optional<double> TimeLimit::after_entering_s(std::optional<double> set_s, double spent_s) {
   if (!set_s) return std::nullopt;
-  // Whole seconds keep the announced limit a round number if there were no trials.
+  // Round down to whole seconds, so that the displayed limit stays a round number if no probes ran.
   return std::max(*set_s - std::floor(spent_s), *set_s / 2);
 }
 
@@ -31,16 +31,17 @@ TimeForPairs TimeLimit::for_pairs(double first_look_s, double confirmations_s) c
     return {all_s, all_s, all_s};
   }
   // Allow as much time for later looks as for the first one.
-  constexpr double longest_default_s = 900, first_look_share = 0.5 * looks_share;
-  const double usual_s = std::clamp(first_look_s / first_look_share, default_s, longest_default_s);
+  constexpr double max_default_s = 900, first_look_share = 0.5 * looks_share;
+  const double usual_s = std::clamp(first_look_s / first_look_share, default_s, max_default_s);
   // Every benchmark may have to be confirmed.
-  const double confirmed_s = std::clamp(usual_s * (1 - recheck_share) + confirmations_s, usual_s, longest_default_s);
+  const double with_confirmations_s =
+      std::clamp(usual_s * (1 - recheck_share) + confirmations_s, usual_s, max_default_s);
   // Only the first look gets more time than that, and it may be twice as slow as calibration predicted. CI jobs end
   // after 45 minutes.
-  constexpr double busy = 2, longest_look_s = 1800;
-  const double with_look_s = first_look_s / looks_share;
-  const double planned_s = std::clamp(with_look_s, confirmed_s, longest_look_s);
-  return {usual_s, planned_s, std::clamp(busy * with_look_s, planned_s, longest_look_s)};
+  constexpr double busy_slowdown = 2, max_first_look_limit_s = 1800;
+  const double limit_for_first_look_s = first_look_s / looks_share;
+  const double planned_s = std::clamp(limit_for_first_look_s, with_confirmations_s, max_first_look_limit_s);
+  return {usual_s, planned_s, std::clamp(busy_slowdown * limit_for_first_look_s, planned_s, max_first_look_limit_s)};
 }
 
 }  // namespace harness

@@ -11,8 +11,8 @@ namespace harness {
 // of the rest for calibration, which is cheap unless the machine is busy.
 inline constexpr double counting_share = 0.5, trying_share = 0.4;
 
-// Fractions of the remaining time. Confirmations may use the time that the looks don't use, and the looks may borrow
-// from the confirmations while there are no suspects.
+// The fractions of the remaining time for confirmations, the layout probe, and the sequential test. Confirmations may
+// use any time that the test leaves over, and the test may borrow from them while no benchmark looks slower or faster.
 inline constexpr double recheck_share = 0.25, layout_share = 0.05, looks_share = 1 - recheck_share - layout_share;
 
 // The time for pairs and all later steps.
@@ -26,10 +26,10 @@ class TimeLimit {
  public:
   static constexpr double default_s = 300;
 
-  // Returns the time for the trials that show which benchmarks enter a changed function. They get half of the limit,
-  // but at least 15 s even if the limit is tiny, because measuring a benchmark takes much longer than its trial.
+  // Returns the time for the probes that find out which benchmarks call a changed function. They get half of the limit,
+  // but at least 15 s even if the limit is tiny, because measuring a benchmark takes much longer than probing it.
   static double for_entering_s(std::optional<double> set_s);
-  // The part of a limit that's left after those trials.
+  // Returns the part of the limit that's left after those probes.
   static std::optional<double> after_entering_s(std::optional<double> set_s, double spent_s);
 
   // Starts the clock. Without `set_s`, a comparison gets the default, or as much as its plan needs.

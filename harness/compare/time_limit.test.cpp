@@ -10,16 +10,17 @@
 namespace harness {
 namespace {
 
-std::tuple<double, double> both(const TimeForPairs& time) { return {time.usual_s, time.longest_s}; }
+std::tuple<double, double> usual_and_longest(const TimeForPairs& time) { return {time.usual_s, time.longest_s}; }
 
 TEST(TimeLimit, GivesAPlanWhatItNeeds) {
   const ScriptedLauncher launcher;
   const TimeLimit limit({}, launcher);
   EXPECT_EQ(limit.left_s(), 300);
-  EXPECT_EQ(both(limit.for_pairs(35, 60)), std::tuple(300, 300)) << "a small plan has five minutes";
-  EXPECT_EQ(both(limit.for_pairs(35, 200)), std::tuple(300, 425)) << "or three quarters of them, and all new pairs";
+  EXPECT_EQ(usual_and_longest(limit.for_pairs(35, 60)), std::tuple(300, 300)) << "a small plan has five minutes";
+  EXPECT_EQ(usual_and_longest(limit.for_pairs(35, 200)), std::tuple(300, 425))
+      << "or three quarters of them, and all new pairs";
   EXPECT_DOUBLE_EQ(limit.for_pairs(210, 0).usual_s, 600) << "half of the time for looks is for the first one";
-  EXPECT_EQ(both(limit.for_pairs(300, 900)), std::tuple(300 / 0.35, 900)) << "nobody waits longer unasked";
+  EXPECT_EQ(usual_and_longest(limit.for_pairs(300, 900)), std::tuple(300 / 0.35, 900)) << "nobody waits longer unasked";
   EXPECT_DOUBLE_EQ(limit.for_pairs(400, 900).planned_s, 900);
   EXPECT_DOUBLE_EQ(limit.for_pairs(400, 900).longest_s, 800 / 0.7)
       << "but a busy machine's first look comes to its end";
@@ -46,7 +47,7 @@ TEST(TimeLimit, KeepsAnExplicitLimit) {
   const TimeLimit limit(100, launcher);
   EXPECT_EQ(limit.for_trials_s(), 40);
   launcher.pass(30);
-  EXPECT_EQ(both(limit.for_pairs(1000, 1000)), std::tuple(70, 70));
+  EXPECT_EQ(usual_and_longest(limit.for_pairs(1000, 1000)), std::tuple(70, 70));
   launcher.pass(80);
   EXPECT_EQ(limit.left_s(), 0);
 }

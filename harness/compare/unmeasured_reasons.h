@@ -6,15 +6,15 @@
 
 namespace harness {
 
-// For a benchmark that was skipped or failed in base's calibration launch, `base_launch`. A short launch of head shows
-// whether the change fixed the benchmark, or whether both versions skip it or fail the same way.
+// Returns the reason for a benchmark that was skipped or failed in base's calibration launch, `base_launch`. A short
+// launch of head shows whether the change fixed the benchmark, or whether both versions skip it or fail the same way.
 gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Effort& effort, Launcher& launcher,
                            Random& random);
 
-// For a benchmark that had a failed pair, or for which there was no time.
+// Returns the reason for a benchmark that had a failed pair, or that time ran out for.
 gate::Obstacle why_no_pairs(const PairedTask& task);
 
-// For a benchmark that wasn't launched often enough before the time limit.
+// Returns the reason for a benchmark that wasn't launched often enough before the time limit.
 gate::Obstacle not_in_time();
 
 }  // namespace harness
