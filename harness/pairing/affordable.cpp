@@ -14,23 +14,23 @@ std::vector<bool> affordable(std::span<const double> costs_s, double left_s, std
 }
 
 std::vector<bool> affordable_together(std::span<const Cost> costs, double left_s, bool begins_one) {
-  std::map<std::size_t, double> sizes, started_s;  // by launch
-  for (const Cost& cost : costs) ++sizes[cost.launch];
-  std::vector<double> shares_s;
-  for (const Cost& cost : costs) shares_s.push_back(cost.own_s + cost.start_s / sizes[cost.launch]);
+  std::map<std::size_t, double> launch_sizes, paid_start_s;  // by launch
+  for (const Cost& cost : costs) ++launch_sizes[cost.launch];
+  std::vector<double> amortised_s;
+  for (const Cost& cost : costs) amortised_s.push_back(cost.own_s + cost.start_s / launch_sizes[cost.launch]);
   std::vector<std::size_t> order(costs.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   std::stable_sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
-    return costs[a].urgent != costs[b].urgent ? costs[a].urgent > costs[b].urgent : shares_s[a] < shares_s[b];
+    return costs[a].urgent != costs[b].urgent ? costs[a].urgent > costs[b].urgent : amortised_s[a] < amortised_s[b];
   });
   std::vector<bool> chosen(costs.size(), false);
   bool has_chosen_any = false;
   for (const std::size_t i : order) {
-    double& started = started_s[costs[i].launch];
-    const double extra_s = costs[i].own_s + std::max(0.0, costs[i].start_s - started);
+    double& paid_s = paid_start_s[costs[i].launch];
+    const double extra_s = costs[i].own_s + std::max(0.0, costs[i].start_s - paid_s);
     if (extra_s > left_s) continue;
     left_s -= extra_s;
-    started = std::max(started, costs[i].start_s);
+    paid_s = std::max(paid_s, costs[i].start_s);
     chosen[i] = has_chosen_any = true;
   }
   if (!has_chosen_any && begins_one && !order.empty()) {

@@ -15,7 +15,7 @@
 namespace harness {
 namespace {
 
-constexpr auto parts_of_pair = std::int64_t(alignment_count);
+constexpr auto parts_per_pair = std::int64_t(alignment_count);
 constexpr std::int64_t batches_for_median = 3;  // so that the median tolerates one disturbed batch
 
 template <typename Value>
@@ -33,23 +33,23 @@ bool starts_quickly(const Task& task, const Launch& calibration) {
   // Other tools take a fixed number of samples in each process, however slow an operation is.
   constexpr double calibration_operations = 2;
   const bool can_divide = measures_as_long_as_asked(task.base_arm->suite.kind);
-  const double own_s =
+  const double overhead_s =
       double(calibration.elapsed_ns) * 1e-9 - (can_divide ? calibration_operations * task.operation_s : 0);
-  return std::max(start_s(task), own_s) < slow_start_s && task.prepared_s == 0;
+  return std::max(start_s(task), overhead_s) < slow_start_s && task.prepared_s == 0;
 }
 
 void divide_iterations(Task& task) {
-  if (task.batches >= batches_for_median * parts_of_pair) {
-    task.batches /= parts_of_pair;
+  if (task.batches >= batches_for_median * parts_per_pair) {
+    task.batches /= parts_per_pair;
     return;
   }
-  const std::int64_t operations = (task.iterations * task.batches + parts_of_pair - 1) / parts_of_pair;
+  const std::int64_t operations = (task.iterations * task.batches + parts_per_pair - 1) / parts_per_pair;
   task.batches = operations >= batches_for_median ? batches_for_median : 1;
   task.iterations = operations / task.batches;
 }
 
 void divide_time(Task& task) {
-  const double part_s = task.min_time_s * double(task.batches) / double(parts_of_pair);
+  const double part_s = task.min_time_s * double(task.batches) / double(parts_per_pair);
   const double shortest_batch_s = std::max(task.operation_s, least_repetition_s(task.base_arm->suite.kind));
   task.batches = part_s >= shortest_batch_s * double(batches_for_median) ? batches_for_median : 1;
   task.min_time_s = part_s / double(task.batches);
@@ -71,9 +71,9 @@ std::vector<double> in_order_of_time(const Sample& sample, const Launch& launch)
 
 // Rates use the harmonic mean, which matches the mean of their times. Equal values stay exactly as they are.
 double average_of_parts(const std::vector<double>& values, const Series& series) {
-  const auto [least, most] = std::ranges::minmax(values);
-  if (least == most) return least;
-  const bool is_rate = series.unit.ends_with("/s") && least > 0;
+  const auto [smallest, largest] = std::ranges::minmax(values);
+  if (smallest == largest) return smallest;
+  const bool is_rate = series.unit.ends_with("/s") && smallest > 0;
   double sum = 0;
   for (const double value : values) sum += is_rate ? 1 / value : value;
   return is_rate ? double(values.size()) / sum : sum / double(values.size());
@@ -83,12 +83,12 @@ void join_sample(Sample& sample, std::span<const Launch> parts, std::vector<doub
   std::vector<std::vector<double>> part_values;
   std::size_t count = 0;
   for (const Launch& part : parts) {
-    const auto same = std::ranges::find(part.samples, sample.series, &Sample::series);
-    if (same == part.samples.end() || same->values.empty()) continue;
-    part_values.push_back(in_order_of_time(*same, part));
-    count = std::max(count, same->values.size());
-    sample.iterations = std::min(sample.iterations, same->iterations);  // exposes a part that was cut short
-    if (sample.series.primary) medians.push_back(stats::median(same->values));
+    const auto match = std::ranges::find(part.samples, sample.series, &Sample::series);
+    if (match == part.samples.end() || match->values.empty()) continue;
+    part_values.push_back(in_order_of_time(*match, part));
+    count = std::max(count, match->values.size());
+    sample.iterations = std::min(sample.iterations, match->iterations);  // exposes a part that was cut short
+    if (sample.series.primary) medians.push_back(stats::median(match->values));
   }
   sample.values.clear();
   for (std::size_t i = 0; i < count; ++i) {
@@ -107,7 +107,7 @@ void split(Task& task, const Launch& calibration) {
   if (task.head_arm == nullptr || task.parts > 1 || task.seen) return;
   const bool has_layouts = !task.base_arm->suite.layouts.empty() || !task.head_arm->suite.layouts.empty();
   if (!has_layouts || has_random_alignment(task.base_arm->suite.kind) || !starts_quickly(task, calibration)) return;
-  task.parts = parts_of_pair;
+  task.parts = parts_per_pair;
   if (is_whole_program(task.base_arm->suite.kind)) return;
   if (task.iterations > 0) {
     divide_iterations(task);
@@ -142,22 +142,22 @@ std::array<Launch, 2> pair_in_parts(const Task& task, const std::function<std::a
 }
 
 Launch joined(std::span<const Launch> parts) {
-  Launch all = parts.front();
+  Launch merged = parts.front();
   for (const Launch& part : parts.subspan(1)) {
-    all.elapsed_ns += part.elapsed_ns;
-    all.user_ns += part.user_ns;
-    all.system_ns += part.system_ns;
-    all.switches += part.switches;
-    all.peak_rss_bytes = std::max(all.peak_rss_bytes, part.peak_rss_bytes);
-    std::ranges::copy(part.batches, std::back_inserter(all.batches));
-    all.has_medians = all.has_medians || part.has_medians;
-    all.used_several_threads = all.used_several_threads || part.used_several_threads;
+    merged.elapsed_ns += part.elapsed_ns;
+    merged.user_ns += part.user_ns;
+    merged.system_ns += part.system_ns;
+    merged.switches += part.switches;
+    merged.peak_rss_bytes = std::max(merged.peak_rss_bytes, part.peak_rss_bytes);
+    std::ranges::copy(part.batches, std::back_inserter(merged.batches));
+    merged.has_medians = merged.has_medians || part.has_medians;
+    merged.used_several_threads = merged.used_several_threads || part.used_several_threads;
   }
-  if (parts.size() == 1) return all;
-  for (Sample& sample : all.samples) join_sample(sample, parts, all.values_by_alignment);
-  all.overlap = mean(parts, &Launch::overlap);
-  all.steal = mean(parts, &Launch::steal);
-  return all;
+  if (parts.size() == 1) return merged;
+  for (Sample& sample : merged.samples) join_sample(sample, parts, merged.values_by_alignment);
+  merged.overlap = mean(parts, &Launch::overlap);
+  merged.steal = mean(parts, &Launch::steal);
+  return merged;
 }
 
 }  // namespace harness

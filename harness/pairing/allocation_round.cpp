@@ -17,9 +17,9 @@ using RoundResults = std::vector<std::array<CountedAllocations, 2>>;
 constexpr double longer_run_factor = 4;
 
 std::int64_t operations_to_count(const Task& task) {
-  constexpr double wanted_s = 0.002;
-  const double most = task.iterations > 0 ? 1e6 : 1e4;  // Native suites can afford more, and then show rarer calls.
-  return task.operation_s > 0 ? std::llround(std::clamp(wanted_s / task.operation_s, 1.0, most)) : 1;
+  constexpr double target_s = 0.002;
+  const double max_operations = task.iterations > 0 ? 1e6 : 1e4;  // Native suites can run more, revealing rarer calls.
+  return task.operation_s > 0 ? std::llround(std::clamp(target_s / task.operation_s, 1.0, max_operations)) : 1;
 }
 
 // Builds the command for one version's process, and reads its counts afterwards.
@@ -80,7 +80,7 @@ class CountingProcess {
     if (task.iterations > 0) request.iterations = job_.operations[0];
     request.told_by_time = task.iterations > 0 && !arm_.listing.fixed_iterations;
     if (task.pairing == Pairing::twin) request.core = 0;  // selects the clock and the settings of the timed pairs
-    // Google Benchmark would cut a batch short if it saw how long it has waited for its processor.
+    // Google Benchmark would cut a batch short if its clock included the time spent waiting for the CPU.
     request.compares_clocks = task.pairing == Pairing::twin && arm_.suite.kind == SuiteKind::benchmark;
     request.same_seed = round.seed;
     request.is_head = is_head;
@@ -146,11 +146,11 @@ bool chooses_operations(const Task& task) {
 }
 
 AllocationCount without_fixed_costs(const AllocationCount& shorter, AllocationCount longer) {
-  const double further = longer.operations - shorter.operations;
-  if (further < 0) return shorter;
-  if (further < 0.5 * shorter.operations) return longer;
-  const auto slope = [&](double few, double many) {
-    return std::max(0.0, (many * longer.operations - few * shorter.operations) / further);
+  const double extra_operations = longer.operations - shorter.operations;
+  if (extra_operations < 0) return shorter;
+  if (extra_operations < 0.5 * shorter.operations) return longer;
+  const auto slope = [&](double short_value, double long_value) {
+    return std::max(0.0, (long_value * longer.operations - short_value * shorter.operations) / extra_operations);
   };
   if (shorter.calls && longer.calls) longer.calls = slope(*shorter.calls, *longer.calls);
   longer.bytes = slope(shorter.bytes, longer.bytes);

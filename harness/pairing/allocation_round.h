@@ -16,7 +16,8 @@ struct CountedAllocations {
 };
 
 struct AllocationRound {
-  // The tasks belong to one group (groups.h), whose kind has a counter. `operation_s` is the slower version's.
+  // The tasks belong to one group (groups.h), whose suite kind has an allocation counter. Their `operation_s` is that
+  // of the slower version.
   std::vector<const Task*> tasks = {};
   std::vector<int> cores = {};  // for benchmarks with one thread
   std::uint32_t seed = 1;
@@ -31,7 +32,8 @@ struct AllocationRound {
 // Whether the tool of this task chooses how many operations are counted.
 bool chooses_operations(const Task& task);
 
-// Returns what the further operations of `longer` allocate. If it has too few, returns the run with more operations.
+// Returns the allocations per operation of only the extra operations in `longer`. If there are too few extra
+// operations, returns the run with more operations.
 AllocationCount without_fixed_costs(const AllocationCount& shorter, AllocationCount longer);
 
 void launch_allocation_round(AllocationRound& round);

@@ -25,8 +25,8 @@ Task shortened(Task task, double share) {
   const double usual_batches = double(task.batches);
   if (task.iterations > 0) {
     // Batches of a fixed length only count while both versions run, which takes a few scheduler time slices.
-    const std::int64_t fewest = std::min<std::int64_t>(task.batches, task.parts > 1 ? 2 : 4);
-    task.batches = std::max<std::int64_t>(fewest, std::llround(usual_batches * share));
+    const std::int64_t min_batches = std::min<std::int64_t>(task.batches, task.parts > 1 ? 2 : 4);
+    task.batches = std::max<std::int64_t>(min_batches, std::llround(usual_batches * share));
     task.measured_s *= double(task.batches) / usual_batches;
     return task;
   }
@@ -54,8 +54,8 @@ Task as_plain_run(Task usual, double seconds) {
   task.measured_s = std::max(seconds, task.operation_s);
   if (task.iterations > 0) {
     // Both versions do the same number of operations, so limit how long a much slower version takes.
-    constexpr double most_times_as_long = 4;
-    const double operation_s = task.operation_s * std::max(1.0, task.pilot_ratio / most_times_as_long);
+    constexpr double max_duration_ratio = 4;
+    const double operation_s = task.operation_s * std::max(1.0, task.pilot_ratio / max_duration_ratio);
     const std::int64_t operations = std::max<std::int64_t>(1, std::llround(seconds / operation_s));
     if (task.base_arm->listing.fixed_iterations) {
       // Such a suite keeps its state from batch to batch, and may allocate something for each operation in a batch.
@@ -72,9 +72,9 @@ Task as_plain_run(Task usual, double seconds) {
 
 void set_length(PairedTask& paired, const Task& model) {
   Task& task = paired.task;
-  const double longer_s = 2 * (model.measured_s - task.measured_s) / double(paired.cores);
-  constexpr double least_share = 0.2;  // because start-up takes time, too
-  paired.pair_s = std::max(paired.pair_s + longer_s, least_share * paired.pair_s);
+  const double extra_s = 2 * (model.measured_s - task.measured_s) / double(paired.cores);
+  constexpr double min_cost_fraction = 0.2;  // because start-up takes time, too
+  paired.pair_s = std::max(paired.pair_s + extra_s, min_cost_fraction * paired.pair_s);
   task.batches = model.batches;
   task.min_time_s = model.min_time_s;
   task.measured_s = model.measured_s;

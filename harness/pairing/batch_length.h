@@ -5,7 +5,7 @@
 
 namespace harness {
 
-// Whether shorter launches would save time and still be informative. Only twins are quiet enough for that.
+// Whether shorter launches would save time and still be informative. Only twins have little enough noise for that.
 bool can_shorten(const Task& usual);
 
 // Returns the task with launches that measure for `share` of the usual time.

@@ -10,23 +10,23 @@ namespace {
 class OneBenchmarkLauncher final : public Launcher {
  public:
   NoSharingReason reason = NoSharingReason::nothing;
-  std::size_t asked = 0;
+  std::size_t sharing_checks = 0;
 
   Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
   Launch alone(const Task& task, std::int64_t, Random&, const Meanwhile&) override {
     Launch launch;
     launch.samples.emplace_back().values = {per_op_s};
-    launch.elapsed_ns = std::int64_t((task.iterations > 0 ? one_call_s : took_s) * 1e9);
+    launch.elapsed_ns = std::int64_t((task.iterations > 0 ? one_call_s : launch_s) * 1e9);
     return launch;
   }
   std::array<Launch, 2> pair(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
   NoSharingReason turns_for(std::span<const Task* const>, Random&) override {
-    ++asked;
+    ++sharing_checks;
     return reason;
   }
-  bool takes_iterations(const Arm&) override { return is_new; }
-  double per_op_s = 1e-6, took_s = 0.02, one_call_s = 2;
-  bool is_new = true;
+  bool takes_iterations(const Arm&) override { return accepts_iterations; }
+  double per_op_s = 1e-6, launch_s = 0.02, one_call_s = 2;
+  bool accepts_iterations = true;
 };
 
 class CalibrationTest : public testing::Test {
@@ -51,9 +51,9 @@ class CalibrationTest : public testing::Test {
 
 TEST_F(CalibrationTest, VersionsShareACore) {
   EXPECT_EQ(pairing_for(cpu_clock), Pairing::twin);
-  EXPECT_EQ(launcher_.asked, 0u) << "processor time is right on any machine";
+  EXPECT_EQ(launcher_.sharing_checks, 0u) << "processor time is right on any machine";
   EXPECT_EQ(pairing_for(wall_clock), Pairing::twin);
-  EXPECT_EQ(launcher_.asked, 1u);
+  EXPECT_EQ(launcher_.sharing_checks, 1u);
 }
 
 TEST_F(CalibrationTest, VersionsTakeTurnsIfSharingWouldDistortTimes) {
@@ -69,7 +69,7 @@ TEST_F(CalibrationTest, CallsABenchmarkWithSlowPreparationOnce) {
   task.base_arm = task.head_arm = &arm_;
   calibrate(task, {}, launcher_, random_);
   EXPECT_EQ(task.iterations, 0) << "the suite finds the number by itself";
-  launcher_.took_s = 10;
+  launcher_.launch_s = 10;
   const Launch launch = calibrate(task, {}, launcher_, random_);
   EXPECT_EQ(task.batches, 1);
   EXPECT_NEAR(double(task.iterations) * 1e-6, task.measured_s, 1e-6);
@@ -78,8 +78,8 @@ TEST_F(CalibrationTest, CallsABenchmarkWithSlowPreparationOnce) {
 }
 
 TEST_F(CalibrationTest, MinimisesCallsWithAnOldLibrary) {
-  launcher_.is_new = false;
-  launcher_.took_s = 10;
+  launcher_.accepts_iterations = false;
+  launcher_.launch_s = 10;
   const auto min_time_s = [&](double per_op_s) {
     launcher_.per_op_s = per_op_s;
     Task task;
@@ -96,9 +96,9 @@ TEST_F(CalibrationTest, MinimisesCallsWithAnOldLibrary) {
 }
 
 TEST_F(CalibrationTest, KnowsHowMuchLongerLaterLaunchesTake) {
-  const auto longer_s = [&](SuiteKind kind, double took_s, double per_op_s) {
+  const auto longer_s = [&](SuiteKind kind, double launch_s, double per_op_s) {
     arm_.suite.kind = kind;
-    launcher_.took_s = took_s;
+    launcher_.launch_s = launch_s;
     launcher_.per_op_s = per_op_s;
     Task task;
     task.base_arm = task.head_arm = &arm_;
@@ -114,7 +114,7 @@ TEST_F(CalibrationTest, KnowsHowMuchLongerLaterLaunchesTake) {
 
 TEST_F(CalibrationTest, ASuiteWithADeclarationKeepsItsBatches) {
   arm_.listing.declared = true;
-  launcher_.took_s = 10;
+  launcher_.launch_s = 10;
   Task task;
   task.base_arm = task.head_arm = &arm_;
   calibrate(task, {}, launcher_, random_);

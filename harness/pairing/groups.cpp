@@ -8,34 +8,34 @@
 namespace harness {
 namespace {
 
-constexpr double limit_share = 0.3;         // the fraction of the timeout to fill; the estimate is rough
-constexpr double assumed_s = 0.1;           // for a benchmark that wasn't calibrated
-constexpr std::size_t max_group_size = 50;  // keeps twins from drifting apart
+constexpr double group_timeout_fraction = 0.3;  // the fraction of the timeout to fill; the estimate is rough
+constexpr double uncalibrated_task_s = 0.1;     // for a benchmark that wasn't calibrated
+constexpr std::size_t max_group_size = 50;      // keeps twins from drifting apart
 
 double measured_s(const Task& task) {
   // Plain runs of twins use all of `measured_s`, and each twin has only half of the core.
-  return (task.measured_s > 0 ? task.measured_s : assumed_s) * (task.is_plain ? 2 : 1);
+  return (task.measured_s > 0 ? task.measured_s : uncalibrated_task_s) * (task.is_plain ? 2 : 1);
 }
 
 // Catch2 runs whole test cases, and gives all benchmarks of a process the same number of samples. A long run therefore
-// has a process for each test case. Otherwise, slow benchmarks of other cases would leave a quick benchmark with few
-// samples.
+// uses a separate process for each test case. Otherwise, slow benchmarks in other test cases would leave a quick
+// benchmark with few samples.
 bool runs_by_test_case(const Task& task) {
   return task.is_plain && tool_of(task.base_arm->suite.kind).is_test_framework;
 }
 
 std::string test_case_of(const Task& task) { return task.base.suite_name.substr(0, task.base.suite_name.find('/')); }
 
-bool is_worth_joining(const Task& task) {
+bool is_worth_grouping(const Task& task) {
   if (is_indivisible(task) || task.grouping == Grouping::always) return true;
   return task.grouping == Grouping::if_start_is_slow && start_s(task) >= slow_start_s;
 }
 
-bool can_join(const Task& task) {
+bool can_be_grouped(const Task& task) {
   if (is_server(task)) return !task.held_layouts;
   const bool takes_several =
       task.base_arm->listing.takes_several && (task.head_arm == nullptr || task.head_arm->listing.takes_several);
-  return takes_several && is_worth_joining(task) && task.pairing != Pairing::lockstep && !task.held_layouts &&
+  return takes_several && is_worth_grouping(task) && task.pairing != Pairing::lockstep && !task.held_layouts &&
          task.iterations == 0 && !task.cpu_shares;
 }
 
@@ -44,16 +44,16 @@ bool can_share_launch(const Task& a, const Task& b) {
   if (runs_by_test_case(a) && test_case_of(a) != test_case_of(b)) return false;
   if (is_server(a)) {
     // One launch measures both clocks, but plain runs use different cores for each clock.
-    const bool fits_cores = a.is_plain == b.is_plain && (!a.is_plain || a.base.clock == b.base.clock);
-    return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && fits_cores;
+    const bool same_cores = a.is_plain == b.is_plain && (!a.is_plain || a.base.clock == b.base.clock);
+    return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && same_cores;
   }
-  const bool on_one_core =
+  const bool cores_match =
       (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
   // A group uses its first task's batches. Unequal batches are accepted if that saves a slow start-up.
   const bool has_equal_batches = a.batches == b.batches && a.min_time_s == b.min_time_s;
-  const bool fits_batches = a.parts == b.parts && a.is_plain == b.is_plain && a.compares_clocks == b.compares_clocks &&
-                            (has_equal_batches || start_s(a) >= slow_start_s || a.base_arm->listing.measures_all);
-  return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && on_one_core && fits_batches;
+  const bool batches_match = a.parts == b.parts && a.is_plain == b.is_plain && a.compares_clocks == b.compares_clocks &&
+                             (has_equal_batches || start_s(a) >= slow_start_s || a.base_arm->listing.measures_all);
+  return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && cores_match && batches_match;
 }
 
 // The last of several groups may be nearly empty. This evens out the groups, so that they finish together if they run
@@ -62,7 +62,7 @@ void balance_groups(std::vector<std::vector<std::size_t>>& groups, std::vector<d
                     std::span<const Task* const> tasks) {
   for (std::size_t to = groups.size(); to-- > 0;) {
     const Task& first = *tasks[groups[to][0]];
-    for (std::size_t from = 0; from < to && can_join(first) && !is_indivisible(first); ++from) {
+    for (std::size_t from = 0; from < to && can_be_grouped(first) && !is_indivisible(first); ++from) {
       while (groups[from].size() > 1 && groups[to].size() < max_group_size) {
         const Task& moved = *tasks[groups[from].back()];
         if (lengths_s[to] + 2 * measured_s(moved) > lengths_s[from] || !can_share_launch(first, moved)) break;
@@ -90,12 +90,12 @@ std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tas
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     const Task& task = *tasks[i];
     std::size_t group = groups.size();
-    if (can_join(task)) {
-      const double most_s = limit_share * task.base_arm->suite.limit_s;
+    if (can_be_grouped(task)) {
+      const double max_length_s = group_timeout_fraction * task.base_arm->suite.limit_s;
       for (group = 0; group < groups.size(); ++group) {
         const Task& first = *tasks[groups[group][0]];
-        const bool has_time = is_indivisible(task) || lengths_s[group] + measured_s(task) <= most_s;
-        if (can_join(first) && can_share_launch(first, task) && groups[group].size() < max_group_size && has_time)
+        const bool has_time = is_indivisible(task) || lengths_s[group] + measured_s(task) <= max_length_s;
+        if (can_be_grouped(first) && can_share_launch(first, task) && groups[group].size() < max_group_size && has_time)
           break;
       }
     }

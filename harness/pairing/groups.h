@@ -22,7 +22,7 @@ bool is_indivisible(const Task& task);
 // Splits tasks into groups that share a launch or pair, in order, and returns their positions. A task stays alone if
 // its `grouping` requires that, or if its suite can't measure several benchmarks at once.
 std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tasks);
-// Groups any elements that contain a task. `task_of` returns an element's task.
+// An overload for any range whose elements contain a task. `task_of` returns an element's task.
 template <class All, class TaskOf>
 std::vector<std::vector<std::size_t>> groups_of(const All& all, const TaskOf& task_of) {
   std::vector<const Task*> tasks;

@@ -28,7 +28,7 @@ namespace harness {
 namespace {
 
 constexpr double calibration_time_s = 0.01;
-constexpr std::int64_t fewest_batches = 3;
+constexpr std::int64_t min_batches_per_launch = 3;
 constexpr std::int64_t third_party_batches = 3;  // for a suite that chooses its own iterations
 constexpr double slow_preparation_s = 0.3;       // three times as long as a launch measures
 
@@ -40,15 +40,16 @@ bool has_own_core(const Task& task, bool is_head) {
          (task.pairing == Pairing::lockstep && benchmark.single_threaded && !arm.listing.pins_threads);
 }
 
-// A first call pays for page faults, and can fill a short batch alone. Google Benchmark then measures single calls,
-// whose time is mostly that of its clock.
+// The first call pays for page faults, and can use up a short batch by itself. Google Benchmark then times single
+// calls, which mostly measures the overhead of its clock.
 bool needs_warm_up(const Task* task) {
   constexpr double short_batch_s = 0.004;
   return !task->is_plain && task->prepared_s == 0 && task->operation_s > 0 && task->operation_s < task->min_time_s &&
          task->min_time_s < short_batch_s;
 }
 
-// A warm-up ignores Iterations(), and such a benchmark may have no room for more.
+// A warm-up ignores Iterations(), and a benchmark with a fixed count may have allocated data for only that many
+// iterations.
 bool has_fixed_iterations(const Benchmark& benchmark) {
   return benchmark.suite_name.find("/iterations:") != std::string::npos;
 }
@@ -73,7 +74,7 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   request.compares_clocks = task.compares_clocks && task.is_plain;
   request.warms_up =
       std::ranges::any_of(tasks, needs_warm_up) && std::ranges::none_of(request.benchmarks, has_fixed_iterations);
-  // Use only a layout that the deck has dealt, because others may not be linked yet.
+  // Use only a layout that LayoutDeck has assigned, because others may not be linked yet.
   if (task.held_layouts && !arm.suite.layouts.empty()) request.layout = (*task.held_layouts)[is_head];
   return request;
 }
@@ -181,9 +182,8 @@ void prepare_calibration(Task& task) {
   task.min_time_s = calibration_time_s;
 }
 
-// Makes the last call in Google Benchmark's search for an iteration count measure for as long as three repetitions
-// would, unless the search would need another call for that. Each call has ten times as many iterations as the one
-// before.
+// Google Benchmark searches for an iteration count by running ten times as many iterations in each call. This lengthens
+// the last call towards the duration of three repetitions, as far as possible without causing an extra call.
 void lengthen_last_call(Task& task, double per_op_s) {
   constexpr double safety_factor = 0.8;  // because the other version may be faster
   if (per_op_s >= task.min_time_s) return;
@@ -193,16 +193,16 @@ void lengthen_last_call(Task& task, double per_op_s) {
 }
 
 // Google Benchmark calls a benchmark again and again until it has found how many iterations fill the time, and then
-// once for each further repetition. If every call takes long to prepare its data, this reduces the number of calls.
+// once for each further repetition. If every call spends a long time preparing data, this reduces the number of calls.
 // Version 1.8 and later need only one call, and another launch shows how long that call takes.
-void call_rarely(Task& task, Launch& launch, double per_op_s, Launcher& launcher, Random& random) {
-  constexpr double tries = 5;  // the most calls that the search needs, not counting the preparation
-  const auto started_s = [&] { return double(launch.elapsed_ns) * 1e-9 - task.base_arm->listing.start_s; };
-  const double other_s = started_s() - tries * std::max(calibration_time_s, per_op_s);
+void minimise_benchmark_calls(Task& task, Launch& launch, double per_op_s, Launcher& launcher, Random& random) {
+  constexpr double max_search_calls = 5;  // the most calls that the search needs, not counting the preparation
+  const auto after_startup_s = [&] { return double(launch.elapsed_ns) * 1e-9 - task.base_arm->listing.start_s; };
+  const double preparation_s = after_startup_s() - max_search_calls * std::max(calibration_time_s, per_op_s);
   const bool is_google_benchmark =
       task.base_arm->suite.kind == SuiteKind::benchmark && !task.base_arm->listing.declared;
-  if (per_op_s <= 0 || other_s < slow_preparation_s || !is_google_benchmark) return;
-  task.prepared_s = other_s;
+  if (per_op_s <= 0 || preparation_s < slow_preparation_s || !is_google_benchmark) return;
+  task.prepared_s = preparation_s;
   task.batches = 1;
   const bool accepts_iterations = launcher.takes_iterations(*task.base_arm) &&
                                   (task.head_arm == nullptr || launcher.takes_iterations(*task.head_arm));
@@ -213,7 +213,7 @@ void call_rarely(Task& task, Launch& launch, double per_op_s, Launcher& launcher
   }
   task.iterations = std::max<std::int64_t>(1, std::llround(task.measured_s / per_op_s));
   launch = launcher.alone(task, -1, random, {});
-  task.prepared_s = std::max(0.0, started_s() - task.measured_s);
+  task.prepared_s = std::max(0.0, after_startup_s() - task.measured_s);
 }
 
 // Chooses the iterations and batches of all later launches from the calibration's result.
@@ -233,12 +233,13 @@ void apply_calibration(Task& task, Launch& launch, const Effort& effort, Launche
   const double per_op_s = first.series.kind == MetricKind::time ? first.values.back() : 0;
   task.operation_s = per_op_s;
   task.measured_s = std::max(task.min_time_s, per_op_s) * double(task.batches);
-  if (!task.base_arm->listing.fixed_iterations) return call_rarely(task, launch, per_op_s, launcher, random);
+  if (!task.base_arm->listing.fixed_iterations)
+    return minimise_benchmark_calls(task, launch, per_op_s, launcher, random);
   const double wanted_batch_s = task.pairing == Pairing::lockstep ? effort.lockstep_batch_s : effort.batch_s;
   task.iterations = std::max<std::int64_t>(1, std::llround(wanted_batch_s / per_op_s));
   const double batch_s = per_op_s * double(task.iterations);
-  const auto wanted = std::llround(wanted_batch_s * double(effort.batches) / batch_s);
-  task.batches = std::clamp<std::int64_t>(wanted, fewest_batches, effort.batches);
+  const auto wanted_batches = std::llround(wanted_batch_s * double(effort.batches) / batch_s);
+  task.batches = std::clamp<std::int64_t>(wanted_batches, min_batches_per_launch, effort.batches);
   task.measured_s = batch_s * double(task.batches);
 }
 
@@ -314,13 +315,13 @@ std::vector<Launch> calibrate_or_split_group(std::span<Task* const> tasks, const
 
 std::vector<Launch> calibrate_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
                                        Random& random) {
-  constexpr int most_splits = 3;
-  return calibrate_or_split_group(tasks, effort, launcher, random, most_splits);
+  constexpr int max_splits = 3;
+  return calibrate_or_split_group(tasks, effort, launcher, random, max_splits);
 }
 
 double longer_than_calibration_s(const Task& task, double measured_s) {
   const Arm& arm = *task.base_arm;
-  const bool has_set_iterations = task.iterations > 0 && !arm.listing.fixed_iterations;  // see call_rarely()
+  const bool has_set_iterations = task.iterations > 0 && !arm.listing.fixed_iterations;  // set by calibration
   if (has_set_iterations || is_whole_program(arm.suite.kind)) return 0;
   if (measures_as_long_as_asked(arm.suite.kind)) return measured_s;
   // Other tools get one time for all repetitions. If an operation takes longer than that, the calibration launch
@@ -331,10 +332,10 @@ double longer_than_calibration_s(const Task& task, double measured_s) {
 Task with_brief_launches(Task task) {
   task.measured_s /= double(std::exchange(task.parts, 1));
   if (task.base_arm->suite.kind != SuiteKind::benchmark || task.prepared_s > 0) return task;
-  const std::int64_t fewest = task.base_arm->listing.fixed_iterations ? fewest_batches : 1;
-  if (task.batches <= fewest) return task;
-  task.measured_s *= double(fewest) / double(task.batches);
-  task.batches = fewest;
+  const std::int64_t min_batches = task.base_arm->listing.fixed_iterations ? min_batches_per_launch : 1;
+  if (task.batches <= min_batches) return task;
+  task.measured_s *= double(min_batches) / double(task.batches);
+  task.batches = min_batches;
   return task;
 }
 
@@ -357,14 +358,14 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
   if (is_server(*tasks[0])) return launch_server_alone(tasks, core, random, meanwhile, tap);
   const Arm& arm = *tasks[0]->base_arm;
   const PreparedLaunch prepared(arm.suite, arm.listing, request_for(tasks, false, core, random));
-  const CoreContention taken(has_own_core(*tasks[0], false) ? std::vector{core} : allowed_cores());
+  const CoreContention contention(has_own_core(*tasks[0], false) ? std::vector{core} : allowed_cores());
   const Outcome outcome =
       run(tapped_command(tap, prepared.command()), prepared.limits(), notifying_taps({tap}, meanwhile));
-  const std::optional<double> by_others = taken.share(1e-9 * double(outcome.user_ns + outcome.system_ns));
+  const std::optional<double> stolen_fraction = contention.share(1e-9 * double(outcome.user_ns + outcome.system_ns));
   std::vector<Launch> launches = prepared.finish_each(outcome);
   // A browser doesn't wait for all processes that it starts, and their time would be attributed to other programs.
   if (is_browser_platform(arm.listing.lane)) return launches;
-  for (Launch& launch : launches) launch.steal = by_others;
+  for (Launch& launch : launches) launch.steal = stolen_fraction;
   return launches;
 }
 
@@ -401,14 +402,15 @@ CoreSharingCheck launch_each_alone(std::span<const Task* const> tasks, int core,
     return why == NoSharingReason::several_threads ? check_core_sharing(tasks, is_head, core, random, launches) : why;
   };
   sharing.why = check(false);
-  const bool has_another = tasks[0]->head_arm != nullptr && tasks[0]->head_arm != tasks[0]->base_arm;
+  const bool has_distinct_head = tasks[0]->head_arm != nullptr && tasks[0]->head_arm != tasks[0]->base_arm;
   if (tasks[0]->compares_clocks) {
-    const NoSharingReason head_reason = has_another && !sharing.base.empty() ? check(true) : NoSharingReason::nothing;
+    const NoSharingReason head_reason =
+        has_distinct_head && !sharing.base.empty() ? check(true) : NoSharingReason::nothing;
     if (sharing.why == NoSharingReason::nothing || head_reason == NoSharingReason::several_threads)
       sharing.why = head_reason;
     return sharing;
   }
-  if (sharing.why == NoSharingReason::nothing && has_another) sharing.why = check(true);
+  if (sharing.why == NoSharingReason::nothing && has_distinct_head) sharing.why = check(true);
   return sharing.why == NoSharingReason::nothing ? sharing : CoreSharingCheck{sharing.why};
 }
 
@@ -419,7 +421,7 @@ class PairOfProcesses {
  public:
   PairOfProcesses(std::span<const Task* const> tasks, int core, Random& random)
       : pairing_(tasks[0]->pairing),
-        head_first_(random() >> 63),                           // a fair coin makes the test exact
+        head_first_(random() >> 63),                           // a random order makes the test exact
         same_seed_(std::uint32_t(1 + random() % 0x7ffffffe)),  // V8 requires a positive int
         arms_{tasks[0]->base_arm, tasks[0]->head_arm},
         requests_{request_for(tasks, false, core, random, same_seed_),

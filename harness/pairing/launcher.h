@@ -51,7 +51,7 @@ struct Task {
   std::int64_t parts = 1;  // processes per version in a pair (alignment_parts.h)
   double min_time_s = 0.06;
   double measured_s = 0;            // about how long a launch measures; 0 before calibration
-  double prepared_s = 0;            // about how long it prepares data, if that takes long
+  double prepared_s = 0;            // about how long it spends preparing data, if that's slow
   std::optional<double> seen = {};  // an exact metric's value during calibration
   Word<Pairing> pairing;
   NoSharingReason turns_for = NoSharingReason::nothing;  // why the versions can't share a core, if known
@@ -172,20 +172,21 @@ double seconds_until(const Launcher& launcher, Deadline deadline);
 double seconds_since(const Launcher& launcher, Deadline start);
 
 // Launches the base arm once, briefly, to choose the iterations and batches of all later launches of both arms. If a
-// benchmark takes long to prepare its data, later launches may call it less often; a second launch then shows how long
+// benchmark is slow to prepare its data, later launches may call it less often; a second launch then shows how long
 // that takes. Returns the last launch; if it failed, the task has failed. If turns_for() gives a reason, the versions
 // take turns from now on instead of sharing a core.
 Launch calibrate(Task& task, const Effort& effort, Launcher& launcher, Random& random);
 
-// The same for several tasks of one group (groups.h), in one launch. Each benchmark that fails in that launch is
-// retried alone.
+// Like calibrate(), but for several tasks of one group (groups.h), in one launch. Each benchmark that fails in that
+// launch is retried alone.
 std::vector<Launch> calibrate_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
                                        Random& random);
 
-// Returns how many seconds longer than the last calibration launch a launch takes if it measures for `measured_s`.
+// Returns the extra seconds that a launch takes, compared with the last calibration launch, if it measures for
+// `measured_s`.
 double longer_than_calibration_s(const Task& task, double measured_s);
 
-// Returns the task with shorter launches. They suffice to detect a change that is many times the noise.
+// Returns the task with shorter launches. They suffice to detect a change that is many times larger than the noise.
 Task with_brief_launches(Task task);
 
 // Like calibrate(), but launches the head arm, for a benchmark that fails in base.
@@ -206,7 +207,7 @@ inline NoSharingReason launch_for_sharing(std::span<const Task* const> tasks, in
 std::array<Launch, 2> launch_pair(const Task& task, std::int64_t round, int core, Random& random,
                                   const Meanwhile& meanwhile = {}, std::array<Tap*, 2> taps = {});
 
-// The same for several benchmarks in one launch. The caller sets their rounds.
+// Like launch_alone() and launch_pair(), but for several benchmarks in one launch. The caller sets their rounds.
 std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, int core, Random& random,
                                           const Meanwhile& meanwhile = {}, Tap* tap = nullptr);
 std::vector<std::array<Launch, 2>> launch_pair_together(std::span<const Task* const> tasks, int core, Random& random,

@@ -32,15 +32,15 @@ std::string problem_of_first_copy(const Arm& arm) {
   SuiteSpec copy = arm.suite;
   copy.command[program_index(copy.command)] = copy.layouts[0];
   const std::string program = std::filesystem::path(copy.folder) / program_path(copy.command);
-  const std::string checked = layouts_checked_file(executable_of(arm));
-  if (!std::filesystem::exists(program) || std::filesystem::exists(checked)) return "";
+  const std::string checked_marker = layouts_checked_file(executable_of(arm));
+  if (!std::filesystem::exists(program) || std::filesystem::exists(checked_marker)) return "";
   // The command may set LD_LIBRARY_PATH, in which case the original also appears to lack the library.
   if (const std::string library = missing_library(program);
       !library.empty() && missing_library(executable_of(arm)).empty())
     return "a copy that was linked again doesn't find " + library;
   if (listed_names(list_suite(copy, arm.lane_arguments)) != listed_names(arm.listing))
     return "a copy that was linked again lists other benchmarks";
-  std::ofstream(checked).close();
+  std::ofstream(checked_marker).close();
   return "";
 }
 
@@ -99,9 +99,9 @@ std::size_t LayoutDeck::least_used(std::span<const Task* const> tasks, std::size
 
 bool LayoutDeck::has_problem(const Arm* arm) {
   if (arm == nullptr || arm->suite.layouts.empty()) return false;
-  const auto [known, is_new] = problems_.try_emplace({arm, executable_of(*arm)}, false);
-  if (is_new) known->second = !layouts_problem(*arm).empty();
-  return known->second;
+  const auto [entry, is_new] = problems_.try_emplace({arm, executable_of(*arm)}, false);
+  if (is_new) entry->second = !layouts_problem(*arm).empty();
+  return entry->second;
 }
 
 std::vector<Task> LayoutDeck::deal(std::span<const Task* const> tasks, std::size_t parts) {

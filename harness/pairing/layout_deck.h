@@ -15,7 +15,7 @@
 
 namespace harness {
 
-// Links the layouts of the first pairs. That takes seconds, which would make these pairs seem slow.
+// Links the layouts of the first pairs. That takes seconds, which would otherwise make those pairs seem slow.
 void link_first_layouts(std::span<const Task> tasks);
 
 // Links the arm's first layouts, and returns why they can't replace the program as it was built: they don't link, lack

@@ -28,20 +28,20 @@ TEST(LayoutDeck, GivesEachLaunchAnUnusedLayout) {
   task.base.name = task.head.name = "a";
   LayoutDeck deck;
   Random random(1);
-  std::set<std::size_t> of_base, of_head;
-  std::size_t alike = 0;
+  std::set<std::size_t> base_layouts, head_layouts;
+  std::size_t equal_layouts = 0;
   for (std::size_t launch = 1; launch <= 24; ++launch) {
-    const auto [before, now] = *deck.dealt(task, random).held_layouts;
-    of_base.insert(before);
-    of_head.insert(now);
-    alike += before == now;
-    EXPECT_EQ(of_base.size(), launch);
-    EXPECT_EQ(of_head.size(), launch);
+    const auto [base_layout, head_layout] = *deck.dealt(task, random).held_layouts;
+    base_layouts.insert(base_layout);
+    head_layouts.insert(head_layout);
+    equal_layouts += base_layout == head_layout;
+    EXPECT_EQ(base_layouts.size(), launch);
+    EXPECT_EQ(head_layouts.size(), launch);
     if (launch == layouts_in_lot) {
-      EXPECT_LT(*of_base.rbegin(), layouts_in_lot) << "no more are linked than needed";
+      EXPECT_LT(*base_layouts.rbegin(), layouts_in_lot) << "no more are linked than needed";
     }
   }
-  EXPECT_EQ(alike, 24U) << "unchanged code lies alike in both versions";
+  EXPECT_EQ(equal_layouts, 24U) << "unchanged code lies alike in both versions";
   EXPECT_LT((*deck.dealt(task, random).held_layouts)[0], 24U) << "then they come again";
 }
 
@@ -55,18 +55,18 @@ TEST(LayoutDeck, CoversAllAlignmentsInFourLaunchesPerBenchmark) {
   const auto alignment = [&](std::vector<const Task*> group) {
     return (*deck.dealt_together(group).held_layouts)[0] % alignment_count;
   };
-  std::set<std::size_t> of_a, of_b = {alignment({&b})};
+  std::set<std::size_t> alignments_of_a, alignments_of_b = {alignment({&b})};
   for (int launch = 0; launch < 3; ++launch) {
     const std::size_t shared = alignment({&a, &b});
-    of_a.insert(shared);
-    of_b.insert(shared);
+    alignments_of_a.insert(shared);
+    alignments_of_b.insert(shared);
     Task plain = a;
     plain.is_plain = true;
     EXPECT_EQ(alignment({&plain}), std::size_t(launch)) << "plain runs have their own turns";
   }
-  of_a.insert(alignment({&a}));
-  EXPECT_EQ(of_a.size(), 4U);
-  EXPECT_EQ(of_b.size(), 4U);
+  alignments_of_a.insert(alignment({&a}));
+  EXPECT_EQ(alignments_of_a.size(), 4U);
+  EXPECT_EQ(alignments_of_b.size(), 4U);
 }
 
 TEST(LayoutDeck, GivesThePartsOfAPairOneAlignmentEach) {

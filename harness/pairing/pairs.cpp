@@ -41,26 +41,26 @@ bool chooses_iterations(const Task& task) {
 bool discard_if_disturbed(PairedTask& task, std::array<Launch, 2>& pair) {
   if (primary_sample(pair[0]).series.exact) return false;  // exact metrics can't be disturbed
   std::string why = disturbance(pair[0], pair[1]);
-  std::size_t most_repeated = task.wanted / 4;
+  std::size_t max_repeats = task.wanted / 4;
   if (chooses_iterations(task.task)) {
-    // The other version often interrupts a short search for the iteration count. That only matters if next to nothing
-    // is measured.
-    constexpr double short_s = 0.004, short_share = 0.1;
-    const double least_s = task.task.min_time_s * (task.task.min_time_s < short_s ? short_share : 1);
-    task.fills_time |= std::max(batch_s(pair[0]), batch_s(pair[1])) >= least_s;
+    // With short batches, the other version often interrupts Google Benchmark's search for the iteration count. That
+    // only matters if almost nothing gets measured as a result.
+    constexpr double short_batch_s = 0.004, min_filled_fraction = 0.1;
+    const double min_batch_s = task.task.min_time_s * (task.task.min_time_s < short_batch_s ? min_filled_fraction : 1);
+    task.fills_time |= std::max(batch_s(pair[0]), batch_s(pair[1])) >= min_batch_s;
     // A benchmark that never fills its time, because it waits or sets its own number of iterations, is retried only
     // once.
     const bool can_fill = task.fills_time || task.repeated == 0;
     if (why.empty()) {
-      why = cut_short(pair[0], pair[1], least_s, can_fill);
+      why = cut_short(pair[0], pair[1], min_batch_s, can_fill);
       // A pair that was cut short is far off, and many more pairs would be needed to outweigh it. This often happens to
       // the first benchmark of a process.
-      if (task.fills_time && least_s < task.task.min_time_s) most_repeated = task.wanted;
+      if (task.fills_time && min_batch_s < task.task.min_time_s) max_repeats = task.wanted;
     }
   }
   if (why.empty()) return false;
   task.disturbance = why;
-  if (task.repeated >= most_repeated) {
+  if (task.repeated >= max_repeats) {
     ++task.disturbed;
     return false;
   }
@@ -84,8 +84,8 @@ GroupPairs measure_single_pair(const PairedTask& task, Launcher& launcher, Rando
     // One version may have made the other fail, for example by using all the memory, so run them again in sequence.
     Task sequential = task.task;
     sequential.pairing = Pairing::alternate;
-    auto apart = launcher.pair(sequential, 0, random, {});
-    if (both_failed(apart)) pair = std::move(apart);
+    auto sequential_pair = launcher.pair(sequential, 0, random, {});
+    if (both_failed(sequential_pair)) pair = std::move(sequential_pair);
   }
   return {{std::move(pair)}, seconds_since(launcher, start)};
 }
@@ -119,9 +119,9 @@ void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) 
   }
   if (const Launch* const failed = failed_launch_of(pair); failed != nullptr && task.failure.empty()) {
     // Calibration has launched base alone, and also head if they share a core and read the wall clock.
-    const bool has_worked = failed->side == Side::base || !task.pairs.empty() ||
-                            (task.task.pairing == Pairing::twin && task.task.base.clock == wall_clock);
-    task.may_have_collided = ran_concurrently && has_worked && failed->exit != 0 && !both_failed(pair);
+    const bool worked_before = failed->side == Side::base || !task.pairs.empty() ||
+                               (task.task.pairing == Pairing::twin && task.task.base.clock == wall_clock);
+    task.may_have_collided = ran_concurrently && worked_before && failed->exit != 0 && !both_failed(pair);
     task.failure = failed->side + ": " + failed->failure;
     if (failed->side == Side::base) task.base_failure = failed->failure;
     if (pair[0].pairing == Pairing::alternate) task.common_failure = common_failure(task.task, pair[0], pair[1]);
@@ -164,15 +164,15 @@ std::vector<Group> groups_of_round(std::span<PairedTask* const> tasks, std::size
   return groups;
 }
 
-// Twins that have had a pair have shown that two processes of the benchmark can run at once.
+// Once a pair of twins has succeeded, two processes of the benchmark are known to be able to run at once.
 bool can_overlap(const Group& group) { return group[0]->task.pairing == Pairing::twin && !group[0]->pairs.empty(); }
 
 // Appends later rounds, so that no core sits idle until this round ends. If some benchmarks have to wait for the end of
 // the schedule, only a few rounds are appended, so that those benchmarks don't fall far behind.
-void append_later_rounds(std::vector<Group>& schedule, bool do_others_wait, std::size_t cores, Random& random) {
-  constexpr std::size_t enough_per_core = 4;
-  const bool is_unlimited = !do_others_wait && std::ranges::all_of(schedule, can_overlap);
-  if (!is_unlimited && schedule.size() >= enough_per_core * cores) return;
+void append_later_rounds(std::vector<Group>& schedule, bool are_others_waiting, std::size_t cores, Random& random) {
+  constexpr std::size_t groups_per_core = 4;
+  const bool is_unlimited = !are_others_waiting && std::ranges::all_of(schedule, can_overlap);
+  if (!is_unlimited && schedule.size() >= groups_per_core * cores) return;
   Group tasks;
   for (const Group& group : schedule) tasks.insert(tasks.end(), group.begin(), group.end());
   for (std::size_t ahead = 1; is_unlimited || ahead < cores; ++ahead) {
@@ -210,10 +210,10 @@ std::vector<Group> with_last_groups_divided(const std::vector<Group>& schedule, 
 
 // Measures single-core groups on all cores, each on the next free core. Their seeds are drawn beforehand, so that they
 // don't depend on which core is faster. A failure invalidates the schedule, so no group starts after a failure.
-bool take_on_cores(const std::vector<Group>& groups, std::span<Launcher* const> cores, Random& random,
-                   const std::function<bool()>& in_time, const OnPair& on_pair, Deferred& pending_report) {
-  std::vector<Random> seeded;
-  for (std::size_t i = 0; i < groups.size(); ++i) seeded.emplace_back(random());
+bool measure_groups_in_parallel(const std::vector<Group>& groups, std::span<Launcher* const> cores, Random& random,
+                                const std::function<bool()>& in_time, const OnPair& on_pair, Deferred& pending_report) {
+  std::vector<Random> generators;
+  for (std::size_t i = 0; i < groups.size(); ++i) generators.emplace_back(random());
   const std::size_t used_cores = std::min(cores.size(), groups.size());
   // Recording a collision changes the task, so the other threads read copies.
   std::map<const PairedTask*, PairedTask> copies;
@@ -226,10 +226,10 @@ bool take_on_cores(const std::vector<Group>& groups, std::span<Launcher* const> 
     }
   }
   std::atomic<bool> has_failure = false;
-  const bool has_begun_all = parallel_for_each<GroupPairs>(
+  const bool started_all = parallel_for_each<GroupPairs>(
       groups.size(), used_cores, [&] { return !has_failure && in_time(); },
       [&](std::size_t i, std::size_t core) {
-        GroupPairs measured = measure_group_pairs(copied_groups[i], *cores[core], seeded[i], {});
+        GroupPairs measured = measure_group_pairs(copied_groups[i], *cores[core], generators[i], {});
         if (std::ranges::any_of(measured.pairs, failed_launch_of)) has_failure = true;
         return measured;
       },
@@ -237,7 +237,7 @@ bool take_on_cores(const std::vector<Group>& groups, std::span<Launcher* const> 
         record_group_pairs(groups[i], std::move(measured), used_cores, on_pair, pending_report);
         pending_report.now();
       });
-  return has_begun_all || has_failure;
+  return started_all || has_failure;
 }
 
 bool take_rounds(std::span<PairedTask* const> tasks, Launcher& launcher, Random& random, Deadline deadline,
@@ -253,8 +253,8 @@ bool take_rounds(std::span<PairedTask* const> tasks, Launcher& launcher, Random&
     }
     if (!concurrent.empty()) {
       append_later_rounds(concurrent, !alone.empty(), cores.size(), random);
-      if (!take_on_cores(with_last_groups_divided(concurrent, cores.size()), cores, random, in_time, on_pair,
-                         pending_report))
+      if (!measure_groups_in_parallel(with_last_groups_divided(concurrent, cores.size()), cores, random, in_time,
+                                      on_pair, pending_report))
         return false;
     }
     for (const Group& group : alone) {
@@ -331,7 +331,7 @@ OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& ev
 const Sample& primary_sample(const Launch& launch) {
   const auto found =
       std::find_if(launch.samples.begin(), launch.samples.end(), [](const Sample& s) { return s.series.primary; });
-  return *found;  // samples_of() always makes one
+  return *found;  // samples_of() always creates one
 }
 
 PairedValues primary_values(const PairedTask& task) {

@@ -1,5 +1,5 @@
-// Takes pairs of many benchmarks in rounds: one pair of each in random order, so that one noisy minute cannot hit one
-// benchmark alone.
+// Measures pairs of many benchmarks in rounds. Each round has one pair of each benchmark, in random order, so that a
+// burst of noise is spread over all benchmarks.
 #pragma once
 
 #include <array>
@@ -65,7 +65,7 @@ OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& ev
 // wanted pairs have been repeated, disturbed ones are kept; short pairs that were cut short may be repeated more often.
 bool take_pairs(std::span<PairedTask* const> tasks, Launcher& launcher, Random& random, Deadline deadline,
                 const OnPair& on_pair);
-// The same for a single task.
+// An overload for a single task.
 bool take_pairs(PairedTask& task, Launcher& launcher, Random& random, Deadline deadline, const OnPair& on_pair = {});
 
 // The values of the primary series: the median of each launch's batches, which is displayed, and the estimates of

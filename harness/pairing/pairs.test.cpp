@@ -78,8 +78,8 @@ TEST(Pairs, TheArmThatFailedIsNamed) {
 // A change may start processes or threads for work that the old version does by itself.
 TEST(Pairs, ShareACoreOnlyIfBothVersionsCan) {
   const std::string computes = "i=0; while [ $i -lt 100000 ]; do i=$((i+1)); done";
-  Arm alone = arm_of(computes, 20), with_another = arm_of("(" + computes + "); true", 20);
-  alone.suite.kind = with_another.suite.kind = SuiteKind::command;
+  Arm alone = arm_of(computes, 20), with_child = arm_of("(" + computes + "); true", 20);
+  alone.suite.kind = with_child.suite.kind = SuiteKind::command;
   Task task;
   task.base.clock = task.head.clock = wall_clock;
   task.base.twin = task.head.twin = true;
@@ -93,8 +93,8 @@ TEST(Pairs, ShareACoreOnlyIfBothVersionsCan) {
   };
   const Arm same = alone;
   EXPECT_EQ(why(alone, same), NoSharingReason::nothing);
-  EXPECT_EQ(why(with_another, alone), NoSharingReason::several_threads);
-  EXPECT_EQ(why(alone, with_another), NoSharingReason::several_threads);
+  EXPECT_EQ(why(with_child, alone), NoSharingReason::several_threads);
+  EXPECT_EQ(why(alone, with_child), NoSharingReason::several_threads);
 }
 
 TEST(Pairs, CalibrationLaunchesEachVersionOnlyOnce) {
@@ -178,11 +178,11 @@ class TwoCores final : public Launcher {
  public:
   std::array<Launch, 2> pair(const Task&, std::int64_t, Random&, const Meanwhile&) override {
     std::unique_lock lock(mutex_);
-    const std::size_t mine = ++begun_;
+    const std::size_t number = ++begun_;
     changed_.notify_all();
-    const bool fails = failing > 0 && mine >= failing;
+    const bool fails = failing > 0 && number >= failing;
     at_once_ +=
-        changed_.wait_for(lock, std::chrono::seconds(20), [&] { return begun_ > mine || mine % 2 == 0 || fails; });
+        changed_.wait_for(lock, std::chrono::seconds(20), [&] { return begun_ > number || number % 2 == 0 || fails; });
     Launch launch;
     launch.samples = {{Series{}, 1, {1}}};
     launch.samples[0].series.primary = true;

@@ -30,10 +30,10 @@ struct SharedClaim final : FileLock {
 };
 
 // Returns one launcher per core, or none if there's only one core.
-std::vector<std::unique_ptr<ProcessLauncher>> launchers_for(const std::vector<int>& cores, ProcessLauncher* all) {
+std::vector<std::unique_ptr<ProcessLauncher>> launchers_for(const std::vector<int>& cores, ProcessLauncher* parent) {
   std::vector<std::unique_ptr<ProcessLauncher>> launchers;
   if (cores.size() < 2) return launchers;
-  for (const int core : cores) launchers.push_back(std::make_unique<ProcessLauncher>(core, false, all));
+  for (const int core : cores) launchers.push_back(std::make_unique<ProcessLauncher>(core, false, parent));
   return launchers;
 }
 
@@ -41,8 +41,8 @@ std::vector<std::unique_ptr<ProcessLauncher>> launchers_for(const std::vector<in
 
 Listing ProcessLauncher::list(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
   const SuiteKey key{suite.name, suite.folder, suite.command, lane_arguments};
-  const auto known = listings_.find(key);
-  if (known != listings_.end()) return known->second;
+  const auto cached = listings_.find(key);
+  if (cached != listings_.end()) return cached->second;
   const auto failure = listing_errors_.find(key);
   if (failure != listing_errors_.end()) throw Error(failure->second);
   try {
@@ -111,15 +111,15 @@ CoreSharingCheck ProcessLauncher::try_sharing(std::span<const Task* const> tasks
 bool ProcessLauncher::takes_iterations(const Arm& arm) {
   if (all_ != nullptr) return all_->takes_iterations(arm);
   const std::lock_guard lock(query_mutex_);
-  const auto [known, is_new] = take_iterations_.try_emplace(
+  const auto [cached, is_new] = take_iterations_.try_emplace(
       SuiteKey{arm.suite.name, arm.suite.folder, arm.suite.command, arm.lane_arguments}, false);
-  if (is_new) known->second = harness::takes_iterations(arm.suite, arm.lane_arguments);
-  return known->second;
+  if (is_new) cached->second = harness::takes_iterations(arm.suite, arm.lane_arguments);
+  return cached->second;
 }
 
 void ProcessLauncher::measure_on(const std::vector<int>& cores) {
-  const bool is_known = cores.size() == std::max<std::size_t>(1, places_.size()) && cores[0] == core_;
-  if (is_known) return;
+  const bool is_unchanged = cores.size() == std::max<std::size_t>(1, places_.size()) && cores[0] == core_;
+  if (is_unchanged) return;
   core_ = cores[0];
   places_ = launchers_for(cores, this);
   leave_cores(cores);

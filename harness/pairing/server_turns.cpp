@@ -21,10 +21,10 @@ namespace harness {
 namespace {
 
 // All times are for one version.
-constexpr double least_warm_up_s = 0.15, most_warm_up_s = 3, least_plain_run_s = 1;
+constexpr double min_server_warm_up_s = 0.15, max_server_warm_up_s = 3, min_server_plain_run_s = 1;
 // A median needs three turns, but slow loads can't afford them.
-constexpr std::size_t least_turns = 3;
-constexpr double least_turns_limit_s = 1.5;
+constexpr std::size_t min_server_turns = 3;
+constexpr double time_limit_for_min_turns_s = 1.5;
 
 struct ServerCores {
   std::vector<int> server, load;
@@ -64,7 +64,7 @@ struct ServerRun {
   std::vector<ServerTurn> turns = {};
   std::optional<Traffic> traffic = {};
   bool is_steady = true, listens_beyond_loopback = false, ignores_children = false;
-  double all_cpu_s = 0;  // This includes the server and all its loads.
+  double total_cpu_s = 0;  // This includes the server and all its loads.
 
   bool has_steady_times() const {
     std::vector<double> cpu_s;
@@ -74,14 +74,14 @@ struct ServerRun {
   }
 };
 
-// Measures one or two servers that run at the same time. If one fails, the other one goes on.
+// Measures one or two servers that run at the same time. If one fails, the other one continues.
 class ServerSchedule {
  public:
   ServerSchedule(std::vector<ServerRun*> runs, const Task& task, const ServerCores& cores)
       : runs_(std::move(runs)), task_(task), cores_(cores) {}
 
   void measure(std::optional<std::uint32_t> same_seed, const Meanwhile& meanwhile) {
-    const auto begun = std::chrono::steady_clock::now();
+    const auto steady_start = std::chrono::steady_clock::now();
     const auto started = std::chrono::system_clock::now().time_since_epoch();
     // Every `prepare` comes first, because it may reset a database that the other server would already be using.
     for_each_run([&](ServerRun& run) { run.server.emplace(run.arm->suite); });
@@ -90,19 +90,20 @@ class ServerSchedule {
     for_each_run([&](ServerRun& run) { run.server->wait_until_ready(); });
     for_each_run([&](ServerRun& run) { run.traffic = run.server->count_traffic(run.load, cores_.load); });
     warm_up();
-    const double wanted_s = task_.is_plain ? std::max(task_.min_time_s, least_plain_run_s) : server_measuring_s;
-    while (take_turns() && (loaded_s_ < wanted_s || (rounds_ < least_turns && loaded_s_ < least_turns_limit_s)))
+    const double wanted_s = task_.is_plain ? std::max(task_.min_time_s, min_server_plain_run_s) : server_measuring_s;
+    while (take_turns() && (time_under_load_s_ < wanted_s ||
+                            (rounds_ < min_server_turns && time_under_load_s_ < time_limit_for_min_turns_s)))
       continue;
     for_each_run([&](ServerRun& run) {
       run.launch.peak_rss_bytes = run.server->peak_memory_bytes();
       run.launch.user_ns = run.server->usage().cpu_ns;
-      run.all_cpu_s += 1e-9 * double(run.launch.user_ns);
+      run.total_cpu_s += 1e-9 * double(run.launch.user_ns);
       run.listens_beyond_loopback = run.server->listens_beyond_loopback();
       run.ignores_children = run.server->usage().ignores_children;
       run.server->ask_to_end();
     });
     for (ServerRun* run : runs_) run->server.reset();
-    const std::chrono::nanoseconds elapsed = std::chrono::steady_clock::now() - begun;
+    const std::chrono::nanoseconds elapsed = std::chrono::steady_clock::now() - steady_start;
     for (ServerRun* run : runs_) {
       run->launch.started_ns = std::chrono::nanoseconds(started).count();
       run->launch.elapsed_ns = elapsed.count() / std::ssize(runs_);
@@ -151,53 +152,53 @@ class ServerSchedule {
     const std::size_t left = for_each_run([&](ServerRun& run) {
       const ServerTurn& turn = run.turns.emplace_back(run.server->take_turn(run.load, cores_.load));
       sum_s += turn.wall_s;
-      run.all_cpu_s += turn.load_cpu_s;
+      run.total_cpu_s += turn.load_cpu_s;
     });
     ++rounds_;
-    if (left > 0) loaded_s_ += sum_s / double(left);
+    if (left > 0) time_under_load_s_ += sum_s / double(left);
     return left > 0;
   }
 
   // Both versions get the same number of requests, so that their caches and heaps are equally full.
   void warm_up() {
-    const double least_s = std::max(least_warm_up_s, runs_[0]->load.suite->server.warm_up_s);
-    std::size_t next_check = least_turns;
+    const double min_s = std::max(min_server_warm_up_s, runs_[0]->load.suite->server.warm_up_s);
+    std::size_t next_check = min_server_turns;
     while (take_turns()) {
-      if (loaded_s_ < least_s) continue;
+      if (time_under_load_s_ < min_s) continue;
       if (rounds_ >= next_check) {
         for_each_run([](ServerRun& run) { run.is_steady = run.has_steady_times(); });
         const auto is_done = [](const ServerRun* run) { return run->is_steady || !run->launch.failure.empty(); };
         if (std::ranges::all_of(runs_, is_done)) break;
         next_check = rounds_ + rounds_ / 2;  // frequent checks would end the warm-up by chance
       }
-      if (loaded_s_ >= most_warm_up_s) break;
+      if (time_under_load_s_ >= max_server_warm_up_s) break;
     }
     for (ServerRun* run : runs_) run->turns.clear();
     rounds_ = 0;
-    loaded_s_ = 0;
+    time_under_load_s_ = 0;
   }
 
   const std::vector<ServerRun*> runs_;  // in the order of their turns
   const Task& task_;
   const ServerCores& cores_;
   std::size_t rounds_ = 0;
-  double loaded_s_ = 0;
+  double time_under_load_s_ = 0;
 };
 
 // Returns the time per request: one value for each turn, or only their mean if single turns would mislead.
 Sample time_of_turns(const Series& series, std::span<const ServerTurn> turns, bool is_plain) {
   Sample sample{series, turns[0].requests, {}};
   const bool is_wall = series.clock == wall_clock;
-  double all_s = 0;
+  double total_s = 0;
   std::int64_t requests = 0;
   for (const ServerTurn& turn : turns) {
     const double turn_s = is_wall ? turn.wall_s : turn.cpu_s;
     sample.values.push_back(turn_s / double(turn.requests));
-    all_s += turn_s;
+    total_s += turn_s;
     requests += turn.requests;
   }
   if (!is_plain && (is_wall || std::ranges::none_of(turns, &ServerTurn::is_cpu_coarse))) return sample;
-  return {series, requests, {all_s / double(requests)}};
+  return {series, requests, {total_s / double(requests)}};
 }
 
 // `benchmarks` is the number of benchmarks that share the run. Each gets an equal part of the elapsed time.
@@ -258,7 +259,7 @@ std::vector<std::array<Launch, 2>> launch_one_load(std::span<const Task* const> 
     order.push_back(&run);
   }
   if (is_pair) {
-    if ((random() >> 63) != 0) std::swap(order[0], order[1]);  // a fair coin makes the test exact
+    if ((random() >> 63) != 0) std::swap(order[0], order[1]);  // a random order makes the test exact
     const auto same_seed = std::uint32_t(1 + random() % 0x7ffffffe);
     const StealMeter steal(core);
     if (first.pairing == Pairing::alternate) {
@@ -277,7 +278,7 @@ std::vector<std::array<Launch, 2>> launch_one_load(std::span<const Task* const> 
   } else {
     const CoreContention others(cores.server == cores.load ? cores.load : std::vector{cores.server[0], cores.load[0]});
     ServerSchedule(order, first, cores).measure(std::nullopt, meanwhile);
-    runs[0].launch.steal = others.share(runs[0].all_cpu_s);
+    runs[0].launch.steal = others.share(runs[0].total_cpu_s);
   }
   std::vector<std::array<Launch, 2>> launches(tasks.size());
   for (std::size_t i = 0; i < tasks.size(); ++i) {
@@ -299,15 +300,15 @@ std::vector<std::array<Launch, 2>> launch_each_load(std::span<const Task* const>
   std::vector<std::array<Launch, 2>> launches(tasks.size());
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     if (!launches[i][0].benchmarks.empty()) continue;
-    std::vector<const Task*> alike;
+    std::vector<const Task*> same_load;
     std::vector<std::size_t> positions;
     for (std::size_t other = i; other < tasks.size(); ++other) {
       if (loads_of(tasks[other]) != loads_of(tasks[i])) continue;
-      alike.push_back(tasks[other]);
+      same_load.push_back(tasks[other]);
       positions.push_back(other);
     }
-    auto measured = launch_one_load(alike, is_pair, core, random, i == 0 ? meanwhile : Meanwhile(), taps);
-    for (std::size_t k = 0; k < alike.size(); ++k) launches[positions[k]] = std::move(measured[k]);
+    auto measured = launch_one_load(same_load, is_pair, core, random, i == 0 ? meanwhile : Meanwhile(), taps);
+    for (std::size_t k = 0; k < same_load.size(); ++k) launches[positions[k]] = std::move(measured[k]);
   }
   return launches;
 }
@@ -315,10 +316,10 @@ std::vector<std::array<Launch, 2>> launch_each_load(std::span<const Task* const>
 }  // namespace
 
 bool is_warmed_up(std::span<const double> cpu_s) {
-  constexpr double clearly_quicker = 0.95;
+  constexpr double min_steady_ratio = 0.95;
   const std::size_t third = cpu_s.size() / 3;
   if (third == 0) return false;
-  return stats::median(cpu_s.last(third)) >= clearly_quicker * stats::median(cpu_s.last(2 * third).first(third));
+  return stats::median(cpu_s.last(third)) >= min_steady_ratio * stats::median(cpu_s.last(2 * third).first(third));
 }
 
 std::vector<Launch> launch_server_alone(std::span<const Task* const> tasks, int core, Random& random,

@@ -8,8 +8,8 @@
 namespace harness {
 
 double shared_start_s(const Task& task, double launch_s, std::size_t together) {
-  const double processes = task.head_arm == nullptr ? 1 : 2, most_s = launch_s * double(together - 1);
-  return task.base_arm->listing.measures_all ? most_s : std::min(processes * start_s(task), most_s);
+  const double processes = task.head_arm == nullptr ? 1 : 2, max_shared_s = launch_s * double(together - 1);
+  return task.base_arm->listing.measures_all ? max_shared_s : std::min(processes * start_s(task), max_shared_s);
 }
 
 double time_left(std::span<const RemainingWork> all, bool fills_cores) {
@@ -25,14 +25,14 @@ double time_left(std::span<const RemainingWork> all, bool fills_cores) {
       starts = std::max(starts, each.launches);
     }
     const double group_s = own_s + start_s * starts;
-    const std::size_t at_once = all[group[0]].cores;
-    if (at_once == 1) {
+    const std::size_t concurrency = all[group[0]].cores;
+    if (concurrency == 1) {
       alone_s += group_s;
       continue;
     }
     concurrent_s += group_s;
     longest_s = std::max(longest_s, group_s);
-    cores = std::max(cores, double(at_once));
+    cores = std::max(cores, double(concurrency));
     ++launches;
   }
   if (fills_cores) longest_s *= std::min(1.0, launches / cores);

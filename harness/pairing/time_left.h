@@ -1,4 +1,4 @@
-// Estimates how long the next launches will take from the duration of the last ones. A process that starts slowly takes
+// Estimates how long the next launches will take, based on the most recent ones. A process that starts slowly takes
 // almost as long for one benchmark as for thirty, so the time that's left doesn't shrink with the number of benchmarks.
 #pragma once
 
