@@ -73,16 +73,16 @@ class Backfill {
     const auto [before, after] = split_commit_range(request_.range);
     const std::string first = before.empty() ? "" : repository_.resolve(before).commit;
     commits_ = first_parents(repository_.root(), first, repository_.resolve(after).commit);
-    std::vector<bool> known;
-    for (const LineCommit& commit : commits_) known.push_back(stored_.has(commit.id));
-    result_.known = std::size_t(std::count(known.begin(), known.end(), true));
-    const auto chosen = evenly(known, request_.points == 0 ? commits_.size() : request_.points);
+    std::vector<bool> is_stored;
+    for (const LineCommit& commit : commits_) is_stored.push_back(stored_.has(commit.id));
+    result_.known = std::size_t(std::count(is_stored.begin(), is_stored.end(), true));
+    const auto chosen = evenly(is_stored, request_.points == 0 ? commits_.size() : request_.points);
     say_(fmt::format("backfill  {}: {}, {} already measured, {} to build and measure", request_.range,
                      number_of(commits_.size(), "commit"), result_.known, chosen.size()));
     if (chosen.empty()) return result_;
     warn_if_filter_matches_nothing(request_.measuring, "", tools_);
     build_all(chosen);
-    if (!ready_.empty()) measure();
+    if (!prepared_.empty()) measure();
     const auto is_measured = [](const BackfilledCommit& c) { return c.session != 0; };
     if (result_.known == 0 && std::none_of(result_.commits.begin(), result_.commits.end(), is_measured))
       throw Error(first_error_->exit, fmt::format("nothing was measured: {}", first_error_->what()));
@@ -104,72 +104,74 @@ class Backfill {
     }
     // Targets and reports use the latest measurement, which shouldn't be a commit from the middle of the range. A
     // resumed session keeps its position.
-    const bool has_new_session = std::any_of(
-        ready_.begin(), ready_.end(), [&](const PreparedCommit& ready) { return !stored_.left_of(ready.side.build); });
+    const bool has_new_session = std::any_of(prepared_.begin(), prepared_.end(), [&](const PreparedCommit& prepared) {
+      return !stored_.left_of(prepared.side.build);
+    });
     if (has_new_session && chosen.back() != newest) build(newest);
-    std::sort(ready_.begin(), ready_.end(),
+    std::sort(prepared_.begin(), prepared_.end(),
               [](const PreparedCommit& a, const PreparedCommit& b) { return a.position < b.position; });
     std::vector<PreparedCommit> isolated;
-    for (PreparedCommit& ready : ready_) {
-      if (isolate_files(ready)) isolated.push_back(std::move(ready));
+    for (PreparedCommit& prepared : prepared_) {
+      if (isolate_files(prepared)) isolated.push_back(std::move(prepared));
     }
-    ready_ = std::move(isolated);
+    prepared_ = std::move(isolated);
   }
 
-  void list(PreparedCommit& ready) {
-    ready.unlisted.clear();
-    ready.arms = arms_of(tools_.launcher, ready.side.suites, request_.measuring.lanes, &ready.unlisted);
-    ready.tasks = tasks_of(ready.arms, selection_);
+  void list(PreparedCommit& prepared) {
+    prepared.unlisted.clear();
+    prepared.arms = arms_of(tools_.launcher, prepared.side.suites, request_.measuring.lanes, &prepared.unlisted);
+    prepared.tasks = tasks_of(prepared.arms, selection_);
   }
 
   // Call this after all builds, because the shared build folder then holds the last commit.
-  bool isolate_files(PreparedCommit& ready) {
+  bool isolate_files(PreparedCommit& prepared) {
     try {
-      const BuiltCommit commit{&ready.side, &ready.checkout};
+      const BuiltCommit commit{&prepared.side, &prepared.checkout};
       ensure_isolation({&commit, 1}, repository_, selection_, request_.measuring, tools_.launcher, tools_.listener);
-      list(ready);
+      list(prepared);
       return true;
     } catch (const Error& error) {
       if (!is_commit_specific(error)) throw;
-      say_(fmt::format("skipped  {} {}: {}", short_commit(commits_[ready.position].id),
-                       commits_[ready.position].subject, error.what()));
-      leave_out(ready.position, error, error.what());
+      say_(fmt::format("skipped  {} {}: {}", short_commit(commits_[prepared.position].id),
+                       commits_[prepared.position].subject, error.what()));
+      record_skipped(prepared.position, error, error.what());
       return false;
     }
   }
 
   void build(std::size_t position) {
-    PreparedCommit ready{.position = position};
+    PreparedCommit prepared{.position = position};
     // The builder logs a line when it begins. Time spent waiting for another build before that doesn't predict how long
     // the next build takes.
-    Deadline begun = tools_.launcher.now();
+    Deadline build_start = tools_.launcher.now();
     const auto say = [&](const std::string& line) {
       say_(line);
-      begun = tools_.launcher.now();
+      build_start = tools_.launcher.now();
     };
     try {
-      Checkout& checkout = ready.checkout = repository_.resolve(commits_[position].id);
+      Checkout& checkout = prepared.checkout = repository_.resolve(commits_[position].id);
       checkout.label = short_commit(checkout.commit);
       bool was_absent = false;
       const Config config = config_of(repository_, checkout, current_config_, was_absent);
-      ready.side = built_version(repository_, checkout, config, is_timed_ ? Layout::shuffled : Layout::as_built, say);
+      prepared.side =
+          built_version(repository_, checkout, config, is_timed_ ? Layout::shuffled : Layout::as_built, say);
       // The cache identifies a build by its tree, but a reverted tree is a different point in the history.
-      ready.side.build.key += "-" + checkout.commit.substr(0, 12);
-      limit_launches(request_.measuring, ready.side.suites);
-      list(ready);
-      ready_.push_back(std::move(ready));
+      prepared.side.build.key += "-" + checkout.commit.substr(0, 12);
+      limit_launches(request_.measuring, prepared.side.suites);
+      list(prepared);
+      prepared_.push_back(std::move(prepared));
     } catch (const Error& error) {
       // A problem with one commit only skips that commit. Any other error ends the backfill.
       if (!is_commit_specific(error)) throw;
-      const bool lacks_benchmark = !ready.arms.empty() && !any_matches(ready.arms, selection_.filter);
+      const bool lacks_benchmark = !prepared.arms.empty() && !any_matches(prepared.arms, selection_.filter);
       const std::string why = lacks_benchmark ? "the commit has no such benchmark" : commit_failure_reason(error);
       say_(fmt::format("skipped  {} {}: {}", short_commit(commits_[position].id), commits_[position].subject, why));
-      leave_out(position, error, why);
+      record_skipped(position, error, why);
     }
-    building_s_ += seconds_since(tools_.launcher, begun);
+    building_s_ += seconds_since(tools_.launcher, build_start);
   }
 
-  void leave_out(std::size_t position, const Error& error, const std::string& why) {
+  void record_skipped(std::size_t position, const Error& error, const std::string& why) {
     if (!first_error_) first_error_ = error;
     result_.commits.push_back({position, commits_[position], 0, why, {}});
   }
@@ -178,62 +180,63 @@ class Backfill {
     const auto claim = tools_.launcher.claim_machine(say_);
     // Open the sessions in commit order, because the history orders commits with the same timestamp by when their
     // sessions started.
-    for (PreparedCommit& ready : ready_) {
-      ready.session = stored_.open(ready.side.build, seed_);
-      record_code_identities(ready);
+    for (PreparedCommit& prepared : prepared_) {
+      prepared.session = stored_.open(prepared.side.build, seed_);
+      record_code_identities(prepared);
     }
     const Deadline start = tools_.launcher.now();
     std::vector<BenchmarkFailure> failures;
     if (is_timed_) {
       std::vector<TimedTask> tasks;
-      for (const PreparedCommit& ready : ready_) {
-        for (TimedTask& task : stored_.tasks_of(*ready.session, ready.tasks)) {
-          task.code = ready.code.at({task.task.base_arm, task.task.base.suite_name});
+      for (const PreparedCommit& prepared : prepared_) {
+        for (TimedTask& task : stored_.tasks_of(*prepared.session, prepared.tasks)) {
+          task.code = prepared.code.at({task.task.base_arm, task.task.base.suite_name});
           tasks.push_back(std::move(task));
         }
       }
-      if (!request_.all) share(tasks);
+      if (!request_.all) share_identical_code(tasks);
       failures =
           time_alone({tools_, effort_, random_, seed_, is_counted_ ? 0.5 * limit_s_ : limit_s_, request_.launches},
                      std::move(tasks))
               .failures;
     }
     // Counting comes afterwards, commit by commit, because counts don't drift with the machine's state.
-    for (std::size_t i = 0; i < ready_.size(); ++i) {
-      const double left_s = (limit_s_ - seconds_since(tools_.launcher, start)) / double(ready_.size() - i);
-      std::string why = is_counted_ ? count(ready_[i], limit_s_ > 0 ? std::max(1.0, left_s) : 0) : "";
-      const auto failed = std::find_if(failures.begin(), failures.end(),
-                                       [&](const BenchmarkFailure& f) { return f.session == ready_[i].session->id(); });
+    for (std::size_t i = 0; i < prepared_.size(); ++i) {
+      const double left_s = (limit_s_ - seconds_since(tools_.launcher, start)) / double(prepared_.size() - i);
+      std::string why = is_counted_ ? count(prepared_[i], limit_s_ > 0 ? std::max(1.0, left_s) : 0) : "";
+      const auto failed = std::find_if(failures.begin(), failures.end(), [&](const BenchmarkFailure& f) {
+        return f.session == prepared_[i].session->id();
+      });
       if (failed != failures.end()) why = failed->benchmark + ": " + failed->why;
-      const std::vector<Finding> left_out = findings_of(ready_[i].unlisted, "");
-      for (const Finding& f : left_out) tools_.store.add(ready_[i].session->id(), f);
+      const std::vector<Finding> left_out = findings_of(prepared_[i].unlisted, "");
+      for (const Finding& f : left_out) tools_.store.add(prepared_[i].session->id(), f);
       if (why.empty() && !left_out.empty()) why = left_out[0].text;
-      finish(ready_[i], why);
+      finish(prepared_[i], why);
     }
   }
 
-  void record_code_identities(PreparedCommit& ready) {
-    BuildCode code(ready.side);
-    for (const Task& task : ready.tasks)
-      ready.code[{task.base_arm, task.base.suite_name}] = code.identity(*task.base_arm, task.base);
-    keep_code(tools_.store, ready.side.build, code, ready.tasks, Side::solo);
+  void record_code_identities(PreparedCommit& prepared) {
+    BuildCode code(prepared.side);
+    for (const Task& task : prepared.tasks)
+      prepared.code[{task.base_arm, task.base.suite_name}] = code.identity(*task.base_arm, task.base);
+    keep_code(tools_.store, prepared.side.build, code, prepared.tasks, Side::solo);
   }
 
   // The newest commit keeps all of its launches, because targets and reports use the latest measurement.
-  void share(std::vector<TimedTask>& tasks) {
-    const std::size_t distinct = share_launches(tasks, ready_.back().session->id());
+  void share_identical_code(std::vector<TimedTask>& tasks) {
+    const std::size_t distinct = share_launches(tasks, prepared_.back().session->id());
     if (distinct == tasks.size()) return;
     say_(
         fmt::format("code   {} commits have {} different versions of the benchmarks' code; those with the same version "
                     "share processes",
-                    ready_.size(), distinct));
+                    prepared_.size(), distinct));
   }
 
   // Returns why something couldn't be counted, or "".
-  std::string count(const PreparedCommit& ready, double limit_s) {
-    const std::int64_t session = ready.session->id();
+  std::string count(const PreparedCommit& prepared, double limit_s) {
+    const std::int64_t session = prepared.session->id();
     try {
-      const SoloCountResults counted = count_alone({tools_, session, effort_, random_, limit_s}, ready.side.suites,
+      const SoloCountResults counted = count_alone({tools_, session, effort_, random_, limit_s}, prepared.side.suites,
                                                    request_.measuring.lanes, selection_);
       for (const Finding& f : counted.findings) tools_.store.add(session, f);
       if (!is_timed_) {
@@ -248,13 +251,13 @@ class Backfill {
   }
 
   // A session without any value stays partial, so that the next call tries again.
-  void finish(const PreparedCommit& ready, const std::string& why) {
-    std::vector<SeriesSummary> summaries = summarise(tools_.store.launches(ready.session->id()));
-    if (summaries.empty() && !why.empty()) return leave_out(ready.position, Error(Exit::benchmark, why), why);
-    ready.session->done();
+  void finish(const PreparedCommit& prepared, const std::string& why) {
+    std::vector<SeriesSummary> summaries = summarise(tools_.store.launches(prepared.session->id()));
+    if (summaries.empty() && !why.empty()) return record_skipped(prepared.position, Error(Exit::benchmark, why), why);
+    prepared.session->done();
     const std::string note = summaries.empty() ? "not measured itself: it runs the same code as other commits" : why;
     result_.commits.push_back(
-        {ready.position, commits_[ready.position], ready.session->id(), note, std::move(summaries)});
+        {prepared.position, commits_[prepared.position], prepared.session->id(), note, std::move(summaries)});
   }
 
   const BackfillRequest& request_;
@@ -271,7 +274,7 @@ class Backfill {
   Selection selection_;
   std::optional<Config> current_config_;  // for commits without a bench.toml
   std::vector<LineCommit> commits_;
-  std::vector<PreparedCommit> ready_;
+  std::vector<PreparedCommit> prepared_;
   std::optional<Error> first_error_;
   Backfilled result_;
 };

@@ -20,8 +20,9 @@ bool are_near(double a, double b, const Precision& wanted = {}) {
 void LaunchHistory::add(const Launch& launch) {
   const Sample& primary = primary_sample(launch);
   primary_ = primary.series.metric;
-  const bool has_one = primary.series.kind == MetricKind::time && primary.values.size() == 1 && !primary.series.exact;
-  has_one_value_ = has_one && (has_one_value_ || medians_.empty());
+  const bool is_single_time =
+      primary.series.kind == MetricKind::time && primary.values.size() == 1 && !primary.series.exact;
+  has_one_value_ = is_single_time && (has_one_value_ || medians_.empty());
   for (const Sample& sample : launch.samples) {
     const Series& series = sample.series;
     if ((series.judged || series.primary) && !series.exact)

@@ -17,8 +17,8 @@ class LaunchHistory {
   void expect(double median) { expected_ = median; }
 
   void add(const Launch& launch);  // only launches that weren't set aside
-  // Whether every judged, inexact metric is known to the wanted precision, or the first launch took the expected time.
-  // Launches with a single value only suffice for a rough answer, because the spread within them is unknown.
+  // Whether every judged, inexact metric is known to the required precision, or the first launch took the expected
+  // time. Launches with a single value only suffice for a rough answer, because the spread within them is unknown.
   bool suffice(const Precision& wanted) const;
   // Whether the launch took the same time as the earlier ones, or the expected time if there are none.
   bool confirm(const Launch& launch, const Precision& wanted) const;

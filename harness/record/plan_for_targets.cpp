@@ -16,7 +16,7 @@ namespace harness {
 namespace {
 
 // Whether the task runs on its suite's default platform.
-bool is_best(const Task& task) { return task.base_arm->lane_arguments.empty(); }
+bool uses_default_platform(const Task& task) { return task.base_arm->lane_arguments.empty(); }
 
 // A web page's clock has a resolution of 5 microseconds, so the latencies that a benchmark measures itself may be 0
 // there.
@@ -36,12 +36,13 @@ struct OfferedPlaces {
 OfferedPlaces offered_places(std::span<const budget::Budget> targets, std::span<const Task> offered) {
   OfferedPlaces places;
   for (const Task& task : offered) {
-    const bool is_named = is_best(task) && std::ranges::count(targets, task.base.name, &budget::Budget::benchmark) > 0;
-    const bool is_extra = is_for_targets(task.base_arm->suite);
+    const bool is_named =
+        uses_default_platform(task) && std::ranges::count(targets, task.base.name, &budget::Budget::benchmark) > 0;
+    const bool is_target_only = is_for_targets(task.base_arm->suite);
     if (!is_on_demand(task) || is_named) places.all.push_back(place_of_task(task));
-    if (!is_on_demand(task) && !is_extra) places.quick.push_back(place_of_task(task));
-    if (is_best(task) && !is_extra) places.best.insert(task.base_arm->listing.lane);
-    if (is_extra) places.for_targets.insert(task.base_arm->listing.lane);
+    if (!is_on_demand(task) && !is_target_only) places.quick.push_back(place_of_task(task));
+    if (uses_default_platform(task) && !is_target_only) places.best.insert(task.base_arm->listing.lane);
+    if (is_target_only) places.for_targets.insert(task.base_arm->listing.lane);
   }
   return places;
 }
@@ -57,7 +58,7 @@ std::vector<budget::Place> places_on(const std::set<std::string>& lanes, std::ve
   return places;
 }
 
-// Returns the needs of a target or chart row. The project's own side of each need is chosen from `own`.
+// Returns the values and ratios that a target or chart row needs. The project's own side of each is chosen from `own`.
 std::vector<Need> needs_at(const budget::Budget& b, const std::vector<budget::Place>& own,
                            const std::vector<budget::Place>& offered, bool is_for_chart) {
   std::vector<Need> needs;
@@ -78,17 +79,17 @@ budget::Place place_of_task(const Task& task) { return {task.base.name, task.bas
 bool is_on_demand(const Task& task) { return std::ranges::count(task.base.tags, "on-demand") > 0; }
 
 bool has_own_history(const Task& task) {
-  return task.base.impl == own_impl && is_best(task) && !is_for_targets(task.base_arm->suite);
+  return task.base.impl == own_impl && uses_default_platform(task) && !is_for_targets(task.base_arm->suite);
 }
 
 std::vector<Need> needs_of(std::span<const budget::Budget> targets, std::span<const budget::Budget> chart_rows,
                            std::span<const Task> offered) {
   const OfferedPlaces places = offered_places(targets, offered);
-  const std::vector<budget::Place> on_best = places_on(places.best, places.all);
+  const std::vector<budget::Place> on_default_platforms = places_on(places.best, places.all);
   std::vector<Need> needs;
   for (const budget::Budget& target : targets) {
     if (target.benchmark.empty()) continue;
-    std::vector<Need> found = needs_at(target, on_best, places.all, false);
+    std::vector<Need> found = needs_at(target, on_default_platforms, places.all, false);
     if (found.empty()) found = needs_at(target, places.all, places.all, false);
     std::ranges::move(found, std::back_inserter(needs));
   }
@@ -110,20 +111,21 @@ std::vector<Need> needs_of(std::span<const budget::Budget> targets, std::span<co
 PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
                                 const Selection& selection, std::span<const budget::Budget> chart_rows) {
   const OfferedPlaces places = offered_places(targets, offered);
-  std::vector<budget::Budget> musts;
-  std::ranges::copy_if(targets, std::back_inserter(musts), [](const budget::Budget& b) { return b.tier == must_have; });
-  const std::set<budget::Place> must_have_places = needed_by(musts, places.quick, places.best).places;
+  std::vector<budget::Budget> must_haves;
+  std::ranges::copy_if(targets, std::back_inserter(must_haves),
+                       [](const budget::Budget& b) { return b.tier == must_have; });
+  const std::set<budget::Place> must_have_places = needed_by(must_haves, places.quick, places.best).places;
   std::set<budget::Place> needed;
   for (const Need& need : needs_of(targets, chart_rows, offered))
     needed.insert({need.own, need.other.value_or(need.own)});
 
   PlanForTargets plan{.beyond = needed_by(targets, places.all, places.best).beyond};
   for (Task& task : offered) {
-    const bool is_usual =
-        is_best(task) && !is_for_targets(task.base_arm->suite) && selected(*task.base_arm, task.base, selection);
+    const bool is_selected_anyway = uses_default_platform(task) && !is_for_targets(task.base_arm->suite) &&
+                                    selected(*task.base_arm, task.base, selection);
     if (must_have_places.contains(place_of_task(task))) {
       plan.first.push_back(std::move(task));
-    } else if (is_usual || needed.contains(place_of_task(task))) {
+    } else if (is_selected_anyway || needed.contains(place_of_task(task))) {
       plan.then.push_back(std::move(task));
     }
   }

@@ -13,12 +13,12 @@ namespace {
 
 constexpr double job_batch_s = 0.005;
 constexpr double first_batch_s = 0.01;  // the only batch of a benchmark's first launch
-constexpr std::int64_t shared_batches = 5, own_batches = 6;
-constexpr double whole_experiment_s = 0.5;  // one operation this long gives metrics as good as several would
+constexpr std::int64_t batches_in_shared_process = 5, batches_in_own_process = 6;
+constexpr double self_sufficient_operation_s = 0.5;  // an operation this long needn't be repeated
 
 // The suite finds the number of iterations itself, because the number differs between the benchmarks of a process.
 Task for_shared_process(Task task, const RoundJob& job) {
-  task.batches = job.is_brief ? 1 : shared_batches;
+  task.batches = job.is_brief ? 1 : batches_in_shared_process;
   task.min_time_s = job.is_brief ? first_batch_s : job_batch_s;
   return task;
 }
@@ -32,9 +32,10 @@ Task for_own_process(const RoundTask& t) {
   if (task.base_arm->listing.fixed_iterations)
     task.iterations = std::max<std::int64_t>(1, std::llround(job_batch_s / t.operation_s));
   // Metrics may add up over the batches, so a benchmark with metrics gets as many batches as in any other run.
-  const double long_s = task.base.metrics.empty() ? 0.1 : whole_experiment_s;
-  const std::int64_t fitting = std::llround(job_batch_s * double(own_batches) / std::max(job_batch_s, t.operation_s));
-  task.batches = t.operation_s >= long_s ? 1 : std::max<std::int64_t>(3, fitting);
+  const double long_s = task.base.metrics.empty() ? 0.1 : self_sufficient_operation_s;
+  const std::int64_t batches_that_fit =
+      std::llround(job_batch_s * double(batches_in_own_process) / std::max(job_batch_s, t.operation_s));
+  task.batches = t.operation_s >= long_s ? 1 : std::max<std::int64_t>(3, batches_that_fit);
   return task;
 }
 
@@ -42,7 +43,7 @@ JobLaunch launch_in_own_process(std::size_t position, const RoundTask& t, Launch
   JobLaunch result{position, launcher.alone(for_own_process(t), 0, random, {})};
   const Launch& launch = result.launch;
   result.is_calibration = t.operation_s == 0 && launch.failure.empty() && !can_count_as_launch(launch) &&
-                          launch.samples.front().values.back() < whole_experiment_s;
+                          launch.samples.front().values.back() < self_sufficient_operation_s;
   return result;
 }
 
@@ -53,12 +54,11 @@ std::vector<const Task*> addresses_of_tasks(const std::vector<Task>& tasks) {
   return addresses;
 }
 
-// A suite that reports the failure of one benchmark exits with an error, but the other benchmarks' values are still
-// valid.
-void keep_values_beside_failure(std::vector<Launch>& of_process) {
+// If one benchmark fails, its suite exits with an error, but the other benchmarks' values are still valid.
+void keep_values_of_other_benchmarks(std::vector<Launch>& process_launches) {
   const auto has_own_failure = [](const Launch& launch) { return launch.samples.empty() && !launch.skipped; };
-  if (of_process[0].exit <= 0 || std::ranges::none_of(of_process, has_own_failure)) return;
-  for (Launch& launch : of_process) {
+  if (process_launches[0].exit <= 0 || std::ranges::none_of(process_launches, has_own_failure)) return;
+  for (Launch& launch : process_launches) {
     if (launch.samples.empty()) continue;
     launch.failure.clear();
     launch.exit = 0;
@@ -71,7 +71,7 @@ std::vector<JobLaunch> launch_in_one_process(const RoundJob& job, std::span<cons
   group.reserve(job.first.size());
   for (const std::size_t i : job.first) group.push_back(for_shared_process(tasks[i].task, job));
   std::vector<Launch> launches = launcher.alone_together(addresses_of_tasks(group), random);
-  keep_values_beside_failure(launches);
+  keep_values_of_other_benchmarks(launches);
   std::vector<JobLaunch> results;
   for (std::size_t i = 0; i < group.size(); ++i) {
     const auto has_same_name = [&](const Task& other) { return other.base.name == group[i].base.name; };
@@ -97,7 +97,7 @@ std::vector<JobLaunch> launch_in_lockstep(const RoundJob& job, std::span<const R
   }
   std::vector<JobLaunch> results;
   for (const std::size_t side : {0U, 1U}) {
-    keep_values_beside_failure(sides[side]);
+    keep_values_of_other_benchmarks(sides[side]);
     for (std::size_t i = 0; i < group.size(); ++i) {
       sides[side][i].side = Side::solo;
       sides[side][i].pairing = Pairing::lockstep;

@@ -20,11 +20,11 @@ constexpr double longest_group_s = 5;      // longer jobs leave the other cores 
 
 bool runs_natively(const Task& task) { return is_native_platform(task.base_arm->listing.lane); }
 bool runs_in_browser(const Task& task) { return is_browser_platform(task.base_arm->listing.lane); }
-bool takes_seconds(const Task& task) { return std::ranges::count(task.base.tags, "no-warm-up") > 0; }
+bool has_very_slow_operation(const Task& task) { return std::ranges::count(task.base.tags, "no-warm-up") > 0; }
 
 // Whether the benchmark reports a number that other work can't change, such as a size or a measure of source code
 // quality.
-bool ignores_other_work(const Task& task) {
+bool is_unaffected_by_load(const Task& task) {
   const std::vector<MetricInfo>& metrics = task.base.metrics;
   const auto primary = std::ranges::find_if(metrics, &MetricInfo::primary);
   if (primary == metrics.end()) return false;
@@ -33,18 +33,18 @@ bool ignores_other_work(const Task& task) {
 }
 
 bool needs_whole_machine(const Task& task) {
-  return needs_exclusive_run(task) || (!fits_one_core(task) && !ignores_other_work(task));
+  return needs_exclusive_run(task) || (!fits_one_core(task) && !is_unaffected_by_load(task));
 }
 
 // Before a benchmark's first launch, the result is a guess that lets potentially long jobs start early.
 double expected_launch_s(const RoundTask& t) {
   if (t.operation_s > 0) return t.launch_s;
-  if (takes_seconds(t.task) || ignores_other_work(t.task)) return 10;
+  if (has_very_slow_operation(t.task) || is_unaffected_by_load(t.task)) return 10;
   return runs_natively(t.task) ? 0.05 : 0.1;
 }
 
-// A native process starts in milliseconds, and keeps the memory of every benchmark until it ends. Node takes a good
-// part of a second to start, and a browser several seconds.
+// A native process starts in milliseconds, and keeps the memory of every benchmark until it ends. Node takes a large
+// fraction of a second to start, and a browser several seconds.
 std::size_t group_capacity(const Task& task) { return runs_natively(task) ? 6 : runs_in_browser(task) ? 60 : 30; }
 
 class RoundPlanner {
@@ -80,7 +80,7 @@ class RoundPlanner {
 
   std::vector<RoundJob> jobs() {
     std::vector<RoundJob> all;
-    std::map<GroupKey, std::size_t> open;  // the position of the group that still has room
+    std::map<GroupKey, std::size_t> group_with_room;  // the position of the group that still has room
     for (RoundJob& part : parts_) {
       for (const std::vector<std::size_t>* side : {&part.first, &part.second}) {
         for (const std::size_t i : *side) {
@@ -91,15 +91,16 @@ class RoundPlanner {
       }
       // Starting a browser a second time would take longer than any operation.
       if (has_browser(part)) part.is_brief = false;
-      const auto group = part.method == JobMethod::own_processes ? open.end() : open.find(group_key(part));
-      if (group != open.end() && has_room(all[group->second], part)) {
+      const auto group =
+          part.method == JobMethod::own_processes ? group_with_room.end() : group_with_room.find(group_key(part));
+      if (group != group_with_room.end() && has_room(all[group->second], part)) {
         RoundJob& job = all[group->second];
         job.first.insert(job.first.end(), part.first.begin(), part.first.end());
         job.second.insert(job.second.end(), part.second.begin(), part.second.end());
         job.expected_s += part.expected_s;
         continue;
       }
-      open[group_key(part)] = all.size();
+      group_with_room[group_key(part)] = all.size();
       all.push_back(std::move(part));
     }
     std::ranges::stable_sort(all, std::greater<>(), &RoundJob::expected_s);
@@ -169,7 +170,7 @@ bool has_exact_value(const Task& task) {
 // A native suite reads a benchmark's metrics after every batch unless it's given the number of iterations, and that
 // number is the same for all benchmarks of a process.
 bool can_share_process(const Task& task) {
-  if (needs_exclusive_run(task) || takes_seconds(task) || !task.base.single_threaded) return false;
+  if (needs_exclusive_run(task) || has_very_slow_operation(task) || !task.base.single_threaded) return false;
   return runs_in_browser(task) || (task.base.clock == cpu_clock && (task.base.metrics.empty() || !runs_natively(task)));
 }
 

@@ -28,23 +28,24 @@ namespace {
 
 constexpr std::int64_t usual_rounds = 3;  // a comparison with an earlier run needs this many launches
 constexpr std::int64_t chart_rounds = 6;  // for the quick ratios of a chart; the fewest that give an exact interval
-constexpr std::int64_t most_rounds = 24;
+constexpr std::int64_t max_rounds_per_quantity = 24;
 constexpr double quick_ratio_s = 0.3, costly_launch_s = 1.5, costly_history_s = 5;
-// Undecided targets get `deciding_share` of the time that the usual rounds took, but at least `least_deciding_s`.
-constexpr double deciding_share = 0.25, least_deciding_s = 10;
+// Undecided targets get extra time: `extra_time_fraction` of what the usual rounds took, but at least
+// `min_extra_time_s`.
+constexpr double extra_time_fraction = 0.25, min_extra_time_s = 10;
 
-// A value or a ratio, and how much time has been spent on it.
-struct RoundQuestion {
+// A quantity to measure, which is a value or a ratio, and the time spent on it so far.
+struct RoundQuantity {
   RoundRequest request;
   bool is_for_target = false, is_for_chart = false;
   std::int64_t pairs = 0;
-  double deciding_s = 0;  // spent after the usual rounds
+  double extra_s = 0;  // spent after the usual rounds
 };
 
 struct RoundTally {
   std::int64_t launches = 0, disturbed = 0;  // both only include launches that count towards the task's value
   bool was_repeated = false, has_failed = false;
-  std::vector<double> quiet_s = {}, beside_s = {};  // history times without and with concurrent work
+  std::vector<double> quiet_s = {}, concurrent_s = {};  // times measured alone, and next to other work
 };
 
 class RoundTiming {
@@ -61,14 +62,14 @@ class RoundTiming {
     for (const Need& need : needs) {
       RoundRequest request{position_of(need.own)};
       if (need.other) request.other = position_of(*need.other);
-      RoundQuestion& question = question_for(request);
-      (need.is_for_chart ? question.is_for_chart : question.is_for_target) = true;
+      RoundQuantity& quantity = quantity_for(request);
+      (need.is_for_chart ? quantity.is_for_chart : quantity.is_for_target) = true;
     }
   }
 
   std::vector<BenchmarkFailure> run() {
     const auto ratios =
-        std::ranges::count_if(questions_, [](const auto& q) { return q.second.request.other.has_value(); });
+        std::ranges::count_if(quantities_, [](const auto& q) { return q.second.request.other.has_value(); });
     say(fmt::format("plan   {} with {}, in rounds on {}; seed {}", number_of(tasks_.size(), "benchmark"),
                     number_of(std::size_t(ratios), "ratio"), number_of(cores_.size(), "core"), context_.seed));
     take_usual_rounds();
@@ -79,52 +80,52 @@ class RoundTiming {
   }
 
  private:
-  using QuestionKey = std::pair<std::size_t, std::size_t>;  // a value has the same position twice
+  using QuantityKey = std::pair<std::size_t, std::size_t>;  // a value has the same position twice
 
   void say(const std::string& line) { context_.tools.listener.say(line); }
   double elapsed_s() const { return seconds_since(context_.tools.launcher, start_); }
 
   void add_task(const Task& task) {
     const bool has_history = has_own_history(task) && !is_on_demand(task) && !has_exact_value(task);
-    if (has_history) question_for({tasks_.size()});
+    if (has_history) quantity_for({tasks_.size()});
     tasks_.push_back({task, has_history});
     tallies_.emplace_back();
   }
 
   // One pair serves a ratio and its inverse.
-  static QuestionKey key_of(const RoundRequest& request) {
+  static QuantityKey key_of(const RoundRequest& request) {
     const std::size_t other = request.other.value_or(request.own);
     return {std::min(request.own, other), std::max(request.own, other)};
   }
-  RoundQuestion& question_for(const RoundRequest& request) {
-    return questions_.try_emplace(key_of(request), RoundQuestion{request}).first->second;
+  RoundQuantity& quantity_for(const RoundRequest& request) {
+    return quantities_.try_emplace(key_of(request), RoundQuantity{request}).first->second;
   }
 
-  static std::vector<std::size_t> members_of(const RoundQuestion& q) {
+  static std::vector<std::size_t> members_of(const RoundQuantity& q) {
     return q.request.other ? std::vector{q.request.own, *q.request.other} : std::vector{q.request.own};
   }
-  bool has_failed(const RoundQuestion& q) const {
+  bool has_failed(const RoundQuantity& q) const {
     return std::ranges::any_of(members_of(q), [&](std::size_t i) { return tallies_[i].has_failed; });
   }
-  bool has_browser(const RoundQuestion& q) const {
+  bool has_browser(const RoundQuantity& q) const {
     return std::ranges::any_of(
         members_of(q), [&](std::size_t i) { return is_browser_platform(tasks_[i].task.base_arm->listing.lane); });
   }
-  double cost_s(const RoundQuestion& q) const {
+  double cost_s(const RoundQuantity& q) const {
     return tasks_[q.request.own].launch_s + (q.request.other ? tasks_[*q.request.other].launch_s : 0);
   }
   // Few benchmarks are left to share a process after the usual rounds, so the process's start-up time counts, too.
-  double deciding_cost_s(const RoundQuestion& q) const {
+  double deciding_cost_s(const RoundQuantity& q) const {
     double start_s = 0;
     for (const std::size_t i : members_of(q)) start_s = std::max(start_s, tasks_[i].task.base_arm->listing.start_s);
     return cost_s(q) + start_s;
   }
-  std::int64_t taken(const RoundQuestion& q) const {
+  std::int64_t rounds_done(const RoundQuantity& q) const {
     return q.request.other ? q.pairs : tallies_[q.request.own].launches;
   }
 
-  // Returns how often the question is measured even if no target is left undecided.
-  std::int64_t fewest(const RoundQuestion& q) const {
+  // Returns how often the quantity is measured even if no target is left undecided.
+  std::int64_t min_rounds(const RoundQuantity& q) const {
     const RoundTask& own = tasks_[q.request.own];
     if (has_exact_value(own.task)) return q.request.other ? 2 : 1;
     if (has_browser(q)) return q.is_for_target ? usual_rounds : 2;
@@ -138,9 +139,10 @@ class RoundTiming {
 
   double usual_rounds_left_s() const {
     double left_s = 0;
-    for (const auto& [key, q] : questions_) {
+    for (const auto& [key, q] : quantities_) {
       const double cores = q.request.other ? double(cores_.size()) : 1;
-      if (!has_failed(q)) left_s += double(std::max<std::int64_t>(0, fewest(q) - taken(q))) * cost_s(q) / cores;
+      if (!has_failed(q))
+        left_s += double(std::max<std::int64_t>(0, min_rounds(q) - rounds_done(q))) * cost_s(q) / cores;
     }
     return left_s;
   }
@@ -148,22 +150,22 @@ class RoundTiming {
   void take_usual_rounds() {
     for (std::int64_t round = 1; round == 1 || is_in_time(); ++round) {
       std::vector<RoundRequest> requests;
-      for (const auto& [key, q] : questions_) {
-        if (!has_failed(q) && taken(q) < fewest(q)) requests.push_back(q.request);
+      for (const auto& [key, q] : quantities_) {
+        if (!has_failed(q) && rounds_done(q) < min_rounds(q)) requests.push_back(q.request);
       }
       if (requests.empty()) return;
-      if (round > 1) expected_end_s_ = (elapsed_s() + usual_rounds_left_s()) * (1 + deciding_share);
-      const auto [beside_s, quiet_s] = take_round(requests);
+      if (round > 1) expected_end_s_ = (elapsed_s() + usual_rounds_left_s()) * (1 + extra_time_fraction);
+      const auto [concurrent_s, quiet_s] = take_round(requests);
       if (round <= usual_rounds)
-        say(fmt::format("round {}  {} on all cores, {} with one process at a time", round, duration_text(beside_s),
+        say(fmt::format("round {}  {} on all cores, {} with one process at a time", round, duration_text(concurrent_s),
                         duration_text(quiet_s)));
     }
   }
 
-  // Returns the questions that could decide a target, and that can still be measured in `left_s`.
-  std::vector<RoundQuestion*> deciding_questions(double left_s) {
+  // Returns the quantities that could decide a target, and that can still be measured in `left_s`.
+  std::vector<RoundQuantity*> deciding_quantities(double left_s) {
     const budget::Sources sources = values_.sources();
-    std::set<QuestionKey> keys;
+    std::set<QuantityKey> keys;
     undecided_targets_ = 0;
     for (const budget::Budget& target : context_.targets) {
       if (target.benchmark.empty()) continue;
@@ -173,44 +175,45 @@ class RoundTiming {
       for (const budget::Place& place : places) {
         RoundRequest request{positions_.at(place)};
         if (!arm.empty()) request.other = positions_.at(budget::arm_of(place, arm));
-        question_for(request);  // adds the question if its halves were only measured for other targets
+        quantity_for(request);  // adds the ratio if its halves were only measured for other targets
         keys.insert(key_of(request));
       }
     }
-    std::vector<RoundQuestion*> found;
-    for (const QuestionKey& key : keys) {
-      RoundQuestion& q = questions_.at(key);
-      if (!has_failed(q) && taken(q) < most_rounds && deciding_cost_s(q) <= left_s) found.push_back(&q);
+    std::vector<RoundQuantity*> found;
+    for (const QuantityKey& key : keys) {
+      RoundQuantity& q = quantities_.at(key);
+      if (!has_failed(q) && rounds_done(q) < max_rounds_per_quantity && deciding_cost_s(q) <= left_s)
+        found.push_back(&q);
     }
     return found;
   }
 
-  // Each undecided question gets about the same time, so that a slow one can't use up the time of many quick ones.
+  // Each undecided quantity gets about the same time, so that a slow one can't use up the time of many quick ones.
   void decide_targets() {
     constexpr double allowance_step_s = 1;
     const double begin_s = elapsed_s();
-    expected_end_s_ = begin_s + std::max(least_deciding_s, deciding_share * begin_s);
+    expected_end_s_ = begin_s + std::max(min_extra_time_s, extra_time_fraction * begin_s);
     if (context_.limit_s > 0) expected_end_s_ = context_.limit_s;
     double allowance_s = 0;
-    std::size_t at_first = 0;
-    for (std::vector<RoundQuestion*> open; !(open = deciding_questions(expected_end_s_ - elapsed_s())).empty();) {
-      at_first = std::max(at_first, undecided_targets_);
-      const auto spent_after_next_s = [&](const RoundQuestion* q) { return q->deciding_s + deciding_cost_s(*q); };
+    std::size_t max_undecided = 0;
+    for (std::vector<RoundQuantity*> open; !(open = deciding_quantities(expected_end_s_ - elapsed_s())).empty();) {
+      max_undecided = std::max(max_undecided, undecided_targets_);
+      const auto spent_after_next_s = [&](const RoundQuantity* q) { return q->extra_s + deciding_cost_s(*q); };
       allowance_s =
           std::max(allowance_s + allowance_step_s, spent_after_next_s(std::ranges::min(open, {}, spent_after_next_s)));
       std::vector<RoundRequest> requests;
-      for (RoundQuestion* q : open) {
-        // A slow question with fewer than the usual launches is measured right away, because one more launch narrows
+      for (RoundQuantity* q : open) {
+        // A slow quantity with fewer than the usual launches is measured right away, because one more launch narrows
         // its interval the most.
-        if (spent_after_next_s(q) > allowance_s && taken(*q) >= usual_rounds) continue;
-        q->deciding_s = spent_after_next_s(q);
+        if (spent_after_next_s(q) > allowance_s && rounds_done(*q) >= usual_rounds) continue;
+        q->extra_s = spent_after_next_s(q);
         requests.push_back(q->request);
       }
       take_round(requests);
     }
-    if (at_first > 0)
+    if (max_undecided > 0)
       say(fmt::format("then     {} for {} near the limit", duration_text(elapsed_s() - begin_s),
-                      number_of(at_first, "target")));
+                      number_of(max_undecided, "target")));
   }
 
   // Returns how long the concurrent jobs took, and how long the quiet ones took.
@@ -218,38 +221,38 @@ class RoundTiming {
     const double begin_s = elapsed_s();
     std::vector<RoundJob> jobs = plan_round(tasks_, requests);
     std::erase_if(jobs, [](const RoundJob& job) { return job.is_quiet; });
-    std::vector<Random> seeded;  // drawn first, so that they don't depend on which core is faster
-    for (std::size_t i = 0; i < jobs.size(); ++i) seeded.emplace_back(context_.random());
-    const std::vector<RoundTask> before = tasks_;  // take() changes the tasks while other threads read these
+    std::vector<Random> generators;  // seeded up front, so that seeds don't depend on which core is faster
+    for (std::size_t i = 0; i < jobs.size(); ++i) generators.emplace_back(context_.random());
+    const std::vector<RoundTask> snapshot = tasks_;  // for other threads, since record_job() changes tasks_
     parallel_for_each<std::vector<JobLaunch>>(
         jobs.size(), std::min(cores_.size(), jobs.size()), [] { return true; },
-        [&](std::size_t i, std::size_t core) { return run_job(jobs[i], before, *cores_[core], seeded[i]); },
-        [&](std::size_t i, std::vector<JobLaunch> launches) { take(jobs[i], std::move(launches)); });
+        [&](std::size_t i, std::size_t core) { return run_job(jobs[i], snapshot, *cores_[core], generators[i]); },
+        [&](std::size_t i, std::vector<JobLaunch> launches) { record_job(jobs[i], std::move(launches)); });
     const double middle_s = elapsed_s();
     // Plan again, because the launches so far have shown how long operations take, and which benchmarks fail.
-    std::vector<RoundRequest> working = requests;
-    std::erase_if(working, [&](const RoundRequest& request) { return has_failed({request}); });
-    jobs = plan_round(tasks_, working);
+    std::vector<RoundRequest> not_failed = requests;
+    std::erase_if(not_failed, [&](const RoundRequest& request) { return has_failed({request}); });
+    jobs = plan_round(tasks_, not_failed);
     std::erase_if(jobs, [](const RoundJob& job) { return !job.is_quiet; });
     std::shuffle(jobs.begin(), jobs.end(), context_.random);
-    for (const RoundJob& job : jobs) take(job, run_job(job, tasks_, context_.tools.launcher, context_.random));
+    for (const RoundJob& job : jobs) record_job(job, run_job(job, tasks_, context_.tools.launcher, context_.random));
     return {middle_s - begin_s, elapsed_s() - middle_s};
   }
 
   // Records the launches of a job. They get a unique round number, which is used to match up the halves of a pair.
-  void take(const RoundJob& job, std::vector<JobLaunch> results) {
+  void record_job(const RoundJob& job, std::vector<JobLaunch> results) {
     std::vector<Launch> launches;
     std::set<std::size_t> measured;
     for (JobLaunch& result : results) {
-      result.launch.round = jobs_taken_;
+      result.launch.round = jobs_done_;
       if (tallies_[result.task].has_failed) continue;  // it failed in another job of this round
       if (result.launch.failure.empty()) note_duration(tasks_[result.task], result.launch, job);
       if (result.is_calibration) continue;
-      if (take_launch(result.task, result.launch, job)) measured.insert(result.task);
+      if (record_launch(result.task, result.launch, job)) measured.insert(result.task);
       launches.push_back(std::move(result.launch));
     }
-    ++jobs_taken_;
-    for (auto& [key, q] : questions_) q.pairs += measured.contains(key.first) && measured.contains(key.second);
+    ++jobs_done_;
+    for (auto& [key, q] : quantities_) q.pairs += measured.contains(key.first) && measured.contains(key.second);
     store_launches(context_.tools.store, context_.session, launches);
     values_.add(launches);
     const double done_s = elapsed_s(), left_s = std::max(0.0, expected_end_s_ - done_s);
@@ -266,7 +269,7 @@ class RoundTiming {
   }
 
   // Returns whether the launch has values that count, at least for a ratio.
-  bool take_launch(std::size_t position, Launch& launch, const RoundJob& job) {
+  bool record_launch(std::size_t position, Launch& launch, const RoundJob& job) {
     RoundTask& t = tasks_[position];
     RoundTally& tally = tallies_[position];
     if (!job.is_quiet && separate_if_collided(t.task, std::span(&launch, 1))) {
@@ -285,7 +288,7 @@ class RoundTiming {
       set_aside(launch, Aside::repeated, why);
       return false;
     }
-    if (t.has_history) (counts_for_value(t, job) ? tally.quiet_s : tally.beside_s).push_back(t.operation_s);
+    if (t.has_history) (counts_for_value(t, job) ? tally.quiet_s : tally.concurrent_s).push_back(t.operation_s);
     if (counts_for_value(t, job)) {
       ++tally.launches;
       tally.disturbed += !why.empty();
@@ -305,13 +308,13 @@ class RoundTiming {
 
   // Reports how much the history's times would change if they were measured on all cores at once, too.
   void report_effect_of_other_work() {
-    constexpr std::size_t fewest_benchmarks = 10;
+    constexpr std::size_t min_benchmarks = 10;
     std::vector<double> changes;
     for (const RoundTally& tally : tallies_) {
-      if (!tally.quiet_s.empty() && !tally.beside_s.empty())
-        changes.push_back(100 * (stats::median(tally.beside_s) / stats::median(tally.quiet_s) - 1));
+      if (!tally.quiet_s.empty() && !tally.concurrent_s.empty())
+        changes.push_back(100 * (stats::median(tally.concurrent_s) / stats::median(tally.quiet_s) - 1));
     }
-    if (changes.size() < fewest_benchmarks) return;
+    if (changes.size() < min_benchmarks) return;
     say(fmt::format(
         "in pairs, {} benchmarks took {:+.1f} % longer than alone (median; a tenth of them {:+.0f} % or more)",
         changes.size(), stats::median(changes), stats::quantile(changes, 0.9)));
@@ -323,10 +326,10 @@ class RoundTiming {
   std::vector<RoundTask> tasks_;
   std::vector<RoundTally> tallies_;  // one for each task
   std::map<budget::Place, std::size_t> positions_;
-  std::map<QuestionKey, RoundQuestion> questions_;
+  std::map<QuantityKey, RoundQuantity> quantities_;
   budget::SessionValues values_;
   std::vector<BenchmarkFailure> failures_;
-  std::int64_t jobs_taken_ = 0;
+  std::int64_t jobs_done_ = 0;
   std::size_t undecided_targets_ = 0;
   double expected_end_s_ = std::numeric_limits<double>::infinity();  // unknown in the first round
 };

@@ -30,8 +30,8 @@ struct SimulatedMachine {
   std::map<std::string, double> seconds;  // seconds per operation, keyed by "name impl lane"
   std::set<std::string> crashing, skipped;
   int exit = -11;  // exit status after a crash; if it's positive, the other benchmarks still report their values
-  double noise = 0, scatter = 0.002, beside_factor = 1;
-  std::map<std::string, std::size_t> launches, beside;
+  double noise = 0, scatter = 0.002, concurrent_slowdown = 1;
+  std::map<std::string, std::size_t> launches, concurrent_launches;
   std::size_t processes = 0;
   Deadline now = {};
   std::mutex mutex;
@@ -39,7 +39,7 @@ struct SimulatedMachine {
 
 class SimulatedCore : public Launcher {
  public:
-  SimulatedCore(SimulatedMachine& machine, bool is_beside) : machine_(machine), is_beside_(is_beside) {}
+  SimulatedCore(SimulatedMachine& machine, bool is_concurrent) : machine_(machine), is_concurrent_(is_concurrent) {}
   Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
   Launch alone(const Task& task, std::int64_t, Random& random, const Meanwhile&) override {
     const std::array only = {&task};
@@ -65,7 +65,7 @@ class SimulatedCore : public Launcher {
 
  private:
   double slowdown(Random& random) const {
-    return (random() % 2 == 0 ? 1 : 1 + machine_.noise) * (is_beside_ ? machine_.beside_factor : 1);
+    return (random() % 2 == 0 ? 1 : 1 + machine_.noise) * (is_concurrent_ ? machine_.concurrent_slowdown : 1);
   }
   std::vector<Launch> process(std::span<const Task* const> tasks, bool is_head, double factor, Random& random) {
     const std::lock_guard lock(machine_.mutex);
@@ -80,7 +80,7 @@ class SimulatedCore : public Launcher {
       launch.benchmarks = {b.name};
       const std::string key = b.name + " " + b.impl + " " + launch.lane;
       ++machine_.launches[key];
-      machine_.beside[key] += is_beside_;
+      machine_.concurrent_launches[key] += is_concurrent_;
       has_crashed = has_crashed || machine_.crashing.contains(b.name);
       launch.skipped = machine_.skipped.contains(b.name);
       if (launch.skipped) launch.failure = "pmccabe is needed";
@@ -100,7 +100,7 @@ class SimulatedCore : public Launcher {
   }
 
   SimulatedMachine& machine_;
-  const bool is_beside_;
+  const bool is_concurrent_;
 };
 
 class SimulatedCores final : public SimulatedCore {
@@ -207,7 +207,7 @@ TEST_F(TimedInRounds, ASlowBaselineIsCalledOnce) {
 }
 
 TEST_F(TimedInRounds, TheHistoryOnlyGetsTimesThatHadTheMachineToThemselves) {
-  machine_.beside_factor = 1.3;
+  machine_.concurrent_slowdown = 1.3;
   offer("dot", "own", simd_, 1e-3);
   offer("dot", "naive", simd_, 8e-3);
   offer("threads", "own", simd_, 1e-3).base.clock = wall_clock;
@@ -217,8 +217,8 @@ TEST_F(TimedInRounds, TheHistoryOnlyGetsTimesThatHadTheMachineToThemselves) {
   const std::vector<BudgetResult> results = run();
   EXPECT_NEAR(results[0].value.value_or(0), 8, 0.1);
   EXPECT_NEAR(results[1].value.value_or(0), 1e-3, 1e-5);
-  EXPECT_EQ(machine_.beside["dot naive node/simd"], 3U);
-  EXPECT_EQ(machine_.beside["threads own node/simd"], 0U);
+  EXPECT_EQ(machine_.concurrent_launches["dot naive node/simd"], 3U);
+  EXPECT_EQ(machine_.concurrent_launches["threads own node/simd"], 0U);
 }
 
 TEST_F(TimedInRounds, ManyBenchmarksShareAProcess) {

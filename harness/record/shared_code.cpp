@@ -11,7 +11,7 @@ namespace harness {
 namespace {
 
 // Orders the indices below `count`: the last, the first, the middle, the middles of both halves, and so on.
-std::vector<std::size_t> spread_out(std::size_t count) {
+std::vector<std::size_t> bisection_order(std::size_t count) {
   std::vector<std::size_t> order = {count - 1};
   if (count > 1) order.push_back(0);
   std::deque<std::pair<std::size_t, std::size_t>> gaps = {{0, count - 1}};
@@ -37,15 +37,15 @@ std::size_t share_launches(std::vector<TimedTask>& tasks, std::int64_t exempt_se
     if (!t.code.empty())
       by_code[{t.task.base_arm->listing.lane, t.task.base.impl, t.task.base.name, t.code}].push_back(&t);
   }
-  for (auto& [key, all] : by_code) {
-    std::erase_if(all, [&](const TimedTask* t) { return t->session == exempt_session; });
-    if (all.empty()) continue;
-    const std::vector<std::size_t> order = spread_out(all.size());
+  for (auto& [key, same_code] : by_code) {
+    std::erase_if(same_code, [&](const TimedTask* t) { return t->session == exempt_session; });
+    if (same_code.empty()) continue;
+    const std::vector<std::size_t> order = bisection_order(same_code.size());
     // Every commit keeps at least one launch, because `trend` would miss changes with fewer points.
     const std::int64_t turns = std::min(std::int64_t(order.size()), usual_launches);
     for (std::size_t i = 0; i < order.size(); ++i) {
-      all[order[i]]->turn = std::int64_t(i) % turns;
-      all[order[i]]->turns = turns;
+      same_code[order[i]]->turn = std::int64_t(i) % turns;
+      same_code[order[i]]->turns = turns;
     }
   }
   return by_code.size() + unknown;

@@ -33,17 +33,17 @@
 namespace harness {
 namespace {
 
-// Keeps only the tasks that this machine's scorecard lacks.
-void keep_gaps(std::vector<Task>& tasks, Tools& tools) {
+// Keeps only the tasks whose results this machine's scorecard lacks.
+void keep_scorecard_gaps(std::vector<Task>& tasks, Tools& tools) {
   const budget::Targets targets = budget::read_targets("");
   const Scorecard card = budget::scorecard(targets, tools.store, this_machine().machine_class);
   std::vector<budget::Place> offered;
-  std::set<std::string> best;  // a suite's best lane is the one that it uses without arguments
+  std::set<std::string> default_lanes;  // the lanes that suites use without arguments
   for (const Task& task : tasks) {
     offered.push_back(place_of_task(task));
-    if (task.base_arm->lane_arguments.empty()) best.insert(task.base_arm->listing.lane);
+    if (task.base_arm->lane_arguments.empty()) default_lanes.insert(task.base_arm->listing.lane);
   }
-  const budget::Gaps gaps = budget::gaps_of(targets.budgets, card.budgets, offered, best);
+  const budget::Gaps gaps = budget::gaps_of(targets.budgets, card.budgets, offered, default_lanes);
   std::erase_if(tasks, [&](const Task& task) { return !gaps.places.contains(place_of_task(task)); });
   if (!gaps.beyond.empty())
     tools.listener.remark(
@@ -94,8 +94,9 @@ std::vector<std::unique_ptr<Arm>> arms_for_targets(Tools& tools, std::vector<Unl
   return arms;
 }
 
-// Node and browsers start slowly, so they start once for several benchmarks if a rough answer suffices. These
-// benchmarks are never compared between versions, so they need no fixed number of iterations.
+// Node and browsers start slowly, so this makes copies of their arms that run several benchmarks in one process. It's
+// used if a rough answer suffices. Such benchmarks are never compared between versions, so they need no fixed number of
+// iterations.
 class GroupingArms {
  public:
   const Arm* of(const Arm* arm) {
@@ -163,7 +164,7 @@ void warn_about_untracked_files(const Build& build, Tools& tools) {
 RunResult run_alone(const RunRequest& request, Tools& tools) {
   const MeasurementOptions& measuring = request.measuring;
   const bool timed = measures_time(request.metrics) || measures_memory(request.metrics),
-             counts = counts_something(tools.launcher, request.metrics);
+             should_count = counts_something(tools.launcher, request.metrics);
   const std::uint64_t seed = measuring.seed.value_or(drawn_seed());
   Random random(seed);
   const Effort effort{.batches = 6};                    // more batches wouldn't help: most noise is between processes
@@ -174,16 +175,16 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
   auto suites = suites_here(request.suite, measuring);
   limit_launches(measuring, suites);
   std::vector<std::string> lanes = measuring.lanes;
-  const bool is_for_all = request.is_for_targets || (timed && request.suite.empty() && lanes.empty() &&
-                                                     !selection.filter.includes() && has_targets());
-  if (lanes.empty() && (request.gaps || is_for_all)) lanes = {"*"};
-  const bool follows_targets = is_for_all && !request.gaps;
+  const bool covers_all_targets = request.is_for_targets || (timed && request.suite.empty() && lanes.empty() &&
+                                                             !selection.filter.includes() && has_targets());
+  if (lanes.empty() && (request.gaps || covers_all_targets)) lanes = {"*"};
+  const bool follows_targets = covers_all_targets && !request.gaps;
   const budget::Targets targets = follows_targets ? budget::read_targets("") : budget::Targets();
   std::vector<UnlistedSuite> unlisted, unlisted_for_targets;
   std::vector<std::unique_ptr<Arm>> arms;
   // If all suites have the tag `targets`, they're only added below.
-  if (!suites.empty() || !is_for_all) arms = arms_of(tools.launcher, suites, lanes, &unlisted);
-  if (is_for_all) {
+  if (!suites.empty() || !covers_all_targets) arms = arms_of(tools.launcher, suites, lanes, &unlisted);
+  if (covers_all_targets) {
     std::ranges::move(
         arms_for_targets(tools, unlisted_for_targets, request.is_for_targets ? &targets.budgets : nullptr),
         std::back_inserter(arms));
@@ -193,27 +194,27 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
     throw Error(Exit::usage, "nothing to measure: no target uses any suite; list the targets: swarmperf targets");
   }
   if (suites.empty()) suites = {arms.front()->suite};  // The build is described by a suite.
-  std::vector<Task> tasks, first;
+  std::vector<Task> tasks, must_have_tasks;
   NeededTasks needed;
   if (follows_targets) {
     const std::string project = find_project(".");
     const std::vector<budget::Budget> chart_rows =
         budget::chart_rows(budget::charts_of(project.empty() ? "." : project));
-    Selection every = selection;
-    every.on_demand = true;
+    Selection with_on_demand = selection;
+    with_on_demand.on_demand = true;
     if (request.is_for_targets) {
-      needed = needed_tasks(targets.budgets, chart_rows, tasks_of(arms, every));
+      needed = needed_tasks(targets.budgets, chart_rows, tasks_of(arms, with_on_demand));
       tasks = std::move(needed.alone);
     } else {
-      PlanForTargets plan = plan_for_targets(targets.budgets, tasks_of(arms, every), selection, chart_rows);
-      first = std::move(plan.first);
+      PlanForTargets plan = plan_for_targets(targets.budgets, tasks_of(arms, with_on_demand), selection, chart_rows);
+      must_have_tasks = std::move(plan.first);
       tasks = std::move(plan.then);
     }
   } else {
     tasks = tasks_of(arms, selection);
   }
-  if (request.gaps) keep_gaps(tasks, tools);
-  std::vector<Finding> duplicates = duplicate_name_findings(first);
+  if (request.gaps) keep_scorecard_gaps(tasks, tools);
+  std::vector<Finding> duplicates = duplicate_name_findings(must_have_tasks);
   std::ranges::move(duplicate_name_findings(tasks), std::back_inserter(duplicates));
   const auto claim = tools.launcher.claim_machine([&](const std::string& line) { tools.listener.say(line); });
   Build build = build_here(suites, tools.store.path());
@@ -221,11 +222,11 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
   warn_about_untracked_files(build, tools);
   OpenSession session(tools.store, {SessionKind::run, std::nullopt, std::nullopt, build, seed, "{}"});
   BuildCode code = code_in_place({build, suites});
-  for (const std::vector<Task>* batch : {&needed.in_rounds, &first, &tasks})
+  for (const std::vector<Task>* batch : {&needed.in_rounds, &must_have_tasks, &tasks})
     keep_code(tools.store, build, code, *batch, Side::solo);
   RunResult result;
   SoloCountResults counted;
-  if (counts) {
+  if (should_count) {
     const Deadline start = tools.launcher.now();
     counted = count_alone({tools, session.id(), effort, random, timed ? 0.5 * limit_s : limit_s, timed}, suites,
                           measuring.lanes, selection);
@@ -237,10 +238,10 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
     }
   }
   // A suite that can't be listed is a failure, unless the user filtered for benchmarks and those were found.
-  const bool are_failures = !selection.filter.includes();
-  for (const auto& more :
-       {competitor_findings(arms), duplicates, are_failures ? std::vector<Finding>() : findings_of(unlisted, ""),
-        findings_of(unlisted_for_targets, "")})
+  const bool unlisted_are_failures = !selection.filter.includes();
+  for (const auto& more : {competitor_findings(arms), duplicates,
+                           unlisted_are_failures ? std::vector<Finding>() : findings_of(unlisted, ""),
+                           findings_of(unlisted_for_targets, "")})
     counted.findings.insert(counted.findings.end(), more.begin(), more.end());
   if (commit_warning) counted.findings.insert(counted.findings.begin(), *commit_warning);
   for (const Finding& f : counted.findings) tools.store.add(session.id(), f);
@@ -252,27 +253,27 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
     return card;
   };
   GroupingArms grouping_arms;
-  bool are_must_haves_done = first.empty();  // until then, only must-haves are measured again
+  bool are_must_haves_done = must_have_tasks.empty();  // until then, only must-haves are measured again
   const auto still_unclear = [&]() -> std::function<bool(const Task&)> {
-    std::vector<budget::Budget> asked = targets.budgets;
+    std::vector<budget::Budget> relevant_targets = targets.budgets;
     std::vector<BudgetResult> results = scorecard().budgets;
     if (!are_must_haves_done) {
       std::erase_if(results, [](const BudgetResult& r) { return r.tier != must_have; });
-      std::erase_if(asked, [](const budget::Budget& b) { return b.tier != must_have; });
+      std::erase_if(relevant_targets, [](const budget::Budget& b) { return b.tier != must_have; });
     }
-    const std::set<budget::Place> places = budget::deciding_places(asked, results);
+    const std::set<budget::Place> places = budget::deciding_places(relevant_targets, results);
     return [places](const Task& task) { return places.contains(place_of_task(task)); };
   };
-  const auto time = [&](std::vector<Task>& batch, double most_s) {
+  const auto time_batch = [&](std::vector<Task>& batch, double batch_limit_s) {
     std::vector<TimedTask> timed_tasks;
     for (Task& task : batch) {
-      const bool has_history = !is_for_all || has_own_history(task);
+      const bool has_history = !covers_all_targets || has_own_history(task);
       if (!has_history) task.base_arm = grouping_arms.of(task.base_arm);
       timed_tasks.push_back(
           {.task = std::move(task), .session = session.id(), .wanted = has_history ? Precision() : rough});
     }
     const Deadline start = tools.launcher.now();
-    TimingContext context{tools, effort, random, seed, most_s, request.launches};
+    TimingContext context{tools, effort, random, seed, batch_limit_s, request.launches};
     if (!targets.budgets.empty()) context.still_unclear = still_unclear;
     TimingResult timing = time_alone(context, std::move(timed_tasks));
     if (limit_s > 0) limit_s = std::max(1.0, limit_s - seconds_since(tools.launcher, start));
@@ -286,14 +287,15 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
         std::back_inserter(result.failures));
     if (limit_s > 0) limit_s = std::max(1.0, limit_s - seconds_since(tools.launcher, start));
   }
-  if (timed && !first.empty()) {
-    time(first, limit_s * double(first.size()) / double(first.size() + tasks.size()));
+  if (timed && !must_have_tasks.empty()) {
+    time_batch(must_have_tasks,
+               limit_s * double(must_have_tasks.size()) / double(must_have_tasks.size() + tasks.size()));
     tools.listener.say(must_haves_summary(targets.budgets, scorecard()));
     are_must_haves_done = true;
   }
-  if (timed && !tasks.empty()) time(tasks, limit_s);
+  if (timed && !tasks.empty()) time_batch(tasks, limit_s);
   for (const UnlistedSuite& each : unlisted) {
-    if (are_failures)
+    if (unlisted_are_failures)
       result.failures.push_back(
           {session.id(), each.suite, each.suite, std::string(own_impl), Listing().lane, each.error.what()});
   }

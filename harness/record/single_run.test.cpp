@@ -17,7 +17,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* project = R"(schema = 1
+constexpr const char* sample_bench_toml = R"(schema = 1
 [[suite]]
 name = "native"
 command = "bench"
@@ -26,7 +26,7 @@ name = "browser"
 command = "browse"
 tags = ["targets"]
 )";
-constexpr const char* wanted = R"([[target]]
+constexpr const char* sample_targets_toml = R"([[target]]
 id = "quick"
 title = "a quick dot product"
 tier = 1
@@ -96,8 +96,8 @@ class Runs : public testing::Test {
  protected:
   Runs() {
     fs::create_directories(folder_.path + "/baselines");
-    std::ofstream(folder_.path + "/bench.toml") << project;
-    std::ofstream(folder_.path + "/baselines/targets.toml") << wanted;
+    std::ofstream(folder_.path + "/bench.toml") << sample_bench_toml;
+    std::ofstream(folder_.path + "/baselines/targets.toml") << sample_targets_toml;
     fs::current_path(folder_.path);
   }
   ~Runs() override { fs::current_path(before_); }
@@ -127,7 +127,7 @@ TEST_F(Runs, AnswerTheMustHavesFirstAndMeasureWhatTargetsCompare) {
   EXPECT_EQ(result.summaries.size(), 4u);
 }
 
-TEST_F(Runs, MeasureWhatIsAskedForAndNothingElse) {
+TEST_F(Runs, MeasureOnlyTheRequestedBenchmarks) {
   RunRequest request;
   request.measuring.filter = Filter({"sort"});
   run(request);
@@ -135,7 +135,7 @@ TEST_F(Runs, MeasureWhatIsAskedForAndNothingElse) {
             std::set<std::string>{"sort native/avx2"});
 }
 
-TEST_F(Runs, LeaveTimeForWhatComesAfterTheMustHaves) {
+TEST_F(Runs, LeaveTimeForOtherBenchmarksAfterTheMustHaves) {
   RunRequest request;
   request.measuring.time_limit_s = 400;
   run(request);

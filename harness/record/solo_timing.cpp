@@ -32,18 +32,18 @@
 namespace harness {
 namespace {
 
-constexpr std::int64_t most_launches = 30;
+constexpr std::int64_t max_solo_launches = 30;
 constexpr double long_batch_s = 0.5;   // two such batches per process suffice
 constexpr double longest_batch_s = 5;  // one such batch suffices for a rough answer
-constexpr double long_launch_s = 20;   // other cores don't wait for such a launch if it's only for a target
+constexpr double long_launch_s = 20;   // a first launch this long may run concurrently if it's only for a target
 
 using Key = std::tuple<std::string, std::string, std::string>;
 
 // The results so far for one benchmark of one build.
 struct SoloProgress {
   LaunchHistory history = {};
-  bool wants_quiet = false;   // a benchmark on another core changes its time
-  std::int64_t repeated = 0;  // launches that were repeated after a disturbance
+  bool must_run_alone = false;  // a benchmark on another core changes its time
+  std::int64_t repeated = 0;    // launches that were repeated after a disturbance
   std::optional<Launch> calibration = {};
 };
 
@@ -75,13 +75,13 @@ class SoloTiming {
     rounds_ = context_.launches > 0 ? context_.launches : usual_launches;
     if (context_.launches == 0 && context_.limit_s > 0) {
       const double left_s = context_.limit_s - seconds_since(context_.tools.launcher, start_);
-      const auto fitting = std::int64_t(left_s / round_s);
+      const auto rounds_that_fit = std::int64_t(left_s / round_s);
       // If time is short, spend it on the benchmarks that need more launches.
-      is_adaptive_ = is_adaptive_ && fitting < usual_launches;
-      if (!is_adaptive_) rounds_ = std::clamp<std::int64_t>(fitting, 1, most_launches);
+      is_adaptive_ = is_adaptive_ && rounds_that_fit < usual_launches;
+      if (!is_adaptive_) rounds_ = std::clamp<std::int64_t>(rounds_that_fit, 1, max_solo_launches);
     }
     fit_turns(tasks_, rounds_);
-    most_repeated_ = std::size_t(std::ceil(double(tasks_.size()) * double(rounds_) / 4));
+    max_repeats_ = std::size_t(std::ceil(double(tasks_.size()) * double(rounds_) / 4));
     context_.tools.listener.say(
         fmt::format("plan   {}{}, {}{} each, on {}, about {}; seed {}", number_of(benchmarks.size(), "benchmark"),
                     builds_.size() > 1 ? fmt::format(" in {} builds", builds_.size()) : "",
@@ -89,12 +89,12 @@ class SoloTiming {
                     cores_.size() > 1 ? fmt::format("{} cores", cores_.size())
                                       : fmt::format("core {}", context_.tools.launcher.core()),
                     duration_text(left_s()), context_.seed));
-    Deferred storing;
-    finishing(storing, [&] {
+    Deferred pending_write;
+    finishing(pending_write, [&] {
       std::int64_t round = 0;
       do {
-        while (take_round(round, storing)) ++round;
-        storing.now();
+        while (take_round(round, pending_write)) ++round;
+        pending_write.now();
       } while (is_in_time() && request_more_precision());
     });
     if (!disturbed_.empty()) {
@@ -135,7 +135,7 @@ class SoloTiming {
     return (t.taken > 0 || is_long) && may_run_concurrently(t);
   }
   bool may_run_concurrently(const TimedTask& t) {
-    return cores_.size() > 1 && !progress_of(t).wants_quiet && fits_one_core(t.task);
+    return cores_.size() > 1 && !progress_of(t).must_run_alone && fits_one_core(t.task);
   }
 
   bool has_enough(const TimedTask& t) { return is_adaptive_ && progress_of(t).history.suffice(t.wanted); }
@@ -164,43 +164,44 @@ class SoloTiming {
 
   // Estimates the remaining time from each benchmark's last launch.
   double left_s() {
-    std::vector<RemainingWork> first, then;  // there's always time for the first launch of each
+    std::vector<RemainingWork> first_launches, later_launches;  // first launches ignore the time limit
     for (const TimedTask& t : tasks_) {
       const std::int64_t launches = has_enough(t) ? 0 : launches_left(t);
-      const auto work_of = [&](std::int64_t some, bool are_concurrent) {
-        return RemainingWork{&t.task, double(some), t.launch_s, std::size_t(t.together),
+      const auto work_of = [&](std::int64_t launch_count, bool are_concurrent) {
+        return RemainingWork{&t.task, double(launch_count), t.launch_s, std::size_t(t.together),
                              are_concurrent ? cores_.size() : 1};
       };
       const std::int64_t alone = launches > 0 && t.taken == 0 ? 1 : 0;
-      if (alone > 0) first.push_back(work_of(alone, runs_concurrently(t)));
-      if (launches > alone) then.push_back(work_of(launches - alone, may_run_concurrently(t)));
+      if (alone > 0) first_launches.push_back(work_of(alone, runs_concurrently(t)));
+      if (launches > alone) later_launches.push_back(work_of(launches - alone, may_run_concurrently(t)));
     }
-    const double first_s = time_left(first, false), then_s = time_left(then, false);
-    if (context_.limit_s == 0 || then.empty()) return first_s + then_s;
+    const double first_s = time_left(first_launches, false), later_s = time_left(later_launches, false);
+    if (context_.limit_s == 0 || later_launches.empty()) return first_s + later_s;
     const double spare_s = context_.limit_s - seconds_since(context_.tools.launcher, start_) - first_s;
-    const double launch_s = then[0].launch_s * double(then[0].together);  // the last launch may overrun the limit
-    return first_s + (spare_s > 0 ? std::min(then_s, std::max(spare_s, launch_s)) : 0);
+    const double launch_s =
+        later_launches[0].launch_s * double(later_launches[0].together);  // the last launch may overrun the limit
+    return first_s + (spare_s > 0 ? std::min(later_s, std::max(spare_s, launch_s)) : 0);
   }
 
-  void update_forecast(double rest_s) {
+  void update_forecast(double forecast_s) {
     const double done_s = seconds_since(context_.tools.launcher, start_);
-    rest_s_ = rest_s;
-    share_ = done_s / (done_s + rest_s + 1e-9);
+    forecast_left_s_ = forecast_s;
+    fraction_done_ = done_s / (done_s + forecast_s + 1e-9);
   }
 
   // An estimate for use until the number of rounds is known.
   std::int64_t launches_planned(const TimedTask& t) const {
     if (context_.launches > 0) return context_.launches;
-    if (context_.limit_s > 0) return most_launches;
+    if (context_.limit_s > 0) return max_solo_launches;
     return is_adaptive_ ? t.wanted.fewest : usual_launches;
   }
 
   // If its launches agree, a benchmark needs only the minimum. Otherwise, the number is unknown, so this expects half
   // of the remaining rounds.
   std::int64_t launches_left(const TimedTask& t) {
-    const std::int64_t most = turns_in(t, rounds_) - t.taken;
-    if (!is_adaptive_) return std::max<std::int64_t>(most, 0);
-    if (t.taken >= t.wanted.fewest) return (std::max<std::int64_t>(most, 0) + 1) / 2;
+    const std::int64_t max_left = turns_in(t, rounds_) - t.taken;
+    if (!is_adaptive_) return std::max<std::int64_t>(max_left, 0);
+    if (t.taken >= t.wanted.fewest) return (std::max<std::int64_t>(max_left, 0) + 1) / 2;
     return t.wanted.fewest + 1 - (progress_of(t).calibration ? 1 : 0) - t.taken;
   }
 
@@ -210,7 +211,8 @@ class SoloTiming {
 
   // Reports the next group, and the latest estimate of the remaining time.
   void show(const Group& next) {
-    context_.tools.listener.show(share_, rest_s_, (rounds_ == 0 ? "trying " : "") + next[0]->task.base.name);
+    context_.tools.listener.show(fraction_done_, forecast_left_s_,
+                                 (rounds_ == 0 ? "trying " : "") + next[0]->task.base.name);
   }
 
   // Splits tasks into groups that share a launch.
@@ -224,30 +226,30 @@ class SoloTiming {
   }
 
   // Runs `work` for each group: on all cores at once if `concurrent` allows it, and otherwise one after the other.
-  // `take` gets the results in this thread. Returns whether there was time for all groups.
+  // `on_result` gets the results in this thread. Returns whether there was time for all groups.
   template <class Result>
   bool for_each(const std::vector<Group>& all, const std::function<bool(const TimedTask&)>& concurrent,
                 const std::function<bool()>& may_begin,
                 const std::function<Result(const Group&, Launcher&, Random&)>& work,
-                const std::function<void(const Group&, Result)>& take) {
+                const std::function<void(const Group&, Result)>& on_result) {
     std::vector<const Group*> together, alone;
     for (const Group& group : all) {
       const bool is_concurrent = std::ranges::all_of(group, [&](const TimedTask* t) { return concurrent(*t); });
       (is_concurrent ? together : alone).push_back(&group);
     }
     if (!together.empty()) {
-      std::vector<Random> seeded;  // drawn first, so that they don't depend on which core is faster
-      for (std::size_t i = 0; i < together.size(); ++i) seeded.emplace_back(context_.random());
+      std::vector<Random> generators;  // seeded up front, so that seeds don't depend on which core is faster
+      for (std::size_t i = 0; i < together.size(); ++i) generators.emplace_back(context_.random());
       const bool are_done = parallel_for_each<Result>(
           together.size(), std::min(cores_.size(), together.size()), may_begin,
-          [&](std::size_t i, std::size_t core) { return work(*together[i], *cores_[core], seeded[i]); },
-          [&](std::size_t i, Result result) { take(*together[i], std::move(result)); });
+          [&](std::size_t i, std::size_t core) { return work(*together[i], *cores_[core], generators[i]); },
+          [&](std::size_t i, Result result) { on_result(*together[i], std::move(result)); });
       if (!are_done) return false;
     }
     for (const Group* group : alone) {
       if (!may_begin()) return false;
       show(*group);
-      take(*group, work(*group, context_.tools.launcher, context_.random));
+      on_result(*group, work(*group, context_.tools.launcher, context_.random));
     }
     return true;
   }
@@ -264,8 +266,8 @@ class SoloTiming {
         duplicates.emplace_back(&t, found->second);
       }
     }
-    CalibrationForecast pace;
-    for (const TimedTask* t : to_calibrate) pace.expect(t->task);
+    CalibrationForecast forecast;
+    for (const TimedTask* t : to_calibrate) forecast.expect(t->task);
     std::map<const TimedTask*, Launch> launches;
     std::atomic<double> round_s = 0;
     std::atomic<std::size_t> done = 0;
@@ -276,7 +278,7 @@ class SoloTiming {
     };
     Group collided;
     const auto calibrates_concurrently = [&](const TimedTask& t) { return cores_.size() > 1 && fits_one_core(t.task); };
-    const auto calibrate_some = [&](const Group& some) {
+    const auto calibrate_subset = [&](const Group& some) {
       for_each<std::vector<Launch>>(
           groups(some), calibrates_concurrently, may_begin,
           [&](const Group& group, Launcher& launcher, Random& random) {
@@ -295,19 +297,19 @@ class SoloTiming {
               apply_calibration_launch(t, calibrations[i]);
               const double cores = may_run_concurrently(t) ? double(cores_.size()) : 1;
               const double later_s = t.launch_s * double(launches_planned(t));
-              pace.tried(t.task, double(calibrations[i].elapsed_ns) * 1e-9 / cores,
-                         later_s / (t.together > 1 ? 1 : cores));
+              forecast.tried(t.task, double(calibrations[i].elapsed_ns) * 1e-9 / cores,
+                             later_s / (t.together > 1 ? 1 : cores));
               round_s = round_s + t.launch_s;
               launches[group[i]] = std::move(calibrations[i]);
             }
             done += group.size();
             const double spare_s = context_.limit_s - seconds_since(context_.tools.launcher, start_);
-            update_forecast(context_.limit_s > 0 ? std::clamp(spare_s, 0.0, pace.left_s()) : pace.left_s());
+            update_forecast(context_.limit_s > 0 ? std::clamp(spare_s, 0.0, forecast.left_s()) : forecast.left_s());
             show(group);
           });
     };
-    calibrate_some(to_calibrate);
-    if (!collided.empty()) calibrate_some(std::exchange(collided, {}));
+    calibrate_subset(to_calibrate);
+    if (!collided.empty()) calibrate_subset(std::exchange(collided, {}));
     for (const TimedTask* t : to_calibrate) {
       if (!launches.contains(t)) left_out_.push_back(t->task.base.name);
     }
@@ -381,7 +383,7 @@ class SoloTiming {
   }
 
   // Records a launch. A disturbed one is set aside, and will be repeated.
-  void take(TimedTask& t, Launch& launch, bool was_concurrent) {
+  void record_launch(TimedTask& t, Launch& launch, bool was_concurrent) {
     if (was_concurrent && separate_if_collided(t.task, std::span(&launch, 1))) {
       set_aside(launch, Aside::repeated, std::string(launch.failure));
       return;
@@ -391,14 +393,14 @@ class SoloTiming {
       return;
     }
     if (was_concurrent && progress_of(t).history.differ_from(launch, t.wanted)) {
-      progress_of(t).wants_quiet = true;
+      progress_of(t).must_run_alone = true;
       set_aside(launch, Aside::repeated, "another benchmark ran at the same time and changed its time");
       return;
     }
     // CPU time is hardly affected by other programs.
     const bool is_sensitive_to_load = t.task.base.clock != cpu_clock && !primary_sample(launch).series.exact;
     const std::string why = is_sensitive_to_load ? disturbance(launch) : "";
-    if (!why.empty() && repeated_ < most_repeated_ && progress_of(t).repeated < usual_launches) {
+    if (!why.empty() && repeated_ < max_repeats_ && progress_of(t).repeated < usual_launches) {
       ++repeated_, ++progress_of(t).repeated;
       set_aside(launch, Aside::repeated, why);
       return;
@@ -409,8 +411,8 @@ class SoloTiming {
   }
 
   // Launches each benchmark that needs another launch. Returns false after the last round, or if time has run out.
-  bool take_round(std::int64_t round, Deferred& storing) {
-    draw_order();
+  bool take_round(std::int64_t round, Deferred& pending_write) {
+    shuffle_tasks();
     Group wanted;
     for (TimedTask& t : tasks_) {
       if (wants_launch(t, round)) wanted.push_back(&t);
@@ -420,18 +422,18 @@ class SoloTiming {
     // Split before grouping, because a group has to run alone if any of its benchmarks does.
     std::stable_partition(wanted.begin(), wanted.end(), [&](const TimedTask* t) { return runs_concurrently(*t); });
     const auto split = std::ranges::find_if(wanted, [&](const TimedTask* t) { return !runs_concurrently(*t); });
-    const auto take_all = [&](const Group& some, bool are_concurrent) {
+    const auto launch_all = [&](const Group& some, bool are_concurrent) {
       return for_each<std::vector<Launch>>(
           groups(some), [&](const TimedTask&) { return are_concurrent; }, [&] { return round == 0 || is_in_time(); },
           [&](const Group& group, Launcher& launcher, Random& random) {
             return launches_of(group, round, launcher, random,
-                               are_concurrent ? Meanwhile() : Meanwhile([&] { storing.now(); }));
+                               are_concurrent ? Meanwhile() : Meanwhile([&] { pending_write.now(); }));
           },
           [&](const Group& group, std::vector<Launch> launches) {
             for (std::size_t i = 0; i < group.size(); ++i) {
               group[i]->launch_s = double(launches[i].elapsed_ns) * 1e-9;
               group[i]->together = std::int64_t(group.size());
-              take(*group[i], launches[i], are_concurrent);
+              record_launch(*group[i], launches[i], are_concurrent);
             }
             for (TimedTask* t : group) {
               if (std::optional<Launch> calibration = confirmed_calibration(*t))
@@ -439,20 +441,21 @@ class SoloTiming {
             }
             update_forecast(left_s());
             show(group);
-            storing.now();
+            pending_write.now();
             const std::int64_t session = group[0]->session;  // a group has one arm, and so one build
-            storing.set([this, session, launches = std::move(launches)] {
+            pending_write.set([this, session, launches = std::move(launches)] {
               store_launches(context_.tools.store, session, launches);
             });
           });
     };
-    const bool are_done = take_all(Group(wanted.begin(), split), true) && take_all(Group(split, wanted.end()), false);
+    const bool are_done =
+        launch_all(Group(wanted.begin(), split), true) && launch_all(Group(split, wanted.end()), false);
     drop_failed();
     return are_done;
   }
 
   // Shuffles each round, but keeps the builds of a benchmark together, so that they see the same machine conditions.
-  void draw_order() {
+  void shuffle_tasks() {
     std::shuffle(tasks_.begin(), tasks_.end(), context_.random);
     std::map<Key, std::size_t> turn;
     for (const TimedTask& t : tasks_) turn.emplace(benchmark_of(t), turn.size());
@@ -477,9 +480,9 @@ class SoloTiming {
   std::set<std::int64_t> builds_;  // the session ID of each build
   bool is_adaptive_ = false;       // stop once a benchmark is precise enough; calibration counts
   std::int64_t rounds_ = 0;        // launches per benchmark, at most; 0 during calibration
-  double share_ = 0;               // the fraction that is done, for the listener
-  double rest_s_ = std::numeric_limits<double>::infinity();  // unknown at first
-  std::size_t repeated_ = 0, most_repeated_ = 0;
+  double fraction_done_ = 0;       // the fraction that is done, for the listener
+  double forecast_left_s_ = std::numeric_limits<double>::infinity();  // unknown at first
+  std::size_t repeated_ = 0, max_repeats_ = 0;
   std::vector<BenchmarkFailure> failures_;
   std::vector<std::string> left_out_;
   std::set<std::pair<std::int64_t, std::string>> disturbed_;  // still disturbed after all repeats

@@ -20,8 +20,8 @@ struct TimingContext {
   std::uint64_t seed;     // the seed of `random`, for display
   double limit_s;         // 0: no limit
   std::int64_t launches;  // per benchmark; 0: the default, or what the time limit allows
-  // Called whenever all benchmarks have their wanted precision. Returns a predicate that selects the benchmarks that
-  // need more launches.
+  // Called whenever all benchmarks have reached the required precision. Returns a predicate that selects the benchmarks
+  // that need more launches.
   std::function<std::function<bool(const Task&)>()> still_unclear = {};
 };
 

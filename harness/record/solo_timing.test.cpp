@@ -19,27 +19,27 @@ struct Answer {
   double seconds, by_others = 0;  // `by_others`: the fraction of the core that other programs took
 };
 // Returns the time of a launch, given its number and whether another core measures meanwhile.
-using Times = std::function<Answer(std::size_t number, bool is_beside)>;
+using Times = std::function<Answer(std::size_t number, bool is_concurrent)>;
 
 struct Script {
   std::map<std::string, Times> benchmarks;
-  std::map<std::string, std::size_t> launches, beside;  // without calibration
-  std::map<std::string, std::int64_t> batches;          // the number of batches in the newest launch
-  double calibration_factor = 1;                        // calibration's time, relative to a launch's
+  std::map<std::string, std::size_t> launches, concurrent_launches;  // without calibration
+  std::map<std::string, std::int64_t> batches;                       // the number of batches in the newest launch
+  double calibration_factor = 1;                                     // calibration's time, relative to a launch's
   std::mutex mutex;
 };
 
 class Core : public Launcher {
  public:
-  Core(Script& script, bool is_beside) : script_(script), is_beside_(is_beside) {}
+  Core(Script& script, bool is_concurrent) : script_(script), is_concurrent_(is_concurrent) {}
   Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
   Launch alone(const Task& task, std::int64_t round, Random&, const Meanwhile&) override {
     const std::lock_guard lock(script_.mutex);
     const bool is_calibration = round < 0;
     const std::size_t number = is_calibration ? 0 : script_.launches[task.base.name]++;
-    script_.beside[task.base.name] += !is_calibration && is_beside_;
+    script_.concurrent_launches[task.base.name] += !is_calibration && is_concurrent_;
     script_.batches[task.base.name] = task.batches;
-    Answer answer = script_.benchmarks.at(task.base.name)(number, is_beside_);
+    Answer answer = script_.benchmarks.at(task.base.name)(number, is_concurrent_);
     if (is_calibration) answer.seconds *= script_.calibration_factor;
     Launch launch;
     launch.round = round;
@@ -63,7 +63,7 @@ class Core : public Launcher {
 
  private:
   Script& script_;
-  const bool is_beside_;
+  const bool is_concurrent_;
 };
 
 class TwoCores final : public Core {
@@ -80,7 +80,7 @@ class TimedAlone : public testing::Test {
   TimingResult time(std::int64_t launches = 0, const std::string& impl = "own", const Precision& wanted = {}) {
     std::vector<TimedTask> tasks;
     for (const auto& [name, times] : script_.benchmarks) {
-      TimedTask& t = tasks.emplace_back(TimedTask{.task = {}, .session = into_});
+      TimedTask& t = tasks.emplace_back(TimedTask{.task = {}, .session = target_session_});
       t.task.base.name = t.task.base.suite_name = name;
       t.task.base_arm = &arm_;
       t.task.base.impl = impl;
@@ -108,7 +108,7 @@ class TimedAlone : public testing::Test {
   const TemporaryFolder folder_;
   const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/x.db", Access::write);
   OpenSession session_{*store_, {SessionKind::run, std::nullopt, std::nullopt, build()}};
-  std::int64_t into_ = session_.id();
+  std::int64_t target_session_ = session_.id();
   std::string clock_{cpu_clock};
   std::function<std::function<bool(const Task&)>()> still_unclear_;
   Script script_;
@@ -125,7 +125,7 @@ TEST_F(TimedAlone, ThreeLaunchesSufficeIfTheyAgree) {
   time();
   EXPECT_EQ(script_.launches["steady"], 2u) << "and the trial";
   EXPECT_GE(script_.launches["wild"], 5u);
-  EXPECT_EQ(script_.beside["steady"], 1u) << "the first one has the machine for itself";
+  EXPECT_EQ(script_.concurrent_launches["steady"], 1u) << "the first one has the machine for itself";
 }
 
 TEST_F(TimedAlone, EstimateIncludesFullStartupForTheLastBenchmark) {
@@ -166,15 +166,15 @@ TEST_F(TimedAlone, TargetOnlyBenchmarksAreRefinedOnDemand) {
   for (const char* name : {"far", "near"}) {
     script_.benchmarks[name] = [](std::size_t number, bool) { return Answer{1 + 0.01 * double(number)}; };
   }
-  std::size_t asked = 0;
+  std::size_t queries = 0;
   still_unclear_ = [&] {
-    ++asked;
-    return [is_last = asked == 3](const Task& task) { return !is_last && task.base.name == "near"; };
+    ++queries;
+    return [is_last = queries == 3](const Task& task) { return !is_last && task.base.name == "near"; };
   };
   time(0, "own", rough);
   EXPECT_EQ(script_.launches["far"], 1u);
   EXPECT_EQ(script_.launches["near"], 3u);
-  EXPECT_EQ(asked, 3u);
+  EXPECT_EQ(queries, 3u);
 }
 
 TEST_F(TimedAlone, LongBatchesAreTimedOnceIfARoughAnswerSuffices) {
@@ -192,10 +192,10 @@ TEST_F(TimedAlone, ARequestedNumberOfLaunchesIsKept) {
 }
 
 TEST_F(TimedAlone, ABenchmarkSlowedByANeighbourIsMeasuredAlone) {
-  script_.benchmarks["memory"] = [](std::size_t, bool is_beside) { return Answer{is_beside ? 1.3 : 1}; };
+  script_.benchmarks["memory"] = [](std::size_t, bool is_concurrent) { return Answer{is_concurrent ? 1.3 : 1}; };
   script_.benchmarks["other"] = [](std::size_t, bool) { return Answer{1}; };
   time();
-  EXPECT_EQ(script_.beside["memory"], 1u) << "once is enough to see it";
+  EXPECT_EQ(script_.concurrent_launches["memory"], 1u) << "once is enough to see it";
   for (const Launch& launch : store_->launches(session_.id())) {
     const bool is_slow = launch.samples[0].values[0] > 1;
     EXPECT_EQ(set_aside(launch), is_slow) << launch.benchmarks[0];
@@ -236,7 +236,7 @@ TEST_F(TimedAlone, AnUnchangedReferenceIsOnlyCalibrated) {
   EXPECT_EQ(script_.launches["naive"], 2u);
   session_.done();
   const OpenSession second(*store_, {SessionKind::run, std::nullopt, std::nullopt, build()});
-  into_ = second.id();
+  target_session_ = second.id();
   time(0, "naive");
   EXPECT_EQ(script_.launches["naive"], 2u) << "its trial suffices";
   seconds = 2;
