@@ -64,8 +64,8 @@ std::map<std::string, const Session*> newest_runs_by_machine(const std::vector<S
 // Resolves `name` to the newest measured commit that it matches. Returns "" if there is none, or if `name` refers to a
 // session.
 std::string resolve_measured_commit(const std::vector<Session>& sessions, const std::string& name) {
-  constexpr std::size_t shortest = 4, shortest_uuid = 6;
-  if (name.size() < shortest && name.find_first_not_of("0123456789") == std::string::npos) return "";
+  constexpr std::size_t min_hash_length = 4, min_uuid_length = 6;
+  if (name.size() < min_hash_length && name.find_first_not_of("0123456789") == std::string::npos) return "";
   const auto find = [&](const std::string& hash) {
     for (auto s = sessions.rbegin(); s != sessions.rend(); ++s) {
       for (const std::optional<Build>* build : {&s->head, &s->base}) {
@@ -76,10 +76,10 @@ std::string resolve_measured_commit(const std::vector<Session>& sessions, const 
     return std::string();
   };
   const bool is_session = std::any_of(sessions.begin(), sessions.end(), [&](const Session& s) {
-    return std::to_string(s.id) == name || (name.size() >= shortest_uuid && s.uuid.starts_with(name));
+    return std::to_string(s.id) == name || (name.size() >= min_uuid_length && s.uuid.starts_with(name));
   });
   if (is_session || name.starts_with('@') || name.starts_with('#') || name.starts_with('-')) return "";
-  if (name.size() >= shortest && name.find_first_not_of("0123456789abcdef") == std::string::npos) {
+  if (name.size() >= min_hash_length && name.find_first_not_of("0123456789abcdef") == std::string::npos) {
     if (std::string known = find(name); !known.empty()) return known;
   }
   const Named commit = named_commit(".", name);
@@ -159,13 +159,13 @@ std::optional<std::pair<StoredRun, StoredRun>> runs_on_same_machine(Store& store
   const std::vector<Session> sessions = store.sessions();
   const auto base_runs = newest_runs_by_machine(sessions, commits.base),
              head_runs = newest_runs_by_machine(sessions, commits.head);
-  const std::string here = this_machine().machine_class;
+  const std::string current_machine = this_machine().machine_class;
   const Session *base = nullptr, *head = nullptr;
   for (const auto& [machine_class, run] : base_runs) {
     const auto other = head_runs.find(machine_class);
     if (other == head_runs.end()) continue;
-    const bool is_first = head == nullptr || machine_class == here;
-    if (!is_first && (head->machine.machine_class == here || other->second->id < head->id)) continue;
+    const bool is_preferred = head == nullptr || machine_class == current_machine;
+    if (!is_preferred && (head->machine.machine_class == current_machine || other->second->id < head->id)) continue;
     base = run;
     head = other->second;
   }

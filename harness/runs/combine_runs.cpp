@@ -50,14 +50,14 @@ std::set<std::string> names_in(const StoredRun& run) {
 }
 
 std::string benchmark_list_text(const StoredRun& run) {
-  constexpr std::size_t most_named = 12;
+  constexpr std::size_t max_listed = 12;
   const std::set<std::string> names = names_in(run);
   std::string text;
-  std::size_t named = 0;
+  std::size_t listed_count = 0;
   for (const std::string& name : names) {
-    if (named++ < most_named) text += (text.empty() ? "" : ", ") + name;
+    if (listed_count++ < max_listed) text += (text.empty() ? "" : ", ") + name;
   }
-  return text + (names.size() > most_named ? fmt::format(" and {} more", names.size() - most_named) : "");
+  return text + (names.size() > max_listed ? fmt::format(" and {} more", names.size() - max_listed) : "");
 }
 
 }  // namespace

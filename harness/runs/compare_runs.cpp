@@ -36,14 +36,14 @@ std::string key_of(const Series& s) {
 }
 
 // Returns whether a benchmark is judged by this metric: the primary one, counts, or a whole program's peak memory.
-bool is_main(const Series& s) {
+bool is_main_metric(const Series& s) {
   const bool is_peak = s.lane == process_platform && s.metric == text_of(Metric::memory);
   return s.primary || is_peak || s.mode == Mode::insn;
 }
 
 // Returns whether the metric only restates the time, by another clock or as a rate.
 bool restates_time(const Series& s) {
-  return !is_main(s) &&
+  return !is_main_metric(s) &&
          (s.metric == "time" || s.metric == "MB/s" || s.metric == "items_per_second" || s.metric == "bytes_per_second");
 }
 
@@ -67,8 +67,8 @@ bool compare_exactly(const gate::Tolerance& tolerance, ComparedSeries& row) {
   return true;
 }
 
-ComparedSeries compare_one(const SeriesSummary& base, const SeriesSummary& head, const gate::Tolerance& tolerance,
-                           double error) {
+ComparedSeries compare_series_summaries(const SeriesSummary& base, const SeriesSummary& head,
+                                        const gate::Tolerance& tolerance, double error) {
   ComparedSeries row{base, head, {}, VerdictKind::unsure};
   if (compare_exactly(tolerance, row)) return row;
   const bool ratio = stats::scale_of(base.series.kind) == stats::Scale::ratio;
@@ -78,8 +78,8 @@ ComparedSeries compare_one(const SeriesSummary& base, const SeriesSummary& head,
     return values;
   };
   // If each process reported several values, even a few processes give a usable estimate of the variance.
-  const auto has_several = [](const SeriesSummary& s) { return s.values > s.per_launch.size(); };
-  row.change = (has_several(base) && has_several(head) ? stats::level_shift : stats::shift_interval)(
+  const auto has_repeated_values = [](const SeriesSummary& s) { return s.values > s.per_launch.size(); };
+  row.change = (has_repeated_values(base) && has_repeated_values(head) ? stats::level_shift : stats::shift_interval)(
       scaled(base.per_launch), scaled(head.per_launch), error);
   for (double* x : {&row.change.lo, &row.change.estimate, &row.change.hi}) {
     if (ratio && std::abs(*x) > -log_of_zero / 4) *x = std::copysign(std::numeric_limits<double>::infinity(), *x);
@@ -135,7 +135,7 @@ std::vector<SeriesSummary> summarise_matching(std::vector<Launch> launches, cons
     const std::optional<Better> direction = direction_of(s.series);
     s.series.judged = direction.has_value();
     s.series.better = direction.value_or(s.series.better);
-    return !filter.matches(s.series.benchmark) || (metrics == Metrics::main && !is_main(s.series));
+    return !filter.matches(s.series.benchmark) || (metrics == Metrics::main && !is_main_metric(s.series));
   });
   return all;
 }
@@ -214,20 +214,20 @@ ComparedRuns compare_runs(StoredRun base, StoredRun head, const Filter& filter, 
   for (const SeriesSummary& s : summarise_matching(std::move(head.launches), filter, metrics)) {
     const auto found = base_by_key.find(key_of(s.series));
     if (found == base_by_key.end()) {
-      if (is_main(s.series)) only_head.push_back(s.series);
+      if (is_main_metric(s.series)) only_head.push_back(s.series);
       continue;
     }
-    ComparedSeries row = compare_one(found->second, s, tolerance, interval_error / double(versions));
+    ComparedSeries row = compare_series_summaries(found->second, s, tolerance, interval_error / double(versions));
     const Series &before = row.base.series, &after = row.head.series;
-    const bool is_listed =
-        is_main(after) || metrics == Metrics::all || (!restates_time(after) && has_changed(row, tolerance));
+    const bool gets_row =
+        is_main_metric(after) || metrics == Metrics::all || (!restates_time(after) && has_changed(row, tolerance));
     const bool is_decided = row.verdict == VerdictKind::slower || row.verdict == VerdictKind::faster;
     // Times from different machines prove nothing, and neither does a metric whose better direction is unknown.
     if (is_decided && ((are_times_incomparable && depends_on_machine(after)) || !before.judged || !after.judged))
       row.verdict = VerdictKind::unsure;
     if (before.version != after.version || before.unit != after.unit || before.better != after.better)
       row.verdict = VerdictKind::incomparable;
-    if (is_listed) {
+    if (gets_row) {
       c.rows.push_back(std::move(row));
     } else {
       unlisted.insert(after.metric == "time" ? after.clock + " time" : after.metric);
@@ -236,12 +236,12 @@ ComparedRuns compare_runs(StoredRun base, StoredRun head, const Filter& filter, 
   }
   c.unlisted.assign(unlisted.begin(), unlisted.end());
   for (const auto& [key, s] : base_by_key) {
-    if (is_main(s.series)) only_base.push_back(s.series);
+    if (is_main_metric(s.series)) only_base.push_back(s.series);
   }
   c.only_base = unmatched_names(only_base, only_head, c.rows);
   c.only_head = unmatched_names(only_head, only_base, c.rows);
   std::stable_sort(c.rows.begin(), c.rows.end(), [](const ComparedSeries& a, const ComparedSeries& b) {
-    const bool first = is_main(a.head.series), second = is_main(b.head.series);
+    const bool first = is_main_metric(a.head.series), second = is_main_metric(b.head.series);
     return first != second ? first : std::abs(a.change.estimate) > std::abs(b.change.estimate);
   });
   if (base.started_ns != 0 && head.started_ns != 0) {

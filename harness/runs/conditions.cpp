@@ -42,9 +42,10 @@ std::vector<ConditionDifference> other_conditions(const std::string& base, const
   const auto base_details = nlohmann::json::parse(base, nullptr, false),
              head_details = nlohmann::json::parse(head, nullptr, false);
   for (const Condition& condition : conditions) {
-    const std::string old = text_at(base_details, condition.path), now = text_at(head_details, condition.path);
-    if (!old.empty() && !now.empty() && old != now)
-      differences.push_back({condition.what, old, now, condition.withholds});
+    const std::string base_value = text_at(base_details, condition.path),
+                      head_value = text_at(head_details, condition.path);
+    if (!base_value.empty() && !head_value.empty() && base_value != head_value)
+      differences.push_back({condition.what, base_value, head_value, condition.withholds});
   }
   return differences;
 }

@@ -19,13 +19,13 @@ constexpr std::size_t many_benchmarks = 20;  // with this many, some benchmarks 
 
 // Drops benchmarks timed by fewer than three processes. On a virtual machine, single processes can differ by 50 %.
 StoredRun only_repeated_benchmarks(StoredRun run) {
-  constexpr std::size_t fewest = 3;
+  constexpr std::size_t min_processes = 3;
   const auto launch_key = [](const Launch& launch) { return std::tuple(launch.benchmarks, launch.impl, launch.lane); };
   std::map<decltype(launch_key(Launch())), std::size_t> processes;
   for (const Launch& launch : run.launches) processes[launch_key(launch)] += launch.failure.empty() ? 1 : 0;
   std::erase_if(run.launches, [&](const Launch& launch) {
     const bool is_exact = !launch.samples.empty() && launch.samples.front().series.exact;
-    return !is_exact && processes[launch_key(launch)] < fewest;
+    return !is_exact && processes[launch_key(launch)] < min_processes;
   });
   return run;
 }
@@ -46,28 +46,28 @@ double machine_noise(const ComparedRuns& compared) {
       continue;
     }
     const auto range = [](const SeriesSummary& side) {
-      const auto [least, most] = std::ranges::minmax(side.per_launch);
-      return std::log(most / least);
+      const auto [smallest, largest] = std::ranges::minmax(side.per_launch);
+      return std::log(largest / smallest);
     };
     ranges.push_back(std::max(range(row.base), range(row.head)));
   }
-  const auto near_largest = [](std::vector<double> values) {
+  const auto percentile_95 = [](std::vector<double> values) {
     if (values.size() < many_benchmarks) return 0.0;
     std::ranges::sort(values);
     return values[(values.size() - 1) * 95 / 100];
   };
-  return std::max(near_largest(std::move(ranges)), near_largest(std::move(references)));
+  return std::max(percentile_95(std::move(ranges)), percentile_95(std::move(references)));
 }
 
 // If there are many benchmarks, the 5 % error rate is divided among them (Bonferroni), and a change has to exceed the
 // noise.
 ComparedRuns compare_beyond_noise(StoredRun base, const StoredRun& head) {
-  std::set<std::pair<std::vector<std::string>, std::string>> own;
+  std::set<std::pair<std::vector<std::string>, std::string>> own_benchmarks;
   for (const Launch& launch : head.launches) {
-    if (launch.impl == own_impl) own.emplace(launch.benchmarks, launch.lane);
+    if (launch.impl == own_impl) own_benchmarks.emplace(launch.benchmarks, launch.lane);
   }
   ComparedRuns compared = compare_runs(std::move(base), head, Filter(), earlier_run_tolerance,
-                                       own.size() < many_benchmarks ? 1 : own.size());
+                                       own_benchmarks.size() < many_benchmarks ? 1 : own_benchmarks.size());
   const double noise = machine_noise(compared);
   for (ComparedSeries& row : compared.rows) {
     const bool has_changed = row.verdict == VerdictKind::slower || row.verdict == VerdictKind::faster;

@@ -29,10 +29,11 @@ void KnownNames::add(const Packages& packages) {
 std::string KnownNames::known_as(const std::string& benchmark, const std::string& package,
                                  const std::map<std::string, std::string>& by_normal_form) const {
   if (!package.empty()) {
-    const std::string plain = name_in_package(benchmark, package);
-    if (const auto found = by_package_.find({package, plain}); found != by_package_.end()) return found->second;
-    const auto same = names_.find(benchmark);
-    if (same != names_.end() && !same->second.empty() && same->second != package) return package + "." + plain;
+    const std::string local_name = name_in_package(benchmark, package);
+    if (const auto found = by_package_.find({package, local_name}); found != by_package_.end()) return found->second;
+    const auto namesake = names_.find(benchmark);
+    if (namesake != names_.end() && !namesake->second.empty() && namesake->second != package)
+      return package + "." + local_name;
   }
   if (names_.contains(benchmark) || is_ascii(benchmark)) return benchmark;
   const auto found = by_normal_form.find(to_nfc(benchmark));

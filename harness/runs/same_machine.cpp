@@ -91,9 +91,9 @@ std::string without_clock_rate(const std::string& machine_class) {
 }
 
 bool are_different_machines(const std::string& a, const std::string& b) {
-  const std::string one = without_clock_rate(a), other = without_clock_rate(b);
-  return !one.empty() && !other.empty() && !one.starts_with(other) &&
-         !other.starts_with(one);  // one name may append the core count
+  const std::string first = without_clock_rate(a), second = without_clock_rate(b);
+  return !first.empty() && !second.empty() && !first.starts_with(second) &&
+         !second.starts_with(first);  // one name may append the core count
 }
 
 std::vector<SeriesHistory> join_machines(std::vector<SeriesHistory> histories) {

@@ -25,9 +25,9 @@ StoredRun from_file(const std::string& path) {
     throw Error(Exit::usage, fmt::format("cannot read {}: {}", path, error.what()));
   }
   const auto succeeded = [](const Launch& l) { return l.failure.empty(); };
-  std::string failed;
+  std::string failure_list;
   for (const Record& record : records) {
-    for (const Finding& f : failed_runs(record.launches)) failed += "; " + f.subject + ": " + f.text;
+    for (const Finding& f : failed_runs(record.launches)) failure_list += "; " + f.subject + ": " + f.text;
   }
   std::erase_if(records, [&](const Record& r) {
     return std::none_of(r.launches.begin(), r.launches.end(), succeeded) || r.session.kind == SessionKind::confirm;
@@ -36,7 +36,7 @@ StoredRun from_file(const std::string& path) {
     return a.session.started_ns < b.session.started_ns;
   });
   if (newest == records.end())
-    throw Error(Exit::usage, fmt::format("cannot use {}: it has no successful run{}", path, failed));
+    throw Error(Exit::usage, fmt::format("cannot use {}: it has no successful run{}", path, failure_list));
   StoredRun run;
   run.label = path;
   if (records.size() > 1) run.label += fmt::format(", the newest of {} sessions in it", records.size());
@@ -54,13 +54,15 @@ StoredRun from_file(const std::string& path) {
 
 // Finds a run by a hash prefix of at least git's minimum length. Runs on this machine are preferred.
 const Session* newest_of_commit(const std::vector<Session>& runs, const std::string& hash) {
-  constexpr std::size_t shortest = 4;
-  if (hash.size() < shortest || hash.find_first_not_of("0123456789abcdef") != std::string::npos) return nullptr;
-  const std::string here = this_machine().machine_class;
+  constexpr std::size_t min_hash_length = 4;
+  if (hash.size() < min_hash_length || hash.find_first_not_of("0123456789abcdef") != std::string::npos) return nullptr;
+  const std::string current_machine = this_machine().machine_class;
   const Session* found = nullptr;
   for (const Session& run : runs) {
     if (!run.head || run.head->dirty || !run.head->commit.starts_with(hash)) continue;
-    if (found == nullptr || run.machine.machine_class == here || found->machine.machine_class != here) found = &run;
+    if (found == nullptr || run.machine.machine_class == current_machine ||
+        found->machine.machine_class != current_machine)
+      found = &run;
   }
   return found;
 }

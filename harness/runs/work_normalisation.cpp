@@ -25,9 +25,9 @@ std::vector<Finding> findings_of(const gate::ChangedWork& changed) {
   std::vector<Finding> findings;
   for (const auto& [key, amount] : changed) {
     // Go prints rates with few digits, so 8 KiB comes out as 7.999. Add digits only until the two amounts differ.
-    constexpr int least_digits = 3, most_digits = 15;
+    constexpr int min_digits = 3, max_digits = 15;
     std::string base, head;
-    for (int digits = least_digits; base == head && digits <= most_digits; ++digits) {
+    for (int digits = min_digits; base == head && digits <= max_digits; ++digits) {
       base = rounded(amount.base, digits, amount.is_bytes);
       head = rounded(amount.head, digits, amount.is_bytes);
     }
