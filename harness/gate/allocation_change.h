@@ -7,7 +7,7 @@
 
 namespace gate {
 
-// If a count jumps between two values at random, this many pairs all show the same jump at most once in 500 times.
+// If a count jumps between two values at random, the chance of the same jump in this many pairs is at most 1 in 500.
 inline constexpr std::size_t allocation_pairs = 5;
 
 enum class AllocationShift {

@@ -21,9 +21,9 @@ bool is_instructions(const harness::Series& s) { return s.mode == harness::Mode:
 // Returns the tolerance on the scale of the differences. Exact counts other than sizes and instructions have no
 // tolerance unless the user set one.
 double exact_tolerance(const Contrast& c, const Tolerance& tolerance) {
-  const bool sized = c.series.kind == harness::MetricKind::bytes || is_instructions(c.series);
-  const double share = tolerance.named ? tolerance.share : sized ? size_tolerance : 0.0;
-  return stats::tolerance_on_scale(share, c.series.kind, stats::median(c.base));
+  const bool is_size_or_instructions = c.series.kind == harness::MetricKind::bytes || is_instructions(c.series);
+  const double fraction = tolerance.named ? tolerance.share : is_size_or_instructions ? size_tolerance : 0.0;
+  return stats::tolerance_on_scale(fraction, c.series.kind, stats::median(c.base));
 }
 
 // Returns why the values have no ratio, or nullptr if they have one.
@@ -51,16 +51,16 @@ Judgement undecidable(const char* why) {
 double slack(const Contrast& c) {
   if (stats::scale_of(c.series.kind) != stats::Scale::ratio) return 0;
   if (c.base.empty()) return 0;
-  const auto step = [](std::span<const double> values, double middle) {
-    return middle == 0 ? 0 : stats::grain(values) / middle;
+  const auto relative_resolution = [](std::span<const double> values, double typical) {
+    return typical == 0 ? 0 : stats::grain(values) / typical;
   };
   const double base = stats::median(c.base), head = stats::median(c.head);
-  const double larger = std::max(step(c.base, base), step(c.head, head));
-  if (larger > 0) return 0.25 * larger;
+  const double coarsest = std::max(relative_resolution(c.base, base), relative_resolution(c.head, head));
+  if (coarsest > 0) return 0.25 * coarsest;
   // If both sides are constant, they may be just one clock tick apart.
   std::vector<double> both = c.base;
   both.insert(both.end(), c.head.begin(), c.head.end());
-  return 0.25 * step(both, 0.5 * (base + head));
+  return 0.25 * relative_resolution(both, 0.5 * (base + head));
 }
 
 Judged judge(const Contrast& c, Tolerance tolerance, bool final) {

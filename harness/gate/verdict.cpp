@@ -27,7 +27,7 @@ std::string change_text(double difference, const Verdict& v) {
   return fmt::format("{:+.1f} %", 100 * stats::tolerance_of_scale(difference, v.series.kind, base));
 }
 
-// Distinguishes new pairs that agree but are too few from new pairs that disagree.
+// Whether the confirmation failed only because it had too few pairs, and not because they disagreed.
 bool lacks_pairs(const Confirmation& c, std::size_t pairs, const Judged& first) {
   const bool agrees = confirmed(c, 0, first.tolerance) && (c.estimate > 0) == (first.judgement.estimate > 0);
   return pairs == 0 || (agrees && pairs < confirmation_pairs(first.judgement.spread));
@@ -36,19 +36,19 @@ bool lacks_pairs(const Confirmation& c, std::size_t pairs, const Judged& first) 
 // Returns the fewest pairs that could confirm the change if all of them agree. Each pair halves the probability of an
 // accidental agreement. That probability is multiplied by the number of benchmarks to confirm, which is inferred from
 // `adjusted_p`.
-std::size_t fewest_pairs(const Confirmation& c, double adjusted_p, std::size_t pairs, const Judged& first) {
+std::size_t min_pairs_to_confirm(const Confirmation& c, double adjusted_p, std::size_t pairs, const Judged& first) {
   const double comparisons = c.p > 0 ? std::max(1.0, adjusted_p / c.p) : 1;
-  const auto fewest = std::size_t(std::ceil(std::log2(comparisons / confirmation_error)));
-  return std::clamp(fewest, pairs + 1, std::max(pairs + 1, confirmation_pairs(first.judgement.spread)));
+  const auto min_pairs = std::size_t(std::ceil(std::log2(comparisons / confirmation_error)));
+  return std::clamp(min_pairs, pairs + 1, std::max(pairs + 1, confirmation_pairs(first.judgement.spread)));
 }
 
-std::string why_unconfirmed(const Verdict& v, std::size_t pairs, std::size_t fewest, const std::string& fresh_change) {
+std::string why_unconfirmed(const Verdict& v, std::size_t pairs, std::size_t min_pairs, const std::string& new_change) {
   if (pairs == 0) return "but time ran out before it was confirmed; allow more time";
   if (v.lacks_pairs) {
-    return fmt::format("{} more pairs agree ({}), and at least {} are needed; allow more time", pairs, fresh_change,
-                       fewest);
+    return fmt::format("{} more pairs agree ({}), and at least {} are needed; allow more time", pairs, new_change,
+                       min_pairs);
   }
-  return fmt::format("but {} more pairs did not confirm it ({})", pairs, fresh_change);
+  return fmt::format("but {} more pairs did not confirm it ({})", pairs, new_change);
 }
 
 Severity severity(double change, const Verdict& v) {
@@ -57,7 +57,7 @@ Severity severity(double change, const Verdict& v) {
 
 // Returns the change as a fraction of base, or in points if the metric is itself a fraction. It's infinite for a count
 // that was 0, and if the verdict has no change because base or head was zero.
-double share_of(const Verdict& v) {
+double change_as_fraction(const Verdict& v) {
   constexpr double infinity = std::numeric_limits<double>::infinity();
   if (!v.change) return v.verdict == VerdictKind::slower ? infinity : v.verdict == VerdictKind::faster ? -infinity : 0;
   if (has_ratios(v.series.kind)) return std::expm1(*v.change);
@@ -73,7 +73,7 @@ std::string joined(const std::string& before, const std::string& after) {
 
 void ignore_change_below_minimum(const Policy& policy, Verdict& v) {
   const Override o = in_force(policy, v.series);
-  const double share = std::abs(share_of(v));  // the minimum applies to speedups, too
+  const double share = std::abs(change_as_fraction(v));  // the minimum applies to speedups, too
   const double base = v.base_median.value_or(0);
   const double absolute = v.change ? share * std::abs(base) : std::abs(v.head_median.value_or(0) - base);
   std::string why;
@@ -87,7 +87,7 @@ void ignore_change_below_minimum(const Policy& policy, Verdict& v) {
 
 void apply_critical_threshold(const Policy& policy, Verdict& v) {
   const Override o = in_force(policy, v.series);
-  if (o.critical) v.severity = share_of(v) >= *o.critical ? Severity::critical : Severity::warning;
+  if (o.critical) v.severity = change_as_fraction(v) >= *o.critical ? Severity::critical : Severity::warning;
 }
 
 void acknowledge(const Policy& policy, Date today, Verdict& v) {
@@ -96,7 +96,7 @@ void acknowledge(const Policy& policy, Date today, Verdict& v) {
     if (fits(a.benchmarks, a.lane, v.series) && today <= a.until) last = &a;
   }
   if (last == nullptr) return;
-  if (share_of(v) > last->limit) {
+  if (change_as_fraction(v) > last->limit) {
     v.note = joined(fmt::format("more than the +{} that {} accepted", percent(last->limit), last->owner), v.note);
     return;
   }
@@ -156,9 +156,9 @@ Verdict verdict_for_unchanged_code(const Evidence& e) {
 // Uses the confirmation's pairs if there are any, and otherwise the first ones.
 bool shows_no_change(const Evidence& e, const Verdict& v) {
   const Judgement& first = e.judged.judgement;
-  const Confirmation now =
+  const Confirmation latest =
       e.recheck && e.recheck->pairs > 0 ? e.recheck->confirmation : Confirmation{first.lo, first.estimate, first.hi, 1};
-  return now.lo <= 0 && now.hi >= 0 && now.estimate < critical_from(v);
+  return latest.lo <= 0 && latest.hi >= 0 && latest.estimate < critical_from(v);
 }
 
 }  // namespace
@@ -219,7 +219,7 @@ void apply(const Confirmation& c, double adjusted_p, std::size_t pairs, const Ju
     // A benchmark that looked faster may be slower after all, so the upper bound has to cover the new pairs.
     if (!worse && pairs > 0) v.hi = finite(std::max(first.judgement.hi, std::isfinite(c.hi) ? c.hi : c.estimate));
     v.note = fmt::format("looked {} ({}), ", worse ? "slower" : "faster", change_text(first.judgement.estimate, v)) +
-             why_unconfirmed(v, pairs, fewest_pairs(c, adjusted_p, pairs, first), change_text(c.estimate, v));
+             why_unconfirmed(v, pairs, min_pairs_to_confirm(c, adjusted_p, pairs, first), change_text(c.estimate, v));
     return;
   }
   v.verdict = worse ? VerdictKind::slower : VerdictKind::faster;

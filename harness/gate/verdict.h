@@ -50,8 +50,8 @@ struct Evidence {
   bool lacks_long_run = false;                      // time ran out before long runs could rule out a rare cost
 };
 
-// Whether instruction counts can decide: the times show no change, but could hide a slowdown. If the times suggest a
-// critical slowdown, only more timing can decide, because the same instructions can run at different speeds.
+// Whether instruction counts may decide the verdict: the times show no change, but could hide a slowdown. If the times
+// suggest a critical slowdown, only more timing can decide, because the same instructions can run at different speeds.
 bool is_open_to_counts(const Evidence& evidence, const harness::Policy& policy, harness::Date today);
 
 harness::Verdict decide(const Evidence& evidence, const harness::Policy& policy, harness::Date today);

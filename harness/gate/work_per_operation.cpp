@@ -42,13 +42,14 @@ bool counts_operations(const Series& s) { return s.metric == "time" || (s.primar
 // Google Benchmark 1.9 counts the work of all threads, but older versions count the work of a single thread.
 bool has_threads(const std::string& benchmark) { return benchmark.find("/threads:") != std::string::npos; }
 
-bool are_alike(double a, double b, double error) { return std::abs(a - b) <= error * std::max(a, b); }
+bool are_nearly_equal_amounts(double a, double b, double error) { return std::abs(a - b) <= error * std::max(a, b); }
 
 // An operation handles a constant, whole number of items. A single value could be whole by accident.
 bool are_constant_integers(const std::vector<double>& amounts, bool is_timed) {
   return (is_timed || amounts.size() > 1) && std::round(amounts[0]) >= 1 &&
-         std::all_of(amounts.begin(), amounts.end(),
-                     [&](double one) { return are_alike(one, std::round(amounts[0]), float_error); });
+         std::all_of(amounts.begin(), amounts.end(), [&](double amount) {
+           return are_nearly_equal_amounts(amount, std::round(amounts[0]), float_error);
+         });
 }
 
 }  // namespace
@@ -71,14 +72,14 @@ void add_work(const harness::Launch& launch, Work& work) {
     double rounding = 0;
     for (std::size_t i = 0; i < rate.values.size(); ++i) {
       amounts.push_back(per_second(rate.series, rate.values[i]) / per_second(time->series, time->values[i]));
-      constexpr double least_digit = 0.005e6, digits_of_times = 0.01;
-      if (parsed->is_rounded) rounding = std::max(rounding, digits_of_times + least_digit / rate.values[i]);
+      constexpr double rate_rounding = 0.005e6, time_rounding = 0.01;
+      if (parsed->is_rounded) rounding = std::max(rounding, time_rounding + rate_rounding / rate.values[i]);
     }
-    Amounts& all = work[key];
-    std::vector<double>& collected = parsed->is_bytes ? all.bytes : all.items;
+    Amounts& totals = work[key];
+    std::vector<double>& collected = parsed->is_bytes ? totals.bytes : totals.items;
     collected.insert(collected.end(), amounts.begin(), amounts.end());
-    all.rounding = std::max(all.rounding, rounding);
-    all.is_timed = all.is_timed || time->iterations > 1;
+    totals.rounding = std::max(totals.rounding, rounding);
+    totals.is_timed = totals.is_timed || time->iterations > 1;
   }
 }
 
@@ -88,20 +89,21 @@ ChangedWork changed_work(const Work& base, const Work& head) {
     const auto found = head.find(key);
     if (found == head.end()) continue;
     const Amounts& head_amounts = found->second;
-    std::optional<ChangedAmount> first;
-    bool has_same = false;
+    std::optional<ChangedAmount> first_change;
+    bool any_unchanged = false;
     for (const bool is_bytes : {true, false}) {
-      const auto &old = is_bytes ? base_amounts.bytes : base_amounts.items,
-                 &now = is_bytes ? head_amounts.bytes : head_amounts.items;
-      if (old.empty() || now.empty()) continue;
-      if (base_amounts.rounding == 0 && !are_constant_integers(old, base_amounts.is_timed)) continue;
-      if (head_amounts.rounding == 0 && !are_constant_integers(now, head_amounts.is_timed)) continue;
-      const ChangedAmount one{is_bytes, stats::median(old), stats::median(now)};
-      const bool are_same = are_alike(one.base, one.head, float_error + base_amounts.rounding + head_amounts.rounding);
-      has_same = has_same || are_same;
-      if (!are_same && !first) first = one;
+      const auto &base_values = is_bytes ? base_amounts.bytes : base_amounts.items,
+                 &head_values = is_bytes ? head_amounts.bytes : head_amounts.items;
+      if (base_values.empty() || head_values.empty()) continue;
+      if (base_amounts.rounding == 0 && !are_constant_integers(base_values, base_amounts.is_timed)) continue;
+      if (head_amounts.rounding == 0 && !are_constant_integers(head_values, head_amounts.is_timed)) continue;
+      const ChangedAmount amount{is_bytes, stats::median(base_values), stats::median(head_values)};
+      const bool are_same = are_nearly_equal_amounts(amount.base, amount.head,
+                                                     float_error + base_amounts.rounding + head_amounts.rounding);
+      any_unchanged = any_unchanged || are_same;
+      if (!are_same && !first_change) first_change = amount;
     }
-    if (first && !has_same) changed.emplace(key, *first);
+    if (first_change && !any_unchanged) changed.emplace(key, *first_change);
   }
   return changed;
 }

@@ -25,10 +25,10 @@ Launch launch(double time_s, const Rate& rate, std::int64_t iterations = 100) {
 
 // Returns the factor by which the time of `head` is divided.
 double growth(const Launch& base, const Launch& head) {
-  Work old, now;
-  add_work(base, old);
-  add_work(head, now);
-  return growth(head.samples[0].series, changed_work(old, now));
+  Work base_work, head_work;
+  add_work(base, base_work);
+  add_work(head, head_work);
+  return growth(head.samples[0].series, changed_work(base_work, head_work));
 }
 
 TEST(ChangedWork, IsDerivedFromRateAndTime) {
