@@ -52,16 +52,17 @@ std::optional<MedianInterval> level_interval(std::span<const double> values, dou
   if (values.size() < 2) return std::nullopt;
   if (std::all_of(values.begin(), values.end(), [&](double value) { return value == values[0]; }))
     return MedianInterval{values[0], values[0], coverage};  // logarithms would add a rounding error
-  const bool has_logs = std::all_of(values.begin(), values.end(), [](double value) { return value > 0; });
+  const bool use_log_scale = std::all_of(values.begin(), values.end(), [](double value) { return value > 0; });
   std::vector<double> scaled(values.begin(), values.end());
-  if (has_logs)
+  if (use_log_scale)
     std::transform(scaled.begin(), scaled.end(), scaled.begin(), [](double value) { return std::log(value); });
   const std::size_t degrees_of_freedom = values.size() - 1;
-  const double error =
+  const double standard_error =
       std::sqrt(sum_of_squared_deviations(scaled) / double(degrees_of_freedom) / double(values.size()));
-  const double middle = mean(scaled), half = student_quantile_above(degrees_of_freedom, (1 - coverage) / 2) * error;
-  if (!has_logs) return MedianInterval{middle - half, middle + half, coverage};
-  return MedianInterval{std::exp(middle - half), std::exp(middle + half), coverage};
+  const double middle = mean(scaled),
+               half_width = student_quantile_above(degrees_of_freedom, (1 - coverage) / 2) * standard_error;
+  if (!use_log_scale) return MedianInterval{middle - half_width, middle + half_width, coverage};
+  return MedianInterval{std::exp(middle - half_width), std::exp(middle + half_width), coverage};
 }
 
 Interval level_shift(std::span<const double> a, std::span<const double> b, double error) {
@@ -70,11 +71,11 @@ Interval level_shift(std::span<const double> a, std::span<const double> b, doubl
   if (is_known || a.empty() || b.empty() || a.size() + b.size() < 3) return shift;
   const std::size_t degrees_of_freedom = a.size() + b.size() - 2;
   const double variance = (sum_of_squared_deviations(a) + sum_of_squared_deviations(b)) / double(degrees_of_freedom);
-  const double half = student_quantile_above(degrees_of_freedom, error) *
-                      std::sqrt(variance * (1 / double(a.size()) + 1 / double(b.size())));
-  if (!std::isfinite(half)) return shift;
+  const double half_width = student_quantile_above(degrees_of_freedom, error) *
+                            std::sqrt(variance * (1 / double(a.size()) + 1 / double(b.size())));
+  if (!std::isfinite(half_width)) return shift;
   const double middle = mean(b) - mean(a);
-  return {middle - half, shift.estimate, middle + half};
+  return {middle - half_width, shift.estimate, middle + half_width};
 }
 
 }  // namespace stats
