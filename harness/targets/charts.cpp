@@ -10,8 +10,8 @@ namespace {
 
 using harness::TomlReader;
 
-std::string read_chart_arm(TomlReader& reader, const char* key, const std::string& otherwise) {
-  std::string arm = reader.text(key, otherwise);
+std::string read_chart_arm(TomlReader& reader, const char* key, const std::string& fallback) {
+  std::string arm = reader.text(key, fallback);
   const std::size_t equals = arm.find('=');
   if (!arm.empty() && (equals == std::string::npos || equals == 0 || equals + 1 == arm.size()))
     reader.fail(reader.find(key)->source(), fmt::format("{} has to name what to compare with: impl=naive", key));

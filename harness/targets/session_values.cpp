@@ -18,12 +18,12 @@ const SessionValues::SeriesValues* SessionValues::find(const Series& series) con
 
 void SessionValues::add(std::span<const Launch> launches) {
   for (const Launch& launch : launches) {
-    const bool counts = launch.failure.empty();
+    const bool is_valid = launch.failure.empty();
     // A launch that's kept out of the history because other work ran at the same time can still be used for its pair's
     // ratio.
     const bool is_paired =
-        launch.pairing != harness::Pairing::solo && (counts || launch.aside == harness::Aside::apart);
-    if (launch.side != harness::Side::solo || launch.mode != harness::Mode::time || (!counts && !is_paired)) continue;
+        launch.pairing != harness::Pairing::solo && (is_valid || launch.aside == harness::Aside::apart);
+    if (launch.side != harness::Side::solo || launch.mode != harness::Mode::time || (!is_valid && !is_paired)) continue;
     for (const harness::Sample& sample : launch.samples) {
       if (sample.values.empty()) continue;
       const auto [position, is_new] = positions_.try_emplace(key_of(sample.series), all_.size());
@@ -31,7 +31,7 @@ void SessionValues::add(std::span<const Launch> launches) {
       SeriesValues& values = all_[position->second];
       const double median = stats::median(sample.values);
       if (is_paired) values.pairs[launch.round] = median;
-      if (!counts) continue;
+      if (!is_valid) continue;
       values.medians.push_back(median);
       values.shares_of_others.push_back(launch.steal.value_or(0));
     }
@@ -39,12 +39,12 @@ void SessionValues::add(std::span<const Launch> launches) {
 }
 
 double SessionValues::share_of_others(const Series& series) const {
-  constexpr double much = 0.1;  // the same limit as in pairing/overlap.h
+  constexpr double min_reported_fraction = 0.1;  // the same limit as in pairing/overlap.h
   const SeriesValues* values = find(series);
   if (values == nullptr || values->shares_of_others.empty()) return 0;
   // The measured value is a median, too, so a few disturbed launches don't move it.
   const double share = stats::median(values->shares_of_others);
-  return share > much ? share : 0;
+  return share > min_reported_fraction ? share : 0;
 }
 
 ValuesByRound SessionValues::pairs(const Series& series) const {
