@@ -163,7 +163,7 @@ class RandomIdeas : public TryApply, public testing::WithParamInterface<unsigned
   }
 
   // Makes room for a file, replacing folders with files or vice versa. Ignored files are never touched.
-  bool clear(const std::string& path) {
+  bool make_room(const std::string& path) {
     const auto collides = [&](const auto& file) {
       return (file.first + "/").starts_with(path + "/") || path.starts_with(file.first + "/");
     };
@@ -179,12 +179,12 @@ class RandomIdeas : public TryApply, public testing::WithParamInterface<unsigned
   }
 
   void write(const std::string& path, const std::string& text) {
-    if (clear(path)) std::ofstream(at(path)) << text;
+    if (make_room(path)) std::ofstream(at(path)) << text;
   }
 
   void edit_something() {
     const std::string path = pick({"a", "a/b", "a/b/c", "d", "d/b", "src/e", "src/e/f", "sp ace", ":odd*", "ü"});
-    if (!clear(path) || chance(5)) return;
+    if (!make_room(path) || chance(5)) return;
     if (chance(4)) return fs::create_symlink(pick({"d", "a", "src", "notes", ".env", "nowhere"}), at(path));
     write(path, std::to_string(random_()));
     if (chance(5)) fs::permissions(at(path), fs::perms::owner_exec, fs::perm_options::add);
@@ -194,7 +194,7 @@ class RandomIdeas : public TryApply, public testing::WithParamInterface<unsigned
     std::string rules;
     for (const char* rule : {".env", "notes/", "*.key", "!*.key", "!.env", "*.tmp"})
       rules += chance(3) ? rule + std::string("\n") : "";
-    if (clear(file) && !chance(4)) write(file, rules);
+    if (make_room(file) && !chance(4)) write(file, rules);
   }
 
   // Asks git itself which files it ignores. The test calls this before and after an idea edits the rules.

@@ -56,18 +56,18 @@ std::string SimpleCommand::path_of(const std::string& word) const {
 }
 
 std::vector<SimpleCommand> simple_commands(const std::string& text, const std::string& folder) {
-  std::string plain;
+  std::string normalised;
   for (const char c : text) {
     if (c == '"' || c == '\'') continue;  // so that the commands inside `sh -c '...'` are found, too
-    plain += std::string_view(";&|()`").find(c) != std::string_view::npos ? '\n' : c == '<' || c == '>' ? ' ' : c;
+    normalised += std::string_view(";&|()`").find(c) != std::string_view::npos ? '\n' : c == '<' || c == '>' ? ' ' : c;
   }
   std::vector<SimpleCommand> commands;
-  std::string current = folder;
-  std::istringstream lines(plain);
+  std::string current_folder = folder;
+  std::istringstream lines(normalised);
   for (std::string line; std::getline(lines, line);) {
-    SimpleCommand command = parse_simple_command(split_at_spaces(line), current);
+    SimpleCommand command = parse_simple_command(split_at_spaces(line), current_folder);
     if (command.program == "cd" && !command.arguments.empty()) {
-      current = command.path_of(command.arguments[0]);
+      current_folder = command.path_of(command.arguments[0]);
     } else if (!command.program.empty() && !command.program.starts_with('#')) {
       commands.push_back(std::move(command));
     }

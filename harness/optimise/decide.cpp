@@ -82,28 +82,29 @@ harness::StoppingRule stopping_rule_for_total() {
 }
 
 Decision decide(const std::vector<Verdict>& verdicts, double least) {
-  const auto lowest = [](std::vector<Verdict> candidates) {
+  const auto best_of = [](std::vector<Verdict> candidates) {
     return *std::ranges::min_element(candidates, {}, [](const Verdict& v) { return v.change.value_or(0); });
   };
   std::vector<Verdict> faster, measured, inconclusive;
   for (const Verdict& v : verdicts) {
-    if (const std::string fault = failure_caused_by_idea(v); !fault.empty()) return {Answer::broken, v, fault};
+    if (const std::string failure = failure_caused_by_idea(v); !failure.empty()) return {Answer::broken, v, failure};
     if (v.verdict == VerdictKind::faster) faster.push_back(v);
     if (was_measured(v)) measured.push_back(v);
     if (was_measured(v) && highest_gain(v) >= least) inconclusive.push_back(v);
   }
-  if (!faster.empty()) return {Answer::kept, lowest(faster)};
+  if (!faster.empty()) return {Answer::kept, best_of(faster)};
   for (const Verdict& v : verdicts) {
-    if (const std::string fault = failure_of_best_version(v); !fault.empty()) return {Answer::undecided, v, fault};
+    if (const std::string failure = failure_of_best_version(v); !failure.empty())
+      return {Answer::undecided, v, failure};
   }
   if (measured.empty()) {
     return {Answer::undecided, verdicts.empty() ? Verdict() : verdicts[0],
             verdicts.empty() ? "there is no benchmark to compare"
                              : "nothing was measured; " + verdicts[0].series.benchmark + ": " + verdicts[0].note};
   }
-  if (!inconclusive.empty()) return {Answer::undecided, lowest(inconclusive), "still unclear"};
+  if (!inconclusive.empty()) return {Answer::undecided, best_of(inconclusive), "still unclear"};
   const bool is_same_code = std::ranges::all_of(measured, [](const Verdict& v) { return v.runs_unchanged_code; });
-  return {Answer::dropped, lowest(measured), is_same_code ? "the benchmarks run the same machine code as before" : ""};
+  return {Answer::dropped, best_of(measured), is_same_code ? "the benchmarks run the same machine code as before" : ""};
 }
 
 }  // namespace referee

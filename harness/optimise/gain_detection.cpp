@@ -18,21 +18,21 @@ using gate::Call;
 // with a standard deviation of 2.5 %, 312 for 0.5 % with 0.4 %, and 8 for 0.5 % with 2.5 %.
 constexpr std::array stakes = {12.5, 50.0, 200.0, 800.0, 3200.0};
 
-constexpr std::size_t fewest_pairs = 6;  // 2^-6 is below interval_error; 2^-5 isn't
+constexpr std::size_t min_pairs_for_gain_test = 6;  // 2^-6 is below interval_error; 2^-5 isn't
 
 // Returns one end of the confidence interval: the last centre that the test rejects, found by bisection.
 double interval_bound(std::span<const double> differences, bool lower) {
   const double threshold = -std::log(interval_error);
-  const auto [least, most] = std::minmax_element(differences.begin(), differences.end());
-  double far = lower ? *least - 1 : *most + 1, near = lower ? *most : *least;
-  if (!std::isfinite(far) || !std::isfinite(near) || log_e_value(differences, far, lower) < threshold)
+  const auto [smallest, largest] = std::minmax_element(differences.begin(), differences.end());
+  double rejected = lower ? *smallest - 1 : *largest + 1, accepted = lower ? *largest : *smallest;
+  if (!std::isfinite(rejected) || !std::isfinite(accepted) || log_e_value(differences, rejected, lower) < threshold)
     return lower ? -std::numeric_limits<double>::infinity() : std::numeric_limits<double>::infinity();
   constexpr int halvings = 40;
   for (int i = 0; i < halvings; ++i) {
-    const double middle = 0.5 * (far + near);
-    (log_e_value(differences, middle, lower) >= threshold ? far : near) = middle;
+    const double middle = 0.5 * (rejected + accepted);
+    (log_e_value(differences, middle, lower) >= threshold ? rejected : accepted) = middle;
   }
-  return far;
+  return rejected;
 }
 
 }  // namespace
@@ -40,12 +40,12 @@ double interval_bound(std::span<const double> differences, bool lower) {
 double log_e_value(std::span<const double> differences, double centre, bool above) {
   std::array<double, stakes.size()> log_wealth{};
   for (const double difference : differences) {
-    const double beyond = above ? difference - centre : centre - difference;
+    const double excess = above ? difference - centre : centre - difference;
     // Computes log(e^(ax) / cosh(ax)) without overflow.
     for (std::size_t i = 0; i < stakes.size(); ++i) {
-      const double power = -2 * stakes[i] * beyond;
-      log_wealth[i] +=
-          std::numbers::ln2 - (power > 0 ? power + std::log1p(std::exp(-power)) : std::log1p(std::exp(power)));
+      const double exponent = -2 * stakes[i] * excess;
+      log_wealth[i] += std::numbers::ln2 -
+                       (exponent > 0 ? exponent + std::log1p(std::exp(-exponent)) : std::log1p(std::exp(exponent)));
     }
   }
   const double largest = *std::max_element(log_wealth.begin(), log_wealth.end());
@@ -58,7 +58,7 @@ double log_e_value(std::span<const double> differences, double centre, bool abov
 gate::Judgement judge(std::span<const double> differences, const GainTestSettings& settings, bool final) {
   gate::Judgement j;
   const std::size_t pairs = differences.size();
-  if (pairs == 0 || (pairs < fewest_pairs && !final)) return j;
+  if (pairs == 0 || (pairs < min_pairs_for_gain_test && !final)) return j;
   const bool is_last = final || pairs >= settings.most_pairs;
   const bool is_gain_too_small =
       log_e_value(differences, std::log1p(-settings.least), true) >= -std::log(interval_error);

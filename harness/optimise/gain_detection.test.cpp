@@ -61,12 +61,13 @@ TEST(Gain, StaysOpenUntilTimeIsUp) {
 // Testing after every pair must not raise the error rate above the allowed one.
 TEST(Gain, KeepsItsErrorRateWhenTestedAfterEveryPair) {
   std::mt19937_64 random(11);
-  int yes = 0;
+  int false_positives = 0;
   constexpr int trials = 2000;
   for (int i = 0; i < trials; ++i)
-    yes += judge_sequentially(random_differences(random, 0, 0.01, 60), {.least = 0.05, .error = 0.05, .most_pairs = 60})
-               .call == Call::faster;
-  EXPECT_LE(yes, trials * 0.05 + 3 * std::sqrt(trials * 0.05));
+    false_positives +=
+        judge_sequentially(random_differences(random, 0, 0.01, 60), {.least = 0.05, .error = 0.05, .most_pairs = 60})
+            .call == Call::faster;
+  EXPECT_LE(false_positives, trials * 0.05 + 3 * std::sqrt(trials * 0.05));
 }
 
 TEST(SignificanceLevels, AddUpToTheFalseDiscoveryRate) {

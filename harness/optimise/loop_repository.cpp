@@ -41,7 +41,7 @@ Environment fallback_author(const std::string& root) {
 
 // A file that differs between two commits, parsed from git's raw diff.
 struct Difference {
-  std::string before, now, path;
+  std::string before, after, path;
   bool is_submodule = false;
 };
 
@@ -54,10 +54,10 @@ std::vector<Difference> differences(const std::string& root, char kind, const st
       "comparing versions");
   std::vector<Difference> found;
   std::istringstream all(diff);  // ":100644 100644 BEFORE NOW M", NUL, path, NUL
-  for (std::string words, path; std::getline(all, words, '\0') && std::getline(all, path, '\0');) {
-    std::string mode_before, mode_now, before, now;
-    std::istringstream(words) >> mode_before >> mode_now >> before >> now;
-    found.push_back({before, now, path, mode_now == "160000"});
+  for (std::string header, path; std::getline(all, header, '\0') && std::getline(all, path, '\0');) {
+    std::string mode_before, mode_after, before, after;
+    std::istringstream(header) >> mode_before >> mode_after >> before >> after;
+    found.push_back({before, after, path, mode_after == "160000"});
   }
   return found;
 }
@@ -67,15 +67,15 @@ void replace_submodules(const std::string& root, const std::string& from, const 
   for (const Difference& difference : differences(root, 'M', from, to)) {
     const std::string folder = root + "/" + difference.path;
     if (!difference.is_submodule || !fs::exists(folder + "/.git")) continue;
-    // This ref may be the only one that keeps the commit reachable afterwards.
+    // Keep the idea's commit reachable, because no other ref may point to it after the checkout.
     harness::git(fmt::format("update-ref refs/swarmperf/ideas/{0} {0}", difference.before), folder);
-    if (harness::git("checkout --quiet --detach " + difference.now, folder).exit != 0) {
+    if (harness::git("checkout --quiet --detach " + difference.after, folder).exit != 0) {
       throw Error(Exit::usage,
                   fmt::format("submodule {} can't go back to commit {}, because you changed files there; commit them "
                               "first: git -C {} commit -a",
-                              difference.path, harness::short_commit(difference.now), quoted(folder)));
+                              difference.path, harness::short_commit(difference.after), quoted(folder)));
     }
-    replace_submodules(folder, difference.before, difference.now);
+    replace_submodules(folder, difference.before, difference.after);
   }
 }
 
@@ -318,12 +318,13 @@ void LoopRepository::replace(const std::string& from, const LoopVersions& loop) 
       if (is_present(root_, difference))
         git(fmt::format("reset --quiet {} -- {}", to, quoted(":(top,literal)" + difference.path)), activity);
     }
-    const std::string replaced = git("write-tree", activity), change = fmt::format("-m -u {} {}", replaced, to);
+    const std::string replaced = git("write-tree", activity),
+                      merge_arguments = fmt::format("-m -u {} {}", replaced, to);
     git(fmt::format("update-ref {} {}", replacement_ref, replaced), activity);
-    dry_run = harness::git("read-tree --dry-run " + change, root_);
+    dry_run = harness::git("read-tree --dry-run " + merge_arguments, root_);
     if (dry_run.exit == 0) {
       replace_submodules(root_, from, to);
-      git("read-tree " + change, activity);
+      git("read-tree " + merge_arguments, activity);
       restore_missing_submodules(root_, from, to);
     }
     reset_index("HEAD", activity);
@@ -386,9 +387,9 @@ std::string shared_folder(const std::string& project) {
     return harness::git(arguments, project).output == "true";
   };
   if (!has_main_work_tree && !is_bare()) return project;
-  const fs::path inside = fs::relative(fs::canonical(project), fs::canonical(top.output), error);
+  const fs::path project_subfolder = fs::relative(fs::canonical(project), fs::canonical(top.output), error);
   fs::path folder = has_main_work_tree ? clone.parent_path() : clone / "swarmperf";
-  if (inside != ".") folder /= inside;
+  if (project_subfolder != ".") folder /= project_subfolder;
   if (!has_main_work_tree) fs::create_directories(folder, error);
   return fs::is_directory(folder, error) ? folder.string() : project;
 }

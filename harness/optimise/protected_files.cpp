@@ -27,15 +27,15 @@ constexpr const char* review_activity = "looking at what the idea changes";
 bool is_shell_script(const fs::path& path) { return path.extension() == ".sh" || path.extension() == ".bash"; }
 
 bool is_source_code(const fs::path& path) {
-  static const Names others = {".S",  ".s",   ".asm", ".awk", ".cs",    ".jl",   ".lua", ".php", ".pl", ".R",
-                               ".rb", ".pyx", ".sql", ".wat", ".swift", ".wasm", ".zig", ".jq",  ".sed"};
+  static const Names other_extensions = {".S",  ".s",   ".asm", ".awk", ".cs",    ".jl",   ".lua", ".php", ".pl", ".R",
+                                         ".rb", ".pyx", ".sql", ".wat", ".swift", ".wasm", ".zig", ".jq",  ".sed"};
   const std::string extension = path.extension();
-  return is_shell_script(path) || others.contains(extension) ||
+  return is_shell_script(path) || other_extensions.contains(extension) ||
          std::ranges::any_of(harness::all_languages(),
                              [&](const Language& language) { return language.is_source_or_header(path); });
 }
 
-bool is_prose(const fs::path& path) {
+bool is_documentation_or_log(const fs::path& path) {
   return Names{".md", ".rst", ".log"}.contains(path.extension()) || path.filename() == ".gitignore";
 }
 
@@ -87,21 +87,21 @@ class EditReview {
     ReviewedEdits reviewed;
     const Names editable = changed(rules_.editable_paths), protected_paths_changed = changed(rules_.protected_paths);
     for (const std::string& path : changed({":/"})) {
-      const std::string shown = from_project(path);
-      if (shown == "bench.toml" && !files_.contains(path)) continue;  // init has just created the file
-      if (shown == "bench.toml" || shown == "baselines/acknowledged.toml") {
+      const std::string relative_path = relative_to_project(path);
+      if (relative_path == "bench.toml" && !files_.contains(path)) continue;  // init has just created the file
+      if (relative_path == "bench.toml" || relative_path == "baselines/acknowledged.toml") {
         if (!harness::have_same_values(text_in(best_, path), text_in(idea_, path)))
-          reviewed.refused.push_back({Protection::rules, shown});
+          reviewed.refused.push_back({Protection::rules, relative_path});
       } else if (editable.contains(path)) {
         continue;
       } else if (is_part_of_benchmark(path)) {
-        reviewed.refused.push_back({Protection::benchmark, shown});
+        reviewed.refused.push_back({Protection::benchmark, relative_path});
       } else if (is_part_of_check(path)) {
-        reviewed.refused.push_back({Protection::check, shown});
+        reviewed.refused.push_back({Protection::check, relative_path});
       } else if (protected_paths_changed.contains(path)) {
-        reviewed.refused.push_back({Protection::listed, shown});
+        reviewed.refused.push_back({Protection::listed, relative_path});
       } else if (suite_scripts_.contains(path)) {
-        reviewed.suite_scripts.push_back(shown);
+        reviewed.suite_scripts.push_back(relative_path);
       }
     }
     std::sort(reviewed.refused.begin(), reviewed.refused.end());
@@ -114,7 +114,9 @@ class EditReview {
 
  private:
   // All paths in this class are relative to the root of the repository.
-  std::string from_project(const std::string& path) const { return fs::path(path).lexically_relative(project_folder_); }
+  std::string relative_to_project(const std::string& path) const {
+    return fs::path(path).lexically_relative(project_folder_);
+  }
 
   std::vector<std::string> git_paths(const std::string& arguments) const {
     return harness::split_at_nul(harness::checked_git(arguments, project_, review_activity));
@@ -133,7 +135,7 @@ class EditReview {
     return versions_.file_of(commit, path).value_or("");
   }
 
-  // A shell script that starts another program of the project only defines how that program is measured.
+  // A shell script that starts another of the project's programs is only a wrapper that defines how to measure it.
   bool starts_project_program(const std::string& script, const std::string& folder) const {
     return std::ranges::any_of(simple_commands(text_in(best_, script), folder), [&](const SimpleCommand& command) {
       const std::string path = command.path_of(command.program);
@@ -160,8 +162,9 @@ class EditReview {
         // A settings file or a prompt may well be the thing that the loop improves.
         const bool is_settings =
             Names{".toml", ".yaml", ".yml", ".ini", ".cfg", ".conf"}.contains(fs::path(path).extension());
-        const bool is_input = (suite.kind == SuiteKind::command && !is_settings) ||
-                              has_path_word(from_project(path), {"input", "inputs", "data", "dataset", "corpus"});
+        const bool is_input =
+            (suite.kind == SuiteKind::command && !is_settings) ||
+            has_path_word(relative_to_project(path), {"input", "inputs", "data", "dataset", "corpus"});
         if (!is_whole_program || (is_input && !is_source_code(path))) benchmark_files_.insert(path);
       }
       protect_edited_task(command, benchmark_files_);
@@ -214,7 +217,7 @@ class EditReview {
   }
 
   const Names& declaring_files(const Language& language, std::string_view marker) {
-    const auto [entry, is_new] = declaring_.try_emplace(marker);
+    const auto [entry, is_new] = files_by_marker_.try_emplace(marker);
     if (is_new) entry->second = files_with_marker(language, marker);
     return entry->second;
   }
@@ -237,25 +240,26 @@ class EditReview {
   }
 
   bool is_part_of_benchmark(const std::string& path) {
-    const fs::path file = from_project(path);
+    const fs::path file = relative_to_project(path);
     const std::string name = file.filename();
     if (benchmark_files_.contains(path)) return true;
-    if (is_prose(file)) return false;
+    if (is_documentation_or_log(file)) return false;
     const bool is_new = !files_.contains(path);
     for (const harness::SuiteCommand& suite : rules_.suites) {
       const Language& language = harness::language_of(suite.kind);
-      const harness::ToolFiles& own = harness::tool_of(suite.kind).files;
-      if (std::ranges::count(own.loaded, std::string_view(name)) > 0) return true;
+      const harness::ToolFiles& tool_files = harness::tool_of(suite.kind).files;
+      if (std::ranges::count(tool_files.loaded, std::string_view(name)) > 0) return true;
       if (!language.benchmark_ending.empty() && name.ends_with(language.benchmark_ending)) {
         if (!is_new) return true;
         const std::string text = text_in(idea_, path);
-        return std::ranges::any_of(own.startup_code,
+        return std::ranges::any_of(tool_files.startup_code,
                                    [&](std::string_view code) { return text.find(code) != std::string::npos; });
       }
       if (is_new) continue;
-      if (!own.data_folder.empty() && has_path_word(file.parent_path(), {std::string(own.data_folder)})) return true;
-      if (!own.settings_prefix.empty() && name.starts_with(own.settings_prefix)) return true;
-      if (!own.marker.empty() && declaring_files(language, own.marker).contains(path)) return true;
+      if (!tool_files.data_folder.empty() && has_path_word(file.parent_path(), {std::string(tool_files.data_folder)}))
+        return true;
+      if (!tool_files.settings_prefix.empty() && name.starts_with(tool_files.settings_prefix)) return true;
+      if (!tool_files.marker.empty() && declaring_files(language, tool_files.marker).contains(path)) return true;
     }
     // A new file can change a benchmark only if a tool loads it automatically.
     if (is_new) return is_source_code(file) && is_named_like_benchmark(file.parent_path());
@@ -270,10 +274,10 @@ class EditReview {
   bool is_part_of_check(const std::string& path) const {
     if (check_files_.contains(path)) return true;
     if (rules_.checks.empty() || suite_scripts_.contains(path)) return false;
-    const fs::path file = from_project(path);
+    const fs::path file = relative_to_project(path);
     const std::string name = file.filename();
     if (name == "conftest.py" || name == "pytest.ini" || name.starts_with("vitest.")) return true;
-    return files_.contains(path) && is_named_like_test(file) && !is_prose(file);
+    return files_.contains(path) && is_named_like_test(file) && !is_documentation_or_log(file);
   }
 
   const LoopRepository& versions_;
@@ -283,7 +287,7 @@ class EditReview {
   const fs::path project_folder_;                        // the project's folder
   Names files_;                                          // all files of the best version
   Names benchmark_files_, check_files_, suite_scripts_;  // named by the commands in bench.toml
-  std::map<std::string_view, Names> declaring_;          // files that contain each marker
+  std::map<std::string_view, Names> files_by_marker_;    // a cache for declaring_files()
   std::optional<std::string> benchmark_sources_;
 };
 

@@ -15,12 +15,12 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::UnorderedElementsAre;
 
-class EditsOfAnIdea : public testing::Test {
+class IdeaEditReview : public testing::Test {
  protected:
   using Texts = std::map<std::string, std::string>;
 
-  // The best version has `files`. The idea adds a line to each of them, and then writes `written`.
-  std::vector<std::string> refused(const LoopRules& rules, const Texts& files, const Texts& written = {},
+  // The best version has `files`. The idea adds a line to each of them, and then writes `overrides`.
+  std::vector<std::string> refused(const LoopRules& rules, const Texts& files, const Texts& overrides = {},
                                    const std::string& folder = "tree") {
     const auto commit = [&](const Texts& texts, const std::string& added) {
       for (const auto& [path, text] : texts) project_.write(fs::path(folder) / path, text + added);
@@ -30,7 +30,7 @@ class EditsOfAnIdea : public testing::Test {
     };
     const std::string best = commit(files, "\n");
     commit(files, "\n# edited\n");
-    const std::string idea = commit(written, "\n");
+    const std::string idea = commit(overrides, "\n");
     reviewed_ =
         review_edits(LoopRepository(project_.root(), ""), (project_.folder / folder).string(), rules, best, idea);
     std::vector<std::string> paths;
@@ -42,7 +42,7 @@ class EditsOfAnIdea : public testing::Test {
   ReviewedEdits reviewed_;
 };
 
-TEST_F(EditsOfAnIdea, MayChangeOnlyTheCommentsOfTheRules) {
+TEST_F(IdeaEditReview, MayChangeOnlyTheCommentsOfTheRules) {
   const Texts rules = {{"bench.toml", "schema = 1"}, {"baselines/acknowledged.toml", ""}};
   EXPECT_THAT(refused({}, rules), IsEmpty());
   EXPECT_THAT(refused({.editable_paths = {"*"}}, rules,
@@ -50,7 +50,7 @@ TEST_F(EditsOfAnIdea, MayChangeOnlyTheCommentsOfTheRules) {
               UnorderedElementsAre("bench.toml", "baselines/acknowledged.toml"));
 }
 
-TEST_F(EditsOfAnIdea, MayNotChangeBenchmarksRegardlessOfLanguageOrFileName) {
+TEST_F(IdeaEditReview, MayNotChangeBenchmarksRegardlessOfLanguageOrFileName) {
   const Texts benchmarks = {{"google.cpp", "BENCHMARK(parse);"},
                             {"catch.cpp", "  BENCHMARK(\"parse\") {"},
                             {"nano.cc", "ankerl::nanobench::Bench().run("},
@@ -78,7 +78,7 @@ TEST_F(EditsOfAnIdea, MayNotChangeBenchmarksRegardlessOfLanguageOrFileName) {
               testing::UnorderedElementsAreArray(expected));
 }
 
-TEST_F(EditsOfAnIdea, MayNotChangeFilesThatTheBenchmarkToolLoads) {
+TEST_F(IdeaEditReview, MayNotChangeFilesThatTheBenchmarkToolLoads) {
   const LoopRules rules = {.suites = {{SuiteKind::go, "./parse.test"},
                                       {SuiteKind::pytest, "python3 -m pytest"},
                                       {SuiteKind::asv, "python3"},
@@ -90,7 +90,7 @@ TEST_F(EditsOfAnIdea, MayNotChangeFilesThatTheBenchmarkToolLoads) {
       UnorderedElementsAre("sizes_test.go", "testdata/a", "speed/a.py", "sub/suite.py", "conftest.py", "init_test.go"));
 }
 
-TEST_F(EditsOfAnIdea, MayChangeTheScriptOfASuiteUnlessItOnlyMeasures) {
+TEST_F(IdeaEditReview, MayChangeTheScriptOfASuiteUnlessItOnlyMeasures) {
   const LoopRules rules = {.checks = {"python3 train.py --quick"},
                            .suites = {{SuiteKind::metric, "python3 -u train.py settings.yaml --data=data/a.csv"},
                                       {SuiteKind::metric, "python3 evaluate.py prompt.txt"},
@@ -112,7 +112,7 @@ TEST_F(EditsOfAnIdea, MayChangeTheScriptOfASuiteUnlessItOnlyMeasures) {
   EXPECT_THAT(reviewed_.suite_scripts, UnorderedElementsAre("train.py", "count.sh"));
 }
 
-TEST_F(EditsOfAnIdea, MayAddTestsButNotChangeChecks) {
+TEST_F(IdeaEditReview, MayAddTestsButNotChangeChecks) {
   const LoopRules rules = {.checks = {"cd tools && timeout 5s sh verify.sh", "test $(cat n.txt) -gt 5", "make check",
                                       "npm test", "build/parse | diff - expected.txt"}};
   const Texts files = {{"tools/verify.sh", ""},
@@ -131,7 +131,7 @@ TEST_F(EditsOfAnIdea, MayAddTestsButNotChangeChecks) {
               testing::IsSupersetOf({"Makefile", "package.json"}));
 }
 
-TEST_F(EditsOfAnIdea, FollowPathListsRelativeToTheProjectFolder) {
+TEST_F(IdeaEditReview, FollowPathListsRelativeToTheProjectFolder) {
   const LoopRules rules = {.protected_paths = {"*.py", "../shared", "typo"}, .editable_paths = {"train.py", "bench.c"}};
   const Texts files = {{"train.py", ""}, {"lib/prepare.py", ""}, {"bench.c", ""}, {"main.c", ""}, {"../shared/a", ""}};
   EXPECT_THAT(refused(rules, files, {}, "tree/benchmarks"), UnorderedElementsAre("lib/prepare.py", "../shared/a"));

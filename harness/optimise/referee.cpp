@@ -23,7 +23,7 @@ using namespace harness;
 namespace {
 
 constexpr double quick_check_s = 5;  // checks that take at most this long run before the measurement
-constexpr double longest_check_s = 3600;
+constexpr double check_timeout_s = 3600;
 
 bool is_kept(const Idea& idea) { return idea.answer == Answer::kept; }
 
@@ -57,14 +57,14 @@ void set_total_gain(const Verdict& v, Idea& idea) {
 
 const char* worse_word(const Verdict& v) { return v.series.kind == MetricKind::time ? "slower" : "worse"; }
 
-// Returns whether the change is significant and at least `least`, even if it's within the benchmark's tolerance.
-bool clearly_changed(const Verdict& v, double least) {
+// Returns whether the change is significant and at least `min_change`, even if it's within the benchmark's tolerance.
+bool clearly_changed(const Verdict& v, double min_change) {
   const bool is_clear = v.verdict != VerdictKind::unsure && (v.lo.value_or(0) > 0 || v.hi.value_or(0) < 0);
-  return is_clear && std::abs(relative_change(v.change, v).value_or(0)) >= least;
+  return is_clear && std::abs(relative_change(v.change, v).value_or(0)) >= min_change;
 }
 
-std::string first_and_count(const std::string& first, std::size_t all) {
-  return all == 1 ? first : fmt::format("{} and {} more", first, all - 1);
+std::string first_and_count(const std::string& first, std::size_t total) {
+  return total == 1 ? first : fmt::format("{} and {} more", first, total - 1);
 }
 
 std::string describe_edits(const std::vector<ProtectedEdit>& edits) {
@@ -91,7 +91,7 @@ void report_left_out_files(const SavedFiles& files, TryResult& result) {
       first_and_count(files.left_out[0], files.left_out.size()), files.left_out.size() == 1 ? "it" : "them"));
 }
 
-// An idea that makes a benchmark skip its work is the fastest of all, so a person has to decide.
+// An idea that makes a benchmark skip its work is the fastest of all, so a suspicious gain needs the user's approval.
 void hold_back_suspicious_gain(const IdeaOptions& options, const ComparisonResult& compared, TryResult& result) {
   for (const Finding& finding : compared.findings) {
     const bool is_suspicious = nlohmann::json::parse(finding.facts, nullptr, false).contains("suspicious_speedup");
@@ -121,7 +121,7 @@ void report_leftover_files(const LoopRepository& versions, const LoopVersions& l
 }  // namespace
 
 Referee::Loop Referee::current_loop(bool start_new_loop, std::vector<std::string>& remarks) {
-  const std::string head = versions_.head(), here = versions_.based_on();
+  const std::string head = versions_.head(), work_tree_base = versions_.based_on();
   std::vector<Idea> all = journal_.ideas();
   std::string start;
   if (start_new_loop) {
@@ -139,9 +139,10 @@ Referee::Loop Referee::current_loop(bool start_new_loop, std::vector<std::string
       std::erase(starts, idea.start);
       starts.insert(starts.begin(), idea.start);
     }
-    const auto own = std::ranges::find_if(all, [&](const Idea& i) { return is_kept(i) && i.commit == here; });
-    const bool is_start = own == all.end() || std::ranges::find(starts, here) != starts.end();
-    if (!here.empty()) starts.insert(starts.begin(), is_start ? here : own->start);
+    const auto kept_here =
+        std::ranges::find_if(all, [&](const Idea& i) { return is_kept(i) && i.commit == work_tree_base; });
+    const bool is_start = kept_here == all.end() || std::ranges::find(starts, work_tree_base) != starts.end();
+    if (!work_tree_base.empty()) starts.insert(starts.begin(), is_start ? work_tree_base : kept_here->start);
     const auto found =
         std::ranges::find_if(starts, [&](const std::string& s) { return versions_.is_ancestor(s, head); });
     start = found == starts.end() ? head : *found;
@@ -160,12 +161,12 @@ Referee::Loop Referee::current_loop(bool start_new_loop, std::vector<std::string
       remarks.push_back(
           fmt::format("version {} was kept, but is gone from git; comparing with the newest one that's there",
                       short_commit(idea->commit)));
-    } else if (idea->commit == here || versions_.is_ancestor(idea->commit, head)) {
+    } else if (idea->commit == work_tree_base || versions_.is_ancestor(idea->commit, head)) {
       loop.based_on = idea->commit;
       break;
     }
   }
-  if (here != loop.based_on) versions_.base_on(loop.based_on);
+  if (work_tree_base != loop.based_on) versions_.base_on(loop.based_on);
   return loop;
 }
 
@@ -240,7 +241,7 @@ TryResult Referee::answer(const IdeaOptions& given_options) {
     idea.error = significance_level_for(before.size(), std::size_t(std::ranges::count_if(before, is_kept)));
     result.tried = before.size() + 1;
   });
-  const auto end = [&] {
+  const auto record_answer = [&] {
     result.idea = journal_.end(result.idea, [&](Idea& idea, std::span<const Idea> others) {
       result.kept = std::size_t(std::ranges::count_if(others, is_kept));
       report_newer_best({{loop.start, loop.based_on}, {others.begin(), others.end()}}, result);
@@ -257,7 +258,7 @@ TryResult Referee::answer(const IdeaOptions& given_options) {
                 error.setting);
   }
   const bool is_faster = result.idea.answer == Answer::kept;
-  end();
+  record_answer();
   if (result.idea.answer == Answer::kept) {
     ++result.kept;
     versions_.base_on(files.commit);
@@ -283,7 +284,8 @@ void Referee::finish_restoring(const IdeaOptions& options, const Loop& loop, Try
       short_commit(files.commit)));
 }
 
-// A try that was killed just after it wrote "kept" into the journal hasn't made these files the best version yet.
+// A try that was killed just after it wrote "kept" into the journal didn't get to mark its files as the best version.
+// This finishes that step.
 void Referee::resume_kept(const SavedFiles& files, Loop& loop) {
   const auto newest = std::find_if(loop.ideas.rbegin(), loop.ideas.rend(), is_kept);
   if (newest == loop.ideas.rend() || newest->best != loop.based_on || !versions_.has(newest->commit)) return;
@@ -370,8 +372,9 @@ void Referee::review(const IdeaOptions& options, TryResult& result) {
 void Referee::judge(const IdeaOptions& options, const Loop& loop, TryResult& result) {
   review(options, result);
   if (result.idea.answer == Answer::broken) return;
-  const auto last = std::find_if(loop.ideas.rbegin(), loop.ideas.rend(), [](const Idea& i) { return i.checks_s; });
-  const bool are_checks_quick = last == loop.ideas.rend() || *last->checks_s <= quick_check_s;
+  const auto last_checked =
+      std::find_if(loop.ideas.rbegin(), loop.ideas.rend(), [](const Idea& i) { return i.checks_s; });
+  const bool are_checks_quick = last_checked == loop.ideas.rend() || *last_checked->checks_s <= quick_check_s;
   try {
     if (are_checks_quick) check(options, result);
     if (result.idea.answer != Answer::broken) compare(options, result);
@@ -397,7 +400,7 @@ void Referee::check(const IdeaOptions& options, TryResult& result) {
     listener_.say("check  " + command);
     ShellResult check_run;
     // Checks run at low priority, like builds, because another work tree may be measuring.
-    total_s += time_in_seconds([&] { check_run = shell_for_build(command, options.project, {}, longest_check_s); });
+    total_s += time_in_seconds([&] { check_run = shell_for_build(command, options.project, {}, check_timeout_s); });
     result.idea.checks_s = total_s;
     if (check_run.exit == 0) continue;
     throw_if_disk_is_full(fmt::format("the check '{}' failed", command), options.project);  // the idea isn't to blame
@@ -450,9 +453,9 @@ void Referee::check_other_benchmarks(const IdeaOptions& options, const Compariso
   }
   for (const Verdict& v : others) {
     const std::string& name = v.series.benchmark;
-    if (const std::string fault = failure_caused_by_idea(v); !fault.empty()) {
+    if (const std::string failure = failure_caused_by_idea(v); !failure.empty()) {
       result.idea.answer = Answer::broken;
-      result.idea.reason = fault;
+      result.idea.reason = failure;
       return;
     }
     if (v.verdict == VerdictKind::slower && v.accepted.empty()) {
@@ -465,11 +468,11 @@ void Referee::check_other_benchmarks(const IdeaOptions& options, const Compariso
     }
     if (clearly_changed(v, result.idea.least)) result.other_changes.push_back(v);
     // If a benchmark fails in the same way with and without the idea, the idea isn't the cause.
-    const bool is_fault_of_best = v.verdict == VerdictKind::failed && v.unmeasured != Unmeasured::failed_in_both;
-    if (!v.withholds && !is_fault_of_best) continue;
+    const bool fails_in_best = v.verdict == VerdictKind::failed && v.unmeasured != Unmeasured::failed_in_both;
+    if (!v.withholds && !fails_in_best) continue;
     result.idea.answer = Answer::undecided;
     result.idea.reason =
-        is_fault_of_best ? failure_of_best_version(v) : fmt::format("it may make {} {}", name, worse_word(v));
+        fails_in_best ? failure_of_best_version(v) : fmt::format("it may make {} {}", name, worse_word(v));
   }
   std::ranges::sort(result.other_changes, std::ranges::greater(), [](const Verdict& v) {
     const double change = relative_change(v.change, v).value_or(0);

@@ -32,7 +32,7 @@ class OptimisationLoop : public testing::Test {
     if (after.find("meanwhile") != std::string::npos)
       project_.git("-c user.name=t -c user.email=t@x commit --quiet --allow-empty -m meanwhile");
     ++comparisons_;
-    if (rule == nullptr) others_ = request.measuring.filter;
+    if (rule == nullptr) other_benchmarks_filter_ = request.measuring.filter;
     Verdict v;
     v.series.benchmark = rule == nullptr ? "write" : "parse";
     v.pairs = 12;
@@ -93,7 +93,7 @@ class OptimisationLoop : public testing::Test {
   } listener_;
   double drift_ = 0;  // added to every measured change
   int comparisons_ = 0;
-  Filter others_;  // the filter of the latest check of the other benchmarks
+  Filter other_benchmarks_filter_;  // the filter of the latest check of the other benchmarks
 };
 
 TEST_F(OptimisationLoop, KeepsIdeasThatBeatTheBestVersion) {
@@ -326,18 +326,18 @@ TEST_F(OptimisationLoop, RestoresSubmodules) {
   const std::string add =
       "git -c protocol.file.allow=always submodule --quiet add " + quoted((project_.folder / "library").string()) + " ";
   const std::string git_as_user = "git -c user.name=t -c user.email=t@x ", lib = project_.root() + "/my lib";
-  const auto in = [](const std::string& folder, const std::string& command) {
+  const auto run_in = [](const std::string& folder, const std::string& command) {
     const ShellResult shell_result = shell(command, folder);
     EXPECT_EQ(shell_result.exit, 0) << folder << ": " << command << ": " << shell_result.errors;
     return shell_result.output;
   };
-  in(project_.root(), add + "'my lib'");
-  in(lib, add + "inner && " + git_as_user + "commit --quiet -m 'with another one'");
-  in(project_.root(), git_as_user + "commit --quiet -a -m 'with library'");
+  run_in(project_.root(), add + "'my lib'");
+  run_in(lib, add + "inner && " + git_as_user + "commit --quiet -m 'with another one'");
+  run_in(project_.root(), git_as_user + "commit --quiet -a -m 'with library'");
   project_.write("tree/my lib/inner/main.cpp", "idea");
-  in(lib + "/inner", git_as_user + "commit --quiet -a -m idea");
-  in(lib, git_as_user + "commit --quiet -a -m idea");
-  const std::string idea = in(lib, "git rev-parse HEAD");
+  run_in(lib + "/inner", git_as_user + "commit --quiet -a -m idea");
+  run_in(lib, git_as_user + "commit --quiet -a -m idea");
+  const std::string idea = run_in(lib, "git rev-parse HEAD");
   project_.write("tree/my lib/main.cpp", "edited");
   const TryResult result = try_idea("takes 200", {.apply = true});
   EXPECT_EQ(result.idea.answer, Answer::dropped);
@@ -345,9 +345,9 @@ TEST_F(OptimisationLoop, RestoresSubmodules) {
   EXPECT_THAT(result.remarks[0], HasSubstr("my lib isn't measured until you commit it there"));
   EXPECT_EQ(file("'my lib/main.cpp'"), "edited");
   EXPECT_EQ(file("'my lib/inner/main.cpp'"), "int main() {}");
-  EXPECT_EQ(in(lib, "git status --porcelain"), " M main.cpp");
-  EXPECT_THAT(in(lib, "git for-each-ref refs/swarmperf"), HasSubstr(idea));
-  in(project_.root(), "rm -r 'my lib'");
+  EXPECT_EQ(run_in(lib, "git status --porcelain"), " M main.cpp");
+  EXPECT_THAT(run_in(lib, "git for-each-ref refs/swarmperf"), HasSubstr(idea));
+  run_in(project_.root(), "rm -r 'my lib'");
   try_idea("takes 200", {.apply = true});
   EXPECT_EQ(file("'my lib/inner/main.cpp'"), "int main() {}") << "git makes only an empty folder";
 }
@@ -479,17 +479,17 @@ TEST_F(OptimisationLoop, ChecksTheOtherGoalsForSlowdowns) {
   IdeaOptions options;
   options.measuring.filter = Filter({"parse", "words"});
   try_idea("takes 90", options);
-  EXPECT_TRUE(others_.matches("words"));
-  EXPECT_TRUE(others_.matches("write"));
-  EXPECT_FALSE(others_.matches("parse")) << "it's the one that became faster";
+  EXPECT_TRUE(other_benchmarks_filter_.matches("words"));
+  EXPECT_TRUE(other_benchmarks_filter_.matches("write"));
+  EXPECT_FALSE(other_benchmarks_filter_.matches("parse")) << "it's the one that became faster";
 }
 
 TEST_F(OptimisationLoop, NeverMeasuresExcludedBenchmarks) {
   IdeaOptions options;
   options.measuring.filter = Filter({"parse", "!takes an hour"});
   try_idea("takes 90", options);
-  EXPECT_TRUE(others_.matches("write"));
-  EXPECT_FALSE(others_.matches("parse what takes an hour"));
+  EXPECT_TRUE(other_benchmarks_filter_.matches("write"));
+  EXPECT_FALSE(other_benchmarks_filter_.matches("parse what takes an hour"));
 }
 
 TEST_F(OptimisationLoop, RecordsAnInterruptionInTheJournal) {
@@ -542,7 +542,7 @@ TEST_F(OptimisationLoop, SuggestsAMergeCommandThatWorksInAnyState) {
 }
 
 TEST_F(OptimisationLoop, SuggestsACherryPickForAFasterIdea) {
-  const auto in = [&](const std::string& folder, const std::string& command) {
+  const auto run_in = [&](const std::string& folder, const std::string& command) {
     const ShellResult shell_result = shell(command, (project_.folder / folder).string());
     EXPECT_EQ(shell_result.exit, 0) << folder << ": " << command << ": " << shell_result.errors;
     return shell_result.output;
@@ -550,14 +550,14 @@ TEST_F(OptimisationLoop, SuggestsACherryPickForAFasterIdea) {
   for (const char* folder : {"loose", "committed"})
     project_.git(fmt::format("worktree add --quiet -b {0} ../{0}", folder));
   const std::string kept = try_idea("int main() {}\ntakes 95\n", {}, "loose").idea.commit;
-  for (const char* folder : {"tree", "committed"}) in(folder, "git merge --quiet " + kept);
+  for (const char* folder : {"tree", "committed"}) run_in(folder, "git merge --quiet " + kept);
   try_idea("takes 90\nint main() {}\ntakes 95\n");
   for (const std::string folder : {"loose", "committed"}) {
     const TryResult result = try_idea("int main() {}\ntakes 80\n", {.apply = folder == "committed"}, folder);
     EXPECT_EQ(result.idea.answer, Answer::undecided);
-    in(folder, result.merge);
-    in(folder, result.pick);
-    EXPECT_EQ(in(folder, "cat main.cpp"), "takes 90\nint main() {}\ntakes 80");
+    run_in(folder, result.merge);
+    run_in(folder, result.pick);
+    EXPECT_EQ(run_in(folder, "cat main.cpp"), "takes 90\nint main() {}\ntakes 80");
   }
 }
 
