@@ -80,9 +80,9 @@ std::int64_t calibrate_iterations(Runner& runner, const TimingFlags& timing) {
   while (true) {
     Batch batch(iterations, runner.declared().spec->clock);
     runner.batch(batch);
-    const double took_s = runner.declared().spec->clock == Clock::wall ? batch.real_s : batch.cpu_s;
-    if (!batch.error.empty() || took_s >= timing.min_time_s || iterations > 1'000'000'000) return iterations;
-    const double growth = std::min(max_growth, margin * timing.min_time_s / std::max(took_s, 1e-9));
+    const double elapsed_s = runner.declared().spec->clock == Clock::wall ? batch.real_s : batch.cpu_s;
+    if (!batch.error.empty() || elapsed_s >= timing.min_time_s || iterations > 1'000'000'000) return iterations;
+    const double growth = std::min(max_growth, margin * timing.min_time_s / std::max(elapsed_s, 1e-9));
     iterations = std::max(iterations + 1, std::int64_t(double(iterations) * growth));
   }
 }
@@ -116,8 +116,8 @@ int plain_main(int argc, char** argv, const NativeLanes& lanes) {
     if (const std::string unknown = parse_timing_flags(arguments, timing); !unknown.empty())
       problem = unknown + ": unknown; this suite takes the flags of docs/suite-protocol.md";
   }
-  const bool writes_format = options.list || options.shown_format.empty() || options.shown_format == "json";
-  if (!writes_format) problem = "--benchmark_format=" + options.shown_format + ": this suite writes json only";
+  const bool is_format_supported = options.list || options.shown_format.empty() || options.shown_format == "json";
+  if (!is_format_supported) problem = "--benchmark_format=" + options.shown_format + ": this suite writes json only";
   std::vector<Case> cases;
   try {
     cases = filtered(options.filter, options.impl);
@@ -135,21 +135,22 @@ int plain_main(int argc, char** argv, const NativeLanes& lanes) {
   bool failed = false;
   for (const Case& c : cases) {
     Runner runner(c, options);
-    const bool fixed = options.iterations > 0;
-    const std::int64_t iterations = fixed ? options.iterations : calibrate_iterations(runner, timing);
-    for (std::int64_t i = fixed ? options.batches : timing.repetitions; i > 0 && runner.problem().empty(); --i) {
+    const bool has_fixed_iterations = options.iterations > 0;
+    const std::int64_t iterations = has_fixed_iterations ? options.iterations : calibrate_iterations(runner, timing);
+    for (std::int64_t i = has_fixed_iterations ? options.batches : timing.repetitions;
+         i > 0 && runner.problem().empty(); --i) {
       Batch batch(iterations, c.spec->clock);
       runner.batch(batch);
       entries.push_back(entry(c, batch));
     }
     failed = failed || !runner.problem().empty();
   }
-  const nlohmann::json all = {{"context", {{"swarmperf", declared.dump()}}}, {"benchmarks", entries}};
+  const nlohmann::json report = {{"context", {{"swarmperf", declared.dump()}}}, {"benchmarks", entries}};
   if (options.out.empty()) {
-    std::cout << all.dump(2) << "\n";
+    std::cout << report.dump(2) << "\n";
   } else {
     std::ofstream file(options.out);
-    file << all;
+    file << report;
     if (!file.flush()) return 2;
   }
   return failed ? 1 : 0;
