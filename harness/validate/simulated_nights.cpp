@@ -22,14 +22,14 @@ struct Machine {
 constexpr std::array<Machine, 3> machines = {
     {{"quiet", "quiet", 0.004}, {"shared", "all of them", 0.01}, {"busy", "all of them", 0.025}}};
 
-constexpr double good_share = 0.12, bad_share = 0.18;
-constexpr std::array sizes = {0.01, 0.02, 0.03, 0.05, 0.08};
+constexpr double good_idea_fraction = 0.12, bad_idea_fraction = 0.18;
+constexpr std::array idea_effect_sizes = {0.01, 0.02, 0.03, 0.05, 0.08};
 
-double drawn_change(bool has_good, Random& random) {
+double random_idea_effect(bool has_good, Random& random) {
   const double kind = std::uniform_real_distribution<>()(random);
-  const double size = sizes[random() % sizes.size()];
-  if (kind < good_share) return has_good ? -size : 0;
-  return kind < good_share + bad_share ? size : 0;
+  const double size = idea_effect_sizes[random() % idea_effect_sizes.size()];
+  if (kind < good_idea_fraction) return has_good ? -size : 0;
+  return kind < good_idea_fraction + bad_idea_fraction ? size : 0;
 }
 
 struct Night {
@@ -41,16 +41,16 @@ Night simulate_night(const Machine& machine, bool has_good, const NightSize& siz
                      std::vector<double>& rejected_pairs, std::vector<double>& kept_pairs) {
   const NoiseKind& kind = noise_kind(machine.noise);
   const Scale scale = scale_of(kind, machine.spread);
-  const double least = harness::LoopRules().least;
+  const double min_gain = harness::LoopRules().least;
   Night night;
   double relative_time = 1;  // the program's time, as a fraction of the original
   for (std::size_t i = 0; i < size.ideas; ++i) {
-    const double change = drawn_change(has_good, random);
+    const double change = random_idea_effect(has_good, random);
     const std::size_t kept = night.good_kept + night.worthless;
     const harness::Verdict verdict =
         simulate({&kind, scale, change},
-                 referee::stopping_rule_for_idea(least, referee::significance_level_for(i, kept)), random());
-    const bool is_kept = referee::decide({verdict}, least).answer == harness::Answer::kept;
+                 referee::stopping_rule_for_idea(min_gain, referee::significance_level_for(i, kept)), random());
+    const bool is_kept = referee::decide({verdict}, min_gain).answer == harness::Answer::kept;
     night.good += change < 0;
     (is_kept ? kept_pairs : rejected_pairs).push_back(double(verdict.pairs));
     if (!is_kept) continue;
@@ -112,14 +112,14 @@ std::vector<Check> checks_of(const std::vector<NightRow>& rows) {
     }
     checks.push_back({machine + ": kept ideas that are worth nothing", "at most 5 %", percent(row.worthless.value()),
                       at_most(wilson(row.worthless, 3.29), 0.05)});
-    const double off = std::abs(row.claimed - row.gained);
+    const double claim_error = std::abs(row.claimed - row.gained);
     checks.push_back({machine + ": the claimed total is the true one", "within 1 point",
-                      fmt::format("{:.2f}", 100 * off),
-                      off <= 0.01 ? harness::TargetStatus::met : harness::TargetStatus::missed});
+                      fmt::format("{:.2f}", 100 * claim_error),
+                      claim_error <= 0.01 ? harness::TargetStatus::met : harness::TargetStatus::missed});
     if (row.machine == "busy") continue;
-    const double least = row.machine == "quiet" ? 0.85 : 0.7;
-    checks.push_back({machine + ": good ideas that are kept", fmt::format("at least {:g} %", 100 * least),
-                      percent(row.good_kept.value()), at_least(wilson(row.good_kept, 3.29), least)});
+    const double min_kept_fraction = row.machine == "quiet" ? 0.85 : 0.7;
+    checks.push_back({machine + ": good ideas that are kept", fmt::format("at least {:g} %", 100 * min_kept_fraction),
+                      percent(row.good_kept.value()), at_least(wilson(row.good_kept, 3.29), min_kept_fraction)});
   }
   return checks;
 }

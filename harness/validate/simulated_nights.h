@@ -1,5 +1,5 @@
-// Simulates nights of an optimisation loop. Many ideas, few of them good, are judged one after the other by the code of
-// `swarmperf try`. Only the launcher is simulated.
+// Simulates overnight runs of an optimisation loop. Many ideas, few of them good, are judged one after the other by the
+// code of `swarmperf try`. Only the launcher is simulated.
 #pragma once
 
 #include <cstddef>

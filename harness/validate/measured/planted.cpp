@@ -16,7 +16,7 @@ namespace {
 
 using namespace harness;
 constexpr double tolerance = 0.05;
-constexpr std::size_t most_launches = 24;  // the most launches that another tool's rule gets
+constexpr std::size_t max_launches_for_peers = 24;  // for the rules of other tools
 
 void run_planted_session(const Task& task, Launcher& launcher, Random& random, Planted& row) {
   const Policy policy{.tolerance = tolerance};
@@ -34,13 +34,13 @@ void run_planted_session(const Task& task, Launcher& launcher, Random& random, P
   if (verdict.verdict == VerdictKind::slower)
     row.errors_points.push_back(100 * (std::expm1(*verdict.change) - row.planted));
 
-  measured.wanted = std::max(measured.pairs.size(), most_launches);
+  measured.wanted = std::max(measured.pairs.size(), max_launches_for_peers);
   take_pairs(measured, launcher, random, Deadline::max());
   if (!measured.failure.empty()) throw Error(Exit::benchmark, task.base.name + ": " + measured.failure);
   const gate::Contrast all = contrast_of(measured);
   for (std::size_t p = 0; p < validate::peers().size(); ++p) {
     const validate::Peer& peer = validate::peers()[p];
-    const std::size_t n = std::min(peer.launches, most_launches);
+    const std::size_t n = std::min(peer.launches, max_launches_for_peers);
     row.peers[p] += peer.slower(std::span(all.base).first(n), std::span(all.head).first(n), random);
   }
 }

@@ -52,8 +52,8 @@ Results run_real(const RealStudy& options, Listener& listener) {
   const auto claim = launcher.claim_machine([&](const std::string& line) { listener.say(line); });
   Random random(options.seed);
   const auto say = [&](const std::string& part) {
-    return [&listener, part](const std::string& now) {
-      listener.show(0, std::numeric_limits<double>::infinity(), part + ": " + now);  // the duration is unknown
+    return [&listener, part](const std::string& activity) {
+      listener.show(0, std::numeric_limits<double>::infinity(), part + ": " + activity);  // the duration is unknown
     };
   };
   Results results;
@@ -61,7 +61,7 @@ Results run_real(const RealStudy& options, Listener& listener) {
     listener.say("spread of identical code, quiet");
     results.quiet = spreads(suite, options.pairs, launcher, random, say("spread"));
     listener.say("spread of identical code, beside a CPU-eating process on each core");
-    const CpuEaters eaters(allowed_cores());
+    const CpuEaters background_load(allowed_cores());
     results.loaded = spreads(suite, options.pairs, launcher, random, say("spread, loaded"));
   }
   if (wants("floor")) results.floors = noise_floor(options.pairs, launcher, random, say("floor"));
