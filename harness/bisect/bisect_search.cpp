@@ -65,27 +65,31 @@ class BisectSearch {
     result_.line = line_between(repository.root(), result_.good_commit, repository.resolve(request_.bad).commit);
     gate::Bisection search(result_.line.size());
     warn_if_filter_matches_nothing(request_.measuring, request_.benchmark, tools_);
-    const std::size_t between = search.looks_left();
+    const std::size_t expected_steps = search.looks_left();
     tools_.listener.say(fmt::format(
         "bisect  {} to {}: {}{}", request_.good, request_.bad, number_of(result_.line.size(), "commit"),
-        between == 0 ? ""
-                     : fmt::format("; compares both ends, then about {} between them", number_of(between, "commit"))));
+        expected_steps == 0
+            ? ""
+            : fmt::format("; compares both ends, then about {} between them", number_of(expected_steps, "commit"))));
     if (limits_.known_ends) {
       result_.ends.position = result_.line.size() - 1;
       result_.ends.verdict = limits_.known_ends;
     } else {
       result_.ends = compare(request_.good, result_.line.size() - 1, request_.tolerance);
     }
-    refuse_without_values(result_.ends);
+    require_comparable_ends(result_.ends);
     result_.last = result_.line.size() - 1;
-    if (result_.ends.why.empty() && changed(*result_.ends.verdict)) narrow(search);
+    if (result_.ends.why.empty() && is_slower_or_faster(*result_.ends.verdict)) narrow(search);
     return result_;
   }
 
  private:
-  static bool changed(const Verdict& v) { return v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster; }
+  static bool is_slower_or_faster(const Verdict& v) {
+    return v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster;
+  }
 
-  // Whether the commit is nearer to the bad end. For times, the verdict decides: its tolerance is half of the change.
+  // Returns whether the commit's result is closer to the bad end than to the good end. For times, the verdict decides:
+  // its tolerance is half of the change.
   bool has_the_change(const Verdict& v) const {
     const Verdict& ends = *result_.ends.verdict;
     if (v.series.metric != ends.series.metric) return false;  // allocations are judged in calls or in bytes
@@ -94,7 +98,7 @@ class BisectSearch {
   bool is_time() const { return request_.metric == Metric::time; }
 
   // Bisecting is pointless if the two ends can't be compared.
-  void refuse_without_values(const BisectStep& ends) const {
+  void require_comparable_ends(const BisectStep& ends) const {
     if (ends.verdict->change) return;
     const VerdictKind kind = ends.verdict->verdict;
     const bool did_not_run = kind == VerdictKind::failed || kind == VerdictKind::skipped;
@@ -109,9 +113,10 @@ class BisectSearch {
   }
 
   void narrow(gate::Bisection& search) {
-    const std::optional<double> half = is_time() ? std::optional(half_of_change(*result_.ends.verdict)) : std::nullopt;
+    const std::optional<double> half_change =
+        is_time() ? std::optional(half_of_change(*result_.ends.verdict)) : std::nullopt;
     while (const auto next = search.next()) {
-      BisectStep step = compare(request_.good, *next, half);
+      BisectStep step = compare(request_.good, *next, half_change);
       if (step.why.empty()) {
         step.answer = has_the_change(*step.verdict) ? gate::Answer::after : gate::Answer::before;
       }
@@ -127,70 +132,73 @@ class BisectSearch {
       result_.exit = Exit::ok;  // bad is the child of good, so comparing the ends was enough
       return;
     }
-    result_.against_parent = compare(short_commit(result_.line[result_.first].parent), result_.last, half);
-    const BisectStep& seen = *result_.against_parent;
-    const bool holds = seen.why.empty() && has_the_change(*seen.verdict);
-    if (holds && result_.first == result_.last) result_.exit = Exit::ok;
+    result_.against_parent = compare(short_commit(result_.line[result_.first].parent), result_.last, half_change);
+    const BisectStep& parent_step = *result_.against_parent;
+    const bool is_confirmed = parent_step.why.empty() && has_the_change(*parent_step.verdict);
+    if (is_confirmed && result_.first == result_.last) result_.exit = Exit::ok;
   }
 
-  void limit_to_time_left(Request& paired) const {
+  void limit_to_time_left(Request& step_request) const {
     if (!limits_.total_limit_s) return;
     const double left_s = *limits_.total_limit_s - seconds_since(tools_.launcher, start_);
     if (left_s <= 0) throw Error(Exit::no_verdict, "the time for the bisection has run out");
-    paired.measuring.time_limit_s = left_s;
+    step_request.measuring.time_limit_s = left_s;
   }
 
   // Compares the commit at `position` with `base`. If the comparison is inconclusive, the step's `why` gives the
   // reason.
   BisectStep compare(const std::string& base, std::size_t position, std::optional<double> tolerance) {
-    Request paired;
-    paired.kind = SessionKind::ab;
-    paired.own_only = true;
-    paired.metrics = {request_.metric};  // ignores other metrics of bench.toml
-    paired.measuring = request_.measuring;
-    paired.measuring.filter = Filter({filter_for(request_.benchmark)});
-    paired.tolerance = tolerance;
-    paired.pairing = limits_.pairing;
-    paired.tags = limits_.tags;
-    paired.all = limits_.all;
-    paired.base.text = base;
-    paired.head.text = position + 1 == result_.line.size() ? request_.bad : short_commit(result_.line[position].id);
-    limit_to_time_left(paired);
+    Request step_request;
+    step_request.kind = SessionKind::ab;
+    step_request.own_only = true;
+    step_request.metrics = {request_.metric};  // ignores the other metrics in bench.toml
+    step_request.measuring = request_.measuring;
+    step_request.measuring.filter = Filter({filter_for(request_.benchmark)});
+    step_request.tolerance = tolerance;
+    step_request.pairing = limits_.pairing;
+    step_request.tags = limits_.tags;
+    step_request.all = limits_.all;
+    step_request.base.text = base;
+    step_request.head.text =
+        position + 1 == result_.line.size() ? request_.bad : short_commit(result_.line[position].id);
+    limit_to_time_left(step_request);
     BisectStep step;
     step.position = position;
     bool is_built = false;
     try {
-      VersionPair sides = prepare_versions(paired, tools_);
+      VersionPair sides = prepare_versions(step_request, tools_);
       is_built = true;
       const auto [base_arms, head_arms] =
           arms_for(request_.benchmark, tools_, sides.base.suites, sides.head.suites, request_.measuring.lanes);
       refuse_unknown(request_.benchmark, base_arms, head_arms);
       refuse_several(request_.benchmark, lanes_of(head_arms));
-      if (request_.resume && reuse_stored_answer(step, paired, sides, head_arms)) return step;
-      const std::string base_code = code_of(sides.base, base_arms), head_code = code_of(sides.head, head_arms);
-      const auto cached = std::find_if(cached_verdicts_.begin(), cached_verdicts_.end(), [&](const CachedVerdict& k) {
-        return !k.base_code.empty() && k.base_code == base_code && k.head_code == head_code;
-      });
-      if (is_time() && !paired.all && cached != cached_verdicts_.end()) {
+      if (request_.resume && reuse_stored_answer(step, step_request, sides, head_arms)) return step;
+      const std::string base_code = code_identity_of(sides.base, base_arms),
+                        head_code = code_identity_of(sides.head, head_arms);
+      const auto cached =
+          std::find_if(cached_verdicts_.begin(), cached_verdicts_.end(), [&](const CachedVerdict& entry) {
+            return !entry.base_code.empty() && entry.base_code == base_code && entry.head_code == head_code;
+          });
+      if (is_time() && !step_request.all && cached != cached_verdicts_.end()) {
         step.session = cached->session;
         step.verdict = cached->verdict;
         return step;
       }
-      paired.resume = request_.resume && is_unfinished(tools_.store, sides);
-      limit_to_time_left(paired);
-      measure(step, paired, sides);
+      step_request.resume = request_.resume && is_unfinished(tools_.store, sides);
+      limit_to_time_left(step_request);
+      measure(step, step_request, sides);
       if (step.why.empty()) cached_verdicts_.push_back({base_code, head_code, step.session, *step.verdict});
     } catch (const Error& error) {
       // A problem with a commit between the ends only skips that commit. Any other error ends the search.
       if (!is_commit_specific(error) || position + 1 == result_.line.size() || base != request_.good) throw;
-      const bool is_uncounted = is_built && !is_time() && error.exit == Exit::usage;
-      step.why = is_uncounted ? "it cannot be counted there" : commit_failure_reason(error);
+      const bool cannot_be_counted = is_built && !is_time() && error.exit == Exit::usage;
+      step.why = cannot_be_counted ? "it cannot be counted there" : commit_failure_reason(error);
     }
     return step;
   }
 
   // Returns the identity of the code that the benchmark runs in a build, or "" if it's unknown.
-  std::string code_of(const Version& version, const std::vector<std::unique_ptr<Arm>>& arms) const {
+  std::string code_identity_of(const Version& version, const std::vector<std::unique_ptr<Arm>>& arms) const {
     for (const auto& arm : arms) {
       for (const Benchmark& b : arm->listing.benchmarks) {
         if (b.name == request_.benchmark && b.impl == own_impl) return BuildCode(version).identity(*arm, b);
@@ -199,8 +207,8 @@ class BisectSearch {
     return "";
   }
 
-  // Returns the lanes in which our own implementation of the benchmark runs. If two suites have the benchmark in the
-  // same lane, that's rejected later, as in other commands.
+  // Returns the lanes in which our own implementation of the benchmark runs. A benchmark that two suites define in the
+  // same lane is rejected later, as in other commands.
   std::vector<std::string> lanes_of(const std::vector<std::unique_ptr<Arm>>& arms) const {
     std::set<std::string> lanes;
     for (const auto& arm : arms) {
@@ -211,23 +219,23 @@ class BisectSearch {
     return {lanes.begin(), lanes.end()};
   }
 
-  bool reuse_stored_answer(BisectStep& step, const Request& paired, const VersionPair& sides,
+  bool reuse_stored_answer(BisectStep& step, const Request& step_request, const VersionPair& sides,
                            const std::vector<std::unique_ptr<Arm>>& arms) {
-    auto answer = stored_answer(tools_.store, paired, sides, request_.benchmark, lanes_of(arms));
+    auto answer = stored_answer(tools_.store, step_request, sides, request_.benchmark, lanes_of(arms));
     if (!answer) return false;
-    tools_.listener.say(fmt::format("resume  {} against {} was already measured in session #{}", paired.head.text,
-                                    paired.base.text, answer->session));
+    tools_.listener.say(fmt::format("resume  {} against {} was already measured in session #{}", step_request.head.text,
+                                    step_request.base.text, answer->session));
     step.session = answer->session;
     step.verdict = std::move(answer->verdict);
     step.verdict->source = source_of(*step.verdict, arms, sides.renames);
     return true;
   }
 
-  void measure(BisectStep& step, const Request& paired, const VersionPair& sides) {
-    const ComparisonResult comparison = harness::compare(paired, sides, tools_);
+  void measure(BisectStep& step, const Request& step_request, const VersionPair& sides) {
+    const ComparisonResult comparison = harness::compare(step_request, sides, tools_);
     step.session = comparison.session.id;
     step.verdict = comparison.verdicts[0];
-    if (!changed(*step.verdict) && step.verdict->verdict != VerdictKind::same) {
+    if (!is_slower_or_faster(*step.verdict) && step.verdict->verdict != VerdictKind::same) {
       step.why = step.verdict->verdict + (step.verdict->note.empty() ? "" : ": " + step.verdict->note);
     } else if (comparison.session.conclusion.self_check == SelfCheck::failed) {
       step.why = "the self-check of the session failed";

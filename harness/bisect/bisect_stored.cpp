@@ -15,16 +15,16 @@ bool compares_same_builds(const Session& s, const VersionPair& sides, const std:
 }
 
 // A session whose self-check failed or didn't finish can't be reused.
-bool is_checked(const Conclusion& conclusion) {
+bool has_acceptable_self_check(const Conclusion& conclusion) {
   return conclusion.self_check == SelfCheck::passed || conclusion.self_check == SelfCheck::none;
 }
 
 bool answers_request(const Verdict& v, const Policy& policy, Metric metric) {
   const bool is_decided =
       v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster || v.verdict == VerdictKind::same;
-  const bool is_metric =
+  const bool is_requested_metric =
       metric == Metric::time ? v.series.mode == Mode::time && v.series.primary : v.series.metric == text_of(metric);
-  if (!is_decided || !is_metric || v.series.impl != own_impl || !v.base_median) return false;
+  if (!is_decided || !is_requested_metric || v.series.impl != own_impl || !v.base_median) return false;
   if (metric != Metric::time) return true;  // counts have no tolerance to compare
   const double base[] = {*v.base_median};
   return std::abs(gate::tolerance_of(policy, v.series, base).share - v.tolerance) < 1e-9;
@@ -36,9 +36,10 @@ std::optional<StoredAnswer> stored_answer(Store& store, const Request& request, 
                                           const std::string& benchmark, const std::vector<std::string>& lanes) {
   const std::string fingerprint = this_machine().fingerprint;
   const Policy policy = in_force(sides.policy, request);
-  const std::vector<Session> all = store.sessions();
-  for (auto s = all.rbegin(); s != all.rend(); ++s) {
-    if (s->state != SessionState::done || !compares_same_builds(*s, sides, fingerprint) || !is_checked(s->conclusion))
+  const std::vector<Session> stored_sessions = store.sessions();
+  for (auto s = stored_sessions.rbegin(); s != stored_sessions.rend(); ++s) {
+    if (s->state != SessionState::done || !compares_same_builds(*s, sides, fingerprint) ||
+        !has_acceptable_self_check(s->conclusion))
       continue;
     for (Verdict& v : store.verdicts(s->id)) {
       const bool is_in_lanes = std::find(lanes.begin(), lanes.end(), v.series.lane) != lanes.end();
@@ -51,8 +52,8 @@ std::optional<StoredAnswer> stored_answer(Store& store, const Request& request, 
 
 bool is_unfinished(Store& store, const VersionPair& sides) {
   const std::string fingerprint = this_machine().fingerprint;
-  const std::vector<Session> all = store.sessions();
-  return std::any_of(all.begin(), all.end(), [&](const Session& s) {
+  const std::vector<Session> stored_sessions = store.sessions();
+  return std::any_of(stored_sessions.begin(), stored_sessions.end(), [&](const Session& s) {
     return s.state != SessionState::done && compares_same_builds(s, sides, fingerprint);
   });
 }

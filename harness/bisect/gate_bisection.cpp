@@ -30,20 +30,20 @@ std::optional<CauseCommit> bisected_commit(const ComparisonResult& result, const
   MeasurementOptions measuring = request.measuring;
   measuring.filter = {};
   measuring.lanes = {verdict.series.lane};
-  BisectRequest wanted{.measuring = measuring,
-                       .benchmark = verdict.series.benchmark,
-                       .good = result.base.commit,
-                       .bad = result.head.commit,
-                       .tolerance = verdict.tolerance};
+  BisectRequest bisect_request{.measuring = measuring,
+                               .benchmark = verdict.series.benchmark,
+                               .good = result.base.commit,
+                               .bad = result.head.commit,
+                               .tolerance = verdict.tolerance};
   BisectionLimits limits{verdict, limit_s, request.pairing, request.tags, request.all};
-  // The last step compares the commit with its parent, and both are built by then.
+  // The last step compares the commit with its parent. It needs no build, because both have been built by then.
   std::size_t builds = std::size_t(std::bit_width(commits.size() - 1)), comparisons = builds + 1;
   // CI tests a pull request as a merge into the base, so the commits of the branch are reached through the second
   // parent.
-  const std::vector<LineCommit> line = line_between(repository.root(), wanted.good, wanted.bad);
+  const std::vector<LineCommit> line = line_between(repository.root(), bisect_request.good, bisect_request.bad);
   if (line.size() == 1 && !line[0].merged.empty()) {
-    wanted.bad = line[0].merged;
-    wanted.good = git("merge-base " + result.base.commit + " " + wanted.bad, repository.root()).output;
+    bisect_request.bad = line[0].merged;
+    bisect_request.good = git("merge-base " + result.base.commit + " " + bisect_request.bad, repository.root()).output;
     limits.known_ends.reset();
     builds += 2;
     ++comparisons;
@@ -51,16 +51,16 @@ std::optional<CauseCommit> bisected_commit(const ComparisonResult& result, const
   if (double(builds) * last_build_s(repository) + double(comparisons) * measuring_s > limit_s) return std::nullopt;
 
   // The estimate may be far too low, and a step's own limit covers neither its builds nor its wait for a core.
-  const ScheduledInterrupt at_limit(limit_s);
+  const ScheduledInterrupt interrupt_at_limit(limit_s);
   // Use a temporary database. In the user's database, the last step would replace the gate as the most recent
   // comparison.
   const TemporaryFolder folder;
   const std::unique_ptr<Store> store = open_sqlite(folder.path + "/steps.db", Access::write);
-  Tools own_tools{*store, tools.launcher, tools.listener};
-  const Bisected found = bisect(wanted, own_tools, limits);
-  if (found.exit != Exit::ok || !found.ends.verdict || found.ends.verdict->verdict != VerdictKind::slower)
+  Tools step_tools{*store, tools.launcher, tools.listener};
+  const Bisected bisection = bisect(bisect_request, step_tools, limits);
+  if (bisection.exit != Exit::ok || !bisection.ends.verdict || bisection.ends.verdict->verdict != VerdictKind::slower)
     return std::nullopt;
-  const LineCommit& commit = found.line[found.last];
+  const LineCommit& commit = bisection.line[bisection.last];
   const auto position = std::ranges::find(commits, commit.id);
   if (position == commits.end()) return std::nullopt;  // It's a merge.
   return CauseCommit{commit.id, commit.subject, std::size_t(position - commits.begin()) + 1, commits.size(), true};
