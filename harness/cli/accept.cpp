@@ -53,21 +53,21 @@ double measured_limit(const std::string& benchmark, const std::string& lane, Sto
 }
 
 // This is only a warning, because the benchmark may be new, or only measured elsewhere.
-void warn_of_unknown(const std::vector<std::string>& benchmarks, const Common& common) {
-  std::vector<std::string> known;
+void warn_about_unknown_benchmarks(const std::vector<std::string>& benchmarks, const Common& common) {
+  std::vector<std::string> stored_names;
   try {
     for (const StoredSeries& stored : open_sqlite(store_path(common), Access::read)->history().series())
-      known.push_back(stored.series.benchmark);
+      stored_names.push_back(stored.series.benchmark);
   } catch (const Error& error) {
     if (error.exit != Exit::store) throw;
   }
-  if (known.empty()) return;
+  if (stored_names.empty()) return;
   for (const std::string& benchmark : benchmarks) {
     const auto matches = [&](const std::string& name) { return glob_matches(benchmark, name); };
-    if (std::any_of(known.begin(), known.end(), matches)) continue;
-    const std::string near = did_you_mean(benchmark, known);
+    if (std::any_of(stored_names.begin(), stored_names.end(), matches)) continue;
+    const std::string suggestion = did_you_mean(benchmark, stored_names);
     std::fputs(fmt::format("swarmperf: warning: no stored benchmark is called {}{}\n", visible(benchmark),
-                           near.empty() ? "" : "; did you mean " + visible(near) + "?")
+                           suggestion.empty() ? "" : "; did you mean " + visible(suggestion) + "?")
                    .c_str(),
                stderr);
   }
@@ -83,10 +83,10 @@ std::string default_owner() {
 }
 
 Date parse_date(const std::string& text) {
-  int year = 0, month = 0, day = 0, used = 0;
-  const bool is_read = std::sscanf(text.c_str(), "%4d-%2d-%2d%n", &year, &month, &day, &used) == 3;
+  int year = 0, month = 0, day = 0, parsed_length = 0;
+  const bool is_parsed = std::sscanf(text.c_str(), "%4d-%2d-%2d%n", &year, &month, &day, &parsed_length) == 3;
   const Date date{std::chrono::year{year}, std::chrono::month{unsigned(month)}, std::chrono::day{unsigned(day)}};
-  if (!is_read || std::size_t(used) != text.size() || !date.ok())
+  if (!is_parsed || std::size_t(parsed_length) != text.size() || !date.ok())
     throw Error(Exit::usage, fmt::format("--until '{}' is not a date such as 2027-03-31", text));
   if (date < today()) throw Error(Exit::usage, fmt::format("--until {} is in the past", text));
   return date;
@@ -110,18 +110,18 @@ Exit accept(const Options& o) {
   std::string text = whole_file(path).value_or("");
   if (!text.empty() && text.back() != '\n') text += '\n';
   const std::unique_ptr<Store> store = o.limit.empty() ? open_sqlite(store_path(o.common), Access::read) : nullptr;
-  nlohmann::json written = nlohmann::json::array();
+  nlohmann::json entries_json = nlohmann::json::array();
   std::string summary;
   for (const std::string& benchmark : o.benchmarks) {
     entry.benchmarks = benchmark;
     entry.limit = store ? measured_limit(benchmark, o.lane, *store) : parse_share(o.limit, "--limit");
     text += (text.empty() ? "" : "\n") + entry_text(entry);
-    written.push_back({{"benchmarks", benchmark},
-                       {"lane", entry.lane},
-                       {"reason", entry.reason},
-                       {"owner", entry.owner},
-                       {"limit", entry.limit},
-                       {"until", date_text(entry.until)}});
+    entries_json.push_back({{"benchmarks", benchmark},
+                            {"lane", entry.lane},
+                            {"reason", entry.reason},
+                            {"owner", entry.owner},
+                            {"limit", entry.limit},
+                            {"until", date_text(entry.until)}});
     summary += fmt::format("{} may be up to {:g} % slower until {}; owner: {}\n", visible(benchmark), 100 * entry.limit,
                            date_text(entry.until), visible(entry.owner));
   }
@@ -130,9 +130,9 @@ Exit accept(const Options& o) {
   std::error_code ignored;  // write_file() reports the failure
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
   write_file(path, text);
-  if (!store) warn_of_unknown(o.benchmarks, o.common);
+  if (!store) warn_about_unknown_benchmarks(o.benchmarks, o.common);
   if (o.common.json) {
-    fmt::print("{}", json_text({{"schema", 1}, {"file", path}, {"results", written}}));
+    fmt::print("{}", json_text({{"schema", 1}, {"file", path}, {"results", entries_json}}));
     return Exit::ok;
   }
   fmt::print(

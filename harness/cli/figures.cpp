@@ -18,19 +18,19 @@ namespace cli {
 namespace {
 
 using namespace harness;
-constexpr double limit_s = 600;
+constexpr double drawing_timeout_s = 600;
 
-struct Python {
+struct PythonInterpreter {
   std::string path, versions;  // empty if no Python has matplotlib
 };
 
-Python find_python() {
-  const char* wanted = std::getenv("SWARMPERF_PYTHON");
-  for (const std::string candidate : {wanted ? wanted : "", "/usr/bin/python3", "python3"}) {
+PythonInterpreter find_python() {
+  const char* configured = std::getenv("SWARMPERF_PYTHON");
+  for (const std::string candidate : {configured ? configured : "", "/usr/bin/python3", "python3"}) {
     if (candidate.empty()) continue;
-    const ShellResult found =
+    const ShellResult probe =
         shell(quoted(candidate) + " -c 'import matplotlib; print(\"matplotlib\", matplotlib.__version__)'");
-    if (found.exit == 0) return {candidate, found.output};
+    if (probe.exit == 0) return {candidate, probe.output};
   }
   return {};
 }
@@ -39,8 +39,9 @@ Python find_python() {
 // libexec/swarmperf/swarmperf. SWARMPERF_REPORTS overrides both.
 std::string find_figure_script() {
   const std::string file = "/reports/figures.py";
-  const char* given = std::getenv("SWARMPERF_REPORTS");
-  if (given != nullptr && *given != 0) return std::filesystem::exists(given + file) ? given + file : "";
+  const char* reports_folder = std::getenv("SWARMPERF_REPORTS");
+  if (reports_folder != nullptr && *reports_folder != 0)
+    return std::filesystem::exists(reports_folder + file) ? reports_folder + file : "";
   for (const std::string location : {".", "../../share/swarmperf"}) {
     if (std::string found = beside_this_executable(location + file); !found.empty()) return found;
   }
@@ -50,7 +51,7 @@ std::string find_figure_script() {
 }  // namespace
 
 std::string figure_python_version() {
-  const Python found = find_python();
+  const PythonInterpreter found = find_python();
   return found.path.empty() ? "" : found.path + ": " + found.versions;
 }
 
@@ -60,7 +61,7 @@ void draw_figures(const nlohmann::json& facts, const std::string& folder) {
     throw Error(Exit::usage,
                 "cannot draw figures: reports/figures.py is not next to swarmperf; set SWARMPERF_REPORTS to the "
                 "folder of swarmperf's sources");
-  const Python interpreter = find_python();
+  const PythonInterpreter interpreter = find_python();
   if (interpreter.path.empty())
     throw Error(Exit::usage,
                 "cannot draw figures: they need a Python with matplotlib; apt-get install python3-matplotlib, or "
@@ -70,7 +71,7 @@ void draw_figures(const nlohmann::json& facts, const std::string& folder) {
   Command command;
   command.arguments = {interpreter.path, program, input_folder.path + "/facts.json", folder};
   command.output = Command::Keep::end;
-  const Outcome outcome = run(command, {limit_s, "", 0});
+  const Outcome outcome = run(command, {drawing_timeout_s, "", 0});
   if (outcome.failure.empty() && outcome.exit == 0) return;
   std::string errors = outcome.failure + outcome.errors;
   while (!errors.empty() && errors.back() == '\n') errors.pop_back();

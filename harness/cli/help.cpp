@@ -17,7 +17,7 @@ constexpr std::size_t max_help_width = 100;  // longer lines are hard to read
 std::size_t help_width() { return std::min(harness::screen_width(), max_help_width); }
 
 // Formats a term and its description in two columns. A long term gets its own line.
-std::string entry(const std::string& term, const std::string& text, std::size_t column) {
+std::string format_help_entry(const std::string& term, const std::string& text, std::size_t column) {
   std::string out = "  " + term;
   const std::size_t used = harness::width(out);
   out += used + 2 <= column ? std::string(column - used, ' ') : "\n" + std::string(column, ' ');
@@ -25,7 +25,7 @@ std::string entry(const std::string& term, const std::string& text, std::size_t 
   return fmt::format("{}{}\n", out, fmt::join(lines, "\n" + std::string(column, ' ')));
 }
 
-const CLI::App* find(const CLI::App& app, const std::string& name) {
+const CLI::App* find_subcommand(const CLI::App& app, const std::string& name) {
   const std::vector<const CLI::App*> commands = parts_of(app);
   const auto found =
       std::find_if(commands.begin(), commands.end(), [&](const CLI::App* c) { return c->get_name() == name; });
@@ -71,9 +71,10 @@ std::string group_text(const std::string& title, const std::vector<Example>& exa
   constexpr std::size_t column = 39;
   std::string out;
   for (const Example& e : examples) {
-    const CLI::App* command = find(app, e.command);
+    const CLI::App* command = find_subcommand(app, e.command);
     if (command != nullptr)
-      out += entry(e.command + (e.arguments.empty() ? "" : " " + e.arguments), command->get_description(), column);
+      out += format_help_entry(e.command + (e.arguments.empty() ? "" : " " + e.arguments), command->get_description(),
+                               column);
   }
   return out.empty() ? "" : "\n" + title + "\n" + out;
 }
@@ -105,35 +106,36 @@ std::string options_text(const CLI::App& command) {
     std::string term = term_of(option);
     const bool is_too_long = harness::width(term) + 2 > help_width();  // then its choices move to the description
     if (is_too_long) {
-      OptionText without_words = option;
-      without_words.words.clear();
-      term = term_of(without_words);
+      OptionText without_choices = option;
+      without_choices.words.clear();
+      term = term_of(without_choices);
     }
-    const bool has_words = (is_operand || is_too_long) && !option.words.empty();
-    (is_operand ? operands : options) += entry(
-        term, option.help + (has_words ? fmt::format(" ({})", fmt::join(option.words, ", ")) : ""), option_column);
+    const bool lists_choices = (is_operand || is_too_long) && !option.words.empty();
+    (is_operand ? operands : options) += format_help_entry(
+        term, option.help + (lists_choices ? fmt::format(" ({})", fmt::join(option.words, ", ")) : ""), option_column);
   }
   return (operands.empty() ? "" : "\nArguments\n" + operands) + "\nOptions\n" + options;
 }
 
-std::string command_help(const CLI::App& command, const std::string& called) {
-  std::string usage = called;
+std::string command_help(const CLI::App& command, const std::string& invocation) {
+  std::string usage = invocation;
   for (const OptionText& option : options_of(command)) {
     if (!option.name.empty()) usage += " [" + option.name + "]";
   }
-  const std::vector<const CLI::App*> parts = parts_of(command);
+  const std::vector<const CLI::App*> actions = parts_of(command);
   // An action can have the same name as a command, as in `baseline list`.
   const bool is_action = command.get_parent()->get_parent() != nullptr;
   const std::string example = is_action ? "" : example_of(command.get_name());
   const std::vector<std::string> description = harness::wrapped(command.get_description(), help_width());
   std::string out = fmt::format("{}", fmt::join(description, "\n")) + "\n\nUsage: " + usage +
-                    (parts.empty() ? "" : " ACTION") + " [OPTIONS]\n";
+                    (actions.empty() ? "" : " ACTION") + " [OPTIONS]\n";
   if (!example.empty()) out += "Example: " + example + "\n";
   if (const std::string details = details_of(command.get_name()); !details.empty()) out += "\n" + details;
-  if (parts.empty()) return out + options_text(command);
+  if (actions.empty()) return out + options_text(command);
   out += "\nActions\n";
-  for (const CLI::App* part : parts) out += entry(part->get_name(), part->get_description(), option_column);
-  return out + "\nAll options of an action: " + called + " ACTION --help\n";
+  for (const CLI::App* action : actions)
+    out += format_help_entry(action->get_name(), action->get_description(), option_column);
+  return out + "\nAll options of an action: " + invocation + " ACTION --help\n";
 }
 
 }  // namespace
@@ -175,8 +177,8 @@ stay. Every idea stays in git: swarmperf tries --all
 }
 
 void use_our_help(CLI::App& app) {
-  app.formatter_fn([](const CLI::App* requested, const std::string& called, CLI::AppFormatMode) {
-    return requested->get_parent() == nullptr ? overview_help(*requested) : command_help(*requested, called);
+  app.formatter_fn([](const CLI::App* requested, const std::string& invocation, CLI::AppFormatMode) {
+    return requested->get_parent() == nullptr ? overview_help(*requested) : command_help(*requested, invocation);
   });
 }
 

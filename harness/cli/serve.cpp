@@ -47,12 +47,12 @@ class PageCache {
     open_sqlite(db_, Access::read);  // rejects a foreign database early, and migrates an old one
   }
 
-  // `address` is a session, "" for the newest one, or two commits: "v1..v2". Errors may be transient, so they aren't
-  // cached.
+  // `address` is a session, "" for the newest one, or a pair of commits such as "v1..v2". Errors may be transient, so
+  // they aren't cached.
   live::Resource page(const std::string& address) {
     try {
       refresh();
-      if (const auto known = pages_.find(address); known != pages_.end()) return known->second;
+      if (const auto cached = pages_.find(address); cached != pages_.end()) return cached->second;
       if (pages_.size() >= max_cached_pages) pages_.clear();
       return pages_.insert_or_assign(address, render(address)).first->second;
     } catch (const Error& error) {
@@ -67,26 +67,26 @@ class PageCache {
       refresh_copy(name_);
       last_refresh_ = Clock::now();
     }
-    std::error_code missing;  // render() reports a missing file
-    const auto state = std::tuple(fs::last_write_time(db_, missing), fs::file_size(db_, missing),
-                                  fs::last_write_time(journal_, missing));
-    if (state != state_) pages_.clear();
-    state_ = state;
+    std::error_code ignored;  // render() reports a missing file
+    const auto file_stamps = std::tuple(fs::last_write_time(db_, ignored), fs::file_size(db_, ignored),
+                                        fs::last_write_time(journal_, ignored));
+    if (file_stamps != file_stamps_) pages_.clear();
+    file_stamps_ = file_stamps;
   }
 
   live::Resource render(const std::string& address) const {
     const auto store = open_sqlite(db_, Access::read);
-    page::ReportOptions wanted{
+    page::ReportOptions report_options{
         .repository = options_.common.repository, .project = find_project("."), .journal = journal_, .is_served = true};
-    const std::size_t between = address.find("..");
-    if (between == std::string::npos) {
-      wanted.session = address;
+    const std::size_t range_separator = address.find("..");
+    if (range_separator == std::string::npos) {
+      report_options.session = address;
       if (!address.empty() && !page::session_by_name(store->sessions(), address))
         return {"text/plain", fmt::format("no session is called {}\n", address), "404 Not Found"};
-      return {"text/html", page::as_html(page::facts(*store, wanted))};
+      return {"text/html", page::as_html(page::facts(*store, report_options))};
     }
-    const std::string before = address.substr(0, between), after = address.substr(between + 2);
-    if (const auto facts = page::facts_of_two(*store, before, after, wanted))
+    const std::string before = address.substr(0, range_separator), after = address.substr(range_separator + 2);
+    if (const auto facts = page::facts_of_two(*store, before, after, report_options))
       return {"text/html", page::as_html(*facts)};
     return {"text/plain", fmt::format("{} and {} were not measured on one machine\n", before, after), "404 Not Found"};
   }
@@ -95,7 +95,7 @@ class PageCache {
   const std::string name_, db_, journal_;
   std::map<std::string, live::Resource> pages_;
   Clock::time_point last_refresh_ = Clock::now();
-  std::tuple<fs::file_time_type, std::uintmax_t, fs::file_time_type> state_;
+  std::tuple<fs::file_time_type, std::uintmax_t, fs::file_time_type> file_stamps_;
 };
 
 Exit serve(const Options& options) {
@@ -105,14 +105,16 @@ Exit serve(const Options& options) {
   std::fflush(stdout);
   server.serve([&](const std::string& path) -> live::Resource {
     if (path == "/") return pages.page("");
-    for (const std::string_view kind : {"/session/", "/compare/"}) {
-      if (!path.starts_with(kind)) continue;
-      const std::string address = path.substr(kind.size());
-      const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '.' || c == '_'; };
-      const bool is_name =
-          !address.empty() && address[0] != '-' && std::all_of(address.begin(), address.end(), is_plain);
+    for (const std::string_view prefix : {"/session/", "/compare/"}) {
+      if (!path.starts_with(prefix)) continue;
+      const std::string address = path.substr(prefix.size());
+      const auto is_name_character = [](unsigned char c) {
+        return std::isalnum(c) != 0 || c == '-' || c == '.' || c == '_';
+      };
+      const bool is_valid_name =
+          !address.empty() && address[0] != '-' && std::all_of(address.begin(), address.end(), is_name_character);
       const bool is_range = address.find("..") != std::string::npos;
-      if (is_name && is_range == (kind == "/compare/")) return pages.page(address);
+      if (is_valid_name && is_range == (prefix == "/compare/")) return pages.page(address);
     }
     return {};
   });

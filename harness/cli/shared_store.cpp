@@ -27,28 +27,28 @@ using namespace harness;
 
 struct LocalCopy {
   std::string path;
-  std::string problem;  // the last warning, so that it isn't repeated
+  std::string last_warning;  // kept so that the same warning isn't printed twice
 };
-std::map<std::string, LocalCopy>& copies() {
-  static std::map<std::string, LocalCopy> used;  // by address
-  return used;
+std::map<std::string, LocalCopy>& local_copies() {
+  static std::map<std::string, LocalCopy> by_address;
+  return by_address;
 }
 
 void warn(const std::string& text) {
   std::fputs(fmt::format("swarmperf: warning: {}\n", visible_lines(masked(text))).c_str(), stderr);
 }
 
-void fetch(const std::string& address, bool allow_empty) {
-  LocalCopy& copy = copies().at(address);
+void update_local_copy(const std::string& address, bool allow_empty) {
+  LocalCopy& copy = local_copies().at(address);
   try {
     download(address, copy.path, FileRole::copy);
-    copy.problem.clear();
+    copy.last_warning.clear();
   } catch (const Error& error) {
     if (error.exit != Exit::store && dynamic_cast<const DataRejected*>(&error) == nullptr) throw;
     // An unreadable history must not be mistaken for an empty one.
     if (!allow_empty && (!std::filesystem::exists(copy.path) || !has_sessions(copy.path))) throw;
-    if (copy.problem == error.what()) return;
-    copy.problem = error.what();
+    if (copy.last_warning == error.what()) return;
+    copy.last_warning = error.what();
     warn(fmt::format("{}; going on with the copy on this machine, which may lack new results", error.what()));
   }
 }
@@ -87,38 +87,39 @@ void make_transfers_interruptible() { Server::each_step = throw_if_interrupted; 
 
 std::string local_copy_path(const std::string& address, bool allow_empty) {
   make_transfers_interruptible();
-  if (const auto used = copies().find(address); used != copies().end()) return used->second.path;
+  if (const auto existing = local_copies().find(address); existing != local_copies().end())
+    return existing->second.path;
   check_address(address);
   // Programs that are built and measured see neither the server's address nor its password.
   hidden_variables().insert(
       {"PGPASSWORD", "PGPASSFILE", "PGSERVICE", "PGSERVICEFILE", "PGSYSCONFDIR", "PGSSLCERT", "PGSSLKEY"});
   const std::string folder = cache_folder() + "/databases";
-  std::error_code failed;
-  std::filesystem::create_directories(folder, failed);
-  if (failed) {
+  std::error_code error_code;
+  std::filesystem::create_directories(folder, error_code);
+  if (error_code) {
     throw Error(Exit::store,
                 fmt::format("cannot keep a copy of the server's results in {}: {}; free some space, or set "
                             "SWARMPERF_CACHE to another folder",
-                            folder, failed.message()));
+                            folder, error_code.message()));
   }
   std::string path = folder + "/" + file_name_of(address);
-  copies()[address].path = path;
-  fetch(address, allow_empty);
+  local_copies()[address].path = path;
+  update_local_copy(address, allow_empty);
   return path;
 }
 
-void refresh_copy(const std::string& address) { fetch(address, true); }
+void refresh_copy(const std::string& address) { update_local_copy(address, true); }
 
 TransferResult send_results_to(const std::string& address) {
   const std::string path = local_copy_path(address);
-  copies().erase(address);
-  TransferResult moved = upload(address, path, FileRole::copy);
-  warn_about_refusals(moved, address);
-  return moved;
+  local_copies().erase(address);
+  TransferResult transfer = upload(address, path, FileRole::copy);
+  warn_about_refusals(transfer, address);
+  return transfer;
 }
 
-void warn_about_refusals(const TransferResult& moved, const std::string& address) {
-  for (const TransferResult::Refusal& refusal : moved.refused) {
+void warn_about_refusals(const TransferResult& transfer, const std::string& address) {
+  for (const TransferResult::Refusal& refusal : transfer.refused) {
     std::string text = fmt::format("the server refuses {}: {}. All others were sent", refusal.what, refusal.why);
     if (!address.empty()) text += "; this one stays on this machine, and every command tries again";
     if (!address.empty() && refusal.session != 0) {
@@ -131,14 +132,14 @@ void warn_about_refusals(const TransferResult& moved, const std::string& address
 
 void send_results() {
   Server::each_step = [] {};  // send results even after Ctrl-C; a second Ctrl-C aborts the upload
-  for (const auto& [address, copy] : copies()) {
+  for (const auto& [address, copy] : local_copies()) {
     if (!std::filesystem::exists(copy.path)) continue;
     std::fflush(stdout);  // print the verdict before any warning about the upload
     try {
       warn_about_refusals(upload(address, copy.path, FileRole::copy), address);
     } catch (const std::exception& error) {
       warn(fmt::format("{}the results are kept on this machine, and the next command sends them. To do it at once: {}",
-                       copy.problem == error.what() ? "" : error.what() + std::string("; "),
+                       copy.last_warning == error.what() ? "" : error.what() + std::string("; "),
                        command_line({"swarmperf", "db", "push", "--db", masked(address)})));
     }
   }

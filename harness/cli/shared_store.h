@@ -33,8 +33,8 @@ void refresh_copy(const std::string& address);
 
 // Uploads the pending results from the local copy of the server at `address`. Throws Error(store) on failure.
 harness::TransferResult send_results_to(const std::string& address);
-// Warns about results that the server refused. If `address` is given, also advises on the results that remain in the
-// local copy.
+// Warns about results that the server refused. If `address` is given, the warning also explains what to do with the
+// results that remain in the local copy.
 void warn_about_refusals(const harness::TransferResult& moved, const std::string& address = "");
 // Uploads the pending results of all copies that this command used. If that fails, the results stay in the copy, and a
 // warning explains how to send them.

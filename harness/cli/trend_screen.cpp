@@ -28,35 +28,36 @@ using trend::CurrentChange;
 
 constexpr std::size_t max_block_entries = 5;    // per block
 constexpr std::size_t max_searched_blocks = 3;  // the number of blocks whose changed functions are looked up in git
-constexpr std::size_t chart_columns = 16, longest_name = 44;
+constexpr std::size_t chart_columns = 16, max_trend_name_width = 44;
 constexpr double min_chart_range = 0.1;  // a chart's smallest range, relative to its lowest value
 
-std::string padded(const std::string& text, std::size_t to, bool right = false) {
-  const std::string space(to > width(text) ? to - width(text) : 0, ' ');
-  return right ? space + text : text + space;
+std::string padded(const std::string& text, std::size_t columns, bool align_right = false) {
+  const std::string space(columns > width(text) ? columns - width(text) : 0, ' ');
+  return align_right ? space + text : text + space;
 }
 
 struct Row {
-  std::string name, change, ends, line, note;
+  std::string name, change, levels, sparkline, note;
   Direction direction;
 };
 
-Row row_of(const CurrentChange& s, const TrendScreen& screen, bool has_lanes) {
-  const Series& series = s.history->stored.series;
-  const std::string& reference = s.history->reference;
-  const double base = reference.empty() ? s.before.value_or(0) : 0;
-  const auto change = [&](double size) { return change_text(size, series, base); };
-  const auto level = [&](double value) {
+Row row_of(const CurrentChange& entry, const TrendScreen& screen, bool has_lanes) {
+  const Series& series = entry.history->stored.series;
+  const std::string& reference = entry.history->reference;
+  const double base = reference.empty() ? entry.before.value_or(0) : 0;
+  const auto format_change = [&](double size) { return change_text(size, series, base); };
+  const auto format_level = [&](double value) {
     return reference.empty() ? quantity(value, shown_unit(series))
                              : Quantity{fmt::format("{:.4g}", value), " x " + reference};
   };
   Row row;
-  row.direction = !direction_of(series) ? Direction::none : s.size > 0 ? Direction::worse : Direction::better;
+  row.direction = !direction_of(series) ? Direction::none : entry.size > 0 ? Direction::worse : Direction::better;
   row.name = visible(name_with_metric(series) + (has_lanes ? " " + series.lane : ""));
-  row.change = change(s.size);
-  if (s.before && s.after) row.ends = joined(level(*s.before), screen.utf8 ? " → " : " -> ", level(*s.after));
-  row.line = chart(s.history->values, chart_columns, screen.utf8);
-  if (change(s.was) != row.change) row.note = fmt::format("was {}", change(s.was));
+  row.change = format_change(entry.size);
+  if (entry.before && entry.after)
+    row.levels = joined(format_level(*entry.before), screen.utf8 ? " → " : " -> ", format_level(*entry.after));
+  row.sparkline = chart(entry.history->values, chart_columns, screen.utf8);
+  if (format_change(entry.was) != row.change) row.note = fmt::format("was {}", format_change(entry.was));
   return row;
 }
 
@@ -72,38 +73,40 @@ class BlockLayout {
       for (std::size_t i = 0; i < shown; ++i) rows.push_back(row_of(block.entries[i], screen, lanes.size() > 1));
       for (const Row& row : rows) {
         change_width_ = std::max(change_width_, width(row.change));
-        levels_width_ = std::max(levels_width_, width(row.ends));
-        name_width_ = std::max(name_width_, std::min(width(row.name), longest_name));
+        levels_width_ = std::max(levels_width_, width(row.levels));
+        name_width_ = std::max(name_width_, std::min(width(row.name), max_trend_name_width));
       }
       rows_.push_back(std::move(rows));
     }
-    // The columns are sign, change, name, levels and chart. The chart is dropped first; a long name gets its own line.
-    const std::size_t others = 4 + change_width_ + 2 + 2 + levels_width_;
-    has_chart_ = others + 12 + 2 + chart_columns <= screen.room;
-    const std::size_t left = screen.room - std::min(screen.room, others + (has_chart_ ? 2 + chart_columns : 0));
-    name_width_ = std::min(name_width_, std::max<std::size_t>(left, 12));
+    // The columns are sign, change, name, levels and chart. If space is short, the chart is dropped first. A long name
+    // gets its own line.
+    const std::size_t other_columns_width = 4 + change_width_ + 2 + 2 + levels_width_;
+    has_chart_ = other_columns_width + 12 + 2 + chart_columns <= screen.room;
+    const std::size_t remaining_width =
+        screen.room - std::min(screen.room, other_columns_width + (has_chart_ ? 2 + chart_columns : 0));
+    name_width_ = std::min(name_width_, std::max<std::size_t>(remaining_width, 12));
   }
 
   std::string text(std::span<const Block> blocks) const {
     std::string out;
     for (std::size_t i = 0; i < blocks.size(); ++i)
-      out += "\n" + head(blocks[i], i < max_searched_blocks) + body(blocks[i], rows_[i]);
+      out += "\n" + block_heading(blocks[i], i < max_searched_blocks) + block_rows(blocks[i], rows_[i]);
     return out;
   }
 
  private:
-  std::string head(const Block& block, bool is_searched) const {
+  std::string block_heading(const Block& block, bool shows_changed_functions) const {
     const trend::BlockName name = trend::name_of(block, screen_.commits);
     std::string out;
     for (const std::string& line : wrapped(visible(name.title), screen_.room)) out += line + "\n";
-    std::string about = name.commit.author.empty() ? "" : visible(name.commit.author) + ", ";
+    std::string subtitle = name.commit.author.empty() ? "" : visible(name.commit.author) + ", ";
     const std::string age = trend::age_text(screen_.now_ns - block.since_ns);
-    about += fmt::format("{}{} ({})", block.is_drift ? "since " : "", trend::day_text(block.since_ns),
-                         age == "today" ? age : age + " ago");
+    subtitle += fmt::format("{}{} ({})", block.is_drift ? "since " : "", trend::day_text(block.since_ns),
+                            age == "today" ? age : age + " ago");
     if (!block.is_drift && !block.commit_after.empty() && block.commit_before != block.commit_after)
-      about += fmt::format(", {}..{}", short_commit(block.commit_before), short_commit(block.commit_after));
-    for (const std::string& line : wrapped(about, screen_.room - 2)) out += "  " + line + "\n";
-    if (is_searched && !name.commit.id.empty()) {
+      subtitle += fmt::format(", {}..{}", short_commit(block.commit_before), short_commit(block.commit_after));
+    for (const std::string& line : wrapped(subtitle, screen_.room - 2)) out += "  " + line + "\n";
+    if (shows_changed_functions && !name.commit.id.empty()) {
       const std::string edited =
           trend::edited_text(trend::edited_functions(screen_.commits.project, block.commit_before, block.commit_after,
                                                      block.entries[0].history->stored.series.benchmark));
@@ -112,7 +115,7 @@ class BlockLayout {
     return out;
   }
 
-  std::string body(const Block& block, const std::vector<Row>& rows) const {
+  std::string block_rows(const Block& block, const std::vector<Row>& rows) const {
     std::string out;
     const std::string indent(4 + change_width_ + 2, ' ');
     for (const Row& row : rows) {
@@ -122,8 +125,8 @@ class BlockLayout {
       std::string line = "  " + coloured(sign + padded(row.change, change_width_, true), row.direction) + "  ";
       line += padded(row.name, name_width_);
       if (width(row.name) > name_width_) line += "\n" + indent + std::string(name_width_, ' ');
-      line += "  " + padded(row.ends, levels_width_);
-      if (has_chart_) line += "  " + row.line;
+      line += "  " + padded(row.levels, levels_width_);
+      if (has_chart_) line += "  " + row.sparkline;
       out += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
       if (!row.note.empty()) out += indent + row.note + "\n";
     }
@@ -143,7 +146,7 @@ bool can_be_remeasured(const Series& series) {
   return (series.primary || series.mode == Mode::insn) && series.impl == own_impl;
 }
 
-// Suggests finding the commit if there are several candidates, and otherwise the function.
+// Suggests `bisect` if several commits could be responsible, and otherwise `profile`.
 std::string next_step(const Block& block, const std::string& project) {
   const auto found = std::find_if(block.entries.begin(), block.entries.end(), [](const CurrentChange& s) {
     return s.regression != 0 && can_be_remeasured(s.history->stored.series);
@@ -152,8 +155,8 @@ std::string next_step(const Block& block, const std::string& project) {
   const Series& series = found->history->stored.series;
   if (can_be_bisected(series, block.commit_before, block.commit_after, project))
     return fmt::format("Find the commit:  swarmperf bisect --regression {}", found->regression);
-  const bool is_one = commits_between(project, block.commit_before, block.commit_after, 1).size() == 1;
-  if (!is_one || !is_native_platform(series.lane) || series.mode != Mode::time) return "";
+  const bool is_single_commit = commits_between(project, block.commit_before, block.commit_after, 1).size() == 1;
+  if (!is_single_commit || !is_native_platform(series.lane) || series.mode != Mode::time) return "";
   return "Find the function:  " + command_line("swarmperf profile", {series.benchmark},
                                                command_line({"--base", short_commit(block.commit_before), "--head",
                                                              short_commit(block.commit_after)}));
@@ -163,23 +166,23 @@ std::string next_step(const Block& block, const std::string& project) {
 
 std::string chart(std::span<const double> values, std::size_t columns, bool utf8) {
   static constexpr std::array<std::string_view, 8> blocks = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
-  static constexpr std::string_view plain = "_.-=+*%#";
-  std::vector<double> heights, part;
-  const std::size_t n = values.size(), used = std::min(columns, n);
-  for (std::size_t c = 0; c < used; ++c) {
-    part.clear();
-    for (std::size_t i = c * n / used; i < (c + 1) * n / used; ++i) {
-      if (std::isfinite(values[i])) part.push_back(values[i]);
+  static constexpr std::string_view ascii_blocks = "_.-=+*%#";
+  std::vector<double> heights, bucket;
+  const std::size_t n = values.size(), bucket_count = std::min(columns, n);
+  for (std::size_t c = 0; c < bucket_count; ++c) {
+    bucket.clear();
+    for (std::size_t i = c * n / bucket_count; i < (c + 1) * n / bucket_count; ++i) {
+      if (std::isfinite(values[i])) bucket.push_back(values[i]);
     }
-    if (!part.empty()) heights.push_back(stats::median(part));
+    if (!bucket.empty()) heights.push_back(stats::median(bucket));
   }
   if (heights.empty()) return "";
-  const auto [least, most] = std::minmax_element(heights.begin(), heights.end());
-  const double low = *least, range = std::max(*most - low, min_chart_range * std::abs(low));
+  const auto [lowest, highest] = std::minmax_element(heights.begin(), heights.end());
+  const double low = *lowest, range = std::max(*highest - low, min_chart_range * std::abs(low));
   std::string out;
   for (const double height : heights) {
     const std::size_t at = range > 0 ? std::size_t(std::lround(7 * (height - low) / range)) : 0;
-    out += utf8 ? std::string(blocks[at]) : std::string(1, plain[at]);
+    out += utf8 ? std::string(blocks[at]) : std::string(1, ascii_blocks[at]);
   }
   return out;
 }

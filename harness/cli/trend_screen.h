@@ -20,10 +20,12 @@ struct TrendScreen {
 // Formats the number of slower benchmarks, the reasons, and the blocks.
 std::string trend_summary_text(const trend::ScanResult& scan, const TrendScreen& screen);
 
-// Draws a sparkline of `columns` characters. Its range is at least 10 %, so that noise looks flat.
+// Draws a sparkline of `columns` characters. Its vertical range is at least 10 % of the lowest value, so that noise
+// looks flat.
 std::string chart(std::span<const double> values, std::size_t columns, bool utf8);
 
-// Returns whether `bisect --regression` can search for the commit: the local repository has both ends of the range.
+// Returns whether `bisect --regression` can search for the commit: the series can be measured again, and the local
+// repository has the range, with more than one commit in it.
 bool can_be_bisected(const harness::Series& series, const std::string& before, const std::string& after,
                      const std::string& project);
 

@@ -50,7 +50,7 @@ referee::IdeaOptions build_try_request(const TryOptions& options, const std::str
 }
 
 // Dropping an idea deletes new files, and nothing can be measured without bench.toml.
-void refuse_new_config(const std::string& project) {
+void require_committed_config(const std::string& project) {
   const std::string state = git("status --porcelain -- bench.toml", project).output;
   if (!state.starts_with("??") && !state.starts_with("A")) return;
   throw Error(Exit::usage,
@@ -99,13 +99,14 @@ Exit try_verb(const TryOptions& options) {
                 "no bench.toml was found here or in a parent folder, so there's nothing to measure; create one: "
                 "swarmperf init");
   const referee::IdeaOptions try_request = build_try_request(options, project);
-  if (try_request.apply) refuse_new_config(project);
+  if (try_request.apply) require_committed_config(project);
   const std::string path = journal_path(options.common);
   const auto store = open_sqlite(path, Access::write);
   const auto journal = open_journal(path);
-  // Linked work trees share the journal in the main work tree, but other commands keep their results in each work tree.
-  const bool is_shared_one = path == referee::shared_folder(project) + "/swarmperf.db";
-  referee::LoopRepository versions(project, is_shared_one ? project + "/swarmperf.db" : path);
+  // Linked work trees share the journal in the main work tree, but other commands use a separate database in each work
+  // tree.
+  const bool is_shared_journal = path == referee::shared_folder(project) + "/swarmperf.db";
+  referee::LoopRepository versions(project, is_shared_journal ? project + "/swarmperf.db" : path);
   Progress progress(options.common.quiet);
   Engine engine(*store, progress);
   referee::Referee referee(
@@ -136,7 +137,7 @@ Exit try_verb(const TryOptions& options) {
   out["exit"] = int(exit);
   out["tried"] = result.tried, out["kept"] = result.kept;
   out["also"] = nlohmann::json::array();
-  std::vector<Verdict> others = result.other_changes;  // if another benchmark became slower, `verdict` is about it
+  std::vector<Verdict> others = result.other_changes;  // if another benchmark became slower, `verdict` refers to it
   others.insert(others.begin(), result.verdict);
   for (const Verdict& v : others) {
     if (v.series.benchmark == result.idea.benchmark) continue;

@@ -50,7 +50,7 @@ std::string undecided_text(const referee::TryResult& result) {
                      number_of(std::size_t(idea.pairs), "pair"), idea.reason);
 }
 
-std::string also_text(const std::vector<Verdict>& other_changes) {
+std::string other_changes_text(const std::vector<Verdict>& other_changes) {
   const Verdict& v = other_changes[0];
   const double change = referee::relative_change(v.change, v).value_or(0);
   std::string text = changed_name(v.series) + " " + change_in_words({change}, v);
@@ -94,7 +94,7 @@ std::string answer_text(const referee::TryResult& result) {
   std::string text = idea.answer == Answer::none ? "nothing to try: " + nothing_to_try_reason(idea)
                                                  : fmt::format("{:<8} {}", idea.answer.text(), text_of_answer(result));
   const bool has_room = idea.answer != Answer::broken && result.pick.empty();  // keep the answer to three lines
-  if (has_room && !result.other_changes.empty()) text += "\nalso     " + also_text(result.other_changes);
+  if (has_room && !result.other_changes.empty()) text += "\nalso     " + other_changes_text(result.other_changes);
   if (!result.newer_best.empty()) {
     text += fmt::format(
         "\nmoved    the best version is now {}{}; to go on from there: {}", short_commit(result.newer_best),
@@ -105,9 +105,11 @@ std::string answer_text(const referee::TryResult& result) {
 }
 
 std::string short_words(const std::string& words) {
-  const std::string first = words.substr(0, words.find('\n'));
-  constexpr std::size_t most = 100;
-  return first_columns(first, most) == first ? first : std::string(first_columns(first, most - 3)) + "...";
+  const std::string first_line = words.substr(0, words.find('\n'));
+  constexpr std::size_t max_columns = 100;
+  return first_columns(first_line, max_columns) == first_line
+             ? first_line
+             : std::string(first_columns(first_line, max_columns - 3)) + "...";
 }
 
 nlohmann::json json_of(const Idea& idea) {
