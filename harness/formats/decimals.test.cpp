@@ -11,7 +11,7 @@ namespace {
 using testing::ElementsAre;
 
 // Converts all numbers of a column, with "?" for each ambiguous one.
-std::vector<std::string> read(char separator, const std::vector<std::string>& column) {
+std::vector<std::string> convert_decimal_column(char separator, const std::vector<std::string>& column) {
   Decimals decimals(separator);
   for (const std::string& text : column) decimals.see(text);
   std::vector<std::string> out;
@@ -26,28 +26,29 @@ std::vector<std::string> read(char separator, const std::vector<std::string>& co
 }
 
 TEST(Decimals, APointIsAmbiguousIfThereAreShortWholeNumbers) {
-  for (const char separator : {';', ',', '\t'}) EXPECT_THAT(read(separator, {"897", "1.171"}), ElementsAre("897", "?"));
+  for (const char separator : {';', ',', '\t'})
+    EXPECT_THAT(convert_decimal_column(separator, {"897", "1.171"}), ElementsAre("897", "?"));
 }
 
 TEST(Decimals, OtherNumbersDisambiguateASeparator) {
-  EXPECT_THAT(read(';', {"897", "1.171", "1.234.567"}), ElementsAre("897", "1171", "1234567"));
-  EXPECT_THAT(read(';', {"897", "1.171", "1.170,5"}), ElementsAre("897", "1171", "1170.5"));
-  EXPECT_THAT(read(';', {"897", "1.171", "0.998"}), ElementsAre("897", "1.171", "0.998"));
-  EXPECT_THAT(read(';', {"897", "1.171", "12345"}), ElementsAre("897", "1.171", "12345"));
-  EXPECT_THAT(read('\t', {"897", "1,171", "1,234,567"}), ElementsAre("897", "1171", "1234567"));
-  EXPECT_THAT(read(',', {"897", "1.171", "1,234,567"}), ElementsAre("897", "1.171", "1234567"));
-  EXPECT_THAT(read(';', {"1,5", "1.5", "1.234"}), ElementsAre("1.5", "1.5", "?"));
+  EXPECT_THAT(convert_decimal_column(';', {"897", "1.171", "1.234.567"}), ElementsAre("897", "1171", "1234567"));
+  EXPECT_THAT(convert_decimal_column(';', {"897", "1.171", "1.170,5"}), ElementsAre("897", "1171", "1170.5"));
+  EXPECT_THAT(convert_decimal_column(';', {"897", "1.171", "0.998"}), ElementsAre("897", "1.171", "0.998"));
+  EXPECT_THAT(convert_decimal_column(';', {"897", "1.171", "12345"}), ElementsAre("897", "1.171", "12345"));
+  EXPECT_THAT(convert_decimal_column('\t', {"897", "1,171", "1,234,567"}), ElementsAre("897", "1171", "1234567"));
+  EXPECT_THAT(convert_decimal_column(',', {"897", "1.171", "1,234,567"}), ElementsAre("897", "1.171", "1234567"));
+  EXPECT_THAT(convert_decimal_column(';', {"1,5", "1.5", "1.234"}), ElementsAre("1.5", "1.5", "?"));
 }
 
 TEST(Decimals, SpacesAndApostrophesSeparateThousands) {
-  EXPECT_THAT(read(';', {"1 170", "1'170,5", "1\u202f170", "1\u00a0170.25", "1\u2019170"}),
+  EXPECT_THAT(convert_decimal_column(';', {"1 170", "1'170,5", "1\u202f170", "1\u00a0170.25", "1\u2019170"}),
               ElementsAre("1170", "1170.5", "1170", "1170.25", "1170"));
-  EXPECT_THAT(read(';', {"897", "1'170", "1.171"}), ElementsAre("897", "1170", "1.171"));
+  EXPECT_THAT(convert_decimal_column(';', {"897", "1'170", "1.171"}), ElementsAre("897", "1170", "1.171"));
 }
 
 TEST(Decimals, LeavesOtherTextUnchanged) {
   const std::vector<std::string> others = {"", "-", "n/a", "nan", "1 5", "1.2.3", "24.12.2026", "'1170", "1,2,3"};
-  EXPECT_EQ(read(';', others), others);
+  EXPECT_EQ(convert_decimal_column(';', others), others);
 }
 
 TEST(Decimals, ReportsAGuessOnlyForFilesWithSemicolons) {

@@ -17,7 +17,8 @@ bool begins_with_pattern(std::string_view text, std::string_view pattern) {
                                                      [](char p, char c) { return p == '0' ? is_digit(c) : p == c; });
 }
 
-// Returns the length of a leading "2026-12-22T10:00:00.1234567Z ", including GitLab's "00O " after it, or 0.
+// Returns the length of a leading time stamp such as "2026-12-22T10:00:00.1234567Z ", including the stream marker that
+// GitLab appends ("00O "). Returns 0 if there is no time stamp.
 std::size_t time_stamp_length(std::string_view text) {
   if (!begins_with_pattern(text, "0000-00-00T00:00:00") && !begins_with_pattern(text, "0000-00-00 00:00:00")) return 0;
   std::size_t at = 19;

@@ -8,7 +8,7 @@ namespace harness {
 namespace {
 
 // Returns whether another result has a different value for the setting, or lacks it.
-bool differs(const std::set<Settings>& all, const std::string& setting, const std::string& value) {
+bool setting_varies(const std::set<Settings>& all, const std::string& setting, const std::string& value) {
   return std::any_of(all.begin(), all.end(), [&](const Settings& other) {
     const auto found = other.find(setting);
     return found == other.end() || found->second != value;
@@ -20,7 +20,7 @@ bool differs(const std::set<Settings>& all, const std::string& setting, const st
 std::string SettingsOfNames::full_name(const std::string& benchmark, const Settings& settings) const {
   std::string name = benchmark;
   for (const auto& [setting, value] : settings) {
-    if (differs(seen_.at(benchmark), setting, value)) name += "/" + setting + "=" + value;
+    if (setting_varies(seen_.at(benchmark), setting, value)) name += "/" + setting + "=" + value;
   }
   return name;
 }
@@ -28,10 +28,10 @@ std::string SettingsOfNames::full_name(const std::string& benchmark, const Setti
 std::vector<Finding> SettingsOfNames::findings() const {
   std::vector<Finding> found;
   for (const auto& [benchmark, all] : seen_) {
-    std::set<std::string> named;
+    std::set<std::string> reported;
     for (const Settings& settings : all) {
       for (const auto& [setting, value] : settings) {
-        if (differs(all, setting, value) && named.insert(setting).second)
+        if (setting_varies(all, setting, value) && reported.insert(setting).second)
           found.push_back(notices::settings_in_name(benchmark, setting));
       }
     }

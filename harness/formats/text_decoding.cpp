@@ -12,7 +12,7 @@ namespace harness {
 namespace {
 
 // A file may consist of several concatenated gzip streams.
-std::string unpacked(std::string_view packed) {
+std::string gunzip_all_streams(std::string_view packed) {
   std::string text;
   while (packed.starts_with("\x1f\x8b")) {
     const InflateStatus result = inflate_onto(text, packed, DeflateFormat::gzip, most_file_mib << 20);
@@ -26,16 +26,16 @@ std::string unpacked(std::string_view packed) {
 }
 
 std::string from_utf16(const std::string& bytes, bool is_little_endian) {
-  const auto unit = [&](std::size_t at) {
+  const auto code_unit_at = [&](std::size_t at) {
     const auto first = static_cast<unsigned char>(bytes[at]), second = static_cast<unsigned char>(bytes[at + 1]);
     return char32_t(is_little_endian ? first | second << 8 : first << 8 | second);
   };
   std::string out;
   out.reserve(bytes.size() / 2);
   for (std::size_t at = 0; at + 1 < bytes.size(); at += 2) {
-    char32_t code = unit(at);
+    char32_t code = code_unit_at(at);
     const bool is_high_surrogate = code >= 0xD800 && code < 0xDC00;
-    const char32_t next = is_high_surrogate && at + 3 < bytes.size() ? unit(at + 2) : 0;
+    const char32_t next = is_high_surrogate && at + 3 < bytes.size() ? code_unit_at(at + 2) : 0;
     if (next >= 0xDC00 && next < 0xE000) {
       code = 0x10000 + ((code - 0xD800) << 10) + (next - 0xDC00);
       at += 2;
@@ -47,17 +47,18 @@ std::string from_utf16(const std::string& bytes, bool is_little_endian) {
   return out;
 }
 
-// Detects UTF-16 without a byte-order mark: the first characters are ASCII with a zero byte at offset `zero`.
-bool looks_like_utf16(const std::string& bytes, std::size_t zero) {
+// Detects UTF-16 without a byte-order mark: the first characters are ASCII with a zero byte at `zero_offset`.
+bool looks_like_utf16(const std::string& bytes, std::size_t zero_offset) {
   if (bytes.size() < 4) return false;
-  return bytes[zero] == 0 && bytes[zero + 2] == 0 && bytes[1 - zero] != 0 && bytes[3 - zero] != 0;
+  return bytes[zero_offset] == 0 && bytes[zero_offset + 2] == 0 && bytes[1 - zero_offset] != 0 &&
+         bytes[3 - zero_offset] != 0;
 }
 
 // The characters 0x80 to 0x9F of code page 1252, or 0 if undefined. All others are the same as in Unicode.
-constexpr char32_t letters_1252[32] = {0x20AC, 0,      0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021,
-                                       0x02C6, 0x2030, 0x0160, 0x2039, 0x0152, 0,      0x017D, 0,
-                                       0,      0x2018, 0x2019, 0x201C, 0x201D, 0x2022, 0x2013, 0x2014,
-                                       0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0,      0x017E, 0x0178};
+constexpr char32_t cp1252_code_points[32] = {0x20AC, 0,      0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021,
+                                             0x02C6, 0x2030, 0x0160, 0x2039, 0x0152, 0,      0x017D, 0,
+                                             0,      0x2018, 0x2019, 0x201C, 0x201D, 0x2022, 0x2013, 0x2014,
+                                             0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0,      0x017E, 0x0178};
 
 bool is_utf8(std::string_view text) {
   while (!text.empty()) {
@@ -80,7 +81,7 @@ bool make_utf8(std::string& text) {
   out.reserve(text.size() + text.size() / 8);
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
-    const char32_t code = byte >= 0x80 && byte < 0xA0 ? letters_1252[byte - 0x80] : byte;
+    const char32_t code = byte >= 0x80 && byte < 0xA0 ? cp1252_code_points[byte - 0x80] : byte;
     if (code == 0) return false;
     append_utf8(out, code);
   }
@@ -89,7 +90,7 @@ bool make_utf8(std::string& text) {
 }
 
 std::string plain_text(std::string bytes) {
-  if (bytes.starts_with("\x1f\x8b")) bytes = unpacked(bytes);
+  if (bytes.starts_with("\x1f\x8b")) bytes = gunzip_all_streams(bytes);
   if (bytes.starts_with("\xFF\xFE") || looks_like_utf16(bytes, 1)) {
     bytes = from_utf16(bytes, true);
   } else if (bytes.starts_with("\xFE\xFF") || looks_like_utf16(bytes, 0)) {

@@ -19,7 +19,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 // Imports a file, and returns a line for each series: "benchmark metric unit better: values". Also sets `findings`.
-class FormatsForeign : public testing::Test {
+class ThirdPartyFormats : public testing::Test {
  protected:
   std::vector<std::string> read(const std::string& text) {
     std::ofstream(path_, std::ios::binary) << text;
@@ -55,38 +55,38 @@ class FormatsForeign : public testing::Test {
   std::string path_ = temporary_.path + "/foreign-test";
 };
 
-std::string jmh(const std::string& mode, const std::string& unit, const std::string& data,
-                const std::string& more = "") {
+std::string jmh_result_json(const std::string& mode, const std::string& unit, const std::string& data,
+                            const std::string& extra_members = "") {
   return R"({"benchmark":"a.B","mode":")" + mode + R"(","primaryMetric":{"scoreUnit":")" + unit + "\"," + data + "}" +
-         more + "}";
+         extra_members + "}";
 }
 
-TEST_F(FormatsForeign, EachJmhModeIsASeparateSeries) {
-  EXPECT_THAT(
-      read("[" + jmh("thrpt", "ops/us", R"("rawData":[[0.5]])") + "," + jmh("avgt", "min/op", R"("rawData":[[2.0]])") +
-           "," + jmh("sample", "us/op", R"("rawDataHistogram":[[[[1.5,9],[50,1]]]])") + "," +
-           jmh("ss", "us/op", R"("rawData":[[900]])") + "]"),
-      ElementsAre("a.B items_per_second 1/s more: 500000", "a.B time s less: 120", "a.B sample_time s less: 1.5e-06",
-                  "a.B single_shot_time s less: 0.0009"));
+TEST_F(ThirdPartyFormats, EachJmhModeIsASeparateSeries) {
+  EXPECT_THAT(read("[" + jmh_result_json("thrpt", "ops/us", R"("rawData":[[0.5]])") + "," +
+                   jmh_result_json("avgt", "min/op", R"("rawData":[[2.0]])") + "," +
+                   jmh_result_json("sample", "us/op", R"("rawDataHistogram":[[[[1.5,9],[50,1]]]])") + "," +
+                   jmh_result_json("ss", "us/op", R"("rawData":[[900]])") + "]"),
+              ElementsAre("a.B items_per_second 1/s more: 500000", "a.B time s less: 120",
+                          "a.B sample_time s less: 1.5e-06", "a.B single_shot_time s less: 0.0009"));
 }
 
-TEST_F(FormatsForeign, KeepsSecondaryMetricsOfJmh) {
-  const std::string more =
+TEST_F(ThirdPartyFormats, KeepsSecondaryMetricsOfJmh) {
+  const std::string extra_members =
       R"(,"secondaryMetrics":{"put":{"scoreUnit":"ops/s","rawData":[[100]]},"gc.alloc.rate.norm":{"scoreUnit":"B/op","rawData":[[48]]}})";
   EXPECT_THAT(
-      read("[" + jmh("thrpt", "ops/s", R"("rawData":[[300]])", more) + "]"),
+      read("[" + jmh_result_json("thrpt", "ops/s", R"("rawData":[[300]])", extra_members) + "]"),
       ElementsAre("a.B items_per_second 1/s more: 300", "a.B gc.alloc.rate.norm B less: 48", "a.B put 1/s more: 100"));
 }
 
-TEST_F(FormatsForeign, ImportsAJmhScoreWithoutRawDataAndReportsAZeroTime) {
-  EXPECT_THAT(read("[" + jmh("avgt", "ns/op", R"("score":12.5,"rawData":[])") + "," +
-                   jmh("sample", "us/op", R"("rawDataHistogram":[[[[0,9]]]])") + "]"),
+TEST_F(ThirdPartyFormats, ImportsAJmhScoreWithoutRawDataAndReportsAZeroTime) {
+  EXPECT_THAT(read("[" + jmh_result_json("avgt", "ns/op", R"("score":12.5,"rawData":[])") + "," +
+                   jmh_result_json("sample", "us/op", R"("rawDataHistogram":[[[[0,9]]]])") + "]"),
               ElementsAre("a.B time s less: 1.25e-08"));
   EXPECT_THAT(findings, HasSubstr("the score was imported as one"));
   EXPECT_THAT(findings, HasSubstr("record 2 ('a.B'): fork 1: a time must be above 0"));
 }
 
-TEST_F(FormatsForeign, ImportsParametersAndExitCodesOfHyperfine) {
+TEST_F(ThirdPartyFormats, ImportsParametersAndExitCodesOfHyperfine) {
   EXPECT_THAT(read(R"({"results":[{"command":"build","times":[2],"parameters":{"jobs":"1"}},
                        {"command":"build","times":[1],"parameters":{"jobs":"2"}},
                        {"command":"make -j1","times":[3],"parameters":{"jobs":"1"}}]})"),
@@ -104,9 +104,9 @@ TEST_F(FormatsForeign, ImportsParametersAndExitCodesOfHyperfine) {
   EXPECT_THAT(import_error("command,mean,stddev,median\nmake,1,0,1\n"), HasSubstr("--export-json"));
 }
 
-TEST_F(FormatsForeign, GoogleBenchmarkOfAnyVersionIsRead) {
-  const auto entry = [](const std::string& name, double cpu, const std::string& more = "") {
-    return fmt::format(R"({{"name":"{}","iterations":9,"real_time":50,"cpu_time":{}{}}})", name, cpu, more);
+TEST_F(ThirdPartyFormats, GoogleBenchmarkOfAnyVersionIsRead) {
+  const auto entry = [](const std::string& name, double cpu, const std::string& extra_members = "") {
+    return fmt::format(R"({{"name":"{}","iterations":9,"real_time":50,"cpu_time":{}{}}})", name, cpu, extra_members);
   };
   const auto import_rows = [&](const std::vector<std::string>& entries) {
     return read(fmt::format(R"({{"context":{{}},"benchmarks":[{}]}})", fmt::join(entries, ",")));
@@ -122,13 +122,13 @@ TEST_F(FormatsForeign, GoogleBenchmarkOfAnyVersionIsRead) {
   EXPECT_THAT(findings, HasSubstr("waits: CPU time is 0"));
 }
 
-std::string entry_of(const std::string& tool, const std::string& benches, int date = 1) {
+std::string data_js_entry(const std::string& tool, const std::string& benches, int date = 1) {
   return fmt::format(R"({{"commit":{{"id":"c{}"}},"date":{},"tool":"{}","benches":[{}]}})", date, date, tool, benches);
 }
 
-TEST_F(FormatsForeign, DataJsKeepsDirectionsUnitsAndZeroes) {
+TEST_F(ThirdPartyFormats, DataJsKeepsDirectionsUnitsAndZeroes) {
   const auto import_rows = [&](const std::string& tool, const std::string& benches) {
-    return read(R"({"entries":{"S":[)" + entry_of(tool, benches) + "]}}");
+    return read(R"({"entries":{"S":[)" + data_js_entry(tool, benches) + "]}}");
   };
   EXPECT_THAT(import_rows("go", R"({"name":"a","value":5,"unit":"MB/s"},{"name":"b","value":0,"unit":"B/op"})"),
               ElementsAre("a B/s B/s more: 5e+06", "b B B less: 0"));
@@ -143,14 +143,14 @@ TEST_F(FormatsForeign, DataJsKeepsDirectionsUnitsAndZeroes) {
       << "an older action has one row";
 }
 
-TEST_F(FormatsForeign, ANewSuiteInDataJsDoesNotRenameOlderBenchmarks) {
+TEST_F(ThirdPartyFormats, ANewSuiteInDataJsDoesNotRenameOlderBenchmarks) {
   const std::string bench = R"({"name":"fib","value":1,"unit":"ns"})";
-  EXPECT_THAT(
-      read(R"({"entries":{"Go":[)" + entry_of("go", bench, 2) + R"(],"Rust":[)" + entry_of("cargo", bench, 1) + "]}}"),
-      ElementsAre("Go/fib time s less: 1e-09", "fib time s less: 1e-09"));
+  EXPECT_THAT(read(R"({"entries":{"Go":[)" + data_js_entry("go", bench, 2) + R"(],"Rust":[)" +
+                   data_js_entry("cargo", bench, 1) + "]}}"),
+              ElementsAre("Go/fib time s less: 1e-09", "fib time s less: 1e-09"));
 }
 
-TEST_F(FormatsForeign, GoTextIsRead) {
+TEST_F(ThirdPartyFormats, GoTextIsRead) {
   const std::string text =
       "goos: linux\ncpu: Zen 5\nBenchmarkA/n=10-8 \t 100\t 5 ns/op\t 0 B/op\nBenchmarkA/n=10-8 \t 100\t 7 ns/op\t 0 "
       "B/op\n"
@@ -161,7 +161,7 @@ TEST_F(FormatsForeign, GoTextIsRead) {
               ElementsAre("BenchmarkA/n-10 time s less: 5e-09", "BenchmarkA/n-100 time s less: 7e-09"));
 }
 
-TEST_F(FormatsForeign, GoResultsWithDifferentSettingsAreKeptSeparate) {
+TEST_F(ThirdPartyFormats, GoResultsWithDifferentSettingsAreKeptSeparate) {
   EXPECT_THAT(read("commit: a\nBenchmarkF-8 9 100 ns/op\nBenchmarkF-8 9 101 ns/op\nBenchmarkG-8 9 7 ns/op\n"
                    "commit: b\nBenchmarkF-8 9 200 ns/op\n"),
               ElementsAre("BenchmarkF/commit=a time s less: 1e-07 1.01e-07", "BenchmarkG time s less: 7e-09",
@@ -172,7 +172,7 @@ TEST_F(FormatsForeign, GoResultsWithDifferentSettingsAreKeptSeparate) {
       << "programs print such lines, too";
 }
 
-TEST_F(FormatsForeign, GoNamesMayContinueInLowerCase) {
+TEST_F(ThirdPartyFormats, GoNamesMayContinueInLowerCase) {
   EXPECT_THAT(read("Benchmark-8 1000 100 ns/op\nBenchmark/few-8 1000 9 ns/op\nBenchmark 1: sleep\n"),
               ElementsAre("Benchmark time s less: 1e-07", "Benchmark/few time s less: 9e-09"))
       << "Go takes it for a name";
@@ -182,19 +182,19 @@ TEST_F(FormatsForeign, GoNamesMayContinueInLowerCase) {
   EXPECT_THAT(findings, HasSubstr("BenchmarkB: not imported")) << "spaces instead of tabs";
 }
 
-TEST_F(FormatsForeign, JmhResultsWithDifferentSettingsAreKeptSeparate) {
-  EXPECT_THAT(read("[" + jmh("avgt", "s/op", R"("rawData":[[1]])", R"(,"threads":1)") + "," +
-                   jmh("avgt", "s/op", R"("rawData":[[4]])", R"(,"threads":4)") + "]"),
+TEST_F(ThirdPartyFormats, JmhResultsWithDifferentSettingsAreKeptSeparate) {
+  EXPECT_THAT(read("[" + jmh_result_json("avgt", "s/op", R"("rawData":[[1]])", R"(,"threads":1)") + "," +
+                   jmh_result_json("avgt", "s/op", R"("rawData":[[4]])", R"(,"threads":4)") + "]"),
               ElementsAre("a.B/threads=1 time s less: 1", "a.B/threads=4 time s less: 4"));
 }
 
-TEST_F(FormatsForeign, AggregatesAreOneBenchmark) {
+TEST_F(ThirdPartyFormats, AggregatesAreOneBenchmark) {
   const auto row = [](const std::string& name, int value, int iterations) {
     return fmt::format(R"({{"name":"{}","value":{},"unit":"ns/iter","extra":"iterations: {}\ncpu: 1 ns"}})", name,
                        value, iterations);
   };
   const auto import_rows = [&](const std::vector<std::string>& rows) {
-    return read(R"({"entries":{"S":[)" + entry_of("googlecpp", fmt::format("{}", fmt::join(rows, ","))) + "]}}");
+    return read(R"({"entries":{"S":[)" + data_js_entry("googlecpp", fmt::format("{}", fmt::join(rows, ","))) + "]}}");
   };
   const std::vector<std::string> rows = {row("a_mean", 7, 5), row("a_median", 6, 5), row("a_stddev", 2, 5),
                                          row("a_cv", 1, 5)};
@@ -211,7 +211,7 @@ TEST_F(FormatsForeign, AggregatesAreOneBenchmark) {
               ElementsAre("a time s less: 6e-09"));
 }
 
-TEST_F(FormatsForeign, ReadsAGoResultThatIsInterruptedByLogOutput) {
+TEST_F(ThirdPartyFormats, ReadsAGoResultThatIsInterruptedByLogOutput) {
   EXPECT_THAT(
       read("BenchmarkParse-2   \t   33487\t      1900 ns/op\nBenchmarkBuild-2   \tBuilding site\n"
            "12 files in 3 ms\n    9805\t      2600 ns/op\nBenchmarkLoad-2 \t50 %...    10\t 7 ns/op\t 3 B/op\nPASS\n"),
@@ -224,7 +224,7 @@ TEST_F(FormatsForeign, ReadsAGoResultThatIsInterruptedByLogOutput) {
   EXPECT_EQ(findings, "BenchmarkB-2: not imported: its result is incomplete, or other output is in the middle of it\n");
 }
 
-TEST_F(FormatsForeign, GoUnitLinesSetTheDirection) {
+TEST_F(ThirdPartyFormats, GoUnitLinesSetTheDirection) {
   const std::string line = "BenchmarkLookup-2 \t 100\t 0.9 hits/lookup\n";
   EXPECT_THAT(read("Unit hits/lookup better=higher\n" + line),
               ElementsAre("BenchmarkLookup hits/lookup hits/lookup more: 0.9"));
@@ -235,7 +235,7 @@ TEST_F(FormatsForeign, GoUnitLinesSetTheDirection) {
               ElementsAre("BenchmarkA req/s req/s more: 5", "BenchmarkA allocs/op allocs/op less: 2"));
 }
 
-TEST_F(FormatsForeign, GoOutputIsReadFromLogsAndFromJson) {
+TEST_F(ThirdPartyFormats, GoOutputIsReadFromLogsAndFromJson) {
   const std::string plain = "BenchmarkA/size-10 time s less: 5e-09";
   EXPECT_THAT(read("gomaxprocs: 1\nBenchmarkA/size-10 \t 1\t 5 ns/op\n"), ElementsAre(plain));
   EXPECT_THAT(read("2026-12-22T10:00:00.1234567Z goos: linux\r\n"
@@ -253,7 +253,7 @@ TEST_F(FormatsForeign, GoOutputIsReadFromLogsAndFromJson) {
               ElementsAre("a.BenchmarkX time s less: 5e-09", "b.BenchmarkX time s less: 7e-09"));
 }
 
-TEST_F(FormatsForeign, DuplicateNamesAreNumbered) {
+TEST_F(ThirdPartyFormats, DuplicateNamesAreNumbered) {
   const auto result = [](const std::string& name, int ns) {
     return fmt::format(R"(<BenchmarkResults name="{}" iterations="7"><mean value="{}"/></BenchmarkResults>)", name, ns);
   };
@@ -263,31 +263,31 @@ TEST_F(FormatsForeign, DuplicateNamesAreNumbered) {
               ElementsAre("sum/plain time s less: 7.8e-08", "sum/plain #2 time s less: 8.655e-06",
                           "sum/small/plain time s less: 5e-09", "sum/large/plain time s less: 6e-09"));
   EXPECT_THAT(findings, HasSubstr("imported as 'sum/plain #2'"));
-  const auto found = [](int size, const char* seconds) {
+  const auto nanobench_result = [](int size, const char* seconds) {
     return fmt::format(R"x({{"title":"benchmark","name":"find","complexityN":{},"median(elapsed)":{}}})x", size,
                        seconds);
   };
-  EXPECT_THAT(read("{\"results\":[" + found(10, "2e-8") + "," + found(100000, "3e-7") + "," + found(-1, "1e-9") + "," +
-                   found(-1, "2e-9") + "]}"),
+  EXPECT_THAT(read("{\"results\":[" + nanobench_result(10, "2e-8") + "," + nanobench_result(100000, "3e-7") + "," +
+                   nanobench_result(-1, "1e-9") + "," + nanobench_result(-1, "2e-9") + "]}"),
               ElementsAre("find/N=10 time s less: 2e-08", "find/N=100000 time s less: 3e-07", "find time s less: 1e-09",
                           "find #2 time s less: 2e-09"));
 }
 
-TEST_F(FormatsForeign, ANanobenchWarningIsNotPartOfTheName) {
-  const std::string head =
+TEST_F(ThirdPartyFormats, ANanobenchWarningIsNotPartOfTheName) {
+  const std::string header =
       "|   complexityN |               ns/op |                op/s |    err% |     total | benchmark\n"
       "|--:|--:|--:|--:|--:|:--\n";
-  EXPECT_THAT(read(head + "| 1,000 | 1.234,50 | 810.044,55 | 12.3% | 0.01 | `a`\n| `b`\n"),
+  EXPECT_THAT(read(header + "| 1,000 | 1.234,50 | 810.044,55 | 12.3% | 0.01 | `a`\n| `b`\n"),
               ElementsAre("a/N=1000 time s less: 1.2345e-06"));
   EXPECT_THAT(findings, HasSubstr("the row has no time"));
   EXPECT_THAT(
-      read(head + "|        1,000 |            1,234.50 |          810,044.55 |   12.3% |      0.01 | :wavy_dash: "
-                  "`a ``b`` | c` (Unstable with ~5.0 iters. Increase `minEpochIterations` to e.g. 50)\n"),
+      read(header + "|        1,000 |            1,234.50 |          810,044.55 |   12.3% |      0.01 | :wavy_dash: "
+                    "`a ``b`` | c` (Unstable with ~5.0 iters. Increase `minEpochIterations` to e.g. 50)\n"),
       ElementsAre("a `b` | c/N=1000 time s less: 1.2345e-06"));
 }
 
 // This is the output of divan 0.1.21, with modules, arguments, threads, throughput, and an ignored benchmark.
-TEST_F(FormatsForeign, DivansTreeBecomesPaths) {
+TEST_F(ThirdPartyFormats, DivanTreeRowsGetTheirFullPaths) {
   EXPECT_THAT(
       read("plain                fastest       │ slowest       │ median        │ mean          │ samples │ iters\n"
            "├─ single            8.4 ns        │ 981.5 ns      │ 9.5 ns        │ 10 ns         │ 100     │ 800\n"
@@ -308,7 +308,7 @@ TEST_F(FormatsForeign, DivansTreeBecomesPaths) {
                   "plain::group::odd, name (x)::c::d time s less: 1.795e-07", "plain::group::slow time s less: 90"));
 }
 
-TEST_F(FormatsForeign, BrokenRowsAreReported) {
+TEST_F(ThirdPartyFormats, BrokenRowsAreReported) {
   EXPECT_THAT(read("c          fastest │ slowest │ median │ mean  │ samples │ iters\n"
                    "├─ copy    12 ns   │ 15 ns   │ 13 ns  │ 13 ns │ 100     │ 25600\n"
                    "├─ grow    hello from println\n" +
@@ -326,7 +326,7 @@ TEST_F(FormatsForeign, BrokenRowsAreReported) {
     EXPECT_THAT(findings, HasSubstr(row));
 }
 
-TEST_F(FormatsForeign, TerminalControlCodesInTablesAreHandled) {
+TEST_F(ThirdPartyFormats, TerminalControlCodesInTablesAreHandled) {
   EXPECT_THAT(read("c  \x1b[1mfastest\x1b[0m │ slowest │ median │ mean │ samples │ iters\n"
                    "50%\r╰─ a  1 ns │ 3 ns │ \x1b[32m2 ns\x1b[0m │ 2 ns │ 1 │ 1\n"),
               ElementsAre("c::a time s less: 2e-09"));
@@ -336,7 +336,7 @@ TEST_F(FormatsForeign, TerminalControlCodesInTablesAreHandled) {
               ElementsAre("BenchmarkA time s less: 5e-09"));
 }
 
-TEST_F(FormatsForeign, ThreadedTimesAgreeAcrossGoogleBenchmarkVersions) {
+TEST_F(ThirdPartyFormats, ThreadedTimesAgreeAcrossGoogleBenchmarkVersions) {
   const auto file = [](const std::string& version, int real) {
     return fmt::format(
         R"({{"context":{{"date":"x"{}}},"benchmarks":[{{"name":"a/real_time/threads:2","threads":2,"iterations":9,)"
@@ -349,7 +349,7 @@ TEST_F(FormatsForeign, ThreadedTimesAgreeAcrossGoogleBenchmarkVersions) {
   EXPECT_THAT(findings, HasSubstr("the sum was divided by their number"));
 }
 
-TEST_F(FormatsForeign, ReadsCsvSavedByASpreadsheet) {
+TEST_F(ThirdPartyFormats, ReadsCsvSavedByASpreadsheet) {
   EXPECT_THAT(read("Results of Monday\n\nBenchmark;Value;Unit\nx;812,4;ns\ny;1.000,5;ns\nTotal;1812,9;ns\n"),
               ElementsAre("x time s less: 8.124e-07", "y time s less: 1.0005e-06"));
   EXPECT_THAT(findings, HasSubstr("Total: not imported: line 6 sums up the others"));
@@ -364,7 +364,7 @@ TEST_F(FormatsForeign, ReadsCsvSavedByASpreadsheet) {
               HasSubstr("line 3: value '1.234' may be 1234 or 1.234"));
 }
 
-TEST_F(FormatsForeign, NumbersOfTheSameUnitDisambiguateAPoint) {
+TEST_F(ThirdPartyFormats, NumbersOfTheSameUnitDisambiguateAPoint) {
   EXPECT_THAT(import_error("benchmark;value;unit\nparse;897;ns\nparse;1.171;ns\n"),
               HasSubstr("line 3: value '1.171' may be 1171 or 1.171"));
   EXPECT_THAT(import_error(R"([{"benchmark":"a","value":"897"},{"benchmark":"a","value":"1.171"}])"),
@@ -378,7 +378,7 @@ TEST_F(FormatsForeign, NumbersOfTheSameUnitDisambiguateAPoint) {
   EXPECT_THAT(findings, HasSubstr("the point in 1.171 was taken for a decimal point"));
 }
 
-TEST_F(FormatsForeign, ConvertsWindows1252ToUtf8) {
+TEST_F(ThirdPartyFormats, ConvertsWindows1252ToUtf8) {
   EXPECT_THAT(read("BenchmarkGr\xF6\xDF"
                    "e 1 5 ns/op\n"),
               ElementsAre("BenchmarkGröße time s less: 5e-09"));
@@ -386,16 +386,16 @@ TEST_F(FormatsForeign, ConvertsWindows1252ToUtf8) {
   EXPECT_THAT(read("benchmark,value\n\x80 caf\xE9,1\n"), ElementsAre("€ café time s less: 1"));
 }
 
-TEST_F(FormatsForeign, SkipsStaleCriterionResults) {
+TEST_F(ThirdPartyFormats, SkipsStaleCriterionResults) {
   const std::filesystem::path folder = path_ + "-criterion";
-  const auto put = [&](const std::string& name, int hours) {
+  const auto write_result = [&](const std::string& name, int hours) {
     std::filesystem::create_directories(folder / name / "new");
     std::ofstream(folder / name / "new/benchmark.json") << R"({"full_id":")" + name + "\"}";
     const std::filesystem::path sample = folder / name / "new/sample.json";
     std::ofstream(sample) << R"({"iters":[1,2],"times":[5,10]})";
     std::filesystem::last_write_time(sample, std::filesystem::last_write_time(sample) - std::chrono::hours(hours));
   };
-  put("decode", 30 * 24), put("encode", 0), put("morning", 5);
+  write_result("decode", 30 * 24), write_result("encode", 0), write_result("morning", 5);
   const std::vector<Record> records = read_records(folder, "");
   EXPECT_THAT(records[0].launches[0].benchmarks, ElementsAre("encode", "morning"));
   ASSERT_EQ(records[0].findings.size(), 2u);
@@ -403,30 +403,31 @@ TEST_F(FormatsForeign, SkipsStaleCriterionResults) {
               testing::AllOf(HasSubstr("decode is 30 days older"), HasSubstr("measured 5 h 00 m before")));
 }
 
-TEST_F(FormatsForeign, DecodesGzipUtf16AndByteOrderMarks) {
+TEST_F(ThirdPartyFormats, DecodesGzipUtf16AndByteOrderMarks) {
   const std::string text = "benchmark,value\r\nx,1\r\n";
-  std::string low, high;
+  std::string little_endian, big_endian;
   for (const char c : text) {
-    low += {c, '\0'};
-    high += {'\0', c};
+    little_endian += {c, '\0'};
+    big_endian += {'\0', c};
   }
   // gzip of "benchmark,value\nx,1\n"
-  std::string packed;
+  std::string gzipped;
   const std::string_view digits = "1f8b08000000000002ff4b4acd4bcec84d2ccad6294bcc294de5aad031e402003bfe58a914000000";
   for (std::size_t i = 0; i < digits.size(); i += 2)
-    packed += char(std::stoi(std::string(digits.substr(i, 2)), nullptr, 16));
-  for (const std::string& saved : {text, "\xEF\xBB\xBF" + text, "\xFF\xFE" + low, "\xFE\xFF" + high, low, high, packed})
+    gzipped += char(std::stoi(std::string(digits.substr(i, 2)), nullptr, 16));
+  for (const std::string& saved : {text, "\xEF\xBB\xBF" + text, "\xFF\xFE" + little_endian, "\xFE\xFF" + big_endian,
+                                   little_endian, big_endian, gzipped})
     EXPECT_THAT(read(saved), ElementsAre("x time s less: 1")) << saved.size();
-  EXPECT_THAT(import_error(packed.substr(0, 20)), HasSubstr("cut short"));
+  EXPECT_THAT(import_error(gzipped.substr(0, 20)), HasSubstr("cut short"));
   EXPECT_THAT(read("sep=;\nbenchmark;value;\n;;\nx;2;\n"), ElementsAre("x time s less: 2")) << "as spreadsheets do";
 }
 
-TEST_F(FormatsForeign, MapsBencherMeasuresToMetrics) {
+TEST_F(ThirdPartyFormats, MapsBencherMeasuresToMetrics) {
   EXPECT_THAT(read(R"({"b":{"Latency":{"value":88},"File Size":{"value":42},"memory":{"value":5}}})"),
               ElementsAre("b file_size B less: 42", "b time s less: 8.8e-08", "b memory 1 less: 5"));
 }
 
-TEST_F(FormatsForeign, CsvExportEscapesFormulas) {
+TEST_F(ThirdPartyFormats, CsvExportEscapesFormulas) {
   Record record = import_record("x", "class");
   for (const char* name : {"=1+1", "+a", "-b", "@c", "'=d", "'e", "f"}) {
     Launch launch = foreign_launch(std::int64_t(record.launches.size()), "native");
@@ -440,7 +441,7 @@ TEST_F(FormatsForeign, CsvExportEscapesFormulas) {
                           "'=d hits 1 less: -1", "'e hits 1 less: -1", "f hits 1 less: -1"));
 }
 
-TEST_F(FormatsForeign, SarifOmitsResultsWithoutALocation) {
+TEST_F(ThirdPartyFormats, SarifOmitsResultsWithoutALocation) {
   Record record = import_record("x", "class");
   Verdict verdict;
   verdict.verdict = VerdictKind::slower;

@@ -4,7 +4,7 @@ namespace harness {
 namespace {
 
 struct UnsupportedExport {
-  const char *begin, *advice;
+  const char *header_prefix, *advice;
 };
 constexpr UnsupportedExport unsupported_exports[] = {
     {"command,mean,stddev",
@@ -18,9 +18,9 @@ constexpr UnsupportedExport unsupported_exports[] = {
 }  // namespace
 
 std::string export_format_advice(const std::string& text) {
-  for (const UnsupportedExport& form : unsupported_exports) {
-    if (const std::size_t at = text.find(form.begin); at == 0 || (at < 4096 && text[at - 1] == '\n'))
-      return form.advice;
+  for (const UnsupportedExport& unsupported : unsupported_exports) {
+    if (const std::size_t at = text.find(unsupported.header_prefix); at == 0 || (at < 4096 && text[at - 1] == '\n'))
+      return unsupported.advice;
   }
   return "";
 }

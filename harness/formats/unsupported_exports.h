@@ -1,4 +1,5 @@
-// Recognises exports of supported tools that lack the data that we need, so that the error can name a better format.
+// Recognises files from a supported tool in an export format that we can't use, so that the error can suggest another
+// format.
 #pragma once
 
 #include <string>

@@ -1,4 +1,5 @@
-// Tests plain runs, and rounds that measure several benchmarks in one process, with the tools of compiled languages.
+// Tests the requests that adapters send to the benchmark tools of compiled languages: plain runs, and rounds that
+// measure several benchmarks in one process.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -22,8 +22,8 @@ using testing::HasSubstr;
 
 struct ToolCase {
   SuiteKind kind;
-  const char *lane, *large, *odd;  // the benchmark that takes 40 us, and the one whose name has a comma
-  std::size_t values;              // the number of values in a launch
+  const char *lane, *large_name, *name_with_comma;  // the benchmark `large_name` takes 40 us
+  std::size_t values;                               // the number of values in a launch
 };
 const ToolCase tool_cases[] = {
     {SuiteKind::catch2, "native", "Parse/large", "Sort/a, b", 1},
@@ -74,19 +74,19 @@ TEST_P(Adapters, ListTheBenchmarks) {
   const Listing listing = list_suite(spec_);
   EXPECT_EQ(listing.lane, GetParam().lane);
   ASSERT_EQ(listing.benchmarks.size(), 3u);
-  EXPECT_EQ(listing.benchmarks[1].name, GetParam().large);
-  EXPECT_EQ(listing.benchmarks[2].name, GetParam().odd);
+  EXPECT_EQ(listing.benchmarks[1].name, GetParam().large_name);
+  EXPECT_EQ(listing.benchmarks[2].name, GetParam().name_with_comma);
   EXPECT_EQ(listing.benchmarks[0].clock, "wall");
   EXPECT_EQ(listing.benchmarks[0].tags, std::vector<std::string>{"gate"});
 }
 
 TEST_P(Adapters, MeasureOneBenchmark) {
   const Listing listing = list_suite(spec_);
-  for (const auto& [name, seconds] : {std::pair(GetParam().large, 40e-6), {GetParam().odd, 900e-9}}) {
-    const Launch one = launch(listing, name);
-    ASSERT_EQ(one.failure, "");
-    EXPECT_EQ(one.benchmarks, std::vector<std::string>{name});
-    const Sample& time = one.samples.at(0);
+  for (const auto& [name, seconds] : {std::pair(GetParam().large_name, 40e-6), {GetParam().name_with_comma, 900e-9}}) {
+    const Launch measured = launch(listing, name);
+    ASSERT_EQ(measured.failure, "");
+    EXPECT_EQ(measured.benchmarks, std::vector<std::string>{name});
+    const Sample& time = measured.samples.at(0);
     EXPECT_EQ(time.series.benchmark, name);
     EXPECT_EQ(time.series.metric, "time");
     EXPECT_EQ(time.series.lane, GetParam().lane);
@@ -95,14 +95,14 @@ TEST_P(Adapters, MeasureOneBenchmark) {
     EXPECT_TRUE(time.series.primary);
     EXPECT_EQ(time.values.size(), GetParam().values);
     EXPECT_DOUBLE_EQ(time.values[0], seconds);
-    for (std::size_t i = 1; i < one.samples.size(); ++i) EXPECT_FALSE(one.samples[i].series.primary);
+    for (std::size_t i = 1; i < measured.samples.size(); ++i) EXPECT_FALSE(measured.samples[i].series.primary);
   }
 }
 
 TEST_P(Adapters, ReportWhyAToolFails) {
   const Listing listing = list_suite(spec_);
   setenv("BROKEN", "1", 1);
-  EXPECT_EQ(launch(listing, GetParam().large).failure, "it ended with exit code 1: --- FAIL: wrong result");
+  EXPECT_EQ(launch(listing, GetParam().large_name).failure, "it ended with exit code 1: --- FAIL: wrong result");
   try {
     list_suite(spec_);
     FAIL() << "it cannot be listed";
@@ -118,37 +118,38 @@ TEST(VitestSuites, AreSelectedByTestNameFromVersion5) {
   std::filesystem::create_directories(folder.path + "/node_modules/vitest");
   std::filesystem::create_directories(folder.path + "/packages/one");
   std::ofstream(folder.path + "/node_modules/vitest/package.json") << R"({"version": "5.1.2"})";
-  Benchmark one;
-  one.suite_name = "src/x.bench.ts > sort > both > large";
+  Benchmark benchmark;
+  benchmark.suite_name = "src/x.bench.ts > sort > both > large";
   Command command;
   command.folder = folder.path + "/packages/one";
   command.arguments = {"npx", "vitest", "bench"};
-  const AdapterRequest question = {.benchmarks = {one}, .seconds = 0.01, .answer = folder.path + "/answer"};
+  const AdapterRequest tool_request = {.benchmarks = {benchmark}, .seconds = 0.01, .answer = folder.path + "/answer"};
   const Adapter& adapter = adapter_of(SuiteKind::vitest);
-  adapter.ask(question, command);
+  adapter.ask(tool_request, command);
   EXPECT_EQ(command.arguments,
             (std::vector<std::string>{"npx", "vitest", "bench", "--run", "--no-file-parallelism", "src/x.bench.ts",
                                       "--testNamePattern", "^ ?(sort( >)? both)$"}));
-  std::ofstream(question.answer) << R"({"name":"src/x.bench.ts > sort > both > large","values":[2e-6],"operations":9,)"
-                                 << R"("steady":true})"
-                                 << "\n";
-  const std::vector<Sample> samples = adapter.read(question, {});
+  std::ofstream(tool_request.answer)
+      << R"({"name":"src/x.bench.ts > sort > both > large","values":[2e-6],"operations":9,)"
+      << R"("steady":true})"
+      << "\n";
+  const std::vector<Sample> samples = adapter.read(tool_request, {});
   ASSERT_EQ(samples.size(), 1u);
   EXPECT_EQ(samples[0].values, std::vector<double>{2e-6});
 }
 
 TEST(VitestSuites, RunTheirFilesInTheSameOrderInBothVersions) {
   const TemporaryFolder folder;
-  std::vector<Benchmark> two(2);
-  two[0].suite_name = "a.bench.ts > sort";
-  two[1].suite_name = "b.bench.ts > parse";
+  std::vector<Benchmark> benchmarks(2);
+  benchmarks[0].suite_name = "a.bench.ts > sort";
+  benchmarks[1].suite_name = "b.bench.ts > parse";
   Command command;
   command.arguments = {"npx", "vitest", "bench"};
-  adapter_of(SuiteKind::vitest).ask({.benchmarks = two, .seed = 7, .answer = folder.path + "/answer"}, command);
+  adapter_of(SuiteKind::vitest).ask({.benchmarks = benchmarks, .seed = 7, .answer = folder.path + "/answer"}, command);
   EXPECT_THAT(command.arguments, testing::IsSupersetOf({"--sequence.shuffle.files", "--sequence.seed=7"}));
 }
 
-// pnpm installs Vitest in the folder of a workspace's package, which is where init's command starts it.
+// pnpm installs Vitest inside each workspace package, and the command that `init` writes runs it from there.
 TEST(VitestSuites, UseTheVersionInstalledInTheirWorkingDirectory) {
   const TemporaryFolder folder;
   std::filesystem::create_directories(folder.path + "/packages/one/node_modules/vitest");
@@ -192,19 +193,20 @@ TEST(UntestedTools, AreComparedAtThePrecisionOfTheLimits) {
 
 // A garbage collector that assumes more cores than are available disturbs the measuring thread.
 TEST(GoSuites, HaveOneThreadOnASharedCore) {
-  const auto processors = [](bool shares_core, bool spreads, const std::vector<std::string>& arguments) {
+  const auto gomaxprocs_for = [](bool shares_core, bool may_use_all_cores, const std::vector<std::string>& arguments) {
     const TemporaryFolder folder;
     Command command;
     command.arguments = arguments;
     adapter_of(SuiteKind::go).ask({.shares_core = shares_core, .answer = folder.path + "/answer"}, command);
-    if (spreads) let_spread(SuiteKind::go, command);
+    if (may_use_all_cores) let_spread(SuiteKind::go, command);
     return command.added.at("GOMAXPROCS");
   };
-  const std::string all = std::to_string(allowed_cores().size());
-  EXPECT_EQ(processors(true, false, {"./x.test"}), "1");
-  EXPECT_EQ(processors(true, true, {"./x.test"}), all) << "whether it wants more is seen by what it does with them";
-  EXPECT_EQ(processors(false, false, {"./x.test"}), all);
-  EXPECT_EQ(processors(true, false, {"./x.test", "-test.cpu=3"}), "3") << "somebody asked for them";
+  const std::string core_count = std::to_string(allowed_cores().size());
+  EXPECT_EQ(gomaxprocs_for(true, false, {"./x.test"}), "1");
+  EXPECT_EQ(gomaxprocs_for(true, true, {"./x.test"}), core_count)
+      << "whether it wants more is seen by what it does with them";
+  EXPECT_EQ(gomaxprocs_for(false, false, {"./x.test"}), core_count);
+  EXPECT_EQ(gomaxprocs_for(true, false, {"./x.test", "-test.cpu=3"}), "3") << "somebody asked for them";
 }
 
 TEST(Catch2Suites, ListTheTagsInTheCommand) {
@@ -214,8 +216,8 @@ TEST(Catch2Suites, ListTheTagsInTheCommand) {
     adapter_of(SuiteKind::catch2).ask({.benchmarks = benchmarks}, command);
     return command.arguments.at(1);
   };
-  Benchmark one;
-  one.suite_name = "Parse/large";
+  Benchmark benchmark;
+  benchmark.suite_name = "Parse/large";
   EXPECT_EQ(arguments_for_request({"./tests"}, {}), "[!benchmark],[benchmark]");
   EXPECT_EQ(arguments_for_request({"./tests", "[bench]"}, {}), "[bench]");
   Command untagged;
@@ -227,17 +229,17 @@ TEST(Catch2Suites, ListTheTagsInTheCommand) {
                       "tests"};
   adapter_of(SuiteKind::catch2).ask({}, hidden);
   EXPECT_EQ(hidden.arguments.at(4), "[!benchmark],[benchmark]");
-  EXPECT_EQ(arguments_for_request({"./tests", "[bench]"}, {one}), "Parse");
-  one.suite_name = "~Tree, large/clear";
-  EXPECT_EQ(arguments_for_request({"./tests"}, {one}), "\\~Tree\\, large")
+  EXPECT_EQ(arguments_for_request({"./tests", "[bench]"}, {benchmark}), "Parse");
+  benchmark.suite_name = "~Tree, large/clear";
+  EXPECT_EQ(arguments_for_request({"./tests"}, {benchmark}), "\\~Tree\\, large")
       << "without the backslash, ~ would mean all others";
 }
 
 TEST(Catch2Suites, ReportTheFirstFailure) {
-  const auto reason = [](const char* inside) {
+  const auto reason = [](const char* xml_body) {
     Outcome outcome;
     outcome.exit = 42;
-    outcome.output = std::string("<Catch2TestRun>") + inside + "</Catch2TestRun>";
+    outcome.output = std::string("<Catch2TestRun>") + xml_body + "</Catch2TestRun>";
     return adapter_of(SuiteKind::catch2).reason(outcome);
   };
   EXPECT_EQ(reason(R"(<TestCase><Expression success="false" type="REQUIRE" filename="a.cpp" line="7">
@@ -254,15 +256,15 @@ TEST(Catch2Suites, ReportTheFirstFailure) {
 // Catch2 reports only the mean, which a single interruption would distort, such as the 1 ms delay in this test.
 TEST(Catch2Suites, TakeSamplesFromClockReadingsOnASharedCore) {
   const TemporaryFolder folder;
-  const AdapterRequest question = {.shares_core = true, .answer = folder.path + "/answer"};
+  const AdapterRequest tool_request = {.shares_core = true, .answer = folder.path + "/answer"};
   Command command;
   command.arguments = {"./tests", "[bench]"};
   const Adapter& adapter = adapter_of(SuiteKind::catch2);
-  adapter.ask(question, command);
-  ASSERT_EQ(command.added.at(fair_clock::readings_variable), question.answer);
+  adapter.ask(tool_request, command);
+  ASSERT_EQ(command.added.at(fair_clock::readings_variable), tool_request.answer);
 
   // Catch2 reads the clock repeatedly to warm up, then before and after each sample.
-  std::ofstream file(question.answer, std::ios::binary);
+  std::ofstream file(tool_request.answer, std::ios::binary);
   fair_clock::IntervalFilter intervals;
   std::int64_t now_ns = 0;
   const auto read_clock_after = [&](std::int64_t ns) {
@@ -285,7 +287,7 @@ TEST(Catch2Suites, TakeSamplesFromClockReadingsOnASharedCore) {
                       "\" samples=\"3\" iterations=\"3\"><mean value=\"" + std::to_string(mean_ns) +
                       "\"/></BenchmarkResults>";
   outcome.output += "</TestCase></Catch2TestRun>";
-  const std::vector<Sample> samples = adapter.read(question, outcome);
+  const std::vector<Sample> samples = adapter.read(tool_request, outcome);
   ASSERT_EQ(samples.size(), 3u);
   const auto near = [](double seconds) { return testing::DoubleNear(seconds, 1e-9); };
   for (const std::size_t i : {0u, 1u})
@@ -323,29 +325,30 @@ TEST(AsvSuites, MeasureSeveralBenchmarksInOneProcess) {
 
 TEST(PytestSuites, GiveTheMeanOfAllRoundsOfAPlainRun) {
   const TemporaryFolder folder;
-  const AdapterRequest question = {.answer = folder.path + "/answer", .is_plain = true};
-  std::ofstream(question.answer) << R"({"benchmarks": [{"fullname": "a", "stats": {"data": [1, 1, 1, 9]}}]})";
-  EXPECT_THAT(adapter_of(SuiteKind::pytest).read(question, {}).at(0).values, testing::ElementsAre(3));
+  const AdapterRequest tool_request = {.answer = folder.path + "/answer", .is_plain = true};
+  std::ofstream(tool_request.answer) << R"({"benchmarks": [{"fullname": "a", "stats": {"data": [1, 1, 1, 9]}}]})";
+  EXPECT_THAT(adapter_of(SuiteKind::pytest).read(tool_request, {}).at(0).values, testing::ElementsAre(3));
 }
 
 TEST(PytestSuites, SelectByTheNameOfTheTest) {
   const TemporaryFolder folder;
-  Benchmark one;
-  one.suite_name = "tests/test_net.py::TestParse::test_address[2001:db8::1]";
+  Benchmark benchmark;
+  benchmark.suite_name = "tests/test_net.py::TestParse::test_address[2001:db8::1]";
   Command command;
   command.arguments = {"pytest"};
-  adapter_of(SuiteKind::pytest).ask({.benchmarks = {one}, .answer = folder.path + "/answer"}, command);
+  adapter_of(SuiteKind::pytest).ask({.benchmarks = {benchmark}, .answer = folder.path + "/answer"}, command);
   EXPECT_EQ(*(std::find(command.arguments.begin(), command.arguments.end(), "-k") + 1), "test_address[2001");
 }
 
 TEST(GoSuites, SelectWithoutTheGomaxprocsSuffix) {
   const TemporaryFolder folder;
   const auto pattern = [&](const std::string& processors) {
-    Benchmark one;
-    one.suite_name = "BenchmarkSort/of-10-4";
+    Benchmark benchmark;
+    benchmark.suite_name = "BenchmarkSort/of-10-4";
     Command command;
     command.arguments = {"./x.test", "-test.cpu=" + processors};
-    adapter_of(SuiteKind::go).ask({.benchmarks = {one}, .seconds = 1, .answer = folder.path + "/answer"}, command);
+    adapter_of(SuiteKind::go)
+        .ask({.benchmarks = {benchmark}, .seconds = 1, .answer = folder.path + "/answer"}, command);
     return command.arguments.at(3);
   };
   EXPECT_EQ(pattern("1,4"), "-test.bench=^BenchmarkSort$/^of-10(-4)?$");
@@ -360,7 +363,7 @@ TEST(JmhSuites, AreListedWhileOthersRun) {
   EXPECT_THAT(command.added.at("JAVA_TOOL_OPTIONS"), HasSubstr("jmh.ignoreLock=true"));
 }
 
-TEST(JmhSuites, AreListedWithoutRunningUnlessAnErrorWouldEndTheList) {
+TEST(JmhSuites, AreListedWithoutRunningUnlessFailOnErrorIsSet) {
   for (const bool ends_on_error : {false, true}) {
     Command command;
     command.arguments = {"java", "-jar", "x.jar"};
@@ -371,13 +374,14 @@ TEST(JmhSuites, AreListedWithoutRunningUnlessAnErrorWouldEndTheList) {
   }
 }
 
-// Without this name, swarmperf would judge by JMH's main thread, which only waits for the measuring thread.
+// Without the thread's name, swarmperf would use the clock of JMH's main thread, which only waits for the measuring
+// thread.
 TEST(JmhSuites, NameTheMeasuringThread) {
-  Benchmark one;
-  one.suite_name = "org.x.Sort.run/size=10";
+  Benchmark benchmark;
+  benchmark.suite_name = "org.x.Sort.run/size=10";
   Command command;
   command.arguments = {"java", "-jar", "x.jar"};
-  adapter_of(SuiteKind::jmh).ask({.benchmarks = {one}, .seconds = 0.01}, command);
+  adapter_of(SuiteKind::jmh).ask({.benchmarks = {benchmark}, .seconds = 0.01}, command);
   EXPECT_EQ(command.added["SWARMPERF_CLOCK_THREAD"], "org.x.Sort.run-jmh-worker-1");
 }
 
@@ -402,19 +406,20 @@ TEST(CriterionSuites, ReportWhyThereAreNoResults) {
               testing::ThrowsMessage<std::runtime_error>(testing::EndsWith("one measurement took zero time")));
 }
 
-// Old executables contain ": bench" but not ": benchmark". In a workspace, init's command starts them through env.
+// Executables built with an old criterion contain ": bench" but not ": benchmark". In a workspace, the command that
+// `init` writes starts them through `env`.
 TEST(CriterionSuites, OldVersionsGetWholeSeconds) {
   const TemporaryFolder folder;
   std::filesystem::create_directory(folder.path + "/part");
   std::ofstream(folder.path + "/part/old") << ": bench\n";
   std::ofstream(folder.path + "/part/new") << ": benchmark\n: bench\n";
-  Benchmark one;
-  one.suite_name = "x";
+  Benchmark benchmark;
+  benchmark.suite_name = "x";
   const auto seconds = [&](std::vector<std::string> arguments) {
     Command command;
     command.folder = folder.path;
     command.arguments = std::move(arguments);
-    adapter_of(SuiteKind::criterion).ask({.benchmarks = {one}, .seconds = 0.01}, command);
+    adapter_of(SuiteKind::criterion).ask({.benchmarks = {benchmark}, .seconds = 0.01}, command);
     return *(std::find(command.arguments.begin(), command.arguments.end(), "--measurement-time") + 1);
   };
   EXPECT_EQ(seconds({"part/old"}), "1");
@@ -436,26 +441,27 @@ TEST(CriterionSuites, GetNoSampleSizeInQuickMode) {
 // criterion's list truncates long names and numbers duplicates.
 TEST(CriterionSuites, UseTheTitlesFromTheList) {
   const TemporaryFolder folder;
-  const std::string beginning(100, 'x'), cut = beginning + "...";
-  AdapterRequest question = {.seconds = 0.01, .answer = folder.path + "/answer"};
-  for (const std::string& name : {cut, std::string("sort #2")}) question.benchmarks.emplace_back().suite_name = name;
+  const std::string long_prefix(100, 'x'), truncated = long_prefix + "...";
+  AdapterRequest tool_request = {.seconds = 0.01, .answer = folder.path + "/answer"};
+  for (const std::string& name : {truncated, std::string("sort #2")})
+    tool_request.benchmarks.emplace_back().suite_name = name;
   Command command;
   command.arguments = {"./absent"};
   const Adapter& adapter = adapter_of(SuiteKind::criterion);
-  adapter.ask(question, command);
-  EXPECT_EQ(command.arguments.back(), "^(" + beginning + ".*|sort( #2)?)$");
-  for (const auto& [name, title] : {std::pair(beginning + "yz", cut), {"sort", "sort"}, {"sort", "sort #2"}}) {
-    const std::filesystem::path result = std::filesystem::path(question.answer) / title / "new";
+  adapter.ask(tool_request, command);
+  EXPECT_EQ(command.arguments.back(), "^(" + long_prefix + ".*|sort( #2)?)$");
+  for (const auto& [name, title] : {std::pair(long_prefix + "yz", truncated), {"sort", "sort"}, {"sort", "sort #2"}}) {
+    const std::filesystem::path result = std::filesystem::path(tool_request.answer) / title / "new";
     std::filesystem::create_directories(result);
     std::ofstream(result / "sample.json") << R"({"iters":[1],"times":[5]})";
     std::ofstream(result / "benchmark.json") << R"({"full_id":")" << name << R"(","title":")" << title << "\"}";
   }
   std::vector<std::string> names;
-  for (const Sample& sample : adapter.read(question, {})) names.push_back(sample.series.benchmark);
-  EXPECT_THAT(names, testing::UnorderedElementsAre(cut, "sort", "sort #2"));
+  for (const Sample& sample : adapter.read(tool_request, {})) names.push_back(sample.series.benchmark);
+  EXPECT_THAT(names, testing::UnorderedElementsAre(truncated, "sort", "sort #2"));
 }
 
-TEST(AdapterOfScripts, AFailedBenchmarkDoesNotHideOthersInItsProcess) {
+TEST(ScriptAdapters, AFailedBenchmarkDoesNotHideOthersInItsProcess) {
   SuiteSpec spec;
   spec.kind = SuiteKind::tinybench;
   spec.command = {"python3", SWARMPERF_SOURCES "/harness/formats/adapters/fixture/tool.py", "tinybench"};
@@ -474,7 +480,7 @@ TEST(AdapterOfScripts, AFailedBenchmarkDoesNotHideOthersInItsProcess) {
 }
 
 // Tests the example in docs/suite-protocol.md.
-TEST(AdapterOfTheManual, TurnsAnyProgramIntoASuite) {
+TEST(DocumentedExampleAdapter, TurnsAnyProgramIntoASuite) {
   SuiteSpec spec;
   spec.command = {"python3", SWARMPERF_SOURCES "/docs/examples/adapter.py", "printf",
                   "begin\nparse 12.5 ms\nsort 3 us\n"};

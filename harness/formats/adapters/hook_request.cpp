@@ -9,16 +9,16 @@
 namespace harness {
 
 bool is_short_run(const AdapterRequest& request) {
-  constexpr double shortest_usual_s = 0.025;  // `run` asks for 30 ms
-  return !request.is_plain && request.seconds > 0 && request.seconds < shortest_usual_s;
+  constexpr double min_full_run_s = 0.025;  // `run` asks for 30 ms
+  return !request.is_plain && request.seconds > 0 && request.seconds < min_full_run_s;
 }
 
 std::string write_hook_request(const AdapterRequest& request) {
   const std::filesystem::path result_path = std::filesystem::absolute(request.answer);
   const std::filesystem::path path = result_path.parent_path() / "question";
-  nlohmann::json wanted = nlohmann::json::array();
-  for (const Benchmark& b : request.benchmarks) wanted.push_back(b.suite_name);
-  std::ofstream(path) << nlohmann::json{{"wanted", std::move(wanted)},       {"seconds", request.seconds},
+  nlohmann::json suite_names = nlohmann::json::array();
+  for (const Benchmark& b : request.benchmarks) suite_names.push_back(b.suite_name);
+  std::ofstream(path) << nlohmann::json{{"wanted", std::move(suite_names)},  {"seconds", request.seconds},
                                         {"answer", result_path.string()},    {"is_plain", request.is_plain},
                                         {"is_short", is_short_run(request)}, {"is_in_pair", request.seed.has_value()}};
   return path.string();

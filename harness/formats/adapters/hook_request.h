@@ -7,8 +7,8 @@
 
 namespace harness {
 
-// Returns whether this is a calibration run or one of the first pairs of a comparison. Such a run may save time in ways
-// that would make its times differ from those that `swarmperf run` has recorded.
+// Returns whether this is a calibration run or one of the first pairs of a comparison. Such a run may take shortcuts,
+// even if they make its results incomparable with those of `swarmperf run`.
 bool is_short_run(const AdapterRequest& request);
 
 // Writes the request as JSON next to its result file, and returns the path.

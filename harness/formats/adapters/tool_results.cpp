@@ -12,12 +12,12 @@ std::vector<Sample> joined_samples(std::vector<Record> records) {
   for (Record& record : records) {
     for (Launch& launch : record.launches) {
       for (Sample& sample : launch.samples) {
-        const auto known = std::find_if(samples.begin(), samples.end(),
-                                        [&](const Sample& other) { return other.series == sample.series; });
-        if (known == samples.end()) {
+        const auto existing = std::find_if(samples.begin(), samples.end(),
+                                           [&](const Sample& other) { return other.series == sample.series; });
+        if (existing == samples.end()) {
           samples.push_back(std::move(sample));
         } else {
-          known->values.insert(known->values.end(), sample.values.begin(), sample.values.end());
+          existing->values.insert(existing->values.end(), sample.values.begin(), sample.values.end());
         }
       }
     }
@@ -39,8 +39,8 @@ std::vector<Sample> samples_at(const std::string& path, const std::string& forma
 
 std::vector<Sample> samples_in(const std::string& text, const std::string& format) {
   const auto& formats = import_formats();
-  const auto reader =
-      std::find_if(formats.begin(), formats.end(), [&](const ImportFormat& one) { return one.name == format; });
+  const auto reader = std::find_if(formats.begin(), formats.end(),
+                                   [&](const ImportFormat& candidate) { return candidate.name == format; });
   return joined_samples(reader->read({"what it printed", text}));
 }
 
