@@ -27,8 +27,8 @@ bool is_framework(const std::string& function) {
   return function == "main" || function == "_start";
 }
 
-// On arm64, a function may sign its return address, and libdw doesn't remove the signature. Unsigned addresses stay as
-// they are, and a processor that can't sign ignores the instruction.
+// On arm64, a function may sign its return address (pointer authentication), and libdw doesn't remove the signature.
+// Unsigned addresses stay as they are, and a processor that can't sign ignores the instruction.
 std::uint64_t without_signature(std::uint64_t address) {
 #ifdef __aarch64__
   asm("mov x30, %0\n\thint #7\n\tmov %0, x30" : "+r"(address) : : "x30");  // The hint is xpaclri.
@@ -63,14 +63,15 @@ class Unwinder {
     const int file = open(mapping.file.c_str(), O_RDONLY | O_CLOEXEC);
     Elf* const elf = elf_begin(file, ELF_C_READ_MMAP, nullptr);
     const auto page = std::uint64_t(sysconf(_SC_PAGESIZE));
-    std::size_t parts = 0;
-    elf_getphdrnum(elf, &parts);
-    GElf_Phdr part;
-    for (std::size_t i = 0; i < parts && gelf_getphdr(elf, int(i), &part) != nullptr; ++i) {
-      if (part.p_type != PT_LOAD || (part.p_flags & PF_X) == 0 || part.p_offset / page != mapping.offset / page)
+    std::size_t segment_count = 0;
+    elf_getphdrnum(elf, &segment_count);
+    GElf_Phdr segment;
+    for (std::size_t i = 0; i < segment_count && gelf_getphdr(elf, int(i), &segment) != nullptr; ++i) {
+      if (segment.p_type != PT_LOAD || (segment.p_flags & PF_X) == 0 ||
+          segment.p_offset / page != mapping.offset / page)
         continue;
       // A mapping starts at a page boundary, which may lie before the start of its segment.
-      const std::uint64_t load_bias = mapping.start - (part.p_vaddr - part.p_offset + mapping.offset);
+      const std::uint64_t load_bias = mapping.start - (segment.p_vaddr - segment.p_offset + mapping.offset);
       dwfl_report_elf(files_, mapping.file.c_str(), mapping.file.c_str(), -1, load_bias, true);
     }
     elf_end(elf);
@@ -80,10 +81,10 @@ class Unwinder {
   static int add_call(Dwfl_Frame* frame, void* self) {
     auto& calls = static_cast<Unwinder*>(self)->calls_;
     Dwarf_Addr address = 0;
-    bool is_running = false;  // true for the innermost frame, and for one that a signal interrupted
-    if (!dwfl_frame_pc(frame, &address, &is_running) || address == 0) return DWARF_CB_ABORT;
+    bool is_exact_address = false;  // true for the innermost frame, and for one that a signal interrupted
+    if (!dwfl_frame_pc(frame, &address, &is_exact_address) || address == 0) return DWARF_CB_ABORT;
     // A return address follows the call, and may already belong to the next function, so step back one byte.
-    calls.push_back(is_running ? address : address - 1);
+    calls.push_back(is_exact_address ? address : address - 1);
     const bool is_known = dwfl_addrmodule(static_cast<Unwinder*>(self)->files_, calls.back()) != nullptr;
     return is_known && calls.size() < max_stack_depth ? DWARF_CB_OK : DWARF_CB_ABORT;
   }
@@ -149,47 +150,48 @@ void CallStacks::name_by_calls(Watched& watched) {
     const int process = watched.hits[copy.hit].process;
     std::unique_ptr<Unwinder>& unwinder = unwinders[process];
     if (!unwinder) {
-      std::vector<Mapping> own = watched.mappings;
-      std::erase_if(own, [&](const Mapping& m) { return m.process != process; });
-      unwinder = std::make_unique<Unwinder>(own);
+      std::vector<Mapping> process_mappings = watched.mappings;
+      std::erase_if(process_mappings, [&](const Mapping& m) { return m.process != process; });
+      unwinder = std::make_unique<Unwinder>(process_mappings);
     }
     copy.calls = unwinder->calls(copy);
     copies[copy.hit] = &copy;
   }
   // A sample without a stack copy is attributed like the most recent sample that had the same leaf function.
-  std::map<std::string, std::string> last;
+  std::map<std::string, std::string> last_name_by_leaf;
   for (std::size_t i = 0; i < watched.hits.size(); ++i) {
     Hit& hit = watched.hits[i];
     if (hit.in_kernel) continue;
     const std::string leaf_name = names_.of(hit, watched);
     const auto copy = copies.find(i);
-    if (copy != copies.end()) last[leaf_name] = name_by_calls(*copy->second, watched);
-    hit.function = last[leaf_name];
+    if (copy != copies.end()) last_name_by_leaf[leaf_name] = name_by_calls(*copy->second, watched);
+    hit.function = last_name_by_leaf[leaf_name];
   }
 }
 
 std::string CallStacks::name_by_calls(const StackCopy& copy, const Watched& watched) {
   const Hit& hit = watched.hits[copy.hit];
-  const auto at = [&](std::uint64_t address) { return Hit{.address = address, .process = hit.process}; };
-  const Mapping* const own = mapping_of(hit, watched);
+  const auto hit_at = [&](std::uint64_t address) { return Hit{.address = address, .process = hit.process}; };
+  const Mapping* const leaf_mapping = mapping_of(hit, watched);
   if (const PerfMap::Function* const function = python_function(copy, watched)) {
     for (const std::uint64_t address : copy.calls) {
-      const Mapping* const file = mapping_of(at(address), watched);
+      const Mapping* const file = mapping_of(hit_at(address), watched);
       if (file == nullptr || file->file.starts_with("//anon")) break;
-      if (is_python_module(*file)) return names_.of(at(address), watched);
+      if (is_python_module(*file)) return names_.of(hit_at(address), watched);
     }
     return function->name;
   }
-  if (own == nullptr || !own->file.starts_with('/') || !names_.in_file(hit, watched).empty()) return "";
+  if (leaf_mapping == nullptr || !leaf_mapping->file.starts_with('/') || !names_.in_file(hit, watched).empty())
+    return "";
   for (std::size_t i = 1; i < copy.calls.size(); ++i) {
-    const Hit caller = at(copy.calls[i]);
+    const Hit caller = hit_at(copy.calls[i]);
     const Mapping* const file = mapping_of(caller, watched);
     if (file == nullptr) break;
-    const bool is_outside = file->file != own->file;
+    const bool is_in_other_file = file->file != leaf_mapping->file;
     const std::string name =
-        is_outside ? names_.called_before(at(caller.address + 1), watched) : names_.in_file(caller, watched);
+        is_in_other_file ? names_.called_before(hit_at(caller.address + 1), watched) : names_.in_file(caller, watched);
     if (!name.empty()) return name;
-    if (is_outside) break;
+    if (is_in_other_file) break;
   }
   return names_.in_debug_package(hit, watched);
 }
@@ -202,17 +204,17 @@ std::string CallStacks::chain(const StackCopy& copy, const Watched& watched) {
   std::vector<std::string> names;
   const Hit& hit = watched.hits[copy.hit];
   if (const PerfMap::Function* const function = python_function(copy, watched)) {
-    const std::string last = names_.of(hit, watched);
-    return last == function->name ? last : function->name + ";" + last;
+    const std::string leaf_name = names_.of(hit, watched);
+    return leaf_name == function->name ? leaf_name : function->name + ";" + leaf_name;
   }
   const std::vector<std::uint64_t> addresses = calls_of(copy);
   for (std::size_t i = addresses.size(); i-- > 0;) {
-    const bool is_last = i == 0 && !hit.in_kernel;
-    std::string name = names_.of(is_last ? hit : Hit{.address = addresses[i], .process = hit.process}, watched);
+    const bool is_leaf = i == 0 && !hit.in_kernel;
+    std::string name = names_.of(is_leaf ? hit : Hit{.address = addresses[i], .process = hit.process}, watched);
     std::replace(name.begin(), name.end(), ';', ',');
     if (names.empty() && is_framework(name) && (i > 0 || hit.in_kernel)) continue;
-    const auto known = std::find(names.begin(), names.end(), name);
-    if (known != names.end()) names.erase(known, names.end());
+    const auto earlier_call = std::find(names.begin(), names.end(), name);
+    if (earlier_call != names.end()) names.erase(earlier_call, names.end());
     names.push_back(std::move(name));
   }
   if (hit.in_kernel) names.push_back(names_.of(hit, watched));
@@ -220,24 +222,24 @@ std::string CallStacks::chain(const StackCopy& copy, const Watched& watched) {
 }
 
 std::map<std::string, double> CallStacks::shares(const Watched& watched, const std::vector<Launch::Batch>& batches,
-                                                 const SelfTime& own) {
-  std::map<std::string, std::map<std::string, double>> by_leaf;  // function, chain, hits
+                                                 const SelfTime& self_times) {
+  std::map<std::string, std::map<std::string, double>> by_leaf;  // hit counts by leaf and chain
   for (const StackCopy& copy : watched.stacks) {
     const Hit& hit = watched.hits[copy.hit];
     if (is_timed(hit, batches)) by_leaf[names_.of(hit, watched)][chain(copy, watched)] += 1;
   }
-  std::map<std::string, double> found;
-  for (const auto& [function, share] : own.shares) {
+  std::map<std::string, double> chain_shares;
+  for (const auto& [function, share] : self_times.shares) {
     const auto chains = by_leaf.find(function);
     if (chains == by_leaf.end()) {
-      found[function] += share;
+      chain_shares[function] += share;
       continue;
     }
     double hits = 0;
     for (const auto& [chain, count] : chains->second) hits += count;
-    for (const auto& [chain, count] : chains->second) found[chain] += share * count / hits;
+    for (const auto& [chain, count] : chains->second) chain_shares[chain] += share * count / hits;
   }
-  return found;
+  return chain_shares;
 }
 
 }  // namespace harness

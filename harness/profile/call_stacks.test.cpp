@@ -11,7 +11,7 @@
 namespace harness {
 namespace {
 
-#if defined(__x86_64__) || defined(__aarch64__)  // copy_of_this() only knows their registers.
+#if defined(__x86_64__) || defined(__aarch64__)  // capture_stack_copy() supports only these.
 
 std::vector<Mapping> mappings_of_this_process() {
   std::vector<Mapping> found;
@@ -39,7 +39,7 @@ std::uint64_t end_of_stack() {
 }
 
 // Captures what the kernel would copy for a sample here: the registers, and the stack above them.
-[[gnu::noinline]] StackCopy copy_of_this(std::vector<void*>& expected) {
+[[gnu::noinline]] StackCopy capture_stack_copy(std::vector<void*>& expected) {
   StackCopy copy;
   std::uint64_t stack = 0, frame = 0, here = 0;
 #ifdef __aarch64__
@@ -61,19 +61,19 @@ std::uint64_t end_of_stack() {
   return copy;
 }
 
-[[gnu::noinline]] StackCopy deeper(int levels, std::vector<void*>& expected) {
+[[gnu::noinline]] StackCopy capture_at_depth(int levels, std::vector<void*>& expected) {
   [[maybe_unused]] volatile char room[100] = {};
-  StackCopy copy = levels == 0 ? copy_of_this(expected) : deeper(levels - 1, expected);
+  StackCopy copy = levels == 0 ? capture_stack_copy(expected) : capture_at_depth(levels - 1, expected);
   room[0] = char(levels);
   return copy;
 }
 
 TEST(CallStacks, MatchBacktrace) {
   std::vector<void*> expected;
-  const StackCopy copy = deeper(5, expected);
+  const StackCopy copy = capture_at_depth(5, expected);
   FunctionNames names;
   const std::vector<std::uint64_t> found = CallStacks(names).calls(copy, mappings_of_this_process());
-  // Both start in copy_of_this(), at different instructions. backtrace() yields return addresses.
+  // Both start in capture_stack_copy(), at different instructions. backtrace() yields return addresses.
   ASSERT_GE(found.size(), 8u);
   ASSERT_GE(expected.size(), found.size());
   for (std::size_t i = 1; i < found.size(); ++i) EXPECT_EQ(found[i] + 1, std::uint64_t(expected[i])) << i;
@@ -81,7 +81,7 @@ TEST(CallStacks, MatchBacktrace) {
 
 TEST(CallStacks, EndWhereTheCopyOfTheStackEnds) {
   std::vector<void*> expected;
-  StackCopy copy = deeper(5, expected);
+  StackCopy copy = capture_at_depth(5, expected);
   FunctionNames names;
   const std::vector<Mapping> mappings = mappings_of_this_process();
   const std::size_t all = CallStacks(names).calls(copy, mappings).size();

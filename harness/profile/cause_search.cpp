@@ -32,18 +32,19 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t most_causes = 3;
-constexpr std::size_t most_samples_of_cause = 3000;  // for each version
-constexpr std::int64_t most_rounds_of_cause = 60;    // Whole programs may give only a few samples each.
-constexpr std::size_t longest_line_text = 120;
+constexpr std::size_t max_reported_causes = 3;
+constexpr std::size_t max_samples_per_cause = 3000;  // for each version
+constexpr std::int64_t max_rounds_per_cause = 60;    // Whole programs may give only a few samples each.
+constexpr std::size_t max_line_text_columns = 120;
 
 double timed_seconds_of(const Launch& launch) {
   const Sample& sample = primary_sample(launch);
   return double(sample.iterations) * std::accumulate(sample.values.begin(), sample.values.end(), 0.0);
 }
 
-// A suite that follows the protocol might merely relay numbers that were measured elsewhere. Such a suite always
-// reports a single operation that either lasts longer than the suite's own process, or is too short to be sampled.
+// A suite that follows the protocol might merely relay numbers that were measured elsewhere. It's recognised by always
+// reporting a single operation that is either too short to be sampled, or more than twice as long as the suite's own
+// process.
 bool only_reports_times(const PairedTask& measured) {
   if (measured.task.head_arm->suite.kind != SuiteKind::benchmark) return false;
   const auto is_implausible = [](const Launch& launch) {
@@ -69,7 +70,7 @@ bool have_common_cause(const Verdict& a, const Verdict& b) {
          (a.changed_functions.size() == 1 && a.changed_functions == b.changed_functions);
 }
 
-// Sets the reason, and returns true, if this file is machine code without line numbers.
+// Returns whether the file is machine code without line numbers. If so, records that in `cause`.
 bool lacks_line_numbers(const std::filesystem::path& file, Cause& cause) {
   const DebugLevel level = debug_level(bytes_of(file));
   if (level == DebugLevel::unknown || level == DebugLevel::lines) return false;
@@ -91,7 +92,7 @@ ProjectSources project_sources_of(const Version& version) {
 class CauseSearch {
  public:
   CauseSearch(const VersionPair& sides, Tools& tools, double limit_s)
-      : sides_(sides), tools_(tools), end_(after(tools.launcher, limit_s)) {}
+      : sides_(sides), tools_(tools), deadline_(after(tools.launcher, limit_s)) {}
 
   Cause find(const Slowdown& slowdown) {
     const Series& series = slowdown.verdict->series;
@@ -99,18 +100,19 @@ class CauseSearch {
     try {
       if (can_sample(slowdown.measured->task, cause)) profile(slowdown, cause);
     } catch (const std::exception& error) {
-      const auto* const own = dynamic_cast<const Error*>(&error);
-      if (own != nullptr && own->is_interrupt()) throw;
+      const auto* const harness_error = dynamic_cast<const Error*>(&error);
+      if (harness_error != nullptr && harness_error->is_interrupt()) throw;
       const std::string message = error.what();
       cause = {series.benchmark, series.lane, NoCause::failed, message.substr(0, message.find('\n'))};
     }
-    const CommitName& only = sides_.commits.only;
-    if (sides_.commits.count == 1 && is_committed() && is_descendant()) cause.commit = {only.id, only.subject, 1, 1};
+    const CommitName& only_commit = sides_.commits.only;
+    if (sides_.commits.count == 1 && is_committed() && is_descendant())
+      cause.commit = {only_commit.id, only_commit.subject, 1, 1};
     return cause;
   }
 
  private:
-  double left_s() const { return seconds_until(tools_.launcher, end_); }
+  double left_s() const { return seconds_until(tools_.launcher, deadline_); }
   bool is_committed() const { return !sides_.base.build.dirty && !sides_.head.build.dirty; }
   std::string checkout() const { return sides_.head.footprints->folders().checkout; }
 
@@ -128,16 +130,17 @@ class CauseSearch {
     for (const Arm* arm : {task.head_arm, task.base_arm}) {
       // A program from PATH, such as a shell or a build tool, may start the real program.
       const std::string program = program_path(arm->suite.command);
-      const bool is_own = program.find('/') != std::string::npos && !program.starts_with("/usr/bin/");
-      if (is_own && lacks_line_numbers(std::filesystem::path(arm->suite.folder) / program, cause)) return false;
+      const bool is_project_program = program.find('/') != std::string::npos && !program.starts_with("/usr/bin/");
+      if (is_project_program && lacks_line_numbers(std::filesystem::path(arm->suite.folder) / program, cause))
+        return false;
     }
     cause.detail = Sampler::obstacle();
     if (!cause.detail.empty()) cause.missing = NoCause::no_permission;
     return cause.detail.empty();
   }
 
-  void read_change() {
-    if (std::exchange(has_read_change_, true) || !sides_.base.footprints || !sides_.head.footprints) return;
+  void load_changed_lines() {
+    if (std::exchange(has_changed_lines_, true) || !sides_.base.footprints || !sides_.head.footprints) return;
     sources_ = {project_sources_of(sides_.base), project_sources_of(sides_.head)};
     const auto checkout_of = [](const Version& version) {
       Checkout tree;
@@ -157,7 +160,7 @@ class CauseSearch {
     Task task = slowdown.measured->task;
     task.pilot_ratio = 2 * profiles.ratio;  // With fixed iterations, the new version then runs at most twice as long.
     if (has_plain_run(task)) task = as_plain_run(task, run_s);
-    if (task.pairing == Pairing::lockstep) task.pairing = Pairing::alternate;  // Lockstep has no taps.
+    if (task.pairing == Pairing::lockstep) task.pairing = Pairing::alternate;  // Lockstep can't be sampled.
     // Only the program as it was built has debug information; its copies with other layouts don't.
     std::array<Arm, 2> arms = {*task.base_arm, *task.head_arm};
     for (Arm& arm : arms) arm.suite.layouts.clear();
@@ -169,22 +172,22 @@ class CauseSearch {
     ExtraTime found{.missing = NoCause::no_time, .needs_more_samples = true};
     if (round_s < left_s()) {
       tools_.listener.say("cause    profiling " + cause.benchmark);
-      read_change();
+      load_changed_lines();
     }
-    for (std::int64_t round = 0; found.needs_more_samples && round < most_rounds_of_cause; ++round) {
-      if (round_s >= left_s() || count_samples(profiles.head) >= most_samples_of_cause) break;
+    for (std::int64_t round = 0; found.needs_more_samples && round < max_rounds_per_cause; ++round) {
+      if (round_s >= left_s() || count_samples(profiles.head) >= max_samples_per_cause) break;
       const Deadline start = tools_.launcher.now();
       for (Arm& arm : arms) arm.suite.limit_s = left_s() / (task.pairing == Pairing::twin ? 1 : 2);
-      if (!take_round(task, round, profiles)) break;
+      if (!profile_one_round(task, round, profiles)) break;
       if (lacks_project_samples(profiles, cause)) return;
       found = locate_extra_time(profiles, changes_);
       round_s = seconds_since(tools_.launcher, start);
     }
-    describe(found, cause);
+    fill_in_cause(found, cause);
   }
 
   // Returns false if time ran out.
-  bool take_round(const Task& task, std::int64_t round, ComparedProfiles& profiles) {
+  bool profile_one_round(const Task& task, std::int64_t round, ComparedProfiles& profiles) {
     const SuiteSpec& suite = task.head_arm->suite;
     const auto make_sampler = [&]() -> std::unique_ptr<StackSampler> {
       if (const auto make = language_of(suite.kind).make_stack_sampler) return make();
@@ -200,18 +203,18 @@ class CauseSearch {
     }
     for (const bool is_head : {false, true}) {
       // Some tools don't report how many operations they timed.
-      const double least_s = task.iterations > 0 ? 0 : 0.6 * task.min_time_s;
-      const double timed_s = std::max(timed_seconds_of(launches[is_head]), least_s);
+      const double min_timed_s = task.iterations > 0 ? 0 : 0.6 * task.min_time_s;
+      const double timed_s = std::max(timed_seconds_of(launches[is_head]), min_timed_s);
       add_round(samplers[is_head]->take(launches[is_head], timed_s), round, is_head, profiles);
     }
     const auto operation_s = [&](bool is_head) { return stats::median(primary_sample(launches[is_head]).values); };
-    log_ratios_ = (round == 0 ? 0 : log_ratios_) + std::log(operation_s(true) / operation_s(false));
-    profiles.is_reproduced = log_ratios_ / double(round + 1) >= std::log(profiles.ratio) / 3;
+    log_ratio_sum_ = (round == 0 ? 0 : log_ratio_sum_) + std::log(operation_s(true) / operation_s(false));
+    profiles.is_reproduced = log_ratio_sum_ / double(round + 1) >= std::log(profiles.ratio) / 3;
     return true;
   }
 
-  void add_round(StackProfile taken, std::int64_t round, bool is_head, ComparedProfiles& profiles) {
-    for (StackSample& sample : taken.samples) {
+  void add_round(StackProfile round_profile, std::int64_t round, bool is_head, ComparedProfiles& profiles) {
+    for (StackSample& sample : round_profile.samples) {
       for (SourceFrame& frame : sample.frames) {
         const std::string& path = sources_[is_head].path_of(frame.file);
         frame.file = is_head ? path : changes_.new_path(path);
@@ -220,28 +223,29 @@ class CauseSearch {
                     [](const SourceFrame& frame) { return frame.file.empty() || frame.function.empty(); });
     }
     StackProfile& all = is_head ? profiles.head : profiles.base;
-    std::ranges::move(taken.samples, std::back_inserter(all.samples));
-    all.seen_share = (all.seen_share * double(round) + taken.seen_share) / double(round + 1);
-    all.has_untimed_work |= taken.has_untimed_work;
-    all.program = std::move(taken.program);
+    std::ranges::move(round_profile.samples, std::back_inserter(all.samples));
+    all.seen_share = (all.seen_share * double(round) + round_profile.seen_share) / double(round + 1);
+    all.has_untimed_work |= round_profile.has_untimed_work;
+    all.program = std::move(round_profile.program);
   }
 
   // If only the new version had frames, all of its time would look new.
   static bool lacks_project_samples(const ComparedProfiles& profiles, Cause& cause) {
-    const auto is_own = [](const StackSample& sample) { return !sample.frames.empty(); };
+    const auto has_project_frames = [](const StackSample& sample) { return !sample.frames.empty(); };
     for (const StackProfile* profile : {&profiles.head, &profiles.base}) {
-      if (std::ranges::any_of(profile->samples, is_own)) continue;
+      if (std::ranges::any_of(profile->samples, has_project_frames)) continue;
       if (lacks_line_numbers(profile->program, cause)) return true;
-      // The old version may do next to nothing. If it isn't much faster, it more likely lacks its own line tables.
-      constexpr double least_ratio_to_idle = 5;
-      if (profile == &profiles.base && !profile->samples.empty() && profiles.ratio >= least_ratio_to_idle) continue;
+      // The old version may have no samples in project code because it does next to nothing. But unless it's much
+      // faster, missing line tables are the more likely explanation.
+      constexpr double min_ratio_for_idle_base = 5;
+      if (profile == &profiles.base && !profile->samples.empty() && profiles.ratio >= min_ratio_for_idle_base) continue;
       cause.missing = NoCause::no_samples;
       return true;
     }
     return false;
   }
 
-  void describe(const ExtraTime& found, Cause& cause) {
+  void fill_in_cause(const ExtraTime& found, Cause& cause) {
     cause.missing = found.missing;
     cause.function = found.function;
     cause.file = found.file;
@@ -250,7 +254,7 @@ class CauseSearch {
     if (found.line < 1 || std::size_t(found.line) > lines.size()) return;
     cause.line = found.line;
     const std::string text = trimmed(lines[std::size_t(found.line - 1)], " \t\r");
-    cause.line_text = first_columns(text, longest_line_text);
+    cause.line_text = first_columns(text, max_line_text_columns);
     if (cause.line_text.size() < text.size()) cause.line_text += " ...";
     if (sides_.commits.count > 1 && is_committed()) cause.commit = commit_of_lines(found.changed_lines);
   }
@@ -258,29 +262,29 @@ class CauseSearch {
   // If several commits edit these lines, only a bisection can tell which commit matters.
   std::optional<CauseCommit> commit_of_lines(const std::vector<std::pair<std::string, int>>& lines) const {
     const std::string &base = sides_.base.build.commit, &head = sides_.head.build.commit;
-    std::set<std::string> editors;
+    std::set<std::string> editing_commits;
     for (const auto& [file, line] : lines) {
       const auto ids = commits_editing_line(checkout(), base, head, file, line, std::max(1.0, left_s()));
       if (ids.empty()) return std::nullopt;
-      editors.insert(ids.begin(), ids.end());
+      editing_commits.insert(ids.begin(), ids.end());
     }
-    if (editors.size() != 1) return std::nullopt;
+    if (editing_commits.size() != 1) return std::nullopt;
     const std::vector<std::string> all = branch_commits(checkout(), base, head);
-    const auto position = std::ranges::find(all, *editors.begin());
-    const std::vector<CommitName> names = commit_names(checkout(), {*editors.begin()});
+    const auto position = std::ranges::find(all, *editing_commits.begin());
+    const std::vector<CommitName> names = commit_names(checkout(), {*editing_commits.begin()});
     if (position == all.end() || names.empty()) return std::nullopt;
     return CauseCommit{names[0].id, names[0].subject, std::size_t(position - all.begin()) + 1, all.size()};
   }
 
   const VersionPair& sides_;
   Tools& tools_;
-  const Deadline end_;
+  const Deadline deadline_;
   Random random_;
-  bool has_read_change_ = false;
+  bool has_changed_lines_ = false;
   ChangedLines changes_;
   std::array<ProjectSources, 2> sources_;  // base, head
   SourceFramesByFile debug_files_;
-  double log_ratios_ = 0;  // the sum over the rounds of the current profile
+  double log_ratio_sum_ = 0;  // over the rounds of the current profile
 };
 
 }  // namespace
@@ -293,8 +297,8 @@ bool needs_cause(const Verdict& verdict) {
 
 double cause_allowance_s(double spent_s) {
   // A profile needs at least one pair of processes, and that can take longer than a fifth of a quick gate.
-  constexpr double share = 0.2, least_s = 10;
-  return std::max(share * spent_s, least_s);
+  constexpr double share = 0.2, min_allowance_s = 10;
+  return std::max(share * spent_s, min_allowance_s);
 }
 
 std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools,
@@ -309,7 +313,7 @@ std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPai
   std::vector<const Verdict*> searched;
   for (const Slowdown& slowdown : slowdowns) {
     const auto is_related = [&](const Verdict* other) { return have_common_cause(*other, *slowdown.verdict); };
-    if (searched.size() == most_causes || std::ranges::any_of(searched, is_related)) continue;
+    if (searched.size() == max_reported_causes || std::ranges::any_of(searched, is_related)) continue;
     searched.push_back(slowdown.verdict);
     Cause cause = search.find(slowdown);
     // One line is enough for an obstacle that several benchmarks share.

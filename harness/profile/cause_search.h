@@ -24,7 +24,7 @@ bool needs_cause(const Verdict& verdict);
 double cause_allowance_s(double spent_s);
 
 // Returns at most three causes, starting with the worst slowdown's. If a cause can't be found, its entry gives the
-// reason; only interrupts are thrown. The caller must have claimed a core.
+// reason. Throws only if the user interrupts it. The caller must have claimed a core.
 std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s);
 
 }  // namespace harness

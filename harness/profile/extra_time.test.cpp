@@ -8,7 +8,7 @@
 namespace harness {
 namespace {
 
-// Each profile has a sample for each unit of time, so its ratio follows from the counts.
+// Each profile has a sample for each unit of time, so the ratio of the times follows from the sample counts.
 class ExtraTimeTest : public testing::Test {
  protected:
   static StackSample samples(std::size_t count, std::vector<SourceFrame> frames) {
@@ -93,7 +93,7 @@ TEST_F(ExtraTimeTest, DoesNotAttributeWaitingTimeToCode) {
   EXPECT_EQ(locate({samples(1000, {at("hash", 2)})}, {samples(500, {at("hash", 2)})}).missing, NoCause::waiting);
 }
 
-TEST_F(ExtraTimeTest, DoesNotBlameASetupWithTheSameShare) {
+TEST_F(ExtraTimeTest, DoesNotBlameSetupCodeWhoseShareIsUnchanged) {
   profiles.ratio = 2;
   profiles.head.has_untimed_work = true;
   const std::vector both = {samples(900, {at("setup", 2)}), samples(100, {at("work", 9)})};

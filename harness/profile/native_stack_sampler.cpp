@@ -21,16 +21,16 @@ std::vector<const Hit*> timed_hits(const Watched& watched, const Launch& launch,
     if (is_timed(hit, launch.batches)) hits.push_back(&hit);
   }
   std::ranges::sort(hits, {}, [](const Hit* hit) { return hit->at_s; });
-  const auto most = std::size_t(timed_s / sample_period_s) + 1;
-  if (!is_all_timed && launch.batches.empty() && hits.size() > most)
-    hits.erase(hits.begin(), hits.end() - std::ptrdiff_t(most));
+  const auto max_hits = std::size_t(timed_s / sample_period_s) + 1;
+  if (!is_all_timed && launch.batches.empty() && hits.size() > max_hits)
+    hits.erase(hits.begin(), hits.end() - std::ptrdiff_t(max_hits));
   return hits;
 }
 
 template <class Key>
 Key most_frequent_key(const std::map<Key, std::size_t>& counts) {
-  const auto most = std::ranges::max_element(counts, {}, [](const auto& entry) { return entry.second; });
-  return most == counts.end() ? Key() : most->first;
+  const auto largest = std::ranges::max_element(counts, {}, [](const auto& entry) { return entry.second; });
+  return largest == counts.end() ? Key() : largest->first;
 }
 
 }  // namespace
@@ -55,8 +55,8 @@ StackProfile NativeStackSampler::take(const Launch& launch, double timed_s) {
   Watched watched = sampler_.take();
   const std::vector<const Hit*> hits = timed_hits(watched, launch, timed_s, is_all_timed_);
   if (hits.empty()) return {};
-  const std::set<const Hit*> wanted(hits.begin(), hits.end());
-  std::erase_if(watched.stacks, [&](const StackCopy& copy) { return !wanted.contains(&watched.hits[copy.hit]); });
+  const std::set<const Hit*> timed(hits.begin(), hits.end());
+  std::erase_if(watched.stacks, [&](const StackCopy& copy) { return !timed.contains(&watched.hits[copy.hit]); });
   FunctionNames names;
   CallStacks(names).name_by_calls(watched);  // This unwinds the stacks.
 
@@ -81,14 +81,14 @@ StackProfile NativeStackSampler::take(const Launch& launch, double timed_s) {
   }
   profile.program = most_frequent_key(by_file);
 
-  const double computed_s = double(hits.size()) * sample_period_s;
+  const double cpu_s = double(hits.size()) * sample_period_s;
   const double from_s = is_all_timed_ ? 0 : hits.front()->at_s;
   const double until_s = is_all_timed_ ? std::numeric_limits<double>::infinity() : hits.back()->at_s;
   if (time_sample(launch).series.clock == wall_clock)
-    profile.seen_share = computed_s / (computed_s + blocked_s(std::move(watched.switches), from_s, until_s));
-  const auto of_process = std::ranges::count(watched.hits, most_frequent_key(by_process), &Hit::process);
+    profile.seen_share = cpu_s / (cpu_s + blocked_s(std::move(watched.switches), from_s, until_s));
+  const auto main_process_hits = std::ranges::count(watched.hits, most_frequent_key(by_process), &Hit::process);
   profile.has_untimed_work =
-      launch.batches.empty() && double(of_process) > most_sampled_per_timed * double(hits.size());
+      launch.batches.empty() && double(main_process_hits) > most_sampled_per_timed * double(hits.size());
   return profile;
 }
 

@@ -18,36 +18,37 @@
 namespace harness {
 namespace {
 
-constexpr double error = 0.025;          // at either end of the interval
-constexpr std::size_t fewest = 6;        // the fewest launches that give such an interval
-constexpr double least_change = 0.01;    // a smaller relative change is ignored
-constexpr double dominant_share = 0.75;  // a cause must explain this much of the change
+constexpr double interval_tail_probability = 0.025;    // at either end of the interval
+constexpr std::size_t min_launches_for_interval = 6;   // the fewest launches that give such an interval
+constexpr double min_relative_function_change = 0.01;  // a smaller relative change is ignored
+constexpr double dominant_share = 0.75;                // a cause must account for this much of the change
 constexpr double majority_share = 0.5;
 
 // Seconds per operation in each launch of either side.
-struct Times {
+struct RoundTimes {
   std::vector<double> base, head;
-  explicit Times(std::size_t rounds = 0) : base(rounds), head(rounds) {}
+  explicit RoundTimes(std::size_t rounds = 0) : base(rounds), head(rounds) {}
   stats::Interval interval() const {
     std::vector<double> differences;
     for (std::size_t i = 0; i < std::min(base.size(), head.size()); ++i) differences.push_back(head[i] - base[i]);
-    return stats::signed_rank_interval(differences, error);
+    return stats::signed_rank_interval(differences, interval_tail_probability);
   }
   double change() const { return base.empty() ? 0 : interval().estimate; }
   // With too few launches for an interval, the estimate is trusted. The table warns about the small number of launches.
   bool is_changed() const {
     const stats::Interval found = interval();
-    return std::abs(found.estimate) >= least_change * size() && (base.size() < fewest || found.lo > 0 || found.hi < 0);
+    return std::abs(found.estimate) >= min_relative_function_change * size() &&
+           (base.size() < min_launches_for_interval || found.lo > 0 || found.hi < 0);
   }
   double size() const { return std::max(stats::median(base), stats::median(head)); }
 };
 
 // Self time and inclusive time by function.
-struct Functions {
-  Times all;
-  std::map<std::string, Times> self, inclusive;
-  std::map<std::string, std::map<std::string, Times>> self_within;  // by enclosing function
-  std::map<std::string, std::size_t> depth;                         // the deepest level at which it's called
+struct FunctionTimes {
+  RoundTimes all;
+  std::map<std::string, RoundTimes> self, inclusive;
+  std::map<std::string, std::map<std::string, RoundTimes>> self_within;  // by enclosing function
+  std::map<std::string, std::size_t> depth;                              // the deepest level at which it's called
 };
 
 std::vector<std::string> split(std::string_view chain) {
@@ -61,19 +62,19 @@ std::vector<std::string> split(std::string_view chain) {
 }
 
 // A profile of a single build is treated as head.
-Functions functions_of(const ProfileResult& result) {
+FunctionTimes functions_of(const ProfileResult& result) {
   const auto rounds = std::size_t(std::count_if(result.launches.begin(), result.launches.end(),
                                                 [](const Launch& l) { return l.side != Side::base; }));
-  Functions found{Times(rounds), {}, {}, {}, {}};
-  const auto add = [&](std::map<std::string, Times>& to, const std::string& name, bool is_base, std::size_t round,
+  FunctionTimes found{RoundTimes(rounds), {}, {}, {}, {}};
+  const auto add = [&](std::map<std::string, RoundTimes>& to, const std::string& name, bool is_base, std::size_t round,
                        double s) {
-    Times& times = to.try_emplace(name, rounds).first->second;
+    RoundTimes& times = to.try_emplace(name, rounds).first->second;
     (is_base ? times.base : times.head)[round] += s;
   };
-  std::size_t bases = 0, heads = 0;
+  std::size_t base_rounds = 0, head_rounds = 0;
   for (const Launch& launch : result.launches) {
     const bool is_base = launch.side == Side::base;
-    const std::size_t round = is_base ? bases++ : heads++;
+    const std::size_t round = is_base ? base_rounds++ : head_rounds++;
     if (round >= rounds) continue;
     (is_base ? found.all.base : found.all.head)[round] = stats::median(time_sample(launch).values);
     for (const Sample& sample : launch.samples) {
@@ -101,7 +102,7 @@ bool is_library_function(const std::string& function) {
 
 // Returns the function that explains the change: an edited function, or else the innermost function that accounts for
 // most of the change.
-std::string cause_of(const Functions& functions, const std::vector<std::string>& changed, double change) {
+std::string cause_of(const FunctionTimes& functions, const std::vector<std::string>& changed, double change) {
   std::vector<std::string> candidates;
   for (const auto& [name, times] : functions.inclusive) {
     if (!is_library_function(name) && times.change() / change >= dominant_share) candidates.push_back(name);
@@ -122,44 +123,47 @@ std::string time_text(double seconds, bool utf8) { return quantity(std::abs(seco
 std::string shown_name(const std::string& function) { return short_function_names({function})[0]; }
 
 template <class Size>
-const std::pair<const std::string, Times>* largest_by(const std::map<std::string, Times>& times, Size size) {
+const std::pair<const std::string, RoundTimes>* largest_by(const std::map<std::string, RoundTimes>& times, Size size) {
   const auto found = std::max_element(times.begin(), times.end(),
                                       [&](const auto& a, const auto& b) { return size(a.second) < size(b.second); });
   return found == times.end() ? nullptr : &*found;
 }
 
-std::string difference(const ProfileResult& result, const Functions& functions, bool utf8) {
+std::string describe_profile_difference(const ProfileResult& result, const FunctionTimes& functions, bool utf8) {
   const double change = functions.all.change();
   if (!functions.all.is_changed()) return "No clear difference was seen.";
   const char* const direction = change > 0 ? "longer" : "less";
-  const auto part = [&](const Times& times) { return times.change() * (change > 0 ? 1 : -1); };
+  const auto contribution = [&](const RoundTimes& times) { return times.change() * (change > 0 ? 1 : -1); };
   const std::string cause = cause_of(functions, result.changed_functions, change);
   if (cause.empty()) {
-    const auto* const largest = largest_by(functions.self, part);
+    const auto* const largest = largest_by(functions.self, contribution);
     return fmt::format("It takes {} {}{}.", time_text(change, utf8), direction,
-                       largest == nullptr ? ""
-                                          : fmt::format(", {} of it in {}", time_text(part(largest->second), utf8),
-                                                        shown_name(largest->first)));
+                       largest == nullptr
+                           ? ""
+                           : fmt::format(", {} of it in {}", time_text(contribution(largest->second), utf8),
+                                         shown_name(largest->first)));
   }
   const double inclusive = functions.inclusive.at(cause).change();
-  const auto* const inside = largest_by(functions.self_within.at(cause), part);
-  if (inside->first == cause)
+  const auto* const top_callee = largest_by(functions.self_within.at(cause), contribution);
+  if (top_callee->first == cause)
     return fmt::format("{} takes {} {}.", shown_name(cause), time_text(inclusive, utf8), direction);
-  const double most_inside = part(inside->second);
-  return fmt::format("{} and what it calls take {} {}{}.", shown_name(cause), time_text(inclusive, utf8), direction,
-                     most_inside < majority_share * std::abs(inclusive)
-                         ? ""
-                         : fmt::format(", {} of it in {}", time_text(most_inside, utf8), shown_name(inside->first)));
+  const double callee_change = contribution(top_callee->second);
+  return fmt::format(
+      "{} and what it calls take {} {}{}.", shown_name(cause), time_text(inclusive, utf8), direction,
+      callee_change < majority_share * std::abs(inclusive)
+          ? ""
+          : fmt::format(", {} of it in {}", time_text(callee_change, utf8), shown_name(top_callee->first)));
 }
 
 }  // namespace
 
 std::string profile_summary(const ProfileResult& result, bool utf8) {
-  const Functions functions = functions_of(result);
-  const bool is_pair =
+  const FunctionTimes functions = functions_of(result);
+  const bool is_comparison =
       std::any_of(result.launches.begin(), result.launches.end(), [](const Launch& l) { return l.side == Side::base; });
-  if (is_pair) return difference(result, functions, utf8);
-  const auto* const largest = largest_by(functions.self, [](const Times& times) { return stats::median(times.head); });
+  if (is_comparison) return describe_profile_difference(result, functions, utf8);
+  const auto* const largest =
+      largest_by(functions.self, [](const RoundTimes& times) { return stats::median(times.head); });
   if (largest == nullptr) return "";
   return fmt::format("{} takes {:.0f} % of the time, without what it calls.", shown_name(largest->first),
                      100 * stats::median(largest->second.head) / stats::median(functions.all.head));

@@ -30,9 +30,9 @@
 namespace harness {
 namespace {
 
-constexpr double least_chain = 0.002;  // two samples per second; rarer stacks aren't worth a row
-constexpr double most_lost = 0.05;     // losing a larger fraction of the samples is reported
-constexpr Effort long_launches{.batch_s = 0.005, .batches = 200};  // one second, or 1000 samples
+constexpr double min_call_chain_share = 0.002;  // two samples per second; rarer stacks aren't worth a row
+constexpr double max_lost_sample_share = 0.05;  // losing a larger fraction of the samples is reported
+constexpr Effort profiling_effort{.batch_s = 0.005, .batches = 200};  // one second, or 1000 samples
 
 // Script code is compiled at run time, and only the JavaScript engine knows its names.
 bool runs_scripts(const Task& task) { return is_self_profiling(task.base_arm->listing.lane); }
@@ -54,14 +54,14 @@ class Profiling {
     // Check this before any suite is started, because Node's suite may not be built.
     const std::vector<std::string>& lanes = request_.measuring.lanes;
     if (!lanes.empty() && std::all_of(lanes.begin(), lanes.end(), is_webassembly)) refuse_webassembly(lanes.front());
-    NewSession wanted{.kind = SessionKind::profile, .parent = {}, .base = {}, .head = {}, .seed = seed_};
-    Task task = request_.sides ? two_builds(wanted) : one_build(wanted);
+    NewSession new_session{.kind = SessionKind::profile, .parent = {}, .base = {}, .head = {}, .seed = seed_};
+    Task task = request_.sides ? prepare_two_builds(new_session) : prepare_one_build(new_session);
     const auto claim = tools_.launcher.claim_machine([this](const std::string& line) { tools_.listener.say(line); });
-    OpenSession session(tools_.store, wanted);
-    refuse_failed(calibrate(task, long_launches, tools_.launcher, random_));
+    OpenSession session(tools_.store, new_session);
+    throw_if_failed(calibrate(task, profiling_effort, tools_.launcher, random_));
     result_.benchmark = task.base.name;
     result_.lane = task.base_arm->listing.lane;
-    take_rounds(task, session.id());
+    profile_all_rounds(task, session.id());
     report_limitations(session.id());
     tools_.store.conclude(
         session.id(), {.result = Result::none, .headline = profile_summary(result_, true)});  // for the report's page
@@ -72,23 +72,23 @@ class Profiling {
 
  private:
   Selection selection() const {
-    Selection wanted;
-    wanted.filter = Filter({filter_for(benchmark_)});
-    wanted.own_only = true;
-    return wanted;
+    Selection selected;
+    selected.filter = Filter({filter_for(benchmark_)});
+    selected.own_only = true;
+    return selected;
   }
 
-  Task one_build(NewSession& wanted) {
+  Task prepare_one_build(NewSession& new_session) {
     rebuild_suites_here(request_.suite, Rebuild::always, tools_.listener);
     suites_ = suites_here(request_.suite, request_.measuring);
     limit_launches(request_.measuring, suites_);
     base_arms_ = arms_for(benchmark_, tools_, suites_, request_.measuring.lanes);
     benchmark_ = resolve_benchmark_name(benchmark_, base_arms_);
-    wanted.head = build_here(suites_, tools_.store.path());
+    new_session.head = build_here(suites_, tools_.store.path());
     return single_task(tasks_of(base_arms_, selection()));
   }
 
-  Task two_builds(NewSession& wanted) {
+  Task prepare_two_builds(NewSession& new_session) {
     Request sides = *request_.sides;
     sides.kind = SessionKind::profile;
     sides.measuring = request_.measuring;
@@ -104,11 +104,11 @@ class Profiling {
     for (const auto* arms : {&base_arms_, &head_arms_}) {
       for (const auto& arm : *arms) arm->listing.lockstep = false;
     }
-    wanted.base = sides_.base.build;
-    wanted.head = sides_.head.build;
-    Selection both = selection();
-    both.renames = sides_.renames;
-    MatchedBenchmarks matched = match(base_arms_, head_arms_, both);
+    new_session.base = sides_.base.build;
+    new_session.head = sides_.head.build;
+    Selection with_renames = selection();
+    with_renames.renames = sides_.renames;
+    MatchedBenchmarks matched = match(base_arms_, head_arms_, with_renames);
     if (matched.tasks.empty()) refuse_incomparable(*matched.unmatched.at(0).obstacle, sides);
     Task task = single_task(std::move(matched.tasks));
     if (sides.base.kind == Source::Kind::ref) find_changed_functions(task);
@@ -141,11 +141,11 @@ class Profiling {
     return std::move(tasks[0]);
   }
 
-  static void refuse_failed(const Launch& launch) {
+  static void throw_if_failed(const Launch& launch) {
     if (!launch.failure.empty()) throw Error(Exit::benchmark, launch.side + ": " + launch.failure);
   }
 
-  std::vector<Launch> take_round(Task& task, std::int64_t round) {
+  std::vector<Launch> profile_round(Task& task, std::int64_t round) {
     try {
       return runs_scripts(task) ? sample_scripts(task, round)
              : py_spy_.empty()  ? sample_native(task, round)
@@ -153,13 +153,14 @@ class Profiling {
     } catch (const Error& error) {
       Launch failed;
       failed.failure = error.what();
-      const bool ran_at_once = task.head_arm != nullptr && task.pairing != Pairing::alternate;
-      if (error.exit != Exit::benchmark || !ran_at_once || !separate_if_collided(task, std::span(&failed, 1))) throw;
-      return take_round(task, round);
+      const bool ran_concurrently = task.head_arm != nullptr && task.pairing != Pairing::alternate;
+      if (error.exit != Exit::benchmark || !ran_concurrently || !separate_if_collided(task, std::span(&failed, 1)))
+        throw;
+      return profile_round(task, round);
     }
   }
 
-  void take_rounds(Task task, std::int64_t session) {
+  void profile_all_rounds(Task task, std::int64_t session) {
     const Deadline start = tools_.launcher.now();
     const double limit_s = request_.measuring.time_limit_s.value_or(std::numeric_limits<double>::infinity());
     for (std::int64_t round = 0; round < request_.launches; ++round) {
@@ -168,87 +169,89 @@ class Profiling {
       tools_.listener.show(double(round) / double(request_.launches),
                            extrapolate_left_s(spent_s, std::size_t(round), std::size_t(request_.launches)),
                            task.base.name);
-      const std::vector<Launch> taken = take_round(task, round);
-      tools_.store.add(session, taken);
-      result_.launches.insert(result_.launches.end(), taken.begin(), taken.end());
+      const std::vector<Launch> launches = profile_round(task, round);
+      tools_.store.add(session, launches);
+      result_.launches.insert(result_.launches.end(), launches.begin(), launches.end());
     }
   }
 
   std::vector<Launch> sample_native(const Task& task, std::int64_t round) {
     std::array<Sampler, 2> samplers;
-    std::vector<Launch> taken = tools_.launcher.watched(task, round, random_, {&samplers[0], &samplers[1]});
-    std::array<Watched, 2> both;  // always taken, because take() removes the files that runtimes wrote to /tmp
-    for (std::size_t side = 0; side < taken.size(); ++side) both[side] = samplers[side].take();
-    std::ranges::for_each(taken, refuse_failed);
-    for (std::size_t side = 0; side < taken.size(); ++side) {
-      Watched& watched = both[side];
+    std::vector<Launch> launches = tools_.launcher.watched(task, round, random_, {&samplers[0], &samplers[1]});
+    // Call take() even if a launch failed, because it removes the files that runtimes wrote to /tmp.
+    std::array<Watched, 2> watched_by_side;
+    for (std::size_t side = 0; side < launches.size(); ++side) watched_by_side[side] = samplers[side].take();
+    std::ranges::for_each(launches, throw_if_failed);
+    for (std::size_t side = 0; side < launches.size(); ++side) {
+      Watched& watched = watched_by_side[side];
       if (round == 0 && side == 0) {
         runtime_ = runtime_of(watched);
         if (runtime_ && runtime_->is_python && !has_py_spy_failed_) py_spy_ = find_py_spy(task.base_arm->suite);
         if (!py_spy_.empty()) return sample_python(task, round);
       }
       stacks_.name_by_calls(watched);
-      const SelfTime found = self_time(watched, taken[side].batches, names_);
-      if (found.hits == 0) refuse_unsampled(taken[side], why_no_hits(watched, taken[side]));
+      const SelfTime found = self_time(watched, launches[side].batches, names_);
+      if (found.hits == 0) throw_no_samples(launches[side], why_no_hits(watched, launches[side]));
       lost_ += watched.lost;
-      whole_process_ = whole_process_ || taken[side].batches.empty();
-      attribute(taken[side], found, stacks_.shares(watched, taken[side].batches, found));
+      whole_process_ = whole_process_ || launches[side].batches.empty();
+      add_function_times(launches[side], found, stacks_.shares(watched, launches[side].batches, found));
     }
-    return taken;
+    return launches;
   }
 
   std::vector<Launch> sample_scripts(const Task& task, std::int64_t round) {
     std::array<ScriptProfile, 2> profiles;
-    std::vector<Launch> taken = tools_.launcher.watched(task, round, random_, {&profiles[0], &profiles[1]});
-    std::for_each(taken.rbegin(), taken.rend(), refuse_failed);
-    for (std::size_t side = taken.size(); side-- > 0;) {  // head first, so that line numbers are the new version's
+    std::vector<Launch> launches = tools_.launcher.watched(task, round, random_, {&profiles[0], &profiles[1]});
+    std::for_each(launches.rbegin(), launches.rend(), throw_if_failed);
+    for (std::size_t side = launches.size(); side-- > 0;) {  // head first, so that line numbers are the new version's
       const ScriptTime found = profiles[side].take(script_names_);
       if (found.own.hits == 0)
-        refuse_unsampled(taken[side], "V8's profiler reported none; see whether 'node --cpu-prof' does");
-      attribute(taken[side], found.own, found.chains);
+        throw_no_samples(launches[side], "V8's profiler reported none; see whether 'node --cpu-prof' does");
+      add_function_times(launches[side], found.own, found.chains);
     }
-    return taken;
+    return launches;
   }
 
   std::vector<Launch> sample_python(const Task& task, std::int64_t round) {
     std::array<PythonProfile, 2> profiles = {PythonProfile(py_spy_), PythonProfile(py_spy_)};
-    std::vector<Launch> taken = tools_.launcher.watched(task, round, random_, {&profiles[0], &profiles[1]});
-    std::vector<ScriptTime> found(taken.size());
-    for (std::size_t side = taken.size(); side-- > 0;) {
+    std::vector<Launch> launches = tools_.launcher.watched(task, round, random_, {&profiles[0], &profiles[1]});
+    std::vector<ScriptTime> found(launches.size());
+    for (std::size_t side = launches.size(); side-- > 0;) {
       found[side] = profiles[side].take(script_names_);
-      if (found[side].own.hits > 0 && taken[side].failure.empty()) continue;
-      if (round > 0 || has_collided(taken[side])) refuse_failed(taken[side]);
+      if (found[side].own.hits > 0 && launches[side].failure.empty()) continue;
+      if (round > 0 || has_collided(launches[side])) throw_if_failed(launches[side]);
       has_py_spy_failed_ = true;  // py-spy might not be allowed to read other processes
       py_spy_.clear();
       return sample_native(task, round);
     }
-    for (std::size_t side = 0; side < taken.size(); ++side) {
+    for (std::size_t side = 0; side < launches.size(); ++side) {
       whole_process_ = whole_process_ || found[side].is_of_whole_process;
-      attribute(taken[side], found[side].own, found[side].chains);
+      add_function_times(launches[side], found[side].own, found[side].chains);
     }
-    return taken;
+    return launches;
   }
 
-  [[noreturn]] void refuse_unsampled(const Launch& launch, const std::string& why) const {
+  [[noreturn]] void throw_no_samples(const Launch& launch, const std::string& why) const {
     throw Error(Exit::no_verdict, fmt::format("{}: no sample was taken in {}: {}", launch.side, benchmark_, why));
   }
 
   // Adds the functions' times to the launch, and moves all of its samples into profile series.
-  void attribute(Launch& launch, const SelfTime& found, const std::map<std::string, double>& chains) {
+  void add_function_times(Launch& launch, const SelfTime& found, const std::map<std::string, double>& chains) {
     result_.samples += found.hits;
     const Sample time = time_sample(launch);
-    const auto add = [&](std::string_view kind, const std::map<std::string, double>& shares, double least) {
+    const auto add = [&](std::string_view metric_prefix, const std::map<std::string, double>& shares,
+                         double min_share) {
       for (const auto& [name, share] : shares) {
-        if (share < least) continue;
+        if (share < min_share) continue;
         Sample sample = time;
-        sample.series.metric = std::string(kind) + name;
+        sample.series.metric = std::string(metric_prefix) + name;
         sample.series.primary = sample.series.judged = sample.series.exact = false;
         sample.values = {share * stats::median(time.values)};
         launch.samples.push_back(std::move(sample));
       }
     };
     add(own_time, found.shares, 0);
-    add(call_time, chains, least_chain);
+    add(call_time, chains, min_call_chain_share);
     launch.mode = Mode::profile;
     for (Sample& sample : launch.samples) sample.series.mode = Mode::profile;
   }
@@ -265,7 +268,7 @@ class Profiling {
       result_.findings.push_back(notices::functions_of_runtime(benchmark_, runtime_->name, remedy()));
     if (whole_process_) result_.findings.push_back(notices::whole_process(benchmark_));
     const double lost = double(lost_) / double(lost_ + result_.samples);
-    if (lost > most_lost) result_.findings.push_back(notices::lost_samples(benchmark_, 100 * lost));
+    if (lost > max_lost_sample_share) result_.findings.push_back(notices::lost_samples(benchmark_, 100 * lost));
     for (const Finding& finding : result_.findings) tools_.store.add(session, finding);
   }
 

@@ -41,15 +41,16 @@ const std::string& ProjectSources::path_of(const std::string& reported) {
 std::string ProjectSources::find_path(const std::string& reported) const {
   const std::string name = std::filesystem::path(reported).filename();
   if (root_.empty()) return is_path_of_library(reported) ? "" : name;
-  std::string inside;
-  if (reported.starts_with(root_ + '/')) inside = reported.substr(root_.size() + 1);
-  if (reported.starts_with(builds_ + '/')) inside = reported.substr(reported.find('/', builds_.size() + 1) + 1);
+  std::string relative_path;
+  if (reported.starts_with(root_ + '/')) relative_path = reported.substr(root_.size() + 1);
+  if (reported.starts_with(builds_ + '/')) relative_path = reported.substr(reported.find('/', builds_.size() + 1) + 1);
   const auto [first, last] = by_name_.equal_range(name);
-  if (std::any_of(first, last, [&](const auto& entry) { return entry.second == inside; })) return inside;
-  // A build may copy or install a file of the project. The build folder may hold another version by now.
-  const std::string on_disk = inside.empty() ? reported : root_ + '/' + inside;
+  if (std::any_of(first, last, [&](const auto& entry) { return entry.second == relative_path; })) return relative_path;
+  // A build may copy or install a file of the project. Such a copy is matched by its content, which is read below
+  // `root_` because the build folder may hold another version by now.
+  const std::string on_disk = relative_path.empty() ? reported : root_ + '/' + relative_path;
   const auto content = on_disk.starts_with('/') && first != last ? whole_file(on_disk) : std::nullopt;
-  if (!content && (!inside.empty() || is_path_of_library(reported))) return "";
+  if (!content && (!relative_path.empty() || is_path_of_library(reported))) return "";
   std::vector<std::string> matches;
   for (auto entry = first; entry != last; ++entry) {
     if (content ? whole_file(root_ + '/' + entry->second) == content : may_name_tracked_file(reported, entry->second))

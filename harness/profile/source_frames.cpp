@@ -99,17 +99,17 @@ class SourceFrames::Reader {
   }
 
   const std::vector<SourceFrame>& at(std::uint64_t offset) {
-    const auto [found, is_new] = known_.try_emplace(offset);
+    const auto [found, is_new] = frames_by_offset_.try_emplace(offset);
     if (is_new && dwarf_ != nullptr) found->second = frames_at(address_of(offset));
     return found->second;
   }
 
  private:
   Dwarf_Addr address_of(std::uint64_t offset) const {
-    GElf_Phdr part;
-    for (int i = 0; gelf_getphdr(dwarf_getelf(dwarf_), i, &part) != nullptr; ++i) {
-      if (part.p_type == PT_LOAD && offset >= part.p_offset && offset - part.p_offset < part.p_filesz)
-        return offset - part.p_offset + part.p_vaddr;
+    GElf_Phdr segment;
+    for (int i = 0; gelf_getphdr(dwarf_getelf(dwarf_), i, &segment) != nullptr; ++i) {
+      if (segment.p_type == PT_LOAD && offset >= segment.p_offset && offset - segment.p_offset < segment.p_filesz)
+        return offset - segment.p_offset + segment.p_vaddr;
     }
     return 0;
   }
@@ -147,7 +147,7 @@ class SourceFrames::Reader {
   Dwarf* const dwarf_;
   DieIndex units_;
   std::map<Dwarf_Off, DieIndex> functions_;  // by compilation unit
-  std::map<std::uint64_t, std::vector<SourceFrame>> known_;
+  std::map<std::uint64_t, std::vector<SourceFrame>> frames_by_offset_;
 };
 
 SourceFrames::SourceFrames(const std::string& file) : reader_(std::make_unique<Reader>(file)) {}
