@@ -19,8 +19,8 @@ namespace {
 using namespace harness;
 
 json answer_facts(const std::string& question, const std::string& answer, const char* tone, const std::string& text,
-                  const std::string& to) {
-  return {{"question", visible(question)}, {"answer", answer}, {"tone", tone}, {"text", visible(text)}, {"to", to}};
+                  const std::string& anchor) {
+  return {{"question", visible(question)}, {"answer", answer}, {"tone", tone}, {"text", visible(text)}, {"to", anchor}};
 }
 
 // Returns a text such as "6 faster, 3 level", omitting counts of 0.
@@ -32,10 +32,10 @@ std::string nonzero_counts(const std::vector<std::pair<std::size_t, const char*>
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-// Scores are rounded down, so that 100 means that every target is reached.
+// Scores are rounded down, so a score of 100 appears only if every target is reached.
 json score_answer(const ScorePart& overall, const Scorecard& card) {
-  const auto whole = [](double score) { return fmt::format("{:.0f}", std::floor(score + 1e-9)); };
-  const std::string low = whole(overall.lo), high = whole(overall.hi);
+  const auto rounded_down = [](double score) { return fmt::format("{:.0f}", std::floor(score + 1e-9)); };
+  const std::string low = rounded_down(overall.lo), high = rounded_down(overall.hi);
   const std::string worst = budget::grade(overall.lo + 1e-9), best = budget::grade(overall.hi + 1e-9);
   std::string text = "Grade " + (worst == best ? worst : worst + " to " + best);
   if (!overall.value) text += ". It's a range because some targets have no value";
@@ -52,39 +52,39 @@ std::optional<json> must_have_answer(const Scorecard& card) {
   };
   if (std::ranges::none_of(card.budgets, [](const BudgetResult& r) { return r.tier == 1; })) return std::nullopt;
   const std::size_t missed = budget::missed_must_haves(card).size();
-  const std::string open =
+  const std::string undecided =
       nonzero_counts({{count(TargetStatus::unsure), "unsure"},
                       {count(TargetStatus::unmeasured) + count(TargetStatus::unmeasurable), "not measured"}});
   if (missed > 0) {
-    const std::string rest = !open.empty()                  ? "Of the others: " + open
-                             : count(TargetStatus::met) > 0 ? "The others are reached"
-                                                            : "";
-    return answer_facts("Must-haves", fmt::format("{} missed", missed), worse, rest, "must-haves");
+    const std::string others_text = !undecided.empty()             ? "Of the others: " + undecided
+                                    : count(TargetStatus::met) > 0 ? "The others are reached"
+                                                                   : "";
+    return answer_facts("Must-haves", fmt::format("{} missed", missed), worse, others_text, "must-haves");
   }
-  if (open.empty()) return answer_facts("Must-haves", "All reached", better, "", "targets");
-  return answer_facts("Must-haves", "None missed", "", "But " + open, "targets");
+  if (undecided.empty()) return answer_facts("Must-haves", "All reached", better, "", "targets");
+  return answer_facts("Must-haves", "None missed", "", "But " + undecided, "targets");
 }
 
-json answer_by_target(const std::string& question, const BudgetResult& r, const std::string& to) {
-  if (!r.value) return answer_facts(question, "Not measured", "", r.title, to);
+json answer_by_target(const std::string& question, const BudgetResult& r, const std::string& anchor) {
+  if (!r.value) return answer_facts(question, "Not measured", "", r.title, anchor);
   const bool is_met = r.status == TargetStatus::met, is_missed = r.status == TargetStatus::missed;
   std::string text = fmt::format("{}: {}, target {}", r.title, screens::value_text(*r.value, r.unit), r.target);
   if (!r.limited_by.empty()) text = r.limited_by + "; " + text;
-  if (is_met) return answer_facts(question, "Yes", better, text, to);
-  return answer_facts(question, is_missed ? "No" : "Unsure", is_missed ? worse : "", text, to);
+  if (is_met) return answer_facts(question, "Yes", better, text, anchor);
+  return answer_facts(question, is_missed ? "No" : "Unsure", is_missed ? worse : "", text, anchor);
 }
 
 // A ratio counts as ahead or behind if it's beyond the gate's default tolerance and its interval excludes 1.
-json answer_by_ratios(const budget::Chart& chart, const std::vector<ChartValue>& values, const std::string& to) {
-  if (values.empty()) return answer_facts(chart.question, "Not measured", "", "", to);
+json answer_by_ratios(const budget::Chart& chart, const std::vector<ChartValue>& values, const std::string& anchor) {
+  if (values.empty()) return answer_facts(chart.question, "Not measured", "", "", anchor);
   const double margin = 1 + Policy().tolerance;
-  std::size_t ahead = 0, behind = 0, level = 0, unsure = 0, missing = 0;
+  std::size_t ahead = 0, behind = 0, tied = 0, unsure = 0, missing = 0;
   double sum_of_logs = 0;
   for (const ChartValue& value : values) {
     const BudgetResult& r = value.result;
     sum_of_logs += std::log(*r.value);
     if (*r.value <= margin && *r.value >= 1 / margin) {
-      ++level;
+      ++tied;
     } else if (r.lo.value_or(0) > 1) {
       ++ahead;
     } else if (r.hi.value_or(1) < 1) {
@@ -98,15 +98,16 @@ json answer_by_ratios(const budget::Chart& chart, const std::vector<ChartValue>&
   std::string text = fmt::format(
       "{:.2f}× as fast (geometric mean): {}", std::exp(sum_of_logs / double(values.size())),
       nonzero_counts(
-          {{ahead, "ahead"}, {level, "level"}, {behind, "behind"}, {unsure, "unsure"}, {missing, "not measured"}}));
-  if (const auto old = std::ranges::count_if(values, &ChartValue::is_from_earlier_run); old > 0)
-    text += fmt::format("; {} from an earlier run", old);
-  const std::size_t all = values.size() + missing;
-  if (2 * ahead > all) return answer_facts(chart.question, behind + missing == 0 ? "Yes" : "Mostly", better, text, to);
-  if (2 * behind > all) return answer_facts(chart.question, "No", worse, text, to);
-  if (2 * (unsure + missing) >= all) return answer_facts(chart.question, "Unsure", "", text, to);
-  if (ahead > 0) return answer_facts(chart.question, "Partly", "", text, to);
-  return answer_facts(chart.question, behind > 0 ? "No" : "Level", behind > 0 ? worse : "", text, to);
+          {{ahead, "ahead"}, {tied, "level"}, {behind, "behind"}, {unsure, "unsure"}, {missing, "not measured"}}));
+  if (const auto earlier_count = std::ranges::count_if(values, &ChartValue::is_from_earlier_run); earlier_count > 0)
+    text += fmt::format("; {} from an earlier run", earlier_count);
+  const std::size_t total = values.size() + missing;
+  if (2 * ahead > total)
+    return answer_facts(chart.question, behind + missing == 0 ? "Yes" : "Mostly", better, text, anchor);
+  if (2 * behind > total) return answer_facts(chart.question, "No", worse, text, anchor);
+  if (2 * (unsure + missing) >= total) return answer_facts(chart.question, "Unsure", "", text, anchor);
+  if (ahead > 0) return answer_facts(chart.question, "Partly", "", text, anchor);
+  return answer_facts(chart.question, behind > 0 ? "No" : "Level", behind > 0 ? worse : "", text, anchor);
 }
 
 }  // namespace
@@ -120,12 +121,12 @@ void add_answers(const Plan& plan, json& page) {
   for (std::size_t i = 0; i < plan.charts.size(); ++i) {
     const budget::Chart& chart = plan.charts[i];
     if (chart.question.empty()) continue;
-    const std::string to = page["charts"][i]["id"];
+    const std::string anchor = page["charts"][i]["id"];
     const auto target = std::ranges::find(card.budgets, chart.answered_by, &BudgetResult::budget);
     if (chart.answered_by.empty()) {
-      answers.push_back(answer_by_ratios(chart, plan.values[i], to));
+      answers.push_back(answer_by_ratios(chart, plan.values[i], anchor));
     } else if (target != card.budgets.end()) {
-      answers.push_back(answer_by_target(chart.question, *target, to));
+      answers.push_back(answer_by_target(chart.question, *target, anchor));
     } else {
       add_plan_warning(chart.title, fmt::format("no target has the id '{}'; correct answered_by", chart.answered_by),
                        page);

@@ -20,8 +20,8 @@ json axis_tick(double value, const std::string& unit) {
   return {value, harness::visible(fmt::format("{:.4g}{}", value * scale.times / scale.by, scale.unit))};
 }
 
-json ratio_axis(double least, double most) {
-  const double from = std::min(least, 1.0) / 1.05, to = std::max(most, 2.0) * 1.05, span = to / from;
+json ratio_axis(double min_value, double max_value) {
+  const double from = std::min(min_value, 1.0) / 1.05, to = std::max(max_value, 2.0) * 1.05, span = to / from;
   json ticks = json::array();
   for (int power = int(std::floor(std::log10(from))); power <= int(std::log10(to)); ++power) {
     for (const int digit : {1, 2, 5}) {
@@ -33,8 +33,8 @@ json ratio_axis(double least, double most) {
 }
 
 // Ticks are at powers of 1,000 if there's no room for each power of 10, so that they read 1 ns, 1 µs, 1 ms.
-json logarithmic_axis(double least, double most, const std::string& unit) {
-  const int first = int(std::floor(std::log10(least / 2))), last = int(std::ceil(std::log10(most)));
+json logarithmic_axis(double min_value, double max_value, const std::string& unit) {
+  const int first = int(std::floor(std::log10(min_value / 2))), last = int(std::ceil(std::log10(max_value)));
   json ticks = json::array();
   for (int power = first; power <= last; ++power) {
     if (last - first <= 4 || power % 3 == 0) ticks.push_back(axis_tick(std::pow(10.0, power), unit));
@@ -43,14 +43,18 @@ json logarithmic_axis(double least, double most, const std::string& unit) {
   return {{"log", true}, {"from", from}, {"to", std::pow(10.0, last)}, {"origin", from}, {"ticks", std::move(ticks)}};
 }
 
-json linear_axis(double least, double most, const std::string& unit) {
-  const double span = most > least ? most - least : 1;
+json linear_axis(double min_value, double max_value, const std::string& unit) {
+  const double span = max_value > min_value ? max_value - min_value : 1;
   const harness::UnitScale scale = harness::scale_of(span, unit, true);
   const double smallest_step = span * scale.times / scale.by / 4;  // in the unit that's shown, such as MiB
-  const double power = std::pow(10.0, std::floor(std::log10(smallest_step))), digits = smallest_step / power;
-  const double nice = digits <= 1 ? 1 : digits <= 2 ? 2 : digits <= 2.5 ? 2.5 : digits <= 5 ? 5 : 10;
-  const double step = nice * power * scale.by / scale.times;
-  const int first = int(std::floor(least / step)), last = std::max(first + 1, int(std::ceil(most / step)));
+  const double power = std::pow(10.0, std::floor(std::log10(smallest_step))), mantissa = smallest_step / power;
+  const double rounded_mantissa = mantissa <= 1     ? 1
+                                  : mantissa <= 2   ? 2
+                                  : mantissa <= 2.5 ? 2.5
+                                  : mantissa <= 5   ? 5
+                                                    : 10;
+  const double step = rounded_mantissa * power * scale.by / scale.times;
+  const int first = int(std::floor(min_value / step)), last = std::max(first + 1, int(std::ceil(max_value / step)));
   json ticks = json::array();
   for (int i = first; i <= last; ++i) ticks.push_back(axis_tick(i * step, unit));
   return {{"log", false}, {"from", first * step}, {"to", last * step}, {"origin", 0}, {"ticks", std::move(ticks)}};
@@ -60,10 +64,11 @@ json linear_axis(double least, double most, const std::string& unit) {
 
 json chart_axis(std::span<const double> values, const std::string& unit, bool may_be_logarithmic) {
   constexpr double max_linear_span = 30;
-  const auto [least, most] = std::ranges::minmax(values);
-  if (unit == "x" && least > 0) return ratio_axis(least, most);
-  if (may_be_logarithmic && least > 0 && most > max_linear_span * least) return logarithmic_axis(least, most, unit);
-  return linear_axis(std::min(least, 0.0), std::max(most, 0.0), unit);
+  const auto [min_value, max_value] = std::ranges::minmax(values);
+  if (unit == "x" && min_value > 0) return ratio_axis(min_value, max_value);
+  if (may_be_logarithmic && min_value > 0 && max_value > max_linear_span * min_value)
+    return logarithmic_axis(min_value, max_value, unit);
+  return linear_axis(std::min(min_value, 0.0), std::max(max_value, 0.0), unit);
 }
 
 }  // namespace page

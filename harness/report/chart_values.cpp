@@ -20,14 +20,14 @@ using budget::Budget;
 std::vector<Series> series_of_chart_row(const Budget& row, const std::vector<Series>& stored) {
   std::map<std::pair<std::string, std::string>, Series> found;
   for (const Series& s : stored) {
-    const bool is_metric = row.metric.empty() ? s.primary : s.metric == row.metric;
-    if (!is_metric || !budget::fits(row, {s.benchmark, s.impl, s.lane})) continue;
+    const bool matches_metric = row.metric.empty() ? s.primary : s.metric == row.metric;
+    if (!matches_metric || !budget::fits(row, {s.benchmark, s.impl, s.lane})) continue;
     Series& newest = found.try_emplace({s.benchmark, s.lane}, s).first->second;
     if (newest.version < s.version) newest = s;
   }
   std::vector<Series> all;
   all.reserve(found.size());
-  for (auto& [place, series] : found) all.push_back(std::move(series));
+  for (auto& [key, series] : found) all.push_back(std::move(series));
   return all;
 }
 

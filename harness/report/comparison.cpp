@@ -37,34 +37,38 @@ bool is_in_percent(const Series& series, double base) {
   return has_ratios(series.kind) || series.kind == MetricKind::share || ratio_of_rate(0, series, base);
 }
 
-const char* tone_of(Shown word) {
-  return word == Shown::slower || word == Shown::failed ? worse : word == Shown::faster ? better : "";
+const char* tone_of(Shown shown) {
+  return shown == Shown::slower || shown == Shown::failed ? worse : shown == Shown::faster ? better : "";
 }
 
 json estimate_and_interval(const Verdict& v, double base) {
-  const auto end = [&](const std::optional<double>& value) {
+  const auto chart_json = [&](const std::optional<double>& value) {
     return value && std::isfinite(*value) ? rounded(chart_value(*value, v.series, base)) : json(nullptr);
   };
   const bool is_inverted = v.series.better == Better::more;
-  return {{"middle", end(v.change)}, {"low", end(is_inverted ? v.hi : v.lo)}, {"high", end(is_inverted ? v.lo : v.hi)}};
+  return {{"middle", chart_json(v.change)},
+          {"low", chart_json(is_inverted ? v.hi : v.lo)},
+          {"high", chart_json(is_inverted ? v.lo : v.hi)}};
 }
 
 json result_of(const Verdict& v, const ReportData& report) {
-  const Shown word = shown_as(v);
-  const std::string sign = verdict_word(word, true);
+  const Shown shown = shown_as(v);
+  const std::string sign = verdict_word(shown, true);
   const double base = v.base_median.value_or(0);
   const bool is_percent = is_in_percent(v.series, base),
-             is_changed = word == Shown::slower || word == Shown::faster || word == Shown::acknowledged;
-  const auto value = [&](const std::optional<double>& x) { return x ? value_text(*x, shown_unit(v.series)) : ""; };
+             is_changed = shown == Shown::slower || shown == Shown::faster || shown == Shown::acknowledged;
+  const auto format_value = [&](const std::optional<double>& x) {
+    return x ? value_text(*x, shown_unit(v.series)) : "";
+  };
   json out = named(v.series, report);
-  out.update({{"word", word == Shown::acknowledged ? "accepted" : text_of(word)},
+  out.update({{"word", shown == Shown::acknowledged ? "accepted" : text_of(shown)},
               {"sign", sign.substr(0, sign.find(' '))},
-              {"tone", tone_of(word)},
+              {"tone", tone_of(shown)},
               {"text", is_changed ? effect_text(v) : ""},
               {"change", v.change && std::isfinite(*v.change) ? change_text(*v.change, v) : ""},
               {"interval", range_text(v)},
-              {"before", value(v.base_median)},
-              {"after", value(v.head_median)},
+              {"before", format_value(v.base_median)},
+              {"after", format_value(v.head_median)},
               {"count", v.pairs},
               {"note", visible(v.note)},
               {"unit", is_percent             ? " %"
@@ -91,13 +95,14 @@ void add_pairs(const Verdict& v, const StoredPairs& pairs, json& out) {
         contrast->compared.empty() ? std::array{contrast->base[i], contrast->head[i]} : contrast->compared[i];
     const double change =
         stats::difference(first, second, stats::scale_of(v.series.kind), v.series.better == Better::more);
-    const double size = chart_value(change, v.series, base);
-    if (std::isfinite(size)) out["pairs"].push_back(rounded(size));  // a rise from 0 has no percentage
+    const double displayed_change = chart_value(change, v.series, base);
+    if (std::isfinite(displayed_change))
+      out["pairs"].push_back(rounded(displayed_change));  // a rise from 0 has no percentage
   }
   if (v.confirmed.value_or(false)) out["count"] = contrast->base.size();
-  std::vector<double> both = contrast->base;
-  both.insert(both.end(), contrast->head.begin(), contrast->head.end());
-  const FixedPoint encoder(both, shown_unit(v.series));
+  std::vector<double> all_values = contrast->base;
+  all_values.insert(all_values.end(), contrast->head.begin(), contrast->head.end());
+  const FixedPoint encoder(all_values, shown_unit(v.series));
   json launches = {{"before", encoder.all(contrast->base)}, {"after", encoder.all(contrast->head)}};
   encoder.describe(launches);
   out["launches"] = std::move(launches);
@@ -140,7 +145,7 @@ json steps_of(const ComparisonResult& compared, const std::vector<Verdict>& verd
   return out;
 }
 
-ComparisonResult compared_of(const Session& session, std::vector<Verdict> verdicts) {
+ComparisonResult comparison_result_of(const Session& session, std::vector<Verdict> verdicts) {
   return {.session = session,
           .base = session.base.value_or(Build{}),
           .head = session.head.value_or(Build{}),
@@ -163,7 +168,7 @@ std::string rerun_command(const Session& session, const Verdict& v) {
 void add_comparison(const ReportData& report, json& page) {
   const Session& session = report.measured.session;
   const StoredPairs pairs(report);
-  ComparisonResult compared = compared_of(session, report.verdicts);
+  ComparisonResult compared = comparison_result_of(session, report.verdicts);
   json results = json::array();
   for (const Verdict& v : report.verdicts) {
     if (is_control(v.series.benchmark)) continue;
@@ -176,7 +181,7 @@ void add_comparison(const ReportData& report, json& page) {
   }
   for (const Session& s : report.sessions) {
     if (s.parent != session.id || s.kind != SessionKind::gate) continue;
-    compared.since_release.push_back(compared_of(s, report.store->verdicts(s.id)));
+    compared.since_release.push_back(comparison_result_of(s, report.store->verdicts(s.id)));
     for (const Verdict& v : compared.since_release.back().verdicts) {
       if (shown_as(v) != Shown::slower) continue;  // the others add nothing to the comparison with base
       json result = result_of(v, report);
@@ -204,7 +209,7 @@ std::vector<Verdict> add_runs(const ComparedRuns& c, const ReportData& report, j
     v.change = row.change.estimate;
     if (std::isfinite(row.change.lo)) v.lo = row.change.lo;
     if (std::isfinite(row.change.hi)) v.hi = row.change.hi;
-    v.error = 0.025;  // the error probability of compare_runs()
+    v.error = 0.025;  // the error probability that compare_runs() uses
     v.pairs = std::int64_t(std::min(row.base.per_launch.size(), row.head.per_launch.size()));
     page["results"].push_back(result_of(v, report));
     verdicts.push_back(std::move(v));

@@ -31,11 +31,11 @@ const Budget* target_of_chart_value(const ChartValue& value, const Budget& row, 
   const Budget* found = nullptr;
   const Series& s = value.series;
   for (const Budget& target : plan.targets) {
-    const bool is_same_number = !target.benchmark.empty() && budget::fits(target, {s.benchmark, s.impl, s.lane}) &&
-                                (target.metric.empty() ? s.primary : target.metric == s.metric) && !target.reach &&
-                                target.versus == row.versus && budget::compared_with(target) == row.versus &&
-                                budget::in_unit(target.target, value.result.unit).unit == value.result.unit;
-    if (is_same_number && (found == nullptr || target.tier < found->tier)) found = &target;
+    const bool is_same_quantity = !target.benchmark.empty() && budget::fits(target, {s.benchmark, s.impl, s.lane}) &&
+                                  (target.metric.empty() ? s.primary : target.metric == s.metric) && !target.reach &&
+                                  target.versus == row.versus && budget::compared_with(target) == row.versus &&
+                                  budget::in_unit(target.target, value.result.unit).unit == value.result.unit;
+    if (is_same_quantity && (found == nullptr || target.tier < found->tier)) found = &target;
   }
   return found;
 }
@@ -55,15 +55,15 @@ json chart_value_facts(const ChartValue& value, const Budget& row) {
           {"old", value.is_from_earlier_run}};
 }
 
-// Appends the positions of the bar and its marks to `on_axis`.
-json chart_bar(const ChartValue& value, const Budget& row, const Plan& plan, std::vector<double>& on_axis) {
+// Appends the positions of the bar and its marks to `axis_values`.
+json chart_bar(const ChartValue& value, const Budget& row, const Plan& plan, std::vector<double>& axis_values) {
   const BudgetResult& r = value.result;
   json bar = chart_value_facts(value, row), marks = json::array();
   const auto add_mark = [&](const char* kind, double at, const std::string& text) {
     marks.push_back({{"kind", kind}, {"value", rounded(at)}, {"text", visible(text)}});
-    on_axis.push_back(at);
+    axis_values.push_back(at);
   };
-  on_axis.push_back(*r.value);
+  axis_values.push_back(*r.value);
   if (value.limit)
     add_mark("limit", *value.limit,
              fmt::format("this machine allows {}, as {} shows", chart_value_text(*value.limit, r.unit), row.bound));
@@ -83,14 +83,14 @@ std::tuple<int, std::string> platform_order(const std::string& lane) {
 }
 
 json chart_bars(const budget::Chart& chart, const std::vector<ChartValue>& values, const Plan& plan,
-                std::vector<double>& on_axis) {
+                std::vector<double>& axis_values) {
   json rows = json::array();
   for (std::size_t i = 0; i < chart.rows.size(); ++i) {
-    // A glob that matches several benchmarks gives a row for each.
+    // If a glob matches several benchmarks, each gets its own row.
     std::map<std::string, json> bars_by_benchmark;
     for (const ChartValue& value : values) {
       if (value.row == i)
-        bars_by_benchmark[value.series.benchmark].push_back(chart_bar(value, chart.rows[i], plan, on_axis));
+        bars_by_benchmark[value.series.benchmark].push_back(chart_bar(value, chart.rows[i], plan, axis_values));
     }
     if (bars_by_benchmark.empty()) bars_by_benchmark[""] = json::array();
     for (auto& [benchmark, bars] : bars_by_benchmark) {
@@ -111,21 +111,22 @@ std::pair<double, std::string> split_at_parameter(const std::string& benchmark, 
           benchmark.substr(0, begin) + benchmark.substr(end)};
 }
 
-json chart_lines(const budget::Chart& chart, const std::vector<ChartValue>& values, std::vector<double>& on_axis) {
+json chart_lines(const budget::Chart& chart, const std::vector<ChartValue>& values, std::vector<double>& axis_values) {
   json lines = json::array();
   for (std::size_t i = 0; i < chart.rows.size(); ++i) {
-    // Benchmarks that differ in more than the parameter are separate lines.
-    std::map<std::string, std::map<std::tuple<int, std::string>, std::map<double, json>>> found;
+    // Benchmarks that differ in anything other than the parameter get separate lines.
+    std::map<std::string, std::map<std::tuple<int, std::string>, std::map<double, json>>> points_by_line;
     for (const ChartValue& value : values) {
-      const auto [x, rest] = split_at_parameter(value.series.benchmark, chart.across);
+      const auto [x, base_name] = split_at_parameter(value.series.benchmark, chart.across);
       if (value.row != i || !std::isfinite(x)) continue;
-      json& point = found[rest][platform_order(value.series.lane)][x] = chart_value_facts(value, chart.rows[i]);
+      json& point = points_by_line[base_name][platform_order(value.series.lane)][x] =
+          chart_value_facts(value, chart.rows[i]);
       point["x"] = x;
-      on_axis.push_back(*value.result.value);
+      axis_values.push_back(*value.result.value);
     }
-    for (auto& [rest, platforms] : found) {
+    for (auto& [base_name, platforms] : points_by_line) {
       for (auto& [platform, points] : platforms) {
-        json line = {{"name", visible(found.size() == 1 ? chart.rows[i].title : rest)},
+        json line = {{"name", visible(points_by_line.size() == 1 ? chart.rows[i].title : base_name)},
                      {"platform", visible(std::get<std::string>(platform))}};
         for (auto& [x, point] : points) line["points"].push_back(std::move(point));
         lines.push_back(std::move(line));
@@ -146,13 +147,13 @@ json declared_chart(const budget::Chart& chart, std::vector<ChartValue> values, 
   if (std::erase_if(values, [&](const ChartValue& value) { return value.result.unit != unit; }) > 0)
     add_plan_warning(chart.title, "its rows have different units, so some aren't drawn; give each unit a chart", page);
   std::ranges::stable_sort(values, {}, [](const ChartValue& value) { return platform_order(value.series.lane); });
-  std::vector<double> on_axis;
+  std::vector<double> axis_values;
   if (chart.across.empty()) {
-    out["rows"] = chart_bars(chart, values, plan, on_axis);
+    out["rows"] = chart_bars(chart, values, plan, axis_values);
   } else {
-    out["lines"] = chart_lines(chart, values, on_axis);
+    out["lines"] = chart_lines(chart, values, axis_values);
   }
-  if (!on_axis.empty()) out["axis"] = chart_axis(on_axis, unit, chart.across.empty());
+  if (!axis_values.empty()) out["axis"] = chart_axis(axis_values, unit, chart.across.empty());
   return out;
 }
 

@@ -45,11 +45,11 @@ void append_headline(json& page, const std::string& text, const char* tone = "")
   page["title"] = page.value("title", "") + text;
 }
 
-void add_grounds(json& page, const std::string& sentence) {
+void add_supporting_sentence(json& page, const std::string& sentence) {
   if (!sentence.empty()) page["grounds"].push_back(sentence);
 }
 
-std::string state_text(const Session& s) {
+std::string unfinished_session_text(const Session& s) {
   if (s.state == SessionState::done) return "";
   return s.state == SessionState::running && is_alive(s.process, s.process_started)
              ? "This session still runs. The page shows what it has measured so far."
@@ -61,14 +61,15 @@ std::string name_of(const std::optional<Build>& build) {
   if (!build) return "";
   const json details = json::parse(build->details, nullptr, false);
   const json branch = details.is_object() ? details.value("branch", json()) : json();
-  const char* const changed = build->dirty ? " with uncommitted changes" : "";
+  const char* const dirty_suffix = build->dirty ? " with uncommitted changes" : "";
   if (build->label != "work tree") return build->label == build->commit ? short_commit(build->commit) : build->label;
-  if (branch.is_string() && branch != "") return branch.get<std::string>() + changed;
-  return build->commit.empty() ? build->label : short_commit(build->commit) + changed;
+  if (branch.is_string() && branch != "") return branch.get<std::string>() + dirty_suffix;
+  return build->commit.empty() ? build->label : short_commit(build->commit) + dirty_suffix;
 }
 
-// Describes one commit by its subject, and several by their count, since none of them is known to be the cause.
-std::string judged_text(const Session& s) {
+// Describes the versions that a session compares. A single commit is shown with its subject. Several commits are only
+// counted, since none of them is known to be the cause.
+std::string compared_versions_text(const Session& s) {
   const SessionDetails details = parse_session_details(s);
   std::string text = name_of(s.head);
   if (!details.branch.empty()) text = details.branch + (s.head && s.head->dirty ? " with uncommitted changes" : "");
@@ -106,24 +107,24 @@ const char* tone_of(Result result, const std::vector<Verdict>& verdicts) {
 void add_comparison_headline(const ReportData& report, json& page) {
   const Session& s = report.measured.session;
   const Conclusion& c = s.conclusion;
-  page["kicker"] = {visible(judged_text(s)), trend::day_text(s.started_ns)};
-  const bool is_over = s.state == SessionState::done;
+  page["kicker"] = {visible(compared_versions_text(s)), trend::day_text(s.started_ns)};
+  const bool is_finished = s.state == SessionState::done;
   append_headline(page,
                   !c.headline.empty() ? visible(c.headline)
-                  : is_over           ? summary(report.verdicts)
+                  : is_finished       ? summary(report.verdicts)
                                       : "No verdict: this session did not finish",
                   tone_of(c.result, report.verdicts));
-  add_grounds(page, state_text(s));
-  add_grounds(page, c.grounds.empty() ? grounds(report.verdicts) : visible(c.grounds));
+  add_supporting_sentence(page, unfinished_session_text(s));
+  add_supporting_sentence(page, c.grounds.empty() ? grounds(report.verdicts) : visible(c.grounds));
 }
 
-// If a project has targets, the headline begins with whether they're reached.
+// If the project has targets, begins the headline with how many of them are reached, and returns true.
 bool add_targets_headline(json& page) {
   if (!page.contains("targets")) return false;
   const json& targets = page["targets"];
   append_headline(page, targets["text"]);
   if (targets["rest"] != "") append_headline(page, targets["rest"], worse);
-  add_grounds(page, targets["open"]);
+  add_supporting_sentence(page, targets["open"]);
   return true;
 }
 
@@ -143,13 +144,14 @@ void add_history_headline(const ReportData& report, json& page) {
   if (longest < trend::fewest_points) {
     if (!has_targets)
       append_headline(page, fmt::format("{} in {}", number_of(names.size(), "benchmark"), number_of(longest, "run")));
-    add_grounds(page, fmt::format("With {} runs or more, this page shows which commit made a benchmark slower.",
-                                  trend::fewest_points));
+    add_supporting_sentence(page,
+                            fmt::format("With {} runs or more, this page shows which commit made a benchmark slower.",
+                                        trend::fewest_points));
     return;
   }
   if (has_targets) append_headline(page, ". ");
   append_headline(page, trend::headline(report.trends, slower), slower.empty() ? "" : worse);
-  for (const std::string& sentence : trend::grounds(report.trends, slower)) add_grounds(page, sentence);
+  for (const std::string& sentence : trend::grounds(report.trends, slower)) add_supporting_sentence(page, sentence);
 }
 
 void add_run_headline(const ReportData& report, json& page) {
@@ -165,13 +167,14 @@ void add_run_headline(const ReportData& report, json& page) {
   page["kicker"] = {visible(name_of(s.head)), trend::day_text(s.started_ns), visible(s.machine.machine_class)};
   if (!add_targets_headline(page)) append_headline(page, number_of(names.size(), "benchmark") + " measured");
   if (failed > 0) append_headline(page, ", " + number_of(failed, "run") + " failed", worse);
-  add_grounds(page, state_text(s));
+  add_supporting_sentence(page, unfinished_session_text(s));
   if (!names.empty())
-    add_grounds(page, "With another `swarmperf run` on the same kind of machine, this page shows a history.");
+    add_supporting_sentence(page,
+                            "With another `swarmperf run` on the same kind of machine, this page shows a history.");
 }
 
 // Returns the metadata that `--index` lists for this page. Reports of earlier versions have the same keys.
-json entry_of(const ReportData& report) {
+json index_entry_of(const ReportData& report) {
   const Session& s = report.measured.session;
   json counts = json::object();
   std::set<std::string> names;
@@ -218,7 +221,7 @@ json no_facts(const std::string& headline, const std::string& why) {
   json page = common_facts("empty", {});
   append_headline(page, headline);
   page["kicker"] = json::array({"swarmperf"});
-  add_grounds(page, why);
+  add_supporting_sentence(page, why);
   page["entry"] = {{"kind", "empty"}};
   return page;
 }
@@ -232,7 +235,7 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
                     .verdicts = verdicts};
   report.find_platforms();
   json page = common_facts(report.is_comparison() ? "comparison" : "run", {.is_served = true});
-  page["kicker"] = {visible(judged_text(session)), trend::day_text(session.started_ns)};
+  page["kicker"] = {visible(compared_versions_text(session)), trend::day_text(session.started_ns)};
   page["entry"] = {{"kind", "watch"}};
   if (report.is_comparison()) {
     add_comparison(report, page);
@@ -254,8 +257,9 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
                                      : "Nothing looks slower so far",
                     tone_of(Result::none, verdicts));
     if (!confirmations.empty()) append_headline(page, "; checking again");
-    add_grounds(page, edits_text(session));
-    if (is_changed && confirmations.empty()) add_grounds(page, "Next, what changed is measured again, to confirm it.");
+    add_supporting_sentence(page, edits_text(session));
+    if (is_changed && confirmations.empty())
+      add_supporting_sentence(page, "Next, what changed is measured again, to confirm it.");
   } else {
     report.run = report.measured;
     add_values(report, page);
@@ -275,7 +279,7 @@ json facts(Store& store, const ReportOptions& options) {
     append_headline(page, "Nothing to report yet");
     page["kicker"] = json::array({"swarmperf"});
     const std::size_t sessions = store.sessions().size();
-    add_grounds(
+    add_supporting_sentence(
         page, sessions == 0
                   ? "The database has no session yet; `swarmperf run` records one."
                   : fmt::format("The database has {}, but no run or comparison to report; `swarmperf run` records one.",
@@ -287,7 +291,7 @@ json facts(Store& store, const ReportOptions& options) {
   ReportData& report = *found;
   const bool is_comparison = report.is_comparison(), has_history = report.has_history();
   json page = common_facts(is_comparison ? "comparison" : has_history ? "history" : "run", options);
-  page["entry"] = entry_of(report);
+  page["entry"] = index_entry_of(report);
   add_targets(report, page);
   if (is_comparison) add_comparison(report, page);
   add_history(report, page);
@@ -325,7 +329,7 @@ std::optional<json> facts_of_two(Store& store, const std::string& before, const 
   const std::vector<Verdict> verdicts = add_runs(compared, report, page);
   page["kicker"] = json::array({short_commit(commits->head) + " against " + short_commit(commits->base)});
   append_headline(page, summary(verdicts), tone_of(Result::none, verdicts));
-  add_grounds(page, "These runs were not measured side by side, so a change may come from the machine.");
+  add_supporting_sentence(page, "These runs were not measured side by side, so a change may come from the machine.");
   page["steps"] = json::array(
       {pair("Measure both side by side", command_line({"swarmperf", "ab", "--base", short_commit(commits->base),
                                                        "--head", short_commit(commits->head)}))});

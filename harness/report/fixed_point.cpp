@@ -12,16 +12,17 @@ using nlohmann::json;
 
 FixedPoint::FixedPoint(std::span<const double> values, const std::string& unit) {
   constexpr int significant_digits = 4, max_decimals = 12;
-  std::vector<double> sizes;
+  std::vector<double> magnitudes;
   for (const double value : values) {
-    if (std::isfinite(value) && value != 0) sizes.push_back(std::abs(value));
+    if (std::isfinite(value) && value != 0) magnitudes.push_back(std::abs(value));
   }
-  if (sizes.empty()) sizes.push_back(1);
-  const double middle = stats::median(sizes);
-  scale_ = harness::scale_of(middle, unit, true);
-  const double scaled_median = middle * scale_.times / scale_.by;
+  if (magnitudes.empty()) magnitudes.push_back(1);
+  const double median_magnitude = stats::median(magnitudes);
+  scale_ = harness::scale_of(median_magnitude, unit, true);
+  const double scaled_median = median_magnitude * scale_.times / scale_.by;
   decimals_ = std::clamp(significant_digits - 1 - int(std::floor(std::log10(scaled_median))), 0, max_decimals);
-  const bool are_whole = std::all_of(sizes.begin(), sizes.end(), [](double size) { return size == std::floor(size); });
+  const bool are_whole =
+      std::all_of(magnitudes.begin(), magnitudes.end(), [](double size) { return size == std::floor(size); });
   if (are_whole && scale_.times == 1 && scale_.by == 1) decimals_ = 0;
 }
 

@@ -17,7 +17,7 @@ class FixedPoint {
 
   nlohmann::json of(double value) const;  // null if the value is out of range or isn't finite
   nlohmann::json all(std::span<const double> values) const;
-  // Delta-encodes the values: the first one, then each difference from the last one that isn't null.
+  // Delta-encodes the values: the first one, then each value's difference from the previous non-null value.
   nlohmann::json differences(std::span<const double> values) const;
   void describe(nlohmann::json& target) const;  // adds "unit" and "decimals"
   // Returns the size of one integer step, in base units.

@@ -17,16 +17,16 @@ namespace fs = std::filesystem;
 using harness::number_of;
 using harness::visible;
 
-std::string unescaped(std::string text) {
-  static constexpr std::pair<std::string_view, char> names[] = {{"&#34;", '"'}, {"&quot;", '"'}, {"&#39;", '\''},
-                                                                {"&lt;", '<'},  {"&gt;", '>'},   {"&amp;", '&'}};
+std::string html_unescaped(std::string text) {
+  static constexpr std::pair<std::string_view, char> entities[] = {{"&#34;", '"'}, {"&quot;", '"'}, {"&#39;", '\''},
+                                                                   {"&lt;", '<'},  {"&gt;", '>'},   {"&amp;", '&'}};
   std::string out;
   for (std::size_t i = 0; i < text.size();) {
-    const auto found = std::find_if(std::begin(names), std::end(names), [&](const auto& name) {
-      return text.compare(i, name.first.size(), name.first) == 0;
+    const auto found = std::find_if(std::begin(entities), std::end(entities), [&](const auto& entity) {
+      return text.compare(i, entity.first.size(), entity.first) == 0;
     });
-    out += found == std::end(names) ? text[i] : found->second;
-    i += found == std::end(names) ? 1 : found->first.size();
+    out += found == std::end(entities) ? text[i] : found->second;
+    i += found == std::end(entities) ? 1 : found->first.size();
   }
   return out;
 }
@@ -42,16 +42,16 @@ std::optional<json> read_report_metadata(const fs::path& file) {
   const std::size_t at = text.find(tag_start);
   if (at == std::string::npos) return std::nullopt;
   const std::size_t from = at + tag_start.size(), to = std::min(text.find('"', from), text.size());
-  json entry = json::parse(unescaped(text.substr(from, to - from)), nullptr, false);
+  json entry = json::parse(html_unescaped(text.substr(from, to - from)), nullptr, false);
   return entry.is_object() ? std::optional(std::move(entry)) : std::nullopt;
 }
 
 // The files are untrusted, so any value may be missing or have another type.
-std::string text_in(const json& entry, const char* key) {
+std::string string_field(const json& entry, const char* key) {
   const json value = entry.value(key, json());
   return value.is_string() ? value.get<std::string>() : value.is_number_integer() ? value.dump() : "";
 }
-std::int64_t number_in(const json& entry, const char* key) {
+std::int64_t integer_field(const json& entry, const char* key) {
   const json value = entry.value(key, json());
   return value.is_number_integer() ? value.get<std::int64_t>() : 0;
 }
@@ -61,31 +61,33 @@ std::string relative_url(const fs::path& file) {
   std::string out;
   for (const char c : file.generic_string()) {
     const auto byte = static_cast<unsigned char>(c);
-    const bool is_plain = (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') ||
-                          (byte >= '0' && byte <= '9') || std::string_view("/-_.~").find(c) != std::string_view::npos;
-    out += is_plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
+    const bool is_url_safe = (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') ||
+                             (byte >= '0' && byte <= '9') ||
+                             std::string_view("/-_.~").find(c) != std::string_view::npos;
+    out += is_url_safe ? std::string(1, c) : fmt::format("%{:02X}", byte);
   }
   return out;
 }
 
 json row_of(const json& entry, const fs::path& file, std::uintmax_t bytes) {
-  std::string found, tone;
+  std::string verdict_counts, tone;
   json counts = entry.value("counts", json());
   if (!counts.is_object()) counts = json::object();
   for (const auto& [word, count] : counts.items()) {
     if (!count.is_number_integer()) continue;
-    found += fmt::format("{}{} {}", found.empty() ? "" : ", ", count.dump(), word);
+    verdict_counts += fmt::format("{}{} {}", verdict_counts.empty() ? "" : ", ", count.dump(), word);
     if (word == "slower" || word == "failed") tone = worse;
   }
-  const std::int64_t started_ns = number_in(entry, "started_ns"), benchmarks = number_in(entry, "benchmarks");
-  const std::string head = text_in(entry, "head"), base = text_in(entry, "base"), state = text_in(entry, "state");
+  const std::int64_t started_ns = integer_field(entry, "started_ns"), benchmarks = integer_field(entry, "benchmarks");
+  const std::string head = string_field(entry, "head"), base = string_field(entry, "base"),
+                    state = string_field(entry, "state");
   return json::array({cell(started_ns == 0 ? "unknown" : trend::day_text(started_ns), double(started_ns)),
                       cell((head.empty() ? file.generic_string() : head) + (base.empty() ? "" : " against " + base), {},
                            "", relative_url(file)),
-                      visible(text_in(entry, "kind") + " #" + text_in(entry, "session") +
+                      visible(string_field(entry, "kind") + " #" + string_field(entry, "session") +
                               (state.empty() || state == "done" ? "" : ", " + state)),
-                      cell(found, {}, tone), cell(std::to_string(benchmarks), double(benchmarks)),
-                      visible(text_in(entry, "machine")),
+                      cell(verdict_counts, {}, tone), cell(std::to_string(benchmarks), double(benchmarks)),
+                      visible(string_field(entry, "machine")),
                       cell(std::to_string(std::max<std::uintmax_t>(1, bytes / 1024)), double(bytes))});
 }
 
@@ -104,7 +106,7 @@ json index_of(const fs::path& folder) {
   std::sort(files.begin(), files.end());
   for (const fs::path& file : files) {
     if (const std::optional<json> entry = read_report_metadata(file)) {
-      rows.emplace_back(-number_in(*entry, "started_ns"),
+      rows.emplace_back(-integer_field(*entry, "started_ns"),
                         row_of(*entry, fs::relative(file, folder), fs::file_size(file, ignored)));
     } else {
       ++other_files;

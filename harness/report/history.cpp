@@ -29,38 +29,40 @@ using trend::CurrentChange;
 constexpr std::size_t max_charted_benchmarks = 2000, max_blocks = 40;
 constexpr std::size_t max_searched_blocks = 3;  // changed functions are looked up in git for this many blocks
 
-std::string size_text(const CurrentChange& s, double size) {
-  const double base = s.history->reference.empty() ? s.before.value_or(0) : 0;
-  return change_text(size, s.history->stored.series, base);
+std::string change_size_text(const CurrentChange& current, double size) {
+  const double base = current.history->reference.empty() ? current.before.value_or(0) : 0;
+  return change_text(size, current.history->stored.series, base);
 }
 
 // Returns a phrase such as "is 47 % slower", in the wording of a comparison.
-std::string effect_of(const CurrentChange& s) {
+std::string effect_of(const CurrentChange& current) {
   Verdict v;
-  v.series = s.history->stored.series;
-  if (!direction_of(v.series)) return "changed by " + size_text(s, s.size);
-  v.verdict = s.size > 0 ? VerdictKind::slower : VerdictKind::faster;
-  v.change = s.size;
-  if (s.history->reference.empty()) v.base_median = s.before;
+  v.series = current.history->stored.series;
+  if (!direction_of(v.series)) return "changed by " + change_size_text(current, current.size);
+  v.verdict = current.size > 0 ? VerdictKind::slower : VerdictKind::faster;
+  v.change = current.size;
+  if (current.history->reference.empty()) v.base_median = current.before;
   return effect_text(v);
 }
 
 // Suggests commands. `bisect` is omitted if the commit is already known.
-json steps_of(const Block& block, const trend::BlockName& name, const CurrentChange& s) {
+json steps_of(const Block& block, const trend::BlockName& name, const CurrentChange& current) {
   json steps = json::array();
-  const Series& series = s.history->stored.series;
+  const Series& series = current.history->stored.series;
   const std::string before = short_commit(block.commit_before), after = short_commit(block.commit_after);
   if (!block.is_drift && !before.empty() && !after.empty() && before != after) {
-    const std::string sides = command_line({"--base", before, "--head", after});
+    const std::string version_options = command_line({"--base", before, "--head", after});
     if (is_native_platform(series.lane) && series.mode == Mode::time)
-      steps.push_back(pair("Find the function", command_line("swarmperf profile", {series.benchmark}, sides)));
+      steps.push_back(
+          pair("Find the function", command_line("swarmperf profile", {series.benchmark}, version_options)));
     if (name.commit.id.empty())
       steps.push_back(pair("Find the commit", command_line("swarmperf bisect", {series.benchmark, before, after}, "")));
-    steps.push_back(pair("Measure both side by side",
-                         "swarmperf ab " + sides + " " + command_line({"--filter", "is:" + series.benchmark})));
+    steps.push_back(pair("Measure both side by side", "swarmperf ab " + version_options + " " +
+                                                          command_line({"--filter", "is:" + series.benchmark})));
   }
-  if (s.regression != 0)
-    steps.push_back(pair("It is intended", fmt::format("swarmperf regressions accept {} --note 'WHY'", s.regression)));
+  if (current.regression != 0)
+    steps.push_back(
+        pair("It is intended", fmt::format("swarmperf regressions accept {} --note 'WHY'", current.regression)));
   return steps;
 }
 
@@ -81,15 +83,15 @@ class BenchmarkCharts {
 
   // Records a change that still persists. The first call for a benchmark wins, and callers pass the largest change
   // first.
-  void record_change(const CurrentChange& s, const Block& block, const std::string& tone, const json& steps) {
-    json& benchmark = benchmarks_.at(machine_independent_key(s.history->stored.series));
+  void record_change(const CurrentChange& current, const Block& block, const std::string& tone, const json& steps) {
+    json& benchmark = benchmarks_.at(machine_independent_key(current.history->stored.series));
     if (benchmark["change"] != "") return;
-    benchmark["change"] = size_text(s, s.size);
+    benchmark["change"] = change_size_text(current, current.size);
     benchmark["tone"] = tone;
     benchmark["since"] = trend::day_text(block.since_ns);
     benchmark["steps"] = steps;
-    if (s.regression == 0) return;
-    for (const RegressionEvent& e : report_.store->history().events(s.regression))
+    if (current.regression == 0) return;
+    for (const RegressionEvent& e : report_.store->history().events(current.regression))
       benchmark["events"].push_back(event_text(e));
   }
 
@@ -118,15 +120,16 @@ class BenchmarkCharts {
   std::map<std::string, json> benchmarks_;
 };
 
-std::string end_text(const CurrentChange& s, const std::optional<double>& level) {
-  return level ? level_text(*level, s.history->reference, shown_unit(s.history->stored.series)) : "";
+std::string level_text_of(const CurrentChange& current, const std::optional<double>& level) {
+  return level ? level_text(*level, current.history->reference, shown_unit(current.history->stored.series)) : "";
 }
 
 trend::BlockName name_of(const Block& block, const ReportData& report) {
   trend::BlockName name = trend::name_of(block, report.commits);
-  for (const CurrentChange& s : block.entries) {
-    const std::string cause = s.regression == 0 || block.is_drift ? "" : cause_of(*report.store, s.regression);
-    if (cause.empty()) continue;  // a cause is known if bisect has found it
+  for (const CurrentChange& current : block.entries) {
+    const std::string cause =
+        current.regression == 0 || block.is_drift ? "" : cause_of(*report.store, current.regression);
+    if (cause.empty()) continue;  // only known if `bisect` has found it
     const auto known = report.commits.names.find(cause);
     name.commit = known == report.commits.names.end() ? CommitName{cause, "", ""} : known->second;
     name.title = name.commit.subject.empty() ? "Commit " + short_commit(cause) : name.commit.subject;
@@ -136,18 +139,19 @@ trend::BlockName name_of(const Block& block, const ReportData& report) {
 }
 
 // Returns a text such as "changed function: spelling" for the commit that caused the change, or "".
-std::string edited_of(const Block& block, const trend::BlockName& name, const ReportData& report) {
+std::string edited_functions_text(const Block& block, const trend::BlockName& name, const ReportData& report) {
   if (block.is_drift || name.commit.id.empty()) return "";
   return trend::edited_text(trend::edited_functions(report.options.project, block.commit_before, block.commit_after,
                                                     block.entries[0].history->stored.series.benchmark));
 }
 
 // Omits slowdowns that this comparison found itself: the page begins with them, and the history may lack their commits.
-std::vector<Block> slower_before(const ReportData& report) {
+std::vector<Block> earlier_slowdowns(const ReportData& report) {
   std::vector<Block> blocks = trend::slower(report.trends);
   if (!report.is_comparison()) return blocks;
   for (Block& block : blocks)
-    std::erase_if(block.entries, [&](const CurrentChange& s) { return s.session == report.measured.session.id; });
+    std::erase_if(block.entries,
+                  [&](const CurrentChange& current) { return current.session == report.measured.session.id; });
   std::erase_if(blocks, [](const Block& block) { return block.entries.empty(); });
   return blocks;
 }
@@ -157,8 +161,8 @@ std::vector<Block> slower_before(const ReportData& report) {
 void add_history(const ReportData& report, json& page) {
   if (!report.has_history()) return;
   const TimeAxis axis(report);
-  BenchmarkCharts histories(report, axis);
-  const std::vector<Block> slower = slower_before(report), faster = trend::faster(report.trends),
+  BenchmarkCharts charts(report, axis);
+  const std::vector<Block> slower = earlier_slowdowns(report), faster = trend::faster(report.trends),
                            changed = trend::changed(report.trends);
   struct Section {
     const char* key;
@@ -171,31 +175,32 @@ void add_history(const ReportData& report, json& page) {
        {std::tuple{"slower", &slower, worse}, {"faster", &faster, better}, {"changed", &changed, ""}}) {
     for (const Block& block : std::span(*blocks).first(std::min(max_blocks, blocks->size()))) {
       Section& section = sections.emplace_back(Section{key, &block, name_of(block, report), {}});
-      for (const CurrentChange& s : block.entries) {
-        section.steps.push_back(steps_of(block, section.name, s));
-        histories.record_change(s, block, tone, section.steps.back());
+      for (const CurrentChange& current : block.entries) {
+        section.steps.push_back(steps_of(block, section.name, current));
+        charts.record_change(current, block, tone, section.steps.back());
       }
     }
   }
   std::map<std::string, std::size_t> positions;
   page["runs"] = axis.columns(report);
-  page["benchmarks"] = histories.list(positions);
+  page["benchmarks"] = charts.list(positions);
   for (const Section& section : sections) {
     const Block& block = *section.block;
     json entries = json::array();
     std::string owner;
     for (std::size_t i = 0; i < block.entries.size(); ++i) {
-      const CurrentChange& s = block.entries[i];
-      const auto position = positions.find(machine_independent_key(s.history->stored.series));
+      const CurrentChange& current = block.entries[i];
+      const auto position = positions.find(machine_independent_key(current.history->stored.series));
       if (position == positions.end()) continue;
-      if (owner.empty()) owner = s.owner;
-      const std::string now = size_text(s, s.size), was = size_text(s, s.was);
+      if (owner.empty()) owner = current.owner;
+      const std::string current_size = change_size_text(current, current.size),
+                        original_size = change_size_text(current, current.was);
       entries.push_back({{"benchmark", position->second},
-                         {"text", effect_of(s)},
-                         {"change", now},
-                         {"was", was == now ? "" : was},
-                         {"before", end_text(s, s.before)},
-                         {"after", end_text(s, s.after)},
+                         {"text", effect_of(current)},
+                         {"change", current_size},
+                         {"was", original_size == current_size ? "" : original_size},
+                         {"before", level_text_of(current, current.before)},
+                         {"after", level_text_of(current, current.after)},
                          {"steps", section.steps[i]}});
     }
     if (entries.empty()) continue;  // none of its benchmarks has a chart
@@ -207,7 +212,7 @@ void add_history(const ReportData& report, json& page) {
          {"age", trend::age_text(report.now_ns - block.since_ns)},
          {"owner", visible(owner)},
          {"edited", std::size_t(&section - sections.data()) < max_searched_blocks
-                        ? visible(edited_of(block, section.name, report))
+                        ? visible(edited_functions_text(block, section.name, report))
                         : ""},
          {"commit", short_commit(section.name.commit.id)},
          {"url", commit_address(report, section.name.commit.id)},

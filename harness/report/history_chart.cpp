@@ -44,11 +44,11 @@ json line_of(const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& enc
     if (middle.is_null()) continue;
     const auto interval = stats::median_interval(h.points[i].launches, coverage);
     const json low = interval ? encoder.of(interval->lo) : json(), high = interval ? encoder.of(interval->hi) : json();
-    const bool is_known = low.is_number() && high.is_number();
-    const auto at = middle.get<std::int64_t>();
-    spread.push_back(is_known ? at - low.get<std::int64_t>() : 0);
-    spread.push_back(is_known ? high.get<std::int64_t>() - at : 0);
-    has_spread = has_spread || is_known;
+    const bool has_interval = low.is_number() && high.is_number();
+    const auto encoded_median = middle.get<std::int64_t>();
+    spread.push_back(has_interval ? encoded_median - low.get<std::int64_t>() : 0);
+    spread.push_back(has_interval ? high.get<std::int64_t>() - encoded_median : 0);
+    has_spread = has_spread || has_interval;
   }
   json out = {
       {"machine", visible(h.stored.series.machine_class)}, {"from", *first}, {"values", encoder.differences(values)}};
@@ -58,23 +58,25 @@ json line_of(const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& enc
 
 json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& encoder) {
   const Series& series = h.stored.series;
-  const bool is_spread = c.kind == ChangeKind::variance, is_absolute = c.reference.empty() && !is_spread;
-  const std::string text = is_spread ? fmt::format("noise x{:.2f}", std::exp(c.change))
-                                     : change_text(c.change, series, c.reference.empty() ? c.before : 0);
+  const bool is_variance_change = c.kind == ChangeKind::variance,
+             is_absolute = c.reference.empty() && !is_variance_change;
+  const std::string text = is_variance_change ? fmt::format("noise x{:.2f}", std::exp(c.change))
+                                              : change_text(c.change, series, c.reference.empty() ? c.before : 0);
   const std::size_t at = axis.position(c.session).value_or(0);
   const std::size_t end = c.end_session ? axis.position(*c.end_session).value_or(at) : axis.size() - 1;
   return {{"at", at},
           {"to", std::max(at, end)},
           {"kind", c.kind},
-          {"tone", is_spread || !direction_of(series) ? ""
-                   : c.change > 0                     ? worse
-                                                      : better},
+          {"tone", is_variance_change || !direction_of(series) ? ""
+                   : c.change > 0                              ? worse
+                                                               : better},
           {"text", text},
           {"before", is_absolute ? encoder.of(c.before) : json(nullptr)},
           {"after", is_absolute ? encoder.of(c.after) : json(nullptr)},
-          {"words", is_spread ? text
-                              : fmt::format("{}: {} → {}", text, level_text(c.before, c.reference, shown_unit(series)),
-                                            level_text(c.after, c.reference, shown_unit(series)))}};
+          {"words", is_variance_change
+                        ? text
+                        : fmt::format("{}: {} → {}", text, level_text(c.before, c.reference, shown_unit(series)),
+                                      level_text(c.after, c.reference, shown_unit(series)))}};
 }
 
 // Changes of times and rates are shown as a percentage of the old value. Changes of fractions and counts are shown as
@@ -83,14 +85,14 @@ bool has_relative_changes(const Series& series) {
   return has_ratios(series.kind) || (series.kind == MetricKind::count && is_rate(series.unit));
 }
 
-// Fractions differ by percentage points.
+// A difference between two fractions is shown in percentage points.
 double displayed_difference(double difference, const Series& series) {
   return series.kind == MetricKind::share ? 100 * difference : difference;
 }
 
-// Estimates how much two runs can differ without a change, in the unit of changes. For normal noise, 4.5 times the
-// median difference between consecutive runs is three standard deviations of that difference, and the median is robust
-// to a single step. Returns null for a short history.
+// Estimates how much two runs can differ without a change, in the unit in which changes are shown. For normal noise,
+// 4.5 times the median difference between consecutive runs is three standard deviations of that difference, and the
+// median is robust to a single step. Returns null for a short history.
 json noise_of(const std::vector<double>& values, const Series& series) {
   constexpr std::size_t min_steps = 10;
   std::vector<double> steps;
@@ -106,17 +108,17 @@ json noise_of(const std::vector<double>& values, const Series& series) {
 }  // namespace
 
 json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& report, const TimeAxis& axis) {
-  std::vector<double> all;
+  std::vector<double> all_medians;
   for (const SeriesHistory* h : histories) {
     const std::vector<double> medians = medians_of(*h);
-    all.insert(all.end(), medians.begin(), medians.end());
+    all_medians.insert(all_medians.end(), medians.begin(), medians.end());
   }
   std::stable_sort(histories.begin(), histories.end(), [](const auto* a, const auto* b) {
     return trend::when_ns(a->points.back()) < trend::when_ns(b->points.back());
   });
   const SeriesHistory& newest = *histories.back();
   const Series& series = newest.stored.series;
-  const FixedPoint encoder(all, shown_unit(series));
+  const FixedPoint encoder(all_medians, shown_unit(series));
   const std::vector<double> values = medians_of(newest);
   json out = {{"better", direction_of(series) ? json(series.better) : json("")},
               {"value", value_text(values.back(), shown_unit(series))},
@@ -131,25 +133,25 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
   constexpr double max_limit_factor = 3;  // a limit above this multiple of the largest value would flatten the line
   for (const TargetLimit& limit : report.limits) {
     const bool applies = limit.benchmark == series.benchmark && limit.lane == series.lane && series.impl == own_impl;
-    if (applies && limit.maximum <= max_limit_factor * *std::max_element(all.begin(), all.end()))
+    if (applies && limit.maximum <= max_limit_factor * *std::max_element(all_medians.begin(), all_medians.end()))
       out["limits"].push_back({encoder.of(limit.maximum), limit.text});
   }
-  const ChangePoint* last = nullptr;
+  const ChangePoint* last_lasting_change = nullptr;
   for (const SeriesHistory* h : histories) {
     out["lines"].push_back(line_of(*h, axis, encoder));
     for (const ChangePoint& c : report.trends.changes) {
       if (c.series != h->stored.id) continue;
       out["changes"].push_back(change_of(c, *h, axis, encoder));
-      if (h == &newest && (c.kind == ChangeKind::step || c.kind == ChangeKind::drift)) last = &c;
+      if (h == &newest && (c.kind == ChangeKind::step || c.kind == ChangeKind::drift)) last_lasting_change = &c;
     }
   }
   std::stable_sort(out["changes"].begin(), out["changes"].end(),
                    [](const json& a, const json& b) { return a["at"] < b["at"]; });
   const double tolerance = Policy().tolerance;
-  const bool has_level = last != nullptr && last->reference.empty();
-  const double level =
-      has_level ? last->before : stats::median(std::span(values).last(std::min<std::size_t>(10, values.size())));
-  if (std::isfinite(level) && level > 0 && (last == nullptr || has_level))
+  const bool has_level = last_lasting_change != nullptr && last_lasting_change->reference.empty();
+  const double level = has_level ? last_lasting_change->before
+                                 : stats::median(std::span(values).last(std::min<std::size_t>(10, values.size())));
+  if (std::isfinite(level) && level > 0 && (last_lasting_change == nullptr || has_level))
     out["tolerance"] = {{"low", encoder.of(level * (1 - tolerance))},
                         {"high", encoder.of(level * (1 + tolerance))},
                         {"text", fmt::format("± {:.3g} % tolerance", 100 * tolerance)}};

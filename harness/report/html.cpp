@@ -26,7 +26,7 @@ std::string with_code_tags(const std::string& text) {
   return out;
 }
 
-std::string header_of(const json& page) {
+std::string header_html(const json& page) {
   std::string kicker, headline, grounds;
   for (const json& part : page["kicker"]) kicker += (kicker.empty() ? "" : " · ") + escaped(part.get<std::string>());
   for (const json& part : page["headline"]) {
@@ -37,7 +37,7 @@ std::string header_of(const json& page) {
   return fmt::format("<p class=\"kicker\">{}</p>\n<h1>{}</h1>\n<p class=\"grounds\">{}</p>", kicker, headline, grounds);
 }
 
-std::string plain_of(const json& page) {
+std::string static_summary_html(const json& page) {
   std::string out;
   for (const json& answer : page.value("answers", json::array()))
     out += fmt::format("<p>{} <b>{}</b> {}</p>\n", escaped(answer["question"].get<std::string>()),
@@ -126,8 +126,8 @@ std::string as_html(json facts) {
       {"nonce", nonce},
       {"style", assets.style},
       {"script", assets.script},
-      {"header", header_of(facts)},
-      {"plain", plain_of(facts)},
+      {"header", header_html(facts)},
+      {"plain", static_summary_html(facts)},
       {"facts", data}};
   std::string out;
   std::string_view rest = assets.shell;

@@ -16,19 +16,19 @@ namespace page {
 using namespace harness;
 
 std::string address_of(const Series& series) {
-  constexpr std::size_t max_name_length = 40, digits = 8;
-  std::string readable;
+  constexpr std::size_t max_name_length = 40, hash_digits = 8;
+  std::string slug;
   for (const char c : series.benchmark.substr(0, max_name_length)) {
     const char lower = c >= 'A' && c <= 'Z' ? char(c + 32) : c;
-    const bool is_kept = (lower >= 'a' && lower <= 'z') || (lower >= '0' && lower <= '9');
-    if (is_kept) {
-      readable += lower;
-    } else if (!readable.empty() && readable.back() != '-') {
-      readable += '-';
+    const bool is_alphanumeric = (lower >= 'a' && lower <= 'z') || (lower >= '0' && lower <= '9');
+    if (is_alphanumeric) {
+      slug += lower;
+    } else if (!slug.empty() && slug.back() != '-') {
+      slug += '-';
     }
   }
-  if (!readable.ends_with('-')) readable += '-';
-  return readable + hash_text(machine_independent_key(series)).substr(0, digits);
+  if (!slug.ends_with('-')) slug += '-';
+  return slug + hash_text(machine_independent_key(series)).substr(0, hash_digits);
 }
 
 std::string about(const Series& s, const ReportData& report) {

@@ -34,7 +34,7 @@ std::string pairing_description(Pairing pairing) {
 }
 
 // Returns a sentence such as "4 benchmarks on 2 platforms, 6 runs each: one process at a time."
-std::string extent_of(const ReportData& report) {
+std::string measurement_scope_text(const ReportData& report) {
   std::set<std::string> benchmarks, lanes;
   std::set<Pairing> pairings;
   for (const Launch& l : report.measured.launches) {
@@ -51,17 +51,18 @@ std::string extent_of(const ReportData& report) {
   }
   std::string descriptions;
   for (const Pairing p : pairings) descriptions += (descriptions.empty() ? "" : "; ") + pairing_description(p);
-  std::string each;
+  std::string repetitions_text;
   if (!counts.empty()) {
-    const std::string word = report.is_comparison() ? "pair" : "run";
-    each = counts.size() == 1 ? ", " + number_of(*counts.begin(), word) + " each"
-                              : fmt::format(", {} to {} {}s each", *counts.begin(), *counts.rbegin(), word);
+    const std::string noun = report.is_comparison() ? "pair" : "run";
+    repetitions_text = counts.size() == 1 ? ", " + number_of(*counts.begin(), noun) + " each"
+                                          : fmt::format(", {} to {} {}s each", *counts.begin(), *counts.rbegin(), noun);
   }
   return fmt::format("{}{}{}: {}.", number_of(benchmarks.size(), "benchmark"),
-                     lanes.size() > 1 ? fmt::format(" on {} platforms", lanes.size()) : "", each, descriptions);
+                     lanes.size() > 1 ? fmt::format(" on {} platforms", lanes.size()) : "", repetitions_text,
+                     descriptions);
 }
 
-std::string precision_of(const ReportData& report) {
+std::string median_precision_text(const ReportData& report) {
   std::vector<double> half_widths;
   for (const SeriesSummary& s : summarise(report.measured.launches)) {
     if (s.series.primary && s.interval && s.median != 0)
@@ -77,8 +78,8 @@ void flatten(const json& value, const std::string& path, json& rows) {
   constexpr std::size_t max_rows = 120;
   if (rows.size() >= max_rows) return;
   if (value.is_object()) {
-    const std::string begin = path.empty() ? "" : path + ".";
-    for (const auto& [key, inner] : value.items()) flatten(inner, begin + key, rows);
+    const std::string prefix = path.empty() ? "" : path + ".";
+    for (const auto& [key, member] : value.items()) flatten(member, prefix + key, rows);
     return;
   }
   if (value.is_array() &&
@@ -94,28 +95,28 @@ void flatten(const json& value, const std::string& path, json& rows) {
            : element.is_number_float() ? fmt::format("{:.6g}", element.get<double>())
                                        : element.dump();
   };
-  std::string all;
+  std::string joined_text;
   if (value.is_array()) {
-    for (const json& element : value) all += (all.empty() ? "" : " ") + text(element);
+    for (const json& element : value) joined_text += (joined_text.empty() ? "" : " ") + text(element);
   } else {
-    all = text(value);
+    joined_text = text(value);
   }
-  if (!all.empty()) rows.push_back(pair(visible(path), visible(all)));
+  if (!joined_text.empty()) rows.push_back(pair(visible(path), visible(joined_text)));
 }
 
-json details_of(const std::string& text) {
+json detail_rows(const std::string& text) {
   json rows = json::array();
   const json value = json::parse(text, nullptr, false);
   if (!value.is_discarded()) flatten(value, "", rows);
   return rows;
 }
 
-void add_build(const char* title, const std::optional<Build>& build, json& cards) {
+void add_build_card(const char* title, const std::optional<Build>& build, json& cards) {
   if (!build) return;
   json rows = json::array({pair("name", visible(build->label))});
   if (!build->commit.empty())
     rows.push_back(pair("commit", build->commit + (build->dirty ? " with uncommitted changes" : "")));
-  for (json& row : details_of(build->details)) rows.push_back(std::move(row));
+  for (json& row : detail_rows(build->details)) rows.push_back(std::move(row));
   cards.push_back({title, std::move(rows)});
 }
 
@@ -131,8 +132,8 @@ void add_method(const ReportData& report, json& page) {
   const auto add = [&](const std::string& sentence) {
     if (!sentence.empty()) method.push_back(sentence);
   };
-  add(extent_of(report));
-  if (!report.is_comparison()) add(precision_of(report));
+  add(measurement_scope_text(report));
+  if (!report.is_comparison()) add(median_precision_text(report));
   std::size_t repeated = 0, extra_runs = 0;
   for (const Launch& l : report.measured.launches) {
     repeated += l.aside == Aside::repeated;
@@ -163,21 +164,21 @@ void add_environment(const ReportData& report, json& page) {
   const Session& s = report.measured.session;
   json cards = json::array();
   json session = json::array();
-  for (const auto& [word, value] : {std::pair{"number", std::to_string(s.id)},
-                                    {"identity", visible(s.uuid)},
-                                    {"kind", s.kind.text()},
-                                    {"began", time_text(s.started_ns)},
-                                    {"measured by", "swarmperf " + visible(s.tool)},
-                                    {"seed", std::to_string(s.seed)}})
-    session.push_back(pair(word, value));
+  for (const auto& [label, value] : {std::pair{"number", std::to_string(s.id)},
+                                     {"identity", visible(s.uuid)},
+                                     {"kind", s.kind.text()},
+                                     {"began", time_text(s.started_ns)},
+                                     {"measured by", "swarmperf " + visible(s.tool)},
+                                     {"seed", std::to_string(s.seed)}})
+    session.push_back(pair(label, value));
   if (s.ended_ns) session.push_back(pair("took", value_text(double(*s.ended_ns - s.started_ns) / 1e9, "s")));
   json machine = json::array({pair("class", visible(s.machine.machine_class))});
-  for (json& row : details_of(s.machine.details)) machine.push_back(std::move(row));
+  for (json& row : detail_rows(s.machine.details)) machine.push_back(std::move(row));
   cards.push_back({"Session", std::move(session)});
   cards.push_back({"Machine", std::move(machine)});
-  add_build("Old version", s.base, cards);
-  add_build(s.base ? "New version" : "Build", s.head, cards);
-  cards.push_back({"Arguments and environment", details_of(s.details)});
+  add_build_card("Old version", s.base, cards);
+  add_build_card(s.base ? "New version" : "Build", s.head, cards);
+  cards.push_back({"Arguments and environment", detail_rows(s.details)});
   page["environment"] = std::move(cards);
 }
 

@@ -166,19 +166,19 @@ TEST_F(Page, ShowsChangesOfFractionsAndCountsAsDifferences) {
     for (const MetricKind kind : {MetricKind::share, MetricKind::count}) {
       const bool is_share = kind == MetricKind::share;
       name_ = is_share ? "misses" : "pages";
-      Launch one = launch(0, Side::solo, is_share ? 0.2 + 0.01 * (i % 2) : 20 + i % 2, "a machine");
-      one.samples[0].series.unit = is_share ? "1" : "pages";
-      one.samples[0].series.kind = kind;
-      store_->add(id, std::vector<Launch>{one});
+      Launch single = launch(0, Side::solo, is_share ? 0.2 + 0.01 * (i % 2) : 20 + i % 2, "a machine");
+      single.samples[0].series.unit = is_share ? "1" : "pages";
+      single.samples[0].series.kind = kind;
+      store_->add(id, std::vector<Launch>{single});
     }
     store_->end(id, SessionState::done);
   }
   const json page = facts(*store_, {});
   ASSERT_EQ(page["benchmarks"].size(), 2u);
-  for (const json& one : page["benchmarks"]) {
-    const bool is_share = one["name"] == "misses";
-    EXPECT_EQ(one["difference"], (json{{"times", is_share ? 0.01 : 1}, {"unit", is_share ? " %" : " pages"}}));
-    EXPECT_EQ(one["noise"], 4.5) << "in the same unit";
+  for (const json& single : page["benchmarks"]) {
+    const bool is_share = single["name"] == "misses";
+    EXPECT_EQ(single["difference"], (json{{"times", is_share ? 0.01 : 1}, {"unit", is_share ? " %" : " pages"}}));
+    EXPECT_EQ(single["noise"], 4.5) << "in the same unit";
   }
 }
 
@@ -186,16 +186,16 @@ TEST_F(Page, ShowsHowMuchFasterAnotherLibraryIs) {
   const std::int64_t id = store_->begin(session(SessionKind::run, 0, "a machine"));
   for (const auto& [impl, seconds] : {std::pair{"own", 1e-6}, {"eigen", 4e-8}}) {
     for (int i = 0; i < 6; ++i) {
-      Launch one = launch(i, Side::solo, seconds, "a machine");
-      one.impl = one.samples[0].series.impl = impl;
-      store_->add(id, std::vector<Launch>{one});
+      Launch single = launch(i, Side::solo, seconds, "a machine");
+      single.impl = single.samples[0].series.impl = impl;
+      store_->add(id, std::vector<Launch>{single});
     }
   }
   store_->end(id, SessionState::done);
   EXPECT_EQ(facts(*store_, {})["peers"][0]["text"], "0.04 times");
 }
 
-TEST_F(Page, NamesALineByTheParametersOfABenchmark) {
+TEST_F(Page, LabelsAScalingCurveWithTheBenchmarksParameters) {
   const std::int64_t id = store_->begin(session(SessionKind::run, 0, "a machine"));
   for (const int agents : {1, 10}) {
     name_ = fmt::format("pool/workers=4/ring/agents={}", agents);
@@ -214,13 +214,13 @@ TEST_F(Page, DoesNotCapLinearScalingForAgentsThatWait) {
   for (const int delay_ms : {0, 5}) {
     for (const int agents : {1, 10}) {
       name_ = fmt::format("steps/agents={}/delay_ms={}", agents, delay_ms);
-      Launch one = launch(0, Side::solo, 1e-3, "a machine");
-      one.samples[0].series.clock = wall_clock;
-      Sample rate{one.samples[0].series, 1, {1000.0 * agents}};
+      Launch single = launch(0, Side::solo, 1e-3, "a machine");
+      single.samples[0].series.clock = wall_clock;
+      Sample rate{single.samples[0].series, 1, {1000.0 * agents}};
       rate.series.metric = "items_per_second";
       rate.series.primary = rate.series.judged = false;
-      one.samples.push_back(rate);
-      store_->add(id, std::vector<Launch>{one});
+      single.samples.push_back(rate);
+      store_->add(id, std::vector<Launch>{single});
     }
   }
   store_->end(id, SessionState::done);
@@ -262,9 +262,9 @@ TEST_F(Page, ShowsProvisionalSlowdownsDuringASession) {
   compared.details = R"({"edited": ["parse"]})";
   const std::int64_t id = store_->begin(compared);
   for (const char* lane : {"native", "node"}) {
-    Launch one = launch(0, Side::base, 5e-6, "a machine");
-    one.lane = one.samples[0].series.lane = lane;
-    store_->add(id, std::vector<Launch>{one});
+    Launch single = launch(0, Side::base, 5e-6, "a machine");
+    single.lane = single.samples[0].series.lane = lane;
+    store_->add(id, std::vector<Launch>{single});
   }
   Verdict v;
   v.series.benchmark = name_;
@@ -424,9 +424,10 @@ TEST_F(Page, EscapesUntrustedText) {
   EXPECT_THAT(html, Not(HasSubstr("<b>")));
   EXPECT_THAT(html, Not(HasSubstr("\u202e")));
   EXPECT_THAT(html, HasSubstr("&lt;/script&gt;"));
-  std::size_t ends = 0;
-  for (std::size_t at = html.find("</script>"); at != std::string::npos; at = html.find("</script>", at + 1)) ++ends;
-  EXPECT_EQ(ends, 2u) << "the facts and the program";
+  std::size_t closing_tags = 0;
+  for (std::size_t at = html.find("</script>"); at != std::string::npos; at = html.find("</script>", at + 1))
+    ++closing_tags;
+  EXPECT_EQ(closing_tags, 2u) << "the facts and the program";
   EXPECT_EQ(html, as_html(facts(*store_, {.session = "1"}))) << "the same each time";
 }
 

@@ -16,7 +16,7 @@ namespace {
 
 using namespace harness;
 
-std::string arm_of(const std::string& benchmark, const std::string& impl, const std::string& lane) {
+std::string pair_lookup_key(const std::string& benchmark, const std::string& impl, const std::string& lane) {
   return benchmark + "\n" + impl + "\n" + lane;
 }
 
@@ -27,13 +27,13 @@ const Sample* primary_of(const Launch& launch) {
 }
 
 // Groups the launches of both versions by benchmark and round. Rounds that lack one version are dropped.
-auto rounds_in(const std::vector<Launch>& launches) {
+auto complete_rounds_of(const std::vector<Launch>& launches) {
   std::map<std::string, std::map<std::int64_t, std::array<const Launch*, 2>>> found;
   for (const Launch& l : launches) {
     if (l.side == Side::solo || l.mode != Mode::time || !l.failure.empty() || set_aside(l)) continue;
     const Sample* const sample = primary_of(l);
     if (sample == nullptr) continue;
-    found[arm_of(sample->series.benchmark, l.impl, l.lane)][l.round][l.side == Side::head] = &l;
+    found[pair_lookup_key(sample->series.benchmark, l.impl, l.lane)][l.round][l.side == Side::head] = &l;
   }
   for (auto& [arm, rounds] : found) {
     std::erase_if(rounds, [](const auto& round) { return round.second[0] == nullptr || round.second[1] == nullptr; });
@@ -48,14 +48,14 @@ StoredPairs::StoredPairs(const ReportData& report) {
     if (s.parent != report.measured.session.id || s.kind != SessionKind::confirm) continue;
     for (Launch& l : report.store->launches(s.id)) confirmation_launches_.push_back(std::move(l));
   }
-  initial_pairs_ = rounds_in(report.measured.launches);
-  confirmation_pairs_ = rounds_in(confirmation_launches_);
+  initial_pairs_ = complete_rounds_of(report.measured.launches);
+  confirmation_pairs_ = complete_rounds_of(confirmation_launches_);
 }
 
 const StoredPairs::Rounds* StoredPairs::rounds_of(const Verdict& v) const {
   const ByArm& source =
       v.confirmed.value_or(false) && !confirmation_pairs_.empty() ? confirmation_pairs_ : initial_pairs_;
-  const auto found = source.find(arm_of(v.series.benchmark, v.series.impl, v.series.lane));
+  const auto found = source.find(pair_lookup_key(v.series.benchmark, v.series.impl, v.series.lane));
   return found == source.end() || found->second.empty() ? nullptr : &found->second;
 }
 
@@ -73,13 +73,14 @@ json StoredPairs::metrics(const Verdict& v) const {
   const Rounds* const rounds = rounds_of(v);
   if (rounds == nullptr) return out;
   // If both versions shared a core, elapsed time is mostly the other version's, and doesn't indicate a change.
-  const bool is_shared = rounds->begin()->second[0]->pairing == Pairing::twin;
+  const bool shared_a_core = rounds->begin()->second[0]->pairing == Pairing::twin;
   std::map<std::string, std::pair<Series, std::array<std::vector<double>, 2>>> found;
   for (const auto& [number, pair] : *rounds) {
     for (std::size_t side = 0; side < 2; ++side) {
       for (const Sample& sample : pair[side]->samples) {
         const Series& s = sample.series;
-        if (s.primary || sample.values.empty() || (is_shared && s.kind == MetricKind::time && s.clock == wall_clock))
+        if (s.primary || sample.values.empty() ||
+            (shared_a_core && s.kind == MetricKind::time && s.clock == wall_clock))
           continue;
         auto& [series, values] = found[name_with_metric(s)];
         series = s;

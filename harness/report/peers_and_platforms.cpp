@@ -1,5 +1,5 @@
 // Compares each benchmark of a run with other implementations, and across platforms. A benchmark with many sizes is
-// represented by its worst case, because that's the one a reader needs to know.
+// represented by its worst case, which matters most to the reader.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,7 +21,7 @@ namespace {
 using namespace harness;
 
 // Uses only the times from a run, because a comparison doesn't measure a version's absolute times.
-std::vector<SeriesSummary> times_of(const ReportData& report) {
+std::vector<SeriesSummary> run_time_summaries(const ReportData& report) {
   std::vector<SeriesSummary> out;
   if (!report.run) return out;
   for (SeriesSummary& s : summarise(report.run->launches)) {
@@ -45,7 +45,7 @@ std::string family_of(const std::string& benchmark) {
   return family;
 }
 
-std::vector<double> logs(std::vector<double> values) {
+std::vector<double> natural_logarithms(std::vector<double> values) {
   for (double& value : values) value = std::log(value);
   return values;
 }
@@ -53,28 +53,30 @@ std::vector<double> logs(std::vector<double> values) {
 }  // namespace
 
 void add_peers(const ReportData& report, json& page) {
-  constexpr double error = 0.025;  // the error probability at each end of the interval
+  constexpr double tail_probability = 0.025;  // at each end of the interval
   using CaseKey = std::tuple<std::string, std::string, std::int64_t, std::string>;
   std::map<CaseKey, std::vector<SeriesSummary>> cases;
-  for (SeriesSummary& s : times_of(report))
+  for (SeriesSummary& s : run_time_summaries(report))
     cases[{s.series.benchmark, s.series.lane, s.series.version, s.series.clock}].push_back(std::move(s));
   std::map<CaseKey, json> worst;  // by family, platform and other implementation
-  for (const auto& [key, all] : cases) {
-    const auto own = std::find_if(all.begin(), all.end(), [](const auto& s) { return s.series.impl == own_impl; });
-    if (own == all.end()) continue;
-    for (const SeriesSummary& other : all) {
+  for (const auto& [key, implementations] : cases) {
+    const auto own = std::find_if(implementations.begin(), implementations.end(),
+                                  [](const auto& s) { return s.series.impl == own_impl; });
+    if (own == implementations.end()) continue;
+    for (const SeriesSummary& other : implementations) {
       if (other.series.impl == own_impl) continue;
-      const double times = rounded(other.median / own->median);
+      const double speedup = rounded(other.median / own->median);
       json& worst_case = worst[{family_of(own->series.benchmark), own->series.lane, 0, other.series.impl}];
-      if (!worst_case.is_null() && worst_case["times"] <= times) continue;
-      const char* const pattern = times < 0.95 ? "{:.2g} times" : times < 9.95 ? "{:.1f} times" : "{:.0f} times";
-      const stats::Interval shift = stats::shift_interval(logs(own->per_launch), logs(other.per_launch), error);
+      if (!worst_case.is_null() && worst_case["times"] <= speedup) continue;
+      const char* const pattern = speedup < 0.95 ? "{:.2g} times" : speedup < 9.95 ? "{:.1f} times" : "{:.0f} times";
+      const stats::Interval shift = stats::shift_interval(natural_logarithms(own->per_launch),
+                                                          natural_logarithms(other.per_launch), tail_probability);
       worst_case = {{"name", visible(family_of(own->series.benchmark))},
                     {"case", visible(own->series.benchmark)},
                     {"platform", visible(own->series.lane)},
                     {"against", visible(other.series.impl)},
-                    {"times", times},
-                    {"text", fmt::format(fmt::runtime(pattern), times)},
+                    {"times", speedup},
+                    {"text", fmt::format(fmt::runtime(pattern), speedup)},
                     {"low", rounded(std::exp(shift.lo))},
                     {"high", rounded(std::exp(shift.hi))},
                     {"own", value_text(own->median, "s")},
@@ -90,28 +92,31 @@ void add_peers(const ReportData& report, json& page) {
 
 void add_platforms(const ReportData& report, json& page) {
   std::map<std::tuple<std::string, std::string, std::int64_t>, std::map<std::string, SeriesSummary>> cases;
-  for (SeriesSummary& s : times_of(report)) {
+  for (SeriesSummary& s : run_time_summaries(report)) {
     if (s.series.impl != own_impl) continue;
     // A program would use the faster of native/scalar and native/avx2.
-    const std::string kind = platform_family(s.series.lane);
-    auto& kinds = cases[{s.series.benchmark, s.series.clock, s.series.version}];
-    const auto fastest = kinds.find(kind);
-    if (fastest == kinds.end() || s.median < fastest->second.median) kinds.insert_or_assign(kind, std::move(s));
+    const std::string platform = platform_family(s.series.lane);
+    auto& by_platform = cases[{s.series.benchmark, s.series.clock, s.series.version}];
+    const auto fastest = by_platform.find(platform);
+    if (fastest == by_platform.end() || s.median < fastest->second.median)
+      by_platform.insert_or_assign(platform, std::move(s));
   }
   std::map<std::string, std::pair<double, json>> worst;  // the largest difference in each family
-  for (const auto& [key, kinds] : cases) {
-    if (kinds.size() < 2) continue;
+  for (const auto& [key, by_platform] : cases) {
+    if (by_platform.size() < 2) continue;
     const auto is_faster = [](const auto& a, const auto& b) { return a.second.median < b.second.median; };
-    const auto native = kinds.find(native_platform);
-    const SeriesSummary& reference =
-        native != kinds.end() ? native->second : std::min_element(kinds.begin(), kinds.end(), is_faster)->second;
-    const double ratio = std::max_element(kinds.begin(), kinds.end(), is_faster)->second.median / reference.median;
+    const auto native = by_platform.find(native_platform);
+    const SeriesSummary& reference = native != by_platform.end()
+                                         ? native->second
+                                         : std::min_element(by_platform.begin(), by_platform.end(), is_faster)->second;
+    const double ratio =
+        std::max_element(by_platform.begin(), by_platform.end(), is_faster)->second.median / reference.median;
     auto& [worst_ratio, entry] = worst[family_of(reference.series.benchmark)];
     if (worst_ratio >= ratio) continue;
     worst_ratio = ratio;
     json values = json::array();
-    for (const auto& [kind, s] : kinds)
-      values.push_back({visible(kind), value_text(s.median, "s"), rounded(s.median / reference.median)});
+    for (const auto& [platform, s] : by_platform)
+      values.push_back({visible(platform), value_text(s.median, "s"), rounded(s.median / reference.median)});
     // The reference comes first.
     std::stable_sort(values.begin(), values.end(), [](const json& a, const json& b) {
       return (a[0] == native_platform) > (b[0] == native_platform);

@@ -21,7 +21,7 @@ std::string full_name(const json& entry) {
   return about.empty() ? name : name + " (" + about + ")";
 }
 
-std::string since_of(const json& block) {
+std::string change_origin_text(const json& block) {
   std::string text = block["title"];
   for (const char* key : {"author", "day"}) {
     if (block[key] != "") text += ", " + block[key].get<std::string>();
@@ -36,7 +36,7 @@ PlainTable plain_history_table(const json& page) {
       for (const json& entry : block["entries"])
         table.rows.push_back({tone,
                               {full_name(page["benchmarks"][entry["benchmark"].get<std::size_t>()]), entry["change"],
-                               before_and_after(entry), since_of(block)}});
+                               before_and_after(entry), change_origin_text(block)}});
     }
   }
   return table;
@@ -67,20 +67,20 @@ PlainTable to_plain_table(const json& source) {
   PlainTable table;
   for (const json& column : source["columns"]) table.titles.push_back(column[0]);
   for (const json& row : source["rows"]) {
-    PlainTable::Row& cells = table.rows.emplace_back();
-    for (const json& cell : row) cells.cells.push_back(text_of(cell));
+    PlainTable::Row& plain_row = table.rows.emplace_back();
+    for (const json& cell : row) plain_row.cells.push_back(text_of(cell));
   }
   return table;
 }
 
-PlainTable whole_table(const json& page) {
+PlainTable untruncated_plain_table(const json& page) {
   if (page["kind"] == "comparison") return plain_comparison_table(page);
   if (PlainTable table = plain_history_table(page); !table.rows.empty()) return table;
   if (page.contains("targets")) return plain_targets_table(page["targets"]);
   return page.value("tables", json::array()).empty() ? PlainTable() : to_plain_table(page["tables"][0]);
 }
 
-std::string line_of(const std::vector<std::string>& cells) {
+std::string markdown_table_row(const std::vector<std::string>& cells) {
   std::string line = "|";
   for (const std::string& cell : cells) line += " " + harness::markdown_text(cell, 200) + " |";
   return line + "\n";
@@ -89,38 +89,38 @@ std::string line_of(const std::vector<std::string>& cells) {
 }  // namespace
 
 PlainTable plain_table(const json& page) {
-  PlainTable table = whole_table(page);
+  PlainTable table = untruncated_plain_table(page);
   if (table.rows.size() > max_plain_rows) table.rows.resize(max_plain_rows);
   return table;
 }
 
 std::string as_markdown(const json& page) {
-  const auto plain = [](const json& text) { return harness::markdown_text(text.get<std::string>(), 400); };
-  std::string out = "# " + plain(page["title"]) + "\n\n", kicker, grounds;
-  for (const json& sentence : page["grounds"]) grounds += (grounds.empty() ? "" : " ") + plain(sentence);
-  for (const json& part : page["kicker"]) kicker += (kicker.empty() ? "" : " · ") + plain(part);
+  const auto to_markdown = [](const json& text) { return harness::markdown_text(text.get<std::string>(), 400); };
+  std::string out = "# " + to_markdown(page["title"]) + "\n\n", kicker, grounds;
+  for (const json& sentence : page["grounds"]) grounds += (grounds.empty() ? "" : " ") + to_markdown(sentence);
+  for (const json& part : page["kicker"]) kicker += (kicker.empty() ? "" : " · ") + to_markdown(part);
   out += grounds + "\n\n" + kicker + "\n";
   if (page.contains("answers")) out += "\n";
   for (const json& answer : page.value("answers", json::array()))
-    out += fmt::format("- {} **{}**{}\n", plain(answer["question"]), plain(answer["answer"]),
-                       answer["text"] == "" ? "" : " (" + plain(answer["text"]) + ")");
+    out += fmt::format("- {} **{}**{}\n", to_markdown(answer["question"]), to_markdown(answer["answer"]),
+                       answer["text"] == "" ? "" : " (" + to_markdown(answer["text"]) + ")");
   if (const PlainTable table = plain_table(page); !table.rows.empty()) {
-    out += "\n" + line_of(table.titles) + "|";
+    out += "\n" + markdown_table_row(table.titles) + "|";
     for (std::size_t i = 0; i < table.titles.size(); ++i) out += " --- |";
     out += "\n";
-    for (const PlainTable::Row& row : table.rows) out += line_of(row.cells);
+    for (const PlainTable::Row& row : table.rows) out += markdown_table_row(row.cells);
   }
   for (const json& note : page.value("notes", json::array())) {
     if (!note["urgent"].get<bool>()) continue;
-    const std::string code = plain(note["code"]), subject = plain(note["subject"]);
-    out += "\n- " + (code.empty() ? "" : code + " ") + (subject.empty() ? "" : subject + ": ") + plain(note["text"]) +
-           "\n";
+    const std::string code = to_markdown(note["code"]), subject = to_markdown(note["subject"]);
+    out += "\n- " + (code.empty() ? "" : code + " ") + (subject.empty() ? "" : subject + ": ") +
+           to_markdown(note["text"]) + "\n";
   }
   for (const json& step : page.value("steps", json::array()))
     out += fmt::format("\n{}:\n\n    {}\n", step[0].get<std::string>(), step[1].get<std::string>());
   if (page.contains("targets") &&
       page["title"] != page["targets"]["text"].get<std::string>() + page["targets"]["rest"].get<std::string>())
-    out += fmt::format("\n{}{}.\n", plain(page["targets"]["text"]), plain(page["targets"]["rest"]));
+    out += fmt::format("\n{}{}.\n", to_markdown(page["targets"]["text"]), to_markdown(page["targets"]["rest"]));
   return out;
 }
 

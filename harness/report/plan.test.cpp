@@ -94,7 +94,7 @@ TEST_F(PlanPage, DrawsALimitAndATargetAsMarksOnTheBar) {
   EXPECT_EQ(rows[1], json::parse(R"({"name": "sum", "bars": []})"));
 }
 
-TEST_F(PlanPage, AnswersAQuestionByTheRatiosOfAllRows) {
+TEST_F(PlanPage, AnswersAQuestionFromTheRatiosOfAllRows) {
   const auto answer = [&] { return report(chart_against_eigen)["answers"][0]; };
   measure_ratio("dot", 2);
   EXPECT_EQ(answer()["answer"], "Unsure") << "two of three rows are missing";
@@ -130,7 +130,7 @@ TEST_F(PlanPage, ShowsOnePlatformOfEachFamilyAndMarksValuesOfEarlierRuns) {
   EXPECT_FALSE(page.contains("answers"));
 }
 
-TEST_F(PlanPage, DrawsLinesAcrossAParameterAndAnswersByATarget) {
+TEST_F(PlanPage, PlotsLinesOverAParameterAndAnswersFromATarget) {
   for (const int agents : {1, 5, 50}) measure("swarm/agents=" + std::to_string(agents), "own", 1e-3 * agents);
   const json page = report(
       R"(chart = [{title = "Time", across = "agents", question = "Scales?", answered_by = "fifty", rows = [{benchmark = "swarm/agents=*"}]}])",

@@ -45,7 +45,7 @@ struct Times {
   }
 };
 
-// Returns "main → feature, 26 Nov 2026". These may not be the versions that the rest of the page is about.
+// Returns "main → feature, 26 Nov 2026". A profile's versions may differ from those on the rest of the page.
 std::string versions_of(const Session& s) {
   std::string text;
   for (const std::optional<Build>* build : {&s.base, &s.head}) {
@@ -72,16 +72,16 @@ class Profile {
     if (head_.empty()) return;
     total_ = times([](const Launch& l) { return stats::median(time_sample(l).values); });
     for (const std::string& metric : metrics) {
-      const bool is_own = metric.starts_with(own_time);
-      if (!is_own && !metric.starts_with(call_time)) continue;
+      const bool is_self_time = metric.starts_with(own_time);
+      if (!is_self_time && !metric.starts_with(call_time)) continue;
       Times found = times([&](const Launch& l) {
         const auto sample = std::find_if(l.samples.begin(), l.samples.end(), [&](const Sample& s) {
           return s.series.metric == metric && !s.values.empty();
         });
         return sample == l.samples.end() ? 0 : sample->values[0];  // a function without samples took no time
       });
-      (is_own ? functions_ : calls_)
-          .emplace_back(metric.substr((is_own ? own_time : call_time).size()), std::move(found));
+      (is_self_time ? functions_ : calls_)
+          .emplace_back(metric.substr((is_self_time ? own_time : call_time).size()), std::move(found));
     }
   }
 
@@ -120,29 +120,30 @@ class Profile {
 
   json calls() const {
     if (calls_.empty()) return nullptr;
-    Box top{.name = "all", .all = total_, .own = zero_times()};
+    Box root{.name = "all", .inclusive = total_, .self = zero_times()};
     for (const auto& [chain, times] : calls_) {
-      Box* at = &top;
+      Box* node = &root;
       std::size_t depth = 0;
       for (std::size_t begin = 0; begin <= chain.size() && depth < max_call_depth; ++depth) {
         const std::size_t end = std::min(chain.find(';', begin), chain.size());
         const std::string name = chain.substr(begin, end - begin);
-        at = &at->inner.try_emplace(name, Box{.name = name, .all = zero_times(), .own = zero_times()}).first->second;
-        at->all.add(times);
+        node = &node->children.try_emplace(name, Box{.name = name, .inclusive = zero_times(), .self = zero_times()})
+                    .first->second;
+        node->inclusive.add(times);
         begin = end + 1;
       }
-      at->own.add(times);
+      node->self.add(times);
     }
     double width = 0;
-    for (const auto& [name, box] : top.inner) width += box.all.size();
-    return box_to_json(top, std::max(width, total_.size()));
+    for (const auto& [name, box] : root.children) width += box.inclusive.size();
+    return box_to_json(root, std::max(width, total_.size()));
   }
 
  private:
   struct Box {
     std::string name;
-    Times all, own;  // with and without callees
-    std::map<std::string, Box> inner = {};
+    Times inclusive, self;  // the time with and without callees
+    std::map<std::string, Box> children = {};
   };
 
   template <class Value>
@@ -155,26 +156,26 @@ class Profile {
   Times zero_times() const { return {std::vector<double>(base_.size()), std::vector<double>(head_.size())}; }
 
   json box_to_json(const Box& box, double total) const {
-    const double change = box.all.change(), own = box.own.change(), size = total_.size();
+    const double change = box.inclusive.change(), self = box.self.change(), size = total_.size();
     // The colour follows a function's self time, so that only the cause stands out, and not its callers.
     const double full_scale = std::abs(total_.change()) > 0 ? std::abs(total_.change()) : size;
-    const int strength = std::clamp(int(std::lround(3 * std::abs(own) / full_scale)), 1, 3);
+    const int strength = std::clamp(int(std::lround(3 * std::abs(self) / full_scale)), 1, 3);
     std::vector<const Box*> order;
-    for (const auto& [name, b] : box.inner) {
-      if (b.all.size() >= min_box_width * total) order.push_back(&b);
+    for (const auto& [name, b] : box.children) {
+      if (b.inclusive.size() >= min_box_width * total) order.push_back(&b);
     }
     std::stable_sort(order.begin(), order.end(),
-                     [](const Box* a, const Box* b) { return a->all.size() > b->all.size(); });
-    json inner = json::array();
-    for (const Box* b : order) inner.push_back(box_to_json(*b, total));
+                     [](const Box* a, const Box* b) { return a->inclusive.size() > b->inclusive.size(); });
+    json children = json::array();
+    for (const Box* b : order) children.push_back(box_to_json(*b, total));
     return {{"name", visible(box.name)},
-            {"share", rounded(std::min(1.0, box.all.size() / total))},
-            {"text", box.all.text()},
+            {"share", rounded(std::min(1.0, box.inclusive.size() / total))},
+            {"text", box.inclusive.text()},
             {"change", std::abs(change) > min_highlighted_change * size ? signed_time(change) : ""},
-            {"shade", std::abs(own) <= min_highlighted_change * size ? 0
-                      : own > 0                                      ? strength
-                                                                     : -strength},
-            {"inner", std::move(inner)}};
+            {"shade", std::abs(self) <= min_highlighted_change * size ? 0
+                      : self > 0                                      ? strength
+                                                                      : -strength},
+            {"inner", std::move(children)}};
   }
 
   std::vector<const Launch*> base_, head_;

@@ -37,8 +37,8 @@ std::optional<Session> run_before(const std::vector<Session>& all, const Session
   return found;
 }
 
-// Sorts the worst first, as on every screen.
-void sort(std::vector<Verdict>& verdicts) {
+// Uses the same order as the terminal output.
+void sort_worst_first(std::vector<Verdict>& verdicts) {
   std::stable_sort(verdicts.begin(), verdicts.end(), [](const Verdict& a, const Verdict& b) {
     const auto rank = [](const Verdict& v) { return std::tuple(Shown(shown_as(v)), -v.change.value_or(0)); };
     return rank(a) != rank(b) ? rank(a) < rank(b) : a.series.benchmark < b.series.benchmark;
@@ -96,7 +96,7 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   const Session& session = report.measured.session;
   if (!options.baseline.empty()) report.baseline = load(session_named(report.sessions, options.baseline));
   report.verdicts = store.verdicts(session.id);
-  sort(report.verdicts);
+  sort_worst_first(report.verdicts);
   report.findings = store.findings(session.id);
   if (!report.is_comparison()) {
     report.run = report.measured;

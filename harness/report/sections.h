@@ -6,7 +6,7 @@
 namespace page {
 
 void add_targets(ReportData& report, json& page);          // the project's targets, score and declared charts
-void add_peers(const ReportData& report, json& page);      // own code against the plain loop and other libraries
+void add_peers(const ReportData& report, json& page);      // our code against a plain loop and other libraries
 void add_platforms(const ReportData& report, json& page);  // native, Node and browsers side by side
 void add_growth(const ReportData& report, json& page);     // scaling with the number of agents
 void add_profiles(const ReportData& report, json& page);   // the time spent in each function

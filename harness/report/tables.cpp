@@ -38,24 +38,24 @@ std::string interval_of(const SeriesSummary& s) {
                 quantity(s.interval->hi, shown_unit(s.series), true));
 }
 
-// Uses natural order, with agents=5 before agents=10, and puts own code before other implementations.
-bool is_before(const SeriesSummary& a, const SeriesSummary& b) {
+// Uses natural order, with agents=5 before agents=10, and puts the project's own code before other implementations.
+bool precedes_in_table(const SeriesSummary& a, const SeriesSummary& b) {
   if (const int order = strverscmp(a.series.benchmark.c_str(), b.series.benchmark.c_str())) return order < 0;
-  const auto rest = [](const Series& s) {
+  const auto tie_breaker = [](const Series& s) {
     return std::tuple(s.lane, s.impl != own_impl, s.impl, !s.primary, s.metric);
   };
-  return rest(a.series) < rest(b.series);
+  return tie_breaker(a.series) < tie_breaker(b.series);
 }
 
-std::vector<SeriesSummary> values_of(const std::vector<Launch>& launches) {
+std::vector<SeriesSummary> sorted_table_summaries(const std::vector<Launch>& launches) {
   std::vector<SeriesSummary> out = summarise(launches);
   std::erase_if(
       out, [](const SeriesSummary& s) { return is_control(s.series.benchmark) || s.series.mode == Mode::profile; });
-  std::sort(out.begin(), out.end(), is_before);
+  std::sort(out.begin(), out.end(), precedes_in_table);
   return out;
 }
 
-std::string run_text(const Session& session) {
+std::string values_table_title(const Session& session) {
   return fmt::format("Values of session #{}, {}", session.id, trend::day_text(session.started_ns));
 }
 
@@ -85,13 +85,13 @@ void add_earlier(const ReportData& report, json& page) {
 
 void add_values(const ReportData& report, json& page) {
   if (!report.run) return;
-  std::map<std::string, double> before;
+  std::map<std::string, double> baseline_medians;
   if (report.baseline) {
-    for (const SeriesSummary& s : values_of(report.baseline->launches))
-      before[machine_independent_key(s.series)] = s.median;
+    for (const SeriesSummary& s : sorted_table_summaries(report.baseline->launches))
+      baseline_medians[machine_independent_key(s.series)] = s.median;
   }
   Table table{.id = "values",
-              .title = run_text(report.run->session),
+              .title = values_table_title(report.run->session),
               .columns = {{"Benchmark", "name"},
                           {"Platform", "text"},
                           {"Metric", "text"},
@@ -104,24 +104,24 @@ void add_values(const ReportData& report, json& page) {
                           {"Before", "number"},
                           {"Change", "number"}}};
   std::set<std::string> names;
-  for (const SeriesSummary& s : values_of(report.run->launches)) {
+  for (const SeriesSummary& s : sorted_table_summaries(report.run->launches)) {
     const Series& series = s.series;
     if (series.metric == "items_per_second" || series.metric == "bytes_per_second") continue;
     names.insert(series.benchmark);
-    const auto known = before.find(machine_independent_key(series));
-    const bool has_before = known != before.end();
-    const double change =
-        !has_before || known->second == s.median
-            ? 0
-            : stats::difference(known->second, s.median, stats::scale_of(series.kind), series.better == Better::more);
+    const auto previous = baseline_medians.find(machine_independent_key(series));
+    const bool has_before = previous != baseline_medians.end();
+    const double change = !has_before || previous->second == s.median
+                              ? 0
+                              : stats::difference(previous->second, s.median, stats::scale_of(series.kind),
+                                                  series.better == Better::more);
     table.rows.push_back(
         {name_cell(series), visible(series.lane + (series.impl == own_impl ? "" : ", " + series.impl)),
          visible(series.primary ? "" : series.metric), cell(value_text(s.median, shown_unit(series)), s.median),
          interval_of(s), spread_cell(s.between), spread_cell(s.within),
          s.items_per_s ? cell(value_text(*s.items_per_s, "1/s"), s.items_per_s) : json(""),
          cell(std::to_string(s.per_launch.size()), double(s.per_launch.size())),
-         has_before ? cell(value_text(known->second, shown_unit(series)), known->second) : json(""),
-         has_before && std::isfinite(change) ? cell(change_text(change, series, known->second), change) : json("")});
+         has_before ? cell(value_text(previous->second, shown_unit(series)), previous->second) : json(""),
+         has_before && std::isfinite(change) ? cell(change_text(change, series, previous->second), change) : json("")});
   }
   table.note = number_of(names.size(), "benchmark");
   if (report.baseline)
@@ -136,10 +136,10 @@ void add_slowdowns(const ReportData& report, json& page) {
   const std::vector<StoredSeries> stored = report.store->history().series();
   for (const StoredSeries& s : stored) series[s.id] = &s.series;
   std::vector<Regression> all = report.trends.regressions;
-  std::set<std::int64_t> known;
-  for (const Regression& r : all) known.insert(r.id);
+  std::set<std::int64_t> scanned_ids;
+  for (const Regression& r : all) scanned_ids.insert(r.id);
   for (Regression& r : report.store->history().regressions()) {
-    if (!known.contains(r.id)) all.push_back(std::move(r));  // its series wasn't scanned or has no history
+    if (!scanned_ids.contains(r.id)) all.push_back(std::move(r));  // its series wasn't scanned or has no history
   }
   const auto rank = [](const Regression& r) {
     return std::pair(r.state == RegressionState::fixed          ? 2
@@ -200,8 +200,8 @@ void add_machines(const ReportData& report, json& page) {
   for (const ResultsByMachine& row : rows) {
     json cells = json::array({name_cell(row.series)});
     for (const std::string& machine : machines) {
-      const auto m =
-          std::find_if(row.said.begin(), row.said.end(), [&](const auto& one) { return one.machine_class == machine; });
+      const auto m = std::find_if(row.said.begin(), row.said.end(),
+                                  [&](const auto& result) { return result.machine_class == machine; });
       if (m == row.said.end()) {
         cells.push_back("");
         continue;
@@ -222,7 +222,7 @@ void add_memory(const ReportData& report, json& page) {
               .title = "Memory",
               .note = "session #" + std::to_string(report.run->session.id),
               .columns = {{"Benchmark", "name"}, {"Platform", "text"}, {"What", "text"}, {"Median", "number"}}};
-  for (const SeriesSummary& s : values_of(report.run->launches)) {
+  for (const SeriesSummary& s : sorted_table_summaries(report.run->launches)) {
     const std::string platform = visible(s.series.lane + (s.series.impl == own_impl ? "" : ", " + s.series.impl));
     if (s.series.kind == MetricKind::bytes)
       table.rows.push_back({name_cell(s.series), platform, visible(s.series.metric),

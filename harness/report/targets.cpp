@@ -21,7 +21,7 @@ namespace {
 using namespace harness;
 using budget::Budget;
 
-// Returns how many times better than its target a value is: 0.1 is ten times worse.
+// Returns the factor by which a value beats its target: 2 is twice as good, and 0.1 is ten times worse.
 json times_better(const budget::Target& target, const BudgetResult& r) {
   if (!r.value || target.lo.value_or(0) < 0 || target.hi.value_or(0) < 0) return nullptr;
   const double value = *r.value;
@@ -32,7 +32,7 @@ json times_better(const budget::Target& target, const BudgetResult& r) {
 }
 
 // Puts a command in backticks, as everywhere on the page.
-std::string with_code(const std::string& line) {
+std::string with_command_in_backticks(const std::string& line) {
   const std::size_t command = line.find("swarmperf ");
   return command == std::string::npos ? line : line.substr(0, command) + "`" + line.substr(command) + "`";
 }
@@ -50,7 +50,7 @@ json result_of(const Budget& b, const BudgetResult& r) {
           {"benchmark", visible(r.benchmark)},
           {"limited_by", visible(r.limited_by)},
           {"note", visible(r.note)},
-          {"advice", visible(with_code(screens::advice(b, r)))}};
+          {"advice", visible(with_command_in_backticks(screens::advice(b, r)))}};
 }
 
 json score_of(const ScorePart& s) {
@@ -80,13 +80,13 @@ void add_target_results(const Plan& plan, const budget::TargetTally& tally, Repo
   for (const BudgetResult* r : budget::missed_must_haves(card)) must_haves.push_back(r - card.budgets.data());
   for (const ScorePart& s : card.scores) scores.push_back(score_of(s));
   // Only the last scorecard of each run counts, because every call of `swarmperf targets` stores one.
-  std::optional<std::int64_t> last;
-  for (const Scorecard& before : report.store->history().scorecards()) {
-    for (const ScorePart& s : before.scores) {
+  std::optional<std::int64_t> last_session;
+  for (const Scorecard& past_card : report.store->history().scorecards()) {
+    for (const ScorePart& s : past_card.scores) {
       if (s.part != "overall") continue;
-      if (!earlier.empty() && before.session == last) earlier.erase(earlier.size() - 1);
-      earlier.push_back({trend::day_text(before.at_ns), score_of(s)[1]});
-      last = before.session;
+      if (!earlier.empty() && past_card.session == last_session) earlier.erase(earlier.size() - 1);
+      earlier.push_back({trend::day_text(past_card.at_ns), score_of(s)[1]});
+      last_session = past_card.session;
     }
   }
   page["targets"] = {{"text", tally.text()},          {"rest", tally.rest()},

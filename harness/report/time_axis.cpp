@@ -63,18 +63,18 @@ json TimeAxis::columns(const ReportData& report) const {
     const std::string address = details["url"];
     if (address.starts_with("https://")) urls[s.id] = address;
   }
-  std::int64_t before = 0;
+  std::int64_t previous_s = 0;
   bool has_address = false, is_any_dirty = false;
   for (const Point& p : points_) {
-    const std::int64_t now = trend::when_ns(p) / 1'000'000'000;
-    time.push_back(now - before);
-    before = now;
+    const std::int64_t time_s = trend::when_ns(p) / 1'000'000'000;
+    time.push_back(time_s - previous_s);
+    previous_s = time_s;
     commit.push_back(short_commit(p.commit));
-    const auto named = report.commits.names.find(p.commit);
-    const bool has_name = named != report.commits.names.end() && !named->second.subject.empty();
-    subjects.push_back(visible(has_name ? named->second.subject : p.build) +
+    const auto commit_name = report.commits.names.find(p.commit);
+    const bool has_name = commit_name != report.commits.names.end() && !commit_name->second.subject.empty();
+    subjects.push_back(visible(has_name ? commit_name->second.subject : p.build) +
                        (p.dirty ? ", with uncommitted changes" : ""));
-    const std::string author_name = has_name ? visible(named->second.author) : "";
+    const std::string author_name = has_name ? visible(commit_name->second.author) : "";
     if (author_name.empty()) {
       author.push_back(-1);
     } else {

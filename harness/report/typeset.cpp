@@ -18,10 +18,10 @@ std::string typeset(const std::string& text) {
   const bool is_number = is_signed_number(text);
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool begins = i == 0 || text[i - 1] == ' ', ends = i > 0 && is_digit(text[i - 1]);
-    if (is_number && begins && text[i] == '-' && i + 1 < text.size() && is_digit(text[i + 1])) {
+    const bool starts_word = i == 0 || text[i - 1] == ' ', follows_digit = i > 0 && is_digit(text[i - 1]);
+    if (is_number && starts_word && text[i] == '-' && i + 1 < text.size() && is_digit(text[i + 1])) {
       out += "−";
-    } else if (ends && text.compare(i, 2, " %") == 0) {
+    } else if (follows_digit && text.compare(i, 2, " %") == 0) {
       out += "\u00a0";
     } else {
       out += text[i];

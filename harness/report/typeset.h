@@ -1,5 +1,5 @@
 // Typesets numbers for a browser, which has more characters than a terminal: a real minus sign, and no line break
-// between a number and its unit.
+// between a number and its % sign.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

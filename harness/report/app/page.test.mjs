@@ -70,7 +70,7 @@ function plan() {
   return {...facts, tables: [], notes: [{code: "W1", subject: "", text: "A warning. ".repeat(300), urgent: true}],
     answers: [["Score, out of 100", "71", "", "score"], ["Must-haves", "1 missed", "worse", "must-haves"], ["Ahead of Eigen?", "Yes", "better", "chart-2"], ["Scales?", "No", "worse", "chart-3"]]
       .map(([question, answer, tone, to]) => ({question, answer, tone, to, text: "The reason, in a few words"})),
-    charts: [{...common, id: "chart-1", title: "Plain loop", axis, rows: [{name: "dot", bars: platforms.map((platform) => bar(platform, 9))}, {name: bad, bars: []}]},
+    charts: [{...common, id: "chart-1", title: "Plain loop", axis, rows: [{name: "dot", bars: platforms.map((platform) => bar(platform, 9))}, {name: script_injection, bars: []}]},
       {...common, id: "chart-2", title: "Eigen", axis, rows: [{name: "dot", bars: [bar("node/relaxed", 0.7), bar("native/avx512", 2, [{kind: "limit", value: 10, text: "at most 10×"}])]}]},
       {...common, id: "chart-3", category: "Swarm", title: "Throughput", across: "agents", ratio: false, axis: {log: false, from: 0, to: 200, origin: 0, ticks: [[0, "0"], [200, "200 /s"]]},
         lines: platforms.map((platform) => ({name: "1 worker", platform, points}))},
@@ -87,7 +87,7 @@ function write(name, facts) {
   writeFileSync(join(folder, `${name}.html`), readFileSync(join(here, "page.html"), "utf8").replace(/{{(\w+)}}/g, (all, mark) => marks[mark]));
 }
 
-const bad = "</script><script>window.pwned=1</script><img src=x onerror=window.pwned=1>";
+const script_injection = "</script><script>window.pwned=1</script><img src=x onerror=window.pwned=1>";
 const prefixed = (i) => i ? `company/product/module/benchmarks/of/the/parser/case-${i}` : `${"x".repeat(9997)}end`;
 let browser;
 before(async () => {
@@ -113,7 +113,7 @@ before(async () => {
   Object.assign(counts.benchmarks[2], {unit: "", decimals: 4, noise: 0.5, difference: {times: 0.01, unit: " %"}});  // a fraction
   counts.benchmarks[2].lines[0].values = [2000, ...Array(28).fill(0), 300];
   write("differences", counts);
-  write("hostile", {...history({count: 300, name: (i) => i === 10 ? `\u05e9\u05dc\u05d5\u05dd ${bad}` : prefixed(i), subject: (i) => i % 2 ? bad : "word ".repeat(400)}), kind: "comparison", results: gate({count: 300, name: prefixed}).results});
+  write("hostile", {...history({count: 300, name: (i) => i === 10 ? `\u05e9\u05dc\u05d5\u05dd ${script_injection}` : prefixed(i), subject: (i) => i % 2 ? script_injection : "word ".repeat(400)}), kind: "comparison", results: gate({count: 300, name: prefixed}).results});
   browser = await chromium.launch({executablePath: process.env.CHROMIUM || "/usr/bin/chromium", args: process.getuid() === 0 ? ["--no-sandbox"] : []});
 });
 after(async () => {
@@ -138,7 +138,7 @@ async function open(t, address, {width = 1440, height = 900, scheme = "light", s
 }
 
 for (const [address, width, scheme] of [["history", 1440, "light"], ["history#b-0", 390, "dark"], ["gate", 390, "dark"], ["gate#b-0", 1440, "light"], ["run", 1440, "light"], ["plan", 1280, "light"], ["plan", 390, "dark"], ["hostile", 390, "light"]]) {
-  test(`${address}, ${width} pixels, ${scheme}: nothing stands out, runs or is hard to read`, async (t) => {
+  test(`${address}, ${width} pixels, ${scheme}: nothing overflows, no injected script runs, and axe finds no violations`, async (t) => {
     const page = await open(t, address, {width, scheme});
     if (address !== "hostile") await page.evaluate(() => { for (const details of document.querySelectorAll("details")) details.open = true; });
     await page.waitForTimeout(200);
@@ -174,7 +174,7 @@ test("the first screen of a plan has the score, the missed must-have with its re
   assert.equal(await page.locator("#plain-loop, #platforms, #growth-0").count(), 0, "declared charts replace the guessed ones");
 });
 
-test("a platform has the same colour in every chart, and a limit is a mark", async (t) => {
+test("a platform has the same colour in every chart, and a limit is drawn as a mark", async (t) => {
   const page = await open(t, "plan", {height: 3000}), guessed = await open(t, "run", {height: 3000});
   const colours = async (where, selector, property = "fill") => {
     await where.locator(selector).first().waitFor();
@@ -196,7 +196,7 @@ test("a gate that measured nothing has no empty box and no empty column", async 
   assert.deepEqual(await page.locator("#same thead th").allInnerTexts(), ["Benchmark", "Change"]);
 });
 
-test("a chart is read with the mouse and the keyboard, zooms, and is saved as a picture", async (t) => {
+test("a chart can be explored with the mouse and the keyboard, zoomed, and saved as a picture", async (t) => {
   const page = await open(t, "history"), plot = page.locator(".plot").first(), statusLine = page.locator("figcaption [role=status]").first();
   const over = await plot.locator(".u-over").boundingBox();
   await page.mouse.move(over.x + over.width - 1, over.y + 50);
@@ -218,7 +218,7 @@ test("a chart is read with the mouse and the keyboard, zooms, and is saved as a 
   assert.deepEqual(await saved(page.locator("#targets").getByRole("button", {name: /^Save picture/})), ["PNG", 1880, true]);
 });
 
-test("an address leads to a benchmark, a comparison of two commits, or a search", async (t) => {
+test("a URL can point to a benchmark, a comparison of two commits, or a search", async (t) => {
   const page = await open(t, "big"), rows = page.locator("#benchmarks tbody tr:visible");
   assert.ok(await page.locator("canvas").count() <= 3, "only what is seen is drawn");
   await page.keyboard.press("j");
@@ -241,7 +241,7 @@ test("an address leads to a benchmark, a comparison of two commits, or a search"
   assert.match(await page.locator(".detail code").first().innerText(), /^swarmperf ab v1\.0 v2\.0$/);
 });
 
-test("two runs of one commit are compared, also from 0 and with an unknown noise", async (t) => {
+test("two runs of one commit can be compared, even if a value was 0 or the noise is unknown", async (t) => {
   const page = await open(t, "again#compare=@29..@29"), detail = page.locator(".detail");
   assert.equal(await detail.locator("h2").first().innerText(), "3 within the noise, 1 with too few runs to tell");
   await detail.locator("select").first().selectOption({index: 29});
@@ -250,7 +250,7 @@ test("two runs of one commit are compared, also from 0 and with an unknown noise
   assert.equal(await detail.getByText("swarmperf ab").count(), 0, "it would compare the commit with itself");
 });
 
-test("changes of shares and counts are differences, and the largest can be sorted to the top", async (t) => {
+test("changes of fractions and counts are shown as differences, and the largest can be sorted to the top", async (t) => {
   const page = await open(t, "differences#compare=@0..@29"), rows = page.locator(".detail tbody tr"), names = () => rows.locator("th").allInnerTexts();
   const changeOf = (name) => rows.filter({hasText: name}).locator("td").nth(1).innerText();
   assert.match(await changeOf("BM_0"), /\+\d+(\.\d)? %$/);
@@ -262,7 +262,7 @@ test("changes of shares and counts are differences, and the largest can be sorte
   assert.deepEqual((await names()).slice(0, 3), ["BM_1", "BM_2", "BM_0"]);
 });
 
-test("a benchmark without pairs has a page without them", async (t) => {
+test("the page of a benchmark without pairs doesn't mention pairs", async (t) => {
   const page = await open(t, "nine#b-8");
   assert.match(await page.locator(".detail").innerText(), /= same/);
   assert.doesNotMatch(await page.locator(".detail").innerText(), /^0$/m);
@@ -270,14 +270,14 @@ test("a benchmark without pairs has a page without them", async (t) => {
   assert.doesNotMatch(await others.locator("main").textContent(), /undefined|each pair/);
 });
 
-test("a search finds what was compared", async (t) => {
+test("a search finds the benchmarks of a comparison", async (t) => {
   const page = await open(t, "nine");
   await page.locator("#find").fill("BM_1");
   assert.deepEqual(await page.locator("section.card tbody th:visible").allInnerTexts(), ["BM_1"]);
   assert.equal(await page.locator(".search [role=status]").innerText(), "1 found");
 });
 
-test("every process of a run is a point, and a benchmark's own page has its value", async (t) => {
+test("every process of a run is drawn as a point, and a benchmark's own page plots its processes", async (t) => {
   const page = await open(t, "run");
   await page.locator("#values").scrollIntoViewIfNeeded();
   await page.locator("#values tbody circle").nth(2).waitFor();
@@ -285,7 +285,7 @@ test("every process of a run is a point, and a benchmark's own page has its valu
   assert.match(await page.locator(".detail .plot").getAttribute("aria-label"), /^3 processes/);
 });
 
-test("a column sorts by numbers, whatever their unit, and back", async (t) => {
+test("a column sorts numerically across units, and a second click reverses the order", async (t) => {
   const page = await open(t, "run"), names = () => page.locator("#values tbody th").allInnerTexts();
   await page.locator("#values").getByRole("button", {name: "Median"}).click();
   assert.deepEqual(await names(), ["c", "b", "a"]);
@@ -293,7 +293,7 @@ test("a column sorts by numbers, whatever their unit, and back", async (t) => {
   assert.deepEqual(await names(), ["a", "b", "c"]);
 });
 
-test("paper is white in the dark, too, and has every chart", async (t) => {
+test("printing uses the light theme even in dark mode, and includes every chart", async (t) => {
   const page = await open(t, "history", {scheme: "dark"});
   await page.evaluate(() => window.dispatchEvent(new window.Event("beforeprint")));
   assert.equal(await page.evaluate(() => getComputedStyle(document.documentElement).getPropertyValue("--ink")), "#1b1f23");
@@ -301,7 +301,7 @@ test("paper is white in the dark, too, and has every chart", async (t) => {
   assert.ok((await page.pdf({format: "A4"})).length > 20000);
 });
 
-test("without scripts, the headline and its table are there", async (t) => {
+test("the headline and its table are shown without JavaScript", async (t) => {
   const page = await open(t, "gate", {scripts: false});
   assert.match(await page.locator("body").innerText(), /BM_0 is 48 % slower[^]*BM_0\s+\+48 %/);
 });

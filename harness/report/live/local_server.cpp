@@ -33,7 +33,7 @@ struct Connection {
   bool is_finished = false;
 
   bool has_response() const { return !response.empty(); }
-  bool has_sent() const { return has_response() && sent == response.size(); }
+  bool is_response_sent() const { return has_response() && sent == response.size(); }
 };
 
 std::string http_response(const std::string& status, const Resource& resource, bool with_body = true) {
@@ -68,16 +68,17 @@ std::string host_of(const std::string& header) {
 std::string handle_request(const std::string& header, std::uint16_t port,
                            const std::function<Resource(const std::string&)>& find) {
   const std::string line = header.substr(0, header.find("\r\n"));
-  const std::size_t path = line.find(' '), version = line.rfind(' ');
-  if (path == std::string::npos || version <= path + 1 || !line.substr(version).starts_with(" HTTP/1."))
+  const std::size_t first_space = line.find(' '), last_space = line.rfind(' ');
+  if (first_space == std::string::npos || last_space <= first_space + 1 ||
+      !line.substr(last_space).starts_with(" HTTP/1."))
     return error_response("400 Bad Request", "the request is not of HTTP/1.1");
   const std::string host = host_of(header);
   if (host != "127.0.0.1" && host != "localhost")
     return error_response("403 Forbidden", fmt::format("open this page as http://127.0.0.1:{}/", port));
-  const std::string method = line.substr(0, path);
+  const std::string method = line.substr(0, first_space);
   if (method != "GET" && method != "HEAD")
     return error_response("405 Method Not Allowed", "this page can only be read");
-  const std::string target = line.substr(path + 1, version - path - 1);
+  const std::string target = line.substr(first_space + 1, last_space - first_space - 1);
   const Resource found = find(target.substr(0, target.find('?')));
   if (found.type.empty()) return error_response("404 Not Found", "there is only the page /");
   return http_response(found.status, found, method == "GET");
@@ -96,7 +97,7 @@ void send_more(Connection& connection) {
   if (count < 0 && errno != EAGAIN && errno != EINTR) connection.is_finished = true;
   connection.sent += std::size_t(std::max<ssize_t>(count, 0));
   // Leave it to the client to close the connection. Closing it here would discard data that the client hasn't read yet.
-  if (connection.has_sent()) shutdown(connection.fd, SHUT_WR);
+  if (connection.is_response_sent()) shutdown(connection.fd, SHUT_WR);
 }
 
 }  // namespace
@@ -130,18 +131,18 @@ void LocalServer::serve(const std::function<Resource(const std::string& path)>& 
     ~CloseAll() {
       for (const Connection& connection : all) close(connection.fd);
     }
-  } const at_end{connections};
+  } const close_on_exit{connections};
   while (true) {
-    std::vector<pollfd> watched = {{harness::interrupt_fd(), POLLIN, 0},
-                                   {connections.size() < max_connections ? socket_ : -1, POLLIN, 0}};
+    std::vector<pollfd> poll_fds = {{harness::interrupt_fd(), POLLIN, 0},
+                                    {connections.size() < max_connections ? socket_ : -1, POLLIN, 0}};
     for (const Connection& connection : connections)
-      watched.push_back(
-          {connection.fd, short(connection.has_response() && !connection.has_sent() ? POLLOUT : POLLIN), 0});
-    poll(watched.data(), watched.size(), connections.empty() ? -1 : 1000);
+      poll_fds.push_back(
+          {connection.fd, short(connection.has_response() && !connection.is_response_sent() ? POLLOUT : POLLIN), 0});
+    poll(poll_fds.data(), poll_fds.size(), connections.empty() ? -1 : 1000);
     harness::throw_if_interrupted();
     std::size_t index = 2;
     for (Connection& connection : connections) {
-      const short events = watched[index++].revents;
+      const short events = poll_fds[index++].revents;
       if ((events & POLLOUT) != 0) {
         send_more(connection);
       } else if (events != 0) {
@@ -158,7 +159,7 @@ void LocalServer::serve(const std::function<Resource(const std::string& path)>& 
     }
     connections.remove_if(
         [](const Connection& connection) { return connection.is_finished && close(connection.fd) == 0; });
-    if ((watched[1].revents & POLLIN) == 0) continue;
+    if ((poll_fds[1].revents & POLLIN) == 0) continue;
     const int fd = accept4(socket_, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
     if (fd >= 0) connections.emplace_back(fd);
   }

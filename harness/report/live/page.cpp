@@ -21,10 +21,10 @@ nlohmann::json read_agent_status(const std::string& path) {
   if (!status.is_object() || status.value("schema", nlohmann::json()) != 1 || !status["written_ns"].is_number() ||
       !status["every_s"].is_number())
     return {{"missing", fmt::format("{} has no status of running agents that this version can read.", path)}};
-  // A busy machine may write the file late.
+  // Allow for some delay, because a busy machine may write the file late.
   const double age_s = double(harness::now_ns() - status["written_ns"].get<std::int64_t>()) / 1e9;
-  const double late_s = std::max(3.0, 4 * status["every_s"].get<double>());
-  status["silent_s"] = age_s > late_s ? age_s : 0.0;
+  const double max_age_s = std::max(3.0, 4 * status["every_s"].get<double>());
+  status["silent_s"] = age_s > max_age_s ? age_s : 0.0;
   return status;
 }
 

@@ -1,4 +1,4 @@
-// The page of running agents that `swarmperf watch --http` serves. The build embeds page.html, with page.mjs inlined.
+// The live agent dashboard served by `swarmperf watch --http`. The build embeds page.html, with page.mjs inlined.
 // The page polls /state.json for {"measurement", "agents", "others"}; if a part is unavailable, its "missing" key gives
 // the reason.
 #pragma once

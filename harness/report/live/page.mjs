@@ -1,4 +1,4 @@
-// The script of the page of running agents that `swarmperf watch --http` serves. It polls the state once a second and shows it.
+// Client script for the live agent dashboard served by `swarmperf watch --http`. It polls the state once a second and shows it.
 // Untrusted text, such as the name of an exception or a benchmark, becomes a text node, never markup.
 /* global addEventListener */
 
@@ -10,11 +10,11 @@
  *   alerts: Alert[], failures: Failure[], history: Record<string, number[]>}} Agents
  */
 
-const every_ms = 1000;
-const known_gauges = ["agents", "failures", "memory_share", "coordination_latency_ns"]; // shown elsewhere on the page
+const poll_interval_ms = 1000;
+const builtin_gauges = ["agents", "failures", "memory_share", "coordination_latency_ns"]; // shown elsewhere on the page
 
 /** @param {string} id @returns {HTMLElement} */
-const at = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+const by_id = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
 /** @param {string} name @param {...(string | Node)} content @returns {HTMLElement} */
 function element(name, ...content) {
@@ -23,7 +23,7 @@ function element(name, ...content) {
   return node;
 }
 
-/** Formats three digits and a unit. @param {number} value @param {[number, string][]} units the largest first @returns {string} */
+/** Formats a value with three significant digits and a unit. @param {number} value @param {[number, string][]} units the largest first @returns {string} */
 function scaled(value, units) {
   const [size, unit] = units.find(([least]) => Math.abs(value) >= least) ?? units[units.length - 1];
   const number = value / size;
@@ -39,19 +39,19 @@ const bytes = (value) => scaled(value, [[2 ** 30, " GiB"], [2 ** 20, " MiB"], [2
 /** @param {number} seconds */
 const duration = (seconds) => seconds < 120 ? `${Math.round(seconds)} s` : seconds < 7200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3600)} h`;
 /** @param {number} value */
-const plain = (value) => Math.abs(value) >= 1e6 ? value.toExponential(3) : String(Number(value.toPrecision(4)));
+const format_number = (value) => Math.abs(value) >= 1e6 ? value.toExponential(3) : String(Number(value.toPrecision(4)));
 
-/** Replaces the content only if it differs, which preserves a text selection. @param {HTMLElement} place @param {HTMLElement[]} content */
-function show(place, content) {
+/** Replaces the content only if it differs, which preserves a text selection. @param {HTMLElement} container @param {HTMLElement[]} content */
+function show(container, content) {
   const next = element("div", ...content);
-  if (place.innerHTML !== next.innerHTML) place.replaceChildren(...next.childNodes);
+  if (container.innerHTML !== next.innerHTML) container.replaceChildren(...next.childNodes);
 }
 
 /** @param {string[][]} rows */
 const table_rows = (rows) => rows.map((cells) => element("tr", ...cells.map((cell) => element("td", cell))));
 
 /** Draws a sparkline, scaled from 0 to the largest value. @param {number[]} values @returns {SVGElement} */
-function line(values) {
+function sparkline(values) {
   const name = "http://www.w3.org/2000/svg";
   const svg = document.createElementNS(name, "svg"), path = document.createElementNS(name, "path");
   const most = Math.max(...values, 1e-9), last = Math.max(values.length - 1, 1);
@@ -63,25 +63,25 @@ function line(values) {
   return svg;
 }
 
-/** @param {string} name @param {number[]} values @param {(value: number) => string} text @param {string} [beside] @returns {HTMLElement} */
-function tile(name, values, text, beside = "") {
-  const node = element("div", element("span", name), element("strong", text(values[values.length - 1] ?? 0)), line(values),
-    element("span", `at most ${text(Math.max(...values, 0))}${beside}`));
+/** @param {string} name @param {number[]} values @param {(value: number) => string} text @param {string} [suffix] @returns {HTMLElement} */
+function tile(name, values, text, suffix = "") {
+  const node = element("div", element("span", name), element("strong", text(values[values.length - 1] ?? 0)), sparkline(values),
+    element("span", `at most ${text(Math.max(...values, 0))}${suffix}`));
   node.className = "tile";
   return node;
 }
 
-/** @param {string} id @param {string | undefined} missing @param {string} state @param {boolean} [warns] */
-function head(id, missing, state, warns = false) {
-  at(id).classList.toggle("is-missing", missing !== undefined);
-  const place = /** @type {HTMLElement} */ (at(id).querySelector(".state"));
-  place.classList.toggle("warning", warns);
-  if (place.textContent !== (missing ?? state)) place.textContent = missing ?? state;
+/** @param {string} id @param {string | undefined} missing @param {string} state @param {boolean} [is_warning] */
+function show_section_state(id, missing, state, is_warning = false) {
+  by_id(id).classList.toggle("is-missing", missing !== undefined);
+  const container = /** @type {HTMLElement} */ (by_id(id).querySelector(".state"));
+  container.classList.toggle("warning", is_warning);
+  if (container.textContent !== (missing ?? state)) container.textContent = missing ?? state;
   return missing === undefined;
 }
 
 /** Lists the newest first, and merges consecutive identical failures of an agent. @param {Failure[]} all */
-function failures_of(all) {
+function group_failures(all) {
   /** @type {{last: Failure, times: number}[]} */
   const found = [];
   for (const one of all) {
@@ -92,46 +92,46 @@ function failures_of(all) {
   return found;
 }
 
-/** @param {Agents} seen */
-function show_agents(seen) {
-  const ended = seen.state === "ended" ? "has ended" : seen.silent_s > 0 ? `has said nothing for ${duration(seen.silent_s)}: it was killed, or it hangs` : "";
-  const since = `Process ${seen.process} ${ended || `runs for ${duration(seen.running_s)}`}`;
-  if (!head("agents", seen.missing, since, seen.state !== "ended" && ended !== "")) return;
-  const {agents, wakeups_per_s, latency_ns, memory_share} = seen.history;
-  show(at("tiles"), [
-    tile("Agents", agents, count, ` of ${count(seen.places)}`),
+/** @param {Agents} status */
+function show_agents(status) {
+  const ended = status.state === "ended" ? "has ended" : status.silent_s > 0 ? `has said nothing for ${duration(status.silent_s)}: it was killed, or it hangs` : "";
+  const since = `Process ${status.process} ${ended || `runs for ${duration(status.running_s)}`}`;
+  if (!show_section_state("agents", status.missing, since, status.state !== "ended" && ended !== "")) return;
+  const {agents, wakeups_per_s, latency_ns, memory_share} = status.history;
+  show(by_id("tiles"), [
+    tile("Agents", agents, count, ` of ${count(status.places)}`),
     tile("Wake-ups a second", wakeups_per_s, count),
     tile("A message waits", latency_ns, time),
-    tile("Memory by heap()", memory_share, (share) => bytes(Math.round(share * seen.memory_budget_bytes)),
-      ` of ${bytes(seen.memory_budget_bytes)}${seen.process_bytes ? `; the process has ${bytes(seen.process_bytes)}, by new as well` : ""}`),
+    tile("Memory by heap()", memory_share, (share) => bytes(Math.round(share * status.memory_budget_bytes)),
+      ` of ${bytes(status.memory_budget_bytes)}${status.process_bytes ? `; the process has ${bytes(status.process_bytes)}, by new as well` : ""}`),
   ]);
-  const alerts = seen.alerts.map((alert) => {
-    const item = element("li", element("b", `▲ ${alert.severity}`), ` ${alert.gauge} is ${plain(alert.value)}, above ${plain(alert.above)}, for ${duration(alert.for_s)}`,
+  const alerts = status.alerts.map((alert) => {
+    const item = element("li", element("b", `▲ ${alert.severity}`), ` ${alert.gauge} is ${format_number(alert.value)}, above ${format_number(alert.above)}, for ${duration(alert.for_s)}`,
       element("small", [alert.impact, alert.actions.length ? `What may help: ${alert.actions.join(", ")}` : ""].filter(Boolean).join(". ")));
     item.className = "alert";
     return item;
   });
-  show(at("alerts"), alerts.length ? alerts : [element("li", "None")]);
-  const failures = failures_of(seen.failures).map(({last, times}) => element("li",
+  show(by_id("alerts"), alerts.length ? alerts : [element("li", "None")]);
+  const failures = group_failures(status.failures).map(({last, times}) => element("li",
     `${last.name ? `${last.name} (agent ${last.agent})` : `Agent ${last.agent}`} ${last.how} ${duration(last.ago_s)} ago${times > 1 ? `, ${times} times in a row` : ""}${last.restarts ? ", and was started again" : ""}`,
     element("small", last.why)));
-  show(at("failures"), failures.length ? failures : [element("li", "None")]);
-  show(at("workers"), table_rows(seen.workers.map((worker, i) => [String(i + 1), count(worker.waiting), count(worker.wakeups_per_s)])));
-  const names = seen.names ?? [];
-  at("named").hidden = names.length === 0;
-  show(at("names"), table_rows(names.map((one) => [one.name, count(one.agents), count(one.unread_letters)])));
-  const own = seen.gauges.filter((gauge) => !known_gauges.includes(gauge.name));
-  at("own").hidden = own.length === 0;
-  show(at("gauges"), table_rows(own.map((gauge) => [gauge.name, gauge.value === null ? "none" : plain(gauge.value)])));
-  document.title = `${seen.alerts.length ? `▲ ${seen.alerts.length} ` : ""}swarmperf watch`;
+  show(by_id("failures"), failures.length ? failures : [element("li", "None")]);
+  show(by_id("workers"), table_rows(status.workers.map((worker, i) => [String(i + 1), count(worker.waiting), count(worker.wakeups_per_s)])));
+  const names = status.names ?? [];
+  by_id("named").hidden = names.length === 0;
+  show(by_id("names"), table_rows(names.map((one) => [one.name, count(one.agents), count(one.unread_letters)])));
+  const custom_gauges = status.gauges.filter((gauge) => !builtin_gauges.includes(gauge.name));
+  by_id("own").hidden = custom_gauges.length === 0;
+  show(by_id("gauges"), table_rows(custom_gauges.map((gauge) => [gauge.name, gauge.value === null ? "none" : format_number(gauge.value)])));
+  document.title = `${status.alerts.length ? `▲ ${status.alerts.length} ` : ""}swarmperf watch`;
 }
 
 /** Returns the process that was clicked, or else the first running one. @param {Agents[]} all @returns {Agents} */
-function chosen_of(all) {
-  const found = all.find((one) => one.process === chosen) ?? all.find((one) => one.state === "running" && one.silent_s === 0) ?? all[0];
-  const places = at("processes");
-  places.hidden = all.length < 2;
-  show(places, all.filter((one) => one.missing === undefined).map((one) => {
+function select_process(all) {
+  const found = all.find((one) => one.process === selected_pid) ?? all.find((one) => one.state === "running" && one.silent_s === 0) ?? all[0];
+  const process_list = by_id("processes");
+  process_list.hidden = all.length < 2;
+  show(process_list, all.filter((one) => one.missing === undefined).map((one) => {
     const link = element("a", `Process ${one.process}`);
     link.setAttribute("href", `#${one.process}`);
     if (one === found) link.setAttribute("aria-current", "true");
@@ -139,27 +139,27 @@ function chosen_of(all) {
   }));
   return found;
 }
-let chosen = Number(location.hash.slice(1));
-addEventListener("hashchange", () => { chosen = Number(location.hash.slice(1)); });
+let selected_pid = Number(location.hash.slice(1));
+addEventListener("hashchange", () => { selected_pid = Number(location.hash.slice(1)); });
 
-let seen_at = "";
+let last_update = "";
 async function update() {
-  const lost = at("lost");
+  const lost = by_id("lost");
   try {
-    const answer = await fetch("/state.json", {signal: AbortSignal.timeout(5000)});
-    const state = await answer.json();
-    seen_at = new Date().toLocaleTimeString("en-GB");
+    const response = await fetch("/state.json", {signal: AbortSignal.timeout(5000)});
+    const state = await response.json();
+    last_update = new Date().toLocaleTimeString("en-GB");
     lost.hidden = true;
     try {
-      show_agents(chosen_of([state.agents, ...state.others]));
+      show_agents(select_process([state.agents, ...state.others]));
     } catch (error) {
       lost.textContent = `This page cannot show all that the agents' file says: ${error}`;
       lost.hidden = false;
     }
   } catch {
-    lost.textContent = seen_at ? `swarmperf watch does not answer. These figures are of ${seen_at}.` : "swarmperf watch does not answer.";
+    lost.textContent = last_update ? `swarmperf watch does not answer. These figures are of ${last_update}.` : "swarmperf watch does not answer.";
     lost.hidden = false;
   }
-  setTimeout(update, every_ms);
+  setTimeout(update, poll_interval_ms);
 }
 update();
