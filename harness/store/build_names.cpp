@@ -17,7 +17,7 @@ json names_of(const Build& build) {
   return names;
 }
 
-void rename(Build& build, const json& names) {
+void apply_stored_names(Build& build, const json& names) {
   if (!names.is_object()) return;
   build.label = names.value("label", build.label);
   build.commit = names.value("commit", build.commit);
@@ -39,8 +39,8 @@ void restore_build_names(Session& session) try {
   if (!session.base || !session.head) return;
   const json details = json::parse(session.details, nullptr, false);
   if (!details.is_object() || !details.contains(names_key)) return;
-  rename(*session.base, details[names_key].at("base"));
-  rename(*session.head, details[names_key].at("head"));
+  apply_stored_names(*session.base, details[names_key].at("base"));
+  apply_stored_names(*session.head, details[names_key].at("head"));
 } catch (const json::exception&) {
   // An imported file may hold arbitrary JSON under this key.
 }

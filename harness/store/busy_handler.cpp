@@ -19,7 +19,7 @@ constexpr std::chrono::seconds max_lock_wait = 15min, wait_after_signal = 5s, wa
 constexpr std::timespec lock_poll_interval = {0, 10'000'000};
 
 // The bytes that SQLite locks: https://www.sqlite.org/fileformat2.html#the_lock_byte_page
-constexpr std::uint64_t first_lock = 0x40000000, last_lock = first_lock + 511;
+constexpr std::uint64_t first_lock_byte = 0x40000000, last_lock_byte = first_lock_byte + 511;
 
 // Returns the program name and subcommand of a process, without options.
 std::string command_of(std::int64_t process) {
@@ -41,13 +41,13 @@ std::string holder_of(const std::string& path) {
   std::ifstream locks("/proc/locks");
   for (std::string line; std::getline(locks, line);) {
     // A line looks like "1: POSIX  ADVISORY  WRITE 4711 fe:01:1234 1073741826 1073742335".
-    std::istringstream words(line);
+    std::istringstream line_stream(line);
     std::string number, kind, is_advisory, access, file_id;
     std::int64_t process = 0;
     std::uint64_t from = 0, to = 0;
-    if (!(words >> number >> kind >> is_advisory >> access >> process >> file_id >> from >> to)) continue;
-    const bool is_of_file = file_id.substr(file_id.rfind(':') + 1) == std::to_string(file.st_ino);
-    if (!is_of_file || process == getpid() || from > last_lock || to < first_lock) continue;
+    if (!(line_stream >> number >> kind >> is_advisory >> access >> process >> file_id >> from >> to)) continue;
+    const bool is_same_file = file_id.substr(file_id.rfind(':') + 1) == std::to_string(file.st_ino);
+    if (!is_same_file || process == getpid() || from > last_lock_byte || to < first_lock_byte) continue;
     if (access == "WRITE") return command_of(process) + " (process " + std::to_string(process) + ")";
     reader = process;
   }

@@ -39,8 +39,8 @@ TEST_P(LockHolder, IsWaitedForAndNamed) {
   open_sqlite(path_, Access::write)->begin(session("u1"));
   int locked_pipe[2], release_pipe[2];
   ASSERT_EQ(pipe(locked_pipe) + pipe(release_pipe), 0);
-  const pid_t other = fork();
-  if (other == 0) {
+  const pid_t child = fork();
+  if (child == 0) {
     close(release_pipe[1]);
     SQLite::Database file(path_, SQLite::OPEN_READWRITE);
     file.exec(GetParam());
@@ -58,9 +58,9 @@ TEST_P(LockHolder, IsWaitedForAndNamed) {
   };
   EXPECT_EQ(open_sqlite(path_, Access::write)->begin(session("u2")), 2);
   BusyHandler::say = [](const std::string&) {};
-  EXPECT_NE(message.find("(process " + std::to_string(other) + "), which uses " + path_), std::string::npos) << message;
+  EXPECT_NE(message.find("(process " + std::to_string(child) + "), which uses " + path_), std::string::npos) << message;
   int status = 0;
-  waitpid(other, &status, 0);
+  waitpid(child, &status, 0);
   EXPECT_EQ(status, 0);
 }
 
@@ -114,13 +114,14 @@ TEST_F(ConcurrentAccess, AWalFileCanBeWrittenWhileOpenElsewhere) {
 }
 
 TEST_F(ConcurrentAccess, AProcessInAnotherContainerIsNotAssumedDead) {
-  const std::int64_t here = process_start(getpid());
-  const std::int64_t other_container = here ^ std::int64_t(1) << 32, other_boot = here ^ std::int64_t(1) << 42;
-  EXPECT_EQ(life_of(getpid(), here), Life::alive);
-  EXPECT_EQ(life_of(getpid(), here ^ 1), Life::gone);
+  const std::int64_t own_start = process_start(getpid());
+  const std::int64_t other_container = own_start ^ std::int64_t(1) << 32, other_boot = own_start ^ std::int64_t(1)
+                                                                                                       << 42;
+  EXPECT_EQ(life_of(getpid(), own_start), Life::alive);
+  EXPECT_EQ(life_of(getpid(), own_start ^ 1), Life::gone);
   EXPECT_EQ(life_of(getpid(), other_boot), Life::gone);
   EXPECT_EQ(life_of(getpid(), other_container), Life::unseen);
-  EXPECT_LT(here, std::int64_t(1) << 53) << "a number of JavaScript";
+  EXPECT_LT(own_start, std::int64_t(1) << 53) << "a number of JavaScript";
 
   const auto store = open_sqlite(path_, Access::write);
   Session live = session("live"), silent = session("silent");

@@ -50,8 +50,9 @@ bool is_disk_full(const std::exception& error) {
          (filesystem_error != nullptr && filesystem_error->code() == std::errc::no_space_on_device);
 }
 
-// Returns the file's schema version if it needs a migration, and 0 otherwise. Errors are reported when it's opened.
-int earlier_schema(const std::string& path) try {
+// Returns the file's schema version if it needs a migration, and 0 otherwise. Errors are ignored here, because opening
+// the file reports them later.
+int outdated_schema_version(const std::string& path) try {
   SQLite::Database file(path, SQLite::OPEN_READONLY);
   const int version = file.execAndGet("PRAGMA user_version").getInt();
   const bool is_ours = file.execAndGet("PRAGMA application_id").getInt() == application_id;
@@ -63,10 +64,10 @@ int earlier_schema(const std::string& path) try {
 }  // namespace
 
 bool is_read_only(const std::string& path) {
-  std::error_code missing;
-  const fs::path file = fs::canonical(path, missing);
-  return !missing && (faccessat(AT_FDCWD, file.c_str(), W_OK, AT_EACCESS) != 0 ||
-                      faccessat(AT_FDCWD, file.parent_path().c_str(), W_OK, AT_EACCESS) != 0);
+  std::error_code error;
+  const fs::path file = fs::canonical(path, error);
+  return !error && (faccessat(AT_FDCWD, file.c_str(), W_OK, AT_EACCESS) != 0 ||
+                    faccessat(AT_FDCWD, file.parent_path().c_str(), W_OK, AT_EACCESS) != 0);
 }
 
 std::string readable_file(const std::string& path) {
@@ -74,14 +75,15 @@ std::string readable_file(const std::string& path) {
   if (!is_read_only(path)) return path;
   const std::string file = fs::canonical(path);
   const bool is_wal = lacks_wal_index(file);
-  if (!is_wal && earlier_schema(file) == 0) return path;
+  if (!is_wal && outdated_schema_version(file) == 0) return path;
   const auto [folder, is_new] = folders.try_emplace({file, fs::last_write_time(file)});
   std::string copy = folder->second.path + "/" + fs::path(path).filename().string();
   if (!is_new) return copy;
   try {
     is_wal ? copy_with_wal(file, copy) : copy_pages(file, copy);
-    if (const int version = earlier_schema(copy); version != 0) {
-      const std::ofstream no_second_copy(fmt::format("{}.schema-{}", copy, version));
+    if (const int version = outdated_schema_version(copy); version != 0) {
+      // Connection makes a backup before it migrates, unless this file exists. A temporary copy needs no backup.
+      const std::ofstream backup_marker(fmt::format("{}.schema-{}", copy, version));
       Connection(copy, Access::write);
     }
   } catch (const std::exception& error) {

@@ -16,8 +16,8 @@ std::int64_t write_session(Connection& connection, Session s, std::int64_t machi
 }
 
 std::int64_t write_launch(Connection& connection, std::int64_t session, std::int64_t arm, const Launch& l) {
-  static const std::string all = "session, arm, " + columns<Launch>();
-  return connection.insert("INSERT INTO launch", all, session, arm, l);
+  static const std::string column_names = "session, arm, " + columns<Launch>();
+  return connection.insert("INSERT INTO launch", column_names, session, arm, l);
 }
 
 void write_sample(Connection& connection, std::int64_t launch, std::int64_t series, const Sample& s) {

@@ -21,11 +21,11 @@ std::string_view scheme_of(std::string_view text) {
   return found == schemes.end() ? std::string_view() : *found;
 }
 
-// Errs on the side of hiding: a password with an '@' that should have been written as %40 is hidden, too.
+// Hides too much rather than too little, so a password is masked even if it has an '@' that wasn't encoded as %40.
 std::string masked_address(std::string_view address) {
   std::string out(address);
-  const std::size_t first = scheme_of(address).size(), at = out.rfind('@');
-  const std::size_t colon = out.find(':', first);
+  const std::size_t scheme_length = scheme_of(address).size(), at = out.rfind('@');
+  const std::size_t colon = out.find(':', scheme_length);
   if (at != std::string::npos && colon < at) out.replace(colon + 1, at - colon - 1, "***");
   for (const std::string_view option : {"password=", "sslpassword=", "passfile="}) {
     for (std::size_t from = out.find('?'); from != std::string::npos;) {
@@ -38,7 +38,7 @@ std::string masked_address(std::string_view address) {
   return out;
 }
 
-// Returns the length of the address with which `text` begins. A password may contain quotes and spaces.
+// Returns the length of the address at the start of `text`. A password may contain quotes and spaces.
 std::size_t address_length(std::string_view text) {
   const std::size_t server_end = text.find_first_of("@/\r\n", scheme_of(text).size());
   std::size_t end = server_end != std::string_view::npos && text[server_end] == '@' ? server_end : 0;
@@ -86,19 +86,19 @@ void reject_mistyped_address(const std::string& db) {
 }
 
 void check_address(const std::string& address) {
-  const std::size_t first = scheme_of(address).size();
-  const std::string server = address.substr(first, address.find_first_of("/?", first) - first);
-  const std::string rest = address.substr(first + server.size());
+  const std::size_t scheme_length = scheme_of(address).size();
+  const std::string server = address.substr(scheme_length, address.find_first_of("/?", scheme_length) - scheme_length);
+  const std::string rest = address.substr(scheme_length + server.size());
   const std::size_t at = server.find('@');
   const std::string user = at == std::string::npos ? "" : server.substr(0, at);
   const std::string host = at == std::string::npos ? server : server.substr(at + 1);
   const std::size_t bracket = host.find(']');  // ends an IPv6 address such as [::1]
   const std::size_t port = host.find(':', bracket == std::string::npos ? 0 : bracket);
-  const auto is_digit = [](unsigned char c) { return std::isdigit(c) != 0 || c == ','; };
+  const auto is_port_character = [](unsigned char c) { return std::isdigit(c) != 0 || c == ','; };
   const bool is_unambiguous = host.find('@') == std::string::npos && std::count(user.begin(), user.end(), ':') <= 1 &&
                               rest.substr(0, rest.find('?')).find('@') == std::string::npos &&
                               (host.find(',') != std::string::npos || port == std::string::npos ||
-                               std::all_of(host.begin() + std::ptrdiff_t(port) + 1, host.end(), is_digit));
+                               std::all_of(host.begin() + std::ptrdiff_t(port) + 1, host.end(), is_port_character));
   bool is_encoded = true;
   for (std::size_t i = address.find('%'); i != std::string::npos; i = address.find('%', i + 1)) {
     is_encoded = is_encoded && i + 2 < address.size() && std::isxdigit(static_cast<unsigned char>(address[i + 1])) &&

@@ -21,7 +21,7 @@ TEST(Address, ATypoIsNotTreatedAsAFileName) {
   }
 }
 
-TEST(Address, FilesAndAddressesAreFine) {
+TEST(Address, ValidFileNamesAndAddressesAreAccepted) {
   for (const char* db : {"", "swarmperf.db", "postgres.db", "/tmp/postgres/x.db", "../pg/x.db",
                          "postgresql://me@host/x", "postgres://host/x"})
     EXPECT_NO_THROW(reject_mistyped_address(db)) << db;

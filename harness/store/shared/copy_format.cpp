@@ -16,19 +16,21 @@ namespace {
 using Type = SharedColumn::Type;
 
 template <class Number>
-Number number(const char*& from, const char* end) {
+Number parse_copy_number(const char*& cursor, const char* end) {
   Number value{};
-  const auto [rest, error] = std::from_chars(from, end, value);
-  if (error != std::errc()) throw Error(Exit::store, fmt::format("the server sent '{}' where a number belongs", from));
-  from = rest;
+  const auto [rest, error] = std::from_chars(cursor, end, value);
+  if (error != std::errc())
+    throw Error(Exit::store, fmt::format("the server sent '{}' where a number belongs", cursor));
+  cursor = rest;
   return value;
 }
 
 // Parses a PostgreSQL array such as {1.5,2e-09}.
-std::vector<double> values_of(const char* cell) {
+std::vector<double> parse_double_array(const char* cell) {
   const char* const end = cell + std::strlen(cell);
   std::vector<double> values;
-  for (const char* at = cell + 1; at < end && *at != '}'; at += *at == ',') values.push_back(number<double>(at, end));
+  for (const char* at = cell + 1; at < end && *at != '}'; at += *at == ',')
+    values.push_back(parse_copy_number<double>(at, end));
   return values;
 }
 
@@ -101,16 +103,16 @@ void bind_cell(SQLite::Statement& statement, int index, Type type, const char* c
   const char* const end = cell + std::strlen(cell);
   switch (type) {
     case Type::integer:
-      statement.bind(index, number<std::int64_t>(at, end));
+      statement.bind(index, parse_copy_number<std::int64_t>(at, end));
       break;
     case Type::real:
-      statement.bind(index, number<double>(at, end));
+      statement.bind(index, parse_copy_number<double>(at, end));
       break;
     case Type::text:
       statement.bind(index, std::string(cell));
       break;
     case Type::values: {
-      const std::vector<double> values = values_of(cell);
+      const std::vector<double> values = parse_double_array(cell);
       statement.bind(index, values.data(), int(values.size() * sizeof(double)));
       break;
     }

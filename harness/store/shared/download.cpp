@@ -20,7 +20,7 @@ namespace {
 
 using Kind = SharedTable::Kind;
 
-constexpr std::size_t sessions_at_once = 200;
+constexpr std::size_t sessions_per_download_batch = 200;
 
 class Download {
  public:
@@ -34,13 +34,14 @@ class Download {
         long_texts_(long_texts(server)),
         pending_sessions_(std::move(pending_sessions)) {}
 
-  TransferResult take(std::int64_t after) {
-    for (const char* name : {"machine", "build", "code_identity", "arm", "series"}) take_rows(table_of(name), after);
-    take_sessions(after);
+  TransferResult download_since(std::int64_t since_revision) {
+    for (const char* name : {"machine", "build", "code_identity", "arm", "series"})
+      download_rows(table_of(name), since_revision);
+    download_sessions(since_revision);
     for (const char* name :
          {"regression", "regression_event", "trend_look", "scorecard", "budget_result", "metric_value", "score"})
-      take_rows(table_of(name), after);
-    take_parts(table_of("change_point"), scanned_series_);
+      download_rows(table_of(name), since_revision);
+    download_parts(table_of("change_point"), scanned_series_);
     return result_;
   }
 
@@ -49,22 +50,22 @@ class Download {
     return *std::find_if(tables_.begin(), tables_.end(), [&](const SharedTable& t) { return t.name == name; });
   }
 
-  static std::vector<std::string> quoted(const SharedTable& table) {
+  static std::vector<std::string> quoted_columns(const SharedTable& table) {
     std::vector<std::string> names;
     for (const SharedColumn& c : table.columns) names.push_back('"' + c.name + '"');
     return names;
   }
 
-  // Binds the cells of a row, starting at `first`. A session's parent may arrive later, so take_sessions() sets it
+  // Binds the cells of a row, starting at `first`. A session's parent may arrive later, so download_sessions() sets it
   // last.
   void bind(SQLite::Statement& statement, const SharedTable& table, Server::Row row, std::size_t first) {
     int index = 0;
     for (const SharedColumn& c : table.columns) {
       const char* cell = row[first++];
       ++index;
-      if (const auto whole = is_in_key(table, c) ? long_texts_.find(cell) : long_texts_.end();
-          whole != long_texts_.end()) {
-        statement.bind(index, whole->second);
+      if (const auto full_text = is_in_key(table, c) ? long_texts_.find(cell) : long_texts_.end();
+          full_text != long_texts_.end()) {
+        statement.bind(index, full_text->second);
       } else if (cell == nullptr || c.refers_to.empty()) {
         bind_cell(statement, index, c.type, cell);
       } else if (c.refers_to == "launch") {
@@ -83,11 +84,11 @@ class Download {
   }
 
   std::int64_t insert(const SharedTable& table, Server::Row row, std::size_t first) {
-    std::string marks = "?";
-    for (std::size_t i = 1; i < table.columns.size(); ++i) marks += ",?";
+    std::string parameters = "?";
+    for (std::size_t i = 1; i < table.columns.size(); ++i) parameters += ",?";
     const std::string sql =
         fmt::format("INSERT {} INTO {}({}) VALUES ({})", table.kind == Kind::fact ? "OR IGNORE" : "", table.name,
-                    fmt::join(quoted(table), ", "), marks);
+                    fmt::join(quoted_columns(table), ", "), parameters);
     SQLite::Statement& statement = file_.prepared(sql);
     bind(statement, table, row, first);
     statement.exec();
@@ -96,28 +97,29 @@ class Download {
 
   void update(const SharedTable& table, Server::Row row, std::size_t first, std::int64_t id) {
     SQLite::Statement& statement = file_.prepared(
-        fmt::format("UPDATE {} SET {} = ? WHERE id = ?", table.name, fmt::join(quoted(table), " = ?, ")));
+        fmt::format("UPDATE {} SET {} = ? WHERE id = ?", table.name, fmt::join(quoted_columns(table), " = ?, ")));
     bind(statement, table, row, first);
     statement.bind(int(table.columns.size()) + 1, id);
     statement.exec();
   }
 
-  void take_rows(const SharedTable& table, std::int64_t after) {
+  void download_rows(const SharedTable& table, std::int64_t since_revision) {
     const bool is_entity = table.kind == Kind::thing;
-    server_.read(fmt::format("SELECT {}, {} FROM {} WHERE revision > {} ORDER BY revision, place",
-                             is_entity ? "id" : "0", fmt::join(quoted(table), ", "), table.name, after),
-                 [&](Server::Row row) {
-                   if (table.name == "trend_look") {
-                     take_trend_scan(table, row);
-                   } else if (!is_entity) {
-                     insert(table, row, 1);
-                   } else {
-                     take_entity(table, row);
-                   }
-                 });
+    server_.read(
+        fmt::format("SELECT {}, {} FROM {} WHERE revision > {} ORDER BY revision, place", is_entity ? "id" : "0",
+                    fmt::join(quoted_columns(table), ", "), table.name, since_revision),
+        [&](Server::Row row) {
+          if (table.name == "trend_look") {
+            merge_trend_scan(table, row);
+          } else if (!is_entity) {
+            insert(table, row, 1);
+          } else {
+            merge_entity(table, row);
+          }
+        });
   }
 
-  void take_entity(const SharedTable& table, Server::Row row) {
+  void merge_entity(const SharedTable& table, Server::Row row) {
     const std::int64_t server_id = std::stoll(row[0]);
     const auto known = ids_.here(table.name, server_id);
     if (!known) {
@@ -126,11 +128,11 @@ class Download {
     }
     if (table.name == "series") check_same_unit(table, row, *known);
     if (table.newer == "*" ||
-        (!table.newer.empty() && value(table, row, table.newer) > local_value(table, table.newer, *known)))
+        (!table.newer.empty() && integer_cell(table, row, table.newer) > local_value(table, table.newer, *known)))
       update(table, row, 1, *known);
   }
 
-  static std::int64_t value(const SharedTable& table, Server::Row row, const std::string& column) {
+  static std::int64_t integer_cell(const SharedTable& table, Server::Row row, const std::string& column) {
     return std::stoll(cell(table, row, column));
   }
   static std::string cell(const SharedTable& table, Server::Row row, const std::string& column) {
@@ -150,7 +152,7 @@ class Download {
     // The direction of a series (`better`) is compared only if the series is judged in both databases.
     const std::string better = cell(table, row, "better");
     SQLite::Statement& known = file_.query("SELECT kind, unit, iif(judged AND ?, better, ?) FROM series WHERE id = ?",
-                                           value(table, row, "judged"), better, id);
+                                           integer_cell(table, row, "judged"), better, id);
     known.executeStep();
     const std::string local_unit =
         unit_text(text(known.getColumn(0)), text(known.getColumn(1)), text(known.getColumn(2)));
@@ -163,10 +165,10 @@ class Download {
     throw DataRejected(why, why, Exit::usage);
   }
 
-  void take_trend_scan(const SharedTable& table, Server::Row row) {
-    const std::int64_t on_server = value(table, row, "series"), series = local_id("series", on_server);
+  void merge_trend_scan(const SharedTable& table, Server::Row row) {
+    const std::int64_t on_server = integer_cell(table, row, "series"), series = local_id("series", on_server);
     SQLite::Statement& known = file_.query("SELECT at_ns FROM trend_look WHERE series = ?", series);
-    const bool is_newer = !known.executeStep() || known.getColumn(0).getInt64() < value(table, row, "at_ns");
+    const bool is_newer = !known.executeStep() || known.getColumn(0).getInt64() < integer_cell(table, row, "at_ns");
     known.tryReset();
     if (!is_newer) return;
     file_.run("DELETE FROM trend_look WHERE series = ?", series);
@@ -175,27 +177,27 @@ class Download {
     scanned_series_.push_back(on_server);
   }
 
-  void take_sessions(std::int64_t after) {
+  void download_sessions(std::int64_t since_revision) {
     const SharedTable& table = table_of("session");
-    std::vector<std::int64_t> wanted;
+    std::vector<std::int64_t> downloaded_ids;
     std::vector<std::pair<std::int64_t, std::int64_t>> parents;
     server_.read(fmt::format("SELECT id, {}, {} FROM session WHERE revision > {} ORDER BY revision, place",
-                             fmt::join(quoted(table), ", "), session_stamp, after),
+                             fmt::join(quoted_columns(table), ", "), session_stamp, since_revision),
                  [&](Server::Row row) {
                    const std::int64_t server_id = std::stoll(row[0]);
                    const std::string uuid = cell(table, row, "uuid");
                    SQLite::Statement& found = file_.query(
                        fmt::format("SELECT id, {}, state FROM session WHERE uuid = ?", session_stamp), uuid);
                    std::int64_t id = 0;
-                   bool is_kept = false;
+                   bool keeps_local_copy = false;
                    if (found.executeStep()) {
                      id = found.getColumn(0).getInt64();
-                     is_kept = text(found.getColumn(1)) == row[table.columns.size() + 1] ||
-                               pending_sessions_.contains(id) ||
-                               text(found.getColumn(2)) == text_of(SessionState::running);
+                     keeps_local_copy = text(found.getColumn(1)) == row[table.columns.size() + 1] ||
+                                        pending_sessions_.contains(id) ||
+                                        text(found.getColumn(2)) == text_of(SessionState::running);
                    }
                    found.tryReset();
-                   if (is_kept) return;
+                   if (keeps_local_copy) return;
                    if (id == 0) {
                      id = insert(table, row, 1);
                    } else {
@@ -203,24 +205,25 @@ class Download {
                      delete_parts(id);
                    }
                    ids_.add("session", server_id, id);
-                   wanted.push_back(server_id);
-                   const char* parent = row[std::size_t(column_of(table, "parent"))];
+                   downloaded_ids.push_back(server_id);
+                   const char* parent = row[std::size_t(column_index(table, "parent"))];
                    if (parent != nullptr) parents.emplace_back(id, std::stoll(parent));
                  });
     for (const auto& [id, parent] : parents)
       file_.run("UPDATE session SET parent = ? WHERE id = ?", local_id("session", parent), id);
-    result_.sessions = std::int64_t(wanted.size());
-    for (std::size_t at = 0; at < wanted.size(); at += sessions_at_once) {
+    result_.sessions = std::int64_t(downloaded_ids.size());
+    for (std::size_t at = 0; at < downloaded_ids.size(); at += sessions_per_download_batch) {
       const std::vector<std::int64_t> batch(
-          wanted.begin() + std::ptrdiff_t(at),
-          wanted.begin() + std::ptrdiff_t(std::min(at + sessions_at_once, wanted.size())));
+          downloaded_ids.begin() + std::ptrdiff_t(at),
+          downloaded_ids.begin() + std::ptrdiff_t(std::min(at + sessions_per_download_batch, downloaded_ids.size())));
       launches_.clear();
-      for (const char* part : {"launch", "sample", "thinned", "verdict", "finding"}) take_parts(table_of(part), batch);
+      for (const char* part : {"launch", "sample", "thinned", "verdict", "finding"})
+        download_parts(table_of(part), batch);
       result_.launches += std::int64_t(launches_.size());
     }
   }
 
-  static std::ptrdiff_t column_of(const SharedTable& table, const std::string& column) {
+  static std::ptrdiff_t column_index(const SharedTable& table, const std::string& column) {
     return std::find_if(table.columns.begin(), table.columns.end(),
                         [&](const SharedColumn& c) { return c.name == column; }) -
            table.columns.begin() + 1;
@@ -233,12 +236,12 @@ class Download {
   }
 
   // Downloads the rows that belong to the given sessions or series.
-  void take_parts(const SharedTable& table, const std::vector<std::int64_t>& owners) {
+  void download_parts(const SharedTable& table, const std::vector<std::int64_t>& owners) {
     if (owners.empty()) return;
     const bool is_launch = table.name == "launch";
     server_.read(fmt::format("SELECT {0}, {1}{2} FROM {3} WHERE {0} = ANY ('{{{4}}}'::bigint[]) ORDER BY {5}",
-                             table.key.front(), is_launch ? "id, " : "", fmt::join(quoted(table), ", "), table.name,
-                             fmt::join(owners, ","), fmt::join(table.key, ", ")),
+                             table.key.front(), is_launch ? "id, " : "", fmt::join(quoted_columns(table), ", "),
+                             table.name, fmt::join(owners, ","), fmt::join(table.key, ", ")),
                  [&](Server::Row row) {
                    const std::int64_t id = insert(table, row, is_launch ? 2 : 1);
                    if (is_launch) launches_[{std::stoll(row[0]), std::stoll(row[1])}] = id;
@@ -268,14 +271,14 @@ TransferResult download(const std::string& address, const std::string& path, Fil
     TransferResult result;
     SQLite::Transaction transaction = file.transaction();
     UploadState upload_state(file, role == FileRole::copy);
-    const std::int64_t after = upload_state.revision(store.id, store.revision);
-    if (!store.id.empty() && after < store.revision) {
+    const std::int64_t since_revision = upload_state.revision(store.id, store.revision);
+    if (!store.id.empty() && since_revision < store.revision) {
       std::map<std::string, std::set<std::int64_t>> waiting;
       for (const char* kind : kinds_sent) {
         for (const UploadState::Item& item : upload_state.waiting(kind)) waiting[kind].insert(item.id);
       }
       const std::vector<SharedTable> tables = shared_tables(file);
-      result = Download(path, file, server, tables, waiting["session"]).take(after);
+      result = Download(path, file, server, tables, waiting["session"]).download_since(since_revision);
       // Mark the downloaded items as uploaded. Items that were already waiting still have to be sent.
       for (const char* kind : kinds_sent) {
         std::vector<UploadState::Item> downloaded = upload_state.waiting(kind);

@@ -51,7 +51,7 @@ std::string reason_of(const PGresult* result) {
 // (https://www.postgresql.org/docs/current/errcodes-appendix.html): cardinality violations, data exceptions, constraint
 // and view check violations, exceeded limits, errors from triggers, and internal errors such as a value that is too
 // large.
-bool is_about_data(const PGresult* result) {
+bool is_data_error(const PGresult* result) {
   const std::string state = field(result, PG_DIAG_SQLSTATE).substr(0, 2);
   return state == "21" || state == "22" || state == "23" || state == "44" || state == "54" || state == "P0" ||
          state == "XX";
@@ -70,18 +70,18 @@ void disable_nss_modules() {
 
 struct Server::Open {
   PGconn* connection;
-  std::string shown;
+  std::string masked_db_address;
 
   ~Open() { PQfinish(connection); }
 
-  [[noreturn]] void refuse(const std::string& why) const {
-    throw Error(Exit::store, fmt::format("database {}: {}", shown, why), Setting::store);
+  [[noreturn]] void fail(const std::string& why) const {
+    throw Error(Exit::store, fmt::format("database {}: {}", masked_db_address, why), Setting::store);
   }
-  [[noreturn]] void refuse() const { refuse(first_line(PQerrorMessage(connection))); }
-  [[noreturn]] void refuse(const PGresult* result) const {
+  [[noreturn]] void fail() const { fail(first_line(PQerrorMessage(connection))); }
+  [[noreturn]] void fail(const PGresult* result) const {
     const std::string why = reason_of(result);
-    if (is_about_data(result)) throw DataRejected(fmt::format("database {}: {}", shown, why), why);
-    refuse(why);
+    if (is_data_error(result)) throw DataRejected(fmt::format("database {}: {}", masked_db_address, why), why);
+    fail(why);
   }
 
   void wait(short events) const {
@@ -91,30 +91,30 @@ struct Server::Open {
       each_step();
       ready = poll(&socket, 1, response_timeout_ms);
     } while (ready < 0 && errno == EINTR);
-    if (ready == 0) refuse(fmt::format("the server has not answered for {} seconds", response_timeout_ms / 1000));
+    if (ready == 0) fail(fmt::format("the server has not answered for {} seconds", response_timeout_ms / 1000));
   }
   void flush() const {
     each_step();
-    for (int left = PQflush(connection); left != 0; left = PQflush(connection)) {
-      if (left < 0) refuse();
+    for (int unsent = PQflush(connection); unsent != 0; unsent = PQflush(connection)) {
+      if (unsent < 0) fail();
       wait(POLLIN | POLLOUT);
-      if (PQconsumeInput(connection) == 0) refuse();
+      if (PQconsumeInput(connection) == 0) fail();
     }
   }
   void send(const std::string& sql) const {
-    if (PQsendQuery(connection, sql.c_str()) == 0) refuse();
+    if (PQsendQuery(connection, sql.c_str()) == 0) fail();
   }
   // Returns the next result of the pending query, or null. An error throws, and the connection isn't used afterwards.
   Result next() const {
     flush();
     while (PQisBusy(connection) != 0) {
       wait(POLLIN);
-      if (PQconsumeInput(connection) == 0) refuse();
+      if (PQconsumeInput(connection) == 0) fail();
     }
     Result result(PQgetResult(connection));
     if (result) {
       const ExecStatusType status = PQresultStatus(result.get());
-      if (status == PGRES_FATAL_ERROR || status == PGRES_BAD_RESPONSE) refuse(result.get());
+      if (status == PGRES_FATAL_ERROR || status == PGRES_BAD_RESPONSE) fail(result.get());
     }
     return result;
   }
@@ -130,8 +130,8 @@ Server::Server(const std::string& address) : open_(new Open{nullptr, masked(addr
   open_->connection = PQconnectdbParams(names, values, 1);
   if (PQstatus(open_->connection) != CONNECTION_OK) {
     const std::string why = first_line(PQerrorMessage(open_->connection));
-    const bool is_password = why.find("password") != std::string::npos;
-    open_->refuse(why + (is_password ? "; put the right one into ~/.pgpass or PGPASSWORD" : ""));
+    const bool is_password_error = why.find("password") != std::string::npos;
+    open_->fail(why + (is_password_error ? "; put the right one into ~/.pgpass or PGPASSWORD" : ""));
   }
   PQsetNoticeProcessor(
       open_->connection, [](void*, const char*) {}, nullptr);
@@ -172,16 +172,17 @@ void Server::read(const std::string& sql, const std::function<void(Row)>& on_row
 
 void Server::copy(const std::string& table, const std::string& columns, const std::function<bool(std::string&)>& next) {
   open_->send(fmt::format("COPY {}({}) FROM STDIN", table, columns));
-  if (const Result begun = open_->next(); !begun || PQresultStatus(begun.get()) != PGRES_COPY_IN) open_->refuse();
+  if (const Result copy_start = open_->next(); !copy_start || PQresultStatus(copy_start.get()) != PGRES_COPY_IN)
+    open_->fail();
   constexpr std::size_t chunk_bytes = 1 << 16;
   std::string lines;
   for (bool more = true; more;) {
     lines.clear();
     while (more && lines.size() < chunk_bytes) more = next(lines);
     while (true) {
-      const int taken = PQputCopyData(open_->connection, lines.data(), int(lines.size()));
-      if (taken < 0) open_->refuse();
-      if (taken > 0) break;
+      const int queued = PQputCopyData(open_->connection, lines.data(), int(lines.size()));
+      if (queued < 0) open_->fail();
+      if (queued > 0) break;
       open_->wait(POLLOUT);
     }
     open_->flush();

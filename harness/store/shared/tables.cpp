@@ -84,14 +84,17 @@ std::vector<SharedTable> shared_tables(Connection& file) {
       {"INTEGER", Type::integer}, {"REAL", Type::real}, {"TEXT", Type::text}, {"BLOB", Type::values}};
   std::vector<SharedTable> tables = table_definitions();
   for (SharedTable& table : tables) {
-    std::map<std::string, std::string> refers;
-    SQLite::Statement& foreign = file.query("SELECT \"from\", \"table\" FROM pragma_foreign_key_list(?)", table.name);
-    while (foreign.executeStep()) refers[text(foreign.getColumn(0))] = text(foreign.getColumn(1));
+    std::map<std::string, std::string> referenced_tables;
+    SQLite::Statement& foreign_keys =
+        file.query("SELECT \"from\", \"table\" FROM pragma_foreign_key_list(?)", table.name);
+    while (foreign_keys.executeStep())
+      referenced_tables[text(foreign_keys.getColumn(0))] = text(foreign_keys.getColumn(1));
     SQLite::Statement& row = file.query("SELECT name, type, \"notnull\" FROM pragma_table_info(?)", table.name);
     while (row.executeStep()) {
       const std::string name = text(row.getColumn(0));
       if (name == "id") continue;
-      table.columns.push_back({name, types.at(text(row.getColumn(1))), row.getColumn(2).getInt() != 0, refers[name]});
+      table.columns.push_back(
+          {name, types.at(text(row.getColumn(1))), row.getColumn(2).getInt() != 0, referenced_tables[name]});
     }
   }
   return tables;

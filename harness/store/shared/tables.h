@@ -3,7 +3,8 @@
 // defines them.
 //
 // A file's ids are meaningless elsewhere. An entity that several files may share (a `thing`) gets a server id that is
-// derived from its key. Clients therefore never request an id, and a repeated upload finds the rows that it wrote.
+// derived from its key. Clients therefore never have to request an id, and an upload that is retried finds the rows of
+// its first attempt.
 #pragma once
 
 #include <optional>
@@ -29,8 +30,8 @@ struct SharedTable {
     part,   // belongs to a session or a series, and is replaced with it; `id` is its position in the owner
   } kind;
   std::vector<std::string> key;
-  // Resolves conflicts: "" keeps the existing row, "*" takes the latest write, and a column name takes the greater
-  // value.
+  // Decides which row wins a conflict: "" keeps the existing row, "*" takes the latest write, and a column name takes
+  // the row with the greater value in that column.
   std::string newer;
   std::vector<SharedColumn> columns;  // as in the file, without `id`
 

@@ -12,7 +12,7 @@ struct UploadQueryParts {
 };
 
 // Returns an SQL condition that holds if the server has all sessions that `ids` selects.
-std::string are_sent(const std::string& ids) {
+std::string all_sessions_sent_sql(const std::string& ids) {
   return fmt::format(
       "NOT EXISTS (SELECT 1 FROM session AS its WHERE its.id IN ({}) AND NOT EXISTS (SELECT 1 FROM shared_sent AS done "
       "WHERE done.kind = 'session' AND done.id = its.id))",
@@ -31,18 +31,20 @@ UploadQueryParts upload_query_parts(const std::string& name) {
     return {"id",
             "regression.changed_ns || ':' || (SELECT count(*) FROM regression_event AS e WHERE e.regression = "
             "regression.id)",
-            are_sent("SELECT regression.session UNION SELECT e.session FROM regression_event AS e WHERE e.regression = "
-                     "regression.id")};
+            all_sessions_sent_sql(
+                "SELECT regression.session UNION SELECT e.session FROM regression_event AS e WHERE e.regression = "
+                "regression.id")};
   }
   if (name == "trend_look") {
     return {"series", "trend_look.at_ns || ''",
-            are_sent("SELECT trend_look.session UNION SELECT c.session FROM change_point AS c WHERE c.series = "
-                     "trend_look.series UNION SELECT c.lo_session FROM change_point AS c WHERE c.series = "
-                     "trend_look.series UNION SELECT c.hi_session FROM change_point AS c WHERE c.series = "
-                     "trend_look.series UNION SELECT c.end_session FROM change_point AS c WHERE c.series = "
-                     "trend_look.series")};
+            all_sessions_sent_sql(
+                "SELECT trend_look.session UNION SELECT c.session FROM change_point AS c WHERE c.series = "
+                "trend_look.series UNION SELECT c.lo_session FROM change_point AS c WHERE c.series = "
+                "trend_look.series UNION SELECT c.hi_session FROM change_point AS c WHERE c.series = "
+                "trend_look.series UNION SELECT c.end_session FROM change_point AS c WHERE c.series = "
+                "trend_look.series")};
   }
-  return {"id", "''", are_sent("SELECT scorecard.session")};
+  return {"id", "''", all_sessions_sent_sql("SELECT scorecard.session")};
 }
 
 }  // namespace
@@ -57,12 +59,12 @@ UploadState::UploadState(Connection& file, bool is_persistent) : file_(file) {
 }
 
 std::vector<UploadState::Item> UploadState::waiting(const std::string& name) {
-  const UploadQueryParts kind = upload_query_parts(name);
+  const UploadQueryParts parts = upload_query_parts(name);
   SQLite::Statement& row = file_.query(
       fmt::format(
           "SELECT {0}.{1}, {2} AS now FROM {0} LEFT JOIN shared_sent ON shared_sent.kind = ? AND shared_sent.id = "
           "{0}.{1} WHERE shared_sent.stamp IS NOT now AND {3} ORDER BY {0}.{1}",
-          name, kind.id, kind.stamp, kind.is_ready),
+          name, parts.id, parts.stamp, parts.is_ready),
       name);
   std::vector<Item> items;
   while (row.executeStep()) items.push_back({row.getColumn(0).getInt64(), text(row.getColumn(1))});
