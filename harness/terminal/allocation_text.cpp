@@ -16,20 +16,20 @@ constexpr const char* changed_allocations_code = "N080";
 
 // Returns "1,036", or "2.5" for a small count that isn't whole.
 std::string allocation_calls_text(double calls) {
-  constexpr double smallest_whole = 100;
-  if (calls < smallest_whole) return fmt::format("{:g}", std::round(10 * calls) / 10);
+  constexpr double min_calls_without_decimals = 100;
+  if (calls < min_calls_without_decimals) return fmt::format("{:g}", std::round(10 * calls) / 10);
   std::string digits = fmt::format("{:.0f}", calls);
   for (std::size_t end = digits.size(); end > 3; end -= 3) digits.insert(end - 3, ",");
   return digits;
 }
 
-// Shows unrounded counts if rounding would hide the change, as with a rare call.
+// Shows unrounded counts if rounding would hide the change, for example if an allocation happens only rarely.
 std::string changed_calls_text(double base, double head, const std::string& arrow) {
   const std::string before = allocation_calls_text(base), after = allocation_calls_text(head);
   return before != after || base == head ? before + arrow + after : fmt::format("{:g}{}{:g}", base, arrow, head);
 }
 
-// Shows exact bytes if rounding would hide the change, as with one small object among many.
+// Shows exact bytes if rounding would hide the change, for example if one small object is added to many.
 std::string allocation_bytes_text(const AllocationChange& change, const std::string& arrow, bool utf8) {
   const Quantity base = quantity(change.base_bytes, "B", utf8), head = quantity(change.head_bytes, "B", utf8);
   if (base != head || change.base_bytes == change.head_bytes) return joined(base, arrow, head);

@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-constexpr const char* key = "packages";
+constexpr const char* packages_details_key = "packages";
 
 nlohmann::json details_of(const Build& build) {
   nlohmann::json details = nlohmann::json::parse(build.details, nullptr, false);
@@ -16,9 +16,9 @@ nlohmann::json details_of(const Build& build) {
 
 void store_packages(Build& build, const Packages& packages) {
   nlohmann::json details = details_of(build);
-  details.erase(key);
+  details.erase(packages_details_key);
   for (const auto& [benchmark, package] : packages) {
-    if (!package.empty()) details[key][package].push_back(benchmark);
+    if (!package.empty()) details[packages_details_key][package].push_back(benchmark);
   }
   build.details = details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
@@ -26,7 +26,7 @@ void store_packages(Build& build, const Packages& packages) {
 Packages packages_of(const Build& build) {
   Packages packages;
   const nlohmann::json details = details_of(build);
-  const auto stored = details.find(key);
+  const auto stored = details.find(packages_details_key);
   if (stored == details.end() || !stored->is_object()) return packages;
   for (const auto& [package, benchmarks] : stored->items()) {
     for (const nlohmann::json& benchmark : benchmarks) {

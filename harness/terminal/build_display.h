@@ -1,4 +1,4 @@
-// Connects running builds with the progress display of this process, however deep in the engine they're started.
+// Lets a build report to this process's progress display, no matter where in the engine the build is started.
 #pragma once
 
 #include <functional>

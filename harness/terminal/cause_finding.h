@@ -13,7 +13,8 @@
 
 namespace harness {
 
-// The reason why no function is named. The first three are results of a profile, and the others prevented one.
+// The reason why no function is named. `spread_out`, `waiting` and `unclear` are results of a profile. The values after
+// them mean that profiling wasn't possible.
 enum class NoCause {
   none,
   spread_out,

@@ -10,7 +10,7 @@
 namespace harness {
 namespace {
 
-bool is_plain(char c) {
+bool is_shell_safe(char c) {
   const bool is_alphanumeric = (c >= '0' && c <= '9') || ((c | 32) >= 'a' && (c | 32) <= 'z');
   return is_alphanumeric || std::string_view("_-./=:@+,%^~").find(c) != std::string_view::npos;
 }
@@ -26,7 +26,7 @@ std::string hex_escapes(std::string_view character) {
 
 std::string quoted(const std::string& word) {
   // A shell expands a tilde only at the start of a word.
-  if (!word.empty() && word[0] != '~' && std::all_of(word.begin(), word.end(), is_plain)) return word;
+  if (!word.empty() && word[0] != '~' && std::all_of(word.begin(), word.end(), is_shell_safe)) return word;
   std::string out = "'";
   for (const char c : word) out += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return out + "'";

@@ -30,55 +30,55 @@ std::optional<double> ratio_of(const Verdict& v) {
   return std::isfinite(ratio) && ratio > 0 ? std::optional(ratio) : std::nullopt;
 }
 
-std::string percent(double ratio) {
+std::string percent_change_text(double ratio) {
   const double size = 100 * std::abs(ratio - 1);
   return fmt::format("{:.{}f} %", size, size < 9.95 ? 1 : 0);
 }
 
-std::string times(double ratio) { return fmt::format("{:.{}f} times", ratio, ratio < 9.95 ? 1 : 0); }
+std::string times_factor_text(double ratio) { return fmt::format("{:.{}f} times", ratio, ratio < 9.95 ? 1 : 0); }
 
-// Describes a change in a time for which less is better.
+// Describes a change in a duration, where shorter is better.
 std::string effect_on_time(double ratio) {
-  if (ratio >= min_ratio_as_factor) return fmt::format("takes {} as long", times(ratio));
-  if (ratio <= 1 / min_ratio_as_factor) return fmt::format("is {} as fast", times(1 / ratio));
-  return fmt::format("is {} {}", percent(ratio), ratio > 1 ? "slower" : "faster");
+  if (ratio >= min_ratio_as_factor) return fmt::format("takes {} as long", times_factor_text(ratio));
+  if (ratio <= 1 / min_ratio_as_factor) return fmt::format("is {} as fast", times_factor_text(1 / ratio));
+  return fmt::format("is {} {}", percent_change_text(ratio), ratio > 1 ? "slower" : "faster");
 }
 
 std::string effect_on_rate(double ratio) {
-  if (ratio >= min_ratio_as_factor) return fmt::format("is {} as fast", times(ratio));
-  return fmt::format("is {} {}", percent(ratio), ratio < 1 ? "slower" : "faster");
+  if (ratio >= min_ratio_as_factor) return fmt::format("is {} as fast", times_factor_text(ratio));
+  return fmt::format("is {} {}", percent_change_text(ratio), ratio < 1 ? "slower" : "faster");
 }
 
 std::string effect_on_memory(double ratio) {
-  if (ratio >= min_ratio_as_factor) return fmt::format("needs {} the memory", times(ratio));
-  return fmt::format("needs {} {} memory", percent(ratio), ratio > 1 ? "more" : "less");
+  if (ratio >= min_ratio_as_factor) return fmt::format("needs {} the memory", times_factor_text(ratio));
+  return fmt::format("needs {} {} memory", percent_change_text(ratio), ratio > 1 ? "more" : "less");
 }
 
 std::string effect_on_size(double ratio) {
-  if (ratio >= min_ratio_as_factor) return fmt::format("is {} as large", times(ratio));
-  return fmt::format("is {} {}", percent(ratio), ratio > 1 ? "larger" : "smaller");
+  if (ratio >= min_ratio_as_factor) return fmt::format("is {} as large", times_factor_text(ratio));
+  return fmt::format("is {} {}", percent_change_text(ratio), ratio > 1 ? "larger" : "smaller");
 }
 
 // Describes any other number, whichever direction is better.
 std::string effect_on_number(double ratio) {
-  if (ratio >= min_ratio_as_factor) return fmt::format("is {} as high", times(ratio));
-  return fmt::format("is {} {}", percent(ratio), ratio > 1 ? "higher" : "lower");
+  if (ratio >= min_ratio_as_factor) return fmt::format("is {} as high", times_factor_text(ratio));
+  return fmt::format("is {} {}", percent_change_text(ratio), ratio > 1 ? "higher" : "lower");
 }
 
 std::string effect_on_count(double ratio, const std::string& metric) {
-  if (ratio >= min_ratio_as_factor) return fmt::format("needs {} as many {}", times(ratio), metric);
-  return fmt::format("needs {} {} {}", percent(ratio), ratio > 1 ? "more" : "fewer", metric);
+  if (ratio >= min_ratio_as_factor) return fmt::format("needs {} as many {}", times_factor_text(ratio), metric);
+  return fmt::format("needs {} {} {}", percent_change_text(ratio), ratio > 1 ? "more" : "fewer", metric);
 }
 
 }  // namespace
 
 std::string effect_text(const Verdict& v) {
   const std::optional<double> ratio = ratio_of(v);
-  const bool is_number = v.series.mode != Mode::insn && !has_ratios(v.series.kind) && !is_rate(v.series.unit);
+  const bool is_generic_number = v.series.mode != Mode::insn && !has_ratios(v.series.kind) && !is_rate(v.series.unit);
   if (!ratio) {
     const bool is_better = v.verdict == VerdictKind::faster,
                has_change = v.change && std::isfinite(*v.change) && *v.change != 0;
-    const char* const word = !is_number                                       ? (is_better ? "faster" : "slower")
+    const char* const word = !is_generic_number                               ? (is_better ? "faster" : "slower")
                              : is_better == (v.series.better == Better::more) ? "higher"
                                                                               : "lower";
     return fmt::format("is {}{}", word, has_change ? fmt::format(" ({})", change_text(*v.change, v)) : "");
@@ -86,7 +86,7 @@ std::string effect_text(const Verdict& v) {
   if (v.series.mode == Mode::insn) return effect_on_count(*ratio, v.series.metric);
   if (v.series.kind == MetricKind::bytes)
     return v.series.metric == "memory" ? effect_on_memory(*ratio) : effect_on_size(*ratio);
-  if (is_number) return effect_on_number(*ratio);
+  if (is_generic_number) return effect_on_number(*ratio);
   // More is better for throughput, and for a few durations, such as the time between failures.
   return v.series.better == Better::more ? effect_on_rate(*ratio) : effect_on_time(*ratio);
 }

@@ -55,16 +55,16 @@ bool is_stream(const fs::path& path) {
 FileWriter::FileWriter(fs::path path) : path_(std::move(path)) {
   if (!is_stream(path_)) path_ = symlink_target(path_);
   std::error_code ignored;
-  const fs::file_status before = fs::status(path_, ignored);
-  const bool is_replaced = !is_stream(path_) && !fs::is_directory(before);
+  const fs::file_status old_status = fs::status(path_, ignored);
+  const bool is_replaced = !is_stream(path_) && !fs::is_directory(old_status);
   unfinished_ = is_replaced ? fs::path(path_.string() + ".new") : path_;
   file_ = open_output(unfinished_, "wbe");
-  if (file_ == nullptr && fs::is_regular_file(before)) {  // the file may be writable although its folder isn't
+  if (file_ == nullptr && fs::is_regular_file(old_status)) {  // the file may be writable although its folder isn't
     unfinished_ = path_;
     file_ = open_output(unfinished_, "wbe");
   }
   if (file_ == nullptr) throw_write_error(path_, last_write_error());
-  if (unfinished_ != path_ && fs::exists(before)) fs::permissions(unfinished_, before.permissions(), ignored);
+  if (unfinished_ != path_ && fs::exists(old_status)) fs::permissions(unfinished_, old_status.permissions(), ignored);
 }
 
 FileWriter::~FileWriter() {

@@ -38,38 +38,40 @@ GainUnit gain_unit(double change, const Verdict& v) {
 std::string factor_text(double factor) { return fmt::format("{:.{}f}", factor, factor < 9.95 ? 1 : 0); }
 
 // Returns the name of the metric, or "" if it only has a generic one.
-std::string own_metric(const Series& s) {
+std::string specific_metric_name(const Series& s) {
   if (!s.printed.empty()) return s.printed;
   return s.metric == "time" || s.metric == "value" || s.metric == s.unit ? "" : s.metric;
 }
 
 // A duration "takes less"; any other number, such as a latency, "is lower".
 bool is_duration(const Series& s) {
-  return s.kind == MetricKind::time && s.better == Better::less && own_metric(s).empty();
+  return s.kind == MetricKind::time && s.better == Better::less && specific_metric_name(s).empty();
 }
 
 const char* word_for_less(const Series& s) { return is_duration(s) ? "less" : "lower"; }
 const char* word_for_more(const Series& s) { return is_duration(s) ? "more" : "higher"; }
 
-const char* rise_word(double increase, const Series& s) { return increase > 0 ? word_for_more(s) : word_for_less(s); }
+const char* direction_word(double increase, const Series& s) {
+  return increase > 0 ? word_for_more(s) : word_for_less(s);
+}
 
 // Returns a text such as "2.1 % less".
 std::string percent_text(double change, const Verdict& v) {
   const double increase = relative_increase(change, v), size = std::abs(increase);
-  return fmt::format("{:.{}f} % {}", 100 * size, size < 0.0995 ? 1 : 0, rise_word(increase, v.series));
+  return fmt::format("{:.{}f} % {}", 100 * size, size < 0.0995 ? 1 : 0, direction_word(increase, v.series));
 }
 
 // Returns "[1.6, 2.6]", or "[0.5 less, 0.4 more]" if the direction is uncertain, or "" if nothing changed at all.
 std::string interval_in_percent(const RelativeChange& gain, const Verdict& v) {
   if (*gain.lo == 0 && *gain.hi == 0) return "";
-  const auto [least, most] = std::minmax({100 * relative_increase(*gain.lo, v), 100 * relative_increase(*gain.hi, v)});
-  if (least < 0 && most > 0)
-    return fmt::format("[{:.1f} {}, {:.1f} {}]", -least, word_for_less(v.series), most, word_for_more(v.series));
-  const auto [nearest, farthest] = std::minmax({std::abs(least), std::abs(most)});
+  const auto [low, high] = std::minmax({100 * relative_increase(*gain.lo, v), 100 * relative_increase(*gain.hi, v)});
+  if (low < 0 && high > 0)
+    return fmt::format("[{:.1f} {}, {:.1f} {}]", -low, word_for_less(v.series), high, word_for_more(v.series));
+  const auto [nearest, farthest] = std::minmax({std::abs(low), std::abs(high)});
   return fmt::format("[{:.1f}, {:.1f}]", nearest, farthest);
 }
 
-// Rounds to one decimal. Positive is better.
+// Returns the gain in per cent, rounded to one decimal. Positive is better.
 double gained_percent(double change, const Verdict& v) {
   const double increase = std::round(1000 * relative_increase(change, v)) / 10;
   return (v.series.better == Better::more ? increase : -increase) + 0.0;  // adding 0.0 turns -0 into 0
@@ -84,13 +86,13 @@ std::string times_text(double change, const Verdict& v) {
 }
 
 std::string interval_in_times(const RelativeChange& gain, const Verdict& v) {
-  constexpr double none = std::numeric_limits<double>::quiet_NaN();
+  constexpr double not_a_number = std::numeric_limits<double>::quiet_NaN();
   const auto factor = [&](double change) {
-    const double ratio = new_to_old_ratio(change, v).value_or(none);
+    const double ratio = new_to_old_ratio(change, v).value_or(not_a_number);
     return gain_unit(gain.change, v) == GainUnit::times_more ? ratio : 1 / ratio;
   };
-  const auto [least, most] = std::minmax({factor(*gain.lo), factor(*gain.hi)});
-  return std::isfinite(least + most) ? fmt::format("[{}, {}]", factor_text(least), factor_text(most)) : "";
+  const auto [low, high] = std::minmax({factor(*gain.lo), factor(*gain.hi)});
+  return std::isfinite(low + high) ? fmt::format("[{}, {}]", factor_text(low), factor_text(high)) : "";
 }
 
 struct GainWording {
@@ -104,11 +106,11 @@ GainWording wording_of(double change, const Verdict& v) {
   const double increase = relative_increase(change, v);
   if (increase == 0) return {verb + (is_time ? "the same time" : "the same"), true};
   if (std::abs(increase) < 0.0005) return {verb + (is_time ? "about the same time" : "about the same"), true};
-  if (std::isinf(increase)) return {verb + rise_word(increase, v.series)};
+  if (std::isinf(increase)) return {verb + direction_word(increase, v.series)};
   const GainUnit unit = gain_unit(change, v);
   if (unit == GainUnit::percent) return {verb + percent_text(change, v)};
-  const bool is_more = unit == GainUnit::times_more;
-  return {(is_more ? verb : "is ") + times_text(change, v), is_time || is_more};
+  const bool is_increase = unit == GainUnit::times_more;
+  return {(is_increase ? verb : "is ") + times_text(change, v), is_time || is_increase};
 }
 
 std::string interval_in_words(const RelativeChange& gain, const Verdict& v) {
@@ -119,7 +121,7 @@ std::string interval_in_words(const RelativeChange& gain, const Verdict& v) {
 }  // namespace
 
 std::string changed_name(const Series& series) {
-  const std::string metric = own_metric(series);
+  const std::string metric = specific_metric_name(series);
   return metric.empty() ? series.benchmark : series.benchmark + "'s " + metric;
 }
 
@@ -133,7 +135,7 @@ std::string change_in_words(const RelativeChange& gain, const Verdict& v, const 
 std::string gain_text(const RelativeChange& gain, const Verdict& v) {
   if (gain_unit(gain.change, v) != GainUnit::percent) return times_text(gain.change, v);
   if (const double increase = relative_increase(gain.change, v); std::isinf(increase))
-    return rise_word(increase, v.series);
+    return direction_word(increase, v.series);
   return fmt::format("{:.1f} %", gained_percent(gain.change, v));
 }
 

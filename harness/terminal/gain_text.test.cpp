@@ -23,16 +23,17 @@ Verdict printed_number_verdict(const std::string& name, Better better) {
   return v;
 }
 
-constexpr double sped_up(double times) { return 1 / times - 1; }
+constexpr double change_for_speedup(double times) { return 1 / times - 1; }
 
-TEST(GainText, IsInPerCentUntilItIsTwiceAsFast) {
+TEST(GainText, UsesPercentagesBelowAFactorOfTwo) {
   const Verdict v = parse_verdict();
   EXPECT_EQ(change_in_words({-0.021, -0.026, -0.016}, v, "at the start"),
             "takes 2.1 % less than at the start [1.6, 2.6]");
   EXPECT_EQ(change_in_words({0.31}, v), "takes 31 % more");
-  EXPECT_EQ(change_in_words({sped_up(43), sped_up(45), sped_up(41)}, v, "at the start"),
-            "is 43 times as fast as at the start [41, 45]");
-  EXPECT_EQ(change_in_words({sped_up(65)}, v), "is 65 times as fast");
+  EXPECT_EQ(
+      change_in_words({change_for_speedup(43), change_for_speedup(45), change_for_speedup(41)}, v, "at the start"),
+      "is 43 times as fast as at the start [41, 45]");
+  EXPECT_EQ(change_in_words({change_for_speedup(65)}, v), "is 65 times as fast");
   EXPECT_EQ(change_in_words({1.9}, v), "takes 2.9 times as long");
 }
 
@@ -75,8 +76,8 @@ TEST(GainText, HasAShortFormForLists) {
   EXPECT_EQ(gain_text({-0.021}, v), "2.1 %");
   EXPECT_EQ(gain_text({0.125}, v), "-12.5 %");
   EXPECT_EQ(gain_interval({-0.021, -0.026, -0.016}, v), "[1.6, 2.6]");
-  EXPECT_EQ(gain_text({sped_up(43)}, v), "43 times as fast");
-  EXPECT_EQ(gain_interval({sped_up(43), sped_up(45), sped_up(41)}, v), "[41, 45]");
+  EXPECT_EQ(gain_text({change_for_speedup(43)}, v), "43 times as fast");
+  EXPECT_EQ(gain_interval({change_for_speedup(43), change_for_speedup(45), change_for_speedup(41)}, v), "[41, 45]");
   EXPECT_EQ(gain_text({-0.6}, speed), "60.0 %");
   EXPECT_EQ(gain_text({-5.13}, speed), "6.1 times as high");
   EXPECT_EQ(gain_text({-5.13}, Verdict()), "513.0 %") << "nobody knows any more what it is of";

@@ -17,7 +17,7 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t longest_name = 80;  // in characters; a headline truncates longer names
+constexpr std::size_t max_headline_name_length = 80;  // in characters; a headline truncates longer names
 
 using Names = std::set<std::string>;
 
@@ -32,19 +32,19 @@ Names names_of(std::span<const Verdict> verdicts, Predicate matches) {
 }
 
 // Returns "2 of 7 benchmarks are" or "the benchmark is".
-std::string some_are(std::size_t some, std::size_t all) {
-  if (all <= 1) return "the benchmark is";
-  if (some == all) return fmt::format("all {} benchmarks are", all);
-  return fmt::format("{} of {} benchmarks {}", some, all, some == 1 ? "is" : "are");
+std::string benchmarks_are_text(std::size_t matching, std::size_t total) {
+  if (total <= 1) return "the benchmark is";
+  if (matching == total) return fmt::format("all {} benchmarks are", total);
+  return fmt::format("{} of {} benchmarks {}", matching, total, matching == 1 ? "is" : "are");
 }
 
 // Counts the benchmarks that are shown with one of these verdicts.
 template <class... Words>
-std::size_t count(std::span<const Verdict> verdicts, Words... words) {
+std::size_t count_shown_as(std::span<const Verdict> verdicts, Words... words) {
   return names_of(verdicts, [&](const Verdict& v) { return ((shown_as(v) == words) || ...); }).size();
 }
 
-std::string range(std::set<double> values, const char* pattern) {
+std::string min_to_max_text(std::set<double> values, const char* pattern) {
   const std::string least = fmt::format(fmt::runtime(pattern), *values.begin());
   return values.size() == 1 ? least : least + " to " + fmt::format(fmt::runtime(pattern), *values.rbegin());
 }
@@ -52,27 +52,29 @@ std::string range(std::set<double> values, const char* pattern) {
 std::string name_of(const Verdict& v) {
   const std::string name = visible_name(v.series.benchmark);
   std::string_view rest = name;
-  for (std::size_t i = 0; i < longest_name && !rest.empty(); ++i) rest.remove_prefix(first_character(rest).bytes);
+  for (std::size_t i = 0; i < max_headline_name_length && !rest.empty(); ++i)
+    rest.remove_prefix(first_character(rest).bytes);
   return name.substr(0, name.size() - rest.size()) + (rest.empty() ? "" : "…");
 }
 
 // Names the largest change with this verdict, and counts the rest: "BM_A takes 2.9 times as long, 2 more are slower".
-std::string largest(std::span<const Verdict> verdicts, Shown word) {
+std::string largest_change_text(std::span<const Verdict> verdicts, Shown word) {
   const Verdict* largest_change = nullptr;
   for (const Verdict& v : verdicts) {
     if (shown_as(v) == word && (largest_change == nullptr || size_of_effect(v) > size_of_effect(*largest_change)))
       largest_change = &v;
   }
   if (largest_change == nullptr) return "";
-  const std::size_t others = count(verdicts, word) - 1;
+  const std::size_t others = count_shown_as(verdicts, word) - 1;
   return name_of(*largest_change) + " " + effect_text(*largest_change) +
          (others == 0 ? ""
                       : fmt::format(", {} more {} {}", others, others == 1 ? "is" : "are",
                                     word == Shown::faster ? "faster" : "slower"));
 }
 
-// Returns whether an unsure benchmark seems to have changed a lot: by twice its tolerance if its interval excludes 0,
-// or by 50 % if there are too few pairs for an interval. Returns false if a confirmation refuted the change.
+// Returns whether an unsure benchmark seems to have changed a lot. It must have changed by twice its tolerance, with an
+// interval that excludes 0, or by 50 % if there are too few pairs for an interval. Returns false if a confirmation
+// refuted the change.
 bool seems_changed(const Verdict& v) {
   constexpr double min_ratio_without_interval = 1.5;
   const bool is_refuted = v.confirmed == false && !v.lacks_pairs;
@@ -84,7 +86,7 @@ bool seems_changed(const Verdict& v) {
 }
 
 // Describes the largest change that seems_changed() accepts: "BM_Parse takes 4.0 times as long (not confirmed)".
-std::string largest_unconfirmed(std::span<const Verdict> verdicts) {
+std::string largest_unconfirmed_text(std::span<const Verdict> verdicts) {
   const Verdict* largest_change = nullptr;
   for (const Verdict& v : verdicts) {
     if (seems_changed(v) && (largest_change == nullptr || size_of_effect(v) > size_of_effect(*largest_change)))
@@ -95,32 +97,33 @@ std::string largest_unconfirmed(std::span<const Verdict> verdicts) {
 }
 
 // Counts the benchmarks with each verdict: "1 slower", "2 faster", "2 same".
-std::vector<std::string> tally(std::span<const Verdict> verdicts, std::optional<Shown> without = {}) {
+std::vector<std::string> verdict_count_texts(std::span<const Verdict> verdicts, std::optional<Shown> without = {}) {
   std::vector<std::string> counts;
   for (const Shown word : {Shown::slower, Shown::acknowledged, Shown::failed, Shown::missing, Shown::incomparable,
                            Shown::faster, Shown::same, Shown::unsure, Shown::added, Shown::skipped}) {
-    const std::size_t some = count(verdicts, word);
-    if (some > 0 && word != without)
-      counts.push_back(fmt::format("{} {}", some, word == Shown::acknowledged ? "accepted" : text_of(word)));
+    const std::size_t matching = count_shown_as(verdicts, word);
+    if (matching > 0 && word != without)
+      counts.push_back(fmt::format("{} {}", matching, word == Shown::acknowledged ? "accepted" : text_of(word)));
   }
   return counts;
 }
 
 // If nothing became worse, the headline leads with the speed-up.
 bool is_only_faster(std::span<const Verdict> verdicts) {
-  return count(verdicts, Shown::faster) > 0 &&
-         count(verdicts, Shown::slower, Shown::acknowledged, Shown::failed, Shown::missing, Shown::incomparable) == 0;
+  return count_shown_as(verdicts, Shown::faster) > 0 &&
+         count_shown_as(verdicts, Shown::slower, Shown::acknowledged, Shown::failed, Shown::missing,
+                        Shown::incomparable) == 0;
 }
 
 // Returns a text such as "BM_Split is 33 % faster, 4 same".
 std::string faster_text(std::span<const Verdict> verdicts) {
-  std::string text = largest(verdicts, Shown::faster);
-  for (const std::string& others : tally(verdicts, Shown::faster)) text += ", " + others;
+  std::string text = largest_change_text(verdicts, Shown::faster);
+  for (const std::string& others : verdict_count_texts(verdicts, Shown::faster)) text += ", " + others;
   return text;
 }
 
 // Returns ": 3 were measured, 15 don't run the changed code", or "" if none was left out as unchanged.
-std::string coverage_of(std::span<const Verdict> verdicts) {
+std::string coverage_suffix(std::span<const Verdict> verdicts) {
   const Names measured = names_of(verdicts, [](const Verdict& v) { return v.change && !runs_unchanged_code(v); });
   const std::size_t unchanged = names_of(verdicts, [&](const Verdict& v) {
                                   return runs_unchanged_code(v) && !measured.contains(v.series.benchmark);
@@ -132,16 +135,19 @@ std::string coverage_of(std::span<const Verdict> verdicts) {
                      measured.size() == 1 ? "was" : "were", unchanged, unchanged == 1 ? "doesn't" : "don't");
 }
 
-struct Answer {
-  const char* gate;
+struct HeadlineParts {
+  const char* outcome;
   std::string why;
 };
 
-Answer answer_of(Result result, std::span<const Verdict> verdicts, std::span<const Verdict> since_release) {
-  static constexpr const char *passed = "Gate passed", *failed = "Gate failed", *none = "No verdict";
-  const std::size_t all = names_of(verdicts, [](const Verdict&) { return true; }).size();
-  const auto some = [&](auto... words) { return some_are(count(verdicts, words...), all); };
-  const std::string unconfirmed = largest_unconfirmed(verdicts);
+HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts,
+                                std::span<const Verdict> since_release) {
+  static constexpr const char *passed = "Gate passed", *failed = "Gate failed", *no_verdict = "No verdict";
+  const std::size_t total = names_of(verdicts, [](const Verdict&) { return true; }).size();
+  const auto subject_for = [&](auto... words) {
+    return benchmarks_are_text(count_shown_as(verdicts, words...), total);
+  };
+  const std::string unconfirmed = largest_unconfirmed_text(verdicts);
   const auto with_unconfirmed = [&](std::string text) {
     return text + (unconfirmed.empty() ? "" : "; " + unconfirmed);
   };
@@ -149,83 +155,85 @@ Answer answer_of(Result result, std::span<const Verdict> verdicts, std::span<con
     case Result::passed:
       if (is_only_faster(verdicts)) return {passed, with_unconfirmed(faster_text(verdicts))};
       // An unsure benchmark may still be slower, so the headline must not rule that out.
-      if (count(verdicts, Shown::unsure) > 0)
-        return {passed,
-                (unconfirmed.empty() ? "no slowdown was found" : unconfirmed) + ", " + some(Shown::unsure) + " unsure"};
-      return {passed, (all <= 1 ? "the benchmark is not slower" : fmt::format("none of {} benchmarks is slower", all)) +
-                          coverage_of(verdicts)};
+      if (count_shown_as(verdicts, Shown::unsure) > 0)
+        return {passed, (unconfirmed.empty() ? "no slowdown was found" : unconfirmed) + ", " +
+                            subject_for(Shown::unsure) + " unsure"};
+      return {passed,
+              (total <= 1 ? "the benchmark is not slower" : fmt::format("none of {} benchmarks is slower", total)) +
+                  coverage_suffix(verdicts)};
     case Result::accepted:
-      return {passed, with_unconfirmed(largest(verdicts, Shown::acknowledged) + ", as accepted")};
+      return {passed, with_unconfirmed(largest_change_text(verdicts, Shown::acknowledged) + ", as accepted")};
     case Result::only_new:
-      return {passed, some(Shown::added) + " new, so there is nothing to compare with"};
+      return {passed, subject_for(Shown::added) + " new, so there is nothing to compare with"};
     case Result::slower:
-      return {failed, with_unconfirmed(largest(verdicts, Shown::slower))};
+      return {failed, with_unconfirmed(largest_change_text(verdicts, Shown::slower))};
     case Result::slower_than_release:
-      return {failed, "since the last release, " + largest(since_release, Shown::slower)};
+      return {failed, "since the last release, " + largest_change_text(since_release, Shown::slower)};
     case Result::not_run: {
-      const std::size_t broken = count(verdicts, Shown::failed);
-      if (all == 0) return {failed, "the benchmarks did not run"};
+      const std::size_t broken = count_shown_as(verdicts, Shown::failed);
+      if (total == 0) return {failed, "the benchmarks did not run"};
       if (broken == 0) return {failed, "a benchmark of the last release did not run"};
-      const std::string slower = largest(verdicts, Shown::slower);
+      const std::string slower = largest_change_text(verdicts, Shown::slower);
       return {failed,
-              fmt::format("{} of {} benchmarks did not run{}", broken, all, slower.empty() ? "" : ", " + slower)};
+              fmt::format("{} of {} benchmarks did not run{}", broken, total, slower.empty() ? "" : ", " + slower)};
     }
     case Result::incomparable:
-      return {failed, all == 0 ? "the two versions cannot be compared"
-                               : fmt::format("{} of {} benchmarks cannot be compared",
-                                             count(verdicts, Shown::missing, Shown::incomparable), all)};
+      return {failed, total == 0 ? "the two versions cannot be compared"
+                                 : fmt::format("{} of {} benchmarks cannot be compared",
+                                               count_shown_as(verdicts, Shown::missing, Shown::incomparable), total)};
     case Result::unsure:
       if (std::ranges::none_of(verdicts, &Verdict::withholds))
-        return {none, "the comparison with the last release is unsure"};
-      return {none, (unconfirmed.empty() ? "" : unconfirmed + ", ") + some(Shown::unsure) + " unsure"};
+        return {no_verdict, "the comparison with the last release is unsure"};
+      return {no_verdict, (unconfirmed.empty() ? "" : unconfirmed + ", ") + subject_for(Shown::unsure) + " unsure"};
     case Result::unchecked:
-      return {none, "the self-check of this session failed"};
+      return {no_verdict, "the self-check of this session failed"};
     case Result::unmeasured:
-      return {none, "nothing was measured"};
+      return {no_verdict, "nothing was measured"};
     case Result::release_lost:
-      return {none, "the comparison with the last release did not finish"};
+      return {no_verdict, "the comparison with the last release did not finish"};
     case Result::unbuilt:
-      return {none, "a version did not build"};
+      return {no_verdict, "a version did not build"};
     case Result::stopped:
-      return {none, "this session was stopped"};
+      return {no_verdict, "this session was stopped"};
     case Result::none:
     case Result::error:
-      return {none, "this session did not finish"};
+      return {no_verdict, "this session did not finish"};
   }
-  return {none, ""};
+  return {no_verdict, ""};
 }
 
 }  // namespace
 
 std::string headline(Result result, std::span<const Verdict> verdicts, std::span<const Verdict> since_release) {
-  const Answer answer = answer_of(result, verdicts, since_release);
-  return std::string(answer.gate) + ": " + answer.why;
+  const HeadlineParts parts = headline_parts_of(result, verdicts, since_release);
+  return std::string(parts.outcome) + ": " + parts.why;
 }
 
 std::string reason(Result result, std::span<const Verdict> verdicts, std::span<const Verdict> since_release) {
-  return answer_of(result, verdicts, since_release).why;
+  return headline_parts_of(result, verdicts, since_release).why;
 }
 
 std::string summary(std::span<const Verdict> verdicts) {
-  const std::size_t all = names_of(verdicts, [](const Verdict&) { return true; }).size();
-  if (all == 0) return "Nothing was compared";
-  const std::string unconfirmed = largest_unconfirmed(verdicts);
+  const std::size_t total = names_of(verdicts, [](const Verdict&) { return true; }).size();
+  if (total == 0) return "Nothing was compared";
+  const std::string unconfirmed = largest_unconfirmed_text(verdicts);
   if (is_only_faster(verdicts)) return faster_text(verdicts) + (unconfirmed.empty() ? "" : "; " + unconfirmed);
   std::string text;
   const auto add = [&](const std::string& part) {
     if (!part.empty()) text += (text.empty() ? "" : "; ") + part;
   };
-  add(largest(verdicts, Shown::slower));
-  if (const std::string accepted = largest(verdicts, Shown::acknowledged); !accepted.empty())
+  add(largest_change_text(verdicts, Shown::slower));
+  if (const std::string accepted = largest_change_text(verdicts, Shown::acknowledged); !accepted.empty())
     add(accepted + ", as accepted");
-  add(largest(verdicts, Shown::faster));
+  add(largest_change_text(verdicts, Shown::faster));
   add(unconfirmed);
-  if (const std::size_t failed = count(verdicts, Shown::failed); failed > 0) add(fmt::format("{} did not run", failed));
-  const std::size_t unsure = count(verdicts, Shown::unsure);
-  if (text == unconfirmed && !text.empty()) return text + ", " + some_are(unsure, all) + " unsure";
+  if (const std::size_t failed = count_shown_as(verdicts, Shown::failed); failed > 0)
+    add(fmt::format("{} did not run", failed));
+  const std::size_t unsure = count_shown_as(verdicts, Shown::unsure);
+  if (text == unconfirmed && !text.empty()) return text + ", " + benchmarks_are_text(unsure, total) + " unsure";
   if (!text.empty()) return text;
-  if (count(verdicts, Shown::same) == 0) return "No answer: " + some_are(all, all) + " unsure";
-  return "No change was found" + (unsure == 0 ? "" : ", but " + some_are(unsure, all) + " unsure");
+  if (count_shown_as(verdicts, Shown::same) == 0) return "No answer: " + benchmarks_are_text(total, total) + " unsure";
+  return "No change was found" + (unsure == 0 ? "" : ", but " + benchmarks_are_text(unsure, total) + " unsure");
 }
 
 std::string grounds(std::span<const Verdict> verdicts) {
@@ -253,7 +261,7 @@ std::string grounds(std::span<const Verdict> verdicts) {
     if (v->detectable && std::isfinite(*v->detectable) && has_ratios(v->series.kind))
       detectable.push_back(100 * std::expm1(*v->detectable));
   }
-  const std::vector<std::string> counts = tally(verdicts);
+  const std::vector<std::string> counts = verdict_count_texts(verdicts);
   const bool is_in_headline = counts.size() == 1 || is_only_faster(verdicts);
   std::string text = is_in_headline ? "" : fmt::format("{}. ", fmt::join(counts, ", "));
   text += is_timed ? "Measured side by side" : "Counted, not timed";
@@ -262,17 +270,18 @@ std::string grounds(std::span<const Verdict> verdicts) {
   } else if (is_confirmed && is_timed) {
     text += confirmation_pairs.empty()
                 ? ", then confirmed in a second session."
-                : fmt::format(", then confirmed with {} new pairs.", range(confirmation_pairs, "{:.0f}"));
+                : fmt::format(", then confirmed with {} new pairs.", min_to_max_text(confirmation_pairs, "{:.0f}"));
   } else {
-    text +=
-        is_timed ? fmt::format(", in {} {}.", range(pairs, "{:.0f}"), pairs == std::set{1.0} ? "pair" : "pairs") : ".";
+    text += is_timed ? fmt::format(", in {} {}.", min_to_max_text(pairs, "{:.0f}"),
+                                   pairs == std::set{1.0} ? "pair" : "pairs")
+                     : ".";
     if (!detectable.empty()) {
       std::nth_element(detectable.begin(), detectable.begin() + std::ptrdiff_t(detectable.size() / 2),
                        detectable.end());
       text += fmt::format(" Changes of about {:.2g} % could be seen.", detectable[detectable.size() / 2]);
     }
   }
-  return text + fmt::format(" Tolerance: {} %.", range(tolerances, "{:.3g}"));
+  return text + fmt::format(" Tolerance: {} %.", min_to_max_text(tolerances, "{:.3g}"));
 }
 
 }  // namespace harness

@@ -10,16 +10,18 @@ namespace {
 
 // Google Benchmark writes these counters itself if a MemoryManager is registered. Any other name, even CYCLES, may be a
 // user's own counter.
-constexpr std::array<std::string_view, 4> costs = {"allocs_per_iter", "max_bytes_used", "total_allocated_bytes",
-                                                   "net_heap_growth"};
+constexpr std::array<std::string_view, 4> memory_cost_counters = {"allocs_per_iter", "max_bytes_used",
+                                                                  "total_allocated_bytes", "net_heap_growth"};
 
-bool is_cost(const std::string& metric) { return std::find(costs.begin(), costs.end(), metric) != costs.end(); }
+bool is_memory_cost_counter(const std::string& metric) {
+  return std::find(memory_cost_counters.begin(), memory_cost_counters.end(), metric) != memory_cost_counters.end();
+}
 
 }  // namespace
 
 std::optional<Better> direction_of(const Series& series) {
   if (series.judged || series.kind != MetricKind::count || is_rate(series.unit)) return series.better;
-  return is_cost(series.metric) ? std::optional(Better::less) : std::nullopt;
+  return is_memory_cost_counter(series.metric) ? std::optional(Better::less) : std::nullopt;
 }
 
 Series with_direction(Series series) {

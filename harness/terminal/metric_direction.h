@@ -1,5 +1,6 @@
-// Decides whether more or less of a metric is better, and names secondary metrics. An undeclared counter is judged by
-// its name, if at all: three times the allocations are worse, but the direction of "errors_seen" is unknown.
+// Decides whether more or less of a metric is better, and names secondary metrics. The direction of an undeclared
+// counter is known only for rates and for a few names: more "allocs_per_iter" is worse, but nothing is known about
+// "errors_seen".
 #pragma once
 
 #include <optional>

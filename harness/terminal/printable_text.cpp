@@ -17,7 +17,7 @@ bool needs_escaping(char32_t code) {
 
 // CI runners obey these commands anywhere in a line: GitHub's "##[error]", Azure's "##vso[task.complete]",
 // "##teamcity[...]".
-bool begins_command(std::string_view text) {
+bool starts_with_ci_command(std::string_view text) {
   if (!text.starts_with("##")) return false;
   const std::size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ", 2);
   return end != std::string_view::npos && text[end] == '[';
@@ -30,7 +30,7 @@ std::string escaped(std::string_view text, std::string_view allowed) {
   while (!text.empty()) {
     const Character c = first_character(text);
     // GitHub reads ::command:: at the beginning of a line.
-    if ((begins_line && text.starts_with("::")) || begins_command(text)) {
+    if ((begins_line && text.starts_with("::")) || starts_with_ci_command(text)) {
       out += text[0] == ':' ? "\\:" : "#\\";
     } else if (c.code < 0x80 && allowed.find(char(c.code)) != std::string_view::npos) {
       out += char(c.code);

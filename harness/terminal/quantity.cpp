@@ -12,10 +12,10 @@
 namespace harness {
 namespace {
 
-constexpr double max_ratio_as_percent = 100;  // a larger change, in either direction, is shown as a factor
+constexpr double min_ratio_shown_as_factor = 100;  // applies to both increases and decreases
 
 // Formats about four significant digits. Only values below 0.0001 get an exponent.
-std::string digits(double value) {
+std::string four_significant_digits(double value) {
   if (value == 0) return "0";
   const double size = std::abs(value);
   if (size < 0.1) return fmt::format("{:.4g}", value);
@@ -25,21 +25,21 @@ std::string digits(double value) {
 
 // An availability of 99.999 % isn't 100 %, so values between 99.9 and 100 get more digits.
 std::string percent_digits(double percent) {
-  if (std::abs(percent) >= 1000) return digits(percent);
+  if (std::abs(percent) >= 1000) return four_significant_digits(percent);
   return fmt::format("{:.{}g}", percent, percent > 99.9 && percent < 100 ? 7 : 4);
 }
 
 // A long unit, such as "instructions", is separated by a space from the number and from a prefix such as k or M.
-bool is_word(const std::string& unit) { return unit.size() > 4; }
+bool is_long_unit(const std::string& unit) { return unit.size() > 4; }
 
 Quantity ratio_quantity(double ratio, MetricKind kind) {
-  const bool is_more = ratio > 1;
-  const double times = is_more ? ratio : 1 / ratio;
-  if (std::isfinite(times) && times >= max_ratio_as_percent) {
-    const char* const suffix = kind == MetricKind::time ? (is_more ? "x slower" : "x faster")
-                               : is_more                ? "x more"
+  const bool is_increase = ratio > 1;
+  const double factor = is_increase ? ratio : 1 / ratio;
+  if (std::isfinite(factor) && factor >= min_ratio_shown_as_factor) {
+    const char* const suffix = kind == MetricKind::time ? (is_increase ? "x slower" : "x faster")
+                               : is_increase            ? "x more"
                                                         : "x less";
-    return {times < 1e9 ? fmt::format("{:.0f}", times) : fmt::format("{:.1e}", times), suffix};
+    return {factor < 1e9 ? fmt::format("{:.0f}", factor) : fmt::format("{:.1e}", factor), suffix};
   }
   const double percent = 100 * (ratio - 1);
   return {fmt::format("{:+.1f}", percent == 0 || std::abs(percent) < 0.05 ? 0.0 : percent), " %"};
@@ -79,14 +79,14 @@ UnitScale scale_of(double value, const std::string& unit, bool utf8) {
   }
   if (unit == "1" || unit.empty()) return {1, by, prefix};
   if (unit == "1/s") return {1, by, prefix.empty() ? " /s" : prefix + "/s"};
-  return {1, by, prefix.empty() || is_word(unit) ? prefix + " " + unit : prefix + unit};
+  return {1, by, prefix.empty() || is_long_unit(unit) ? prefix + " " + unit : prefix + unit};
 }
 
 Quantity quantity(double value, const std::string& unit, bool utf8) {
   const UnitScale scale = scale_of(value, unit, utf8);
   if (unit == "B" && scale.by == 1) return {fmt::format("{}", std::llround(value)), scale.unit};
   if (unit == share_unit) return {percent_digits(value * scale.times), scale.unit};
-  return {digits(value * scale.times / scale.by), scale.unit};
+  return {four_significant_digits(value * scale.times / scale.by), scale.unit};
 }
 
 Quantity change_quantity(double change, const Series& series, double base) {
@@ -100,7 +100,7 @@ Quantity change_quantity(double change, const Series& series, double base) {
     const double points = 100 * change;
     return {fmt::format("{:+.1f}", points == 0 || std::abs(points) < 0.05 ? 0.0 : points), " %"};
   }
-  if (!is_word(series.unit)) return {fmt::format("{:+g}", change)};
+  if (!is_long_unit(series.unit)) return {fmt::format("{:+g}", change)};
   if (series.unit != "instructions" && series.mode == Mode::time)
     return {fmt::format("{:+.4g}", change == 0 ? 0.0 : change), " " + series.unit};
   const double hundredths = std::round(100 * change) / 100;  // smaller fractions of an instruction are meaningless
@@ -115,19 +115,20 @@ std::string joined(const Quantity& first, const std::string& between, const Quan
 std::optional<ChangeRange> change_range(const Verdict& v) {
   const double base = v.base_median.value_or(0);
   const bool is_inverted = v.series.better == Better::more;
-  const auto end = [&](const std::optional<double>& value, const char* unbounded) {
+  const auto format_bound = [&](const std::optional<double>& value, const char* unbounded) {
     if (!value) return Quantity{unbounded};
     if (!std::isinf(*value)) return change_quantity(*value, v.series, base);
-    const bool falls = (*value < 0) != is_inverted;
-    return falls && has_ratios(v.series.kind) ? ratio_quantity(0, v.series.kind) : Quantity{falls ? "-inf" : "inf"};
+    const bool is_decrease = (*value < 0) != is_inverted;
+    return is_decrease && has_ratios(v.series.kind) ? ratio_quantity(0, v.series.kind)
+                                                    : Quantity{is_decrease ? "-inf" : "inf"};
   };
   if (v.error.value_or(0) == 0 && v.lo == v.hi) {
     if (!v.change) return std::nullopt;
-    const Quantity both = end(v.lo, "");
-    return ChangeRange{true, true, both, both};
+    const Quantity exact_change = format_bound(v.lo, "");
+    return ChangeRange{true, true, exact_change, exact_change};
   }
-  return ChangeRange{false, v.lo || v.hi, end(is_inverted ? v.hi : v.lo, "-inf"),
-                     end(is_inverted ? v.lo : v.hi, "inf")};
+  return ChangeRange{false, v.lo || v.hi, format_bound(is_inverted ? v.hi : v.lo, "-inf"),
+                     format_bound(is_inverted ? v.lo : v.hi, "inf")};
 }
 
 std::string range_text(const Verdict& v) {

@@ -9,7 +9,8 @@ namespace harness {
 namespace {
 
 // These abbreviations imply "per second". Each may have a prefix, as in Mbps.
-const std::set<std::string> short_rates = {"fps", "qps", "rps", "tps", "ips", "iops", "bps", "pps", "flops", "mips"};
+const std::set<std::string> rate_abbreviations = {"fps",  "qps", "rps", "tps",   "ips",
+                                                  "iops", "bps", "pps", "flops", "mips"};
 
 }  // namespace
 
@@ -60,9 +61,9 @@ bool is_rate(const std::string& unit) {
   const std::string word = lower_case(unit);
   if (const std::size_t slash = word.rfind('/'); slash != std::string::npos)
     return seconds_in(word.substr(slash + 1)).has_value();
-  if (short_rates.contains(word)) return true;
+  if (rate_abbreviations.contains(word)) return true;
   return word.size() > 3 && std::string("kmgt").find(word[0]) != std::string::npos &&
-         short_rates.contains(word.substr(1));
+         rate_abbreviations.contains(word.substr(1));
 }
 
 std::optional<double> ratio_of_rate(double change, const Series& series, double base) {

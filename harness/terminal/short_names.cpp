@@ -8,7 +8,7 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t longest_whole_name = 60;
+constexpr std::size_t max_unshortened_name_length = 60;
 
 bool is_name_character(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_'; }
 
@@ -77,9 +77,9 @@ std::vector<std::string> identifiers_in_name(const std::string& name) {
 
 // Returns the first identifier of `name` that isn't at the same position in `other`.
 std::string first_differing_identifier(const std::string& name, const std::string& other) {
-  const std::vector<std::string> own = identifiers_in_name(name), others = identifiers_in_name(other);
-  const auto differing = std::ranges::mismatch(own, others).in1;
-  return differing == own.end() ? "" : *differing;
+  const std::vector<std::string> name_words = identifiers_in_name(name), other_words = identifiers_in_name(other);
+  const auto differing = std::ranges::mismatch(name_words, other_words).in1;
+  return differing == name_words.end() ? "" : *differing;
 }
 
 }  // namespace
@@ -103,17 +103,18 @@ std::string unqualified_name(const std::string& name) {
 }
 
 std::vector<std::string> short_function_names(const std::vector<std::string>& names) {
-  std::vector<std::string> plain = names;
-  for (std::string& name : plain) {
-    if (name.size() > longest_whole_name && name.find('<') != std::string::npos && !name.ends_with(')'))
+  std::vector<std::string> without_arguments = names;
+  for (std::string& name : without_arguments) {
+    if (name.size() > max_unshortened_name_length && name.find('<') != std::string::npos && !name.ends_with(')'))
       name = short_function_name(name);
   }
-  std::vector<std::string> shortened = plain;
+  std::vector<std::string> shortened = without_arguments;
   for (std::size_t i = 0; i < names.size(); ++i) {
-    if (plain[i] == names[i]) continue;
+    if (without_arguments[i] == names[i]) continue;
     std::vector<std::string> differences;
     for (std::size_t other = 0; other < names.size(); ++other) {
-      const std::string word = plain[other] == plain[i] ? first_differing_identifier(names[i], names[other]) : "";
+      const std::string word =
+          without_arguments[other] == without_arguments[i] ? first_differing_identifier(names[i], names[other]) : "";
       if (!word.empty() && std::ranges::count(differences, word) == 0) differences.push_back(word);
     }
     shortened[i] += "<...";

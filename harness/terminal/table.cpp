@@ -15,7 +15,7 @@ namespace {
 using Row = std::vector<std::string>;
 
 constexpr std::size_t gap = 2;
-constexpr std::size_t min_prose_width = 36;  // narrower text is hard to read, so it moves to lines of its own
+constexpr std::size_t min_wrapped_column_width = 36;  // narrower text is hard to read, so it moves to lines of its own
 constexpr std::size_t min_name_width = 10;
 const std::string indent(4, ' ');
 
@@ -27,12 +27,13 @@ std::string one_line(const std::string& cell) {
   return text.substr(0, text.find_last_not_of(' ') + 1);
 }
 
-bool is_informative(const Column& column, const std::vector<Row>& rows, std::size_t c, bool is_tight) {
+bool is_informative(const Column& column, const std::vector<Row>& rows, std::size_t c, bool is_short_of_space) {
   const auto is_empty = [&](const Row& row) { return row[c].empty(); };
   const auto equals_first = [&](const Row& row) { return row[c] == rows[0][c]; };
   if (rows.empty()) return true;
   if (std::all_of(rows.begin(), rows.end(), is_empty)) return false;
-  return !column.may_go || (rows.size() == 1 && !is_tight) || !std::all_of(rows.begin(), rows.end(), equals_first);
+  return !column.may_go || (rows.size() == 1 && !is_short_of_space) ||
+         !std::all_of(rows.begin(), rows.end(), equals_first);
 }
 
 // Computes the width of each column, and whether the last one needs lines of its own.
@@ -40,18 +41,18 @@ class TableLayout {
  public:
   TableLayout(const std::vector<Column>& columns, const std::vector<Row>& rows, std::size_t max_width)
       : max_width_(max_width) {
-    for (const bool is_tight : {false, true}) {
-      select_columns(columns, rows, is_tight);
-      if (total_width() > max_width_) place_prose(rows);
+    for (const bool is_short_of_space : {false, true}) {
+      select_columns(columns, rows, is_short_of_space);
+      if (total_width() > max_width_) layout_wrapped_column(rows);
       if (total_width() <= max_width_ || rows.size() != 1) break;
     }
-    if (total_width() > max_width_) narrow_names();
+    if (total_width() > max_width_) shrink_name_columns();
   }
 
   std::string titles() const {
     Row row(source_columns_.empty() ? 0 : source_columns_.back() + 1);
     for (std::size_t c = 0; c < columns_.size(); ++c) row[source_columns_[c]] = columns_[c].title;
-    if (has_prose_ && widths_.back() == 0) row[source_columns_.back()].clear();
+    if (wraps_last_column_ && widths_.back() == 0) row[source_columns_.back()].clear();
     return line(row);
   }
 
@@ -62,8 +63,8 @@ class TableLayout {
     for (std::size_t c = 0; c < columns_.size(); ++c) {
       const std::string cell = one_line(row[source_columns_[c]]);
       const std::size_t cell_width = width(cell);
-      if (c + 1 == columns_.size() && has_prose_) {
-        add_prose(out, current, cell, at);
+      if (c + 1 == columns_.size() && wraps_last_column_) {
+        append_wrapped_text(out, current, cell, at);
         break;
       }
       const std::size_t space = widths_[c] > cell_width ? widths_[c] - cell_width : 0;
@@ -80,13 +81,13 @@ class TableLayout {
   }
 
  private:
-  void select_columns(const std::vector<Column>& columns, const std::vector<Row>& rows, bool is_tight) {
+  void select_columns(const std::vector<Column>& columns, const std::vector<Row>& rows, bool is_short_of_space) {
     source_columns_.clear();
     columns_.clear();
     widths_.clear();
-    has_prose_ = false;
+    wraps_last_column_ = false;
     for (std::size_t c = 0; c < columns.size(); ++c) {
-      if (!is_informative(columns[c], rows, c, is_tight)) continue;
+      if (!is_informative(columns[c], rows, c, is_short_of_space)) continue;
       source_columns_.push_back(c);
       columns_.push_back(columns[c]);
       std::size_t widest = width(columns[c].title);
@@ -97,29 +98,29 @@ class TableLayout {
 
   std::size_t total_width() const {
     const std::size_t content_width = std::accumulate(widths_.begin(), widths_.end(), std::size_t{0});
-    const std::size_t inline_columns = widths_.size() - (has_prose_ && widths_.back() == 0 ? 1 : 0);
+    const std::size_t inline_columns = widths_.size() - (wraps_last_column_ && widths_.back() == 0 ? 1 : 0);
     return widths_.empty() ? 0 : content_width + gap * (inline_columns - 1);
   }
 
   // Wraps the text of the last column, either next to the other columns or below them.
-  void place_prose(const std::vector<Row>& rows) {
+  void layout_wrapped_column(const std::vector<Row>& rows) {
     if (columns_.size() < 2 || columns_.back().right) return;
-    has_prose_ = true;
-    std::size_t min_width = min_prose_width;  // a name in the text is never broken
+    wraps_last_column_ = true;
+    std::size_t min_width = min_wrapped_column_width;  // a name in the text is never broken
     for (const Row& row : rows) {
       for (const std::string& word : wrapped(one_line(row[source_columns_.back()]), 1))
         min_width = std::max(min_width, width(word));
     }
-    const std::size_t others = total_width() - widths_.back();
-    widths_.back() = others + min_width <= max_width_ ? max_width_ - others : 0;
+    const std::size_t other_columns_width = total_width() - widths_.back();
+    widths_.back() = other_columns_width + min_width <= max_width_ ? max_width_ - other_columns_width : 0;
   }
 
-  // Names are never truncated, because people copy them.
-  void narrow_names() {
+  // Names are never truncated, because people copy them. line() breaks the row after a name that doesn't fit.
+  void shrink_name_columns() {
     while (total_width() > max_width_) {
       std::size_t widest = columns_.size();
       for (std::size_t c = 0; c < columns_.size(); ++c) {
-        const bool is_name = !columns_[c].right && !(has_prose_ && c + 1 == columns_.size());
+        const bool is_name = !columns_[c].right && !(wraps_last_column_ && c + 1 == columns_.size());
         if (is_name && widths_[c] > min_name_width && (widest == columns_.size() || widths_[c] > widths_[widest]))
           widest = c;
       }
@@ -128,18 +129,18 @@ class TableLayout {
     }
   }
 
-  void add_prose(std::string& out, std::string& current, const std::string& text, std::size_t at) const {
+  void append_wrapped_text(std::string& out, std::string& current, const std::string& text, std::size_t at) const {
     const bool is_inline = widths_.back() > 0;
-    const std::string before = is_inline ? blanks(at) : indent;
+    const std::string line_prefix = is_inline ? blanks(at) : indent;
     if (!is_inline && !text.empty()) {
       out += finish_line(current);
-      current = before;
+      current = line_prefix;
     }
     bool is_first = true;
-    for (const std::string& part : wrapped(text, max_width_ - before.size())) {
+    for (const std::string& part : wrapped(text, max_width_ - line_prefix.size())) {
       if (!is_first) {
         out += finish_line(current);
-        current = before;
+        current = line_prefix;
       }
       current += part;
       is_first = false;
@@ -154,7 +155,7 @@ class TableLayout {
   std::vector<std::size_t> source_columns_;  // the caller's index of each visible column
   std::vector<Column> columns_;
   std::vector<std::size_t> widths_;
-  bool has_prose_ = false;
+  bool wraps_last_column_ = false;
 };
 
 }  // namespace
@@ -162,12 +163,12 @@ class TableLayout {
 std::size_t screen_width() {
   constexpr std::size_t default_width = 80, min_width = 60, log_width = 160;
   const char* const columns = std::getenv("COLUMNS");
-  const long given = columns == nullptr ? 0 : std::strtol(columns, nullptr, 10);
-  if (given <= 0 && is_output_a_log()) return log_width;
+  const long configured_width = columns == nullptr ? 0 : std::strtol(columns, nullptr, 10);
+  if (configured_width <= 0 && is_output_a_log()) return log_width;
   winsize size = {};
   if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
     return std::max<std::size_t>(size.ws_col, min_width);
-  return given > 0 ? std::max(std::size_t(given), min_width) : default_width;
+  return configured_width > 0 ? std::max(std::size_t(configured_width), min_width) : default_width;
 }
 
 std::vector<std::string> wrapped(const std::string& text, std::size_t max_width) {

@@ -45,11 +45,14 @@ TEST(Table, PutsLongNamesAndNotesOnLinesOfTheirOwn) {
 
 TEST(Table, FitsTheWidthWithoutTruncating) {
   std::mt19937 random(1);
-  const auto word = [&](std::size_t most) { return std::string(1 + random() % most, char('a' + random() % 26)); };
+  const auto random_word = [&](std::size_t max_length) {
+    return std::string(1 + random() % max_length, char('a' + random() % 26));
+  };
   for (int i = 0; i < 300; ++i) {
     std::vector<std::vector<std::string>> rows;
     for (int row = 0; row < 4; ++row)
-      rows.push_back({word(9), word(60), word(9), word(18), word(30) + " " + word(30) + " " + word(30)});
+      rows.push_back({random_word(9), random_word(60), random_word(9), random_word(18),
+                      random_word(30) + " " + random_word(30) + " " + random_word(30)});
     const std::string text = table({{"a"}, {"b"}, {"c", true}, {"d", true}, {"e"}}, rows, 80);
     for (const std::string& line : lines_of(text)) EXPECT_LE(width(line), 80U) << text;
     for (const auto& row : rows) {

@@ -28,13 +28,14 @@ std::string ref_text(const std::string& label, const std::string& commit) {
   return commit.starts_with(label) ? digits : label + "  " + digits;
 }
 
-std::string change_of(const Verdict& v) {
+std::string change_with_interval_text(const Verdict& v) {
   const auto range = change_range(v);
   return fmt::format("{} {}", v.change ? change_text(*v.change, v) : "-",
                      range && range->is_exact ? "(exact)" : interval_text(v));
 }
 
-std::vector<std::string> row(const LineCommit& commit, const std::optional<Verdict>& v, const std::string& why) {
+std::vector<std::string> bisect_table_row(const LineCommit& commit, const std::optional<Verdict>& v,
+                                          const std::string& why) {
   return {short_commit(commit.id),
           v ? verdict_word(v->verdict.text()) : "-",
           v && v->change ? change_text(*v->change, *v) : "-",
@@ -89,7 +90,7 @@ std::string outcome_text(const Bisected& result) {
     return fmt::format("{}  {} compared with {}: {}, {}, tolerance {:.3g} %\n",
                        result.ends.why.empty() ? "NOTHING TO FIND" : "NO VERDICT", visible(result.bad),
                        visible(result.good), result.ends.why.empty() ? ends.verdict.text() : visible(result.ends.why),
-                       change_of(ends), 100 * ends.tolerance);
+                       change_with_interval_text(ends), 100 * ends.tolerance);
   }
   const LineCommit& last = result.line[result.last];
   const Verdict& v = result.against_parent && result.against_parent->verdict ? *result.against_parent->verdict : ends;
@@ -97,17 +98,17 @@ std::string outcome_text(const Bisected& result) {
   if (result.exit == Exit::ok) {
     out = fmt::format("FOUND  {} {}\n       {}, {}\n       {} {} compared with its parent {}, {} pairs{}\n",
                       short_commit(last.id), visible(last.subject), visible(last.author), last.date, v.verdict,
-                      change_of(v), short_commit(last.parent), pairs_text(v),
+                      change_with_interval_text(v), short_commit(last.parent), pairs_text(v),
                       v.confirmed.value_or(false) ? ", confirmed" : "");
   } else if (result.first == result.last) {
     out = fmt::format(
         "NOT CONFIRMED  {} {} is the most likely commit, but compared with its parent it is {}{}; several commits may "
         "have caused the change together\n",
-        short_commit(last.id), visible(last.subject), v.verdict, v.change ? ", " + change_of(v) : "");
+        short_commit(last.id), visible(last.subject), v.verdict, v.change ? ", " + change_with_interval_text(v) : "");
   } else {
     out = fmt::format("NARROWED  the change is in one of {} commits, {}..{}; together they are {} {}\n",
                       result.last - result.first + 1, short_commit(result.line[result.first].parent),
-                      short_commit(last.id), v.verdict, change_of(v));
+                      short_commit(last.id), v.verdict, change_with_interval_text(v));
   }
   if (result.first == result.last && !last.merged.empty()) {
     out += fmt::format("       this is a merge; to search inside it: {} $(git merge-base {} {}) {}\n",
@@ -136,8 +137,9 @@ json json_of(const BisectStep& step, const LineCommit& commit) {
 
 std::string as_text(const Bisected& result) {
   std::vector<std::vector<std::string>> rows;
-  for (const BisectStep& step : result.steps) rows.push_back(row(result.line[step.position], step.verdict, step.why));
-  rows.push_back(row(result.line.back(), result.ends.verdict, result.ends.why));
+  for (const BisectStep& step : result.steps)
+    rows.push_back(bisect_table_row(result.line[step.position], step.verdict, step.why));
+  rows.push_back(bisect_table_row(result.line.back(), result.ends.verdict, result.ends.why));
   return fmt::format(
       "{}  {}\ngood  {}\nbad   {}, {} later\n\n{}\n{}", visible(result.ends.verdict->series.benchmark),
       visible(result.ends.verdict->series.lane), visible(ref_text(result.good, result.good_commit)),

@@ -9,22 +9,22 @@ namespace {
 
 std::string coverage_text(const harness::ChangedFile& file) {
   using harness::FileCoverage;
-  const bool is_one = file.benchmarks.size() == 1;
+  const bool is_singular = file.benchmarks.size() == 1;
   const std::string names = file.benchmarks.empty()
                                 ? ""
                                 : harness::visible_name(file.benchmarks[0]) +
-                                      (is_one ? "" : fmt::format(" and {} more", file.benchmarks.size() - 1));
-  const char *const ending = is_one ? "s" : "", *const was = is_one ? "was" : "were";
+                                      (is_singular ? "" : fmt::format(" and {} more", file.benchmarks.size() - 1));
+  const char *const verb_ending = is_singular ? "s" : "", *const was_or_were = is_singular ? "was" : "were";
   switch (FileCoverage(file.coverage)) {
     case FileCoverage::measured:
-      return fmt::format("{} use{} it, and {} measured", names, ending, was);
+      return fmt::format("{} use{} it, and {} measured", names, verb_ending, was_or_were);
     case FileCoverage::untraced:
-      return fmt::format("{} may use it, and {} measured", names, was);
+      return fmt::format("{} may use it, and {} measured", names, was_or_were);
     case FileCoverage::built:
       return fmt::format("no benchmark touches it; {} use{} something that was built differently, and {} measured",
-                         names, ending, was);
+                         names, verb_ending, was_or_were);
     case FileCoverage::same_functions:
-      return fmt::format("{} load{} it, but run{} none of its changed code", names, ending, ending);
+      return fmt::format("{} load{} it, but run{} none of its changed code", names, verb_ending, verb_ending);
     case FileCoverage::unused:
       break;
   }

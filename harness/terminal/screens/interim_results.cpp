@@ -25,7 +25,7 @@ bool is_usable_launch(const Launch& launch) {
   return launch.side != Side::solo && launch.mode == Mode::time && launch.failure.empty() && !set_aside(launch);
 }
 
-Shown word_of(gate::Call call) {
+Shown interim_verdict_of(gate::Call call) {
   switch (call) {
     case gate::Call::suspect:
       return Shown::slower;
@@ -66,7 +66,7 @@ std::vector<InterimResult> interim_results(std::span<const Launch> launches, dou
     if (contrast.base.empty()) continue;
     const gate::Judged judged = gate::judge(contrast, tolerance, false);
     InterimResult row{gate::verdict_of(contrast, judged, tolerance), judged.judgement.call == gate::Call::open};
-    row.seen.verdict = text_of(word_of(judged.judgement.call));
+    row.seen.verdict = text_of(interim_verdict_of(judged.judgement.call));
     rows.push_back(std::move(row));
   }
   std::stable_sort(rows.begin(), rows.end(), [](const InterimResult& a, const InterimResult& b) {

@@ -20,7 +20,7 @@ using namespace harness;
 
 bool has_finite_change(const MachineResult& m) { return m.change && std::isfinite(*m.change); }
 
-std::string cell(const MachineResult& m, const Series& series) {
+std::string machine_result_cell(const MachineResult& m, const Series& series) {
   const Direction direction = m.word == Shown::slower || m.word == Shown::failed ? Direction::worse
                               : m.word == Shown::faster                          ? Direction::better
                                                                                  : Direction::none;
@@ -29,7 +29,7 @@ std::string cell(const MachineResult& m, const Series& series) {
 }
 
 // Returns "A", "B" and so on, and numbered names if there are more than 26 kinds of machines.
-std::string short_name(std::size_t number) {
+std::string machine_column_label(std::size_t number) {
   return number < 26 ? std::string(1, char('A' + number)) : fmt::format("M{}", number + 1);
 }
 
@@ -45,12 +45,12 @@ std::string machines_as_text(std::span<const ResultsByMachine> rows) {
   std::string out = "On each kind of machine:\n";
   std::vector<Column> columns = {{"benchmark"}, {"platform", false, true}};
   for (const std::string& machine : machines) {
-    const std::string name = short_name(columns.size() - 2);
+    const std::string name = machine_column_label(columns.size() - 2);
     out += fmt::format("  {}  {}\n", name, visible(machine));
     columns.push_back({name});
   }
-  const bool are_compared = machines.size() > 1;
-  if (are_compared) columns.push_back({"they agree"});
+  const bool has_several_kinds = machines.size() > 1;
+  if (has_several_kinds) columns.push_back({"they agree"});
   std::vector<std::vector<std::string>> cells;
   for (const ResultsByMachine& row : rows) {
     const Series& s = row.series;
@@ -61,9 +61,9 @@ std::string machines_as_text(std::span<const ResultsByMachine> rows) {
     for (const std::string& machine : machines) {
       const auto result = std::find_if(row.said.begin(), row.said.end(),
                                        [&](const MachineResult& m) { return m.machine_class == machine; });
-      line.push_back(result == row.said.end() ? "" : cell(*result, s));
+      line.push_back(result == row.said.end() ? "" : machine_result_cell(*result, s));
     }
-    if (are_compared) line.push_back(text_of(agreement(row)));
+    if (has_several_kinds) line.push_back(text_of(agreement(row)));
   }
   return out + "\n" + table(columns, cells);
 }

@@ -33,13 +33,13 @@ std::vector<const Verdict*> confirmed_slowdowns(const std::vector<Verdict>& verd
 void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bool for_pull_request,
                       std::vector<NextStep>& steps) {
   const Build &base = compared.base, &head = compared.head;
-  const bool is_one_build = base.key == head.key;  // two of its benchmarks were compared
+  const bool is_same_build = base.key == head.key;  // two benchmarks of one build were compared
   // A base that includes files from head isn't a commit that the suggested commands could build.
-  if (!are_refs(compared) || base.dirty || is_one_build) return;
+  if (!are_refs(compared) || base.dirty || is_same_build) return;
   const std::string &name = worst.series.benchmark, from = stable_commit_name(base.label, base.commit);
   // CI builds a pull request as a merge commit that nobody else has. The author has the change in the work tree.
-  const bool is_merged_here = for_pull_request && head.label == "HEAD" && std::getenv("CI") != nullptr;
-  const std::string to = head.dirty || is_merged_here ? "" : stable_commit_name(head.label, head.commit);
+  const bool is_ci_merge_commit = for_pull_request && head.label == "HEAD" && std::getenv("CI") != nullptr;
+  const std::string to = head.dirty || is_ci_merge_commit ? "" : stable_commit_name(head.label, head.commit);
   const bool is_counted = worst.series.mode == Mode::insn;
   const Cause cause = cause_for(worst, compared.findings).value_or(Cause());
   if (is_native_platform(worst.series.lane) && !is_counted && cause.function.empty()) {
@@ -49,21 +49,21 @@ void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bo
   }
   if (head.dirty || cause.commit || commits_judged(compared.session) == 1)
     return;  // a single commit needs no bisection
-  std::vector<std::string> words = {name, from};
-  if (!to.empty()) words.push_back(to);
-  // the unit "B" means allocated bytes
+  std::vector<std::string> arguments = {name, from};
+  if (!to.empty()) arguments.push_back(to);
+  // A count with the unit "B" is a number of allocated bytes.
   const std::string metric = worst.series.unit == "B" ? "allocations" : worst.series.metric;
   const std::string options = is_counted ? command_line({"--metric", metric}) : "";
-  steps.push_back({"Find the commit", command_line("swarmperf bisect", words, options)});
+  steps.push_back({"Find the commit", command_line("swarmperf bisect", arguments, options)});
 }
 
 // Returns a glob pattern for the common prefix of the names.
 std::string common_prefix_pattern(const std::vector<std::string>& names) {
-  std::string begin = names.front();
+  std::string prefix = names.front();
   for (const std::string& name : names)
-    begin.resize(
-        std::size_t(std::mismatch(begin.begin(), begin.end(), name.begin(), name.end()).first - begin.begin()));
-  return begin + "*";
+    prefix.resize(
+        std::size_t(std::mismatch(prefix.begin(), prefix.end(), name.begin(), name.end()).first - prefix.begin()));
+  return prefix + "*";
 }
 
 // Suggests `swarmperf accept`. The user has to fill in the reason.
@@ -75,8 +75,8 @@ NextStep accept_step(const std::vector<const Verdict*>& slowdowns) {
     limit = std::max(limit, limit_to_accept(*v).value_or(0));
   }
   if (names.size() > max_listed_names) names = {common_prefix_pattern(names)};
-  const std::string up_to = limit > 0 ? fmt::format("--limit {:.0f}% ", 100 * limit) : "";
-  return {"It is intended", command_line("swarmperf accept", names, up_to + "--reason 'WHY'")};
+  const std::string limit_option = limit > 0 ? fmt::format("--limit {:.0f}% ", 100 * limit) : "";
+  return {"It is intended", command_line("swarmperf accept", names, limit_option + "--reason 'WHY'")};
 }
 
 }  // namespace

@@ -27,13 +27,13 @@ using namespace harness;
 
 constexpr std::size_t max_screen_lines = 19, max_list_rows = 8;  // scripts/bench adds a line
 
-// Limits the rows of each list, and decides whether the table of values is shown.
+// The maximum number of rows in each list, and whether the table of values is shown.
 struct ScreenLimits {
   std::size_t rows = max_list_rows;
   bool has_values = true;
 };
 
-std::string more_text(std::size_t count, std::size_t shown) {
+std::string omitted_rows_text(std::size_t count, std::size_t shown) {
   return count > shown ? fmt::format("    and {} more\n", count - shown) : "";
 }
 
@@ -44,7 +44,7 @@ std::string failures_text(const std::vector<BenchmarkFailure>& failures, const S
     out += fmt::format("{}  {}  {}: {}\n", verdict_word(f.skipped ? Shown::skipped : Shown::failed), f.suite_name,
                        f.lane, f.why);
   }
-  return out + more_text(failures.size(), limits.rows);
+  return out + omitted_rows_text(failures.size(), limits.rows);
 }
 
 std::string findings_text(std::vector<Finding> findings, const ScreenLimits& limits) {
@@ -52,7 +52,7 @@ std::string findings_text(std::vector<Finding> findings, const ScreenLimits& lim
   std::stable_partition(findings.begin(), findings.end(), [](const Finding& f) { return f.urgency != Urgency::note; });
   std::string out;
   for (std::size_t i = 0; i < std::min(limits.rows, findings.size()); ++i) out += finding_line(findings[i]);
-  return out + more_text(findings.size(), limits.rows);
+  return out + omitted_rows_text(findings.size(), limits.rows);
 }
 
 // Returns the factor by which a result misses its target.
@@ -63,7 +63,7 @@ double miss_factor(const BudgetResult* r) {
 }
 
 // Lists the missed must-have targets, the worst miss first.
-std::string missed_text(const RunContext& context, const ScreenLimits& limits) {
+std::string missed_must_haves_text(const RunContext& context, const ScreenLimits& limits) {
   if (!context.card) return "";
   std::vector<const BudgetResult*> missed = budget::missed_must_haves(*context.card);
   std::erase_if(missed, [](const BudgetResult* r) { return !r->value; });
@@ -75,7 +75,7 @@ std::string missed_text(const RunContext& context, const ScreenLimits& limits) {
                     r->limited_by.empty() ? r->benchmark : r->limited_by + "; " + r->benchmark});
   }
   return table({{"missed must-have"}, {"measured", true}, {"target", true}, {"by"}}, rows) +
-         more_text(missed.size(), limits.rows) + "\n";
+         omitted_rows_text(missed.size(), limits.rows) + "\n";
 }
 
 std::string changes_text(const RunContext& context, const ScreenLimits& limits) {
@@ -102,7 +102,7 @@ std::string changes_text(const RunContext& context, const ScreenLimits& limits) 
                 {"now", true},
                 {"change", true}},
                rows) +
-         more_text(left_out, 0) + "\n";
+         omitted_rows_text(left_out, 0) + "\n";
 }
 
 // Runs at different times can't prove a change, so this suggests measuring the two commits side by side.
@@ -147,9 +147,9 @@ std::string text_of(const RunResult& result, const RunContext& context, const Sc
   std::string out;
   if (limits.has_values && !result.summaries.empty()) out = summary_table(result.summaries) + "\n";
   out += failures_text(result.failures, limits) + findings_text(result.findings, limits);
-  out += missed_text(context, limits) + changes_text(context, limits);
-  const std::optional<budget::TargetTally> reached = context.card ? budget::reached(*context.card) : std::nullopt;
-  if (reached) out += reached->text() + coloured(reached->rest(), Direction::worse) + "\n";
+  out += missed_must_haves_text(context, limits) + changes_text(context, limits);
+  const std::optional<budget::TargetTally> tally = context.card ? budget::reached(*context.card) : std::nullopt;
+  if (tally) out += tally->text() + coloured(tally->rest(), Direction::worse) + "\n";
   if (context.earlier) {
     const bool is_slower = !rows_with(VerdictKind::slower, *context.earlier).empty();
     out += coloured(changes_since(*context.earlier), is_slower ? Direction::worse : Direction::none) + "\n" +
@@ -197,7 +197,7 @@ std::string run_text(const RunResult& result, const RunContext& context, bool al
 
 nlohmann::json json_of(const RunContext& context) {
   nlohmann::json out = {{"targets", nullptr}, {"earlier", nullptr}};
-  if (const auto reached = context.card ? budget::reached(*context.card) : std::nullopt) {
+  if (const auto tally = context.card ? budget::reached(*context.card) : std::nullopt) {
     nlohmann::json missed = nlohmann::json::array();
     for (const BudgetResult* r : budget::missed_must_haves(*context.card)) {
       if (!r->value) continue;
@@ -209,7 +209,7 @@ nlohmann::json json_of(const RunContext& context) {
                         {"benchmark", r->benchmark},
                         {"limited_by", r->limited_by}});
     }
-    out["targets"] = {{"met", reached->met}, {"measured", reached->measured}, {"missed_must_haves", std::move(missed)}};
+    out["targets"] = {{"met", tally->met}, {"measured", tally->measured}, {"missed_must_haves", std::move(missed)}};
   }
   if (context.earlier) {
     nlohmann::json changes = nlohmann::json::array();

@@ -53,7 +53,7 @@ class RunScreen : public ::testing::Test {
     store_->end(session.id, SessionState::done);
     return {session, summarise(launches), {}, {}};
   }
-  std::string shown(const RunResult& result, bool all = false) {
+  std::string screen_text(const RunResult& result, bool all = false) {
     return run_text(result, context_of(result.session, *store_, folder_.path), all);
   }
 
@@ -62,9 +62,9 @@ class RunScreen : public ::testing::Test {
   int number_ = 0;
 };
 
-std::map<std::string, double> many_benchmarks(double first) {
+std::map<std::string, double> many_benchmarks(double first_seconds) {
   std::map<std::string, double> out;
-  for (int i = 0; i < 150; ++i) out[fmt::format("parser/case={}", i)] = i == 0 ? first : 1e-6 * (1 + i);
+  for (int i = 0; i < 150; ++i) out[fmt::format("parser/case={}", i)] = i == 0 ? first_seconds : 1e-6 * (1 + i);
   return out;
 }
 
@@ -72,12 +72,12 @@ std::ptrdiff_t lines(const std::string& text) { return std::count(text.begin(), 
 
 TEST_F(RunScreen, NeedsThreeProcessesToCompareRuns) {
   run({{"BM_Parse", 5e-6}});
-  EXPECT_THAT(shown(run({{"BM_Parse", 9e-6}}, 2)), Not(HasSubstr("than in run")));
-  EXPECT_THAT(shown(run({{"BM_Parse", 9e-6}}, 3)), HasSubstr("1 benchmark looks slower than in run #1"));
+  EXPECT_THAT(screen_text(run({{"BM_Parse", 9e-6}}, 2)), Not(HasSubstr("than in run")));
+  EXPECT_THAT(screen_text(run({{"BM_Parse", 9e-6}}, 3)), HasSubstr("1 benchmark looks slower than in run #1"));
 }
 
 TEST_F(RunScreen, ListsAFewValues) {
-  const std::string text = shown(run({{"BM_Parse", 5e-6}, {"BM_Write", 7e-6}}));
+  const std::string text = screen_text(run({{"BM_Parse", 5e-6}, {"BM_Write", 7e-6}}));
   EXPECT_THAT(text, HasSubstr("BM_Parse"));
   EXPECT_THAT(text, HasSubstr("2 benchmarks, 6 processes each"));
   EXPECT_THAT(text, Not(HasSubstr("target"))) << "the project has none";
@@ -95,7 +95,7 @@ TEST_F(RunScreen, FitsIn20LinesWithManyBenchmarks) {
   write_file(folder_.path + "/baselines/targets.toml", targets);
   run(many_benchmarks(1e-6));
   const RunResult result = run(many_benchmarks(2e-6));
-  const std::string text = shown(result);
+  const std::string text = screen_text(result);
   EXPECT_LT(lines(text), 20) << text;
   EXPECT_THAT(text, HasSubstr("10 of 30 targets are reached, 20 must-haves are not\n"));
   EXPECT_THAT(text, HasSubstr("case 19")) << "it's the farthest from its target";
@@ -103,7 +103,7 @@ TEST_F(RunScreen, FitsIn20LinesWithManyBenchmarks) {
   EXPECT_THAT(text, HasSubstr("swarmperf ab --base 0000000001 --head 0000000002 --filter is:parser/case=0\n"));
   EXPECT_THAT(text, HasSubstr("See every value: swarmperf report\n"));
   EXPECT_THAT(text, Not(HasSubstr("parser/case=149")));
-  EXPECT_THAT(shown(result, true), HasSubstr("parser/case=149"));
+  EXPECT_THAT(screen_text(result, true), HasSubstr("parser/case=149"));
   const nlohmann::json json = json_of(context_of(result.session, *store_, folder_.path));
   EXPECT_EQ(json["targets"]["missed_must_haves"].size(), 20u);
   EXPECT_EQ(json["earlier"]["changes"][0]["benchmark"], "parser/case=0");
@@ -112,12 +112,12 @@ TEST_F(RunScreen, FitsIn20LinesWithManyBenchmarks) {
 TEST_F(RunScreen, AChangeWithinTheMachinesNoiseIsNotSlower) {
   run(many_benchmarks(1e-6), 3, 0.25);
   EXPECT_THAT(
-      shown(run(many_benchmarks(1.4e-6), 3, 0.25)),
+      screen_text(run(many_benchmarks(1.4e-6), 3, 0.25)),
       HasSubstr("No benchmark looks slower or faster than in run #1 (0000000001); noise hides changes below 50 %"));
-  EXPECT_THAT(shown(run(many_benchmarks(2.8e-6), 3, 0.25)), HasSubstr("1 benchmark looks slower than in run #2"));
+  EXPECT_THAT(screen_text(run(many_benchmarks(2.8e-6), 3, 0.25)), HasSubstr("1 benchmark looks slower than in run #2"));
 }
 
-TEST_F(RunScreen, CountsABenchmarkOnceAmongTheMustHaves) {
+TEST_F(RunScreen, CountsABenchmarkOnceIfItMissesSeveralMustHaves) {
   std::filesystem::create_directory(folder_.path + "/baselines");
   std::string targets;
   for (const char* id : {"summary", "acceptance"})
@@ -127,7 +127,7 @@ TEST_F(RunScreen, CountsABenchmarkOnceAmongTheMustHaves) {
         "is slower\"\n",
         id);
   write_file(folder_.path + "/baselines/targets.toml", targets);
-  const std::string text = shown(run({{"parse", 5e-6}}));
+  const std::string text = screen_text(run({{"parse", 5e-6}}));
   EXPECT_THAT(text, HasSubstr("0 of 2 targets are reached, 1 must-have is not\n"));
   EXPECT_THAT(text, HasSubstr("the disk is slower; parse native"));
   EXPECT_THAT(text, Not(HasSubstr("acceptance")));
@@ -136,8 +136,9 @@ TEST_F(RunScreen, CountsABenchmarkOnceAmongTheMustHaves) {
 TEST_F(RunScreen, ComparesWithARunThatHasTheSameBenchmarks) {
   run({{"BM_Parse", 5e-6}});
   run({{"BM_Write", 7e-6}});
-  EXPECT_THAT(shown(run({{"BM_Parse", 4e-6}})), HasSubstr("1 benchmark looks faster than in run #1 (0000000001)\n"));
-  EXPECT_THAT(shown(run({{"BM_Parse", 4e-6}})),
+  EXPECT_THAT(screen_text(run({{"BM_Parse", 4e-6}})),
+              HasSubstr("1 benchmark looks faster than in run #1 (0000000001)\n"));
+  EXPECT_THAT(screen_text(run({{"BM_Parse", 4e-6}})),
               HasSubstr("No benchmark looks slower or faster than in run #3 (0000000003)\n"));
 }
 

@@ -66,14 +66,14 @@ std::vector<Verdict> worst_first(std::vector<Verdict> verdicts) {
 // Formats one tolerance, or the range that the policy's patterns span. Tolerances of exact metrics count only if there
 // are no others. Returns "" if nothing was judged.
 std::string tolerance_text(const std::vector<Verdict>& verdicts) {
-  std::set<double> found, exact;
+  std::set<double> inexact, exact;
   for (const Verdict& v : verdicts) {
-    if (v.error) (*v.error > 0 ? found : exact).insert(v.tolerance);
+    if (v.error) (*v.error > 0 ? inexact : exact).insert(v.tolerance);
   }
-  if (found.empty()) found = exact;
-  if (found.empty()) return "";
-  const std::string least = fmt::format("; tolerance {:.3g} %", 100 * *found.begin());
-  return found.size() == 1 ? least : fmt::format("{} to {:.3g} %", least, 100 * *found.rbegin());
+  if (inexact.empty()) inexact = exact;
+  if (inexact.empty()) return "";
+  const std::string smallest_text = fmt::format("; tolerance {:.3g} %", 100 * *inexact.begin());
+  return inexact.size() == 1 ? smallest_text : fmt::format("{} to {:.3g} %", smallest_text, 100 * *inexact.rbegin());
 }
 
 // A process has only one exit code, so this shows the code of the worst result.
@@ -104,15 +104,15 @@ const char* conclusion(const std::vector<Exit>& exits) {
 // Formats the line that people read first. It's printed last, so that it stays on the screen. `ab` only
 // answers a question, so it neither passes nor fails.
 std::string answer_text(const ComparisonResult& result) {
-  const Conclusion ended = conclusion_of(result);
+  const Conclusion final_conclusion = conclusion_of(result);
   const bool is_worse = result.exits.front() == Exit::regression || result.exits.front() == Exit::benchmark;
   if (result.session.kind != SessionKind::gate)
-    return coloured(ended.headline, is_worse ? Direction::worse : Direction::none) + "\n";
+    return coloured(final_conclusion.headline, is_worse ? Direction::worse : Direction::none) + "\n";
   std::vector<Verdict> since_release;
   for (const ComparisonResult& since : result.since_release)
     since_release.insert(since_release.end(), since.verdicts.begin(), since.verdicts.end());
   const std::string word = result.exits.front() == Exit::benchmark ? "FAIL" : conclusion(result.exits);
-  return coloured(fmt::format("{}  {}", word, reason(ended.result, result.verdicts, since_release)),
+  return coloured(fmt::format("{}  {}", word, reason(final_conclusion.result, result.verdicts, since_release)),
                   is_worse ? Direction::worse : Direction::none) +
          "\n";
 }
@@ -142,15 +142,15 @@ std::string unchanged_text(const std::vector<Verdict>& verdicts) {
                                  : measured == 1 ? "1 was"
                                                  : fmt::format("{} were", measured));
   for (const Shown word : {Shown::missing, Shown::added}) {
-    const auto some = count([&](const Verdict& v) { return shown_as(v) == word; });
-    if (some > 0) text += fmt::format(", {} {} {}", some, some == 1 ? "is" : "are", text_of(word));
+    const auto matching = count([&](const Verdict& v) { return shown_as(v) == word; });
+    if (matching > 0) text += fmt::format(", {} {} {}", matching, matching == 1 ? "is" : "are", text_of(word));
   }
   return text + "\n\n";
 }
 
 // Lists the benchmarks that run unchanged code, one per line, because names may contain commas and spaces. The list is
 // capped so that it doesn't bury the measured rows. If all benchmarks run unchanged code, their count is enough.
-std::string unchanged_names(const std::vector<Verdict>& verdicts) {
+std::string unchanged_benchmark_list(const std::vector<Verdict>& verdicts) {
   constexpr std::size_t max_listed = 10;
   std::string names;
   std::size_t count = 0;
@@ -163,8 +163,8 @@ std::string unchanged_names(const std::vector<Verdict>& verdicts) {
                      count == 1 ? "this one runs" : "these run", names);
 }
 
-// Omits the notes on coverage, which are shown right below the answer, and allocations, which are shown next to the
-// times.
+// Returns the findings that aren't shown elsewhere. Coverage notes appear right below the answer, and allocation
+// changes appear next to the times.
 std::vector<Finding> other_findings(const ComparisonResult& result) {
   std::vector<Finding> findings = result.findings;
   for (const Finding& note : result.coverage_notes) std::erase(findings, note);
@@ -180,7 +180,7 @@ class FoldedRows {
     for (const Verdict& v : verdicts) {
       if (is_foldable(v)) ++counts_[shown_as(v)];
     }
-    std::erase_if(counts_, [](const auto& one) { return one.second <= max_rows(one.first); });
+    std::erase_if(counts_, [](const auto& entry) { return entry.second <= max_rows(entry.first); });
   }
 
   bool includes(const Verdict& v) const {
@@ -216,18 +216,18 @@ class FoldedRows {
 // printed once.
 std::string causes_text(const std::vector<Finding>& findings) {
   std::string out;
-  std::map<std::string, std::string> benchmark_by_place;
+  std::map<std::string, std::string> benchmark_by_location;
   for (const Finding& finding : findings) {
     const std::optional<Cause> cause = cause_in(finding);
     if (!cause || cause->function.empty()) continue;
     const std::string name = visible_name(cause->benchmark);
-    const std::string place = visible(cause->function + ", " + location_text(*cause));
-    const auto [first, is_new] = benchmark_by_place.try_emplace(place, name);
+    const std::string location = visible(cause->function + ", " + location_text(*cause));
+    const auto [first, is_new] = benchmark_by_location.try_emplace(location, name);
     if (!is_new) {
       out += fmt::format("Cause of {}: the same as of {}\n\n", name, first->second);
       continue;
     }
-    out += fmt::format("Cause of {}:\n    {} {}\n", name, share_text(*cause), place);
+    out += fmt::format("Cause of {}:\n    {} {}\n", name, share_text(*cause), location);
     if (!cause->line_text.empty()) out += "        " + visible(cause->line_text) + "\n";
     if (cause->commit) out += "    " + visible(commit_text(*cause)) + "\n";
     out += "\n";
@@ -305,7 +305,7 @@ std::string as_text(const ComparisonResult& result) {
                   {""}},
                  rows) +
            "\n";
-  out += causes_text(result.findings) + folded.text(result.session.id != 0) + unchanged_names(verdicts);
+  out += causes_text(result.findings) + folded.text(result.session.id != 0) + unchanged_benchmark_list(verdicts);
   std::string coverage_text;
   for (const Finding& f : other_findings(result)) {
     if (const std::optional<Cause> cause = cause_in(f); !cause || cause->function.empty()) out += finding_line(f);
@@ -372,9 +372,9 @@ GatePage as_page(const ComparisonResult& result) {
   std::ranges::copy_if(result.findings, std::back_inserter(page.findings), is_allocation_finding);
   page.headline = result.session.conclusion.headline;
   page.grounds = result.session.conclusion.grounds;
-  constexpr std::size_t longest_note = 500;
+  constexpr std::size_t max_note_length = 500;
   for (const Finding& note : result.coverage_notes)
-    page.grounds += "\n\nNote: " + markdown_text(note.text, longest_note) + ".";
+    page.grounds += "\n\nNote: " + markdown_text(note.text, max_note_length) + ".";
   for (const NextStep& step : next_steps(result, page.verdicts, true)) page.next.push_back({step.title, step.command});
   const bool can_accept = result.session.conclusion.self_check != SelfCheck::failed;  // as in next_steps()
   if (!page.next.empty())
