@@ -29,17 +29,17 @@ class ChangeMatcher {
   explicit ChangeMatcher(const ScanResult& scan) : scan_(scan) {
     for (const SeriesHistory& h : scan.histories) {
       for (const Point& p : h.points) {
-        if (!p.commit.empty()) commits_[p.commit] = when_ns(p);
-        sessions_[p.session] = when_ns(p);
+        if (!p.commit.empty()) commit_times_[p.commit] = when_ns(p);
+        session_times_[p.session] = when_ns(p);
       }
     }
   }
 
   ChangeTimeRange range_of(const ChangePoint& c) const {
-    const std::int64_t at = time_of(sessions_, c.session, 0);
+    const std::int64_t at = time_of(session_times_, c.session, 0);
     // A change that no commit caused happened between two runs, so it has no commit range.
     if (c.commit_after.empty() || c.commit_before == c.commit_after) return {at - 1, at};
-    return {time_of(commits_, c.commit_before, -1), time_of(commits_, c.commit_after, at)};
+    return {time_of(commit_times_, c.commit_before, -1), time_of(commit_times_, c.commit_after, at)};
   }
 
   // Returns the change point of an entry, or null if only a gate saw the change.
@@ -71,8 +71,8 @@ class ChangeMatcher {
   }
 
   const ScanResult& scan_;
-  std::map<std::string, std::int64_t> commits_;
-  std::map<std::int64_t, std::int64_t> sessions_;
+  std::map<std::string, std::int64_t> commit_times_;
+  std::map<std::int64_t, std::int64_t> session_times_;
 };
 
 // Compares the levels before and after the range. Returns nothing if either side has too few points.
@@ -105,17 +105,17 @@ std::vector<ResultsByMachine> by_machine(const ScanResult& scan, double toleranc
   std::set<const ChangePoint*> reported;  // changes that already appear in a row
   for (const Block& block : blocks) {
     for (const CurrentChange& entry : block.entries) {
-      const auto& same = histories_by_key[machine_independent_key(entry.history->stored.series)];
-      const ChangePoint* const change = same.size() < 2 ? nullptr : matcher.change_of(entry);
+      const auto& histories = histories_by_key[machine_independent_key(entry.history->stored.series)];
+      const ChangePoint* const change = histories.size() < 2 ? nullptr : matcher.change_of(entry);
       if (change == nullptr || !reported.insert(change).second) continue;
       const ChangeTimeRange range = matcher.range_of(*change);
-      const Shown word = change->change > 0 ? Shown::slower : Shown::faster;
+      const Shown verdict = change->change > 0 ? Shown::slower : Shown::faster;
       ResultsByMachine row{entry.history->stored.series, {}};
-      for (const SeriesHistory* h : same) {
+      for (const SeriesHistory* h : histories) {
         const ChangePoint* const found = h == entry.history ? change : matcher.matching_change(*change, *h);
         if (found != nullptr) {
           reported.insert(found);
-          row.said.push_back({h->stored.series.machine_class, word, found->change, found->before});
+          row.said.push_back({h->stored.series.machine_class, verdict, found->change, found->before});
         } else if (const auto level = level_change(*h, range, tolerance)) {
           row.said.push_back(*level);
         }

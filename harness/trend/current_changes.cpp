@@ -26,7 +26,7 @@ bool is_open(const Regression& r) {
 
 // An entry of a block, with the data that decides which block it belongs to.
 struct BlockCandidate {
-  CurrentChange standing = {};
+  CurrentChange current = {};
   const ChangePoint* change = nullptr;  // null if only a gate found the change
   std::int64_t session = 0;
   std::string before = {}, after = {};
@@ -62,12 +62,12 @@ std::map<std::string, std::int64_t> commit_times(const ScanResult& scan) {
 std::vector<Block> blocks_of(const ScanResult& scan, const std::vector<BlockCandidate>& all) {
   // Changes of one cohort form a block. Changes that only a gate saw are grouped by the commit that they blame.
   std::map<std::pair<std::int64_t, std::string>, std::vector<const BlockCandidate*>> groups;
-  for (const BlockCandidate& f : all) {
-    const bool is_drift = f.change != nullptr && f.change->kind == ChangeKind::drift;
-    groups[is_drift   ? std::pair{std::int64_t{-1}, std::string()}
-           : f.change ? std::pair{f.change->cohort, std::string()}
-                      : std::pair{std::int64_t{0}, f.after}]
-        .push_back(&f);
+  for (const BlockCandidate& candidate : all) {
+    const bool is_drift = candidate.change != nullptr && candidate.change->kind == ChangeKind::drift;
+    groups[is_drift           ? std::pair{std::int64_t{-1}, std::string()}
+           : candidate.change ? std::pair{candidate.change->cohort, std::string()}
+                              : std::pair{std::int64_t{0}, candidate.after}]
+        .push_back(&candidate);
   }
   const std::map<std::string, std::int64_t> times = commit_times(scan);
   const auto time_of = [&](const std::string& commit, std::int64_t unknown) {
@@ -78,24 +78,24 @@ std::vector<Block> blocks_of(const ScanResult& scan, const std::vector<BlockCand
   std::vector<Block> blocks;
   for (const auto& [key, members] : groups) {
     Block block{key.first == -1, never, members[0]->before, members[0]->after, {}};
-    for (const BlockCandidate* f : members) {
+    for (const BlockCandidate* candidate : members) {
       // Each benchmark gives a commit range, and their intersection is the best estimate.
-      if (time_of(f->before, -1) > time_of(block.commit_before, -1)) block.commit_before = f->before;
-      if (time_of(f->after, never) < time_of(block.commit_after, never)) block.commit_after = f->after;
-      for (const Point& p : f->standing.history->points) {
-        if (p.session == f->session) block.since_ns = std::min(block.since_ns, when_ns(p));
+      if (time_of(candidate->before, -1) > time_of(block.commit_before, -1)) block.commit_before = candidate->before;
+      if (time_of(candidate->after, never) < time_of(block.commit_after, never)) block.commit_after = candidate->after;
+      for (const Point& p : candidate->current.history->points) {
+        if (p.session == candidate->session) block.since_ns = std::min(block.since_ns, when_ns(p));
       }
-      block.entries.push_back(f->standing);
-      block.entries.back().session = f->session;
+      block.entries.push_back(candidate->current);
+      block.entries.back().session = candidate->session;
     }
     // A gate's session isn't a point in any history, so use the time of the commit or of the regression.
     if (block.since_ns == never) block.since_ns = time_of(block.commit_after, members[0]->opened_ns);
     std::stable_sort(block.entries.begin(), block.entries.end(), [](const CurrentChange& l, const CurrentChange& r) {
       return std::abs(l.size) > std::abs(r.size);
     });
-    std::set<std::string> known;
+    std::set<std::string> seen_keys;
     std::erase_if(block.entries, [&](const CurrentChange& s) {
-      return !known.insert(harness::machine_independent_key(s.history->stored.series)).second;
+      return !seen_keys.insert(harness::machine_independent_key(s.history->stored.series)).second;
     });
     blocks.push_back(std::move(block));
   }
@@ -132,34 +132,35 @@ std::optional<RemainingSlowdown> remaining_slowdown(const Regression& r, std::sp
 
 std::vector<Block> slower(const ScanResult& scan) {
   const ChangesBySeries changes = changes_of(scan);
-  std::vector<BlockCandidate> found;
+  std::vector<BlockCandidate> candidates;
   for (const Regression& r : scan.regressions) {
     const SeriesHistory* h = history_of(scan, r.series);
     if (h == nullptr || !is_open(r)) continue;
-    BlockCandidate f;
-    f.session = r.session;
-    f.before = r.commit_before;
-    f.after = r.commit_after;
-    f.opened_ns = r.opened_ns;
-    f.standing.history = h;
-    f.standing.regression = r.id;
-    f.standing.owner = r.owner;
-    f.standing.size = f.standing.was = r.change;
+    BlockCandidate candidate;
+    candidate.session = r.session;
+    candidate.before = r.commit_before;
+    candidate.after = r.commit_after;
+    candidate.opened_ns = r.opened_ns;
+    candidate.current.history = h;
+    candidate.current.regression = r.id;
+    candidate.current.owner = r.owner;
+    candidate.current.size = candidate.current.was = r.change;
     const auto series_changes = changes.find(r.series);
-    if (const auto now =
+    if (const auto remaining =
             series_changes == changes.end() ? std::nullopt : remaining_slowdown(r, series_changes->second)) {
-      f.change = now->change;
-      f.session = now->change->session;
-      f.standing.size = now->size;
-      f.standing.was = now->change->change;
-      set_levels(f.standing, *now->change);
+      candidate.change = remaining->change;
+      candidate.session = remaining->change->session;
+      candidate.current.size = remaining->size;
+      candidate.current.was = remaining->change->change;
+      set_levels(candidate.current, *remaining->change);
     }
-    const auto same = std::find_if(found.begin(), found.end(), [&](const BlockCandidate& other) {
-      return other.standing.history == h && f.change != nullptr && other.change == f.change;
+    const auto duplicate = std::find_if(candidates.begin(), candidates.end(), [&](const BlockCandidate& other) {
+      return other.current.history == h && candidate.change != nullptr && other.change == candidate.change;
     });
-    if (same == found.end()) found.push_back(std::move(f));  // otherwise both a gate and trend found it
+    if (duplicate == candidates.end())
+      candidates.push_back(std::move(candidate));  // otherwise both a gate and trend found it
   }
-  return blocks_of(scan, found);
+  return blocks_of(scan, candidates);
 }
 
 namespace {
@@ -168,23 +169,23 @@ namespace {
 template <class Predicate>
 std::vector<Block> last_changes(const ScanResult& scan, Predicate&& is_selected) {
   const ChangesBySeries changes = changes_of(scan);
-  std::vector<BlockCandidate> found;
+  std::vector<BlockCandidate> candidates;
   for (const SeriesHistory& h : scan.histories) {
     const auto series_changes = changes.find(h.stored.id);
     if (series_changes == changes.end()) continue;
     const auto last = std::find_if(series_changes->second.rbegin(), series_changes->second.rend(), is_lasting);
     if (last == series_changes->second.rend() || !is_selected(h, *last)) continue;
-    BlockCandidate f;
-    f.change = &*last;
-    f.session = last->session;
-    f.before = last->commit_before;
-    f.after = last->commit_after;
-    f.standing.history = &h;
-    f.standing.size = f.standing.was = last->change;
-    set_levels(f.standing, *last);
-    found.push_back(std::move(f));
+    BlockCandidate candidate;
+    candidate.change = &*last;
+    candidate.session = last->session;
+    candidate.before = last->commit_before;
+    candidate.after = last->commit_after;
+    candidate.current.history = &h;
+    candidate.current.size = candidate.current.was = last->change;
+    set_levels(candidate.current, *last);
+    candidates.push_back(std::move(candidate));
   }
-  return blocks_of(scan, found);
+  return blocks_of(scan, candidates);
 }
 
 bool has_direction(const SeriesHistory& h) { return harness::direction_of(h.stored.series).has_value(); }

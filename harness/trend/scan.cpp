@@ -51,7 +51,7 @@ void check_history(const SeriesHistory& h, std::vector<Finding>& out) {
 }
 
 // Returns the hash of the benchmark's code at each point, or "" if the hash is unknown.
-std::vector<std::string> codes_of(History& history, const SeriesHistory& h) {
+std::vector<std::string> code_hashes_of(History& history, const SeriesHistory& h) {
   std::map<std::int64_t, std::string> by_session;
   for (const std::int64_t part : h.parts) by_session.merge(code_history(history).codes(part));
   std::vector<std::string> codes;
@@ -64,13 +64,13 @@ std::vector<std::string> codes_of(History& history, const SeriesHistory& h) {
 bool is_closed_by_a_person(History& history, const Regression& r) {
   const std::vector<RegressionEvent> events = history.events(r.id);
   // Assigning an owner afterwards adds another event with the same state.
-  const auto other =
+  const auto last_unfixed =
       std::find_if(events.rbegin(), events.rend(), [](const auto& e) { return e.state != RegressionState::fixed; });
-  return other != events.rbegin() && !other.base()->session;
+  return last_unfixed != events.rbegin() && !last_unfixed.base()->session;
 }
 
 // Returns the values on the same scale as the changes, with larger meaning worse.
-std::vector<double> levels_of(const SeriesHistory& h) {
+std::vector<double> values_on_change_scale(const SeriesHistory& h) {
   const Series& s = h.stored.series;
   const bool is_ratio =
       has_ratios(s.kind) && std::all_of(h.values.begin(), h.values.end(), [](double v) { return v > 0; });
@@ -91,7 +91,7 @@ double newest_level(const SeriesHistory& h) {
 
 // Returns the requested histories. A merged history takes the id of the series that already has regressions.
 std::vector<SeriesHistory> histories_of(const ScanRequest& request, History& history,
-                                        const std::map<std::int64_t, std::vector<Regression>>& known) {
+                                        const std::map<std::int64_t, std::vector<Regression>>& stored_regressions) {
   const std::vector<StoredSeries> all = history.series();
   const ImplementationIndex index(all);
   std::vector<SeriesHistory> found;
@@ -105,7 +105,7 @@ std::vector<SeriesHistory> histories_of(const ScanRequest& request, History& his
   found = join_machines(std::move(found));
   for (SeriesHistory& h : found) {
     const auto with_regressions =
-        std::find_if(h.parts.begin(), h.parts.end(), [&](std::int64_t id) { return known.contains(id); });
+        std::find_if(h.parts.begin(), h.parts.end(), [&](std::int64_t id) { return stored_regressions.contains(id); });
     if (with_regressions != h.parts.end()) h.stored.id = *with_regressions;
   }
   return found;
@@ -115,10 +115,10 @@ std::vector<SeriesHistory> histories_of(const ScanRequest& request, History& his
 
 ScanResult scan_histories(const ScanRequest& request, History& history) {
   ScanResult out;
-  std::map<std::int64_t, std::vector<Regression>> known;  // by series
-  for (Regression& r : history.regressions()) known[r.series].push_back(std::move(r));
+  std::map<std::int64_t, std::vector<Regression>> stored_regressions;  // by series
+  for (Regression& r : history.regressions()) stored_regressions[r.series].push_back(std::move(r));
   const std::int64_t now = now_ns();
-  for (SeriesHistory& h : histories_of(request, history, known)) {
+  for (SeriesHistory& h : histories_of(request, history, stored_regressions)) {
     const StoredSeries& s = h.stored;
     const bool has_direction = direction_of(s.series).has_value();
     check_history(h, out.findings);
@@ -126,21 +126,21 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
     const std::optional<double> noise = known_noise(h);
     const std::vector<Change> found = find_changes(h.values, noise);
     if (has_direction && could_miss_large_change(h.values, noise, found)) out.noisy.insert(s.series.benchmark);
-    std::vector<ChangePoint> changes = located(found, s, h.points, codes_of(history, h));
+    std::vector<ChangePoint> changes = located(found, s, h.points, code_hashes_of(history, h));
     std::vector<std::int64_t> order;
     for (const Point& p : h.points) order.push_back(p.session);
     const double limit = stats::tolerance_on_scale(request.tolerance, s.series.kind, newest_level(h));
     if (h.points.size() < fewest_points) order.clear();  // too short to detect anything, so no regression changes state
     std::vector<Regression> series_regressions;
     for (const std::int64_t part : h.parts) {
-      for (Regression& r : known[part]) {
+      for (Regression& r : stored_regressions[part]) {
         r.series = s.id;
         series_regressions.push_back(std::move(r));
       }
     }
     // A counter of unknown direction has no regressions.
     const std::span<const ChangePoint> directed_changes(changes.data(), has_direction ? changes.size() : 0);
-    const std::vector<double> levels = has_direction ? levels_of(h) : std::vector<double>();
+    const std::vector<double> levels = has_direction ? values_on_change_scale(h) : std::vector<double>();
     for (Turn& t : after_trend(series_regressions, directed_changes, order, limit, now, levels)) {
       if (t.regression.id != 0 && is_closed_by_a_person(history, t.regression)) continue;
       std::erase_if(series_regressions, [&](const Regression& r) { return r.id != 0 && r.id == t.regression.id; });
@@ -183,36 +183,37 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
 }
 
 void find_rewritten(ScanResult& scan, const std::string& project) {
-  std::set<std::string> named;
+  std::set<std::string> blamed_commits;
   for (const ChangePoint& c : scan.changes) {
-    named.insert(c.commit_before);
-    named.insert(c.commit_after);
+    blamed_commits.insert(c.commit_before);
+    blamed_commits.insert(c.commit_after);
   }
-  named.erase("");
-  const std::set<std::string> gone = unreachable(project, named);
-  if (!gone.empty())
-    scan.findings.push_back(notices::unknown_commits(short_commit(*gone.begin()), gone.size(), named.size()));
+  blamed_commits.erase("");
+  const std::set<std::string> missing_commits = unreachable(project, blamed_commits);
+  if (!missing_commits.empty())
+    scan.findings.push_back(notices::unknown_commits(short_commit(*missing_commits.begin()), missing_commits.size(),
+                                                     blamed_commits.size()));
 }
 
 void store(ScanResult& scan, History& history) {
   std::vector<std::int64_t> ids;
   for (const SeriesHistory& h : scan.histories) ids.insert(ids.end(), h.parts.begin(), h.parts.end());
   history.replace(ids, scan.changes);
-  std::vector<TrendLook> looks;
+  std::vector<TrendLook> scan_records;
   for (const SeriesHistory& h : scan.histories) {
     if (h.points.size() < fewest_points) continue;
     const auto newest = std::max_element(h.points.begin(), h.points.end(),
                                          [](const Point& l, const Point& r) { return l.session < r.session; });
-    looks.push_back({h.stored.id, newest->session});
+    scan_records.push_back({h.stored.id, newest->session});
   }
-  history.trend_looked(looks, now_ns());
+  history.trend_looked(scan_records, now_ns());
   for (Turn& t : scan.turns) {
     const bool is_new = t.regression.id == 0;
     t.regression.id = history.save(t.regression, t.event);
-    const auto kept = std::find_if(scan.regressions.begin(), scan.regressions.end(), [&](const Regression& r) {
+    const auto unsaved = std::find_if(scan.regressions.begin(), scan.regressions.end(), [&](const Regression& r) {
       return is_new && r.id == 0 && r.series == t.regression.series && r.session == t.regression.session;
     });
-    if (kept != scan.regressions.end()) kept->id = t.regression.id;
+    if (unsaved != scan.regressions.end()) unsaved->id = t.regression.id;
   }
 }
 

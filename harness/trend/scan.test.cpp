@@ -20,9 +20,9 @@ using testing::IsEmpty;
 namespace fs = std::filesystem;
 
 constexpr std::int64_t day_ns = 86'400'000'000'000;
-constexpr double wobble[] = {0.3, -0.4, 0.5, -0.2, 0.1, 0.4, -0.3, 0.2, -0.5};  // per cent
+constexpr double daily_noise_percent[] = {0.3, -0.4, 0.5, -0.2, 0.1, 0.4, -0.3, 0.2, -0.5};
 
-// A database that imports one file per day.
+// Provides a database into which each call imports the results of one more day.
 class TrendScan : public testing::Test {
  protected:
   void SetUp() override { fs::create_directories(folder_); }
@@ -47,7 +47,7 @@ class TrendScan : public testing::Test {
     add_records(path_, std::span(&r, 1));
   }
   void import_time(double ns, const std::string& machine = "build01, 8 cpus of 2400 MHz") {
-    import({{ Series{}, 1000, { 1e-9 * ns * (1 + wobble[day_ % 9] / 100) } }}, machine);
+    import({{ Series{}, 1000, { 1e-9 * ns * (1 + daily_noise_percent[day_ % 9] / 100) } }}, machine);
   }
 
   ScanResult run_scan(bool secondary = false) {
@@ -77,9 +77,9 @@ TEST_F(TrendScan, ARegressionStaysOpenUntilTheSlowdownEnds) {
   for (int i = 0; i < 20; ++i) import_time(100);
   for (int i = 1; i <= 12; ++i) {
     import_time(200);
-    const ScanResult now = run_scan();
-    EXPECT_EQ(slower(now).size(), i < 3 ? 0u : 1u) << i;
-    for (const Turn& turn : now.turns) EXPECT_EQ(turn.regression.state, "open") << i;
+    const ScanResult latest = run_scan();
+    EXPECT_EQ(slower(latest).size(), i < 3 ? 0u : 1u) << i;
+    for (const Turn& turn : latest.turns) EXPECT_EQ(turn.regression.state, "open") << i;
   }
   import_time(100);
   EXPECT_EQ(slower(run_scan()).size(), 1u) << "one run may be odd";
@@ -88,7 +88,7 @@ TEST_F(TrendScan, ARegressionStaysOpenUntilTheSlowdownEnds) {
 }
 
 TEST_F(TrendScan, CounterDirectionIsInferredFromTheName) {
-  const auto day = [&](double allocations) {
+  const auto import_day = [&](double allocations) {
     std::vector<Sample> samples = {{Series{}, 1000, {1e-7}}};
     for (const char* name : {"allocs_per_iter", "errors", "max_bytes_used"}) {
       Series s;
@@ -101,16 +101,16 @@ TEST_F(TrendScan, CounterDirectionIsInferredFromTheName) {
     }
     import(std::move(samples));
   };
-  for (int i = 0; i < 8; ++i) day(3);
-  for (int i = 0; i < 8; ++i) day(9);
-  ScanResult now = run_scan(true);
-  EXPECT_THAT(names(slower(now)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
-  EXPECT_THAT(names(faster(now)), IsEmpty());
-  EXPECT_THAT(names(changed(now)), ElementsAre("BM_Parse [errors]"));
-  for (int i = 0; i < 8; ++i) day(3);
-  now = run_scan(true);
-  EXPECT_THAT(names(slower(now)), IsEmpty());
-  EXPECT_THAT(names(faster(now)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
+  for (int i = 0; i < 8; ++i) import_day(3);
+  for (int i = 0; i < 8; ++i) import_day(9);
+  ScanResult latest = run_scan(true);
+  EXPECT_THAT(names(slower(latest)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
+  EXPECT_THAT(names(faster(latest)), IsEmpty());
+  EXPECT_THAT(names(changed(latest)), ElementsAre("BM_Parse [errors]"));
+  for (int i = 0; i < 8; ++i) import_day(3);
+  latest = run_scan(true);
+  EXPECT_THAT(names(slower(latest)), IsEmpty());
+  EXPECT_THAT(names(faster(latest)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
 }
 
 TEST_F(TrendScan, CountToleranceIsRelativeToTheCurrentLevel) {
@@ -137,11 +137,11 @@ TEST_F(TrendScan, ClockRatesAndOneOffHostsShareAHistory) {
       if (i < 11) continue;
       EXPECT_EQ(slower(run_scan()).size(), 1u) << machine(i);
     }
-    const ScanResult now = run_scan();
-    ASSERT_EQ(now.histories.size(), 1u);
-    EXPECT_EQ(now.histories[0].points.size(), 16u);
-    EXPECT_EQ(now.regressions.size(), 1u);
-    EXPECT_THAT(now.turns, IsEmpty()) << "known already";
+    const ScanResult latest = run_scan();
+    ASSERT_EQ(latest.histories.size(), 1u);
+    EXPECT_EQ(latest.histories[0].points.size(), 16u);
+    EXPECT_EQ(latest.regressions.size(), 1u);
+    EXPECT_THAT(latest.turns, IsEmpty()) << "known already";
   }
 }
 
@@ -152,9 +152,9 @@ TEST_F(TrendScan, RecurringHostsAndOtherProcessorsGetSeparateHistories) {
     import_time(200, "c" + std::to_string(i) + ", 4 cpus of 2400 MHz");
     import_time(300, "Some CPU");
   }
-  const ScanResult now = run_scan();
-  EXPECT_EQ(now.histories.size(), 4u);
-  EXPECT_THAT(now.changes, IsEmpty());
+  const ScanResult latest = run_scan();
+  EXPECT_EQ(latest.histories.size(), 4u);
+  EXPECT_THAT(latest.changes, IsEmpty());
 }
 
 }  // namespace

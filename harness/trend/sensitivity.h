@@ -9,8 +9,7 @@
 namespace trend {
 
 // Returns whether find_changes() would miss a change that makes the newest runs a third slower or faster than the
-// earlier ones.
-// `changes` is the result of find_changes() for these `values` and this `noise`.
+// earlier ones. `changes` must be the result of find_changes() for these `values` and this `noise`.
 bool could_miss_large_change(std::span<const double> values, std::optional<double> noise,
                              std::span<const Change> changes);
 

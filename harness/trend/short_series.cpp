@@ -12,10 +12,11 @@
 namespace trend {
 namespace {
 
-constexpr double t_threshold_factor = 2;  // Student's t must reach this * ln n: noise is multimodal and long-tailed
+// Student's t must reach this factor times ln(n), because the noise is multimodal and has long tails.
+constexpr double t_threshold_factor = 2;
 // A level of fewer than five points may be a spike that isn't over yet. Spikes are seldom ten times the noise.
 constexpr double spike_noise_ratio = 10;
-constexpr double position_drop = 3;  // the drop in log-likelihood that bounds the position, as in steps.cpp
+constexpr double position_log_likelihood_drop = 3;  // bounds the interval of a step's position, as in steps.cpp
 // A point belongs to a neighbouring level if it is within this fraction of the gap between the two levels.
 constexpr double neighbour_distance = 0.25;
 constexpr double inf = std::numeric_limits<double>::infinity();
@@ -50,16 +51,16 @@ struct Levels {
 Levels best_levels(const SquaredErrorTable& squares, std::size_t n, std::size_t changes) {
   std::vector<double> best(n + 1, inf);  // the cost of each prefix that ends a level
   for (std::size_t end = shortest_end; end < n; ++end) best[end] = squares(0, end);
-  std::vector<std::vector<std::size_t>> from;
+  std::vector<std::vector<std::size_t>> level_starts;
   for (std::size_t k = 1; k < changes; ++k) {
     std::vector<double> next(n + 1, inf);
-    from.emplace_back(n + 1, 0);
+    level_starts.emplace_back(n + 1, 0);
     for (std::size_t end = shortest_segment; end < n; ++end) {
       for (std::size_t begin = 0; begin + shortest_segment <= end; ++begin) {
         const double sum = best[begin] + squares(begin, end);
         if (sum >= next[end]) continue;
         next[end] = sum;
-        from.back()[end] = begin;
+        level_starts.back()[end] = begin;
       }
     }
     best = std::move(next);
@@ -72,7 +73,7 @@ Levels best_levels(const SquaredErrorTable& squares, std::size_t n, std::size_t 
     levels.starts.back() = last;
   }
   for (std::size_t k = changes - 1; k > 0 && levels.squares < inf; --k)
-    levels.starts[k - 1] = from[k - 1][levels.starts[k]];
+    levels.starts[k - 1] = level_starts[k - 1][levels.starts[k]];
   return levels;
 }
 
@@ -81,10 +82,10 @@ double step_significance(std::span<const double> before, std::span<const double>
                          double noise) {
   const double distance = std::abs(stats::mean(after) - stats::mean(before));
   if (distance == 0) return 0;
-  double needed =
+  double threshold =
       t_threshold_factor * std::log(double(points)) * std::sqrt(1 / double(before.size()) + 1 / double(after.size()));
-  if (std::min(before.size(), after.size()) < shortest_segment) needed = std::max(needed, spike_noise_ratio);
-  return distance / (needed * noise);
+  if (std::min(before.size(), after.size()) < shortest_segment) threshold = std::max(threshold, spike_noise_ratio);
+  return distance / (threshold * noise);
 }
 
 // Returns whether each level is long enough, not counting the points that belong to its neighbours. The best fit may
@@ -94,27 +95,28 @@ bool are_levels_long_enough(std::span<const double> values, const Starts& starts
   for_segments(starts, values.size(), [&](std::size_t begin, std::size_t end) {
     levels.push_back(stats::median(values.subspan(begin, end - begin)));
   });
-  std::size_t at = 0;
+  std::size_t level_index = 0;
   bool are_long_enough = true;
   for_segments(starts, values.size(), [&](std::size_t begin, std::size_t end) {
     const auto belongs_to = [&](double value, std::size_t other) {
       return other < levels.size() &&
-             std::abs(value - levels[other]) < neighbour_distance * std::abs(levels[at] - levels[other]);
+             std::abs(value - levels[other]) < neighbour_distance * std::abs(levels[level_index] - levels[other]);
     };
-    const auto others = std::count_if(values.begin() + long(begin), values.begin() + long(end), [&](double value) {
-      return belongs_to(value, at - 1) || belongs_to(value, at + 1);
+    const auto borrowed = std::count_if(values.begin() + long(begin), values.begin() + long(end), [&](double value) {
+      return belongs_to(value, level_index - 1) || belongs_to(value, level_index + 1);
     });
-    are_long_enough = are_long_enough && end - begin - std::size_t(others) >= std::min(end - begin, shortest_segment);
-    ++at;
+    are_long_enough = are_long_enough && end - begin - std::size_t(borrowed) >= std::min(end - begin, shortest_segment);
+    ++level_index;
   });
   return are_long_enough;
 }
 
 // Widens the step's interval to all positions at which two levels fit [begin, end) nearly as well.
 void find_interval(const SquaredErrorTable& squares, std::size_t begin, std::size_t end, double noise, Step& step) {
-  const double least = squares(begin, step.position) + squares(step.position, end);
+  const double best_squares = squares(begin, step.position) + squares(step.position, end);
   for (std::size_t at = begin + 1; at < end; ++at) {
-    if (squares(begin, at) + squares(at, end) - least > 2 * position_drop * noise * noise) continue;
+    if (squares(begin, at) + squares(at, end) - best_squares > 2 * position_log_likelihood_drop * noise * noise)
+      continue;
     step.lo = std::min(step.lo, at);
     step.hi = std::max(step.hi, at);
   }
@@ -159,18 +161,22 @@ std::vector<Step> find_steps_in_short_series(std::span<const double> values, dou
 
 void add_steps_at_ends(std::span<const double> values, double noise, std::vector<Step>& steps) {
   const std::size_t n = values.size();
-  const std::vector<Step> known = steps;
+  const std::vector<Step> known_steps = steps;
   // Examines at most `limit` points at one end. Just past the window there may be a level or the rest of a spike, so
   // the window grows if a step lies near its inner edge.
-  const auto add = [&](std::size_t limit, bool at_end) {
+  const auto scan_end = [&](std::size_t limit, bool at_end) {
     for (std::size_t count = std::min(limit, few_points);; count = std::min(limit, count + shortest_segment)) {
       if (count < 2 * shortest_end) return;
       const std::size_t begin = at_end ? n - count : 0, end = begin + count;
       // The window may be quiet by chance, so assume at least the noise of the rest of the history.
-      const double elsewhere = at_end ? scatter(values, known, 0, begin) : scatter(values, known, end, n);
-      std::vector<Step> found = find_steps_in_short_series(values.subspan(begin, count), std::max(noise, elsewhere));
-      const std::size_t inner = found.empty() ? count : at_end ? found.front().position : count - found.back().position;
-      if (inner < 2 * shortest_segment && count < limit) continue;
+      const double noise_elsewhere =
+          at_end ? scatter(values, known_steps, 0, begin) : scatter(values, known_steps, end, n);
+      std::vector<Step> found =
+          find_steps_in_short_series(values.subspan(begin, count), std::max(noise, noise_elsewhere));
+      const std::size_t distance_to_inner_edge = found.empty() ? count
+                                                 : at_end      ? found.front().position
+                                                               : count - found.back().position;
+      if (distance_to_inner_edge < 2 * shortest_segment && count < limit) continue;
       for (Step& step : found) {
         for (std::size_t* position : {&step.position, &step.lo, &step.hi}) *position += begin;
       }
@@ -178,8 +184,8 @@ void add_steps_at_ends(std::span<const double> values, double noise, std::vector
       return;
     }
   };
-  add(steps.empty() ? n : n - steps.back().position, true);
-  add(steps.empty() ? n : steps.front().position, false);
+  scan_end(steps.empty() ? n : n - steps.back().position, true);
+  scan_end(steps.empty() ? n : steps.front().position, false);
 }
 
 }  // namespace trend

@@ -24,16 +24,16 @@ std::vector<std::size_t> steps(std::span<const double> values, std::optional<dou
 }
 
 // Returns a history with `processes` processes in each run, whose values vary by `noise`. Runs of the same code differ
-// by `between`.
-harness::SeriesHistory history(std::span<const double> levels, std::size_t processes, double noise, double between,
-                               std::uint64_t seed) {
+// by `run_to_run_noise`.
+harness::SeriesHistory history(std::span<const double> levels, std::size_t processes, double noise,
+                               double run_to_run_noise, std::uint64_t seed) {
   std::mt19937_64 random(seed);
   std::normal_distribution<double> normal(0, 1);
   harness::SeriesHistory h;
   for (const double level : levels) {
     harness::Point p;
     p.started_ns = std::int64_t(h.points.size()) * 60'000'000'000;
-    const double run = level * std::exp(between * normal(random));
+    const double run = level * std::exp(run_to_run_noise * normal(random));
     for (std::size_t i = 0; i < processes; ++i) p.launches.push_back(run * std::exp(noise * normal(random)));
     std::vector<double> sorted = p.launches;
     std::sort(sorted.begin(), sorted.end());
@@ -43,10 +43,11 @@ harness::SeriesHistory history(std::span<const double> levels, std::size_t proce
   return h;
 }
 
-std::size_t count_detections(std::size_t count, const std::vector<double>& levels, double noise, double between) {
+std::size_t count_detections(std::size_t count, const std::vector<double>& levels, double noise,
+                             double run_to_run_noise) {
   std::size_t found = 0;
   for (std::uint64_t seed = 1; seed <= count; ++seed) {
-    const harness::SeriesHistory h = history(levels, 6, noise, between, seed);
+    const harness::SeriesHistory h = history(levels, 6, noise, run_to_run_noise, seed);
     found += !steps(h.values, known_noise(h)).empty();
   }
   return found;
@@ -85,7 +86,7 @@ TEST(ShortSeries, ASpikeCannotBorrowNeighbouringRuns) {
 
 // Adds one run at a time, starting with the first run after the change.
 TEST(GrowingHistory, ADetectedStepStaysDetected) {
-  constexpr std::size_t most = 30;
+  constexpr std::size_t max_added_runs = 30;
   for (const std::size_t before : {5u, 6u, 8u, 12u, 17u, 20u, 21u, 30u, 60u}) {
     for (const double factor : {1.2, 1.5, 2.0, 1 / 1.2, 1 / 1.5, 1 / 2.0}) {
       for (const double noise : {0.002, 0.01, 0.02}) {
@@ -95,17 +96,17 @@ TEST(GrowingHistory, ADetectedStepStaysDetected) {
         std::vector<double> y;
         const auto run = [&](double level) { y.push_back(100 * level * std::exp(normal(random))); };
         for (std::size_t i = 0; i < before; ++i) run(1);
-        std::size_t first = 0;
-        for (std::size_t after = 1; after <= most; ++after) {
+        std::size_t first_detected_after = 0;
+        for (std::size_t after = 1; after <= max_added_runs; ++after) {
           run(factor);
           const std::vector<std::size_t> found = steps(y);
-          if (first == 0 && found.empty()) continue;
-          if (first == 0) first = after;
-          EXPECT_THAT(found, ElementsAre(before)) << after << " runs after it, found after " << first;
+          if (first_detected_after == 0 && found.empty()) continue;
+          if (first_detected_after == 0) first_detected_after = after;
+          EXPECT_THAT(found, ElementsAre(before)) << after << " runs after it, found after " << first_detected_after;
         }
-        EXPECT_TRUE(first > 0 && first <= 8) << first;
-        for (std::size_t i = 0; i < most; ++i) run(1);
-        EXPECT_THAT(steps(y), ElementsAre(before, before + most));
+        EXPECT_TRUE(first_detected_after > 0 && first_detected_after <= 8) << first_detected_after;
+        for (std::size_t i = 0; i < max_added_runs; ++i) run(1);
+        EXPECT_THAT(steps(y), ElementsAre(before, before + max_added_runs));
       }
     }
   }
@@ -126,8 +127,9 @@ TEST(ShortSeries, DetectionRatesMatchTheManual) {
 
 TEST(ShortSeries, FalseAlarmsAreRareDespiteNoiseBetweenRuns) {
   for (const std::size_t points : {6, 8, 12, 20}) {
-    for (const double between : {0.0, 0.01, 0.1})
-      EXPECT_LE(count_detections(300, std::vector<double>(points, 1.0), 0.01, between), 4u) << points << " " << between;
+    for (const double run_to_run_noise : {0.0, 0.01, 0.1})
+      EXPECT_LE(count_detections(300, std::vector<double>(points, 1.0), 0.01, run_to_run_noise), 4u)
+          << points << " " << run_to_run_noise;
   }
 }
 

@@ -48,10 +48,10 @@ BlockName name_of(const Block& block, const Commits& commits) {
   if (block.commit_after.empty()) return {"Since the run of " + day_text(block.since_ns)};
   if (block.commit_before == block.commit_after)
     return {"Not the code: both levels were measured at commit " + short_commit(block.commit_after)};
-  const std::size_t between =
+  const std::size_t commit_count =
       harness::commits_between(commits.project, block.commit_before, block.commit_after, max_counted_commits).size();
-  if (between > 1)
-    return {fmt::format("One of {}{} commits", between, between == max_counted_commits ? " or more" : "")};
+  if (commit_count > 1)
+    return {fmt::format("One of {}{} commits", commit_count, commit_count == max_counted_commits ? " or more" : "")};
   const auto known = commits.names.find(block.commit_after);
   if (known == commits.names.end() || known->second.subject.empty())
     return {"Commit " + short_commit(block.commit_after), {block.commit_after, "", ""}};
@@ -59,20 +59,20 @@ BlockName name_of(const Block& block, const Commits& commits) {
 }
 
 std::string headline(const ScanResult& scan, std::span<const Block> slower) {
-  const std::size_t worse = count_benchmarks(slower), noisy = scan.noisy.size();
-  std::set<std::string> all;
-  for (const harness::SeriesHistory& h : scan.histories) all.insert(h.stored.series.benchmark);
-  if (worse == 0) {
+  const std::size_t slower_count = count_benchmarks(slower), noisy = scan.noisy.size();
+  std::set<std::string> benchmark_names;
+  for (const harness::SeriesHistory& h : scan.histories) benchmark_names.insert(h.stored.series.benchmark);
+  if (slower_count == 0) {
     if (noisy == 0) return "No benchmark is slower";
-    if (noisy < all.size())
-      return fmt::format("{} of {} {} too noisy to tell; no other is slower", noisy, number_of(all.size(), "benchmark"),
-                         noisy == 1 ? "is" : "are");
+    if (noisy < benchmark_names.size())
+      return fmt::format("{} of {} {} too noisy to tell; no other is slower", noisy,
+                         number_of(benchmark_names.size(), "benchmark"), noisy == 1 ? "is" : "are");
     return fmt::format("The runs differ too much to tell whether {} slower",
                        noisy == 1 ? "the benchmark is" : "a benchmark is");
   }
-  if (all.size() == 1) return "The benchmark became slower and still is";
-  return fmt::format("{} of {} became slower and still {}", worse, number_of(all.size(), "benchmark"),
-                     worse == 1 ? "is" : "are");
+  if (benchmark_names.size() == 1) return "The benchmark became slower and still is";
+  return fmt::format("{} of {} became slower and still {}", slower_count,
+                     number_of(benchmark_names.size(), "benchmark"), slower_count == 1 ? "is" : "are");
 }
 
 std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> slower) {

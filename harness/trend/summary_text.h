@@ -1,5 +1,5 @@
-// The text that describes a history on every screen: how many benchmarks are slower, the title of a block of changes,
-// and its age.
+// Formats the text that all screens use to describe a history: how many benchmarks are slower, the title of a block of
+// changes, and its age.
 #pragma once
 
 #include <map>
