@@ -94,16 +94,16 @@ function group_failures(all) {
 
 /** @param {Agents} status */
 function show_agents(status) {
-  const ended = status.state === "ended" ? "has ended" : status.silent_s > 0 ? `has said nothing for ${duration(status.silent_s)}: it was killed, or it hangs` : "";
-  const since = `Process ${status.process} ${ended || `runs for ${duration(status.running_s)}`}`;
+  const ended = status.state === "ended" ? "has ended" : status.silent_s > 0 ? `has been silent for ${duration(status.silent_s)}: it was killed, or it hangs` : "";
+  const since = `Process ${status.process} ${ended || `has been running for ${duration(status.running_s)}`}`;
   if (!show_section_state("agents", status.missing, since, status.state !== "ended" && ended !== "")) return;
   const {agents, wakeups_per_s, latency_ns, memory_share} = status.history;
   show(by_id("tiles"), [
     tile("Agents", agents, count, ` of ${count(status.places)}`),
     tile("Wake-ups a second", wakeups_per_s, count),
-    tile("A message waits", latency_ns, time),
+    tile("Message latency", latency_ns, time),
     tile("Memory by heap()", memory_share, (share) => bytes(Math.round(share * status.memory_budget_bytes)),
-      ` of ${bytes(status.memory_budget_bytes)}${status.process_bytes ? `; the process has ${bytes(status.process_bytes)}, by new as well` : ""}`),
+      ` of ${bytes(status.memory_budget_bytes)}${status.process_bytes ? `; the whole process uses ${bytes(status.process_bytes)}` : ""}`),
   ]);
   const alerts = status.alerts.map((alert) => {
     const item = element("li", element("b", `▲ ${alert.severity}`), ` ${alert.gauge} is ${format_number(alert.value)}, above ${format_number(alert.above)}, for ${duration(alert.for_s)}`,
@@ -157,7 +157,7 @@ async function update() {
       lost.hidden = false;
     }
   } catch {
-    lost.textContent = last_update ? `swarmperf watch does not answer. These figures are of ${last_update}.` : "swarmperf watch does not answer.";
+    lost.textContent = last_update ? `swarmperf watch does not answer. These figures are from ${last_update}.` : "swarmperf watch does not answer.";
     lost.hidden = false;
   }
   setTimeout(update, poll_interval_ms);
