@@ -151,7 +151,8 @@ const MachineUser& blocking_user(std::span<const MachineUser> queue, std::size_t
   const MachineUser* blocker = nullptr;
   for (const MachineUser& user : queue) {
     if (&user == &queue[self] || is_waiting(user)) continue;
-    const bool ends_first = blocker != nullptr && user.until_s != 0 && user.until_s < blocker->until_s;
+    const bool ends_first =
+        blocker != nullptr && user.until_s != 0 && (blocker->until_s == 0 || user.until_s < blocker->until_s);
     const bool ends_last = blocker != nullptr && user.until_s > blocker->until_s;
     if (blocker == nullptr || (queue[self].alone ? ends_last : ends_first)) blocker = &user;
   }

@@ -159,15 +159,16 @@ std::optional<std::pair<StoredRun, StoredRun>> runs_on_same_machine(Store& store
   const std::vector<Session> sessions = store.sessions();
   const auto base_runs = newest_runs_by_machine(sessions, commits.base),
              head_runs = newest_runs_by_machine(sessions, commits.head);
-  const std::string current_machine = this_machine().machine_class;
+  const std::string current_machine = without_clock_rate(this_machine().machine_class);
   const Session *base = nullptr, *head = nullptr;
   for (const auto& [machine_class, run] : base_runs) {
     const auto other = head_runs.find(machine_class);
     if (other == head_runs.end()) continue;
     const bool is_preferred = head == nullptr || machine_class == current_machine;
-    if (!is_preferred && (head->machine.machine_class == current_machine || other->second->id < head->id)) continue;
+    if (!is_preferred && other->second->id < head->id) continue;
     base = run;
     head = other->second;
+    if (machine_class == current_machine) break;
   }
   if (head == nullptr) return std::nullopt;
   return std::pair(stored_run(store, *base), stored_run(store, *head));

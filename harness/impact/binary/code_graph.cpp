@@ -148,7 +148,7 @@ std::multimap<std::size_t, ExceptionTableRange> exception_tables_of(const Object
       std::optional<std::size_t> function;
       for (; next < relocations.size() && relocations[next].r_offset < end; ++next) {
         const Elf64_Sym* symbol = object.symbol_of(relocations[next]);
-        if (symbol == nullptr || !is_defined(*symbol)) continue;
+        if (symbol == nullptr || !is_defined(*symbol) || symbol->st_shndx >= object.sections().size()) continue;
         const bool is_code = (object.sections()[symbol->st_shndx].sh_flags & SHF_EXECINSTR) != 0;
         if (is_code && !function) {
           function = symbol->st_shndx;
