@@ -240,7 +240,7 @@ class Session {
     if (protocol_version_.empty()) session_id_ = response.header("Mcp-Session-Id");
     if (!response.header("Content-Type").starts_with("text/event-stream")) co_return response.body;
     events.read("\n\n");  // The last event may be unterminated.
-    reply();
+    send_replies();
     co_return events.answer;
   }
   void notify_cancelled(Context& self, std::uint64_t id) const {
