@@ -52,6 +52,13 @@ std::string call_record_of(const ChatMessage& message) {
   return message.role == "tool" && !message.is_failure ? message.text.substr(0, message.text.find(' ')) : "-";
 }
 
+// Returns the beginning of the message without digits and line breaks, so that errors of one kind are counted together.
+std::string reason_of(const ModelError& error) {
+  std::string reason = error.what();
+  std::erase_if(reason, [](char c) { return c == '\n' || (c >= '0' && c <= '9'); });
+  return reason.substr(0, 120);
+}
+
 Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
   const auto make_tool_function = [fd](const char* tool) {
     return [fd, tool](Context& context, const Name& name) {
@@ -85,7 +92,7 @@ Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
       failures = 0;
     } catch (const ModelError& e) {  // A model with random weights may well produce an invalid answer.
       const bool is_replay = std::string_view(e.what()).starts_with("there was no answer");
-      if (!is_replay) write_line(fd, "unanswered\n");
+      if (!is_replay) write_line(fd, "unanswered " + reason_of(e) + "\n");
       if (++failures < max_failures) continue;
       write_line(fd, "failed " + record + " " + std::string(e.what()).substr(0, 400) + "\n");
       _exit(1);  // The other agents would get the same error.
@@ -139,6 +146,7 @@ pid_t start_server(std::string& url) {
 // Collects and checks the lines that all processes have reported.
 struct EventLog {
   std::map<std::string, int> saved, final_steps;  // Counts, keyed by agent and hash.
+  std::map<std::string, int> reasons;             // Counts why questions were unanswered.
   std::set<std::string> runs, results, done;
   std::size_t steps = 0, repeated = 0, full_contexts = 0, unanswered = 0;
   int problems = 0;
@@ -164,6 +172,7 @@ struct EventLog {
       ++full_contexts;
     } else if (event == "unanswered") {
       ++unanswered;
+      ++reasons[line.substr(event.size())];
     } else if (event == "has") {
       ++final_steps[first + " " + second];
     } else if (event == "done") {
@@ -231,6 +240,7 @@ int run_study(StudyOptions options) {
       "unanswered, %d problems\n",
       killed, options.agents, events.steps, events.runs.size(), events.repeated, events.full_contexts,
       events.unanswered, events.problems);
+  for (const auto& [reason, count] : events.reasons) std::printf("%6d unanswered:%s\n", count, reason.c_str());
   return events.problems == 0 ? 0 : 1;
 }
 
