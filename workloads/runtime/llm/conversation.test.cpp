@@ -279,11 +279,10 @@ TEST_F(Conversations, RetryACallOnlyAfterItsFirstAttemptHasEnded) {
     co_await context.sleep(100ms);
     co_return state;
   };
-  const auto wait_for_long_call = [&](Context& context) -> Task<> {
+  const auto short_call = [&](Context& context) -> Task<> {
     while (runs == 0) co_await context.sleep(1ms);
   };
-  const std::vector<Tool> both = {tool("long", "", long_call, {.repeatable = true}),
-                                  tool("short", "", wait_for_long_call)};
+  const std::vector<Tool> both = {tool("long", "", long_call, {.repeatable = true}), tool("short", "", short_call)};
   bool has_thrown = false;
   const auto on_step = [&](const ChatMessage& step) {
     if (step.role == "tool" && !std::exchange(has_thrown, true)) throw std::runtime_error("seen enough");
@@ -567,9 +566,8 @@ TEST_F(Conversations, SendReasoningBackToTheModel) {
   EXPECT_EQ(sent[2]["input"], json::parse(R"({"item":"tea"})"));
 
   const FakeModelServer chat([](const json& request) {
-    const bool is_new_question = request["messages"].back()["role"] == "user";
-    json answer =
-        is_new_question ? FakeModelServer::calls({{"order", R"({"item":"milk"})"}}) : FakeModelServer::says("Done.");
+    const bool is_user = request["messages"].back()["role"] == "user";
+    json answer = is_user ? FakeModelServer::calls({{"order", R"({"item":"milk"})"}}) : FakeModelServer::says("Done.");
     answer["body"]["choices"][0]["message"]["reasoning_content"] = "Tea needs milk.";
     return answer;
   });
