@@ -6,6 +6,7 @@
 #include "harness/gate/policy.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/pairing/groups.h"
+#include "harness/pairing/server_turns.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/summary.h"
@@ -13,7 +14,8 @@
 namespace harness {
 namespace {
 
-// Short batches are noisier, so a benchmark only counts as too noisy once longer batches have been tried.
+// Short batches are noisier, so a benchmark only counts as too noisy once longer batches have been tried. A server
+// has only a few turns in each pair, so eight pairs say little about its noise.
 constexpr std::size_t pairs_before_giving_up = 24;
 
 // Whether the judgement is up to date. A judgement made at a look also counts as final, unless it asked for more pairs.
@@ -55,7 +57,8 @@ std::size_t pairs_until_next_look(const BenchmarkState& state, const gate::Judge
   if (!task.failure.empty() || pairs_done >= gate::looks.back().pairs) return 0;
   if (pairs_done < first_look_pairs) return first_look_pairs - pairs_done;
   const gate::Call call = judged.judgement.call;
-  const bool may_get_quieter = call == gate::Call::unsure && state.usual_task && pairs_done < pairs_before_giving_up;
+  const bool has_noisy_start = state.usual_task || is_server(task.task);
+  const bool may_get_quieter = call == gate::Call::unsure && has_noisy_start && pairs_done < pairs_before_giving_up;
   const bool needs_more_pairs = call == gate::Call::open || may_get_quieter || excess_width(state, judged, rule) > 1;
   return needs_more_pairs ? next_look(pairs_done) - pairs_done : 0;
 }

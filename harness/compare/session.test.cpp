@@ -5,6 +5,7 @@
 #include <limits>
 #include <set>
 
+#include "harness/compare/sequential_test.h"
 #include "harness/compare/shards.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/compare/testing.h"
@@ -480,6 +481,21 @@ TEST_F(Sessions, StoreASlowdownFoundByAGateAsARegression) {
   compare({.kind = SessionKind::gate});
   ASSERT_EQ(store_->history().regressions().size(), 1u);
   EXPECT_EQ(store_->history().regressions()[0].opened_by, "gate");
+}
+
+TEST(SequentialTest, GivesUpOnANoisyServerOnlyAfter24Pairs) {
+  Arm arm;
+  BenchmarkState state;
+  state.measured.task.base_arm = &arm;
+  state.judged.judgement.call = gate::Call::unsure;
+  const auto more_pairs_after = [&](std::size_t pairs) {
+    state.measured.pairs.resize(pairs);
+    return pairs_until_next_look(state, state.judged, {});
+  };
+  EXPECT_EQ(more_pairs_after(8), 0U);
+  arm.suite.kind = SuiteKind::server;
+  EXPECT_EQ(more_pairs_after(8), 4U);
+  EXPECT_EQ(more_pairs_after(24), 0U);
 }
 
 }  // namespace
