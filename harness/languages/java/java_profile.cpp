@@ -11,6 +11,7 @@
 #include "harness/error.h"
 #include "harness/process/started_program.h"
 #include "harness/trimmed.h"
+#include "harness/whole_file.h"
 
 namespace harness {
 namespace {
@@ -59,13 +60,8 @@ class FlightRecorder final : public StackSampler {
   void started() override {}
 
   StackProfile take(const Launch&, double) override {
-    // JMH's own JVM only waits for the JVM that it forked, so its recording ends last.
-    std::vector<std::filesystem::directory_entry> recordings(
-        std::filesystem::directory_iterator(folder_.path + "/recordings"), {});
-    if (recordings.empty()) throw Error(Exit::no_verdict, "Java wrote no flight recording; use a JDK 11 or newer");
-    const auto first =
-        std::ranges::min_element(recordings, {}, [](const auto& file) { return file.last_write_time(); });
-    StackProfile profile{.samples = parse_flight_samples(print_recording(first->path()))};
+    StackProfile profile{
+        .samples = parse_flight_samples(print_recording(find_benchmark_recording(folder_.path + "/recordings")))};
     // The recorder misses threads that wait or run native code. Both versions run equally long, so fewer samples
     // indicate time spent in those states.
     profile.seen_share = double(std::max<std::size_t>(profile.samples.size(), 1));
@@ -100,6 +96,16 @@ class FlightRecorder final : public StackSampler {
 };
 
 }  // namespace
+
+std::string find_benchmark_recording(const std::string& folder) {
+  std::string found;
+  for (const std::filesystem::directory_entry& file : std::filesystem::directory_iterator(folder)) {
+    found = file.path();
+    if (whole_file(found).value_or("").find("_jmhStub") != std::string::npos) break;
+  }
+  if (found.empty()) throw Error(Exit::no_verdict, "Java wrote no flight recording; use a JDK 11 or newer");
+  return found;
+}
 
 std::vector<StackSample> parse_flight_samples(const std::string& printed) {
   std::vector<StackSample> samples;

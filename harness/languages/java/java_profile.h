@@ -9,6 +9,10 @@
 
 namespace harness {
 
+// JMH's own JVM and those that it starts to probe Java's features write recordings, too. Returns the path of one that
+// has samples of a benchmark, or else of any. Throws Error(no_verdict) if the folder is empty.
+std::string find_benchmark_recording(const std::string& folder);
+
 std::unique_ptr<StackSampler> make_java_stack_sampler();
 
 // Parses the output of `jfr print`, and keeps the stacks that are inside JMH's loop. A frame's file is derived from its

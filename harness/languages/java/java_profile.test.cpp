@@ -2,6 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <fstream>
+
+#include "harness/process/temporary.h"
+
 namespace harness {
 namespace {
 
@@ -28,6 +32,13 @@ jdk.ExecutionSample {
   EXPECT_EQ(samples[0].frames[0].file, "org/example/Parser.java");
   EXPECT_EQ(samples[0].frames[0].line, 12);
   EXPECT_EQ(samples[0].frames[1].file, "Main.java");
+}
+
+TEST(JavaProfile, FindsTheBenchmarksRecordingAmongThoseOfOtherJvms) {
+  const TemporaryFolder folder;
+  for (const std::string name : {"probe", "other_probe", "fork", "jmh"})
+    std::ofstream(folder.path + "/" + name) << (name == "fork" ? "order_avgt_jmhStub" : "ShopBenchmark_order_jmhTest");
+  EXPECT_EQ(find_benchmark_recording(folder.path), folder.path + "/fork");
 }
 
 }  // namespace
