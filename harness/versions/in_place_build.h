@@ -22,9 +22,9 @@ Build build_in_place(const std::string& label, const std::string& folder,
 bool run_the_same(const Build& a, const Build& b);
 
 // Removes the commit from an in-place build that might not have been built from that commit, and returns a warning.
-// That happens if a source changed after the executable was built, or if the store has the same executable under
-// another commit and the executable hasn't been rebuilt since. Interpreted programs can't be identified that way, and
-// keep their commit.
+// The commit is doubtful if a source changed after the executable was built, or if the store has the same executable
+// under another commit and the executable hasn't been rebuilt since. Interpreted programs can't be identified that way,
+// and keep their commit.
 std::optional<Finding> leave_out_doubtful_commit(const std::vector<SuiteSpec>& suites, Store& store, Build& build);
 
 }  // namespace harness
