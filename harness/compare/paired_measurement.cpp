@@ -13,6 +13,7 @@
 
 #include "harness/compare/control_session.h"
 #include "harness/compare/core_sharing_notes.h"
+#include "harness/compare/duration_estimate.h"
 #include "harness/compare/launch_buffer.h"
 #include "harness/compare/layout_probe.h"
 #include "harness/compare/long_runs.h"
@@ -27,7 +28,6 @@
 #include "harness/pairing/batch_length.h"
 #include "harness/pairing/deferred.h"
 #include "harness/pairing/overlap.h"
-#include "harness/pairing/time_left.h"
 #include "harness/process/background_load.h"
 #include "harness/process/private_folders.h"
 #include "harness/process/runtime_traits.h"
@@ -67,23 +67,18 @@ std::string limit_text(double estimate_s, const TimeForPairs& time) {
 // Describes the plan of a comparison in one line, such as "plan   3 benchmarks and 2 self-checks; ...; about 40 s if
 // nothing changed, at most 5 min; seed 7". The estimate uses earlier comparisons on this kind of machine. If preparing
 // data takes most of the time, the line mentions that.
-std::string plan_text(std::span<const BenchmarkState> states, const TimeForPairs& time, std::uint64_t seed,
-                      Launcher& launcher) {
-  std::vector<RemainingWork> pairs;
+std::string plan_text(std::span<const BenchmarkState> states, double estimate_s, const TimeForPairs& time,
+                      std::uint64_t seed, Launcher& launcher) {
   std::size_t with_history = 0, controls = 0;
   double total_s = 0, preparing_s = 0;
   for (const BenchmarkState& state : states) {
     const PairedTask& measured = state.measured;
     with_history += state.usual_pairs > 0;
     controls += state.is_control;
-    const double total_pairs = std::max(state.usual_pairs, double(first_look_of(measured.task)));
-    const double remaining_pairs = std::max(0.0, total_pairs - double(measured.pairs.size()));
-    pairs.push_back(remaining_work(measured, remaining_pairs));
-    if (state.needs_long_run) pairs.push_back(remaining_work(state.long_pairs, 1));
-    total_s += remaining_pairs * measured.pair_s;
-    preparing_s += remaining_pairs * 2 * measured.task.prepared_s / double(measured.cores);
+    const double pairs = double(first_look_of(measured.task));
+    total_s += pairs * measured.pair_s;
+    preparing_s += pairs * 2 * measured.task.prepared_s / double(measured.cores);
   }
-  const double estimate_s = time_left(pairs, true);
   return fmt::format("plan   {} and {}{}; about {} if nothing changed{}{}, {}; seed {}",
                      number_of(states.size() - controls, "benchmark"), number_of(controls, "self-check"),
                      pairings_text(states, launcher), duration_text(estimate_s),
@@ -252,6 +247,7 @@ SelfCheck self_check_of(std::span<const BenchmarkState> states, Diagnostics& dia
 PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {
   Tools& tools = context.tools;
   const std::int64_t session = context.session.id();
+  const BackgroundLoad load_during_calibration;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
   std::vector<BenchmarkState>& states = results.states;
   for (BenchmarkState& state : states) plan_rounds(state);
@@ -265,7 +261,8 @@ PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& co
   const TimeForPairs time = time_budget_for_pairs(states, limit);
   predict_pairs_from_history(states, RememberedSpreads(tools.store, context.session.record().machine.machine_class),
                              context.policy.tolerance);
-  tools.listener.say(plan_text(states, time, context.wanted.seed, tools.launcher));
+  const double estimate_s = estimated_duration_s(states, load_during_calibration.share().value_or(0));
+  tools.listener.say(plan_text(states, estimate_s, time, context.wanted.seed, tools.launcher));
   std::size_t restored_pairs = 0;
   for (const BenchmarkState& state : states) restored_pairs += state.measured.pairs.size();
   if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));

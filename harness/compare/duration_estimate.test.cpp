@@ -1,0 +1,51 @@
+#include "harness/compare/duration_estimate.h"
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+namespace harness {
+namespace {
+
+class DurationEstimate : public testing::Test {
+ protected:
+  DurationEstimate() { arm_.listing.takes_several = true; }
+
+  // Adds a benchmark that was calibrated alone. Each version measures for 10 ms, and spends `overhead_s` otherwise.
+  BenchmarkState& add_benchmark(double overhead_s) {
+    Task task;
+    task.base_arm = task.head_arm = &arm_;
+    task.pairing = Pairing::twin;
+    task.grouping = Grouping::always;
+    task.measured_s = 0.01;
+    states_.push_back({.measured = {.task = task, .pair_s = 2 * (overhead_s + task.measured_s)}, .usual_task = task});
+    return states_.back();
+  }
+
+  Arm arm_;
+  std::vector<BenchmarkState> states_;
+};
+
+TEST_F(DurationEstimate, CountsTheOverheadOfASharedProcessOnce) {
+  for (int i = 0; i < 20; ++i) add_benchmark(0.4);
+  EXPECT_NEAR(estimated_duration_s(states_, 0), 12 * 2 * (0.4 + 20 * 0.01), 1e-9);
+}
+
+TEST_F(DurationEstimate, KeepsTheSlowSetUpOfOneBenchmark) {
+  add_benchmark(0.4);
+  add_benchmark(1.4);
+  EXPECT_NEAR(estimated_duration_s(states_, 0), 12 * 2 * (0.4 + 1 + 2 * 0.01), 1e-9);
+}
+
+TEST_F(DurationEstimate, UsesTheHistoryIfThereIsOne) {
+  add_benchmark(0).usual_pairs = 24;
+  EXPECT_NEAR(estimated_duration_s(states_, 0), 24 * 2 * 0.01, 1e-9);
+}
+
+TEST_F(DurationEstimate, AllowsForOtherProgramsInBatchesOnly) {
+  add_benchmark(0.05);
+  EXPECT_NEAR(estimated_duration_s(states_, 0.5), 12 * 2 * (0.05 + 1.5 * 0.01), 1e-9);
+}
+
+}  // namespace
+}  // namespace harness
