@@ -316,7 +316,7 @@ class RoundTiming {
     }
     if (changes.size() < min_benchmarks) return;
     say(fmt::format(
-        "in pairs, {} benchmarks took {:+.1f} % longer than alone (median; a tenth of them {:+.0f} % or more)",
+        "next to other work, the times of {} benchmarks changed by {:+.1f} % (median; {:+.0f} % or more for a tenth)",
         changes.size(), stats::median(changes), stats::quantile(changes, 0.9)));
   }
 
