@@ -1,37 +1,12 @@
 #include "harness/compare/duration_estimate.h"
 
 #include <algorithm>
-#include <cstddef>
-#include <map>
 #include <vector>
 
-#include "harness/pairing/groups.h"
 #include "harness/pairing/time_left.h"
 
 namespace harness {
 namespace {
-
-// Returns the time that the two processes of a pair spend outside of their batches.
-double pair_overhead_s(const PairedTask& task) { return task.pair_s * double(task.cores) - 2 * task.task.measured_s; }
-
-// Returns the time per pair that each benchmark saves if it was calibrated alone, but is measured in a group. The
-// smallest overhead in the group is attributed to the process, for example to compiling a JavaScript tool's own code.
-std::map<const BenchmarkState*, double> savings_from_grouping(std::span<const BenchmarkState> states) {
-  constexpr double min_process_overhead_s = 0.2;  // A smaller one is mostly the calibration's own batch.
-  std::vector<const BenchmarkState*> regrouped;
-  for (const BenchmarkState& state : states) {
-    if (state.usual_task && state.measured.together == 1 && state.measured.pairs.empty()) regrouped.push_back(&state);
-  }
-  std::map<const BenchmarkState*, double> savings;
-  for (const std::vector<std::size_t>& group :
-       groups_of(regrouped, [](const BenchmarkState* each) -> const Task& { return each->measured.task; })) {
-    double overhead_s = pair_overhead_s(regrouped[group[0]]->measured);
-    for (const std::size_t i : group) overhead_s = std::min(overhead_s, pair_overhead_s(regrouped[i]->measured));
-    if (overhead_s < min_process_overhead_s) continue;
-    for (const std::size_t i : group) savings[regrouped[i]] = overhead_s * (1 - 1 / double(group.size()));
-  }
-  return savings;
-}
 
 // Without a history, this expects the second look, because one outlier among the first pairs is common.
 double likely_pairs(const BenchmarkState& state) {
@@ -42,16 +17,24 @@ double likely_pairs(const BenchmarkState& state) {
 
 }  // namespace
 
+bool can_estimate_duration(std::span<const BenchmarkState> states) {
+  return std::ranges::all_of(states, [](const BenchmarkState& state) {
+    return !state.usual_task || !state.measured.pairs.empty() || !state.measured.failure.empty();
+  });
+}
+
 double estimated_duration_s(std::span<const BenchmarkState> states, double background_share) {
-  std::map<const BenchmarkState*, double> savings = savings_from_grouping(states);
   std::vector<RemainingWork> all;
-  const auto add = [&](const PairedTask& task, double pairs, double saved_s) {
-    // The calibration's own duration already includes the other programs, but the planned batches don't.
-    all.emplace_back(remaining_work(task, pairs)).launch_s += 2 * task.task.measured_s * background_share - saved_s;
+  const auto add = [&](const PairedTask& task, double total_pairs) {
+    RemainingWork& work =
+        all.emplace_back(remaining_work(task, std::max(0.0, total_pairs - double(task.pairs.size()))));
+    // A duration that was measured already includes the other programs, but that of planned batches doesn't.
+    if (task.pairs.empty()) work.launch_s += 2 * task.task.measured_s * background_share;
   };
   for (const BenchmarkState& state : states) {
-    add(state.measured, std::max(0.0, likely_pairs(state) - double(state.measured.pairs.size())), savings[&state]);
-    if (state.needs_long_run) add(state.long_pairs, 1, 0);
+    if (!state.measured.failure.empty()) continue;
+    add(state.measured, likely_pairs(state));
+    if (state.needs_long_run) add(state.long_pairs, 1);
   }
   return time_left(all, true);
 }

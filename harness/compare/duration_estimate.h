@@ -1,4 +1,4 @@
-// Estimates how long a comparison without a change will take, from the calibration of its benchmarks.
+// Estimates how long a comparison without a change will take.
 #pragma once
 
 #include <span>
@@ -7,7 +7,11 @@
 
 namespace harness {
 
-// `background_share` is the fraction of the cores' time that other programs used during the calibration.
+// A benchmark with short batches needs a pair first. Its calibration can't show how much of the overhead shrinks with
+// the batches, or is shared by all benchmarks of a process.
+bool can_estimate_duration(std::span<const BenchmarkState> states);
+
+// Returns the seconds that are left. `background_share` is the fraction of the cores' time that other programs use.
 double estimated_duration_s(std::span<const BenchmarkState> states, double background_share);
 
 }  // namespace harness

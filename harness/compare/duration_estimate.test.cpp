@@ -9,14 +9,11 @@ namespace {
 
 class DurationEstimate : public testing::Test {
  protected:
-  DurationEstimate() { arm_.listing.takes_several = true; }
-
   // Adds a benchmark that was calibrated alone. Each version measures for 10 ms, and spends `overhead_s` otherwise.
   BenchmarkState& add_benchmark(double overhead_s) {
     Task task;
     task.base_arm = task.head_arm = &arm_;
     task.pairing = Pairing::twin;
-    task.grouping = Grouping::always;
     task.measured_s = 0.01;
     states_.push_back({.measured = {.task = task, .pair_s = 2 * (overhead_s + task.measured_s)}, .usual_task = task});
     return states_.back();
@@ -26,15 +23,14 @@ class DurationEstimate : public testing::Test {
   std::vector<BenchmarkState> states_;
 };
 
-TEST_F(DurationEstimate, CountsTheOverheadOfASharedProcessOnce) {
-  for (int i = 0; i < 20; ++i) add_benchmark(0.4);
-  EXPECT_NEAR(estimated_duration_s(states_, 0), 12 * 2 * (0.4 + 20 * 0.01), 1e-9);
-}
-
-TEST_F(DurationEstimate, KeepsTheSlowSetUpOfOneBenchmark) {
+TEST_F(DurationEstimate, NeedsAPairOfEachBenchmarkWithShortBatches) {
+  add_benchmark(0.4).usual_task.reset();
+  add_benchmark(0.4).measured.failure = "head: exit code 1";
+  EXPECT_TRUE(can_estimate_duration(states_));
   add_benchmark(0.4);
-  add_benchmark(1.4);
-  EXPECT_NEAR(estimated_duration_s(states_, 0), 12 * 2 * (0.4 + 1 + 2 * 0.01), 1e-9);
+  EXPECT_FALSE(can_estimate_duration(states_));
+  states_.back().measured.pairs.emplace_back();
+  EXPECT_TRUE(can_estimate_duration(states_));
 }
 
 TEST_F(DurationEstimate, UsesTheHistoryIfThereIsOne) {
@@ -42,9 +38,11 @@ TEST_F(DurationEstimate, UsesTheHistoryIfThereIsOne) {
   EXPECT_NEAR(estimated_duration_s(states_, 0), 24 * 2 * 0.01, 1e-9);
 }
 
-TEST_F(DurationEstimate, AllowsForOtherProgramsInBatchesOnly) {
+TEST_F(DurationEstimate, AllowsForOtherProgramsInPlannedBatchesOnly) {
   add_benchmark(0.05);
   EXPECT_NEAR(estimated_duration_s(states_, 0.5), 12 * 2 * (0.05 + 1.5 * 0.01), 1e-9);
+  states_[0].measured.pairs.emplace_back();
+  EXPECT_NEAR(estimated_duration_s(states_, 0.5), 11 * 2 * (0.05 + 0.01), 1e-9);
 }
 
 }  // namespace

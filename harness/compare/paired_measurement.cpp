@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/compare/control_session.h"
@@ -67,8 +69,8 @@ std::string limit_text(double estimate_s, const TimeForPairs& time) {
 // Describes the plan of a comparison in one line, such as "plan   3 benchmarks and 2 self-checks; ...; about 40 s if
 // nothing changed, at most 5 min; seed 7". The estimate uses earlier comparisons on this kind of machine. If preparing
 // data takes most of the time, the line mentions that.
-std::string plan_text(std::span<const BenchmarkState> states, double estimate_s, const TimeForPairs& time,
-                      std::uint64_t seed, Launcher& launcher) {
+std::string plan_text(std::span<const BenchmarkState> states, const std::string& pairings, double estimate_s,
+                      const TimeForPairs& time, std::uint64_t seed) {
   std::size_t with_history = 0, controls = 0;
   double total_s = 0, preparing_s = 0;
   for (const BenchmarkState& state : states) {
@@ -80,9 +82,8 @@ std::string plan_text(std::span<const BenchmarkState> states, double estimate_s,
     preparing_s += pairs * 2 * measured.task.prepared_s / double(measured.cores);
   }
   return fmt::format("plan   {} and {}{}; about {} if nothing changed{}{}, {}; seed {}",
-                     number_of(states.size() - controls, "benchmark"), number_of(controls, "self-check"),
-                     pairings_text(states, launcher), duration_text(estimate_s),
-                     with_history > 0 ? " (judging by earlier sessions)" : "",
+                     number_of(states.size() - controls, "benchmark"), number_of(controls, "self-check"), pairings,
+                     duration_text(estimate_s), with_history > 0 ? " (judging by earlier sessions)" : "",
                      preparing_s > 0.5 * total_s ? ", most of it to prepare data (W125)" : "",
                      limit_text(estimate_s, time), seed);
 }
@@ -198,13 +199,19 @@ std::string change_so_far(const PairedTask& task) {
 }
 
 // Runs the session (runner.h), and stores its pairs. Confirmations get a session of their own, with new processes,
-// layouts and start orders.
-void measure(std::span<BenchmarkState> states, const ComparisonContext& context, const TimeForPairs& time) {
+// layouts and start orders. `announce` is called once, as soon as the session's duration can be estimated.
+void measure(std::span<BenchmarkState> states, const ComparisonContext& context, const TimeForPairs& time,
+             std::function<void()> announce) {
   Tools& tools = context.tools;
   std::optional<OpenSession> confirmation_session;
   LaunchBuffer buffer(tools.store);
+  const auto announce_if_possible = [&] {
+    if (announce && can_estimate_duration(states)) std::exchange(announce, {})();
+  };
+  announce_if_possible();
   const auto on_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     buffer.add((confirmation_session ? *confirmation_session : context.session).id(), pair);
+    announce_if_possible();
     tools.launcher.will_take(left_s);
     tools.listener.show(done, left_s, task.name() + change_so_far(task));
   };
@@ -230,6 +237,7 @@ void measure(std::span<BenchmarkState> states, const ComparisonContext& context,
     run_session(states, tools.launcher, context.random, rule,
                 {.looked = on_pair, .rechecked = on_pair, .will_recheck = will_recheck});
   });
+  if (announce) announce();  // Time ran out in the first round.
   if (confirmation_session) confirmation_session->done();
 }
 
@@ -247,7 +255,7 @@ SelfCheck self_check_of(std::span<const BenchmarkState> states, Diagnostics& dia
 PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {
   Tools& tools = context.tools;
   const std::int64_t session = context.session.id();
-  const BackgroundLoad load_during_calibration;
+  const BackgroundLoad load_since_calibration;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
   std::vector<BenchmarkState>& states = results.states;
   for (BenchmarkState& state : states) plan_rounds(state);
@@ -261,14 +269,17 @@ PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& co
   const TimeForPairs time = time_budget_for_pairs(states, limit);
   predict_pairs_from_history(states, RememberedSpreads(tools.store, context.session.record().machine.machine_class),
                              context.policy.tolerance);
-  const double estimate_s = estimated_duration_s(states, load_during_calibration.share().value_or(0));
-  tools.listener.say(plan_text(states, estimate_s, time, context.wanted.seed, tools.launcher));
   std::size_t restored_pairs = 0;
   for (const BenchmarkState& state : states) restored_pairs += state.measured.pairs.size();
   if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));
   const Deadline start = tools.launcher.now();
   const BackgroundLoad background_load;
-  measure(states, context, time);
+  const std::string pairings = pairings_text(states, tools.launcher);  // places() mustn't be called while pairs run
+  measure(states, context, time, [&] {
+    const double left_s = estimated_duration_s(states, load_since_calibration.share().value_or(0));
+    const double total_s = seconds_since(tools.launcher, start) + left_s;
+    tools.listener.say(plan_text(states, pairings, total_s, time, context.wanted.seed));
+  });
   results.diagnostics.add(core_sharing_notes(states));
   results.others_share = background_load.share().value_or(0);
   if (has_controls) results.self_check = self_check_of(states, results.diagnostics);
