@@ -1,8 +1,10 @@
 #include "harness/compare/duration_estimate.h"
 
 #include <algorithm>
+#include <deque>
 #include <vector>
 
+#include "harness/compare/long_runs.h"
 #include "harness/pairing/time_left.h"
 
 namespace harness {
@@ -24,6 +26,7 @@ bool can_estimate_duration(std::span<const BenchmarkState> states) {
 }
 
 double estimated_duration_s(std::span<const BenchmarkState> states, double background_share) {
+  std::deque<PairedTask> long_pairs;  // `all` points into these
   std::vector<RemainingWork> all;
   const auto add = [&](const PairedTask& task, double total_pairs) {
     RemainingWork& work =
@@ -34,7 +37,7 @@ double estimated_duration_s(std::span<const BenchmarkState> states, double backg
   for (const BenchmarkState& state : states) {
     if (!state.measured.failure.empty()) continue;
     add(state.measured, likely_pairs(state));
-    if (state.needs_long_run) add(state.long_pairs, 1);
+    if (state.needs_long_run) add(long_pairs.emplace_back(planned_long_pairs(state)), 1);
   }
   return time_left(all, true);
 }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <string>
 #include <vector>
 
 namespace harness {
@@ -31,6 +32,21 @@ TEST_F(DurationEstimate, NeedsAPairOfEachBenchmarkWithShortBatches) {
   EXPECT_FALSE(can_estimate_duration(states_));
   states_.back().measured.pairs.emplace_back();
   EXPECT_TRUE(can_estimate_duration(states_));
+}
+
+TEST_F(DurationEstimate, PlansEachLongPairOfCatch2FromTheLatestShortPair) {
+  arm_.suite.kind = SuiteKind::catch2;
+  arm_.listing.takes_several = true;
+  arm_.listing.start_s = 2.5;  // Catch2 examines the clock for that long, but not on a shared core.
+  for (int i = 0; i < 20; ++i) {
+    BenchmarkState& state = add_benchmark(0.01);
+    state.measured.together = 20;
+    state.measured.task.base.suite_name = std::to_string(i) + "/all";
+    state.usual_pairs = 8;
+    state.needs_long_run = true;
+  }
+  const double round_s = 20 * 2 * (0.01 + 0.01), long_pair_s = round_s + 2 * (0.5 - 0.01);
+  EXPECT_NEAR(estimated_duration_s(states_, 0), 8 * round_s + 20 * long_pair_s, 1e-6);
 }
 
 TEST_F(DurationEstimate, UsesTheHistoryIfThereIsOne) {

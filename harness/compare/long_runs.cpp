@@ -57,7 +57,7 @@ PairedTask plain_pairs(const BenchmarkState& state, double seconds) {
     task.pilot_ratio = std::exp(state.judged.judgement.estimate);
   PairedTask plain{.task = as_plain_run(std::move(task), seconds), .cores = measured.cores};
   const bool stays_in_group = start_s(plain.task) >= slow_start_s;
-  plain.together = stays_in_group ? measured.together : 1;
+  plain.together = stays_in_group ? std::min(measured.together, largest_group_of(plain.task)) : 1;
   plain.pair_s = pair_cost_s(measured, plain.together) +
                  2 * std::max(0.0, plain.task.measured_s - measured.task.measured_s) / double(measured.cores);
   return plain;
@@ -127,10 +127,12 @@ void replace_short_pairs(BenchmarkState& state) {
 
 }  // namespace
 
+PairedTask planned_long_pairs(const BenchmarkState& state) { return plain_pairs(state, long_run_seconds(state)); }
+
 void plan_long_run(BenchmarkState& state) {
   const Task& task = state.measured.task;
   state.needs_long_run = has_plain_run(task) && task.base_arm->suite.long_run_s > 0;
-  if (state.needs_long_run) state.long_pairs = plain_pairs(state, long_run_seconds(state));
+  if (state.needs_long_run) state.long_pairs = planned_long_pairs(state);
 }
 
 std::size_t check_long_runs(BenchmarkState& state) {

@@ -12,6 +12,8 @@ namespace harness {
 
 // Plans the long pair of a benchmark that has just been calibrated, unless a longer run can't show anything new.
 void plan_long_run(BenchmarkState& state);
+// Returns the task of the long pairs, with their cost according to the latest short pair.
+PairedTask planned_long_pairs(const BenchmarkState& state);
 
 // Call this once the short pairs are judged. Returns how many more of `state.long_pairs` have to be measured. If long
 // pairs replace the short ones, returns 0, and the benchmark starts again without pairs.

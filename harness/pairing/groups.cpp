@@ -24,7 +24,9 @@ bool runs_by_test_case(const Task& task) {
   return task.is_plain && tool_of(task.base_arm->suite.kind).is_test_framework;
 }
 
-std::string test_case_of(const Task& task) { return task.base.suite_name.substr(0, task.base.suite_name.find('/')); }
+std::string test_case_of(const Benchmark& benchmark) {
+  return benchmark.suite_name.substr(0, benchmark.suite_name.find('/'));
+}
 
 bool is_worth_grouping(const Task& task) {
   if (is_indivisible(task) || task.grouping == Grouping::always) return true;
@@ -41,7 +43,7 @@ bool can_be_grouped(const Task& task) {
 
 // Whether one command line can run both tasks.
 bool can_share_launch(const Task& a, const Task& b) {
-  if (runs_by_test_case(a) && test_case_of(a) != test_case_of(b)) return false;
+  if (runs_by_test_case(a) && test_case_of(a.base) != test_case_of(b.base)) return false;
   if (is_server(a)) {
     // One launch measures both clocks, but plain runs use different cores for each clock.
     const bool same_cores = a.is_plain == b.is_plain && (!a.is_plain || a.base.clock == b.base.clock);
@@ -79,6 +81,12 @@ void balance_groups(std::vector<std::vector<std::size_t>>& groups, std::vector<d
 }  // namespace
 
 bool is_indivisible(const Task& task) { return task.base_arm->listing.measures_all || runs_by_test_case(task); }
+
+std::size_t largest_group_of(const Task& task) {
+  if (!runs_by_test_case(task)) return max_group_size;
+  const auto count = std::ranges::count(task.base_arm->listing.benchmarks, test_case_of(task.base), test_case_of);
+  return std::clamp(std::size_t(count), std::size_t{1}, max_group_size);
+}
 
 double start_s(const Task& task) {
   return std::max(task.base_arm->listing.start_s, task.head_arm == nullptr ? 0 : task.head_arm->listing.start_s);

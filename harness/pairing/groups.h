@@ -19,6 +19,9 @@ double start_s(const Task& task);
 // time. That holds for suites that can't select benchmarks, and for the long runs of a Catch2 test case.
 bool is_indivisible(const Task& task);
 
+// Returns the most benchmarks that can share a process with this one, including itself.
+std::size_t largest_group_of(const Task& task);
+
 // Splits tasks into groups that share a launch or pair, in order, and returns their positions. A task stays alone if
 // its `grouping` requires that, or if its suite can't measure several benchmarks at once.
 std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tasks);
