@@ -56,7 +56,9 @@ PairedTask plain_pairs(const BenchmarkState& state, double seconds) {
   if (!measured.pairs.empty() && std::isfinite(state.judged.judgement.estimate))
     task.pilot_ratio = std::exp(state.judged.judgement.estimate);
   PairedTask plain{.task = as_plain_run(std::move(task), seconds), .cores = measured.cores};
-  const bool stays_in_group = start_s(plain.task) >= slow_start_s;
+  const bool is_isolated = state.isolates_long_run && !is_indivisible(plain.task);
+  if (is_isolated) plain.task.grouping = Grouping::never;
+  const bool stays_in_group = start_s(plain.task) >= slow_start_s && !is_isolated;
   plain.together = stays_in_group ? std::min(measured.together, largest_group_of(plain.task)) : 1;
   plain.pair_s = pair_cost_s(measured, plain.together) +
                  2 * std::max(0.0, plain.task.measured_s - measured.task.measured_s) / double(measured.cores);
@@ -126,6 +128,17 @@ void replace_short_pairs(BenchmarkState& state) {
 }
 
 }  // namespace
+
+void isolate_long_runs_if_affordable(std::span<BenchmarkState> states, double left_s) {
+  constexpr double max_extra_s = 60, max_fraction_of_time = 0.25;
+  double extra_s = 0;
+  for (const BenchmarkState& state : states) {
+    const PairedTask& task = state.measured;
+    if (!is_indivisible(task.task)) extra_s += pair_cost_s(task, 1) - task.pair_s;
+  }
+  const bool is_affordable = extra_s <= std::min(max_extra_s, max_fraction_of_time * left_s);
+  for (BenchmarkState& state : states) state.isolates_long_run = is_affordable;
+}
 
 PairedTask planned_long_pairs(const BenchmarkState& state) { return plain_pairs(state, long_run_seconds(state)); }
 

@@ -4,11 +4,17 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
 #include <string>
 
 #include "harness/compare/runner.h"
 
 namespace harness {
+
+// An earlier benchmark in the same process can hide a slowdown, for example by filling a cache. This gives each long
+// pair processes of its own, unless starting them all would take too much of the remaining time. Call it before
+// plan_long_run().
+void isolate_long_runs_if_affordable(std::span<BenchmarkState> states, double left_s);
 
 // Plans the long pair of a benchmark that has just been calibrated, unless a longer run can't show anything new.
 void plan_long_run(BenchmarkState& state);

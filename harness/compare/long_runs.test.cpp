@@ -72,6 +72,20 @@ TEST_F(LongRuns, ASingleOutlierIsOnlyMentioned) {
   EXPECT_EQ(launcher_.plain_pairs["b"], 2u);
 }
 
+TEST_F(LongRuns, GetTheirOwnProcessesUnlessThatTakesTooLong) {
+  launcher_.start_s = 2;
+  const auto starts_with = [&](int benchmarks, std::optional<double> limit_s) {
+    launcher_.benchmarks.clear();
+    for (int i = 0; i < benchmarks; ++i) launcher_.benchmarks[std::to_string(i)] = scattered(1e-3, 1);
+    launcher_.plain_starts = 0;
+    EXPECT_EQ(gate(limit_s).exits, std::vector{Exit::ok});
+    return launcher_.plain_starts;
+  };
+  EXPECT_EQ(starts_with(10, {}), 10u);
+  EXPECT_EQ(starts_with(10, 100), 1u) << "the budget is short";
+  EXPECT_LT(starts_with(40, {}), 10u) << "separate processes would take more than a minute";
+}
+
 TEST_F(LongRuns, AreRequiredForTheVerdictSame) {
   for (int i = 0; i < 10; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   const ComparisonResult result = gate(28);

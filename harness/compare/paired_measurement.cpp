@@ -258,6 +258,7 @@ PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& co
   const BackgroundLoad load_since_calibration;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
   std::vector<BenchmarkState>& states = results.states;
+  isolate_long_runs_if_affordable(states, limit.left_s());
   for (BenchmarkState& state : states) plan_rounds(state);
   std::vector<Task> controls = control_tasks(context.policy.tolerance, tools.launcher, results.control_arms);
   const bool has_controls = !controls.empty();

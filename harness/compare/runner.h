@@ -34,6 +34,7 @@ struct BenchmarkState {
   PairedTask long_pairs = {};
   bool needs_long_run = false;  // long pairs have neither agreed with the short ones nor replaced them yet
   std::string long_run_note = {};
+  bool isolates_long_run = false;  // long pairs get processes of their own, even if the suite starts slowly
 
   const std::string& name() const { return measured.name(); }
 };

@@ -120,6 +120,7 @@ PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& 
                               const TimeLimit& limit) {
   Tools& tools = context.tools;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
+  isolate_long_runs_if_affordable(results.states, limit.left_s());
   for (BenchmarkState& state : results.states) plan_long_run(state);
   LaunchBuffer buffer(tools.store);
   const PairEvent on_progress = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {

@@ -51,6 +51,7 @@ class ScriptedLauncher final : public Launcher {
   bool accepts_iterations = false;       // the suite accepts a number of iterations
   double start_s = 0;                    // process start-up; if set, benchmarks can share a process
   std::size_t starts = 0;                // counts pairs of processes, without calibration
+  std::size_t plain_starts = 0;          // counts those of them that run long pairs
   double announced_s = 0;                // the last value passed to will_take()
   bool has_threads = false;              // each benchmark needs several cores
   bool reads_wall_clock = false;         // most tools read the wall clock
@@ -178,6 +179,7 @@ class ScriptedLauncher final : public Launcher {
  private:
   void start(const Task& task) {
     ++starts;
+    plain_starts += task.is_plain;
     pass(task.base_arm->listing.start_s);
   }
 
