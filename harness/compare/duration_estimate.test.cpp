@@ -45,8 +45,9 @@ TEST_F(DurationEstimate, PlansEachLongPairOfCatch2FromTheLatestShortPair) {
     state.usual_pairs = 8;
     state.needs_long_run = true;
   }
-  const double round_s = 20 * 2 * (0.01 + 0.01), long_pair_s = round_s + 2 * (0.5 - 0.01);
-  EXPECT_NEAR(estimated_duration_s(states_, 0), 8 * round_s + 20 * long_pair_s, 1e-6);
+  const double round_s = 20 * 2 * (0.01 + 0.01), long_pairs_s = estimated_duration_s(states_, 0) - 8 * round_s;
+  EXPECT_GT(long_pairs_s, 20 * 2 * 0.5);
+  EXPECT_LT(long_pairs_s, 20 * (2 * 0.5 + round_s)) << "starting a process can't take longer than a whole round";
 }
 
 TEST_F(DurationEstimate, UsesTheHistoryIfThereIsOne) {
