@@ -87,6 +87,12 @@ TEST(ServerChecks, RefuseAScriptThatSendsLessInTheSameTime) {
               testing::StartsWith("same: "));
 }
 
+TEST(ServerTurns, LastLongerAfterASlowStart) {
+  EXPECT_DOUBLE_EQ(server_measuring_s(0.3), 0.4);
+  EXPECT_DOUBLE_EQ(server_measuring_s(4), 2);
+  EXPECT_DOUBLE_EQ(server_measuring_s(60), 5);
+}
+
 TEST(ServerWarmUp, LastsWhileTheTimesFall) {
   EXPECT_FALSE(is_warmed_up(std::vector{1.0, 1.0}));
   EXPECT_FALSE(is_warmed_up(std::vector{9.0, 5.0, 3.0, 2.8, 2.6, 2.5}));

@@ -226,7 +226,7 @@ void apply_calibration(Task& task, Launch& launch, const Effort& effort, Launche
   if (primary.series.exact) task.seen = stats::median(primary.values);
   if (is_whole_program(task.base_arm->suite.kind)) {  // its duration can't be adjusted
     task.batches = 1;
-    task.measured_s = is_server(task) ? server_measuring_s : 0;
+    task.measured_s = is_server(task) ? server_measuring_s(0) : 0;
     return;
   }
   const Sample& first = launch.samples.at(0);

@@ -90,7 +90,9 @@ class ServerSchedule {
     for_each_run([&](ServerRun& run) { run.server->wait_until_ready(); });
     for_each_run([&](ServerRun& run) { run.traffic = run.server->count_traffic(run.load, cores_.load); });
     warm_up();
-    const double wanted_s = task_.is_plain ? std::max(task_.min_time_s, min_server_plain_run_s) : server_measuring_s;
+    const std::chrono::duration<double> setup = std::chrono::steady_clock::now() - steady_start;
+    double wanted_s = server_measuring_s(setup.count() / double(runs_.size()));
+    if (task_.is_plain) wanted_s = std::max({wanted_s, task_.min_time_s, min_server_plain_run_s});
     while (take_turns() && (time_under_load_s_ < wanted_s ||
                             (rounds_ < min_server_turns && time_under_load_s_ < time_limit_for_min_turns_s)))
       continue;
@@ -314,6 +316,11 @@ std::vector<std::array<Launch, 2>> launch_each_load(std::span<const Task* const>
 }
 
 }  // namespace
+
+double server_measuring_s(double setup_s) {
+  constexpr double min_s = 0.4, max_s = 5;
+  return std::clamp(setup_s / 2, min_s, max_s);
+}
 
 bool is_warmed_up(std::span<const double> cpu_s) {
   constexpr double min_steady_ratio = 0.95;

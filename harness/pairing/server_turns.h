@@ -20,8 +20,9 @@ inline constexpr std::string_view listens_beyond_loopback = "listens_beyond_loop
 inline constexpr std::string_view ignores_children = "ignores_children";
 }  // namespace server_metrics
 
-// The turns of a launch take about this long for each version, unless it's a plain run.
-inline constexpr double server_measuring_s = 0.4;
+// Returns how long the turns of a launch take for each version, if its start and warm-up took `setup_s`. More turns
+// cost little if the setup is slow, and they save whole pairs, because most noise is between turns.
+double server_measuring_s(double setup_s);
 
 inline bool is_server(const Task& task) {
   return task.base_arm != nullptr && task.base_arm->suite.kind == SuiteKind::server;
