@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares 100 small tinybench benchmarks with themselves, while a busy loop runs on one core. None may be called slower, and at most 10 % may
+"""Compares 100 small tinybench benchmarks with themselves, while a busy loop runs on each of two cores. None may be called slower, and at most 10 % may
 be unsure."""
 import os
 import sys
@@ -15,10 +15,15 @@ COMMAND = f"node {ROOT / 'ci/studies/fixture/hundred.mjs'}"
 
 
 def main() -> int:
-    options = arguments(__doc__, 1).parse_args()
+    parser = arguments(__doc__, 1)
+    parser.add_argument("--no-neighbour", action="store_true", help="for a machine that is busy already")
+    options = parser.parse_args()
+    busy_cores = [] if options.no_neighbour else sorted(os.sched_getaffinity(0))[:2]
     for _ in runs_left(options, "neighbour"):
-        with tempfile.TemporaryDirectory() as folder, eaters(sorted(os.sched_getaffinity(0))[:1]):
+        with tempfile.TemporaryDirectory() as folder, eaters(busy_cores):
             answer = call(options, Path(folder), "ab", COMMAND, COMMAND, "--kind", "tinybench")
+        if "results" not in answer:
+            raise SystemExit(f"swarmperf measured nothing; if tinybench is missing, run scripts/setup. It answered: {answer}")
         keep(options, kind="neighbour", seconds=round(answer["seconds"]), results=len(answer["results"]), code=answer["code"],
              **{verdict: names(answer, verdict) for verdict in ("slower", "faster", "unsure")}, findings=[one["code"] for one in answer["findings"]])
     runs = read(options)
