@@ -27,13 +27,14 @@ from servers import neighbour
 FLIGHT_COMMIT, REDIS_COMMIT = "origin/perf-issue-request-id", "7d3545cb1"
 REDIS_BUILD = f"make --jobs {len(os.sched_getaffinity(0))} --directory src redis-server MALLOC=libc OPTIMIZATION=-O2"
 REDIS_COMMAND = "src/redis-server --bind 127.0.0.1 --port {port} --save ''"
-LONG_RUN_FACTOR, TOLERANCE = 15, 0.05
+TOLERANCE = 0.05
 
 
 @dataclass(frozen=True)
 class Comparison:
     commands: tuple[str, str]  # These start the old and the new server.
     load: Callable[[int], str]  # It returns the command that sends so many times the usual number of requests.
+    long_run_factor: int  # This makes a run by hand take about five seconds.
     run_swarmperf: Callable[[], dict]
 
 
@@ -49,7 +50,7 @@ def flight_service(options: argparse.Namespace, repository: Repository, severity
         return (f"k6 run --quiet --no-usage-report --address '' -e target=127.0.0.1:{{port}} -e searchFlights_vus=5 -e searchAndBookFlight_vus=1 "
                 f"-e searchFlights_iterations={3 * factor} -e searchAndBookFlight_iterations={factor} load.js")
 
-    return Comparison((base, head), load,
+    return Comparison((base, head), load, 15,
                       lambda: study.call(options, repository.folder, "ab", "--kind", "server", base, head, "--load", load(1), **repository.environment))
 
 
@@ -64,7 +65,7 @@ def redis(options: argparse.Namespace, repository: Repository, _: str) -> Compar
     (repository.folder / "bench.toml").write_text(
         f'schema = 1\n\n[build]\ncommands = [{json.dumps(REDIS_BUILD)}]\n\n[[suite]]\nname = "redis"\nkind = "server"\n'
         f"command = {json.dumps(REDIS_COMMAND)}\nload = {json.dumps(load(1))}\n")
-    return Comparison((f"../base/{REDIS_COMMAND}", f"../head/{REDIS_COMMAND}"), load, lambda: repository.gate(options, "HEAD~1", "HEAD"))
+    return Comparison((f"../base/{REDIS_COMMAND}", f"../head/{REDIS_COMMAND}"), load, 120, lambda: repository.gate(options, "HEAD~1", "HEAD"))
 
 
 def cpu_seconds(pid: int) -> float:
@@ -72,7 +73,7 @@ def cpu_seconds(pid: int) -> float:
     return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
-def run_by_hand(repository: Repository, command: str, load: Callable[[int], str]) -> dict[str, float]:
+def run_by_hand(repository: Repository, command: str, comparison: Comparison) -> dict[str, float]:
     """Starts a server on all cores, warms it up, and returns the seconds that one long load takes."""
     with socket.create_server(("127.0.0.1", 0)) as unused:
         port = unused.getsockname()[1]
@@ -82,9 +83,9 @@ def run_by_hand(repository: Repository, command: str, load: Callable[[int], str]
                 if server.poll() is not None:
                     raise BrokenCase(f"`{command}` ended with {server.returncode}")
                 time.sleep(0.05)
-            repository.shell(load(1).format(port=port))
+            repository.shell(comparison.load(1).format(port=port))
             cpu_before, started = cpu_seconds(server.pid), time.monotonic()
-            repository.shell(load(LONG_RUN_FACTOR).format(port=port))
+            repository.shell(comparison.load(comparison.long_run_factor).format(port=port))
             return {"cpu": round(cpu_seconds(server.pid) - cpu_before, 2), "wall": round(time.monotonic() - started, 3)}
         finally:
             server.kill()
@@ -103,7 +104,7 @@ def measure(options: argparse.Namespace, kind: str, repository: Repository, comp
     by_hand: list[list[dict[str, float]]] = [[], []]
     for run in range(options.long_runs):
         for side in (0, 1) if run % 2 else (1, 0):
-            by_hand[side].append(run_by_hand(repository, comparison.commands[side], comparison.load))
+            by_hand[side].append(run_by_hand(repository, comparison.commands[side], comparison))
     results = {row["benchmark"].rpartition("/")[2]: {key: row[key] for key in ("verdict", "ratio", "pairs")} for row in answer["results"]}
     study.keep(options, kind=kind, seconds=answer["seconds"], results=results, base=by_hand[0], head=by_hand[1],
                findings=[finding["text"] for finding in answer["findings"]])

@@ -7,6 +7,7 @@
 #include "harness/gate/settle.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/pairing/groups.h"
+#include "harness/pairing/server_turns.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/stats/multiple.h"
 #include "harness/stats/summary.h"
@@ -56,6 +57,12 @@ void choose_length_of_new_pairs(BenchmarkState& suspect) {
   }
 }
 
+void prepare_new_pairs(BenchmarkState& suspect) {
+  const PairedTask& measured = suspect.measured;
+  if (suspect.fresh.pairs.empty() && suspect.fresh.failure.empty())
+    suspect.fresh = {.task = measured.task, .cores = measured.cores, .pace = measured.pace};
+}
+
 std::vector<gate::Settled> settled_by_new_pairs(std::span<BenchmarkState* const> suspects) {
   std::vector<gate::Suspect> inputs;
   for (const BenchmarkState* suspect : suspects) {
@@ -95,14 +102,30 @@ std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states) {
   return found;
 }
 
+std::vector<PairRequest> with_free_confirmations(std::span<BenchmarkState> states, std::vector<PairRequest> requests) {
+  for (BenchmarkState* suspect : suspects_among(states)) {
+    const auto has_more_looks = [&](const PairRequest& request) { return request.task == &suspect->measured; };
+    const auto partner = std::ranges::find_if(requests, [&](const PairRequest& request) {
+      return request.task == &request.state->measured &&
+             shares_server_launch(suspect->measured.task, request.task->task);
+    });
+    if (partner == requests.end() || std::ranges::any_of(requests, has_more_looks)) continue;
+    prepare_new_pairs(*suspect);
+    // The total mustn't depend on when the partner is decided, because both clocks have much of their noise in common.
+    const std::size_t max_pairs = gate::confirmation_pairs(suspect->judged.judgement.spread);
+    const std::size_t pairs = std::min(partner->pairs, max_pairs - std::min(max_pairs, suspect->fresh.pairs.size()));
+    if (pairs > 0) requests.push_back({suspect, &suspect->fresh, pairs});
+  }
+  return requests;
+}
+
 std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> suspects, const SessionRule& rule,
                                            double left_s) {
   const Grouping grouping = grouping_of_new_pairs(suspects, gate::clear_pairs(rule.versions * suspects.size()), left_s);
   std::vector<gate::Judged> judged;
   for (BenchmarkState* suspect : suspects) {
-    const PairedTask& measured = suspect->measured;
     judged.push_back(suspect->judged);
-    suspect->fresh = {.task = measured.task, .cores = measured.cores, .pace = measured.pace};
+    prepare_new_pairs(*suspect);
     suspect->fresh.task.grouping = grouping;
   }
   std::vector<double> pair_s(suspects.size());

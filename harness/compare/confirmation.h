@@ -7,10 +7,15 @@
 #include <vector>
 
 #include "harness/compare/runner.h"
+#include "harness/compare/time_budget.h"
 
 namespace harness {
 
 std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states);
+
+// Returns `requests`, plus new pairs for the suspects that their launches measure anyway: a server's CPU time can be
+// confirmed while its wall time is still undecided, or the other way round.
+std::vector<PairRequest> with_free_confirmations(std::span<BenchmarkState> states, std::vector<PairRequest> requests);
 
 // Prepares each suspect's new pairs. Returns how many pairs each suspect may get within `left_s`; fewer suffice if all
 // the pairs agree.

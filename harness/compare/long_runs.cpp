@@ -122,6 +122,7 @@ void replace_short_pairs(BenchmarkState& state) {
       percent_text(state.judged.judgement.estimate));
   state.measured = std::move(plain);
   state.judged = {};
+  state.fresh = {};
   state.recheck.reset();
   state.usual_task.reset();
   state.usual_pairs = 0;

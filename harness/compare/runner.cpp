@@ -135,7 +135,8 @@ double ProgressForecast::remaining_test_s() {
     if (!state.measured.failure.empty()) continue;
     const ExpectedPairs& expected = expected_pairs(state);
     const std::size_t to_decide = std::max(expected.to_decide, state.measured.wanted);
-    add(state.measured, to_decide + (expected.seems_changed ? gate::clear_pairs(rule_.versions) : 0));
+    const std::size_t to_confirm = expected.seems_changed ? gate::clear_pairs(rule_.versions) : 0;
+    add(state.measured, to_decide + to_confirm - std::min(to_confirm, state.fresh.pairs.size()));
     if (!needs_no_longer_batches(state, rule_)) growth_s += extra_seconds_for_longer_batches(state, to_decide);
     if (state.needs_long_run) add(state.long_pairs, std::max<std::size_t>(1, state.long_pairs.wanted));
   }
@@ -195,7 +196,7 @@ class Runner {
       const std::vector<PairRequest> requests = next_requests();
       const std::optional<TimeGrant> grant = budget_.grant(requests, !suspects_among(states_).empty());
       if (!grant) return;
-      take(grant->requests, grant->until, events_.looked);
+      take(with_free_confirmations(states_, grant->requests), grant->until, events_.looked);
     }
   }
 
@@ -217,14 +218,19 @@ class Runner {
   void confirm() {
     const std::vector<BenchmarkState*> suspects = suspects_among(states_);
     if (suspects.empty()) return;
+    is_confirming_ = true;
     const Deadline end = budget_.likely_end(0);
     const std::vector<std::size_t> max_pairs = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
     const std::size_t pairs_if_all_agree = gate::clear_pairs(rule_.versions * suspects.size());
     if (events_.will_recheck) events_.will_recheck(suspects);
     forecast_.expect_confirmation(suspects, max_pairs, end);
     std::vector<PairRequest> first_requests, extra_requests;
-    for (std::size_t i = 0; i < suspects.size(); ++i)
-      first_requests.push_back({suspects[i], &suspects[i]->fresh, std::min(max_pairs[i], pairs_if_all_agree)});
+    for (std::size_t i = 0; i < suspects.size(); ++i) {
+      PairedTask& fresh = suspects[i]->fresh;
+      const std::size_t wanted = std::min(max_pairs[i], pairs_if_all_agree);
+      if (wanted > fresh.pairs.size()) first_requests.push_back({suspects[i], &fresh, wanted - fresh.pairs.size()});
+      report_free_pairs(fresh);
+    }
     if (take(first_requests, end, events_.rechecked)) {
       for (std::size_t i = 0; i < suspects.size(); ++i) {
         PairedTask& fresh = suspects[i]->fresh;
@@ -236,16 +242,25 @@ class Runner {
     settle_suspects(suspects, rule_);
   }
 
+  // Pairs from with_free_confirmations() are reported late, because they belong to the confirmation's session.
+  void report_free_pairs(const PairedTask& fresh) {
+    if (fresh.pairs.empty() || !events_.rechecked) return;
+    const auto [done, left_s] = forecast_.after_pair_of(fresh);
+    for (const auto& pair : fresh.pairs) events_.rechecked(fresh, pair, done, left_s);
+  }
+
   // Returns false if the deadline came first.
   bool take(std::span<const PairRequest> requests, Deadline deadline, const PairEvent& event) {
     std::vector<PairedTask*> tasks;
-    std::set<const PairedTask*> long_pairs;
+    std::set<const PairedTask*> long_pairs, free_pairs;
     for (const PairRequest& request : requests) {
       request.task->wanted = request.task->pairs.size() + request.pairs;
       tasks.push_back(request.task);
       if (request.task == &request.state->long_pairs) long_pairs.insert(request.task);
+      if (request.task == &request.state->fresh && !is_confirming_) free_pairs.insert(request.task);
     }
     const OnPair report = [&](PairedTask& current, std::span<const Launch> pair) {
+      if (free_pairs.contains(&current)) return;
       rescale_planned_costs(short_pairs_);
       const auto [done, left_s] = forecast_.after_pair_of(current);
       if (!long_pairs.contains(&current)) return event(current, pair, done, left_s);
@@ -262,6 +277,7 @@ class Runner {
   Random& random_;
   const SessionRule& rule_;
   const SessionEvents& events_;
+  bool is_confirming_ = false;
   TimeBudget budget_{launcher_, rule_};
   ProgressForecast forecast_{states_, launcher_, rule_, budget_};
 };

@@ -87,6 +87,63 @@ TEST(ServerChecks, RefuseAScriptThatSendsLessInTheSameTime) {
               testing::StartsWith("same: "));
 }
 
+// Its CPU time is clearly slower, and its wall time is too noisy for a verdict.
+class NoisyWallTimes final : public Launcher {
+ public:
+  std::size_t starts = 0;
+
+  Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
+  Launch alone(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
+  std::array<Launch, 2> pair(const Task& task, std::int64_t, Random& random, const Meanwhile& meanwhile) override {
+    return pair_together(std::array{&task}, random, meanwhile)[0];
+  }
+  std::vector<std::array<Launch, 2>> pair_together(std::span<const Task* const> tasks, Random&,
+                                                   const Meanwhile&) override {
+    ++starts;
+    const double noise = (starts % 2 == 0 ? 1 : -1) * (0.2 + 1e-3 * double(starts));
+    std::vector<std::array<Launch, 2>> pairs;
+    for (const Task* task : tasks) {
+      const double ratio = task->base.clock == wall_clock ? 1 + noise : 1.3 + noise / 100;
+      auto& launches = pairs.emplace_back();
+      for (const std::size_t side : {0u, 1u}) {
+        launches[side].samples = {{series_of(task->base, "process"), 1, {side == 0 ? 0.05 : 0.05 * ratio}}};
+        launches[side].batches = {{0, 0.05}};
+      }
+    }
+    return pairs;
+  }
+};
+
+TEST(ServerConfirmation, UsesTheLaunchesThatTheOtherClockStillNeeds) {
+  Arm arm;
+  arm.suite.kind = SuiteKind::server;
+  arm.suite.name = "api";
+  arm.suite.server.loads.emplace_back();
+  std::array<BenchmarkState, 2> states;
+  for (const std::size_t i : {0u, 1u}) {
+    Task& task = states[i].measured.task;
+    task.base.name = task.base.suite_name = i == 0 ? "api/cpu" : "api/wall";
+    task.base.clock = i == 0 ? process_cpu_clock : wall_clock;
+    task.head = task.base;
+    task.base_arm = task.head_arm = &arm;
+    task.pairing = Pairing::lockstep;
+  }
+  NoisyWallTimes launcher;
+  Random random;
+  std::string events;
+  const auto record = [&](char letter) {
+    return [&events, letter](const PairedTask& task, std::span<const Launch>, double, double) {
+      if (task.name() == "api/cpu") events += letter;
+    };
+  };
+  run_session(states, launcher, random, {},
+              {.looked = record('l'), .rechecked = record('c'), .will_recheck = [&](auto) { events += ' '; }});
+  EXPECT_EQ(gate::decide(evidence_of(states[0]), Policy(), today()).verdict, "slower");
+  EXPECT_EQ(states[1].measured.pairs.size(), 24u);
+  EXPECT_EQ(launcher.starts, 24u) << "the confirmation needs no launch of its own";
+  EXPECT_EQ(events, std::string(8, 'l') + ' ' + std::string(16, 'c')) << "no pair both finds and confirms the change";
+}
+
 TEST(ServerTurns, LastLongerAfterASlowStart) {
   EXPECT_DOUBLE_EQ(server_measuring_s(0.3), 0.4);
   EXPECT_DOUBLE_EQ(server_measuring_s(4), 2);

@@ -322,6 +322,11 @@ double server_measuring_s(double setup_s) {
   return std::clamp(setup_s / 2, min_s, max_s);
 }
 
+bool shares_server_launch(const Task& a, const Task& b) {
+  return is_server(a) && a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing &&
+         !a.is_plain && !b.is_plain && load_for_version(a, true) == load_for_version(b, true);
+}
+
 bool is_warmed_up(std::span<const double> cpu_s) {
   constexpr double min_steady_ratio = 0.95;
   const std::size_t third = cpu_s.size() / 3;

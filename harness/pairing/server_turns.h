@@ -28,6 +28,9 @@ inline bool is_server(const Task& task) {
   return task.base_arm != nullptr && task.base_arm->suite.kind == SuiteKind::server;
 }
 
+// Whether both tasks are short pairs of one server under one load, so that one launch measures both.
+bool shares_server_launch(const Task& a, const Task& b);
+
 // Whether the server's CPU time per request has stopped falling: the last third of the turns isn't clearly quicker than
 // the third before. The longer the warm-up has lasted, the more gradual a decline this can detect.
 bool is_warmed_up(std::span<const double> cpu_s);
