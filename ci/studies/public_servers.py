@@ -50,7 +50,7 @@ def flight_service(options: argparse.Namespace, repository: Repository, severity
         return (f"k6 run --quiet --no-usage-report --address '' -e target=127.0.0.1:{{port}} -e searchFlights_vus=5 -e searchAndBookFlight_vus=1 "
                 f"-e searchFlights_iterations={3 * factor} -e searchAndBookFlight_iterations={factor} load.js")
 
-    return Comparison((base, head), load, 15,
+    return Comparison((base, head), load, 45,
                       lambda: study.call(options, repository.folder, "ab", "--kind", "server", base, head, "--load", load(1), **repository.environment))
 
 
@@ -121,8 +121,9 @@ def print_table(runs: list[dict]) -> bool:
             agrees = {"slower": mean > 0 and mean + margin >= TOLERANCE / 2, "faster": mean < 0 and mean - margin <= -TOLERANCE / 2,
                       "same": abs(mean) - margin <= TOLERANCE}.get(result["verdict"], False)
             all_agree &= agrees
-            print(f"| {run['kind']} | {clock} | {result['verdict']}, {100 * ((result['ratio'] or 1) - 1):+.1f} %, {run['seconds']:.0f} s | {100 * mean:+.1f} % | "
-                  f"{100 * (mean - margin):+.0f} to {100 * (mean + margin):+.0f} % | {'yes' if agrees else 'no'} |")
+            verdict = f"{result['verdict']}, {100 * ((result['ratio'] or 1) - 1):+.1f} %, {run['seconds']:.0f} s"
+            interval = f"{100 * (mean - margin):+.0f} to {100 * (mean + margin):+.0f} %"
+            print(f"| {run['kind']} | {clock} | {verdict} | {100 * mean:+.1f} % | {interval} | {'yes' if agrees else 'no'} |")
     return all_agree
 
 
