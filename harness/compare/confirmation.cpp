@@ -97,7 +97,8 @@ std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states) {
   std::vector<BenchmarkState*> found;
   for (BenchmarkState& state : states) {
     const bool is_measured = state.measured.failure.empty() && !state.measured.pairs.empty();
-    if (!state.is_control && is_measured && gate::needs_confirmation(state.judged)) found.push_back(&state);
+    if (state.is_control || !is_measured || !state.long_run_contradiction.empty()) continue;
+    if (gate::needs_confirmation(state.judged)) found.push_back(&state);
   }
   return found;
 }

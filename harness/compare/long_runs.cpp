@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <numeric>
 #include <vector>
 
@@ -81,6 +82,15 @@ std::vector<double> long_differences(const PairedTask& task) {
     differences.push_back(std::log((contrast.head[i] / head_share) / (contrast.base[i] / base_share)));
   }
   return differences;
+}
+
+// Returns the most negative discrepancy among the suite's benchmarks, or 0.
+double lowest_discrepancy_in_suite(std::span<const BenchmarkState> states, const Arm* suite) {
+  double lowest = 0;
+  for (const BenchmarkState& state : states) {
+    if (state.measured.task.base_arm == suite) lowest = std::min(lowest, state.long_run_discrepancy);
+  }
+  return lowest;
 }
 
 double disagreement_margin(const gate::Judged& judged) {
@@ -171,6 +181,7 @@ std::size_t check_long_runs(BenchmarkState& state) {
   const std::vector<double> differences = long_differences(long_task);
   const double discrepancy =
       std::accumulate(differences.begin(), differences.end(), 0.0) / double(differences.size()) - estimate;
+  state.long_run_discrepancy = std::abs(discrepancy) > margin ? discrepancy : 0;
   if (std::abs(discrepancy) > margin && differences.size() < max_long_pairs)
     return std::min(differences.size(), max_long_pairs - differences.size());
   state.needs_long_run = false;
@@ -181,12 +192,47 @@ std::size_t check_long_runs(BenchmarkState& state) {
   if (disagreeing >= min_disagreeing_long_pairs) {
     replace_short_pairs(state);
   } else {
+    state.long_run_discrepancy = 0;
     state.long_run_note = fmt::format(
         "{} of {} long runs showed up to {}; if that's a rare cost, a larger long_run in its [[suite]] measures it",
         disagreeing, differences.size(),
         percent_text(discrepancy > 0 ? std::ranges::max(differences) : std::ranges::min(differences)));
   }
   return 0;
+}
+
+std::vector<PairRequest> missing_long_pairs(std::vector<BenchmarkState*> suspects, double left_s) {
+  constexpr double max_fraction_of_time = 1.0 / 3;
+  std::ranges::stable_sort(suspects, std::greater(),
+                           [](const BenchmarkState* suspect) { return suspect->judged.judgement.estimate; });
+  std::vector<PairRequest> requests;
+  double spare_s = max_fraction_of_time * left_s;
+  for (BenchmarkState* suspect : suspects) {
+    PairedTask& long_task = suspect->long_pairs;
+    if (!suspect->needs_long_run || !long_task.pairs.empty()) continue;
+    const double cost_s = pair_cost_s(long_task, 1);
+    if (cost_s > spare_s) continue;
+    spare_s -= cost_s;
+    requests.push_back({suspect, &long_task, 1});
+  }
+  return requests;
+}
+
+void flag_contradicted_slowdowns(std::span<BenchmarkState> states) {
+  for (BenchmarkState& state : states) {
+    const gate::Judgement& j = state.judged.judgement;
+    if (!state.needs_long_run || !state.measured.failure.empty() || j.call != gate::Call::suspect) continue;
+    const std::size_t own_pairs = state.long_pairs.pairs.size();
+    const double discrepancy =
+        own_pairs > 0 ? state.long_run_discrepancy : lowest_discrepancy_in_suite(states, state.measured.task.base_arm);
+    const double long_estimate = j.estimate + discrepancy;
+    if (-discrepancy <= disagreement_margin(state.judged) || long_estimate > state.judged.tolerance) continue;
+    state.long_run_contradiction =
+        own_pairs == 0 ? "they were wrong for other benchmarks, and time ran out before this one had a long run"
+                       : fmt::format("{} {}, and time ran out before more could settle it",
+                                     own_pairs == 1 ? "a long run shows" : fmt::format("{} long runs show", own_pairs),
+                                     percent_text(long_estimate));
+  }
 }
 
 std::array<Launch, 2> stored_long_pair(std::span<const Launch> pair) {

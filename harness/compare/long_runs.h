@@ -6,8 +6,10 @@
 #include <cstddef>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "harness/compare/runner.h"
+#include "harness/compare/time_budget.h"
 
 namespace harness {
 
@@ -24,6 +26,15 @@ PairedTask planned_long_pairs(const BenchmarkState& state);
 // Call this once the short pairs are judged. Returns how many more of `state.long_pairs` have to be measured. If long
 // pairs replace the short ones, returns 0, and the benchmark starts again without pairs.
 std::size_t check_long_runs(BenchmarkState& state);
+
+// Requests a long pair for suspects that didn't get one during the sequential test, because a confirmation only repeats
+// the short batches. The largest slowdowns come first, and most of `left_s` is kept for the confirmation.
+std::vector<PairRequest> missing_long_pairs(std::vector<BenchmarkState*> suspects, double left_s);
+
+// Call this when there's no time left for long pairs. A slowdown may fail the gate without them, but not if the long
+// pairs so far suggest that only the short batches are slower. A benchmark without any is judged by those of its suite,
+// because a setting such as malloc's thresholds usually distorts many benchmarks alike.
+void flag_contradicted_slowdowns(std::span<BenchmarkState> states);
 
 // Returns the launches of a long pair, marked as set aside so that code reading the store doesn't mix them with the
 // short ones.

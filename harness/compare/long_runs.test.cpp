@@ -1,4 +1,6 @@
 // Tests comparisons whose long pairs disagree with their short batches.
+#include "harness/compare/long_runs.h"
+
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -97,6 +99,54 @@ TEST_F(LongRuns, AreRequiredForTheVerdictSame) {
       EXPECT_THAT(v.note, HasSubstr("before a long run could rule out rare costs"));
     }
   }
+}
+
+// FTXUI's commit 98c650d2 is like this: it saves page faults, which short batches don't have.
+TEST_F(LongRuns, NoTimeLimitTurnsASpeedUpIntoASlowdown) {
+  for (int i = 0; i < 12; ++i) {
+    launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.08);
+    launcher_.plain["b" + std::to_string(i)] = scattered(1e-3, 0.4);
+  }
+  std::vector<std::string> notes;
+  for (const double limit_s : {30, 35, 45, 60, 90, 120}) {
+    const ComparisonResult result = gate(limit_s);
+    EXPECT_EQ(result.exits, std::vector{Exit::no_verdict}) << limit_s;
+    for (const Verdict& v : result.verdicts) {
+      EXPECT_NE(v.verdict, "slower") << limit_s;
+      notes.push_back(v.note);
+    }
+  }
+  EXPECT_THAT(notes, testing::Contains(testing::ContainsRegex("short batches show .8.0 %, but .* shows? -60.[01] %")));
+}
+
+TEST_F(LongRuns, ContradictOnlyTheSlowdownsThatTheyCouldExplain) {
+  Arm suite, another;
+  const auto suspect = [](const Arm& arm, double factor) {
+    BenchmarkState state;
+    state.measured.task.base_arm = &arm;
+    state.needs_long_run = true;
+    state.judged.tolerance = 0.03;
+    state.judged.judgement.call = gate::Call::suspect;
+    state.judged.judgement.lo = state.judged.judgement.estimate = state.judged.judgement.hi = std::log(factor);
+    return state;
+  };
+  std::vector states = {suspect(suite, 1), suspect(suite, 1.1), suspect(suite, 3), suspect(another, 1.1)};
+  states[0].needs_long_run = false;
+  states[0].long_run_discrepancy = std::log(0.5);
+  flag_contradicted_slowdowns(states);
+  EXPECT_THAT(states[1].long_run_contradiction, HasSubstr("other benchmarks"));
+  EXPECT_EQ(states[2].long_run_contradiction, "") << "half of it is still a slowdown";
+  EXPECT_EQ(states[3].long_run_contradiction, "") << "it's in another suite";
+}
+
+TEST_F(LongRuns, ASlowdownFailsTheGateEvenIfTimeIsShort) {
+  for (int i = 0; i < 12; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 2);
+  const ComparisonResult result = gate(45);
+  std::vector<std::string> notes;
+  for (const Verdict& v : result.verdicts) {
+    if (v.verdict == VerdictKind::slower) notes.push_back(v.note);
+  }
+  EXPECT_THAT(notes, testing::Contains(HasSubstr("before long runs could check its size")));
 }
 
 TEST_F(LongRuns, ATimeLimitIsNotBlamedOnTheTolerance) {

@@ -183,6 +183,7 @@ class Runner {
     if (launcher_.measures()) take_looks();
     for (BenchmarkState& state : states_) judge_pairs(state, rule_, true);
     if (launcher_.measures()) {
+      check_suspects_with_long_runs();
       confirm();
     } else {
       settle_recorded_suspects(states_, rule_);
@@ -213,6 +214,15 @@ class Runner {
       }
     }
     return requests;
+  }
+
+  void check_suspects_with_long_runs() {
+    const Deadline end = budget_.likely_end(0);
+    const std::vector<PairRequest> requests =
+        missing_long_pairs(suspects_among(states_), seconds_until(launcher_, end));
+    if (!requests.empty()) take(requests, end, events_.looked);
+    for (const PairRequest& request : requests) check_long_runs(*request.state);
+    flag_contradicted_slowdowns(states_);
   }
 
   void confirm() {
@@ -314,7 +324,8 @@ gate::Evidence evidence_of(const BenchmarkState& state) {
           .remark = std::move(remark),
           .layout_spread = state.layout_spread,
           .does_same_work = state.does_same_work,
-          .lacks_long_run = state.needs_long_run};
+          .lacks_long_run = state.needs_long_run,
+          .long_run_contradiction = state.long_run_contradiction};
 }
 
 std::size_t first_look_of(const Task& task) { return task.seen ? 1 : gate::looks.front().pairs; }

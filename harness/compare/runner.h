@@ -34,7 +34,9 @@ struct BenchmarkState {
   PairedTask long_pairs = {};
   bool needs_long_run = false;  // long pairs have neither agreed with the short ones nor replaced them yet
   std::string long_run_note = {};
-  bool isolates_long_run = false;  // long pairs get processes of their own, even if the suite starts slowly
+  double long_run_discrepancy = 0;          // long pairs minus short ones, as a log ratio; 0 unless they disagree
+  std::string long_run_contradiction = {};  // why a slowdown of the short pairs isn't confirmed, if long pairs doubt it
+  bool isolates_long_run = false;           // long pairs get processes of their own, even if the suite starts slowly
 
   const std::string& name() const { return measured.name(); }
 };

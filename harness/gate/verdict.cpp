@@ -273,6 +273,10 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
       v.head_median = e.recheck->head_median;
     }
     if (v.confirmed.value_or(false)) v.note = joined(v.note, e.remark);
+  } else if (!e.long_run_contradiction.empty()) {
+    v.note = fmt::format("short batches show {}, but {}; allow more time", change_text(v.change.value_or(0), v),
+                         e.long_run_contradiction);
+    v.lacks_pairs = true;
   } else if (needs_confirmation(e.judged)) {
     v.note = fmt::format("looks {}, but was not confirmed", direction);
   }
@@ -294,6 +298,8 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.lacks_pairs = true;
     v.confirmed.reset();
   }
+  if (e.lacks_long_run && v.verdict == VerdictKind::slower)
+    v.note = joined(v.note, "time ran out before long runs could check its size");
   if (e.lacks_long_run && v.verdict == VerdictKind::unsure) v.hi.reset();
   apply_policy(policy, today, v);
   v.changed_functions = e.changed_functions;
