@@ -75,7 +75,7 @@ def run_commit(options: argparse.Namespace, project: commits.Project, commit: st
     repository.shell(f"git checkout --quiet {commit}")
     commits.add_submodules(options.sources, repository.folder)
     repository.init(options, *(f"--cmake={each}" for each in (*project.cmake, *options.cmake)))
-    answer = repository.gate(options, f"{commit}~1", commit, "--quiet", *commits.gate_options(project, commit))
+    answer = repository.gate(options, f"{commit}~1", commit, "--quiet", *commits.gate_options(project, commit), *options.gate.split())
     if not answer["results"]:
         raise BrokenCase(f"the gate ended with {answer['code']}: {answer['said'][-1500:]}")
     rows = [row for row in answer["results"] if row["verdict"] in ("slower", "faster") and row["ratio"]]
@@ -104,6 +104,7 @@ def main() -> int:
     parser.add_argument("--sources", required=True, help="a folder or an address with the repositories as OWNER/NAME")
     parser.add_argument("--commits", nargs="+", help="these alone, instead of all that describe a change of speed")
     parser.add_argument("--cmake", action="append", default=[], help="one more argument for CMake")
+    parser.add_argument("--gate", default="", help="options for each gate, such as '--budget 30m'")
     parser.add_argument("--orders", type=int, default=8, help="link orders of each version")
     parser.add_argument("--together", action="store_true", help="run both versions at once on one core, and compare their CPU times")
     parser.add_argument("--work", type=Path, help="keep the clones in this folder")
