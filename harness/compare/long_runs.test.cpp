@@ -140,7 +140,10 @@ TEST_F(LongRuns, ContradictOnlyTheSlowdownsThatTheyCouldExplain) {
 }
 
 TEST_F(LongRuns, ASlowdownFailsTheGateEvenIfTimeIsShort) {
-  for (int i = 0; i < 12; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 2);
+  for (int i = 0; i < 12; ++i) {
+    launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 2);
+    launcher_.plain["b" + std::to_string(i)] = scattered(1e-3, 1.3);
+  }
   const ComparisonResult result = gate(45);
   std::vector<std::string> notes;
   for (const Verdict& v : result.verdicts) {
