@@ -6,8 +6,6 @@
 #include <cstdlib>
 
 #include "harness/process/adapter.h"
-#include "harness/process/cpu_quota.h"
-#include "harness/process/machine.h"
 #include "harness/process/suite.h"
 #include "harness/process/temporary.h"
 
@@ -83,22 +81,6 @@ TEST(PlainRuns, LastForTheRequestedTime) {
   EXPECT_THAT(arguments_for(SuiteKind::jmh, tool_request), HasSubstr("-i 1 -r 600ms "));
   tool_request.shares_core = true;
   EXPECT_THAT(arguments_for(SuiteKind::jmh, tool_request), HasSubstr("-i 1 -r 1200ms "));
-}
-
-// With one processor, the JVM would choose the serial collector, whose write barrier is much cheaper than G1's.
-TEST(PlainRuns, GiveAPinnedJvmItsUsualGarbageCollector) {
-  if (allowed_cores().size() < 2 || cpu_quota().value_or(2) <= 1) GTEST_SKIP() << "needs two processors";
-  const auto options = [](bool is_plain, bool shares_core) {
-    Command command;
-    command.arguments = {"java", "-jar", "x.jar"};
-    adapter_of(SuiteKind::jmh)
-        .ask({.benchmarks = benchmarks_named({"a.B.c"}), .shares_core = shares_core, .is_plain = is_plain}, command);
-    return command.added["JAVA_TOOL_OPTIONS"];
-  };
-  EXPECT_THAT(options(true, true), testing::StartsWith("-XX:ActiveProcessorCount=2 "));
-  EXPECT_THAT(options(true, true), HasSubstr("-Djmh.ignoreLock=true"));
-  EXPECT_THAT(options(false, true), testing::Not(HasSubstr("ActiveProcessorCount")));
-  EXPECT_EQ(options(true, false), "");
 }
 
 TEST(Rounds, MeasureSeveralBenchmarksInOneProcess) {

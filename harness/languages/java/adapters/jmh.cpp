@@ -12,9 +12,7 @@
 #include "harness/formats/format.h"
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_counter.h"
-#include "harness/process/cpu_quota.h"
 #include "harness/process/fair_clock/summary.h"
-#include "harness/process/machine.h"
 #include "harness/process/runtime_traits.h"
 
 namespace harness::jmh_suite {
@@ -22,7 +20,6 @@ namespace {
 
 constexpr double min_jmh_iteration_s = 0.1;  // the compiler's threads make shorter iterations noisy
 constexpr int measured_iterations = 5;
-constexpr const char* options_variable = "JAVA_TOOL_OPTIONS";
 
 // Selects the method and parameters of a name like "a.B.c/size=10/kind=x". JMH splits values at commas, so if a value
 // contains one, all values of that parameter are measured, and only one is used.
@@ -39,23 +36,14 @@ void select_jmh_benchmark(const std::string& name, Command& command) {
 
 // JMH refuses to run twice at once on a machine, unless this system property is set.
 void allow_concurrent_runs(Command& command) {
-  const char* const inherited = std::getenv(options_variable);
-  command.added[options_variable] =
-      (inherited == nullptr ? "" : std::string(inherited) + " ") + "-Djmh.ignoreLock=true";
-}
-
-// A JVM that sees one processor chooses the serial garbage collector, which hides costs that users pay with G1. Two
-// processors are enough for the usual choice, and more would only add threads to the shared core. The option comes
-// first, so that the user's own options override it.
-void use_usual_garbage_collector(Command& command) {
-  static const bool has_several_processors = allowed_cores().size() > 1 && cpu_quota().value_or(2) > 1;
-  if (has_several_processors) command.added[options_variable].insert(0, "-XX:ActiveProcessorCount=2 ");
+  constexpr const char* variable = "JAVA_TOOL_OPTIONS";
+  const char* const inherited = std::getenv(variable);
+  command.added[variable] = (inherited == nullptr ? "" : std::string(inherited) + " ") + "-Djmh.ignoreLock=true";
 }
 
 void prepare_command(const AdapterRequest& request, Command& command) {
   const bool is_listing = request.benchmarks.empty();
   if (is_listing || request.shares_core) allow_concurrent_runs(command);
-  if (request.is_plain && request.shares_core) use_usual_garbage_collector(command);
   if (is_listing) {
     // JMH's own list can't distinguish the values "a" and "b" from "a, b", and running each benchmark may take minutes.
     // But JMH prints a benchmark's name before it forks, and continues if the fork fails on an invalid option.
