@@ -155,6 +155,11 @@ Config parse_config(const std::string& text, const std::string& path, const std:
   if (auto reader = top.section("build")) {
     config.build.commands = reader->texts("commands", {});
     config.build.artefacts = reader->texts("artefacts", {});
+    config.build.data = reader->texts("data", {});
+    for (const fs::path path : config.build.data) {
+      if (!path.empty() && path.is_relative()) continue;
+      reader->fail_here(fmt::format("data: '{}' has to be a path relative to bench.toml", path.string()));
+    }
     reader->refuse_unknown_keys();
   }
   if (auto reader = top.section("gate")) read_gate(*reader, config.policy);

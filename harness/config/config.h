@@ -16,6 +16,7 @@ namespace harness {
 struct BuildRecipe {
   std::vector<std::string> commands;   // the shell runs them in order, in the folder of bench.toml
   std::vector<std::string> artefacts;  // files that the suites need: paths or shell patterns, from the same folder
+  std::vector<std::string> data = {};  // ignored files or folders of the user's checkout that each version gets
 };
 
 struct Config {
