@@ -29,10 +29,10 @@ constexpr const char* dependency_fields[] = {"dependencies", "devDependencies", 
 constexpr const char* install_scripts[] = {"preinstall", "install", "postinstall", "prepublish"};
 constexpr const char* prepare_scripts[] = {"preprepare", "prepare", "postprepare"};
 
-// Whether a dependency is a local archive.
-bool is_local_archive(const json& source) {
+// Yarn and pnpm copy a local folder, and all managers unpack a local archive.
+bool is_local_package(const json& source) {
   const std::string from = source.is_string() ? source.get<std::string>() : "";
-  return from.starts_with("file:") && (from.ends_with(".tgz") || from.ends_with(".tar.gz"));
+  return from.starts_with("file:") || from.starts_with("./") || from.starts_with("../");
 }
 
 template <std::size_t size>
@@ -80,7 +80,7 @@ void remove_packed(const std::string& folder) {
     if (!package.is_object()) continue;
     for (const char* part : dependency_fields) {
       const json packages = package.value(part, json::object());
-      if (std::any_of(packages.begin(), packages.end(), is_local_archive)) {
+      if (std::any_of(packages.begin(), packages.end(), is_local_package)) {
         fs::remove_all(path.parent_path() / "node_modules", ignored);
       }
     }

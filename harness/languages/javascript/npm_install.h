@@ -22,7 +22,7 @@ class NpmInstall {
   std::string left_, note_, identity_;  // note_ and identity_ are empty if the command installs nothing.
 };
 
-// Removes each node_modules folder that contains a package packed by an earlier commit's build ("file:../uuid.tgz").
+// Removes each node_modules folder with a copy of a local package, such as "file:../uuid.tgz" or "file:../core".
 // npm, pnpm and yarn would keep that stale package, because its version number is the same.
 void remove_packed(const std::string& folder);
 

@@ -60,14 +60,14 @@ TEST(NpmInstall, ReinstallsArchivesThatTheBuildPacked) {
   for (int i = 0; i < 2; ++i) EXPECT_EQ(package.run(), "npm ci") << "the archive may have changed";
   for (const char* name : {"bench", "others"}) {
     const fs::path folder = fs::path("tree") / name;
-    const std::string source = std::string("file:../.build/own") + (name == std::string("bench") ? ".tgz" : "");
+    const std::string source = name == std::string("bench") ? "file:../.build/own" : "link:../.build/own";
     package.write(folder / "package.json", R"({"dependencies": {"a": "^1.0.0", "b": ")" + source + R"("}, "x": []})");
     package.write(folder / "node_modules/b/index.js", "old");
   }
   package.write("tree/broken/package.json", "{");
   remove_packed(package.root());
   EXPECT_FALSE(fs::exists(package.folder / "tree/bench/node_modules"));
-  EXPECT_TRUE(fs::exists(package.folder / "tree/others/node_modules/b")) << "npm links folders";
+  EXPECT_TRUE(fs::exists(package.folder / "tree/others/node_modules/b")) << "a link is always up to date";
 }
 
 }  // namespace

@@ -7,8 +7,10 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/hash_text.h"
+#include "harness/languages/javascript/script_files.h"
 #include "harness/lower_case.h"
 #include "harness/versions/git/file_kinds.h"
 #include "harness/whole_file.h"
@@ -86,9 +88,80 @@ bool has_quoted_file_name(const std::string& text, const std::string& name) {
   return false;
 }
 
+// A package manager writes one of these files when it's done, before it runs the project's own scripts. Any newer file
+// was written by such a script, as patch-package's are, and the manager won't restore it.
+bool is_as_installed(const std::string& node_modules, const Manifest& manifest) {
+  const std::string prefix = node_modules + "/";
+  std::int64_t installed_ns = 0, modified_ns = 0;
+  for (const char* name : {".package-lock.json", ".yarn-integrity", ".yarn-state.yml", ".modules.yaml"}) {
+    if (const auto found = manifest.find(prefix + name); found != manifest.end())
+      installed_ns = std::max(installed_ns, found->second.modified_ns);
+  }
+  for (auto at = manifest.lower_bound(prefix); at != manifest.end() && at->first.starts_with(prefix); ++at) {
+    // Tools keep their caches in hidden folders, and pnpm its packages.
+    if (at->first[prefix.size()] != '.' || at->first.find("/node_modules/", prefix.size()) != std::string::npos)
+      modified_ns = std::max(modified_ns, at->second.modified_ns);
+  }
+  return modified_ns <= installed_ns;
+}
+
+bool may_affect_npm_packages(const fs::path& file) {
+  // Hidden scripts, such as .pnpmfile.cjs and Yarn's plugins, belong to the package manager.
+  const bool is_hidden = file.string().starts_with('.') || file.string().find("/.") != std::string::npos;
+  const bool is_source =
+      is_javascript_file(file.string()) || is_typescript_file(file.string()) || is_compiled_source(file);
+  return !is_document(file) && !is_written_by_init(file) && (is_hidden || !is_source);
+}
+
+// A package manager trusts the packages that it finds, so they only stay if it would install the same again.
+void remove_stale_npm_packages(const fs::path& root, const Manifest& before, const Manifest& now,
+                               const std::set<std::string>& differing) {
+  const bool is_stale = std::ranges::any_of(differing, [&](const std::string& path) {
+    return (is_tracked_in(before, path) || is_tracked_in(now, path)) && may_affect_npm_packages(path);
+  });
+  std::vector<std::string> folders;
+  for (const auto& [path, entry] : now) {
+    if (entry.type != ManifestEntry::Type::folder || fs::path(path).filename() != "node_modules" ||
+        path.find("node_modules/") != std::string::npos)
+      continue;
+    folders.push_back(path);
+  }
+  const auto is_modified = [&](const std::string& folder) { return !is_as_installed(folder, now); };
+  if (!is_stale && std::ranges::none_of(folders, is_modified)) return;
+  for (auto at = now.rbegin(); at != now.rend(); ++at) {
+    const auto& [path, entry] = *at;
+    std::error_code not_empty;
+    if (!entry.is_tracked && ("/" + path + "/").find("/node_modules/") != std::string::npos)
+      fs::remove(root / path, not_empty);
+  }
+}
+
+// uv reuses the wheel that it built from a folder until the package's description is touched, or one of the files in
+// its `cache-keys`.
+void outdate_python_packages(const fs::path& root, const Manifest& now) {
+  for (const auto& [name, entry] : now) {
+    const fs::path path = name;
+    if (!entry.is_tracked || (path.filename() != "pyproject.toml" && path.filename() != "setup.py")) continue;
+    const bool has_own_keys = whole_file(root / path).value_or("").find("cache-keys") != std::string::npos;
+    const std::string prefix = has_own_keys ? name.substr(0, name.rfind('/') + 1) : name;
+    for (auto at = now.lower_bound(prefix); at != now.end() && at->first.starts_with(prefix); ++at) {
+      // Only the time of the last status change moves, which uv looks at and make doesn't.
+      const fs::path file = root / at->first;
+      if (at->second.is_tracked && at->second.type == ManifestEntry::Type::file)
+        fs::permissions(file, fs::status(file).permissions());
+    }
+  }
+}
+
+bool is_part_of_python_environment(const Manifest::value_type& file) {
+  return !file.second.is_tracked && (file.first.ends_with("/pyvenv.cfg") || file.first.ends_with("/conda-meta"));
+}
+
 }  // namespace
 
 bool only_sources_differ(const fs::path& root, const Manifest& before, const Manifest& now) {
+  // Installers don't compile a package again if its version is installed already.
+  if (std::ranges::any_of(now, is_part_of_python_environment)) return false;
   const std::string checks = configure_checks(root, now);
   return std::ranges::all_of(differing_paths(before, now), [&](const std::string& path) {
     const bool was_tracked = is_tracked_in(before, path), is_tracked = is_tracked_in(now, path);
@@ -118,6 +191,8 @@ void remove_configured_outputs(const fs::path& root, const Manifest& now) {
 
 void outdate_hidden_dependents(const fs::path& root, const Manifest& before, const Manifest& now) {
   const std::set<std::string> differing = differing_paths(before, now);
+  remove_stale_npm_packages(root, before, now, differing);
+  outdate_python_packages(root, now);
   std::set<std::string> changed_names;
   for (const std::string& path : differing) {
     const bool was_tracked = is_tracked_in(before, path), is_tracked = is_tracked_in(now, path);

@@ -20,7 +20,8 @@ void remove_configured_outputs(const std::filesystem::path& root, const Manifest
 
 // Forces the recompilation of sources that mention a changed file. This is needed because dependency files don't show
 // `.incbin "table.bin"`, a build script's input, or a new header that shadows another. If a Ninja command names a
-// changed file, everything is recompiled.
+// changed file, everything is recompiled. npm's packages are removed unless only sources changed, and uv is made to
+// build the project's own packages again.
 void outdate_hidden_dependents(const std::filesystem::path& root, const Manifest& before, const Manifest& now);
 
 // Restores the modification times of generated sources whose text didn't change, so that they aren't recompiled.
