@@ -34,9 +34,22 @@ std::string pattern_of(const std::string& name) {
 
 std::string file_of(const std::string& name) { return name.substr(0, name.find(name_separator)); }
 
+// The project's script may save results, which mustn't be replaced by ours, and Vitest refuses an option that's
+// repeated.
+void remove_own_options(std::vector<std::string>& arguments) {
+  for (const std::string option : {"--outputJson", "--outputFile", "--compare"}) {
+    for (auto word = arguments.begin(); word != arguments.end();) {
+      const bool has_separate_value = *word == option && word + 1 != arguments.end();
+      word = word->starts_with(option) ? arguments.erase(word, word + (has_separate_value ? 2 : 1)) : word + 1;
+    }
+  }
+  std::erase(arguments, "--run");
+}
+
 void prepare_command(const AdapterRequest& request, Command& command) {
   observe_node(request, command);
   auto& arguments = command.arguments;
+  remove_own_options(arguments);
   const StartedProgram started = started_program(command);
   // npm only passes on the arguments after "--".
   if (started.program.filename() == "npm" && std::find(arguments.begin(), arguments.end(), "--") == arguments.end())

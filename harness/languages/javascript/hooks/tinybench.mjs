@@ -3,7 +3,7 @@
 import {measured, measuredAtOnce} from "./batches.mjs";
 import {isPromise, loopAround, loopWithBreaks} from "./loops.mjs";
 import {failure, inAskedOrder, isInPair, nameOf, tell, wants} from "./question.mjs";
-import {acceptAnySpeed, isInVitest, nameInVitest} from "./vitest.mjs";
+import {acceptAnySpeed, isInVitest, keepSavedResults, nameInVitest} from "./vitest.mjs";
 
 const added = new WeakMap();  // tasks of a Bench, with their names
 const results = new WeakMap();  // for the tasks of Vitest before version 5, which names them itself
@@ -70,7 +70,10 @@ export function observeTinybench({Bench, Task}) {
   for (const method of ["run", "runSync"]) reorderTasks(Bench, method);
 
   Bench.prototype.add = function (name, fn, options) {
-    if (isInVitest()) acceptAnySpeed();
+    if (isInVitest()) {
+      acceptAnySpeed();
+      keepSavedResults();
+    }
     const known = isInVitest() ? nameInVitest(name) : nameOf(this.name, name);
     // Some versions call a function here, to see whether it returns a promise.
     const returned = add.call(this, name, wants(known) || isInVitest() ? fn : () => {}, options);

@@ -21,3 +21,13 @@ export function acceptAnySpeed() {
   };
   globalThis[Symbol.for("expect-global")].extend({toBeFasterThan: accept, toBeSlowerThan: accept});
 }
+
+const withoutSaving = new WeakSet();
+
+// The option writeResult would replace the project's saved baseline with the tool's single call.
+export function keepSavedResults() {
+  const {rpc} = worker();
+  if (!rpc || withoutSaving.has(rpc)) return;
+  worker().rpc = new Proxy(rpc, {get: (target, name) => name === "writeBenchmarkResult" ? async () => {} : target[name]});
+  withoutSaving.add(worker().rpc);
+}

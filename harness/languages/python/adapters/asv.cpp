@@ -11,6 +11,7 @@
 #include "harness/languages/python/adapters/python_allocations.h"
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
+#include "harness/process/started_program.h"
 #include "harness/whole_file.h"
 
 namespace harness::asv_suite {
@@ -18,7 +19,21 @@ namespace {
 
 constexpr const char* name_prefix = "asv benchmark: ";  // marks each name, as modules may print during import
 
+// Benchmarks run in an empty folder, from which a Python that they start wouldn't find a relative PYTHONPATH.
+void make_python_path_absolute(Command& command) {
+  const std::string name = "PYTHONPATH=";
+  const std::filesystem::path start = std::filesystem::absolute(started_program(command).folder / ".");
+  for (std::string& argument : command.arguments) {
+    if (!argument.starts_with(name)) continue;
+    std::istringstream entries(argument.substr(name.size()));
+    argument = name;
+    for (std::string entry; std::getline(entries, entry, ':');)
+      argument += (argument == name ? "" : ":") + (start / entry).lexically_normal().string();
+  }
+}
+
 void prepare_command(const AdapterRequest& request, Command& command) {
+  make_python_path_absolute(command);
   const std::filesystem::path folder = std::filesystem::absolute(request.answer).parent_path();
   write_python_hooks(folder);
   command.arguments.insert(command.arguments.end() - 1, folder / "swarmperf_asv.py");

@@ -60,6 +60,11 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   load_plugin(std::filesystem::path(request.answer).parent_path().string(), command);
   command.removed.emplace_back("PYTEST_XDIST_WORKER");  // pytest-benchmark measures nothing in a worker of pytest-xdist
   command.added["SWARMPERF_QUESTION"] = write_hook_request(request);
+  // pytest would otherwise replace the user's record of failed tests.
+  const std::string folder = std::filesystem::path(request.answer).parent_path();
+  const auto own_cache = command.added.find("XDG_CACHE_HOME");
+  command.arguments.push_back(
+      fmt::format("--override-ini=cache_dir={}/pytest", own_cache == command.added.end() ? folder : own_cache->second));
   // Without cached bytecode, rewriting assertions takes a fifth of pytest's startup. Calibration already shows errors.
   if (request.seed && is_short_run(request)) add_option(command, "--assert", "plain");
   const bool is_listing = request.benchmarks.empty();
@@ -70,7 +75,8 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   if (std::count(command.arguments.begin(), command.arguments.end(), "--codspeed") > 0)
     return prepare_codspeed_command(request, command);
   command.arguments.insert(command.arguments.end(),
-                           {"--benchmark-enable", "--benchmark-only", "--benchmark-json=" + request.answer});
+                           {"--benchmark-enable", "--benchmark-only", "--benchmark-json=" + request.answer,
+                            "--benchmark-storage=" + folder});
   add_option(command, "--benchmark-max-time", fmt::format("{:.6f}", is_listing ? 1e-6 : request.seconds));
   add_option(command, "--benchmark-min-rounds", is_listing || request.is_plain ? "1" : "3");
 }
