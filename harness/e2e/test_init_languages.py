@@ -160,8 +160,6 @@ def test_python_packages_in_an_inactive_environment(theirs, tmp_path):
     theirs.environment.pop("VIRTUAL_ENV", None)
     refused = theirs.call("init", "--no-ci")
     assert refused.code == 6 and "pytest-benchmark is in .venv, which isn't active: . .venv/bin/activate" in refused.err
-    add(theirs, {"uv.lock": '[[package]]\nname = "pytest-benchmark"\n'})
-    assert "uv run swarmperf init" in theirs.call("init", "--no-ci").err
 
 
 @needs("meson", "ninja", "pkg-config")

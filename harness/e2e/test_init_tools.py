@@ -3,6 +3,7 @@ test_ci_tools.py uses the real ones."""
 import pathlib
 import shutil
 import subprocess
+import sys
 import tomllib
 from typing import Any
 
@@ -48,22 +49,34 @@ def test_the_manager_that_installs_also_runs_the_scripts(theirs: Any, manager: s
     assert f" {manager}@1.2.3\n" in job and "actions/setup-node" in job
 
 
-@pytest.mark.usefixtures("with_python")
-@pytest.mark.parametrize("lock, groups, step", [
-    ("uv.lock", "[dependency-groups]\nspeed = ['Pytest_Benchmark>=3', 'absent; os_name == \"nt\"']\ndocs = ['absent']\n", "uv sync --locked --group speed\n"),
-    ("poetry.lock", "[tool.poetry.group.speed.dependencies]\npytest-benchmark = '*'\n", "poetry install --with speed\n"),
-    ("README", "[project.optional-dependencies]\nspeed = ['pytest']\ndocs = ['pytest', 'absent']\n", " pytest '.[speed]'\n")])
-def test_the_job_installs_the_dependency_groups_that_are_installed_locally(theirs: Any, lock: str, groups: str, step: str) -> None:
-    add(theirs, {"pyproject.toml": PYPROJECT + groups, lock: "", **SLUG})
-    assert step in init_job(theirs).replace(" pytest uv ", " pytest ")
+# This installer makes an environment whose Python is the one of the tests.
+INSTALLER = """mkdir -p .venv-bench/bin; rm -f .venv-bench/bin/python
+printf '#!/bin/sh\\nexec python3 "$@"\\n' > .venv-bench/bin/python; chmod +x .venv-bench/bin/python"""
 
 
 @pytest.mark.usefixtures("with_python")
-def test_uv_compiles_the_package_of_a_project_that_uses_it(theirs: Any) -> None:
-    calls = install_scripts(theirs, uv="mkdir build-python && cp -r slug build-python")
+@pytest.mark.parametrize("tool, lock, groups, command", [
+    ("uv", "uv.lock", "[dependency-groups]\nspeed = ['Pytest_Benchmark>=3', 'absent; os_name == \"nt\"']\ndocs = ['absent']\n",
+     "uv sync --locked --all-packages --group speed"),
+    ("poetry", "poetry.lock", "[tool.poetry.group.speed.dependencies]\npytest-benchmark = '*'\n", "poetry install --with speed"),
+    ("pdm", "pdm.lock", "[project.optional-dependencies]\nspeed = ['pytest']\ndocs = ['pytest', 'absent']\n", "pdm sync --group speed"),
+    ("pipenv", "Pipfile.lock", "", "pipenv install --deploy --categories packages,dev-packages,bench"),
+    ("uv", "pylock.toml", "", "uv pip install --python .venv-bench -r pylock.toml")], ids=["uv", "poetry", "pdm", "pipenv", "pylock"])
+def test_the_build_installs_the_lock_file_and_the_job_its_tool(theirs: Any, tool: str, lock: str, groups: str, command: str) -> None:
+    install_scripts(theirs, **{tool: INSTALLER})
+    add(theirs, {"pyproject.toml": PYPROJECT + groups, lock: '{"bench": {"pytest": {}, "pytest-benchmark": {}}}', **SLUG})
+    job = init_job(theirs)
+    config = tomllib.loads(config_of(theirs.folder))
+    assert config["build"]["commands"][-1].replace("'", "").endswith(command) and ".venv-bench/bin/python -m pytest" in config["suite"][0]["command"]
+    assert f"pip install {tool} " in job and f'python-version: "3.{sys.version_info.minor}"' in job and "/tmp/python" not in job
+
+
+@pytest.mark.usefixtures("with_python")
+def test_uv_compiles_the_package_if_only_the_users_environment_works(theirs: Any) -> None:
+    calls = install_scripts(theirs, uv="[ $1 = pip ] && mkdir build-python && cp -r slug build-python")
     add(theirs, {"pyproject.toml": PYPROJECT + "[build-system]\nrequires = ['scikit-build-core']\n", "uv.lock": "", **SLUG})
-    assert "uv sync --locked --no-install-project\n" in init_job(theirs)
-    assert calls.read_text().startswith("uv pip install ") and "-m pip" not in config_of(theirs.folder)
+    assert "uv sync --locked --all-packages --no-editable\n" in init_job(theirs)
+    assert "uv pip install --quiet --no-deps" in calls.read_text() and "-m pip" not in config_of(theirs.folder)
 
 
 @pytest.mark.usefixtures("with_python")

@@ -102,6 +102,7 @@ Recipe recipe_for_tool(const std::string& command, SuiteKind kind, Search& searc
     return recipe;
   }
   std::string env_prefix;
+  const bool uses_own_environment = !recipe.suites.empty() && starts_own_environment(recipe.suites[0].command);
   if (recipe.suites.empty()) {
     recipe = {.what = "a project", .has_build = false};
     if (language_of(kind).needs_npm_package) add_package(search, recipe);
@@ -110,6 +111,7 @@ Recipe recipe_for_tool(const std::string& command, SuiteKind kind, Search& searc
   }
   recipe.suites = {{tool.is_loaded_by_script ? suite_name_from_command(words) : std::string(text_of(kind)),
                     (words[0] == "env" ? "" : env_prefix) + command, "", kind}};
+  if (uses_own_environment) recipe.suites[0].command = in_own_environment(recipe.suites[0].command);
   search.say("running it once, to see what it measures");
   list_benchmarks_of(recipe.suites);
   if (!recipe.suites[0].problem.empty()) throw Error(Exit::usage, "--suite: " + recipe.suites[0].problem);
@@ -205,6 +207,30 @@ bool runs_python(const std::vector<std::string>& words) {
   });
 }
 
+// Installs the project's declared packages, and returns the command that uses them, or "" if it doesn't work that way.
+std::string with_python_environment(const std::string& command, const Search& search, Recipe& recipe) {
+  const std::vector<std::string> files = project_files();
+  const std::vector<PythonSetup> setups = own_environment_setups(files, {});
+  if (setups.empty()) return "";
+  std::string problem = run_python_setup(setups[0], search.say);
+  const std::string own_command = in_own_environment(command);
+  if (problem.empty() && own_command == command) problem = "the command doesn't start their Python";
+  if (problem.empty()) problem = how_it_ended(run_with_arguments(own_command, {}));
+  if (!problem.empty()) {
+    recipe.remarks.push_back(abandon_own_environment(setups[0], problem));
+    return "";
+  }
+  if (!recipe.has_build) recipe = {.what = "a Python project", .suites = recipe.suites};
+  append_new(recipe.commands, setups[0].commands);
+  append_new(recipe.remarks, remarks_on_extensions(files));
+  const Preparation job = python_preparation(files, {}, setups[0].python);
+  append_new(recipe.preparation.commands, job.commands);
+  recipe.preparation.actions.push_back(job.actions[0]);
+  recipe.preparation.programs = job.programs;
+  if (recipe.preparation.image.empty()) recipe.preparation.image = job.image;
+  return own_command;
+}
+
 // Compiles the extension modules of the project's package, if it has any, and returns the command that imports them.
 std::string with_python_extensions(const std::string& command, const Search& search, Recipe& recipe) {
   const std::vector<std::string> files = project_files();
@@ -217,7 +243,7 @@ std::string with_python_extensions(const std::string& command, const Search& sea
                                          error, harness::quoted(command)));
   recipe.what = "a Python project";
   recipe.commands = python_setup.commands;
-  recipe.preparation = python_preparation(files, {});
+  recipe.preparation = python_preparation(files, {}, "");
   recipe.runner = python_runner();
   recipe.remarks = remarks_on_extensions(files);
   recipe.has_build = true;
@@ -286,8 +312,11 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
     recipe.remarks.push_back(unknown_build_message(program, command));
   }
   recipe.suites = {{suite_name_from_command(words), command, "", kind_of(program)}};
-  if (build.empty() && !is_build_product && runs_python(words))
-    recipe.suites[0].command = with_python_extensions(command, search, recipe);
+  if (build.empty() && !is_build_product && runs_python(words)) {
+    std::string python_command = with_python_environment(command, search, recipe);
+    if (python_command.empty()) python_command = with_python_extensions(command, search, recipe);
+    recipe.suites[0].command = python_command;
+  }
   recipe.sure = true;
   // Don't build in the user's own build folder, so that it keeps its settings.
   const bool may_use_build_folder =

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <cstdlib>
 #include <deque>
@@ -15,6 +16,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/languages/java/jmh_settings.h"
 #include "harness/languages/javascript/script_files.h"
 #include "harness/languages/python/python_environments.h"
 #include "harness/process/opened_files.h"
@@ -193,6 +195,7 @@ class IsolationCheck {
     const std::string cache = fs::path(builds_folder_).parent_path();
     if (!path_relative_to_folder(cache, file).empty()) return std::nullopt;
     const std::string project_path = path_relative_to_folder(repository_.root(), file);
+    if (project_path.starts_with(".git/")) return std::nullopt;  // A version borrows the clone's objects and settings.
     // Tools look for their settings in the parents of their working directory.
     if (project_path.empty() || (!path_relative_to_folder(repository_.root(), cache).empty() && !is_code(file)))
       return std::nullopt;
@@ -292,6 +295,78 @@ void refuse_untraced_python(std::span<const BuiltCommit> commits) {
   }
 }
 
+// Checks the Python packages that a suite imported. `differing` has the tracked files in which the versions differ.
+class PythonPackageCheck {
+ public:
+  PythonPackageCheck(const Version& base, const Version& head, const Repository& repository,
+                     const std::set<std::string>& differing)
+      : base_(base), head_(head), repository_(repository), differing_(differing) {}
+
+  void check(const SuiteSpec& suite, const Footprint& footprint, const std::string& root) {
+    bool uses_own_environment = false, uses_shared_environment = false;
+    for (const std::string& file : footprint.read) {
+      uses_own_environment = uses_own_environment || file.ends_with("/pyvenv.cfg") || !path_in_packages(file).empty();
+      refuse_copy_of_changed_folder(suite, root + "/" + file, root);
+    }
+    for (const std::string& file : footprint.outside) {
+      uses_shared_environment = uses_shared_environment || !path_in_packages(file).empty();
+      refuse_copy_of_changed_folder(suite, file, root);
+    }
+    if (uses_shared_environment && !uses_own_environment && !std::exchange(has_compared_declarations_, true))
+      refuse_changed_python_packages(suite, base_, head_, repository_);
+  }
+
+ private:
+  // A package that was installed from the user's checkout is the same for both versions, whatever its sources say.
+  void refuse_copy_of_changed_folder(const SuiteSpec& suite, const std::string& file, const std::string& root) {
+    const std::string module = path_in_packages(file);
+    if (module.empty()) return;
+    const auto [installed, is_new] = sources_.try_emplace(file.substr(0, file.size() - module.size()));
+    if (is_new) installed->second = files_installed_from_paths(installed->first);
+    const auto source = installed->second.find(module);
+    if (source == installed->second.end() || !lies_in(repository_.root(), source->second)) return;
+    for (const std::string& path : differing_) {
+      const bool is_in_source = lies_in(source->second, fs::path(repository_.root()) / path);
+      if (!is_in_source || is_document(path) ||
+          is_own_copy(file, module, fs::path(root) / source->second.lexically_relative(repository_.root())))
+        continue;
+      ask_for_own_environment(suite, head_, fmt::format("it imports {}, a copy that doesn't follow {}", file, path));
+    }
+  }
+
+  // An installed module does no harm if the version has the same text.
+  static bool is_own_copy(const std::string& file, const std::string& module, const std::string& project) {
+    return std::ranges::any_of(std::array{"/", "/src/", "/lib/", "/python/"}, [&](const char* folder) {
+      return whole_file(project + folder + module) == whole_file(file);
+    });
+  }
+
+  const Version &base_, &head_;
+  const Repository& repository_;
+  const std::set<std::string>& differing_;
+  bool has_compared_declarations_ = false;
+  std::map<std::string, std::map<std::string, fs::path>> sources_;  // by site-packages folder
+};
+
+std::set<std::string> differing_tracked_files(const Version& base, const Version& head) {
+  const Manifest &before = base.footprints->manifest(), &now = head.footprints->manifest();
+  std::set<std::string> files = differing_paths(before, now);
+  std::erase_if(files,
+                [&](const std::string& path) { return !(now.contains(path) ? now : before).at(path).is_tracked; });
+  return files;
+}
+
+void check_python_packages(std::span<const Footprints::TraceRequest> traced, PythonPackageCheck packages) {
+  for (const Footprints::TraceRequest& request : traced) {
+    std::set<const Footprint*> seen;
+    for (const Benchmark& benchmark : request.benchmarks) {
+      const Footprint& footprint = request.footprints->of(*request.arm, benchmark);
+      if (seen.insert(&footprint).second)
+        packages.check(request.arm->suite, footprint, request.footprints->folders().root);
+    }
+  }
+}
+
 // If only documents differ, hardly any benchmark will be measured, so a brief trial before the full trial would be
 // wasted.
 bool differ_only_in_documents(std::span<const BuiltCommit> commits) {
@@ -331,6 +406,12 @@ void trace_versions(std::span<const Footprints::TraceRequest> requests, const Fo
 std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
                              const MeasurementOptions& measuring, Launcher& launcher, Listener& listener,
                              bool skips_unchanged) {
+  const Version &base = *commits.front().version, &head = *commits.back().version;
+  const std::set<std::string> differing = differing_tracked_files(base, head);
+  for (const SuiteSpec& suite : head.suites) {
+    for (const std::string& file : differing)
+      refuse_changed_jmh_settings(suite, file, base.footprints->folders().root, head.footprints->folders().root);
+  }
   if (!can_trace_files()) {
     refuse_untraced_python(commits);
     return "";
@@ -347,6 +428,7 @@ std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& r
                    skips_unchanged && differ_only_in_documents(commits), cores, listener);
     redirected = 0;
     for (IsolationCheck& version : versions) redirected += version.check(requests, round < max_rounds) ? 1 : 0;
+    if (redirected == 0) check_python_packages(requests, {base, head, repository, differing});
   }
   return versions.back().installed_self;
 }

@@ -1,6 +1,10 @@
-// Dependencies belong to the version: if two commits declare different Python packages, each gets an environment of its
-// own. languages/python/hooks/swarmperf_environment.py reads the declarations and installs them.
+// Packages belong to the version. A suite either runs in an environment that its version's build made, or in the
+// user's, which both versions share. A change that the shared one can't reflect gets no verdict.
 #pragma once
+
+#include <filesystem>
+#include <map>
+#include <string>
 
 #include "harness/listener.h"
 #include "harness/versions/git/repository.h"
@@ -11,10 +15,20 @@ namespace harness {
 // Returns whether the suite uses a Python tool, or its command names Python or a Python script.
 bool suite_runs_python(const SuiteSpec& suite);
 
-// Puts each version's environment into the commands of its Python suites, so the two versions' commands differ. Does
-// nothing if both versions would have the same packages. The user's environment is never modified. Throws
-// Error(no_verdict), with the name of the changed file, if an environment can't be made.
+// Throws Error(no_verdict) if the commits declare different packages, and a version that runs Python installs none.
+// If both have environments, names the packages that differ.
 void use_own_python_packages(VersionPair& sides, Repository& repository, const Checkout& base, const Checkout& head,
                              Listener& listener);
+
+// Throws that error for a suite that's known to import from the user's environment, if the declarations differ.
+void refuse_changed_python_packages(const SuiteSpec& suite, const Version& base, const Version& head,
+                                    const Repository& repository);
+
+// Throws Error(no_verdict) with `why`, and with the lines that let each version install its packages.
+[[noreturn]] void ask_for_own_environment(const SuiteSpec& suite, const Version& version, const std::string& why);
+
+// Returns the files in a site-packages folder that were installed from a folder or file on this machine, each with that
+// source. Metadata and the files that make a package editable are left out.
+std::map<std::string, std::filesystem::path> files_installed_from_paths(const std::filesystem::path& site_packages);
 
 }  // namespace harness

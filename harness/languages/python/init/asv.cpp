@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <regex>
 
 #include "harness/init/ecosystem.h"
@@ -46,29 +47,33 @@ Recipe find(Search& search) {
   if (settings == files.end() || !is_python_project(files) || !search.may_build) return {};
   Recipe recipe;
   recipe.what = "a Python project with asv";
-  recipe.preparation = python_preparation(files, {"asv"});
-  recipe.runner = python_runner();
-  const std::string python = python_with_asv(), folder = benchmark_folder(*settings);
-  if (python.empty()) {
-    recipe.obstacle = explain_missing_package("asv");
-    return recipe;
-  }
+  const std::string users_python = python_with_asv(), folder = benchmark_folder(*settings);
+  std::vector<PythonSetup> setups = own_environment_setups(files, {"asv"}, "-asv");
+  if (!users_python.empty()) std::ranges::copy(candidate_python_setups(files), std::back_inserter(setups));
+  std::erase_if(setups, [](const PythonSetup& setup) { return setup.sets_no_options; });
+  if (setups.empty()) recipe.obstacle = explain_missing_package("asv");
   std::string first_problem;
-  for (const PythonSetup& python_setup : candidate_python_setups(files)) {
-    if (python_setup.sets_no_options) continue;
+  bool uses_own_environment = false;
+  for (const PythonSetup& setup : setups) {
+    const bool is_own = !setup.python.empty();
     const std::string command =
-        fmt::format("env PYTHONPATH={} {} {}", python_setup.path, python, harness::quoted(folder));
-    std::vector<FoundSuite> suites = {{"asv", command, run_python_setup(python_setup, search.say), SuiteKind::asv}};
-    try_listing(suites, search.say);
-    reserve_names(suites, search.taken);
-    if (first_problem.empty()) first_problem = suites[0].problem;
-    recipe.suites = suites;
-    recipe.commands = python_setup.commands;
-    if (!suites[0].problem.empty()) continue;
-    recipe.remarks = remarks_on_extensions(files);
-    return recipe;
+        fmt::format("{}{} {}", setup.env_prefix(), is_own ? setup.python : users_python, harness::quoted(folder));
+    recipe.suites = {{"asv", command, run_python_setup(setup, search.say), SuiteKind::asv}};
+    recipe.commands = setup.commands;
+    try_listing(recipe.suites, search.say);
+    reserve_names(recipe.suites, search.taken);
+    if (first_problem.empty()) first_problem = recipe.suites[0].problem;
+    uses_own_environment = is_own && recipe.has_suite();
+    if (recipe.has_suite()) break;
+    if (is_own) recipe.remarks.push_back(abandon_own_environment(setup, first_problem));
   }
-  recipe.suites[0].problem = first_problem;  // report the error of the simplest setup
+  if (!uses_own_environment) recipe.runner = python_runner();
+  recipe.preparation = python_preparation(files, {"asv"}, uses_own_environment ? setups[0].python : "");
+  if (recipe.has_suite()) {
+    append_new(recipe.remarks, remarks_on_extensions(files));
+  } else if (!recipe.suites.empty()) {
+    recipe.suites[0].problem = first_problem;  // report the error of the simplest setup
+  }
   return recipe;
 }
 

@@ -5,9 +5,9 @@
 #include <filesystem>
 #include <iterator>
 #include <map>
-#include <optional>
 #include <regex>
 #include <set>
+#include <utility>
 
 #include "harness/init/ecosystem.h"
 #include "harness/init/project_files.h"
@@ -175,67 +175,82 @@ std::vector<FoundSuite> list_without_slow_tests(std::vector<FoundSuite>& suites,
   }
 }
 
+// Tries each setup with all files, and returns the recipe of the first that works, or else that of the first one. If
+// `may_exclude` is set, it leaves out the files that fail instead. `pytest` starts pytest with the plugin's options.
+Recipe first_working_setup(const std::vector<PythonSetup>& setups, const std::string& pytest, bool may_exclude,
+                           const std::vector<std::string>& files,
+                           std::map<std::vector<std::string>, std::string>& install_problems, Search& search) {
+  const std::vector<std::string> paths = pytest_paths(files);
+  Recipe first_failed;
+  for (const PythonSetup& setup : setups) {
+    std::string command =
+        setup.env_prefix() + pytest + (setup.sets_no_options ? " -o addopts= -o filterwarnings=" : "");
+    const auto [installed, is_new] = install_problems.try_emplace(setup.commands);
+    if (is_new) installed->second = run_python_setup(setup, search.say);
+    std::vector<FoundSuite> left_out;
+    if (!may_exclude) {
+      command += path_arguments(paths);
+    } else if (!installed->second.empty() ||
+               (left_out = exclude_failing_files(files, command, paths, search)).empty()) {
+      continue;
+    }
+    Recipe recipe = {.commands = setup.commands, .suites = {{"pytest", command, installed->second, SuiteKind::pytest}}};
+    std::ranges::move(list_without_slow_tests(recipe.suites, search), std::back_inserter(left_out));
+    reserve_names(recipe.suites, search.taken);
+    recipe.suites.insert(recipe.suites.end(), left_out.begin(), left_out.end());
+    if (recipe.has_suite()) return recipe;
+    if (first_failed.suites.empty()) first_failed = recipe;
+  }
+  return first_failed;
+}
+
+// Returns the plugin that the project declares, or else the one that the user has, with the command that starts the
+// user's pytest. That command is "" if the user lacks the plugin.
+std::pair<Plugin, std::string> choose_plugin(const std::vector<std::string>& files) {
+  const std::vector<Plugin> plugins = plugins_for(files);
+  for (const Plugin& plugin : plugins) {
+    std::string pytest = pytest_with(plugin);
+    if (!pytest.empty() || is_declared_package(files, plugin.name)) return {plugin, pytest};
+  }
+  return {plugins[0], ""};
+}
+
 Recipe find(Search& search) {
   const std::vector<std::string> files = without_inner_packages(project_files());
-  if (!search.may_build) return {};
-  const std::vector<std::string> paths = pytest_paths(files);
-  if (paths.empty()) return {};
+  if (!search.may_build || pytest_paths(files).empty()) return {};
+  const auto [plugin, users_pytest] = choose_plugin(files);
+  const std::vector<std::string> tools = {plugin.name, "pytest"};
+  const std::vector<PythonSetup> own_setups = own_environment_setups(files, tools);
+  const bool had_install_folder = fs::exists(python_install_folder);
+  std::map<std::vector<std::string>, std::string> install_problems;  // by commands, so that each runs only once
   Recipe recipe;
-  recipe.what = "a Python project with pytest";
-  std::string pytest;
-  const std::vector<Plugin> plugins = plugins_for(files);
-  const Plugin* chosen_plugin = nullptr;
-  for (const Plugin& plugin : plugins) {
-    if (pytest = pytest_with(plugin); pytest.empty()) continue;
-    chosen_plugin = &plugin;
-    break;
-  }
-  const char* const name = (chosen_plugin == nullptr ? plugins[0] : *chosen_plugin).name;
-  recipe.preparation = python_preparation(files, {name, "pytest"});
-  recipe.runner = python_runner();
-  if (chosen_plugin == nullptr) {
-    recipe.obstacle = explain_missing_package(name);
-    return recipe;
-  }
-  const std::vector<PythonSetup> python_setups = candidate_python_setups(files);
-  // An installation that didn't help is removed again, unless the sources have links to its extension modules.
-  const bool may_remove = !fs::exists(python_install_folder) && !has_extensions(files);
-  const auto remove_installed = [&] {
-    std::error_code ignored;
-    if (may_remove) fs::remove_all(python_install_folder, ignored);
-  };
-  std::string first_problem;
-  std::optional<std::string> install_problem;  // The setups that install the package all do it in the same way.
-  const bool has_several_files = std::count_if(files.begin(), files.end(), has_benchmarks) > 1;
-  for (const bool uses_all_files : {true, false}) {
-    if (!uses_all_files && !has_several_files) break;
-    for (const PythonSetup& python_setup : python_setups) {
-      std::string command = fmt::format("env PYTHONPATH={} {}{}{}", python_setup.path, pytest, chosen_plugin->options,
-                                        python_setup.sets_no_options ? " -o addopts= -o filterwarnings=" : "");
-      const bool installs = !python_setup.commands.empty();
-      if (installs && !install_problem) install_problem = run_python_setup(python_setup, search.say);
-      const std::string error = installs ? install_problem.value_or("") : "";
-      std::vector<FoundSuite> left_out;
-      if (uses_all_files) {
-        command += path_arguments(paths);
-      } else if (!error.empty() || (left_out = exclude_failing_files(files, command, paths, search)).empty()) {
-        continue;
-      }
-      std::vector<FoundSuite> suites = {{"pytest", command, error, SuiteKind::pytest}};
-      std::ranges::move(list_without_slow_tests(suites, search), std::back_inserter(left_out));
-      reserve_names(suites, search.taken);
-      if (first_problem.empty()) first_problem = suites[0].problem;
-      recipe.suites = suites;
-      recipe.suites.insert(recipe.suites.end(), left_out.begin(), left_out.end());
-      recipe.commands = python_setup.commands;
-      if (!suites[0].problem.empty()) continue;
-      if (python_setup.commands.empty()) remove_installed();
-      recipe.remarks = remarks_on_extensions(files);
-      return recipe;
+  std::string own_problem;
+  bool uses_own_environment = false;
+  // The user's environment is preferred to leaving out files, because it may have packages that nothing declares.
+  for (const bool may_exclude : {false, true}) {
+    if (may_exclude && std::count_if(files.begin(), files.end(), has_benchmarks) < 2) break;
+    for (const bool is_own : {true, false}) {
+      if (recipe.has_suite() || (is_own ? own_setups.empty() : users_pytest.empty())) continue;
+      const std::string pytest = (is_own ? own_setups[0].python + " -m pytest" : users_pytest) + plugin.options;
+      const Recipe tried = first_working_setup(is_own ? own_setups : candidate_python_setups(files), pytest,
+                                               may_exclude, files, install_problems, search);
+      if (is_own && own_problem.empty() && !tried.suites.empty()) own_problem = tried.suites[0].problem;
+      if (tried.has_suite() || recipe.suites.empty()) recipe = tried;
+      uses_own_environment = is_own && tried.has_suite();
     }
   }
-  remove_installed();
-  recipe.suites[0].problem = first_problem;  // report the error of the simplest setup
+  recipe.what = "a Python project with pytest";
+  if (recipe.suites.empty()) recipe.obstacle = explain_missing_package(plugin.name);
+  if (recipe.has_suite()) recipe.remarks = remarks_on_extensions(files);
+  if (!uses_own_environment) recipe.runner = python_runner();
+  if (!uses_own_environment && !own_setups.empty())
+    recipe.remarks.push_back(abandon_own_environment(own_setups[0], own_problem));
+  recipe.preparation = python_preparation(files, tools, uses_own_environment ? own_setups[0].python : "");
+  // An installation that didn't help is removed again, unless the sources have links to its extension modules.
+  const bool needs_install_folder = recipe.has_suite() && !uses_own_environment && !recipe.commands.empty();
+  std::error_code ignored;
+  if (!needs_install_folder && !had_install_folder && !has_extensions(files))
+    fs::remove_all(python_install_folder, ignored);
   return recipe;
 }
 

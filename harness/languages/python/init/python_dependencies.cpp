@@ -7,28 +7,31 @@
 #include <cctype>
 #include <cstdlib>
 #include <filesystem>
+#include <regex>
 #include <set>
 #include <sstream>
 
 #include "harness/config/toml_reader.h"
 #include "harness/languages/python/init/python_package.h"
+#include "harness/languages/python/python_installer.h"
 #include "harness/process/shell.h"
+#include "harness/versions/git/git.h"
 #include "harness/whole_file.h"
 
 namespace setup {
 namespace {
 
-struct PythonLock {
-  std::string tool = {}, content = {};
-};
-
-PythonLock find_python_lock() {
-  for (std::filesystem::path folder = std::filesystem::current_path();; folder = folder.parent_path()) {
-    for (const std::string tool : {"uv", "poetry", "pdm"}) {
-      if (const auto text = harness::whole_file((folder / (tool + ".lock")).string())) return {tool, *text};
-    }
-    if (std::filesystem::exists(folder / ".git") || !folder.has_relative_path()) return {};
+harness::PythonInstaller installer_here() {
+  const std::string root = harness::git("rev-parse --show-toplevel", "").output;
+  const std::filesystem::path here = std::filesystem::current_path();
+  harness::PythonInstaller installer = harness::find_python_installer(here, root.empty() ? here.string() : root);
+  // A clean checkout lacks a lock file that git ignores.
+  if (!installer.lock.empty() &&
+      harness::git("check-ignore --quiet " + harness::quoted(installer.lock), "").exit == 0) {
+    if (installer.tool == "pylock") installer.tool = "pip";
+    installer.lock.clear();
   }
+  return installer;
 }
 
 // Returns the normalised name of the package in a requirement, such as "pytest-benchmark" for "Pytest_Benchmark>=5".
@@ -59,11 +62,17 @@ class PyProject {
     }
     add_groups("dependency-groups", false);
     add_groups("tool.poetry.group", false);
+    add_groups("tool.pdm.dev-dependencies", false);
     add_groups("project.optional-dependencies", true);
     add_groups("tool.poetry.extras", true);
   }
 
   bool has(const char* path) const { return bool(settings_.at_path(path)); }
+
+  bool declares_dependencies() const {
+    const toml::array* const required = settings_.at_path("project.dependencies").as_array();
+    return !groups_.empty() || (required != nullptr && !required->empty());
+  }
 
   // Returns the groups whose packages are all `installed`. For each tool that those groups lack, adds the smallest
   // group that contains the tool.
@@ -122,55 +131,84 @@ class PyProject {
   std::vector<DependencyGroup> groups_;
 };
 
+// The project's own environment counts even if it isn't active.
 std::set<std::string> installed_python_packages() {
-  std::istringstream lines(
-      harness::shell(
-          "python3 -c 'import importlib.metadata as m\nfor d in m.distributions(): print(d.metadata[\"Name\"])'", "",
-          {}, 60, harness::Command::Keep::whole)
-          .output);
   std::set<std::string> names;
-  for (std::string line; std::getline(lines, line);) names.insert(required_package(line));
+  for (const std::string python : {"python3", ".venv/bin/python", "venv/bin/python"}) {
+    std::istringstream lines(
+        harness::shell(python + " -c 'import importlib.metadata as m\nfor d in m.distributions(): print(d.name)'", "",
+                       {}, 60, harness::Command::Keep::whole)
+            .output);
+    for (std::string line; std::getline(lines, line);) names.insert(required_package(line));
+  }
   return names;
 }
 
-std::string group_options(const std::vector<DependencyGroup>& groups, const std::string& tool) {
-  const char* const group_option = tool == "poetry" ? " --with " : " --group ";
-  const char* const extra_option = tool == "poetry" ? " --extras " : tool == "uv" ? " --extra " : " --group ";
-  std::string options;
-  for (const DependencyGroup& group : groups)
-    options += (group.is_extra ? extra_option : group_option) + harness::quoted(group.name);
-  return options;
+bool is_requirements_file(const std::string& file) {
+  static const std::regex name(R"(((bench|perf|test)[^/]*/)?([^/]*requirements[^/]*|requirements/[^/]*)\.txt)");
+  static const std::regex auxiliary(R"(doc|lint)");
+  return std::regex_match(file, name) && !std::regex_search(file, auxiliary);
 }
 
-std::vector<std::string> pip_steps(const std::vector<std::string>& files, std::vector<std::string> arguments,
-                                   std::vector<DependencyGroup> groups) {
-  std::vector<std::string> extras, steps = {"python3 -m venv /tmp/python"};
-  for (const DependencyGroup& group : groups) {
-    if (group.is_extra) extras.push_back(group.name);
+// Takes requirements.txt, and like dependency groups, each other file whose packages are all installed.
+std::vector<std::string> needed_requirements_files(const std::vector<std::string>& files,
+                                                   const std::set<std::string>& installed) {
+  std::vector<std::string> needed;
+  for (const std::string& file : files) {
+    if (!is_requirements_file(file)) continue;
+    std::istringstream lines(harness::whole_file(file).value_or(""));
+    bool is_empty = true, is_installed = true;
+    for (std::string line; lines >> std::ws && std::getline(lines, line);) {
+      if (line.starts_with('#')) continue;
+      is_empty = false;
+      if (std::isalnum(static_cast<unsigned char>(line[0])) != 0 && line.find_first_of(";/") == std::string::npos)
+        is_installed = is_installed && installed.contains(required_package(line));
+    }
+    // requirements.txt comes last, so that its versions win.
+    if (!is_empty && file != "requirements.txt" && is_installed) needed.insert(needed.begin(), file);
+    if (!is_empty && file == "requirements.txt") needed.push_back(file);
   }
-  std::erase_if(groups, [](const DependencyGroup& group) { return group.is_extra; });
-  if (installs_with_uv()) arguments.emplace_back("uv");
-  if (is_python_project(files)) {
-    arguments.push_back(extras.empty() ? "." : harness::quoted(fmt::format(".[{}]", fmt::join(extras, ","))));
-  } else if (std::ranges::count(files, "requirements.txt") > 0) {
-    arguments.emplace_back("-r requirements.txt");
-  }
-  if (!groups.empty()) steps.emplace_back("/tmp/python/bin/pip install 'pip>=25.1'");  // for --group
-  steps.push_back(
-      fmt::format("/tmp/python/bin/pip install {}{}", fmt::join(arguments, " "), group_options(groups, "pip")));
-  return steps;
+  return needed;
+}
+
+harness::PythonInstall needed_install(const std::vector<std::string>& files, const std::vector<std::string>& tools) {
+  const std::set<std::string> installed = installed_python_packages();
+  harness::PythonInstall install = {.requirements_files = needed_requirements_files(files, installed), .tools = tools};
+  for (const DependencyGroup& group : PyProject().needed_groups(installed, tools))
+    (group.is_extra ? install.extras : install.groups).push_back(group.name);
+  // The editable packages of these build systems compile on import, with tools that are gone by then.
+  static const std::regex compiles_on_import("mesonpy|scikit[_-]build");
+  install.is_editable = !std::regex_search(harness::whole_file("pyproject.toml").value_or(""), compiles_on_import);
+  return install;
 }
 
 }  // namespace
 
-std::string python_lock_tool() { return find_python_lock().tool; }
+std::string python_lock_tool() { return installer_here().tool; }
 
-std::string init_in_locked_environment(const std::string& package) {
-  const PythonLock lock = find_python_lock();
-  if (lock.content.find("name = \"" + package + "\"") == std::string::npos) return "";
-  const std::string options = group_options(PyProject().needed_groups({}, {package}), lock.tool);
-  return fmt::format("{0} {1}{2} && {0} run swarmperf init", lock.tool, lock.tool == "uv" ? "sync" : "install",
-                     options);
+std::vector<std::string> python_environment_commands(const std::vector<std::string>& files,
+                                                     const std::vector<std::string>& tools,
+                                                     const std::string& environment) {
+  const harness::PythonInstaller installer = installer_here();
+  if (installer.tool == "pixi" || installer.tool == "conda") return {};
+  harness::PythonInstall install = needed_install(files, tools);
+  install.environment = environment;
+  const std::string setup =
+      harness::whole_file("setup.py").value_or("") + harness::whole_file("setup.cfg").value_or("");
+  const bool declares_packages =
+      installer.tool != "pip" || !install.requirements_files.empty() || PyProject().declares_dependencies() ||
+      setup.find("install_requires") != std::string::npos || setup.find("extras_require") != std::string::npos;
+  if (!declares_packages && !has_generated_modules(files)) return {};
+  return harness::python_install_commands(installer, std::filesystem::current_path(), install);
+}
+
+bool is_declared_package(const std::vector<std::string>& files, const std::string& package) {
+  const auto names_package = [&](const std::string& file) {
+    return harness::whole_file(file).value_or("").find(package) != std::string::npos;
+  };
+  return names_package("pyproject.toml") || names_package(installer_here().lock) ||
+         std::ranges::any_of(files,
+                             [&](const auto& file) { return is_requirements_file(file) && names_package(file); });
 }
 
 std::string python_runner() {
@@ -178,44 +216,45 @@ std::string python_runner() {
   const bool is_started_by_runner =
       std::getenv("VIRTUAL_ENV") != nullptr && std::getenv("VIRTUAL_ENV_PROMPT") == nullptr;
   const std::string tool = python_lock_tool();
-  return is_started_by_runner && !tool.empty() ? tool + " run " : "";
+  return is_started_by_runner && tool != "pip" && tool != "pylock" ? tool + " run " : "";
 }
 
-// The job always makes a virtual environment, because nothing may be installed into the system's Python.
-Preparation python_preparation(const std::vector<std::string>& files, std::vector<std::string> tools) {
-  const PyProject project;
-  const std::string tool = python_lock_tool();
-  Preparation ci_job = {.programs = "/tmp/python/bin", .image = "python:3"};
-  std::vector<DependencyGroup> groups = project.needed_groups(installed_python_packages(), tools);
-  if (tool != "uv" && tool != "poetry") {
-    if (project.has("tool.poetry.group")) std::erase_if(groups, [](const auto& group) { return !group.is_extra; });
-    ci_job.commands = pip_steps(files, tools, groups);
-    return ci_job;
+Preparation python_preparation(const std::vector<std::string>& files, const std::vector<std::string>& tools,
+                               const std::string& own_python) {
+  const bool installs = !own_python.empty();
+  const std::string interpreter = installs ? own_python : "python3";
+  std::string version =
+      harness::shell(interpreter + " -c 'import sys; print(*sys.version_info[:2], sep=\".\")'").output;
+  if (!version.starts_with("3.")) version = "3";
+  Preparation job = {.image = "python:" + version,
+                     .actions = {{"actions/setup-python@v6", "python-version: \"" + version + "\""}}};
+  harness::PythonInstaller installer = installer_here();
+  if (installer.tool == "pixi" || installer.tool == "conda") installer = {};
+  std::set<std::string> programs;
+  if (installer.tool != "pip" && installer.tool != "pylock") programs.insert(installer.tool);
+  if (installer.tool == "pylock" || installs_with_uv()) programs.insert("uv");
+  // Nothing may be installed into the system's Python. Only links are put into PATH, so that python3 stays the same.
+  for (const std::string& program : programs) {
+    job.commands.push_back(
+        fmt::format("python3 -m venv /tmp/installer && /tmp/installer/bin/pip install {0} && "
+                    "mkdir -p /tmp/installer/path && ln -sf ../bin/{0} /tmp/installer/path/",
+                    program));
+    job.programs = "/tmp/installer/path";
   }
+  // The commit that introduces the environment is compared with one whose bench.toml has none.
+  const auto earlier = harness::whole_file("bench.toml");
+  if (installs && (!earlier || earlier->find(harness::python_environment_folder) != std::string::npos)) return job;
+  harness::PythonInstall install = needed_install(files, tools);
+  install.environment = "/tmp/python";
   // The build compiles the package for each version, and an editable installation could hide that copy.
-  const bool is_compiled = has_extensions(files);
-  const std::string options = group_options(groups, tool);
-  ci_job.commands = {"python3 -m venv /tmp/installer && /tmp/installer/bin/pip install " + tool};
-  if (tool == "uv") {
-    ci_job.commands.push_back(
-        fmt::format("UV_PROJECT_ENVIRONMENT=/tmp/python /tmp/installer/bin/uv sync --locked{}{}{}",
-                    project.has("tool.uv.workspace") ? " --all-packages" : "",
-                    is_compiled ? " --no-install-project" : "", options));
-  } else {
-    ci_job.commands.push_back(
-        fmt::format("python3 -m venv /tmp/python && VIRTUAL_ENV=/tmp/python /tmp/installer/bin/poetry install{}{}",
-                    is_compiled ? " --no-root" : "", options));
-  }
-  // The gate needs the tool, too, if a change edits the lock file.
-  ci_job.commands.push_back(fmt::format("ln -sf /tmp/installer/bin/{} /tmp/python/bin/", tool));
-  std::erase_if(tools, [&](const std::string& name) { return PyProject::any_group_contains(groups, name); });
-  if (tool != "uv" && installs_with_uv()) tools.emplace_back("uv");
-  if (!tools.empty()) {
-    ci_job.commands.push_back(fmt::format("/tmp/python/bin/{} {}",
-                                          tool == "uv" ? "uv pip install --python /tmp/python" : "pip install",
-                                          fmt::join(tools, " ")));
-  }
-  return ci_job;
+  install.is_editable = !has_extensions(files);
+  for (const std::string& command :
+       harness::python_install_commands(installer, std::filesystem::current_path(), install))
+    job.commands.push_back((programs.empty() ? "" : "PATH=\"/tmp/installer/path:$PATH\" ") + command);
+  // The build may install the package with this environment's pip.
+  if (is_python_project(files)) job.commands.emplace_back("/tmp/python/bin/python -m ensurepip");
+  job.programs = "/tmp/python/bin" + (job.programs.empty() ? "" : ":" + job.programs);
+  return job;
 }
 
 }  // namespace setup

@@ -10,16 +10,24 @@
 
 namespace setup {
 
-// Returns "uv", "poetry" or "pdm" if the project or its workspace has that tool's lock file, or else "".
+// Returns the tool that installs the project in the current folder, such as "uv" or "pip".
 std::string python_lock_tool();
 
-// Returns the command that installs the locked `package` and starts init with it, or "" if the lock file lacks it.
-std::string init_in_locked_environment(const std::string& package);
+// Returns the commands that make an environment with the project, its dependencies and the `tools`, which run the
+// benchmarks. Returns none if the project declares no dependencies and generates no module.
+std::vector<std::string> python_environment_commands(const std::vector<std::string>& files,
+                                                     const std::vector<std::string>& tools,
+                                                     const std::string& environment);
+
+// Returns whether the project's declarations or its lock file name this package.
+bool is_declared_package(const std::vector<std::string>& files, const std::string& package);
 
 // Returns "uv run ", for example, if swarmperf was started like that, or else "".
 std::string python_runner();
 
-// Returns the steps of a CI job. `tools` are the packages that run the benchmarks.
-Preparation python_preparation(const std::vector<std::string>& files, std::vector<std::string> tools);
+// Returns the steps of a CI job. `own_python` is the interpreter that the build makes. If it's "", the job installs the
+// packages.
+Preparation python_preparation(const std::vector<std::string>& files, const std::vector<std::string>& tools,
+                               const std::string& own_python);
 
 }  // namespace setup

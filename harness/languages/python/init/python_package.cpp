@@ -6,11 +6,15 @@
 #include <filesystem>
 #include <regex>
 #include <set>
+#include <sstream>
 
 #include "harness/init/project_files.h"
 #include "harness/init/trial_build.h"
 #include "harness/languages/python/init/python_dependencies.h"
+#include "harness/languages/python/python_installer.h"
 #include "harness/process/shell.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/git/git.h"
 #include "harness/whole_file.h"
 
 namespace setup {
@@ -22,7 +26,64 @@ bool describes_package(const std::string& file) {
   return file == "pyproject.toml" || file == "setup.py" || file == "setup.cfg";
 }
 
+std::string source_folder_of(const std::vector<std::string>& files) {
+  const auto is_in_src = [](const std::string& file) { return is_python(file) && file.starts_with("src/"); };
+  return std::ranges::any_of(files, is_in_src) ? "src" : ".";
+}
+
 }  // namespace
+
+bool has_generated_modules(const std::vector<std::string>& files) {
+  static const std::regex version_file(R"(\b(version[_-]file|write_to) *=)");
+  if (!is_python_project(files)) return false;
+  if (std::regex_search(harness::whole_file("pyproject.toml").value_or(""), version_file)) return true;
+  std::istringstream ignored(harness::git("ls-files --others --ignored --exclude-standard --directory", "", {}, 60,
+                                          harness::Command::Keep::whole)
+                                 .output);
+  for (std::string file; std::getline(ignored, file);) {
+    if (is_python(file) && std::ranges::count(files, folder_of(file) + "/__init__.py") > 0) return true;
+  }
+  return false;
+}
+
+std::vector<PythonSetup> own_environment_setups(const std::vector<std::string>& files,
+                                                const std::vector<std::string>& tools, const std::string& suffix) {
+  const std::string environment = harness::python_environment_folder + suffix;
+  const std::vector<std::string> commands = python_environment_commands(files, tools, environment);
+  if (commands.empty()) return {};
+  // Not every tool installs the project itself. If it's compiled, its sources must not hide the installed package.
+  const std::string path = has_extensions(files) ? "" : source_folder_of(files), python = environment + "/bin/python";
+  return {{commands, path, false, python}, {commands, path, true, python}};
+}
+
+std::string in_own_environment(const std::string& command) {
+  static const std::set<std::string> runners = {"pdm", "pipenv", "poetry", "uv"};
+  std::vector<std::string> words = harness::split_arguments(command);
+  auto program = words.begin() + std::ptrdiff_t(harness::program_index(words));
+  if (words.end() - program > 2 && runners.contains(*program) && program[1] == "run")
+    program = words.erase(program, program + 2);
+  const std::string name = fs::path(*program).filename();
+  const std::string own =
+      fmt::format("{}/bin/{}", harness::python_environment_folder, name.starts_with("python") ? "python" : name);
+  if (!fs::exists(own) || !harness::without_env_prefix(words).entered.empty()) return command;
+  *program = own;
+  std::string text;
+  for (const std::string& word : words) text += (text.empty() ? "" : " ") + harness::quoted(word);
+  return text;
+}
+
+bool starts_own_environment(const std::string& command) {
+  return harness::program_path(harness::split_arguments(command)).starts_with(harness::python_environment_folder);
+}
+
+std::string abandon_own_environment(const PythonSetup& python_setup, const std::string& problem) {
+  std::error_code ignored;
+  fs::remove_all(*fs::path(python_setup.python).begin(), ignored);
+  return fmt::format(
+      "the benchmarks run in your Python environment, so a change of dependencies gets no verdict. With "
+      "only the declared packages, {}",
+      problem.substr(0, problem.find('\n')));
+}
 
 bool has_extensions(const std::vector<std::string>& files) {
   static const std::regex extension_pattern(
@@ -37,9 +98,13 @@ bool has_extensions(const std::vector<std::string>& files) {
 }
 
 std::vector<std::string> remarks_on_extensions(const std::vector<std::string>& files) {
-  if (!has_extensions(files) ||
-      !harness::shell(fmt::format("find {} -name '*.so'", python_install_folder)).output.empty())
-    return {};
+  if (!has_extensions(files)) return {};
+  // The modules are among the sources, unless the project was installed as a copy, which lists them in its RECORD.
+  const std::string search = fmt::format(
+      "find . -name '.?*' -prune -o -name '*.so' -print; for f in {}*/lib/*/site-packages/*/direct_url.json; do "
+      "grep -s '[.]so,' \"${{f%/*}}/RECORD\"; done",
+      harness::python_environment_folder);
+  if (!harness::shell(search).output.empty()) return {};
   if (installs_with_uv())
     return {"uv compiled no extension module, so only Python code is measured; to see why: uv build --wheel -v"};
   return {"pip compiled no extension module, so only Python code is measured; to see why: python3 -m pip wheel -v ."};
@@ -48,10 +113,6 @@ std::vector<std::string> remarks_on_extensions(const std::vector<std::string>& f
 bool is_python(const std::string& file) { return file.ends_with(".py"); }
 
 std::string explain_missing_package(const std::string& package) {
-  if (const std::string command = init_in_locked_environment(package); !command.empty()) {
-    return fmt::format("{} is in the environment that {} makes for this project; start swarmperf there: {}", package,
-                       python_lock_tool(), command);
-  }
   std::string module = package;
   std::replace(module.begin(), module.end(), '-', '_');
   for (const char* folder : {".venv", "venv"}) {
@@ -85,17 +146,19 @@ bool installs_with_uv() {
 
 std::string run_python_setup(const PythonSetup& python_setup, const std::function<void(const std::string&)>& say) {
   if (python_setup.commands.empty()) return "";
-  say(fmt::format("installing the package into {}", python_install_folder));
+  say(python_setup.python.empty()
+          ? fmt::format("installing the package into {}", python_install_folder)
+          : "installing the project's packages into " + fs::path(python_setup.python).begin()->string());
   const std::string error = run_and_get_error(python_setup.commands);
   if (error.empty()) return "";
   say(failed_attempt_line(error));
-  return "the package cannot be installed: " + error;
+  return (python_setup.python.empty() ? "the package cannot be installed: " : "the installation fails: ") + error;
 }
 
 std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>& files) {
-  const bool has_src = std::any_of(files.begin(), files.end(),
-                                   [](const std::string& file) { return is_python(file) && file.starts_with("src/"); });
-  const PythonSetup from_sources = {{}, has_src ? "src" : "."}, from_sources_no_options = {{}, from_sources.path, true};
+  const bool has_src = source_folder_of(files) == "src";
+  const PythonSetup from_sources = {{}, source_folder_of(files)},
+                    from_sources_no_options = {{}, from_sources.path, true};
   if (!is_python_project(files)) return {from_sources, from_sources_no_options};
   std::vector<std::string> install = {
       // setuptools would keep the objects of another commit if only a header or a flag has changed.
@@ -118,8 +181,9 @@ std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>&
                   python_install_folder, has_src ? "src/" : ""));
   const PythonSetup installed = {install, python_install_folder};
   const PythonSetup installed_no_options = {install, python_install_folder, true};
-  return has_extensions(files) ? std::vector{installed, installed_no_options}
-                               : std::vector{from_sources, from_sources_no_options, installed};
+  return has_extensions(files) || has_generated_modules(files)
+             ? std::vector{installed, installed_no_options}
+             : std::vector{from_sources, from_sources_no_options, installed};
 }
 
 }  // namespace setup

@@ -16,11 +16,33 @@ struct PythonSetup {
   std::string path;  // the value of PYTHONPATH
   // If set, pytest ignores the project's default options, and doesn't treat warnings as errors.
   bool sets_no_options = false;
+  std::string python = {};  // the interpreter that the commands make, or "" if the user's is needed
+
+  // Returns the start of a suite's command, which sets PYTHONPATH.
+  std::string env_prefix() const { return path.empty() ? "" : "env PYTHONPATH=" + path + " "; }
 };
 
-// Returns the setups to try, in order: importing from the sources, which works for most packages; the same without the
-// project's pytest options, such as coverage; and installing into a separate folder, which compiled packages need.
+// Returns the setups for the user's environment, in the order in which to try them: importing from the sources, which
+// works for most packages; the same without the project's pytest options, such as coverage; and installing into a
+// separate folder, which compiled packages need.
 std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>& files);
+
+// Returns the setups that give each version an environment of its own with these `tools`, with and without the
+// project's pytest options. There are none if the project declares no dependencies. A `suffix` for the folder's name
+// keeps the environments of two suites apart.
+std::vector<PythonSetup> own_environment_setups(const std::vector<std::string>& files,
+                                                const std::vector<std::string>& tools, const std::string& suffix = "");
+
+// Returns a command that starts Python, pytest or another installed program from that environment instead of the
+// user's. Any other command is returned as it is.
+std::string in_own_environment(const std::string& command);
+bool starts_own_environment(const std::string& command);
+
+// Removes the environment that init tried, and returns a remark that explains why the user's is used instead.
+std::string abandon_own_environment(const PythonSetup& python_setup, const std::string& problem);
+
+// Returns whether installing the package writes a module into its sources, as setuptools-scm does.
+bool has_generated_modules(const std::vector<std::string>& files);
 
 // Runs the commands of a setup, and tells the user. Returns the problem to report for suites that need this setup, or
 // "" on success.
