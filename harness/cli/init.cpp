@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/cli/init_check.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/error.h"
@@ -19,6 +20,7 @@
 #include "harness/init/gitlab_file.h"
 #include "harness/init/project_files.h"
 #include "harness/init/project_tests.h"
+#include "harness/init/recipe_text.h"
 #include "harness/init/releases.h"
 #include "harness/init/user_suite.h"
 #include "harness/init/workflow.h"
@@ -37,6 +39,8 @@ namespace {
 using namespace harness;
 using namespace setup;
 namespace fs = std::filesystem;
+
+bool exists(const std::string& path) { return fs::exists(path); }
 
 // Runs the builds of `init` in the cache, so that the first gate doesn't repeat them. The work tree gets a copy of the
 // programs, for `list` and `run`.
@@ -75,7 +79,6 @@ bool SharedBuild::attempt(const std::function<bool()>& step) {
 }
 
 bool SharedBuild::run(const std::vector<std::string>& commands, const std::vector<std::string>& products) {
-  const auto exists = [](const std::string& path) { return std::filesystem::exists(path); };
   return attempt([&] {
     if (std::ranges::any_of(products, exists)) return false;
     if (!std::exchange(has_begun_, true)) build_ = begin_first_build({".", cache_folder(), "swarmperf.db"}, say_);
@@ -332,6 +335,23 @@ void tell_next(const Recipe& recipe, const Options& options) {
              branch_to_compare());
 }
 
+// Throws Error(build) if the gate would fail. The files stay, because a line in bench.toml usually mends that.
+void check_result(const Recipe& recipe, const Options& options) {
+  Progress progress(options.quiet);
+  const CleanCheckoutResult result = check_in_clean_checkout(
+      [&](const std::vector<std::string>& data) { write_file(config_file, config_text(recipe, data)); }, progress);
+  if (!result.data.empty()) {
+    fmt::print("the benchmarks use {}, which git ignores; both versions get a copy, so a CI job has to provide it\n",
+               fmt::join(result.data, ", "));
+  }
+  if (result.problem.empty()) return;
+  throw Error(Exit::build,
+              fmt::format("the benchmarks work in your folder, but not in a clean checkout, so every gate would fail: "
+                          "{}\nif they need a file that git ignores, commit it, or add the command that makes it to "
+                          "[build] commands in bench.toml; then try: swarmperf ab HEAD",
+                          result.problem));
+}
+
 // They may have been edited, so only --force replaces them.
 Exit write_skill(const Options& options) {
   const std::string root = here().root;
@@ -409,6 +429,8 @@ Exit init(const Options& options) {
   }
   written.remarks.insert(written.remarks.begin(), recipe.remarks.begin(), recipe.remarks.end());
   for (const std::string& remark : written.remarks) fmt::print("{}\n", remark);
+  if (!options.only_ci && recipe.has_suite() && std::ranges::all_of(named_files(recipe), exists))
+    check_result(recipe, options);
   tell_next(recipe, options);
   return Exit::ok;
 }

@@ -61,7 +61,8 @@ def test_the_first_gate_compiles_only_what_changed_since_init(theirs: Any, files
 def test_a_build_that_needs_an_ignored_file_runs_in_the_project_folder(theirs: Any) -> None:
     add(theirs, SOURCES | CMAKE | {".gitignore": "dependency.c\n"})
     result = theirs.call("init", "--no-ci")
-    assert result.code == 0 and "building there" in result.err and (theirs.folder / "build/quick").exists(), result.err
+    assert "building there" in result.err and (theirs.folder / "build/quick").exists(), result.err
+    assert result.code == 6 and "not in a clean checkout" in result.err and "dependency.c" in result.err
 
 
 RUST_BENCHMARK = """// It only imitates criterion::Criterion, which takes long to compile.

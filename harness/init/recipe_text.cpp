@@ -1,4 +1,5 @@
-// Generates the bench.toml that init writes.
+#include "harness/init/recipe_text.h"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -6,7 +7,6 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/init/recipe.h"
 #include "harness/languages/language.h"
 
 namespace setup {
@@ -108,19 +108,27 @@ std::string checks_text(const OwnTests& tests) {
 
 bool takes_compiler_flags(const FoundSuite& suite) { return harness::language_of(suite.kind).takes_compiler_flags; }
 
-std::string build_text(const Recipe& recipe) {
-  if (recipe.commands.empty() && recipe.artefacts.empty()) return "";
-  std::string text = fmt::format(
-      "# Each version is built with these commands, in a clean checkout{}.\n[build]\ncommands = {}\n",
-      std::ranges::any_of(recipe.suites, takes_compiler_flags) ? ", and with compiler flags that align functions" : "",
-      toml_list(recipe.commands));
+std::string build_text(const Recipe& recipe, const std::vector<std::string>& data) {
+  if (recipe.commands.empty() && recipe.artefacts.empty() && data.empty()) return "";
+  std::string text = "[build]\n";
+  if (!recipe.commands.empty()) {
+    text = fmt::format("# Each version is built with these commands, in a clean checkout{}.\n[build]\ncommands = {}\n",
+                       std::ranges::any_of(recipe.suites, takes_compiler_flags)
+                           ? ", and with compiler flags that align functions"
+                           : "",
+                       toml_list(recipe.commands));
+  }
+  if (!data.empty())
+    text += "# Git ignores these, so both versions get them from your folder.\ndata = " + toml_list(data) + "\n";
   if (!recipe.artefacts.empty()) text += "artefacts = " + toml_list(recipe.artefacts) + "\n";
   return text + "\n";
 }
 
 }  // namespace
 
-std::string config_text(const Recipe& found) {
+std::string config_text(const Recipe& recipe) { return config_text(recipe, {}); }
+
+std::string config_text(const Recipe& found, const std::vector<std::string>& data) {
   Recipe recipe = found;
   move_builds_to_suites(recipe);
   return fmt::format(R"(# Settings for swarmperf. The page bench-toml.md of its manual describes all keys.
@@ -130,7 +138,7 @@ schema = 1
 [gate]
 tolerance = "5%"  # a confirmed slowdown of this size or more fails the gate
 {})",
-                     build_text(recipe), suites_text(recipe), checks_text(recipe.tests));
+                     build_text(recipe, data), suites_text(recipe), checks_text(recipe.tests));
 }
 
 }  // namespace setup

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/error.h"
+#include "harness/languages/language.h"
 #include "harness/process/started_program.h"
 #include "harness/whole_file.h"
 
@@ -57,7 +58,7 @@ std::string matching_npm_script(const std::vector<std::string>& command, const f
   static const std::regex file(R"(.*\.[cm]?[jt]s)");
   const auto script_word = std::find_if(command.rbegin(), command.rend(),
                                         [](const std::string& word) { return std::regex_match(word, file); });
-  const bool is_vitest = std::ranges::count(command, "vitest") > 0;
+  const bool is_vitest = names_program(command, "vitest");
   if (!is_vitest && script_word == command.rend()) return "";
   const std::string search_text = is_vitest ? "vitest bench" : fs::path(*script_word).lexically_normal().string();
   const nlohmann::json scripts = package_json_section(folder, "scripts");

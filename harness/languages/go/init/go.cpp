@@ -99,6 +99,23 @@ std::string build(Package& package) {
   return error;
 }
 
+// Returns the command that generates the module's sources, or "" if it has no directive for that.
+std::string generate_command(const std::string& module) {
+  if (module.empty() || shell("git grep --quiet --untracked '^//go:generate ' -- '*.go'", module).exit != 0) return "";
+  return module == "." ? "go generate ./..." : fmt::format("(cd {} && go generate ./...)", harness::quoted(module));
+}
+
+// Committed sources needn't be generated again, and their generators may not be installed.
+bool uses_ignored_sources(const std::string& module) {
+  return !module.empty() && !shell(
+                                 "go list -deps -test -f '{{if and .Module .Module.Main}}{{$d := .Dir}}{{range "
+                                 ".GoFiles}}{{$d}}/{{.}}\n{{end}}"
+                                 "{{range .EmbedFiles}}{{$d}}/{{.}}\n{{end}}{{end}}' -e ./... | grep -v '//\\|^$' | "
+                                 "git check-ignore --stdin",
+                                 module)
+                                 .output.empty();
+}
+
 void list_package_benchmarks(Package& package) {
   try {
     for (const Benchmark& b : list_suite(spec_of(package.suite)).benchmarks) package.benchmarks.insert(b.name);
@@ -163,7 +180,15 @@ Recipe find(Search& search) {
   for (Package& package : packages) {
     search.say("building the benchmarks of " + (package.folder == "." ? "the module" : package.folder));
     package.suite = {package.folder == "." ? "go" : package.folder, command_of(package), "", SuiteKind::go};
-    const std::string error = build(package);
+    std::string error = build(package);
+    const std::string generate = generate_command(package.module);
+    if (!generate.empty() && std::ranges::count(recipe.commands, generate) == 0 &&
+        (!error.empty() || uses_ignored_sources(package.module))) {
+      // The user's generated files stay as they are if the package builds with them.
+      if (!error.empty()) search.say("running " + generate);
+      if (!error.empty() && run_and_get_error({generate}).empty()) error = build(package);
+      if (error.empty()) recipe.commands.push_back(generate);
+    }
     package.suite.build = {build_command(package)};
     if (!error.empty()) {
       package.suite.problem = "it does not build: " + error;

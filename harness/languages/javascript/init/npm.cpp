@@ -13,6 +13,7 @@
 #include "harness/init/trial_build.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
+#include "harness/languages/javascript/init/npm_workspace.h"
 #include "harness/process/shell.h"
 
 namespace setup::npm_ecosystem {
@@ -43,7 +44,8 @@ struct Package {
     for (std::string folder = folder_of(file); folder != "."; folder = folder_of(folder)) {
       if (files.contains(folder + "/package.json") && depends_on(package_in(folder), tool)) return folder;
     }
-    return "";
+    const std::string root = workspace_root_above();
+    return !root.empty() && depends_on(package_in(root), tool) ? "." : "";
   }
 
   // Returns the folder of the package that a file belongs to.
@@ -97,10 +99,24 @@ std::string benchmark_path_arguments(const std::string& folder, const std::vecto
   return text;
 }
 
+// Returns what the package's own script for Vitest's benchmarks runs, with its options and variables, or "".
+std::string vitest_script_in(const std::string& folder) {
+  static const std::regex starts_benchmarks(R"(\bvitest\b.* bench\b)");
+  const EnteredFolder entered(folder);
+  for (const auto& [name, line] : scripts_by_preference()) {
+    if (!std::regex_search(line, starts_benchmarks)) continue;
+    const std::string command = command_run_by({"npm", "run", name});
+    return command.empty() ? manager_for_scripts(".").program + " run " + harness::quoted(name) : command;
+  }
+  return "";
+}
+
 // Vitest reads the settings of the folder in which it starts.
 FoundSuite vitest_in(const std::string& folder, const std::string& paths) {
-  const std::string command = installed_program("vitest", folder, folder) + " bench" + paths;
+  std::string command = paths.empty() ? vitest_script_in(folder) : "";
+  if (command.empty()) command = installed_program("vitest", folder, folder) + " bench" + paths;
   if (folder == ".") return {"vitest", command, "", SuiteKind::vitest};
+  if (command.starts_with("env ")) command.erase(0, command.find(' ') + 1);
   return {folder, fmt::format("env -C {} {}", harness::quoted(folder), command), "", SuiteKind::vitest};
 }
 
@@ -180,8 +196,7 @@ Recipe find(Search& search) {
       const std::string problem = install_packages(folder, package.files, search, recipe);
       if (!problem.empty()) package.install_errors[folder] = problem;
     }
-    if (has_build(package.text) || !has_build(package_in(folder))) continue;
-    if (const std::string problem = run_build_script(folder, search, recipe); !problem.empty()) {
+    if (const std::string problem = build_with_dependencies(folder, search, recipe); !problem.empty()) {
       package.install_errors.emplace(folder, problem);
       recipe.remarks.push_back(problem);  // a suite may still work, with an earlier build
     }

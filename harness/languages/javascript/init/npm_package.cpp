@@ -11,6 +11,7 @@
 #include "harness/init/project_files.h"
 #include "harness/init/shell_effects.h"
 #include "harness/init/trial_build.h"
+#include "harness/languages/javascript/init/npm_workspace.h"
 #include "harness/languages/javascript/init/package_manager.h"
 #include "harness/process/shell.h"
 #include "harness/whole_file.h"
@@ -150,6 +151,10 @@ std::string install_packages(const std::string& folder, const std::set<std::stri
 }
 
 PackageManager manager_for_scripts(const std::string& folder) {
+  if (const std::string root = workspace_root_above(); !root.empty()) {
+    const EnteredFolder entered(root);
+    return manager_for_scripts(".");
+  }
   const std::vector<std::string> files = project_files();
   const json root_package = package_in(".");
   const bool is_member = root_package.is_object() && is_in_workspace(folder, root_package);
@@ -169,12 +174,14 @@ std::string run_build_script(const std::string& folder, const Search& search, Re
 }
 
 Recipe npm_package_recipe(const std::set<std::string>& files, const Search& search) {
+  if (const std::string root = workspace_root_above(); !root.empty()) return workspace_member_recipe(root, search);
   Recipe recipe;
   recipe.what = "an npm package";
   recipe.preparation = node_preparation();
   const json package = package_in(".");
   if (package.is_object()) recipe.obstacle = install_packages(".", files, search, recipe);
   if (recipe.obstacle.empty() && has_build(package)) recipe.obstacle = run_build_script(".", search, recipe);
+  if (recipe.obstacle.empty()) recipe.obstacle = build_with_dependencies(".", search, recipe);
   return recipe;
 }
 

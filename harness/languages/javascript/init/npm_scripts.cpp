@@ -8,6 +8,7 @@
 
 #include "harness/init/project_files.h"
 #include "harness/languages/javascript/init/npm_package.h"
+#include "harness/languages/javascript/init/npm_workspace.h"
 #include "harness/languages/javascript/script_files.h"
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
@@ -61,10 +62,24 @@ bool is_for_vitest(const std::string& file) {
 }
 
 std::string installed_program(const std::string& name, const std::string& folder, const std::string& from) {
-  for (std::string at = folder;; at = folder_of(at)) {
-    const fs::path program = (fs::path(at) / "node_modules/.bin" / name).lexically_normal();
-    if (fs::exists(program) || at == ".") return harness::quoted(program.lexically_relative(from));
+  const fs::path here = fs::current_path(), root = workspace_root_above();
+  const fs::path top = root.empty() ? here : fs::canonical(root), start = fs::weakly_canonical(here / from);
+  for (fs::path at = fs::weakly_canonical(here / folder);; at = at.parent_path()) {
+    const fs::path program = at / "node_modules/.bin" / name;
+    if (fs::exists(program) || at == top || !at.has_relative_path())
+      return harness::quoted(program.lexically_relative(start));
   }
+}
+
+std::vector<std::pair<std::string, std::string>> scripts_by_preference() {
+  const nlohmann::json package = package_in(".");
+  std::vector<std::pair<std::string, std::string>> found;
+  if (!package.is_object() || !package.contains("scripts")) return found;
+  for (const auto& script : package["scripts"].items()) {
+    if (script.value().is_string()) found.emplace_back(script.key(), script.value().get<std::string>());
+  }
+  std::ranges::stable_sort(found, {}, [](const auto& script) { return script.first.size(); });
+  return found;
 }
 
 std::string command_run_by(const std::vector<std::string>& words) {
@@ -97,9 +112,10 @@ std::string command_run_by(const std::vector<std::string>& words) {
       std::any_of(extra_arguments, end, [](const std::string& word) { return word.starts_with('-'); }))
     return "";
   // A program that isn't found may be provided by a package that hasn't been installed yet.
-  if (program->find('/') == std::string::npos &&
-      (fs::exists("node_modules/.bin/" + *program) || harness::found_in_path(*program).empty()))
-    program->insert(0, "node_modules/.bin/");
+  if (program->find('/') == std::string::npos) {
+    const std::string installed = harness::split_arguments(installed_program(*program))[0];
+    if (fs::exists(installed) || harness::found_in_path(*program).empty()) *program = installed;
+  }
   if (program != command.begin()) command.insert(command.begin(), "env");
   for (auto word = extra_arguments; word != words.end(); ++word) {
     if (word != end) command.push_back(*word);
@@ -121,10 +137,12 @@ std::vector<Script> measuring_scripts(const std::set<std::string>& files) {
 FoundSuite suite_of(const Script& script, bool has_tsx) {
   FoundSuite suite = {fs::path(script.file).stem(), "node " + harness::quoted(script.file), "", script.kind};
   // The project's own script may add flags or variables, such as --env-file.
-  for (const char* name : {"bench", "benchmark"}) {
+  for (const auto& [name, line] : scripts_by_preference()) {
+    if (line.find(fs::path(script.file).filename()) == std::string::npos) continue;
     const std::string command = command_run_by({"npm", "run", name});
     const std::vector<std::string> words = harness::without_env_prefix(harness::split_arguments(command)).arguments;
-    if (words.size() > 1 && words[0] == "node" && fs::path(words.back()).lexically_normal() == script.file) {
+    const auto is_file = [&](const fs::path& word) { return word.lexically_normal() == script.file; };
+    if (std::ranges::any_of(words, is_file) && (words[0] == "node" || words[0].ends_with("/tsx"))) {
       suite.command = command;
       return suite;
     }

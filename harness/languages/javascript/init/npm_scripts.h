@@ -3,6 +3,7 @@
 
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/init/found_suite.h"
@@ -37,6 +38,10 @@ std::string installed_program(const std::string& name, const std::string& folder
 // takes as long as running a benchmark. Returns "" for any other command, and for a script that needs a shell or
 // another feature of npm.
 std::string command_run_by(const std::vector<std::string>& words);
+
+// Returns the name and text of each script of the package in the current folder. Short names come first, because
+// "bench:profile" is only a variant of "bench".
+std::vector<std::pair<std::string, std::string>> scripts_by_preference();
 
 // Vitest finds benchmarks by their file names, such as "bench/parse.bench.ts".
 bool is_for_vitest(const std::string& file);
