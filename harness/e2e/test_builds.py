@@ -57,7 +57,7 @@ def test_a_generated_file_that_is_committed_is_not_older_than_its_source(project
     assert told(backfill(project, since="HEAD~1")) == [1000]
 
 
-def test_a_second_one_waits_and_takes_what_was_built(project):
+def test_a_second_one_waits_and_builds_versions_of_its_own(project):
     """Both check out into one folder: without a lock one would compile what the other has checked out."""
     marker, go = project.folder.parent / "building", project.folder.parent / "go"
     for nanoseconds in 1000, 1100:
@@ -72,7 +72,7 @@ def test_a_second_one_waits_and_takes_what_was_built(project):
     for process in processes:
         out, err = process.communicate(timeout=120)
         assert [round(r["measured"][0]["median"] * 1e9, -1) for r in json.loads(out)["results"]] == [1000, 1100], err
-    assert marker.read_text() == "\n\n", "each was built once"
+    assert marker.read_text() == "\n" * 4, "their benchmarks mustn't see each other's files"
 
 
 def test_suites_may_share_an_executable_and_patterns_may_overlap(project):

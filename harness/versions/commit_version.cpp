@@ -1,12 +1,35 @@
 #include "harness/versions/commit_version.h"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "harness/process/started_program.h"
+#include "harness/versions/builds/data_files.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/target_suites.h"
 
 namespace harness {
+namespace {
+
+// Data belongs to the user's checkout rather than to a commit, so the newer list applies to both versions. An older
+// commit may name data that's gone by now.
+void add_current_data(std::vector<std::string>& data, const std::vector<std::string>& current,
+                      const Repository& repository) {
+  std::erase_if(data, [&](const std::string& pattern) { return data_named_by(pattern, repository).empty(); });
+  for (const std::string& pattern : current) {
+    if (std::ranges::find(data, pattern) == data.end()) data.push_back(pattern);
+  }
+}
+
+// A benchmark that runs git can read any file of its commit without opening it. These entries make it count as changed.
+void add_git_files(Manifest& manifest, const Repository& repository, const Checkout& checkout) {
+  const ManifestEntry state = {.hash = "f" + repository.git_state(checkout)};
+  for (const std::string& folder : Repository::git_folders(checkout, "")) {
+    for (const char* name : {"/HEAD", "/index"}) manifest[folder.substr(1) + name] = state;
+  }
+}
+
+}  // namespace
 
 Config config_of(Repository& repository, const Checkout& checkout, const std::optional<Config>& fallback,
                  bool& was_absent) {
@@ -15,6 +38,7 @@ Config config_of(Repository& repository, const Checkout& checkout, const std::op
     // `init` writes a file without suites for a project that has no benchmarks yet.
     const auto if_no_suites = fallback ? WithoutSuites::accepted : WithoutSuites::refused;
     Config config = parse_config(*text, checkout.label + ":bench.toml", "", if_no_suites);
+    if (fallback) add_current_data(config.build.data, fallback->build.data, repository);
     if (!config.suites.empty()) return config;
   }
   was_absent = true;
@@ -58,8 +82,9 @@ Version built_version(Repository& repository, const Checkout& checkout, const Co
   std::optional<Manifest> manifest = read_manifest(folders.root);
   if (!manifest)
     throw Error(Exit::store, manifest_file(folders.root) + " is damaged; delete it, and the commit is built again");
-  return {built.build, started_in(config.suites, built.folder),
-          std::make_shared<Footprints>(std::move(folders), std::move(*manifest))};
+  add_git_files(*manifest, repository, checkout);
+  auto footprints = std::make_shared<Footprints>(std::move(folders), std::move(*manifest));
+  return {built.build, started_in(config.suites, built.folder), std::move(footprints)};
 }
 
 bool is_commit_specific(const Error& error) {

@@ -16,7 +16,7 @@
 namespace harness {
 
 // Reads the bench.toml of a checkout. If it's missing or has no suite, this sets `was_absent` and returns `fallback`.
-// Throws Error(usage) if `fallback` has no suite either.
+// Throws Error(usage) if `fallback` has no suite either. The result always includes the data of `fallback`.
 Config config_of(Repository& repository, const Checkout& checkout, const std::optional<Config>& fallback,
                  bool& was_absent);
 

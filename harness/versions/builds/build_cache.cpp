@@ -6,16 +6,20 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <functional>
+#include <map>
+#include <mutex>
 #include <utility>
 #include <vector>
 
 #include "harness/process/opened_files.h"
 #include "harness/versions/builds/builder.h"
 #include "harness/versions/builds/manifest.h"
+#include "harness/versions/builds/sealed_tree.h"
 
 namespace harness {
 namespace {
@@ -24,17 +28,18 @@ namespace fs = std::filesystem;
 
 fs::path project_cache(const Repository& repository) { return fs::path(repository.lock_file()).parent_path(); }
 
-// Removes the cached copy, its private build folder, and the metadata that is stored next to them.
-void remove_build(const Repository& repository, const std::string& key) {
-  std::error_code ignored;
-  // Rename it first, so that an interruption can't leave a partial tree under the name of a complete one.
-  fs::rename(repository.build_folder(key), repository.build_folder(key) + ".removed", ignored);
-  for (const char* part : {"copies", "source", "indices"}) {
-    std::vector<fs::path> paths;
-    for (const fs::directory_entry& entry : fs::directory_iterator(project_cache(repository) / part, ignored)) {
-      if (entry.path().filename().string().starts_with(key)) paths.push_back(entry.path());
-    }
-    for (const fs::path& path : paths) fs::remove_all(path, ignored);
+std::string claim_file(const std::string& folder) { return folder + ".lock"; }
+
+// Returns the descriptor that holds the lock, or -1 if somebody else holds it.
+int lock_build(const std::string& folder) {
+  for (;;) {
+    const int file = open(claim_file(folder).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+    if (file < 0) throw fs::filesystem_error("can't lock", folder, std::error_code(errno, std::generic_category()));
+    const bool is_taken = flock(file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+    // The last holder may have pruned the build, and this file with it.
+    if (struct stat info = {}; !is_taken && (fstat(file, &info) != 0 || info.st_nlink > 0)) return file;
+    close(file);
+    if (is_taken) return -1;
   }
 }
 
@@ -54,15 +59,31 @@ Repository repository_here(const std::string& store) {
 }
 
 bool claim_build(const std::string& folder) {
-  const int file = open(manifest_file(folder).c_str(), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return false;
-  flock(file, LOCK_SH);
-  if (!fs::exists(folder)) {
-    close(file);
-    return false;
+  static std::mutex mutex;
+  static std::map<std::string, int> claimed;  // The files stay open, so that the locks last.
+  const std::lock_guard lock(mutex);
+  if (!claimed.contains(folder)) {
+    const int file = lock_build(folder);
+    if (file < 0) return false;
+    claimed[folder] = file;
   }
-  futimens(file, nullptr);
-  return true;  // The file stays open, so that the lock lasts.
+  utimensat(AT_FDCWD, manifest_file(folder).c_str(), nullptr, 0);
+  return true;
+}
+
+void remove_build(const Repository& repository, const std::string& key) {
+  const std::string folder = repository.build_folder(key);
+  std::error_code ignored;
+  // Rename it first, so that an interruption can't leave a partial tree under the name of a complete one.
+  fs::rename(folder, folder + ".removed", ignored);
+  for (const char* part : {"copies", "source", "indices"}) {
+    std::vector<fs::path> paths;
+    for (const fs::directory_entry& entry : fs::directory_iterator(project_cache(repository) / part, ignored)) {
+      if (entry.path().filename().string().starts_with(key) && entry.path() != claim_file(folder))
+        paths.push_back(entry.path());
+    }
+    for (const fs::path& path : paths) remove_tree(path);
+  }
 }
 
 void prune_builds(const Repository& repository, const CacheLimit& limit) {
@@ -78,9 +99,10 @@ void prune_builds(const Repository& repository, const CacheLimit& limit) {
     const std::string folder = repository.build_folder(key);
     bytes += manifest_bytes(folder) * (fs::exists(repository.source_folder(key)) ? 2 : 1);
     if (++count <= limit.builds && bytes <= limit.bytes) continue;
-    const int file = open(manifest_file(folder).c_str(), O_RDWR | O_CLOEXEC);
+    const int file = lock_build(folder);
     if (file < 0) continue;
-    if (flock(file, LOCK_EX | LOCK_NB) == 0) remove_build(repository, key);
+    remove_build(repository, key);
+    fs::remove(claim_file(folder), ignored);
     close(file);
   }
 }

@@ -9,8 +9,13 @@
 
 namespace harness {
 
-// Whether the build in `folder` is complete. If so, it's locked against removal until this process exits.
+// Reserves the build in `folder`, which needn't exist yet, until this process exits. No other command runs or removes
+// it meanwhile. Returns false if another process has reserved it.
 bool claim_build(const std::string& folder);
+
+// Removes the kept version, its private build folder, and the metadata that is stored next to them. The caller has to
+// claim it first.
+void remove_build(const Repository& repository, const std::string& key);
 
 struct CacheLimit {
   std::uint64_t bytes = std::uint64_t{10} << 30;

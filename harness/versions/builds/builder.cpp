@@ -2,56 +2,24 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <chrono>
-#include <cstdlib>
 #include <filesystem>
-#include <fstream>
-#include <map>
-#include <memory>
 #include <nlohmann/json.hpp>
-#include <set>
-#include <utility>
 
-#include "harness/error.h"
 #include "harness/hash_text.h"
-#include "harness/languages/cpp/libtool.h"
-#include "harness/languages/cpp/stale_objects.h"
-#include "harness/languages/go/go_clock.h"
-#include "harness/languages/go/go_code.h"
-#include "harness/languages/javascript/npm_install.h"
-#include "harness/process/build_errors.h"
-#include "harness/process/file_lock.h"
-#include "harness/process/shell.h"
-#include "harness/process/started_program.h"
-#include "harness/process/temporary.h"
 #include "harness/versions/builds/artefacts.h"
 #include "harness/versions/builds/build_cache.h"
-#include "harness/versions/builds/build_time.h"
-#include "harness/versions/builds/checkout_copy.h"
-#include "harness/versions/builds/committed_programs.h"
-#include "harness/versions/builds/first_build.h"
-#include "harness/versions/builds/line_tables_note.h"
-#include "harness/versions/builds/relocated_outputs.h"
-#include "harness/versions/builds/stale_outputs.h"
+#include "harness/versions/builds/build_job.h"
+#include "harness/versions/builds/data_files.h"
+#include "harness/versions/builds/git_watch.h"
+#include "harness/versions/builds/sealed_tree.h"
 #include "harness/versions/git/commit_names.h"
-#include "harness/versions/git/file_kinds.h"
 #include "harness/versions/layouts/layouts.h"
-#include "harness/versions/layouts/line_tables.h"
-#include "harness/versions/layouts/link_recorder.h"
-#include "harness/versions/layouts/linked_code.h"
 #include "harness/whole_file.h"
 
 namespace harness {
 namespace {
 
 namespace fs = std::filesystem;
-constexpr double build_limit_s = 3600;
-constexpr const char* obstacle_ending = ".no-layouts";
-// Part of a build's key: an older swarmperf used other flags, and neither make nor cargo would notice that.
-constexpr const char* watched_links = "links are watched, and scripts add our flags, also for Rust and Go";
-
-bool has_go(const Config& config) { return std::ranges::any_of(config.suites, is_go_suite); }
 
 // A path in the work tree would be the same program on both sides, whatever was built.
 void refuse_work_tree(const std::vector<SuiteSpec>& suites, const fs::path& root) {
@@ -67,457 +35,51 @@ void refuse_work_tree(const std::vector<SuiteSpec>& suites, const fs::path& root
   }
 }
 
-// Says what went wrong. If nothing did, the text is empty.
-struct BuildProblem {
-  std::string text = {};
-  Unbuilt unbuilt = {};
-};
-
-Place place_in(const std::string& root, const Repository& repository) {
-  return {root, repository.inside().empty() ? fs::path(root) : fs::path(root) / repository.inside()};
+// Claims a place in the cache, and returns its key. Commits with the same files share the first place, unless the build
+// there has read another history. A command also moves on if another one is using the place, because their benchmarks
+// would see each other's files.
+std::string claim_key(const Repository& repository, const BuildOrder& order) {
+  const std::string identity = build_identity(repository, order), state = repository.git_state(order.checkout);
+  for (int place = 0;; ++place) {
+    const std::string key = hash_text(place == 0 ? identity : fmt::format("{}{}{}", identity, state, place)),
+                      folder = repository.build_folder(key);
+    if (claim_build(folder) && whole_file(git_state_file(folder)).value_or(state) == state) return key;
+  }
 }
 
-std::string settings_text(const std::map<std::string, std::string>& variables, const Repository& repository) {
-  std::string text;
-  for (const auto& [name, value] : variables) text += name + "=" + value + "\n";
-  return text + repository.conversions();
-}
-
-std::string rules_file(const fs::path& source) { return source.string() + ".rules"; }
-
-// One ref that is being built.
-struct Job {
-  Repository& repository;
-  const Checkout& checkout;
-  const Config& config;
-  const std::map<std::string, std::string> variables;
-  const std::string variant;
-  const Place source;
-  std::function<void(const std::string&)> say = {};
-  std::optional<LinkRecorder> links = {};  // once the build begins, where watches_links()
-  Manifest previous = {};                  // lists the source folder after the last build, if that one succeeded
-  std::string go_macro = {};               // It's known once the commit is checked out.
-
-  // The files that the build has to make.
-  std::vector<std::string> wanted() const {
-    std::vector<std::string> files = config.build.artefacts;
-    for (const SuiteSpec& suite : config.suites) files.push_back(program_path(suite.command));
-    return files;
-  }
-
-  // Removes what an earlier ref left in the place of what is to be built; what git knows comes back with the checkout.
-  void remove_earlier() const {
-    std::vector<std::string> built = wanted();
-    // Not by the build: whoever installs them removes them, too.
-    std::erase_if(built, [](const std::string& file) { return file.find("node_modules/") != std::string::npos; });
-    remove_files(built, source);
-    remove_untraced_objects(source.root);
-    const auto installs = [](const std::string& command) {
-      return command.find("npm ") != std::string::npos || command.find("yarn") != std::string::npos ||
-             command.find("bun ") != std::string::npos;
-    };
-    if (std::ranges::any_of(config.build.commands, installs)) remove_packed(source.root.string());
-  }
-
-  // The variables for this command, with the clock for a shared core, which is built into Go programs.
-  std::map<std::string, std::string> all_variables(const std::string& command = "") const {
-    std::map<std::string, std::string> all = variables;
-    align_unless_relinked(all, config);
-    if (may_measure_file_sizes(config) || builds_webassembly(command)) remove_line_tables(all);
-    if (const std::string flags = has_go(config) ? go_flags(source.folder) : ""; !flags.empty()) all["GOFLAGS"] = flags;
-    if (!go_macro.empty()) {
-      const auto append = [&](const char* name, const std::string& flag) {
-        const char* const inherited = std::getenv(name);
-        all.try_emplace(name, inherited != nullptr ? inherited : "").first->second += " " + flag;
-      };
-      append("CGO_CPPFLAGS", "-D" + go_macro);
-      append("GOFLAGS", "-asmflags=./...=-D=" + go_macro);
-    }
-    if (links) links->add_to(all, command);
-    return all;
-  }
-
-  BuildProblem run_commands() const {
-    const std::string log = source.root.string() + ".log";
-    std::ofstream(log, std::ios::trunc).close();
-    for (const std::string& command : config.build.commands) {
-      const NpmInstall install(command, source.folder, config.build.commands);
-      if (install.left().empty()) continue;
-      // To a file: the first error of a long build stands far before its end.
-      std::ofstream(log, std::ios::app) << "$ " << command << "\n";
-      const std::uintmax_t begin = fs::file_size(log);
-      const std::string line = "{ " + install.left() + "\n} >> " + quoted(log) + " 2>&1";
-      const ShellResult result = shell_for_build(line, source.folder, all_variables(command), build_limit_s, log, say);
-      if (result.exit == 0) {
-        install.note();
-        restore_times_of_generated(source.root, previous);
-        continue;
-      }
-      const std::string all = whole_file(log).value_or(""),
-                        said = all.substr(std::min(begin, all.size())) + result.errors;
-      if (const std::string missing = missing_program(said); !missing.empty())
-        return {fmt::format("building {} failed: {}\nwhole output: {}", checkout.label, missing, log),
-                {.command = command}};
-      return {fmt::format("building {} failed at: {}\nthe first error and the last lines of the output:\n{}...\n{}{}",
-                          checkout.label, command, first_error(said), last_lines(said, 8), what_was_said()),
-              {.command = command, .target = unknown_target(said)}};
-    }
-    return {};
-  }
-
-  // Whoever lacks something often only warns, and leaves out what needs it.
-  std::string what_was_said() const {
-    const std::string log = source.root.string() + ".log",
-                      warnings = configuration_warnings(whole_file(log).value_or(""));
-    return (warnings.empty() ? "" : "\nwarnings of the configuration:\n" + warnings) + "\nwhole output: " + log;
-  }
-
-  BuildProblem missing_artefact() const {
-    for (const std::string& artefact : config.build.artefacts) {
-      if (!named_by({artefact}, source).empty()) continue;
-      return {
-          fmt::format(
-              "building {}: the build commands succeeded, but {} is missing; check [build] artefacts in bench.toml{}",
-              checkout.label, artefact, what_was_said()),
-          {.artefact = artefact}};
-    }
-    if (!config.build.artefacts.empty() || config.build.commands.empty()) return {};
-    for (const SuiteSpec& suite : config.suites) {
-      const std::string program = program_path(suite.command);
-      if (program.find('/') == std::string::npos || program.starts_with('/') || fs::exists(source.folder / program))
-        continue;
-      return {fmt::format("building {}: the build commands succeeded, but {} is missing; check the command of suite {} "
-                          "in bench.toml{}",
-                          checkout.label, program, suite.name, what_was_said()),
-              {.artefact = program}};
-    }
-    return {};
-  }
-
-  // Returns the files of the commit. Those of its submodules belong to it, too.
-  std::set<std::string> tracked_files() const {
-    std::set<std::string> files = repository.files_of(checkout);
-    for (const Submodule& module : checkout.submodules) {
-      files.insert({module.path, module.path + "/.git"});
-      if (module.clone.objects.empty()) continue;
-      const ShellResult listed = git("ls-files -z", source.root / module.path, {}, 60, Command::Keep::whole);
-      for (const std::string& file : split_at_nul(listed.output)) files.insert(module.path + "/" + file);
-    }
-    return files;
-  }
-
-  // Go's cache ignores headers outside of a package's own folder, but it heeds flags. This macro has a hash of them.
-  std::string macro_for_go() const {
-    if (!has_go(config)) return "";
-    std::string sources;
-    bool has_assembly = false;
-    for (const std::string& file : tracked_files()) {
-      if (is_c_source(file)) sources += file + hash_text(whole_file(source.root / file).value_or(""));
-      has_assembly = has_assembly || file.ends_with(".s");
-    }
-    const bool is_needed = !sources.empty() && (has_assembly || repository.mentions(checkout, {"import \"C\""}));
-    return is_needed ? "SWARMPERF_HEADERS_" + hash_text(sources) : "";
-  }
-
-  // Build tools only see the time of a link's target, which may be old although the link has changed.
-  std::string targets_of_links(const std::set<std::string>& tracked) const {
-    std::string targets;
-    for (const std::string& file : tracked) {
-      std::error_code no_link;
-      const fs::path target = fs::read_symlink(source.root / file, no_link);
-      if (!no_link) targets += file + '\0' + target.string() + '\0';
-    }
-    return targets;
-  }
-
-  // Removes what the last build made, unless the build tools can be trusted to bring it up to date.
-  void remove_stale_outputs() const {
-    const Manifest now = scan_checkout(source.root, tracked_files(), previous);
-    outdate_hidden_dependents(source.root, previous, now);
-    if (previous.empty() || !only_sources_differ(source.root, previous, now))
-      remove_configured_outputs(source.root, now);
-  }
-
-  // Whether a suite starts this file: itself, or by a program of the system, such as env, sh or node.
-  bool is_started(const fs::path& file) const {
-    return std::ranges::any_of(config.suites, [&](const SuiteSpec& suite) {
-      std::error_code none;
-      if (fs::equivalent(source.folder / program_path(suite.command), file, none)) return true;
-      return suite.command[0].find('/') == std::string::npos &&
-             std::ranges::any_of(suite.command, [&](const std::string& part) {
-               return part.find(file.filename()) != std::string::npos;
-             });
-    });
-  }
-
-  std::string may_be_old(const fs::path& program, const std::string& what) const {
-    const std::string name = program.lexically_relative(source.folder);
-    return fmt::format(
-        "building {}: {}, and may be older than its sources; to measure what a commit builds, let [build] commands in "
-        "bench.toml compile {}, and remove the program from git: git rm --cached {}",
-        checkout.label, what, name, quoted(name));
-  }
-
-  // A program that is the same as a committed one elsewhere, and that one; empty for none.
-  std::pair<fs::path, fs::path> copied(const std::set<std::string>& tracked) const {
-    for (const fs::path& built : named_by(wanted(), source)) {
-      if (!is_started(built)) continue;
-      if (const fs::path twin = committed_duplicate(tracked, built, source); !twin.empty()) return {built, twin};
-    }
-    return {};
-  }
-
-  // Lets the build make these committed files again, and returns the programs among them, which are gone now. What the
-  // build may need, such as a library, is only older than any source.
-  std::vector<fs::path> outdate(const std::vector<fs::path>& committed) const {
-    constexpr std::chrono::sys_seconds old = std::chrono::sys_days(std::chrono::January / 1 / 2000);
-    std::vector<fs::path> programs;
-    for (const fs::path& file : committed) {
-      if (is_started(file)) {
-        programs.push_back(file);
-      } else {
-        fs::last_write_time(file, std::chrono::file_clock::from_sys(old));
-      }
-    }
-    for (const fs::path& program : programs) fs::remove(program);
-    return programs;
-  }
-
-  // Runs the commands in the folder as it is now.
-  BuildProblem make(const std::vector<fs::path>& programs) const {
-    if (BuildProblem problem = run_commands(); !problem.text.empty()) return problem;
-    for (const fs::path& program : programs) {
-      if (fs::exists(program)) continue;
-      return {may_be_old(program, fmt::format("the build commands made no {}; the one there is committed",
-                                              program.lexically_relative(source.folder).string()))};
-    }
-    return missing_artefact();
-  }
-
-  // Nothing of the last build survives if this hash differs from that build's.
-  std::string hash_of_rules(const std::set<std::string>& tracked, const std::vector<fs::path>& committed) const {
-    std::string commands;
-    for (const std::string& command : config.build.commands) commands += command + '\n';
-    return hash_text((links ? watched_links : "") + commands + hash_make_rules({}, committed, source.root) +
-                     targets_of_links(tracked));
-  }
-
-  // A version with a folder of its own starts with the crates that were compiled in the common one. Returns whether
-  // it got any.
-  bool take_compiled_crates(const std::string& rules) const {
-    const fs::path common = repository.source_folder(hash_text(settings_text(variables, repository)));
-    if (common == source.root || whole_file(rules_file(common)) != rules) return false;
-    return copy_cargo_folders(common, read_manifest(common).value_or(Manifest()), source.root);
-  }
-
-  void build() {
-    const std::set<std::string> tracked = repository.files_of(checkout);
-    const std::string note = rules_file(source.root);
-    const std::vector<std::string>& commands = config.build.commands;
-    bool is_new = !fs::exists(source.root);
-    // If files of an earlier ref are in the way, the build starts again from nothing.
-    for (bool afresh = is_new;; afresh = true) {
-      if (!afresh) remove_earlier();
-      repository.check_out(checkout, variant, afresh);
-      std::vector<fs::path> committed;
-      if (!commands.empty()) committed = committed_programs(tracked, wanted(), source);
-      const std::string rules = hash_of_rules(tracked, committed);
-      if (!afresh && (whole_file(note) != rules || has_other_line_tables(source.root, previous, config))) continue;
-      if (!afresh) remove_stale_outputs();
-      if (std::exchange(is_new, false) && take_compiled_crates(rules)) {
-        remove_earlier();
-        afresh = false;
-        repository.check_out(checkout, variant, afresh);
-      }
-      go_macro = macro_for_go();
-      std::ofstream(note) << rules;
-      write_line_tables_note(source.root, config);
-      const auto [problem, unbuilt] = make(outdate(committed));
-      if (problem.empty()) break;
-      if (!afresh) continue;
-      const std::string empty = empty_submodules(checkout.submodules);
-      refuse_full_disk(problem);
-      refuse_full_disk(problem, source.root.string(), "SWARMPERF_CACHE");
-      throw FailedBuild(unbuilt, problem + (empty.empty() ? "" : "\n" + empty));
-    }
-    if (commands.empty()) return;
-    const auto [copy, original] = copied(tracked);
-    if (original.empty()) return;
-    // Either a compiler made the same again, or it's needed.
-    repository.check_out(checkout, variant, true);
-    outdate(committed_programs(tracked, wanted(), source));
-    fs::remove(original);
-    if (make({}).text.empty()) return;
-    throw Error(Exit::build, may_be_old(copy, fmt::format("{} is only a copy of {}, which is committed",
-                                                          copy.lexically_relative(source.folder).string(),
-                                                          original.lexically_relative(source.root).string())));
-  }
-
-  // Of the suites, as far as they were built here.
-  std::set<std::string> executables(const Place& kept) const {
-    std::set<std::string> found;
-    for (const SuiteSpec& suite : config.suites) {
-      const std::string executable = program_path(suite.command);
-      if (!fs::path(executable).is_absolute() && fs::is_regular_file(kept.folder / executable))
-        found.insert(executable);
-    }
-    return found;
-  }
-
-  // Records what code the programs run, so that comparisons measure only what a change can reach. It needs the files of
-  // keep_links(): make and cargo leave nothing else that tells it.
-  void record_code(const Place& kept, const Manifest& manifest) const {
-    GoListing go;
-    if (has_go(config)) go = list_go_code(source.root, source.folder, config.build.commands, all_variables());
-    for (const std::string& executable : executables(kept)) {
-      const std::string built = (source.folder / executable).lexically_normal(),
-                        inputs = link_inputs_of(kept.folder / executable, Linker::lld);
-      CodeRecord record =
-          links && fs::exists(inputs) ? code_in(inputs, built, source.root) : code_of(built, source.root);
-      const bool is_go = std::any_of(config.suites.begin(), config.suites.end(), [&](const SuiteSpec& suite) {
-        return is_go_suite(suite) && program_path(suite.command) == executable;
-      });
-      if (is_go && !go.text.empty()) record = go_code_of(kept.folder / executable, go);
-      write_code(record, kept.folder / executable);
-    }
-    // Scripts load modules of WebAssembly.
-    for (const auto& [path, entry] : manifest) {
-      if (path.ends_with(".wasm") && entry.type == ManifestEntry::Type::file && !entry.is_tracked &&
-          path.find("node_modules/") == std::string::npos)
-        write_code(code_of(source.root / path, source.root), kept.root / path);
-    }
-  }
-
-  // Copies the checkout to `parts`, and returns its manifest. `final` is the later name of `parts`.
-  Manifest copy_to(const fs::path& parts, const std::string& final) const {
-    // Bazel builds outside of the checkout, in a folder that the next commit uses, too.
-    std::vector<std::string> outside;
-    const auto add_if_outside = [&](const fs::path& path, const fs::path& link) {
-      std::error_code none;
-      if (fs::exists(path, none) && !lies_in(source.root, fs::weakly_canonical(link, none)))
-        outside.push_back(path.lexically_relative(source.folder));
-    };
-    for (const fs::path& path : named_by(config.build.artefacts, source)) add_if_outside(path, path);
-    for (const SuiteSpec& suite : config.suites) {
-      const std::string program = program_path(suite.command);
-      for (const fs::path& path : named_by({program, program + ".runfiles"}, source))
-        add_if_outside(path, path.parent_path());
-    }
-    copy_artefacts(outside, source, parts);
-    const Manifest detached = outside.empty() ? Manifest() : scan_checkout(parts, {}, {});
-    Manifest manifest = scan_checkout(source.root, tracked_files(), previous);
-    const std::string last_copy = source.root.string() + ".copy";
-    copy_checkout(source.root, manifest, parts, final, {whole_file(last_copy).value_or(""), previous});
-    std::ofstream(last_copy) << final;
-    write_manifest(manifest, source.root);
-    for (const auto& [path, entry] : detached) manifest[path] = entry;
-    return manifest;
-  }
-
-  void keep_links(const Place& kept, const std::string& final) const {
-    for (const std::string& executable : executables(kept)) {
-      const fs::path file = kept.folder / executable, built = (source.folder / executable).lexically_normal();
-      if (links && links->keep(built, file)) continue;
-      const std::string obstacle = keep_link(built, file, source.root, final);
-      // Beside it, for every session that takes the build from the cache.
-      if (!obstacle.empty()) std::ofstream(file.string() + obstacle_ending) << obstacle;
-    }
-  }
-};
-
-bool watches_links(Layout layout, const BuildRecipe& recipe) {
-  return layout == Layout::shuffled && LinkRecorder::serves(recipe.commands);
-}
-
-// Who waits for a build that another process makes finds it finished.
-void build_and_keep(Job& job, Layout layout, const std::string& folder,
-                    const std::function<void(const std::string&)>& say) {
-  const FileLock alone(job.repository.lock_file(), "is building commits of this project", say);
-  if (claim_build(folder)) return;
-  const std::string commit = short_commit(job.checkout.commit, job.checkout.dirty);
-  say("building " + job.checkout.label + (job.checkout.label == commit ? "" : " (" + commit + ")"));
-  if (const std::string empty = empty_submodules(job.checkout.submodules); !empty.empty()) say("note: " + empty);
-  // Not before this build has the lock: another one may be calling the scripts that this overwrites.
-  if (watches_links(layout, job.config.build)) job.links.emplace(job.source.root, job.config.build.commands);
-  job.previous = read_manifest(job.source.root).value_or(Manifest());
-  fs::remove(manifest_file(job.source.root));  // It's untrue as soon as the build begins.
-  job.say = say;
-  const auto start = std::chrono::steady_clock::now();
-  job.build();
-  const std::string parts = folder + ".part";
-  for (const std::string& left_over : {parts, folder}) fs::remove_all(left_over);
-  const Manifest manifest = job.copy_to(parts, folder);
-  if (layout == Layout::shuffled) job.keep_links(place_in(parts, job.repository), folder);
-  job.record_code(place_in(parts, job.repository), manifest);
-  if (job.links) job.links->forget_unused();
-  keep_libtool_programs(job.source.root, parts, folder);
-  write_manifest(manifest, folder);
-  fs::rename(parts, folder);
-  claim_build(folder);
-  const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
-  record_build_time(job.repository, elapsed.count());
-  prune_builds(job.repository);
-}
-
-class WorkTreeBuild final : public FirstBuild {
- public:
-  WorkTreeBuild(Repository repository, const std::function<void(const std::string&)>& say)
-      : repository_(std::move(repository)),
-        lock_(repository_.lock_file(), "is building commits of this project", say) {}
-
-  bool begin() {
-    if (fs::exists(rules_file(source_.root)) || needs_separate_folders(repository_)) return false;
-    checkout_ = repository_.resolve("");
-    repository_.check_out(checkout_, variant_, true);
+// Returns false if the version has to be built.
+bool restore_kept(Repository& repository, const BuildOrder& order) {
+  const std::string kept = repository.build_folder(order.key), source = source_folder_of(repository, order);
+  const auto restore = [&](const std::string& root, const std::string& twin) {
+    const auto check_out = [&](const std::vector<std::string>& paths) { repository.check_out_files(root, paths); };
+    if (!restore_tree(root, {{twin, repository.root()}, check_out})) return false;
+    if (!fs::exists(git_state_file(kept))) repository.write_git_folders(order.checkout, root);
     return true;
-  }
+  };
+  // Benchmarks reach a version's own build folder by absolute paths.
+  return fs::exists(manifest_file(kept)) && restore(kept, source) && (!order.has_own_folder || restore(source, kept));
+}
 
-  bool run(const std::vector<std::string>& commands) override {
-    const Job job = job_for(commands);
-    const bool has_built = job.run_commands().text.empty();
-    has_failed_ = has_failed_ || !has_built;
-    if (!has_built) return false;
-    ran_.insert(ran_.end(), commands.begin(), commands.end());
-    manifest_ = scan_checkout(source_.root, job.tracked_files(), manifest_);
-    return copy_products(source_.root, manifest_, repository_.root());
+// Runs a step that works on the cache, and explains a failure of the file system.
+void in_cache(const Repository& repository, const Checkout& checkout, const std::function<void()>& step) {
+  try {
+    step();
+  } catch (const fs::filesystem_error& error) {
+    throw Error(Exit::store, fmt::format("cannot keep the build of {} in {}: {}: {}; free some space, or set "
+                                         "SWARMPERF_CACHE to another folder",
+                                         checkout.label, repository.build_folder(""), error.path1().string(),
+                                         error.code().message()));
   }
+}
 
-  void keep_for(const std::vector<std::string>& commands) override {
-    const Job job = job_for(commands);
-    for (const std::string& command : ran_) NpmInstall(command, source_.folder, commands).note();
-    const auto scan = [&] { return manifest_ = scan_checkout(source_.root, job.tracked_files(), manifest_); };
-    if (has_failed_ || ran_ != commands) remove_configured_outputs(source_.root, scan());
-    write_manifest(scan(), source_.root);
-    std::ofstream(rules_file(source_.root)) << job.hash_of_rules(repository_.files_of(checkout_), {});
-  }
-
- private:
-  Job job_for(const std::vector<std::string>& commands) {
-    config_.build.commands = commands;
-    Job job{repository_, checkout_, config_, variables_, variant_, source_, [](const std::string&) {}};
-    if (watches_links(Layout::shuffled, config_.build)) job.links.emplace(source_.root, commands);
-    return job;
-  }
-
-  Repository repository_;
-  const FileLock lock_;
-  const std::map<std::string, std::string> variables_ = build_variables(Layout::shuffled);
-  const std::string variant_ = hash_text(settings_text(variables_, repository_));
-  const Place source_ = place_in(repository_.source_folder(variant_), repository_);
-  Checkout checkout_;
-  Config config_;
-  Manifest manifest_;
-  std::vector<std::string> ran_;
-  bool has_failed_ = false;
-};
+void restore_or_build(Repository& repository, const BuildOrder& order,
+                      const std::function<void(const std::string&)>& say) {
+  in_cache(repository, order.checkout, [&] {
+    if (!restore_kept(repository, order)) build_and_keep(repository, order, say);
+  });
+}
 
 }  // namespace
-
-std::unique_ptr<FirstBuild> begin_first_build(Repository repository,
-                                              const std::function<void(const std::string&)>& say) {
-  auto build = std::make_unique<WorkTreeBuild>(std::move(repository), say);
-  return build->begin() ? std::move(build) : nullptr;
-}
 
 std::vector<std::string> layouts_of(const std::string& folder, const std::string& executable) {
   std::vector<std::string> layouts;
@@ -539,29 +101,16 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
   const BuildRecipe& recipe = config.build;
   refuse_work_tree(config.suites, repository.root());
   const std::map<std::string, std::string> variables = build_variables(layout);
-  std::string variant = settings_text(variables, repository);
-  std::string identity = checkout.tree + toolchain() + versions_for(recipe.commands) + repository.inside() + variant;
-  for (const std::string& part : recipe.commands) identity += "\n" + part;
-  for (const std::string& part : recipe.artefacts) identity += "\n" + part;
-  identity += empty_submodules(checkout.submodules);
-  identity += "the whole checkout";  // An older version kept only the artefacts.
-  const bool has_own_folder = needs_separate_folders(repository);
-  if (has_own_folder) identity += "in a folder of its own";
-  // The code and the links of these programs are recorded.
-  if (recipe.artefacts.empty()) {
-    std::set<std::string> programs;
-    for (const auto* suites : {&config.suites, &config.only_built}) {
-      for (const SuiteSpec& suite : *suites) programs.insert(program_path(suite.command));
-    }
-    for (const std::string& program : programs) identity += "\n" + program;
-  }
-  // Builds that an older version kept have only one layout.
-  if (watches_links(layout, recipe)) identity += watched_links;
-  identity += line_tables_note(config);
-  if (has_go(config)) identity += go_additions();  // another version of swarmperf may have added other code
+  BuildOrder order{checkout, config, layout, {}, needs_separate_folders(repository)};
+  // The next comparison takes this build from the cache, and may measure what this one leaves out.
+  order.config.suites.insert(order.config.suites.end(), config.only_built.begin(), config.only_built.end());
+  in_cache(repository, checkout, [&] {
+    order.data = find_data(recipe.data, repository, checkout);
+    order.key = claim_key(repository, order);
+  });
 
   Built built;
-  built.build.key = hash_text(identity);
+  built.build.key = order.key;
   built.build.label = checkout.label;
   built.build.commit = checkout.commit;
   built.build.commit_time_s = checkout.commit_time_s;
@@ -572,23 +121,9 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
   }
   built.build.details = with_commit_name(details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
                                          repository.root(), checkout.commit);
-  const std::string folder = repository.build_folder(built.build.key);
-  built.folder = place_in(folder, repository).folder.string();
-  if (claim_build(folder)) return built;
-  // Build systems remember flags: each set of them has a checkout of its own, so that a cached build folder stays true.
-  variant = has_own_folder ? built.build.key : hash_text(variant);
-  // The next comparison takes this build from the cache, and may measure what this one leaves out.
-  Config whole = config;
-  whole.suites.insert(whole.suites.end(), config.only_built.begin(), config.only_built.end());
-  Job job{repository, checkout, whole, variables, variant, place_in(repository.source_folder(variant), repository)};
-  try {
-    build_and_keep(job, layout, folder, say);
-  } catch (const fs::filesystem_error& error) {
-    throw Error(
-        Exit::store,
-        fmt::format("cannot keep the build of {} in {}: {}; free some space, or set SWARMPERF_CACHE to another folder",
-                    checkout.label, folder, error.code().message()));
-  }
+  built.folder = repository.build_folder(order.key) + (repository.inside().empty() ? "" : "/" + repository.inside());
+  restore_or_build(repository, order, say);
+  built.restore = [repository, order]() mutable { restore_or_build(repository, order, [](const std::string&) {}); };
   return built;
 }
 

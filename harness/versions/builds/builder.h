@@ -17,6 +17,8 @@ namespace harness {
 struct Built {
   Build build;
   std::string folder;  // the folder of bench.toml in the version's own tree
+  // Undoes all that benchmarks have written into that tree. This builds it again if there is no other way.
+  std::function<void()> restore = [] {};
 };
 
 // A part of bench.toml that a build can't make. An older version of the project may not have it yet.
@@ -32,7 +34,8 @@ struct FailedBuild : Error {
 };
 
 // Checks out, runs the build commands of `config`, copies the whole checkout and returns where it is, with what the
-// layouts of its suites are linked from beside them; one build at a time. Throws Error(build) with the last lines of
+// layouts of its suites are linked from beside them; one build at a time. A kept version is restored to what its build
+// left, and belongs to this process until it exits. Throws Error(build) with the last lines of
 // the compiler, and Error(usage) for a suite that would not run what was built, Error(store) where there is no room for
 // it. `say` is told what is being done.
 Built build_ref(Repository& repository, const Checkout& checkout, const Config& config, Layout layout,

@@ -1,5 +1,5 @@
 // Lets `init` build the work tree in the folder where commits are built, and with their flags, so that the first gate
-// only compiles what has changed since. builder.cpp implements this interface, using the same steps as for any other
+// only compiles what has changed since. build_job.cpp implements this interface, using the same steps as for any other
 // build.
 #pragma once
 

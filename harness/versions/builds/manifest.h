@@ -18,13 +18,19 @@ struct ManifestEntry {
   std::string hash = {};    // covers the content and the executable bit, or a symlink's target
   std::uint64_t bytes = 0;
   std::int64_t modified_ns = 0, changed_ns = 0;
+  std::uint64_t inode = 0;
+  unsigned mode = 0;  // the permissions
 };
 
 // The keys are paths from the root of the checkout.
 using Manifest = std::map<std::string, ManifestEntry>;
 
-// Lists everything below `root`. `tracked` has the paths of the commit, including its submodules. Files that haven't
-// been written since the `earlier` manifest aren't read again.
+// Describes one file, folder or link. Returns nothing for anything else. A file that hasn't been touched since its
+// `earlier` entry isn't read again.
+std::optional<ManifestEntry> scan_file(const std::string& path, const ManifestEntry* earlier = nullptr);
+
+// Lists everything below `root`, except its .git folder. `tracked` has the paths of the commit, including its
+// submodules. Files that haven't been written since the `earlier` manifest aren't read again.
 Manifest scan_checkout(const std::filesystem::path& root, const std::set<std::string>& tracked,
                        const Manifest& earlier);
 

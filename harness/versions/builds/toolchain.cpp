@@ -92,7 +92,7 @@ std::string versions_for(const std::vector<std::string>& commands) {
       {std::regex(R"(\bgo (build|test)\b)"), "go version"},
       {std::regex(R"(\b(bun|npm|npx|node|pnpm|yarn)\b)"), "node --version"},
       {std::regex(R"(\b(mvn|gradle|gradlew|javac)\b)"), "javac -version"},
-      {std::regex(R"(\b(python3?|pip3?)\b)"), "python3 --version"}};
+      {std::regex(R"(\b(python3?|pip3?|uv|poetry|pdm|pipenv)\b)"), "python3 --version"}};
   std::string line;
   for (const auto& [words, question] : asked) {
     const bool is_used = std::ranges::any_of(

@@ -50,7 +50,7 @@ bool is_hash(const std::string& name) {
 
 ShellResult git(const std::string& arguments, const std::string& folder, const Environment& added, double limit_s,
                 Command::Keep kept) {
-  std::string line = "git";
+  std::string line = "exec git";  // Git has to end if we are killed, and only our direct child does.
   for (const char* setting : git_config_overrides) line += fmt::format(" -c {}", setting);
   Environment environment = added;
   // We parse git's messages, nobody is there to type a password, and read-only commands shouldn't take locks.

@@ -11,9 +11,12 @@
 #include <vector>
 
 #include "harness/error.h"
+#include "harness/hash_text.h"
 #include "harness/model.h"
 #include "harness/process/shell.h"
 #include "harness/process/temporary.h"
+#include "harness/versions/git/checked_git.h"
+#include "harness/versions/git/git_folder.h"
 #include "harness/versions/git/native_sources.h"
 #include "harness/versions/git/sources.h"
 
@@ -26,14 +29,18 @@ constexpr double limit_s = 60;
 constexpr const char* cache_variable = "SWARMPERF_CACHE";
 constexpr const char* reading_changes = "reading your uncommitted changes";
 
-// What git needs to answer in the checkout of a submodule. Many projects look for its .git before they build what needs
-// the submodule. The project's own folder has none: programs that hold their commit would differ in every version.
-void write_clone(const fs::path& folder, const Submodule& module, const std::string& own_objects) {
-  fs::create_directories(folder / "objects/info");
-  fs::create_directories(folder / "refs");
-  std::ofstream(folder / "HEAD") << module.commit << "\n";
-  std::ofstream(folder / "config") << "[core]\n\trepositoryformatversion = 0\n\tbare = false\n";
-  std::ofstream(folder / "objects/info/alternates") << module.clone.objects << "\n" << own_objects << "\n";
+std::string name_of(const Submodule& module) {
+  return fmt::format("{:016x}", XXH64(module.path.data(), module.path.size(), 0));
+}
+
+fs::path git_folder_of(const Submodule& module, const fs::path& root) {
+  return root / ".git/modules" / name_of(module);
+}
+
+// Git compares the time of an index with that of each file, to see whether it has to read the file.
+void copy_index(const fs::path& index, const fs::path& git_folder) {
+  fs::copy_file(index, git_folder / "index");
+  fs::last_write_time(git_folder / "index", fs::last_write_time(index));
 }
 
 // Gives all files that git wrote since then the same time, and returns whether there are any. Git writes one after the
@@ -94,6 +101,12 @@ Repository::Repository(const std::string& folder, const std::string& cache_folde
   own_ = fs::canonical(own_).string();  // as compilers and linkers will call it
   objects_ = own_ + "/repository/objects";
   fs::create_directories(objects_, failed);
+  // The cache may lie in a repository, as GitLab's has to. Git stops searching for one at a .git file, and that
+  // repository mustn't take our checkouts for its submodules.
+  if (!fs::exists(own_ + "/.git")) {
+    std::ofstream(own_ + "/.gitignore") << "*\n";
+    std::ofstream(own_ + "/.git") << "This file keeps git from finding a repository around swarmperf's cache.\n";
+  }
 }
 
 std::string Repository::user_git(const std::string& arguments, const std::string& doing) {
@@ -273,25 +286,62 @@ void Repository::check_out(const Checkout& what, const std::string& variant, boo
   }
   fs::create_directories(indices);
   const std::string doing = "checking out " + what.label;
+  // A build may change the index in .git, so the next checkout relies on a private one.
   fill(source, indices + "/index", what.tree, clone_, doing);
+  fs::remove_all(source + "/.git");
+  write_git_folders(what, source);
+  copy_index(indices + "/index", source + "/.git");
   for (const Submodule& module : what.submodules) {
-    const std::string folder = source + "/" + module.path;
+    const fs::path folder = fs::path(source) / module.path, git_folder = git_folder_of(module, source);
     if (module.clone.objects.empty()) {
       fs::remove_all(folder);  // git leaves what another commit had there
       fs::create_directories(folder);
       continue;
     }
-    const std::string name = fmt::format("{:016x}", XXH64(module.path.data(), module.path.size(), 0));
-    const std::string clone = indices + "/" + name + ".git";
-    write_clone(clone, module, objects_);
-    fill(folder, clone + "/index", module.commit, module.clone, doing);
-    std::ofstream(folder + "/.git") << "gitdir: " << clone << "\n";
+    const std::string index = indices + "/" + name_of(module);
+    fill(folder, index, module.commit, module.clone, doing);
+    copy_index(index, git_folder);
+    fs::remove_all(folder / ".git");
+    std::ofstream(folder / ".git") << "gitdir: " << git_folder.lexically_relative(folder).string() << "\n";
   }
+}
+
+void Repository::check_out_files(const std::string& folder, const std::vector<std::string>& paths) {
+  Environment environment = borrowing(clone_, objects_);
+  environment.insert(
+      {{"GIT_DIR", clone_.folder}, {"GIT_WORK_TREE", folder}, {"GIT_INDEX_FILE", folder + "/.git/index"}});
+  git_with_paths("-c core.sparseCheckout=false checkout-index --force --quiet -z --stdin", paths, folder, environment);
+}
+
+void Repository::write_git_folders(const Checkout& what, const std::string& folder) {
+  write_git_folder(folder + "/.git", what.commit, clone_, objects_);
+  for (const Submodule& module : what.submodules) {
+    if (!module.clone.objects.empty())
+      write_git_folder(git_folder_of(module, folder), module.commit, module.clone, objects_);
+  }
+}
+
+std::vector<std::string> Repository::git_folders(const Checkout& what, const std::string& folder) {
+  std::vector<std::string> folders = {folder + "/.git"};
+  for (const Submodule& module : what.submodules) {
+    if (!module.clone.objects.empty()) folders.push_back(git_folder_of(module, folder));
+  }
+  return folders;
+}
+
+std::string Repository::git_state(const Checkout& what) const {
+  std::string state = what.commit + what.tree + history_of(clone_);
+  for (const Submodule& module : what.submodules) {
+    if (!module.clone.objects.empty()) state += history_of(module.clone);
+  }
+  return hash_text(state);
 }
 
 void Repository::fill(const std::string& folder, const std::string& index, const std::string& tree, const Clone& clone,
                       const std::string& doing) {
   fs::create_directories(folder);
+  fs::remove(index + ".lock");  // Only a killed job can have left it, because the caller holds the build lock.
+  const bool is_new = fs::is_empty(folder);
   Environment environment = borrowing(clone, objects_);
   environment.insert({{"GIT_DIR", clone.folder}, {"GIT_WORK_TREE", folder}, {"GIT_INDEX_FILE", index}});
   const auto check_out_all = [&] {
@@ -316,6 +366,7 @@ void Repository::fill(const std::string& folder, const std::string& index, const
   const std::string files = git("ls-files -z", folder, environment, limit_s, Command::Keep::whole).output;
   // Otherwise git would write them again for the next commit.
   if (give_one_time(folder, files, begun)) git("update-index -q --refresh", folder, environment);
+  if (is_new) return;
   // A build of the ref before stays, though this one may not ignore its folder yet: it makes the next one short.
   must(git("clean -ffdq" + builds_in(folder, environment, "--exclude"), folder, environment), doing, own_);
 }

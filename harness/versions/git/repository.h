@@ -1,6 +1,5 @@
-// A git repository seen from outside: the user's work tree, index and .git are only read. What is built is checked out
-// as the user's clone would check it out, with its filters and remotes, but to a folder, an index and objects of our
-// own. That folder is always the same, so that both sides of a comparison have the same absolute path.
+// A git repository seen from outside: the user's work tree, index and .git are only read. A commit is checked out in
+// the cache, with the filters and remotes of the user's clone, and gets a .git folder of its own (git_folder.h).
 #pragma once
 
 #include <cstdint>
@@ -76,9 +75,18 @@ class Repository {
   std::optional<bool> has_content(const Checkout& what, const std::string& path, const std::string& file);
   // The oldest commit reachable from HEAD that has the file; "" where none has.
   std::string first_commit_with(const std::string& path);
-  // Makes the source folder of the variant hold exactly that tree, with those of its sub-modules that are to be had,
-  // each with its .git; ignored files of an earlier build stay, unless `afresh`.
+  // Makes the source folder of the variant a checkout of that commit, with all submodules that the user has fetched.
+  // Uncommitted changes are staged there. Ignored files of an earlier build stay, unless `afresh`. The caller has to
+  // hold lock_file().
   void check_out(const Checkout& what, const std::string& variant, bool afresh);
+  // Writes these tracked files again in a copy of such a checkout. It skips the paths that git doesn't know.
+  void check_out_files(const std::string& folder, const std::vector<std::string>& paths);
+  // Makes the git folders of a checkout with the same files describe this commit, and the current tags.
+  void write_git_folders(const Checkout& what, const std::string& folder);
+  // Returns the git folders of a checkout: its .git, and one for each submodule that isn't empty.
+  static std::vector<std::string> git_folders(const Checkout& what, const std::string& folder);
+  // Returns a hash of all that git can tell about a checkout besides its files.
+  std::string git_state(const Checkout& what) const;
 
  private:
   std::string user_git(const std::string& arguments, const std::string& doing);

@@ -1,5 +1,4 @@
-// Sub-modules of a tree. Our checkouts are no clones, so that a build cannot fetch them: they are filled from the
-// clones that the user has of them.
+// Finds the submodules of a tree. They're checked out from the user's clones of them, so nothing has to be fetched.
 #pragma once
 
 #include <string>

@@ -1,0 +1,37 @@
+// Runs a project's build commands in a checkout, and keeps a copy of the result in the cache. builder.cpp decides
+// whether that's necessary.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "harness/config/config.h"
+#include "harness/versions/builds/manifest.h"
+#include "harness/versions/builds/toolchain.h"
+#include "harness/versions/git/repository.h"
+
+namespace harness {
+
+// A file with this ending says why the program next to it has no code layouts.
+inline constexpr const char* obstacle_ending = ".no-layouts";
+
+struct BuildOrder {
+  Checkout checkout;
+  Config config;
+  Layout layout;
+  Manifest data;        // from find_data()
+  bool has_own_folder;  // No other version is built in the same folder.
+  std::string key = {};
+};
+
+// Returns a text with everything that the result depends on, except the history (git_watch.h).
+std::string build_identity(const Repository& repository, const BuildOrder& order);
+
+// Returns the folder in which the commands run.
+std::string source_folder_of(const Repository& repository, const BuildOrder& order);
+
+// Replaces the kept version with the order's key, which the caller has to claim first. Throws like build_ref().
+void build_and_keep(Repository& repository, const BuildOrder& order,
+                    const std::function<void(const std::string&)>& say);
+
+}  // namespace harness
