@@ -93,7 +93,7 @@ def test_only_a_build_that_reads_the_history_is_repeated_for_a_new_tag(theirs, t
         log = tmp_path / f"built-{asks_git}"
         ask = "git describe --tags --always" if asks_git else "echo nothing"
         # Like a rule of make without prerequisites, this build keeps the file that it made for an earlier commit.
-        build = f"[ -e version ] || {ask} > version; cat version >> {log}"
+        build = f"[ -e version ] || {ask} > version; touch part.o; cat version >> {log}"
         for text in "old", "new":
             commit(theirs, "echo 1", build, README_dot_md=text, _dot_gitignore="version\n")
         assert gate(theirs).code == gate(theirs).code == 0
@@ -102,6 +102,13 @@ def test_only_a_build_that_reads_the_history_is_repeated_for_a_new_tag(theirs, t
         theirs.git("tag", f"v-{asks_git}")
         assert gate(theirs).code == 0
         assert lines_of(log)[2:3] == (["v-True"] if asks_git else [])
+
+
+def test_a_script_does_not_find_its_output_for_another_commit(theirs):
+    for text in "old", "new":
+        commit(theirs, "wc -l < table", "echo row >> table", README_dot_md=text, _dot_gitignore="table\n")
+    result = theirs.call("gate", "--base", "HEAD~1", "--all", "--json")
+    assert list(result.verdicts().values()) == ["same"]
 
 
 def test_a_job_that_is_killed_in_a_checkout_does_not_block_the_next(theirs, tmp_path):

@@ -105,7 +105,7 @@ struct Job {
     return files;
   }
 
-  // Removes what an earlier ref left in the place of what is to be built; what git knows comes back with the checkout.
+  // Removes what an earlier ref left in the place of the wanted files. Tracked ones come back with the checkout.
   void remove_earlier() const {
     std::vector<std::string> built = wanted();
     // Not by the build: whoever installs them removes them, too.
@@ -250,7 +250,11 @@ struct Job {
     // No build tool notices that `git describe` has another answer now.
     const std::optional<std::string> state = whole_file(git_state_file(source.root));
     const bool has_other_history = state && *state != repository.git_state(checkout);
-    if (previous.empty() || has_other_history || !only_sources_differ(source.root, previous, now))
+    // A script may append to its old output, and only a compiler's work is worth that risk.
+    const bool has_objects = std::ranges::any_of(previous, [](const auto& file) {
+      return !file.second.is_tracked && (file.first.ends_with(".o") || file.first.ends_with(".class"));
+    });
+    if (!has_objects || has_other_history || !only_sources_differ(source.root, previous, now))
       remove_configured_outputs(source.root, now);
   }
 
@@ -370,7 +374,7 @@ struct Job {
                                                           original.lexically_relative(source.root).string())));
   }
 
-  // Of the suites, as far as they were built here.
+  // Returns the suites' programs that were built here.
   std::set<std::string> executables(const Place& kept) const {
     std::set<std::string> found;
     for (const SuiteSpec& suite : config.suites) {
@@ -382,7 +386,7 @@ struct Job {
   }
 
   // Records what code the programs run, so that comparisons measure only what a change can reach. It needs the files of
-  // keep_links(): make and cargo leave nothing else that tells it.
+  // keep_links(): make and cargo leave nothing else that shows it.
   void record_code(const Place& kept, const Manifest& manifest) const {
     GoListing go;
     if (has_go(config)) go = list_go_code(source.root, source.folder, config.build.commands, all_variables());
