@@ -33,6 +33,14 @@ bool installs_when_started(const SuiteSpec& suite) {
   return (has_word("uv") || has_word("pixi")) && has_word("run") && !has_word("--no-sync");
 }
 
+// A new environment has no bytecode. If Python may not keep any, as in many containers, each launch compiles pytest.
+void allow_bytecode(Version& version) {
+  if (std::getenv("PYTHONDONTWRITEBYTECODE") == nullptr) return;
+  for (SuiteSpec& suite : version.suites) {
+    if (suite_runs_python(suite)) suite.command.insert(suite.command.begin(), {"env", "PYTHONDONTWRITEBYTECODE="});
+  }
+}
+
 // Returns names such as "numpy-2.1.0".
 std::set<std::string> built_packages(const Version& version) {
   std::set<std::string> packages;
@@ -83,6 +91,10 @@ void use_own_python_packages(VersionPair& sides, Repository& repository, const C
       if (suite_runs_python(suite) && !installs_when_started(suite) && !has_built_environment(*version))
         refuse_changed_python_packages(suite, sides.base, sides.head, repository);
     }
+  }
+  if (has_built_environment(sides.base) || has_built_environment(sides.head)) {
+    allow_bytecode(sides.base);
+    allow_bytecode(sides.head);
   }
   const std::set<std::string> before = built_packages(sides.base), now = built_packages(sides.head);
   if (before == now || before.empty() || now.empty()) return;

@@ -16,7 +16,7 @@ namespace harness {
 bool suite_runs_python(const SuiteSpec& suite);
 
 // Throws Error(no_verdict) if the commits declare different packages, and a version that runs Python installs none.
-// If both have environments, names the packages that differ.
+// If they have environments, lets Python keep bytecode there, and names the packages that differ.
 void use_own_python_packages(VersionPair& sides, Repository& repository, const Checkout& base, const Checkout& head,
                              Listener& listener);
 
