@@ -33,13 +33,12 @@ std::string config_value(const std::string& text) {
 }
 
 // The user's settings are included rather than copied, because they may hold credentials, and CI services upload the
-// cache. A kept version is a copy with new inodes, so git may only compare the sizes and times of files.
+// cache.
 std::string config_text(const fs::path& users_config, const std::string& commit) {
   constexpr std::size_t sha256_digits = 64;
   return fmt::format(
       "[include]\n\tpath = {}\n"
       "[core]\n\trepositoryformatversion = {}\n\tbare = false\n\tsparseCheckout = false\n\tfsmonitor = false\n"
-      "\tcheckStat = minimal\n\ttrustctime = false\n"
       "[gc]\n\tauto = 0\n[maintenance]\n\tauto = false\n",
       config_value(users_config),
       commit.size() == sha256_digits ? "1\n[extensions]\n\tobjectformat = sha256\n[core]" : "0");
