@@ -113,7 +113,8 @@ def test_crates_are_compiled_once_even_if_each_version_needs_its_own_folder(thei
 def test_npm_packages_are_installed_once(theirs: Any, tmp_path: pathlib.Path) -> None:
     log, npm = tmp_path / "log", tmp_path / "bin/npm"
     npm.parent.mkdir()
-    npm.write_text(f'#!/bin/sh\necho "$*" >> {log}\nmkdir -p node_modules/words && echo "module.exports = 9" > node_modules/words/index.js\n')
+    npm.write_text(f'#!/bin/sh\necho "$*" >> {log}\nmkdir -p node_modules/words && echo "module.exports = 9" > node_modules/words/index.js\n'
+                   "touch node_modules/.package-lock.json\n")
     npm.chmod(0o755)
     theirs.environment["PATH"] = f"{npm.parent}:{theirs.environment['PATH']}"
     script = 'console.log("METRIC used_bytes=" + require("words"));\n'
