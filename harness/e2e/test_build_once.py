@@ -118,7 +118,7 @@ def test_npm_packages_are_installed_once(theirs: Any, tmp_path: pathlib.Path) ->
     npm.chmod(0o755)
     theirs.environment["PATH"] = f"{npm.parent}:{theirs.environment['PATH']}"
     script = 'console.log("METRIC used_bytes=" + require("words"));\n'
-    add(theirs, {"package.json": '{"dependencies": {"words": "1"}}', "package-lock.json": "{}", "speed.js": script})
+    add(theirs, {"package.json": '{"dependencies": {"words": "1"}}', "package-lock.json": "{}", "speed.js": script, ".gitignore": "node_modules\n"})
     result = theirs.call("init", "--no-ci", "--suite", "node speed.js")
     assert result.code == 0, result.err
     first_gate(theirs, {"speed.js": script + "\n"})
