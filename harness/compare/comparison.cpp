@@ -22,6 +22,7 @@
 #include "harness/compare/allocation_comparison.h"
 #include "harness/compare/conclusion.h"
 #include "harness/compare/counting.h"
+#include "harness/compare/edited_benchmarks.h"
 #include "harness/compare/memory_comparison.h"
 #include "harness/compare/paired_measurement.h"
 #include "harness/compare/regression_tracker.h"
@@ -47,8 +48,10 @@
 #include "harness/process/started_program.h"
 #include "harness/profile/cause_search.h"
 #include "harness/versions/benchmark_selection.h"
+#include "harness/versions/file_footprints.h"
 #include "harness/versions/git/benchmark_declaration.h"
 #include "harness/versions/likely_renames.h"
+#include "harness/versions/missing_data.h"
 #include "harness/versions/unlisted_suites.h"
 #include "harness/versions/unregistered_benchmarks.h"
 #include "harness/versions/version_pair.h"
@@ -299,6 +302,20 @@ std::vector<Finding> check_layouts(std::span<const Task> tasks, SelectedBenchmar
   return findings;
 }
 
+// Go reports a benchmark that never loops, such as one whose list of inputs is empty, as a billion operations that took
+// almost no time. Work that is done only once looks alike, so a change that was found is still reported.
+void skip_empty_benchmarks(std::vector<gate::Evidence>& all, std::span<const Task> tasks, const Policy& policy) {
+  const auto is_empty = [](const Benchmark& benchmark) { return benchmark.about_s > 0 && benchmark.about_s < 1e-12; };
+  for (const Task& task : tasks) {
+    if (!is_empty(task.base) || !is_empty(task.head)) continue;
+    for (gate::Evidence& evidence : all) {
+      if (evidence.contrast.series.benchmark != task.base.name || evidence.obstacle) continue;
+      if (gate::decide(evidence, policy, today()).verdict != VerdictKind::same) continue;
+      evidence = unmeasured(task, {VerdictKind::skipped, "it's empty: its operations take no time in either version"});
+    }
+  }
+}
+
 // Everything that the verdicts of a comparison are based on.
 struct ComparisonEvidence {
   std::vector<gate::Evidence> evidence = {};
@@ -344,6 +361,10 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   collected.diagnostics.add(
       impact.leave_out_unentered(tasks, tools, random, TimeLimit::for_entering_s(policy.budget_s), max_cores));
   const auto budget_s = TimeLimit::after_entering_s(policy.budget_s, seconds_since(tools.launcher, probes_start));
+  refuse_missing_data(sides, benchmarks.base_arms, benchmarks.head_arms);
+  for (const Version* side : {&sides.base, &sides.head}) {
+    if (side->footprints) side->footprints->restore();
+  }
   if (request.pair.empty() && shard.of == 1) {
     collected.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
     // A benchmark that is new, or that a filter leaves out, may well run the functions that seem uncovered.
@@ -404,6 +425,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
     const AllocationInput input{paired.states, selected, seconds_since(tools.launcher, timing_start), limit.left_s()};
     collected.diagnostics.add(compare_allocations(input, context, collected.evidence));
   }
+  skip_empty_benchmarks(collected.evidence, selected, policy);
   locate(collected.evidence, benchmarks.head_arms, sides.renames);
   measured.measuring_s = seconds_since(tools.launcher, measuring_start);
   for (BenchmarkState& state : paired.states) {
@@ -464,7 +486,8 @@ void find_declarations(std::vector<Verdict>& verdicts, const Build& head, const 
 }
 
 // Applies the policy, and derives the overall result. A shard is only judged later, together with the others.
-ComparisonResult judge(const ComparisonContext& context, bool is_shard, ComparisonEvidence collected) {
+ComparisonResult judge(const ComparisonContext& context, bool is_shard, ComparisonEvidence collected,
+                       const EditedBenchmarks& edited) {
   const Policy& policy = context.policy;
   Store& store = context.tools.store;
   const std::int64_t session = context.session.id();
@@ -472,6 +495,7 @@ ComparisonResult judge(const ComparisonContext& context, bool is_shard, Comparis
              is_trustworthy = collected.self_check != SelfCheck::failed;
   std::vector<Verdict> verdicts;
   for (const gate::Evidence& evidence : collected.evidence) verdicts.push_back(gate::decide(evidence, policy, today()));
+  collected.diagnostics.add(mark_edited(verdicts, edited));
   if (!is_shard) gate::fail_if_nothing_was_measured(verdicts);
   if (is_gate) find_declarations(verdicts, context.sides.head.build, context.tools.launcher);
   collected.diagnostics.add(gate::ended_acknowledgements(policy, today()));
@@ -507,7 +531,7 @@ ComparisonResult judge(const ComparisonContext& context, bool is_shard, Comparis
 
 // Uses the gate's rule if `rule` is null.
 ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools,
-                         const ComparisonOptions& options, const StoppingRule* rule) {
+                         const ComparisonOptions& options, const StoppingRule* rule, const EditedBenchmarks& edited) {
   const Policy policy = in_force(sides.policy, request);
   const Shard& shard = options.shard;
   NewSession wanted{request.kind, options.parent, sides.base.build, sides.head.build,
@@ -517,14 +541,18 @@ ComparisonResult compare(const Request& request, const VersionPair& sides, Tools
   std::unique_ptr<OpenSession> session;
   try {
     const bool counts = counts_instructions(tools.launcher, policy.metrics);
+    refuse_missing_data_of_listings(sides);
     SelectedBenchmarks benchmarks = select_benchmarks(request, sides, policy, tools.launcher);
+    refuse_missing_data(sides, benchmarks.base_arms, benchmarks.head_arms);
+    keep_unmatched(benchmarks.matched, edited);
     wanted.details = details_of(request, sides, policy, options, tools.launcher.core());
     session = request.resume ? std::make_unique<OpenSession>(
                                    tools.store, reopen_newest(tools.store, request.kind, *wanted.base, *wanted.head))
                              : std::make_unique<OpenSession>(tools.store, wanted);
     const ComparisonContext context{request, sides, policy, tools, random, wanted, *session};
     MeasuredBenchmarks measured;
-    ComparisonResult result = judge(context, shard.of > 1, measure(context, shard, counts, benchmarks, rule, measured));
+    ComparisonResult result =
+        judge(context, shard.of > 1, measure(context, shard, counts, benchmarks, rule, measured), edited);
     const std::size_t stored = result.findings.size();
     add_causes(result, context, options, std::move(measured),
                options.prepared_s + seconds_since(tools.launcher, start));
@@ -548,11 +576,14 @@ ComparisonResult compare(const Request& request, const VersionPair& sides, Tools
 
 ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools,
                          const ComparisonOptions& options) {
-  return compare(request, sides, tools, options, nullptr);
+  return compare_despite_edits(
+      request, sides, tools, options,
+      [&](const Request& part, const VersionPair& versions, const ComparisonOptions& part_options,
+          const EditedBenchmarks& edited) { return compare(part, versions, tools, part_options, nullptr, edited); });
 }
 
 ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools, const StoppingRule& rule) {
-  return compare(request, sides, tools, {}, &rule);
+  return compare(request, sides, tools, {}, &rule, {});
 }
 
 }  // namespace harness

@@ -18,6 +18,7 @@
 #include "harness/impact/code_comparison.h"
 #include "harness/impact/trapped_arm.h"
 #include "harness/notices.h"
+#include "harness/versions/benchmark_selection.h"
 #include "harness/versions/builds/artefacts.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/measurement_tools.h"
@@ -150,6 +151,14 @@ void ImpactAnalysis::take(const Task& task) {
   evidence_.push_back({.contrast = {series_of(task.base, task.base_arm->listing.lane), {}, {}},
                        .tolerance = tolerance_,
                        .runs_unchanged_code = true});
+  const auto [base, head] = code_->footprints();
+  if (base == nullptr || head == nullptr || code_->folders()[0] == code_->folders()[1]) return;
+  // Both versions behave alike, so a benchmark that skipped the full trial of one would skip the other's, too.
+  for (const auto& [footprint, name] : {std::pair(&base->of(*task.base_arm, task.base), task.base.suite_name),
+                                        std::pair(&head->of(*task.head_arm, task.head), task.head.suite_name)}) {
+    if (const auto skipped = footprint->skipped.find(name); skipped != footprint->skipped.end())
+      evidence_.back() = unmeasured(task, {VerdictKind::skipped, skipped->second});
+  }
 }
 
 std::vector<Finding> ImpactAnalysis::leave_out(std::vector<Task>& tasks, CodeComparison code) {

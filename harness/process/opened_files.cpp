@@ -19,6 +19,7 @@
 #include <sys/uio.h>
 #include <sys/user.h>
 #include <sys/wait.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -38,6 +39,7 @@
 #include <map>
 #include <set>
 #include <string_view>
+#include <tuple>
 
 #include "harness/process/busybox.h"
 #include "harness/process/interrupt.h"
@@ -70,23 +72,55 @@ struct PathCall {
   long number;
   int folder, path, flags;  // argument positions; -1 if there is none
   bool reads = false;       // Other calls only probe the path.
+  bool creates = false;
 };
 constexpr PathCall path_calls[] = {
 #ifdef SYS_open
-    {SYS_open, -1, 0, 1, true},      {SYS_stat, -1, 0, -1},
-    {SYS_lstat, -1, 0, -1},          {SYS_access, -1, 0, -1},
-    {SYS_readlink, -1, 0, -1},       {SYS_link, -1, 0, -1, true},  // counts as a read through the new name
-    {SYS_rename, -1, 0, -1, true},   {SYS_mkdir, -1, 0, -1},
+    {SYS_open, -1, 0, 1, true},
+    {SYS_stat, -1, 0, -1},
+    {SYS_lstat, -1, 0, -1},
+    {SYS_access, -1, 0, -1},
+    {SYS_readlink, -1, 0, -1},
+    {SYS_link, -1, 0, -1, true},  // counts as a read through the new name
+    {SYS_rename, -1, 0, -1, true},
+    {SYS_mkdir, -1, 0, -1, false, true},
 #endif
-    {SYS_openat, 0, 1, 2, true},     {SYS_openat2, 0, 1, -1, true},
-    {SYS_execve, -1, 0, -1, true},   {SYS_execveat, 0, 1, -1, true},
-    {SYS_linkat, 0, 1, -1, true},    {SYS_renameat, 0, 1, -1, true},
-    {SYS_renameat2, 0, 1, -1, true}, {SYS_newfstatat, 0, 1, -1},
-    {SYS_statx, 0, 1, -1},           {SYS_faccessat, 0, 1, -1},
-    {faccessat2_number, 0, 1, -1},   {SYS_readlinkat, 0, 1, -1},
-    {SYS_mkdirat, 0, 1, -1},         {SYS_chdir, -1, 0, -1},
+    {SYS_openat, 0, 1, 2, true},
+    {SYS_openat2, 0, 1, -1, true},
+    {SYS_execve, -1, 0, -1, true},
+    {SYS_execveat, 0, 1, -1, true},
+    {SYS_linkat, 0, 1, -1, true},
+    {SYS_renameat, 0, 1, -1, true},
+    {SYS_renameat2, 0, 1, -1, true},
+    {SYS_newfstatat, 0, 1, -1},
+    {SYS_statx, 0, 1, -1},
+    {SYS_faccessat, 0, 1, -1},
+    {faccessat2_number, 0, 1, -1},
+    {SYS_readlinkat, 0, 1, -1},
+    {SYS_mkdirat, 0, 1, -1, false, true},
+    {SYS_chdir, -1, 0, -1},
     {SYS_connect, -1, 1, -1},
+    {SYS_name_to_handle_at, 0, 1, -1, true},
 };
+
+// These calls take their normal course, because a program that was refused one would run its fallback instead of the
+// code that is measured. But the trace proves nothing afterwards.
+struct BlindingCall {
+  long number;
+  const char* blind_spot;
+};
+constexpr const char* other_file_system = "it changes its view of the file system, so a trial can't follow its paths";
+constexpr BlindingCall blinding_calls[] = {
+    {SYS_io_uring_setup, "it uses io_uring, which can open files unseen"},
+    {SYS_ptrace, "it uses ptrace, which doesn't work during a trial"},
+    {SYS_chroot, other_file_system},
+    {SYS_pivot_root, other_file_system},
+    {SYS_mount, other_file_system},
+    {SYS_move_mount, other_file_system},
+    {SYS_setns, other_file_system},
+};
+
+constexpr std::uint32_t x32_call_bit = 0x40000000;  // x32 programs report x86-64, but have their own call numbers.
 
 // pytest asks for the status of every file next to the tests, to see whether it's a folder. Our plugin probes these two
 // marker paths before and after that scan, so that the scan is ignored: it only affects which tests are found.
@@ -95,7 +129,7 @@ constexpr std::string_view ignore_probes_path = "/swarmperf/ignore-probes",
 
 // The tracer prefixes each record with one of these, and ends it with a NUL.
 constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_mark = 'c', slowed_mark = 's',
-               breakpoint_mark = 'b';
+               breakpoint_mark = 'b', blind_mark = '?', missing_mark = 'm', created_mark = 'w';
 // An ELF file that is read gets a second record, which shows whether it's loaded as code or opened as data.
 constexpr char loaded_mark = 'x', data_mark = 'd';
 
@@ -107,16 +141,17 @@ bool install_seccomp_filter() {
   std::vector<sock_filter> rules = {
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
       BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, native_audit_arch, 1, 0),
-      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
+      BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, x32_call_bit, 0, 1),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
   };
-  for (const PathCall& call : path_calls) {
-    rules.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, std::uint32_t(call.number), 0, 1));
+  const auto stop_at = [&](long number) {
+    rules.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, std::uint32_t(number), 0, 1));
     rules.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE));
-  }
-  // io_uring would open files unseen. Programs fall back to system calls, as they have to on older kernels.
-  rules.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_io_uring_setup, 0, 1));
-  rules.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS));
+  };
+  for (const PathCall& call : path_calls) stop_at(call.number);
+  for (const BlindingCall& call : blinding_calls) stop_at(call.number);
   rules.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
   const sock_fprog program{static_cast<unsigned short>(rules.size()), rules.data()};
   return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
@@ -163,6 +198,20 @@ bool is_in_dynamic_loader(const std::string& proc_folder, std::uint64_t address)
   return false;
 }
 
+// Since libuv 1.49, Node always makes a ring of this size. It only batches calls of epoll_ctl, and opens no files.
+bool is_epoll_ring_of_node(const std::string& proc_folder, std::uint64_t entries) {
+  std::error_code ignored;
+  const fs::path program = fs::read_symlink(proc_folder + "exe", ignored).filename();
+  return entries == 256 && (program == "node" || program == "nodejs");
+}
+
+// A traced program doesn't get the privileges that its file grants.
+bool gains_privileges(const std::string& program) {
+  struct stat info = {};
+  if (geteuid() == 0 || stat(program.c_str(), &info) != 0) return false;
+  return (info.st_mode & (S_ISUID | S_ISGID)) != 0 || getxattr(program.c_str(), "security.capability", nullptr, 0) > 0;
+}
+
 class FileTracer {
  public:
   FileTracer(const std::vector<std::string>& folders, int record_fd) : folders_(folders), record_fd_(record_fd) {}
@@ -170,19 +219,29 @@ class FileTracer {
   void record_system_call(pid_t process) {
     __ptrace_syscall_info info{};
     if (ptrace(PTRACE_GET_SYSCALL_INFO, process, sizeof info, &info) <= 0) return;
-    const auto call = std::find_if(std::begin(path_calls), std::end(path_calls), [&](const PathCall& candidate) {
-      return candidate.number == long(info.seccomp.nr);
-    });
-    if (call == std::end(path_calls)) return;
+    if (info.arch != native_audit_arch || (info.seccomp.nr & x32_call_bit) != 0)
+      return send(blind_mark, "it makes system calls of another architecture, which a trial can't follow");
+    const long number = long(info.seccomp.nr);
     const auto& arguments = info.seccomp.args;
+    const std::string proc_folder = "/proc/" + std::to_string(process) + "/";
+    if (number == SYS_io_uring_setup && is_epoll_ring_of_node(proc_folder, arguments[0])) return;
+    const auto blinding = std::ranges::find(blinding_calls, number, &BlindingCall::number);
+    if (blinding != std::end(blinding_calls)) return send(blind_mark, blinding->blind_spot);
+    const auto call = std::ranges::find(path_calls, number, &PathCall::number);
+    if (call == std::end(path_calls)) return;
     if (call->number == SYS_connect) return record_connection(process, arguments[call->path]);
+    errno = 0;
     std::string path = read_tracee_string(process, arguments[call->path]);
+    if (errno == EPERM) return send(blind_mark, "it protects its memory, so a trial can't read its paths");
     if (path.empty()) return;
     if (path == ignore_probes_path) return void(ignoring_probes_.insert(process));
     if (path == resume_probes_path) return void(ignoring_probes_.erase(process));
     if (!call->reads && ignoring_probes_.contains(process)) return;
-    const std::string self = "/proc/self/", proc_folder = "/proc/" + std::to_string(process) + "/";
-    if (path.starts_with(self)) path.replace(0, self.size(), proc_folder);
+    // In the tracer, these links would lead to its own files.
+    if (path.starts_with("/dev/fd/")) path.replace(0, std::string_view("/dev/").size(), proc_folder);
+    for (const std::string_view self : {"/proc/self/", "/proc/thread-self/"}) {
+      if (path.starts_with(self)) path.replace(0, self.size(), proc_folder);
+    }
     if (path[0] != '/') {
       const int folder = call->folder < 0 ? AT_FDCWD : int(arguments[call->folder]);
       std::error_code ignored;
@@ -192,12 +251,15 @@ class FileTracer {
     count_stop(path.substr(0, path.rfind('/')));
     const bool only_writes = call->flags >= 0 && (arguments[call->flags] & O_ACCMODE) == O_WRONLY;
     const bool reads = call->reads && !only_writes;
-    const auto [resolved, is_new] = elf_files_.try_emplace({path, reads});
-    if (is_new) resolved->second = resolve_and_record(path, reads);
+    const bool creates = call->creates || (call->flags >= 0 && (arguments[call->flags] & O_CREAT) != 0);
+    const bool executes = number == SYS_execve || number == SYS_execveat;
+    if (executes && gains_privileges(path))
+      send(blind_mark, "it starts a program with privileges, which that doesn't get during a trial");
+    const auto [resolved, is_new] = elf_files_.try_emplace({path, reads, creates});
+    if (is_new) resolved->second = resolve_and_record(path, reads, creates);
     const std::string& elf_file = resolved->second;
     if (elf_file.empty() || sent_records_.contains(data_mark + elf_file)) return;
-    const bool loads = call->number == SYS_execve || call->number == SYS_execveat ||
-                       is_in_dynamic_loader(proc_folder, info.instruction_pointer);
+    const bool loads = executes || is_in_dynamic_loader(proc_folder, info.instruction_pointer);
     send(loads ? loaded_mark : data_mark, elf_file);
   }
 
@@ -246,7 +308,7 @@ class FileTracer {
 
   // Resolves the path as the kernel does, because each link on the way, and the first missing part, affect the result.
   // Returns the result if that's an ELF file in one of the folders, and is read. Otherwise returns "".
-  std::string resolve_and_record(const fs::path& path, bool reads) {
+  std::string resolve_and_record(const fs::path& path, bool reads, bool creates) {
     constexpr int max_links = 40;
     std::deque<fs::path> parts(path.begin(), path.end());
     fs::path at = "/";
@@ -258,6 +320,8 @@ class FileTracer {
       at = part == ".." ? at.parent_path() : at / part;
       if (lstat(at.c_str(), &info) != 0) {
         record_if_watched(probed_mark, at);
+        for (const fs::path& rest : parts) at /= rest;
+        record_if_watched(creates ? created_mark : missing_mark, at.lexically_normal());
         return "";
       }
       if (!S_ISLNK(info.st_mode)) continue;
@@ -268,6 +332,7 @@ class FileTracer {
       at = at.parent_path();
       ++links;
     }
+    if (creates) record_if_watched(created_mark, at);
     record_if_watched(reads && S_ISREG(info.st_mode)   ? read_mark
                       : reads && S_ISDIR(info.st_mode) ? listed_mark
                                                        : probed_mark,
@@ -277,7 +342,8 @@ class FileTracer {
   }
 
   void record_if_watched(char mark, const std::string& path) {
-    if (is_in_any_folder(folders_, path) || (mark != probed_mark && !path_in_packages(path).empty())) send(mark, path);
+    const bool is_opened = mark == read_mark || mark == listed_mark;
+    if (is_in_any_folder(folders_, path) || (is_opened && !path_in_packages(path).empty())) send(mark, path);
   }
 
   void send(char mark, const std::string& path) {
@@ -286,9 +352,9 @@ class FileTracer {
     [[maybe_unused]] const auto written = write(record_fd_, record.c_str(), record.size() + 1);
   }
 
-  std::set<pid_t> ignoring_probes_;                                // by thread
-  std::map<std::string, int> stops_;                               // by folder
-  std::map<std::pair<std::string, bool>, std::string> elf_files_;  // from resolve_and_record()
+  std::set<pid_t> ignoring_probes_;                                       // by thread
+  std::map<std::string, int> stops_;                                      // by folder
+  std::map<std::tuple<std::string, bool, bool>, std::string> elf_files_;  // from resolve_and_record()
   const std::vector<std::string>& folders_;
   const int record_fd_;
   std::set<std::string> sent_records_;
@@ -439,6 +505,12 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
       run.has_connected = true;
     } else if (record[0] == slowed_mark) {
       run.was_slowed = true;
+    } else if (record[0] == blind_mark) {
+      run.blind_spot = record.substr(1);
+    } else if (record[0] == missing_mark) {
+      run.missing.push_back(record.substr(1));
+    } else if (record[0] == created_mark) {
+      run.created.push_back(record.substr(1));
     } else if (record[0] == breakpoint_mark) {
       run.hit_breakpoints.push_back(std::stoull(record.substr(1)));
     } else {

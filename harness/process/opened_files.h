@@ -31,6 +31,10 @@ struct WatchedRun {
   std::string output = {};  // This is stdout, if the command asks to keep it.
   // These `files` are ELF files that only the kernel or glibc's dynamic loader opened, so they were used only as code.
   std::vector<std::string> loaded = {};
+  // If set, explains why the trace may be incomplete, or why the command may behave differently without it.
+  std::string blind_spot = {};
+  std::vector<std::string> missing = {};  // the whole paths that it looked for in vain
+  std::vector<std::string> created = {};  // the files and folders that it made or overwrote
 };
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders);
 

@@ -152,15 +152,20 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
     return text + (unconfirmed.empty() ? "" : "; " + unconfirmed);
   };
   switch (result) {
-    case Result::passed:
+    case Result::passed: {
       if (is_only_faster(verdicts)) return {passed, with_unconfirmed(faster_text(verdicts))};
       // An unsure benchmark may still be slower, so the headline must not rule that out.
       if (count_shown_as(verdicts, Shown::unsure) > 0)
         return {passed, (unconfirmed.empty() ? "no slowdown was found" : unconfirmed) + ", " +
                             subject_for(Shown::unsure) + " unsure"};
-      return {passed,
-              (total <= 1 ? "the benchmark is not slower" : fmt::format("none of {} benchmarks is slower", total)) +
-                  coverage_suffix(verdicts)};
+      const std::size_t run = names_of(verdicts, [](const Verdict& v) { return shown_as(v) != Shown::skipped; }).size();
+      const std::size_t skipped = total - run;
+      return {
+          passed,
+          (run <= 1 ? "the benchmark is not slower" : fmt::format("none of {} benchmarks is slower", run)) +
+              coverage_suffix(verdicts) +
+              (skipped == 0 ? "" : fmt::format("; {} more {} not measured", skipped, skipped == 1 ? "was" : "were"))};
+    }
     case Result::accepted:
       return {passed, with_unconfirmed(largest_change_text(verdicts, Shown::acknowledged) + ", as accepted")};
     case Result::only_new:

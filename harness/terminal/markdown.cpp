@@ -207,7 +207,8 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
   ChangedTable shown;
   for (const Verdict& v : page.verdicts) {
     const Shown word = shown_as(v);
-    if (word == Shown::failed || word == Shown::missing || word == Shown::incomparable) obstacles.push_back(v);
+    if (word == Shown::failed || word == Shown::missing || word == Shown::incomparable || word == Shown::skipped)
+      obstacles.push_back(v);
     lanes.insert(v.series.lane);
     if (is_changed(v)) changed.push_back(v);
   }

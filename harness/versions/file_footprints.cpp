@@ -55,11 +55,15 @@ bool has_all_results(const Adapter& adapter, const std::string& result_file, std
 }
 
 // A process that exits with 0 may still have failed to run a benchmark.
-bool ran_all_benchmarks(const PreparedLaunch& prepared, const WatchedRun& run) {
+bool ran_or_skipped_all(const PreparedLaunch& prepared, const std::vector<Benchmark>& benchmarks, const WatchedRun& run,
+                        Footprint& footprint) {
   Outcome outcome;
   outcome.output = run.output;
-  return std::ranges::all_of(prepared.finish_each(outcome),
-                             [](const Launch& launch) { return launch.failure.empty() || launch.skipped; });
+  const std::vector<Launch> launches = prepared.finish_each(outcome);
+  for (std::size_t i = 0; i < launches.size(); ++i) {
+    if (launches[i].skipped) footprint.skipped[benchmarks[i].suite_name] = launches[i].failure;
+  }
+  return std::ranges::all_of(launches, [](const Launch& launch) { return launch.failure.empty() || launch.skipped; });
 }
 
 // Trials don't claim a core, so they avoid the cores that other sessions have claimed.
@@ -86,17 +90,21 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
              is_long_run = footprint.is_full && !is_timed_as_a_whole;
   std::optional<PreparedLaunch> prepared;
   Command command;
-  if (adapter != nullptr) {
+  if (adapter != nullptr || benchmarks.empty()) {
     command.arguments = arm.suite.command;
     command.folder = arm.suite.folder;
     use_own_folders(command, arm.suite);
     run_prepare(arm.suite, command);  // If it fails, the measurement will report that.
-    adapter->ask({.benchmarks = benchmarks,
-                  .seconds = is_long_run ? arm.suite.long_run_s : 0,
-                  .repetitions = 1,
-                  .answer = result_file,
-                  .is_plain = is_long_run},
-                 command);
+    const AdapterRequest request{.benchmarks = benchmarks,
+                                 .seconds = is_long_run ? arm.suite.long_run_s : 0,
+                                 .repetitions = 1,
+                                 .answer = result_file,
+                                 .is_plain = is_long_run};
+    if (arm.suite.kind == SuiteKind::benchmark) {
+      command.arguments.emplace_back("--benchmark_list_tests=true");
+    } else {
+      adapter_of(arm.suite.kind).ask(request, command);
+    }
   } else {
     LaunchRequest request;
     request.benchmarks = benchmarks;
@@ -120,7 +128,8 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   }
   WatchedRun run = watched_run(command, limit_s, watched);
   if (adapter != nullptr && !has_all_results(*adapter, result_file, footprint.benchmarks)) run.has_succeeded = false;
-  if (run.has_succeeded && is_long_run && prepared) run.has_succeeded = ran_all_benchmarks(*prepared, run);
+  if (run.has_succeeded && is_long_run && prepared)
+    run.has_succeeded = ran_or_skipped_all(*prepared, benchmarks, run, footprint);
   footprint.functions = whole_file(functions).value_or("");
   footprint.keeps_files = is_timed_as_a_whole && !left_in_own_folders(arm.suite).empty();
   return run;
@@ -198,12 +207,19 @@ std::string installed_packages_hash(const Footprint& footprint) {
 
 // This uses CBOR, because JSON text can't hold paths that aren't UTF-8.
 void store_footprint(const Footprint& footprint, const fs::path& file) {
-  const nlohmann::json stored = {
-      {"benchmarks", footprint.benchmarks},   {"read", footprint.read},
-      {"loaded", footprint.loaded},           {"listed", footprint.listed},
-      {"probed", footprint.probed},           {"outside", footprint.outside},
-      {"functions", footprint.functions},     {"is_full", footprint.is_full},
-      {"keeps_files", footprint.keeps_files}, {"packages", installed_packages_hash(footprint)}};
+  const nlohmann::json stored = {{"benchmarks", footprint.benchmarks},
+                                 {"read", footprint.read},
+                                 {"loaded", footprint.loaded},
+                                 {"listed", footprint.listed},
+                                 {"probed", footprint.probed},
+                                 {"outside", footprint.outside},
+                                 {"functions", footprint.functions},
+                                 {"is_full", footprint.is_full},
+                                 {"missing", footprint.missing},
+                                 {"created", footprint.created},
+                                 {"skipped", footprint.skipped},
+                                 {"keeps_files", footprint.keeps_files},
+                                 {"packages", installed_packages_hash(footprint)}};
   std::error_code ignored;
   fs::create_directories(file.parent_path(), ignored);
   std::ofstream stream(file, std::ios::binary);
@@ -213,13 +229,16 @@ void store_footprint(const Footprint& footprint, const fs::path& file) {
 std::optional<Footprint> load_footprint(const fs::path& file) {
   const auto stored = nlohmann::json::from_cbor(whole_file(file).value_or(""), true, false);
   // Another process may still be writing the file, or an older swarmperf may have written it.
-  if (!stored.is_object() || !stored.contains("loaded")) return std::nullopt;
+  if (!stored.is_object() || !stored.contains("missing")) return std::nullopt;
   Footprint footprint;
   stored.at("benchmarks").get_to(footprint.benchmarks);
   stored.at("read").get_to(footprint.read);
   stored.at("loaded").get_to(footprint.loaded);
   stored.at("listed").get_to(footprint.listed);
   stored.at("probed").get_to(footprint.probed);
+  stored.at("missing").get_to(footprint.missing);
+  stored.at("created").get_to(footprint.created);
+  stored.at("skipped").get_to(footprint.skipped);
   stored.at("outside").get_to(footprint.outside);
   stored.at("functions").get_to(footprint.functions);
   stored.at("is_full").get_to(footprint.is_full);
@@ -246,6 +265,7 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
       destination.insert(path.substr(std::min(own_folder.size() + 1, path.size())));
       return;
     }
+    if (&destination == &footprint.missing) return;  // The first missing part of the path is among the probed ones.
     if (!folders.cache.empty() && path.starts_with(folders.cache + "/source/")) {
       // Tools also look for their settings in parent folders, where they find nothing.
       if (fs::path(path).parent_path() != folders.cache + "/source" || fs::is_directory(path))
@@ -258,6 +278,12 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
   for (const std::string& file : run.loaded) classify(file, footprint.loaded);
   for (const std::string& folder : run.folders) classify(folder, footprint.listed);
   for (const std::string& path : run.probed) classify(source_of(path), footprint.probed);
+  for (const std::string& path : run.created) classify(path, footprint.created);
+  for (const std::string& path : run.missing) {
+    std::error_code ignored;
+    if (!fs::exists(path, ignored)) classify(path, footprint.missing);  // A rename may have made it.
+  }
+  for (const std::string& path : footprint.created) footprint.missing.erase(path);
   if (const Language& language = language_of(arm.suite.kind); !language.settings_files.empty()) {
     fs::path folder = (arm.suite.folder / without_env_prefix(arm.suite.command).entered).lexically_normal();
     for (; lies_in(folders.root, folder / language.settings_folder); folder = folder.parent_path()) {
@@ -273,6 +299,8 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     footprint.blind_spot = "it runs too long for a trial that shows which files it reads";
   } else if (footprint.has_failed) {
     footprint.blind_spot = "the trial that shows which files it reads failed";
+  } else if (!run.blind_spot.empty()) {
+    footprint.blind_spot = run.blind_spot;
   } else if (arm.suite.kind == SuiteKind::server) {
     // The trial still shows whether the server runs code of another version.
     footprint.blind_spot = "a server may read any file later than a trial lasts, and so may its load";
@@ -324,6 +352,16 @@ const Footprint& Footprints::of(const Arm& arm, const Benchmark& benchmark) {
   FootprintsByBenchmark& known = known_for(arm);
   if (!known.contains(benchmark.suite_name)) add(arm, trace_benchmarks(arm, {benchmark}, folders_));
   return *known.at(benchmark.suite_name);
+}
+
+Footprint Footprints::of_listing(const SuiteSpec& suite) const {
+  Arm arm;
+  arm.suite = suite;
+  const std::string file = folders_.root + ".traces/" + key_of(arm) + ".listing";
+  if (std::optional<Footprint> kept = load_footprint(file)) return std::move(*kept);
+  Footprint footprint = trace_benchmarks(arm, {}, folders_);
+  if (!footprint.has_failed && !footprint.has_timed_out) store_footprint(footprint, file);
+  return footprint;
 }
 
 std::vector<const Footprint*> Footprints::all_of(const Arm& arm) {

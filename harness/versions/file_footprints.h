@@ -34,6 +34,9 @@ struct Footprint {
   std::string functions = {};   // The functions that ran, in JavaScript and Python (executed_functions.h).
   // The programs and libraries in `read` that were only used as code.
   std::set<std::string> loaded = {};
+  // The process looked for the `missing` paths in vain, and didn't make them itself.
+  std::set<std::string> missing = {}, created = {};
+  std::map<std::string, std::string> skipped = {};  // the suite's reasons, by benchmark; only known after a full trial
 };
 
 // The folders of a version. Only `root` is required.
@@ -43,7 +46,7 @@ struct VersionFolders {
   std::string cache = {}, checkout = {};
 };
 
-// Runs the benchmarks in one process. The result isn't cached.
+// Runs the benchmarks in one process, or lists the suite if there are none. The result isn't cached.
 Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
                            TrialLength length = TrialLength::brief);
 
@@ -57,10 +60,14 @@ class Footprints {
 
   // If set, calling this makes later commands build each version in a folder of its own.
   std::function<void()> separate_folders = {};
+  // Undoes all that benchmarks have written into the version. It does nothing by default.
+  std::function<void()> restore = [] {};
 
   // Returns the footprint from the benchmark's longest recorded trial. If it has none, a brief trial is run first. The
   // result lives as long as this object.
   const Footprint& of(const Arm& arm, const Benchmark& benchmark);
+  // Traces how the suite lists its benchmarks, which may depend on files that no listed benchmark touches.
+  Footprint of_listing(const SuiteSpec& suite) const;
   // Returns the footprints from all recorded trials of the suite.
   std::vector<const Footprint*> all_of(const Arm& arm);
 

@@ -54,6 +54,7 @@ void warn_if_unshuffled(const Version& side, std::vector<Finding>& findings) {
     const std::string executable = program_path(suite.command);
     if (!is_linked(suite) || !suite.layouts.empty()) continue;
     if (fs::path(executable).is_absolute()) continue;  // The project doesn't build it.
+    if (suite_runs_python(suite)) continue;            // An environment's interpreter isn't linked by the project.
     if (!fs::is_regular_file(fs::path(suite.folder) / executable)) continue;
     const std::string why = layouts_obstacle(suite.folder, executable);
     const Finding finding =

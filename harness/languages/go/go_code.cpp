@@ -106,6 +106,48 @@ class GraphText {
   std::map<std::string, std::size_t> joint_indices_;
 };
 
+// Returns the lines of `text` that begin with `prefix`.
+std::string lines_with_prefix(std::string_view text, std::string_view prefix) {
+  std::string lines;
+  for (std::size_t at = text.find(prefix); at != std::string_view::npos; at = text.find(prefix, at + 1)) {
+    if (at == 0 || text[at - 1] == '\n') lines.append(text.substr(at, text.find('\n', at) - at)).append("\n");
+  }
+  return lines;
+}
+
+// Returns the settings that `go version -m` shows, such as -ldflags, -tags, GOAMD64 and DefaultGODEBUG, but not those
+// that only name the commit. Go stores them as text between two fixed markers.
+std::string build_settings_in(const std::string& bytes) {
+  const std::size_t begin = bytes.find("\x30\x77\xaf\x0c\x92\x74\x08\x02\x41\xe1\xc1\x07\xe6\xd6\x18\xe6path\t");
+  if (begin == std::string::npos) return "";
+  const std::size_t end = bytes.find("\xf9\x32\x43\x31\x86\x18\x20\x72", begin);
+  static const std::regex commit_line("build\tvcs.*\n");
+  return std::regex_replace(lines_with_prefix(std::string_view(bytes).substr(begin, end - begin), "build\t"),
+                            commit_line, "");
+}
+
+// The linker stores the value of `-X name=value` under the symbol name.str, next to the symbol of the variable.
+bool has_variable_set_by_linker(const std::string& bytes) {
+  const std::string ending = std::string(".str") + '\0';
+  for (std::size_t at = bytes.find(ending); at != std::string::npos; at = bytes.find(ending, at + 1)) {
+    const std::size_t begin = bytes.rfind('\0', at) + 1;
+    const std::string name = bytes.substr(begin, at - begin);
+    if (name.find('.') == std::string::npos || name.starts_with("runtime.")) continue;
+    if (bytes.find('\0' + name + '\0') != std::string::npos) return true;
+  }
+  return false;
+}
+
+// Returns the parts of a Go source that reach the linker or the C compiler, and so aren't in the listing.
+std::string unlisted_parts_of(const std::string& source) {
+  static const std::regex imports_c(R"((^|\n)(import)?[ \t(]*"C")");
+  if (source.find("\"C\"") != std::string::npos && std::regex_search(source, imports_c)) return source;
+  std::string directives;
+  for (const char* name : {"//go:debug", "//go:linkname", "//go:cgo_", "//go:embed"})
+    directives += lines_with_prefix(source, name);
+  return directives;
+}
+
 // Scans the files that the compiler's listing doesn't cover.
 class UnlistedGoFiles {
  public:
@@ -134,11 +176,13 @@ class UnlistedGoFiles {
   void add_file(const fs::path& file, const std::string& path) {
     const std::string name = file.filename(), extension = file.extension();
     const bool is_vendored = path.starts_with("vendor/") || path.find("/vendor/") != std::string::npos;
-    static const std::set<std::string> compiled_extensions = {".s",   ".S",  ".c",   ".h",    ".cc", ".cpp",
-                                                              ".cxx", ".hh", ".hpp", ".syso", ".m",  ".f"};
+    static const std::set<std::string> compiled_extensions = {".s",  ".S",   ".c",    ".h", ".cc", ".cpp", ".cxx",
+                                                              ".hh", ".hpp", ".syso", ".m", ".f",  ".pgo"};
     const std::string text = whole_file(file.string()).value_or("");
     if (extension == ".go" && !is_vendored) {
       uses_embed_ = uses_embed_ || text.find("//go:embed") != std::string::npos;
+      if (const std::string parts = unlisted_parts_of(text); !parts.empty())
+        all_hashes_[path] = code_hashes_[path] = hash_text(parts);
       return;
     }
     static const std::regex module(R"((?:^|\n)module\s+"?([^\s"]+))");
@@ -210,7 +254,13 @@ CodeRecord go_code_of(const std::string& executable, const GoListing& listing) {
       external.push_back({.name = name, .is_function = true, .own = name});
   }
   for (const GoSymbol& symbol : external) included.push_back(&symbol);
-  record.link_flags = listing.the_rest;
+  const std::string bytes = whole_file(executable).value_or(""), settings = build_settings_in(bytes);
+  // With -trimpath, or before 1.18, Go doesn't record the linker's flags.
+  if (settings.find("-ldflags=") == std::string::npos && has_variable_set_by_linker(bytes)) {
+    record.obstacle = "the linker sets a variable, and Go didn't record its value";
+    return record;
+  }
+  record.link_flags = listing.the_rest + hash_text(settings);
   record.graph = CodeGraph::read(GraphText(included).text());
   return record;
 }

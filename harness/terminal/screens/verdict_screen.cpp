@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "harness/compare/conclusion.h"
+#include "harness/compare/edited_benchmarks.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
 #include "harness/runs/session_details.h"
@@ -340,15 +341,17 @@ nlohmann::json json_of(const ComparisonResult& result) {
   out["results"] = nlohmann::json::array();
   for (const Verdict& v : worst_first(result.verdicts)) {
     const std::optional<Cause> cause = cause_for(v, result.findings);
-    out["results"].emplace_back(json_of(v))["cause"] = cause ? json_of(*cause) : nlohmann::json(nullptr);
+    nlohmann::json& row = out["results"].emplace_back(json_of(v));
+    row["cause"] = cause ? json_of(*cause) : nlohmann::json(nullptr);
+    row["edited"] = is_edited(v, result.findings);
   }
   out["findings"] = json_of(result.findings);
   out["changed_files"] = nlohmann::json::array();
   for (const ChangedFile& file : result.changed_files)
     out["changed_files"].push_back({{"path", file.path}, {"coverage", file.coverage}, {"benchmarks", file.benchmarks}});
-  std::size_t row = 0;
+  std::size_t index = 0;
   for (const Verdict& v : worst_first(result.verdicts))
-    out["results"][row++]["allocations"] = allocations_json(v, result.findings);
+    out["results"][index++]["allocations"] = allocations_json(v, result.findings);
   out["verdict"] = conclusion(result.exits);
   out["counts"] = gate::counts(result.verdicts);
   const std::vector<Exit> exits = exits_of(result);

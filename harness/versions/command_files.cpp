@@ -1,4 +1,4 @@
-#include "harness/optimise/command_files.h"
+#include "harness/versions/command_files.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-namespace referee {
+namespace harness {
 namespace {
 
 std::vector<std::string> split_at_spaces(const std::string& text) {
@@ -51,7 +51,7 @@ SimpleCommand parse_simple_command(const std::vector<std::string>& words, const 
 }  // namespace
 
 std::string SimpleCommand::path_of(const std::string& word) const {
-  const std::string value = word.starts_with('-') ? word.substr(word.find('=') + 1) : word;       // --input=FILE
+  const std::string value = word.starts_with('-') ? word.substr(word.find('=') + 1) : word;       // -option=FILE
   return (std::filesystem::path(folder) / value.substr(0, value.find("::"))).lexically_normal();  // FILE::test
 }
 
@@ -101,4 +101,4 @@ std::string npm_script(const std::string& package, const std::string& name) {
   return commands;
 }
 
-}  // namespace referee
+}  // namespace harness

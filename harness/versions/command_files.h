@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-namespace referee {
+namespace harness {
 
 // One command of a command line. Paths are relative to the same base as the folder passed to simple_commands().
 struct SimpleCommand {
@@ -24,4 +24,4 @@ std::string make_rule(const std::string& makefile, const std::string& target);
 // Returns the command of a script in package.json, along with those of its `pre` and `post` scripts.
 std::string npm_script(const std::string& package, const std::string& name);
 
-}  // namespace referee
+}  // namespace harness

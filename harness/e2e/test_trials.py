@@ -1,0 +1,163 @@
+"""A trial sees the real program, notices data that the versions lack, and a gate isn't misled by edited benchmarks."""
+
+import platform
+import shutil
+import subprocess
+
+import pytest
+
+needs_go = pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
+NO_VERDICT = 3
+
+
+def commit(project, files):
+    for name, text in files.items():
+        (project.folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (project.folder / name).write_text(text)
+    project.commit("a state")
+
+
+def gate(project, *more):
+    project.shares_machine = True
+    return project.call("gate", "--base", "HEAD~1", "--layout", "as-built", "--json", *more)
+
+
+def toml(command, kind="metric", build="true", data=""):
+    better = 'better = "less"\nexact = true\n' if kind == "metric" else ""
+    return f"schema = 1\n[build]\ncommands = ['{build}']\n{data}\n[[suite]]\nname = 'cost'\nkind = '{kind}'\ncommand = '{command}'\n{better}"
+
+
+RING = """#include <linux/io_uring.h>
+#include <stdio.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int main(void) {
+  struct io_uring_params params = {0};
+  int cost = 100;
+  if (syscall(SYS_io_uring_setup, 4, &params) >= 0 && fscanf(fopen("cost.txt", "r"), "%d", &cost) != 1) return 1;
+  printf("METRIC cost=%d\\n", cost);
+}
+"""
+# This reads cost.txt with the calls of 32-bit x86, which need addresses below 4 GB.
+OTHER_ARCHITECTURE = """#include <stdio.h>
+static char text[16];
+int main(void) {
+  int file, size;
+  __asm__ volatile("int $0x80" : "=a"(file) : "a"(5), "b"("cost.txt"), "c"(0) : "memory");
+  __asm__ volatile("int $0x80" : "=a"(size) : "a"(3), "b"(file), "c"(text), "d"(15) : "memory");
+  printf("METRIC cost=%s", text);
+}
+"""
+
+
+@pytest.mark.parametrize("source", [RING, OTHER_ARCHITECTURE], ids=["io_uring", "32 bits"])
+def test_a_program_that_a_trial_cannot_follow_is_measured(theirs, source):
+    if source is OTHER_ARCHITECTURE and platform.machine() != "x86_64":
+        pytest.skip("needs x86-64")
+    build = "cc -no-pie -o cost cost.c"
+    commit(theirs, {"cost.c": source, "cost.txt": "100\n", ".gitignore": "/cost\n", "bench.toml": toml("./cost", build=build)})
+    commit(theirs, {"cost.txt": "300\n"})
+    if subprocess.run(f"{build} && ./cost", shell=True, cwd=theirs.folder, capture_output=True, text=True).stdout.strip() != "METRIC cost=300":
+        pytest.skip("this kernel refuses the call")
+    result = gate(theirs)
+    assert result.code == 1, result.out + result.err
+
+
+GO_TOML = toml("./shop.test", "go", "go test -c -o shop.test .")
+GO = {"go.mod": "module example.org/shop\n\ngo 1.21\n", ".gitignore": "/shop.test\n/corpus\n", "bench.toml": GO_TOML}
+# The benchmark reports a made-up time, which is the cost of one item times the number of items.
+GO_BENCHMARK = """package shop
+
+import "testing"
+
+func BenchmarkTotal(b *testing.B) {
+	items := 40
+	b.ReportMetric(float64(Cost()*items), "ns/op")
+}
+
+func BenchmarkOther(b *testing.B) {
+	b.ReportMetric(1000, "ns/op")
+}
+"""
+
+
+def go_library(cost, head=""):
+    return f"package shop\n\n{head}\n//go:noinline\nfunc Cost() int {{ return {cost} }}\n"
+
+
+@needs_go
+@pytest.mark.parametrize("change", [
+    {"shop_test.go": "//go:debug panicnil=1\n" + GO_BENCHMARK},
+    {"bench.toml": GO_TOML.replace("-c", "-c -ldflags=-X=example.org/shop.mode=thorough")}], ids=["go:debug", "ldflags"])
+def test_a_setting_that_only_reaches_the_linker_of_go_is_measured(theirs, change):
+    commit(theirs, GO | {"shop.go": go_library("100 * len(mode)", 'var mode = "fast"'), "shop_test.go": GO_BENCHMARK})
+    commit(theirs, change)
+    result = gate(theirs, "--budget", "1s", "--filter", "Total")
+    assert [row["reason"] for row in result.json["results"]] == [None], result.err
+
+
+@pytest.mark.parametrize("script, kept, more", [
+    ("cat corpus/a.txt 2>/dev/null || echo METRIC cost=1", {}, ()),
+    ("cat corpus/a.txt 2>/dev/null || echo METRIC cost=1", {}, ("--all",)),
+    ("cat corpus/*.txt 2>/dev/null || echo METRIC cost=1", {"corpus/.gitkeep": ""}, ())], ids=["file", "all", "listed folder"])
+def test_ignored_data_that_a_benchmark_misses_is_no_pass(theirs, script, kept, more):
+    commit(theirs, kept | {"cost.sh": script, "corpus/a.txt": "METRIC cost=5\n", ".gitignore": "*.txt\n", "bench.toml": toml("sh cost.sh")})
+    commit(theirs, {"other.c": "int other;\n"})
+    result = gate(theirs, *more)
+    assert result.code == NO_VERDICT and 'data = ["corpus"]' in result.err, result.out + result.err
+    commit(theirs, {"bench.toml": toml("sh cost.sh", data="data = ['corpus']")})
+    result = gate(theirs, *more)
+    assert result.code == 0, result.out + result.err
+
+
+def test_outputs_and_the_files_of_tools_are_no_missing_data(theirs):
+    script = "ls node_modules __pycache__ .venv/bin data/absent >/dev/null 2>&1; test -e out.txt; echo 1 >out.txt; rm out.txt; echo METRIC cost=1"
+    ignored = ["node_modules/a", "__pycache__/a", ".venv/bin/a", "data/present", "out.txt"]
+    commit(theirs, dict.fromkeys(ignored, "x") | {"cost.sh": script, ".gitignore": "\n".join(ignored), "bench.toml": toml("sh cost.sh")})
+    commit(theirs, {"other.c": "int other;\n"})
+    result = gate(theirs)
+    assert result.code == 0, result.out + result.err
+
+
+@needs_go
+def test_data_that_only_the_listing_misses_is_no_pass(theirs):
+    skipping = '\nfunc BenchmarkParse(b *testing.B) {\n\tif _, err := os.Stat("corpus/a"); err != nil {\n\t\tb.Skip("no corpus")\n\t}\n}\n'
+    tests = GO_BENCHMARK.replace('import "testing"', 'import "os"\nimport "testing"') + skipping
+    commit(theirs, GO | {"shop.go": go_library(100), "shop_test.go": tests, "corpus/a": "x"})
+    commit(theirs, {"README": "more"})
+    result = gate(theirs)
+    assert result.code == NO_VERDICT and "corpus/a" in result.err, result.out + result.err
+
+
+def test_a_skipped_benchmark_is_not_unchanged(project):
+    source = (project.folder / "bench.cpp").read_text()
+    commit(project, {"bench.cpp": source.replace("{ for (auto _ : s) benchmark::DoNotOptimize(second(1000)); }", '{ s.SkipWithError("no GPU"); }')})
+    commit(project, {"README": "more"})
+    result = gate(project)
+    assert result.verdicts() == {"first": "same", "second": "skipped"}, result.err
+    assert "no GPU" in result.json["results"][1]["note"] and "1 more was not measured" in result.json["headline"]
+
+
+@needs_go
+@pytest.mark.parametrize("cost, tests, code, edited", [
+    (200, GO_BENCHMARK.replace("40", "20"), 1, ["BenchmarkTotal"]),
+    (100, GO_BENCHMARK.replace("40", "80"), 0, ["BenchmarkTotal"]),
+    (100, GO_BENCHMARK + "\nfunc TestCost(t *testing.T) { Cost() }\n", 0, [])], ids=["shrunk", "grown", "added test"])
+def test_an_edited_benchmark_is_judged_with_the_same_files(theirs, cost, tests, code, edited):
+    commit(theirs, GO | {"shop.go": go_library(100), "shop_test.go": GO_BENCHMARK})
+    commit(theirs, {"shop.go": go_library(cost), "shop_test.go": tests})
+    result = gate(theirs)
+    assert result.code == code, result.out + result.err
+    rows = [row for row in result.json["results"] if row["edited"]]
+    assert [row["benchmark"] for row in rows] == edited and all("shop_test.go" in row["note"] for row in rows)
+    assert ("takes from the new one" in result.err) == bool(edited)
+
+
+@pytest.mark.parametrize("change", [
+    {"bench/cost.sh": "echo METRIC cost=$((80 * $(cat cost.txt)))"},
+    {"bench/cost.sh": "echo METRIC cost=$((20 * $(cat cost.txt)))", "cost.txt": "200"}], ids=["in the file", "hidden by the file"])
+def test_a_file_that_may_hold_code_under_test_has_to_pass_both_ways(theirs, change):
+    commit(theirs, {"bench/cost.sh": "echo METRIC cost=$((40 * $(cat cost.txt)))", "cost.txt": "100", "bench.toml": toml("sh bench/cost.sh")})
+    commit(theirs, change)
+    result = gate(theirs)
+    assert result.code == 1 and result.json["results"][0]["edited"], result.out + result.err
