@@ -84,6 +84,7 @@ Version built_version(Repository& repository, const Checkout& checkout, const Co
     throw Error(Exit::store, manifest_file(folders.root) + " is damaged; delete it, and the commit is built again");
   add_git_files(*manifest, repository, checkout);
   auto footprints = std::make_shared<Footprints>(std::move(folders), std::move(*manifest));
+  footprints->restore = built.restore;
   return {built.build, started_in(config.suites, built.folder), std::move(footprints)};
 }
 
