@@ -30,6 +30,11 @@ positions = {name: position for position, name in enumerate(question["wanted"])}
 measured: List[Dict[str, Any]] = []
 collects_garbage = True  # whether the garbage collector was on when the current test began
 
+# pytest-benchmark runs `git describe --dirty` when it's loaded, which is after this plugin. Each benchmark would then seem to use
+# every file of the checkout, so git finds no repository until pytest begins to load the project's own code.
+users_git_folder = os.environ.get("GIT_DIR")
+os.environ["GIT_DIR"] = os.devnull
+
 
 @contextlib.contextmanager
 def measuring() -> Iterator[None]:
@@ -262,6 +267,9 @@ def pytest_benchmark_generate_commit_info(config: Any) -> Dict[str, str]:
 # run, pytest-benchmark measures nothing under pytest-xdist, and there are no saved results to compare against.
 @pytest.hookimpl(hookwrapper=True)
 def pytest_load_initial_conftests(early_config: Any) -> Iterator[None]:
+    os.environ.pop("GIT_DIR", None)
+    if users_git_folder is not None:
+        os.environ["GIT_DIR"] = users_git_folder
     early_config.known_args_namespace.no_cov = True
     yield
 
