@@ -107,11 +107,13 @@ def measure(name: str) -> Dict[str, Any]:
         benchmark.insert_param(cache)
     if benchmark.do_setup():
         return {"skipped": "its setup skips it"}
+    has_own_timer = hasattr(benchmark, "timer")  # A timeraw_ benchmark has none, because a new Python times it.
     if benchmark.type == "time" and (question["is_in_pair"] or question["is_plain"]):
-        benchmark.timer = with_waiting(benchmark.timer)
+        if has_own_timer:
+            benchmark.timer = with_waiting(benchmark.timer)
         if question["is_plain"]:
             use_plain_run(benchmark, seconds)
-    if benchmark.type == "time" and JOB:
+    if benchmark.type == "time" and has_own_timer and JOB:
         count_allocations(benchmark, name)
     let_threads_rest()
     wait_for_other()
