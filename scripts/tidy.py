@@ -72,6 +72,7 @@ MAY_INCLUDE = {
     "harness/terminal": VOCABULARY,
     "harness/formats": [*VOCABULARY, "harness/process", "harness/stats", "harness/store/fields.h", "harness/terminal"],  # our JSON has what is stored
     "harness/versions": [*VOCABULARY, "harness/config", "harness/gate", "harness/languages/javascript/changed_npm_scripts.h",
+                         "harness/languages/java/jmh_settings.h",
                          "harness/languages/python/python_environments.h", "harness/languages/rust/cargo_runner.h", "harness/pairing",
                          "harness/process", "harness/store", *BUILDS],
     "harness/impact": [*VOCABULARY, "harness/config", "harness/gate", "harness/impact/binary", "harness/languages/go/go_code.h",
@@ -91,7 +92,7 @@ MAY_INCLUDE = {
     # Another user of the engine, whose comparison it's handed.
     "harness/optimise": [*VOCABULARY, "harness/compare/comparison_result.h", "harness/compare/stopping_rule.h", "harness/config/loop_rules.h", "harness/gate",
                          "harness/process/last_words.h", "harness/stats", "harness/store/journal.h", "harness/versions/git",
-                         "harness/versions/request.h"],
+                         "harness/versions/benchmark_files.h", "harness/versions/request.h"],
     "harness/validate": [*VOCABULARY, "harness/compare/stopping_rule.h", "harness/compare/runner.h", "harness/gate", "harness/optimise", "harness/stats"],
     "harness/validate/measured": [*VOCABULARY, "harness/compare", "harness/gate", "harness/pairing", "harness/process", "harness/stats",
                                   "harness/validate", "harness/versions"],
@@ -119,8 +120,8 @@ MAY_INCLUDE = {
                                      "harness/profile/stack_sampler.h",
                                      "harness/versions/git/testing.h", "harness/versions/version_pair.h"],
     "harness/languages/python": [*VOCABULARY, *COMMANDS, "harness/config/toml_reader.h", "harness/languages/javascript/script_profile.h",
-                                 "harness/pairing/launcher.h", "harness/process/build_errors.h", "harness/profile/sampler.h", "harness/profile/stack_sampler.h",
-                                 "harness/versions/git/repository.h", "harness/versions/version_pair.h"],
+                                 "harness/pairing/launcher.h", "harness/profile/sampler.h", "harness/profile/stack_sampler.h",
+                                 "harness/versions/file_footprints.h", "harness/versions/git/repository.h", "harness/versions/version_pair.h"],
     "harness/languages/rust": [*VOCABULARY, "harness/config/toml_reader.h", "harness/impact/binary", *COMMANDS,
                                "harness/versions/git/repository.h", "harness/versions/version_pair.h"],
     # A command parses, asks the engine and prints: what measures lies behind engine.h.

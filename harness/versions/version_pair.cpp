@@ -264,7 +264,7 @@ VersionPair from_refs(const Request& request, Tools& tools) {
   const bool is_checked_out = request.head.text.empty() || request.head.text == "HEAD";
   sides.commits = judged_commits(repository.root(), base.commit, head.commit, is_checked_out);
   if (!sides.is_one_build) {
-    use_own_python_packages(sides, repository, base_to_build, head, tools.listener);
+    compare_python_packages(sides, repository, base_to_build, head, tools.listener);
     sides.edited =
         EditedFunctions(repository.source_changes(base_to_build, head),
                         [&](const std::vector<std::string>& words) { return repository.sources_with(head, words); });

@@ -84,7 +84,7 @@ bool suite_runs_python(const SuiteSpec& suite) {
          });
 }
 
-void use_own_python_packages(VersionPair& sides, Repository& repository, const Checkout&, const Checkout&,
+void compare_python_packages(VersionPair& sides, Repository& repository, const Checkout&, const Checkout&,
                              Listener& listener) {
   for (const Version* version : {&sides.head, &sides.base}) {
     for (const SuiteSpec& suite : version->suites) {

@@ -17,7 +17,7 @@ bool suite_runs_python(const SuiteSpec& suite);
 
 // Throws Error(no_verdict) if the commits declare different packages, and a version that runs Python installs none.
 // If they have environments, lets Python keep bytecode there, and names the packages that differ.
-void use_own_python_packages(VersionPair& sides, Repository& repository, const Checkout& base, const Checkout& head,
+void compare_python_packages(VersionPair& sides, Repository& repository, const Checkout& base, const Checkout& head,
                              Listener& listener);
 
 // Throws that error for a suite that's known to import from the user's environment, if the declarations differ.
