@@ -3,6 +3,7 @@
 import platform
 import shutil
 import subprocess
+import sys
 
 import pytest
 
@@ -136,6 +137,29 @@ def test_a_skipped_benchmark_is_not_unchanged(project):
     result = gate(project)
     assert result.verdicts() == {"first": "same", "second": "skipped"}, result.err
     assert "no GPU" in result.json["results"][1]["note"] and "1 more was not measured" in result.json["headline"]
+
+
+@needs_go
+def test_a_benchmark_that_go_skips_in_both_versions_is_listed(theirs):
+    skipping = '\nfunc BenchmarkGPU(b *testing.B) {\n\tb.Skip("no GPU")\n}\n'
+    commit(theirs, GO | {"shop.go": go_library(100), "shop_test.go": GO_BENCHMARK + skipping})
+    commit(theirs, {"README": "more"})
+    result = gate(theirs)
+    notes = {row["benchmark"]: row["note"] for row in result.json["results"] if row["verdict"] == "skipped"}
+    assert result.code == 0 and list(notes) == ["BenchmarkGPU"] and "no GPU" in notes["BenchmarkGPU"], result.out + result.err
+    assert gate(theirs, "--filter", "Benchmark", "--filter", "!Total", "--filter", "!Other").code == NO_VERDICT
+
+
+def test_benchmarks_that_pytest_skips_in_both_versions_are_listed(theirs):
+    pytest.importorskip("pytest_benchmark")
+    tests = ("import pytest\ndef test_sum(benchmark):\n    benchmark(int)\ndef test_no_benchmark():\n    pass\n"
+             "@pytest.mark.skip('no GPU')\ndef test_gpu(benchmark):\n    benchmark(int)\n")
+    module = "import pytest\npytest.skip('no driver', allow_module_level=True)\ndef test_it(benchmark):\n    pass\n"
+    commit(theirs, {"test_a.py": tests, "test_b.py": module, "bench.toml": toml(f"{sys.executable} -m pytest", "pytest")})
+    commit(theirs, {"README": "more"})
+    result = gate(theirs)
+    notes = {row["benchmark"]: row["note"] for row in result.json["results"] if row["verdict"] == "skipped"}
+    assert result.code == 0 and notes == {"test_a.py::test_gpu": "no GPU", "test_b.py": "no driver"}, result.out + result.err
 
 
 @needs_go

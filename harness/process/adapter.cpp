@@ -196,6 +196,7 @@ Listing list_adapted(const SuiteSpec& suite) {
       for (const Sample& sample : adapter.read(request, outcome))
         add_benchmark(sample.series.benchmark, sample.series.kind == MetricKind::time ? sample.values.at(0) : 0);
     }
+    if (adapter.skipped) listing.skipped = adapter.skipped(request, outcome);
   } catch (const std::runtime_error& error) {
     fail(error.what());
   }

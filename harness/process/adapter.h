@@ -71,6 +71,8 @@ struct Adapter {
   // Determines `takes_several` at run time, for a tool whose older versions can't select several benchmarks. It
   // receives the command that listed the benchmarks.
   std::function<bool(Command, const Limits&)> can_select_several = {};
+  // Returns the benchmarks that skipped themselves in a listing, for a tool that leaves them out of its results.
+  std::function<std::vector<ListedSkip>(const AdapterRequest&, const Outcome&)> skipped = {};
 };
 
 // Throws Error(usage) if this program has no adapter for the kind.

@@ -114,6 +114,11 @@ struct Benchmark {
   double about_s = 0;     // how long an operation took while listing; 0 if unknown
 };
 
+// A benchmark that skipped itself while the suite was listed.
+struct ListedSkip {
+  std::string name, reason;
+};
+
 struct Listing {
   std::vector<Benchmark> benchmarks;
   std::string lane = "native";
@@ -124,10 +129,11 @@ struct Listing {
   bool pins_threads = false;                                            // gives each thread a core in lockstep
   bool marks_batches = false;                                           // runs what it times in a separate function
   bool declared = false;
-  bool takes_several = false;    // a launch can measure several benchmarks, and the suite decides for how long
-  bool measures_all = false;     // always measures all of them
-  double start_s = 0;            // how long listing took, which is about how long a launch takes to start
-  bool loads_libraries = false;  // it worked with a preloaded library, unlike programs with AddressSanitizer
+  bool takes_several = false;            // a launch can measure several benchmarks, and the suite decides for how long
+  bool measures_all = false;             // always measures all of them
+  double start_s = 0;                    // how long listing took, which is about how long a launch takes to start
+  bool loads_libraries = false;          // it worked with a preloaded library, unlike programs with AddressSanitizer
+  std::vector<ListedSkip> skipped = {};  // these aren't among `benchmarks`, and are never launched
 };
 
 // Lists the suite's benchmarks. Throws Error(benchmark) if it can't be started, fails, or prints something else.

@@ -168,6 +168,25 @@ std::string measured_quantity_text(const Benchmark& b) {
   return metric == nullptr ? b.clock + " time" : fmt::format("{} in {}", metric->name, metric->unit);
 }
 
+// Adds a row for each selected benchmark that both versions skip. If only one does, it's new or missing.
+void add_skipped_in_both(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
+                         const Selection& selection, std::vector<gate::Evidence>& unmatched) {
+  std::set<std::pair<std::string, std::string>> skipped_in_base;  // suite, name
+  for (const auto& arm : base) {
+    for (const ListedSkip& skip : arm->listing.skipped) skipped_in_base.emplace(arm->suite.name, skip.name);
+  }
+  for (const auto& arm : head) {
+    for (const auto& [name, reason] : arm->listing.skipped) {
+      Benchmark b;
+      b.name = arm->suite.prefix + name;
+      b.tags = arm->suite.tags;
+      if (skipped_in_base.erase({arm->suite.name, name}) == 0 || !selected(*arm, b, selection)) continue;
+      unmatched.push_back(
+          unmeasured(b, arm->listing.lane, VerdictKind::skipped, reason.empty() ? "it skips itself" : reason));
+    }
+  }
+}
+
 // Returns why the two sides of a benchmark measure different things, or "".
 std::string why_incomparable(const Benchmark& base, const Benchmark& head) {
   if (base.version != head.version)
@@ -332,6 +351,7 @@ MatchedBenchmarks match(const std::vector<std::unique_ptr<Arm>>& base, const std
     if (!base_benchmarks.contains(key))
       matched.unmatched.push_back(unmeasured(entry.second, std::get<0>(key), VerdictKind::added, "only in head"));
   }
+  if (selection.pair.empty()) add_skipped_in_both(base, head, selection, matched.unmatched);
   if (!matched.tasks.empty() || !matched.unmatched.empty()) return matched;
   throw_no_match(selection, listed_benchmark_names(head));
 }

@@ -9,6 +9,7 @@
 #include <optional>
 #include <regex>
 #include <sstream>
+#include <utility>
 
 #include "harness/formats/adapters/tool_results.h"
 #include "harness/languages/go/adapters/go_processors.h"
@@ -121,6 +122,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   if (is_listing) {
     // A single iteration could take no time by our clock, and Go would then print the line without a result.
     command.arguments.push_back("-test.benchtime=1ms");
+    add_option(command, "-test.v", "true");  // Go doesn't report skipped benchmarks otherwise.
   } else {
     const double run_s = request.seconds / (request.is_plain ? overshoot : double(request.repetitions));
     add_option(command, "-test.benchtime", fmt::format("{:.0f}us", std::max(1.0, 1e6 * run_s)));
@@ -141,21 +143,39 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& 
   return request.is_plain ? with_mean_values(samples) : samples;
 }
 
-// Go's last line is only FAIL. A benchmark's log is indented below its name, and ends with the error.
+// Returns the benchmarks that ended with this `status`, each with its last log line. Go indents the log, and prints it
+// below the status, or above it with -v.
+std::vector<ListedSkip> benchmarks_with_status(const std::string& output, const std::string& status) {
+  static const std::regex source_location(R"(^\s+\S+\.go:\d+: )");
+  const std::string marker = "--- " + status + ": ";
+  std::vector<ListedSkip> found;
+  std::string last_log;
+  bool is_below_status = false;
+  std::istringstream lines(output);
+  for (std::string line; std::getline(lines, line);) {
+    line = without_escapes(line);
+    if (const std::size_t at = line.find(marker); at != std::string::npos) {
+      found.push_back({line.substr(at + marker.size()), std::exchange(last_log, "")});
+      is_below_status = true;
+    } else if (!line.starts_with(' ') && !line.starts_with('\t')) {
+      last_log.clear();
+      is_below_status = false;
+    } else if (std::regex_search(line, source_location)) {
+      (is_below_status ? found.back().reason : last_log) = line.substr(line.find_first_not_of(" \t"));
+    }
+  }
+  return found;
+}
+
+// Go's last line is only FAIL.
 std::string why_failed(const Outcome& outcome) {
   if (std::string panic = panic_in(outcome.errors + outcome.output); !panic.empty()) return panic;
-  const std::string_view failed = "--- FAIL: ";
-  const std::size_t at = outcome.output.find(failed);
-  if (at == std::string::npos) return "";
-  static const std::regex source_location(R"(^\s+\S+\.go:\d+: )");
-  std::istringstream lines(outcome.output.substr(at));
-  std::string line, error;
-  std::getline(lines, line);
-  while (std::getline(lines, line) && (line.starts_with(' ') || line.starts_with('\t'))) {
-    line = without_escapes(line);
-    if (std::regex_search(line, source_location)) error = line.substr(line.find_first_not_of(" \t"));
-  }
-  return error;
+  const std::vector<ListedSkip> failed = benchmarks_with_status(outcome.output, "FAIL");
+  return failed.empty() ? "" : failed[0].reason;
+}
+
+std::vector<ListedSkip> skipped_benchmarks(const AdapterRequest&, const Outcome& outcome) {
+  return benchmarks_with_status(outcome.output, "SKIP");
 }
 
 std::string version(const Command& command) {
@@ -210,7 +230,8 @@ ADAPTER({.kind = SuiteKind::go,
          .read = parse_results,
          .reason = why_failed,
          .tested = {{"Go", "1.15", "1.27", version}},
-         .can_select_several = supports_alternation});
+         .can_select_several = supports_alternation,
+         .skipped = skipped_benchmarks});
 RUNTIME_HABITS({.kind = SuiteKind::go,
                 .least_repetition_s = min_repetition_s,
                 .let_spread = use_all_processors,

@@ -103,6 +103,16 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome&)
   return samples_at(request.answer, "pytest-benchmark");
 }
 
+std::vector<ListedSkip> skipped_tests(const AdapterRequest& request, const Outcome&) {
+  std::vector<ListedSkip> skipped;
+  std::istringstream lines(whole_file(request.answer + ".skipped").value_or(""));
+  for (std::string line; std::getline(lines, line);) {
+    const json test = parse_json(line);
+    skipped.push_back({test.at("name"), test.at("reason")});
+  }
+  return skipped;
+}
+
 // Returns the first exception, which pytest marks with an E.
 std::string first_error(const Outcome& outcome) {
   std::istringstream lines(outcome.output);
@@ -129,7 +139,8 @@ ADAPTER({.kind = SuiteKind::pytest,
          .read = parse_results,
          .reason = first_error,
          .tested = {{"pytest-benchmark", "3", "5", version<benchmark_version_pattern>},
-                    {"pytest-codspeed", "3", "5", version<codspeed_version_pattern>}}});
+                    {"pytest-codspeed", "3", "5", version<codspeed_version_pattern>}},
+         .skipped = skipped_tests});
 
 }  // namespace
 }  // namespace harness::pytest_suite

@@ -9,7 +9,7 @@ import json
 import os
 import statistics
 import time
-from typing import Any, Callable, Dict, Iterator, List, Tuple
+from typing import Any, Callable, Dict, Generator, Iterator, List, Tuple
 
 import pytest
 from _pytest.runner import runtestprotocol
@@ -210,6 +210,30 @@ def pytest_runtest_logstart(nodeid: str) -> None:
     """A listing runs every benchmark once. If it times out, swarmperf names the test from this line."""
     if not positions:
         os.write(1, f"\nswarmperf: running {nodeid}\n".encode(errors="replace"))
+
+
+def record_skip(report: Any) -> None:
+    reason = report.longrepr[2] if isinstance(report.longrepr, tuple) else "it's expected to fail"
+    with open(question["answer"] + ".skipped", "a") as file:
+        file.write(json.dumps({"name": report.nodeid, "reason": reason.replace("Skipped: ", "", 1).split("\n")[0]}) + "\n")
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: Any) -> Generator[None, Any, None]:
+    """Skipped benchmarks aren't in the tool's results, but the gate has to say that it didn't measure them."""
+    report = (yield).get_result()
+    if report.skipped and not positions and "benchmark" in getattr(item, "fixturenames", ()):
+        record_skip(report)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_make_collect_report(collector: Any) -> Generator[None, Any, None]:
+    """If a whole module is skipped, as by importorskip(), only its text can show that it has benchmarks."""
+    report = (yield).get_result()
+    if report.skipped and not positions and isinstance(collector, pytest.Module):
+        with contextlib.suppress(OSError), open(getattr(collector, "path", None) or collector.fspath, "rb") as file:
+            if b"benchmark" in file.read():
+                record_skip(report)
 
 
 @pytest.hookimpl(hookwrapper=True)
