@@ -85,7 +85,8 @@ def test_init_logs_each_attempt_and_suggests_one_next_step(theirs: Any) -> None:
     result = theirs.call("init", "--no-ci")
     assert result.code == 0, result.err
     lines = [line for line in result.err.splitlines() if " so far " not in line]
-    assert [line.split(":")[0] for line in lines] == ["listing the benchmarks", "  that failed", "listing the benchmarks", "checking the result in a clean checkout"]
+    steps = [line.split(":")[0] for line in lines]
+    assert steps == ["listing the benchmarks", "  that failed", "listing the benchmarks", "checking the result in a clean checkout"]
     assert "--no-such-option" in lines[1] and "-o addopts=" in lines[2]
     assert result.out.endswith("\nnext\n  swarmperf ab main     build your files and main, and compare them\n")
 

@@ -72,12 +72,12 @@ GO_BENCHMARK = """package shop
 import "testing"
 
 func BenchmarkTotal(b *testing.B) {
-	items := 40
-	b.ReportMetric(float64(Cost()*items), "ns/op")
+    items := 40
+    b.ReportMetric(float64(Cost()*items), "ns/op")
 }
 
 func BenchmarkOther(b *testing.B) {
-	b.ReportMetric(1000, "ns/op")
+    b.ReportMetric(1000, "ns/op")
 }
 """
 
