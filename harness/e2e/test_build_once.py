@@ -104,7 +104,7 @@ def test_crates_are_compiled_once_even_if_each_version_needs_its_own_folder(thei
     assert "folder of its own" in gate.err
     assert log.read_text().count("--crate-name dependency ") == 1
     programs = list(pathlib.Path(theirs.environment["SWARMPERF_CACHE"]).glob("*/source/*/target/swarmperf/quick"))
-    assert len(programs) == 3
+    assert len(programs) == 4, "those of init, both versions, and the old version with the edited benchmark"
     for program in programs:
         assert str(program.parents[2]).encode() in program.read_bytes() and subprocess.run([program], capture_output=True).returncode == 0
 
