@@ -15,9 +15,7 @@ using harness::VerdictKind;
 
 std::vector<Exit> exits(std::span<const Verdict> verdicts, bool strict, bool fit) {
   std::set<Exit> found;
-  const bool skips_all =
-      std::ranges::all_of(verdicts, [](const Verdict& v) { return v.verdict == VerdictKind::skipped; });
-  if (!fit || skips_all || !withheld_by(verdicts, strict).empty()) found.insert(Exit::no_verdict);
+  if (!fit || verdicts.empty() || !withheld_by(verdicts, strict).empty()) found.insert(Exit::no_verdict);
   for (const Verdict& v : verdicts) {
     if (v.verdict == VerdictKind::failed) found.insert(Exit::benchmark);
     if (v.verdict == VerdictKind::slower && v.accepted.empty() && fit) found.insert(Exit::regression);
