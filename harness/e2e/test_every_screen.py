@@ -75,7 +75,7 @@ CASES = {
     "self-check": (broken_self_check, 3, "self-check failed", "No verdict: the self-check of this session failed", "NO VERDICT", 1),
     "crashed": (two_commits(SAME, SAME | {"core/dot": "wrong"}), 5, "not run", "Gate failed: 1 of 2 benchmarks did not run", "FAIL", 1),
     "crashed before": (two_commits(SAME | {"rival": "wrong"}, SAME | {"core/dot": 501, "rival": "wrong"}), 0, "passed",
-                       "Gate passed: none of 3 benchmarks is slower", "PASS", 0),
+                       "Gate passed: none of 2 benchmarks is slower; 1 more was not measured", "PASS", 0),
     "all crashed before": (two_commits({"a": "wrong"}, {"a": "wrong 0"}), 5, "not run", "Gate failed: 1 of 1 benchmarks did not run", "FAIL", 1),
     "lost": (two_commits(SAME, {"core/dot": 500}), 4, "incomparable", "Gate failed: 1 of 2 benchmarks cannot be compared", "NOT COMPARABLE", 1),
     "not built": (broken_build, 6, "not built", "No verdict: a version did not build", "false", 1),
@@ -129,7 +129,8 @@ def test_an_interrupted_gate_is_reported_in_every_output(project, tmp_path):
     base = commit(project, SAME)
     scripted.write(project.folder, SAME, shell=True)
     suite = project.folder / "suite.sh"
-    suite.write_text(suite.read_text().replace("exec ", "sleep 100; exec "))  # the measurement is still running when the signal arrives
+    # The measurement is still running when the signal arrives. Trials are traced, and don't hang, because they precede the session.
+    suite.write_text(suite.read_text().replace("exec ", "grep -q '^TracerPid:.0$' /proc/$$/status && sleep 100; exec "))
     project.commit("hangs")
     comment, junit = tmp_path / "comment.md", tmp_path / "junit.xml"
     process = project.start("gate", "--base", base, "--markdown", comment, "--junit", junit, "--json", "-q")

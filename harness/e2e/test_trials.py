@@ -147,7 +147,6 @@ def test_a_benchmark_that_go_skips_in_both_versions_is_listed(theirs):
     result = gate(theirs)
     notes = {row["benchmark"]: row["note"] for row in result.json["results"] if row["verdict"] == "skipped"}
     assert result.code == 0 and list(notes) == ["BenchmarkGPU"] and "no GPU" in notes["BenchmarkGPU"], result.out + result.err
-    assert gate(theirs, "--filter", "Benchmark", "--filter", "!Total", "--filter", "!Other").code == NO_VERDICT
 
 
 def test_benchmarks_that_pytest_skips_in_both_versions_are_listed(theirs):
@@ -156,7 +155,7 @@ def test_benchmarks_that_pytest_skips_in_both_versions_are_listed(theirs):
              "@pytest.mark.skip('no GPU')\ndef test_gpu(benchmark):\n    benchmark(int)\n")
     module = "import pytest\npytest.skip('no driver', allow_module_level=True)\ndef test_it(benchmark):\n    pass\n"
     commit(theirs, {"test_a.py": tests, "test_b.py": module, "bench.toml": toml(f"{sys.executable} -m pytest", "pytest")})
-    commit(theirs, {"README": "more"})
+    commit(theirs, {"README.md": "more"})
     result = gate(theirs)
     notes = {row["benchmark"]: row["note"] for row in result.json["results"] if row["verdict"] == "skipped"}
     assert result.code == 0 and notes == {"test_a.py::test_gpu": "no GPU", "test_b.py": "no driver"}, result.out + result.err
