@@ -79,6 +79,9 @@ Version built_version(Repository& repository, const Checkout& checkout, const Co
                          .cache = std::filesystem::path(repository.lock_file()).parent_path(),
                          .checkout = repository.root()};
   if (!std::filesystem::exists(folders.own_build)) folders.own_build.clear();
+  for (const std::string& pattern : config.build.data) {
+    for (const std::filesystem::path& path : data_named_by(pattern, repository)) folders.data.insert(path);
+  }
   std::optional<Manifest> manifest = read_manifest(folders.root);
   if (!manifest)
     throw Error(Exit::store, manifest_file(folders.root) + " is damaged; delete it, and the commit is built again");

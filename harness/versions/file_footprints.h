@@ -44,6 +44,7 @@ struct VersionFolders {
   std::string root = {};
   std::string own_build = {};  // The folder in which only this version was built, if there is one.
   std::string cache = {}, checkout = {};
+  std::set<std::string> data = {};  // The version got these files and folders of the checkout, by `[build] data`.
 };
 
 // Runs the benchmarks in one process, or lists the suite if there are none. The result isn't cached.

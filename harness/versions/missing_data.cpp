@@ -10,6 +10,7 @@
 
 #include "harness/error.h"
 #include "harness/versions/benchmark_files.h"
+#include "harness/versions/builds/artefacts.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/git/git.h"
 #include "harness/whole_file.h"
@@ -42,7 +43,8 @@ bool may_belong_to_tool(const fs::path& path) {
 // The files and whole folders in the user's folder that neither git nor the new version has.
 class LocalFiles {
  public:
-  explicit LocalFiles(const Footprints& head) : checkout_(head.folders().checkout), manifest_(head.manifest()) {
+  explicit LocalFiles(const Footprints& head)
+      : checkout_(head.folders().checkout), data_(head.folders().data), manifest_(head.manifest()) {
     const ShellResult others =
         git("ls-files -z --others --directory --no-empty-directory", checkout_, {}, 600, Command::Keep::whole);
     for (std::string path : split_at_nul(others.output)) {
@@ -58,6 +60,9 @@ class LocalFiles {
   bool has(const fs::path& path) const {
     std::error_code ignored;
     if (manifest_.contains(path) || belongs_to_tool(path) || !fs::exists(checkout_ / path, ignored)) return false;
+    // If such data is missing, the build has removed it, as it would in the user's folder.
+    if (std::ranges::any_of(data_, [&](const std::string& data) { return lies_in(data, checkout_ / path); }))
+      return false;
     if (fs::is_directory(checkout_ / path, ignored) && fs::is_empty(checkout_ / path, ignored)) return false;
     for (fs::path at = path; !at.empty(); at = at.parent_path()) {
       if (untracked_.contains(at)) return true;
@@ -82,6 +87,7 @@ class LocalFiles {
 
  private:
   const fs::path checkout_;
+  const std::set<std::string>& data_;
   const Manifest& manifest_;
   std::set<std::string> untracked_;
 };
