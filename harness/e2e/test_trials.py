@@ -154,11 +154,14 @@ def test_benchmarks_that_pytest_skips_in_both_versions_are_listed(theirs):
     tests = ("import pytest\ndef test_sum(benchmark):\n    benchmark(int)\ndef test_no_benchmark():\n    pass\n"
              "@pytest.mark.skip('no GPU')\ndef test_gpu(benchmark):\n    benchmark(int)\n")
     module = "import pytest\npytest.skip('no driver', allow_module_level=True)\ndef test_it(benchmark):\n    pass\n"
-    commit(theirs, {"test_a.py": tests, "test_b.py": module, "bench.toml": toml(f"{sys.executable} -m pytest", "pytest")})
+    # A new file in a folder that Python lists, or one that pytest 7 meets in its search, would have test_sum timed.
+    suite = toml(f"{sys.executable} -m pytest test_a.py test_b.py", "pytest")
+    commit(theirs, {"test_a.py": tests, "test_b.py": module, "bench.toml": suite, "README.md": ""})
     commit(theirs, {"README.md": "more"})
     result = gate(theirs)
     notes = {row["benchmark"]: row["note"] for row in result.json["results"] if row["verdict"] == "skipped"}
     assert result.code == 0 and notes == {"test_a.py::test_gpu": "no GPU", "test_b.py": "no driver"}, result.out + result.err
+    assert not any(row["pairs"] for row in result.json["results"]), result.err
 
 
 @needs_go
