@@ -22,7 +22,7 @@ def run_failing_gate(project):
 
 def test_the_suggested_command_makes_the_next_gate_pass(project):
     project.git("config", "user.name", "Ann")
-    line = next(line for line in run_failing_gate(project).splitlines() if line.startswith("It is intended: "))
+    line = next(line for line in run_failing_gate(project).splitlines() if line.startswith("If intended: "))
     words = shlex.split(line.partition(": ")[2].replace("WHY", "bounds checks, issue 118"))
     assert words[:3] == ["swarmperf", "accept", "agents/spawn"]
     result = project.call(*words[1:])

@@ -62,7 +62,7 @@ json steps_of(const Block& block, const trend::BlockName& name, const CurrentCha
   }
   if (current.regression != 0)
     steps.push_back(
-        pair("It is intended", fmt::format("swarmperf regressions accept {} --note 'WHY'", current.regression)));
+        pair("If intended", fmt::format("swarmperf regressions accept {} --note 'WHY'", current.regression)));
   return steps;
 }
 

@@ -49,7 +49,7 @@ std::string commit_text(const Cause& cause) {
   if (!cause.commit) return "";
   const CauseCommit& commit = *cause.commit;
   const std::string position =
-      commit.count > 1 ? fmt::format(" ({} of {} commits)", commit.position, commit.count) : "";
+      commit.count > 1 ? fmt::format(" (commit {} of {})", commit.position, commit.count) : "";
   return fmt::format("{}came with {} \"{}\"{}", commit.is_bisected || commit.count == 1 ? "" : "the line ",
                      short_commit(commit.id), commit.subject, position);
 }

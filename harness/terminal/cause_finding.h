@@ -60,7 +60,7 @@ std::optional<Cause> cause_for(const Verdict& verdict, std::span<const Finding> 
 std::string location_text(const Cause& cause);
 // Returns "91 % of the extra time is in"; the caller appends the function's name.
 std::string share_text(const Cause& cause);
-// Returns `came with 4f2a1c9e01 "Copy tokens" (3 of 7 commits)`, or "" if the commit is unknown.
+// Returns `came with 4f2a1c9e01 "Copy tokens" (commit 3 of 7)`, or "" if the commit is unknown.
 std::string commit_text(const Cause& cause);
 // Returns everything that's known about the cause as one line, except for the text of the changed line.
 std::string cause_text(const Cause& cause);

@@ -94,7 +94,7 @@ TEST(Markdown, ShowsTheFirstOfSeveralCommandsAndFoldsTheOthers) {
   Verdict slower = verdict("slower", "hot");
   slower.fresh_pairs = 12;
   GatePage page = page_with({slower});
-  page.next = {{"Find the function", "swarmperf profile hot"}, {"It is intended", "swarmperf accept hot"}};
+  page.next = {{"Find the function", "swarmperf profile hot"}, {"If intended", "swarmperf accept hot"}};
   const std::string text = markdown(page, comment_limit_bytes);
   EXPECT_LT(text.find("swarmperf profile hot"), text.find("<details>"));
   EXPECT_GT(text.find("swarmperf accept hot"), text.find("<details>"));

@@ -76,7 +76,7 @@ NextStep accept_step(const std::vector<const Verdict*>& slowdowns) {
   }
   if (names.size() > max_listed_names) names = {common_prefix_pattern(names)};
   const std::string limit_option = limit > 0 ? fmt::format("--limit {:.0f}% ", 100 * limit) : "";
-  return {"It is intended", command_line("swarmperf accept", names, limit_option + "--reason 'WHY'")};
+  return {"If intended", command_line("swarmperf accept", names, limit_option + "--reason 'WHY'")};
 }
 
 }  // namespace
