@@ -42,7 +42,7 @@ jobs:
         include:
           - {name: planted_by_hand, command: planted/slowdowns.py --by-hand}
           - {name: planted_slowdowns, command: planted/slowdowns.py}
-          - {name: public_slowdowns, command: "planted/public_slowdowns.py --sources https://github.com"}
+          - {name: six_projects, command: "six_projects.py --sources https://github.com"}
           - {name: planted_causes, command: "planted/causes.py --sources https://github.com"}
           - {name: costs, command: generated/costs.py}
           - {name: gate_time, command: generated/gate_time.py}
@@ -65,6 +65,9 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 22
+      - name: install Yarn and uv
+        if: matrix.name == 'six_projects'
+        run: npm install --global yarn@1 && python3 -m pip install --break-system-packages uv
       - name: build
         run: git config --global --add safe.directory "$PWD" && scripts/setup && scripts/build release
       - name: study

@@ -15,7 +15,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from public_slowdowns import PROJECTS, Project, plant, set_up
+from public_projects import PROJECTS, Project, plant, set_up
 
 import study
 from repository import BrokenCase, Repository, work_folder

@@ -1,9 +1,7 @@
-#!/usr/bin/env python3
-"""Does the gate find work that's added to a random function of a public project? There's one project for each language.
+"""One public project for each language, and a way to add work to a random function of it.
 
-The study tries the project's functions in a seeded, random order, until one makes a benchmark take three times as long in three
-runs of the project's own tool. swarmperf plays no part in that choice. Target: no commit passes the gate, and at least 95 % are reported as
-slower, rather than getting no verdict.
+The project's functions are tried in a seeded, random order, until one makes a benchmark take three times as long in three runs of
+the project's own tool. swarmperf plays no part in that choice.
 """
 from __future__ import annotations
 
@@ -11,14 +9,12 @@ import argparse
 import random
 import re
 import shutil
-import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from slowdowns import LEAST_RATIO, print_table
+from slowdowns import LEAST_RATIO
 
-import study
-from repository import BrokenCase, Repository, times_in, work_folder
+from repository import BrokenCase, Repository, times_in
 
 
 @dataclass(frozen=True)
@@ -110,44 +106,3 @@ def set_up(options: argparse.Namespace, language: str, work: Path) -> Repository
         repository.init(options)
         repository.commit("Set up swarmperf")
     return repository
-
-
-def run_case(options: argparse.Namespace, language: str, seed: int, work: Path) -> dict[str, object]:
-    project = PROJECTS[language]
-    repository = set_up(options, language, work)
-    if not repository.shell(f"git branch --list seed-{seed}"):
-        plant(repository, project, seed)
-    change = repository.shell(f"git log -1 --format=%s seed-{seed}").strip()
-    if options.prepare:
-        return {"outcome": "prepared", "change": change}
-    answer = repository.gate(options, "main", f"seed-{seed}", "--quiet", *options.gate.split())
-    return {"outcome": {0: "PASSED", 1: "found"}.get(answer["code"], "refused"), "change": change, "code": answer["code"], "seconds": answer["seconds"],
-            "slower": study.names(answer, "slower"), "counts": answer.get("counts"), "output": answer["said"][-1500:]}
-
-
-def main() -> int:
-    parser = study.arguments(__doc__, 3)
-    parser.add_argument("--sources", required=True, help="a folder or an address with the repositories as OWNER/NAME")
-    parser.add_argument("--only", nargs="+", choices=list(PROJECTS), default=list(PROJECTS))
-    parser.add_argument("--gate", default="", help="options for each gate, such as '--tolerance 50%%'")
-    parser.add_argument("--work", type=Path, help="keep the projects and their commits in this folder, and use those that are there")
-    parser.add_argument("--prepare", action="store_true", help="only make the commits in --work, so that a later run only gates them")
-    options = parser.parse_args()
-    outcomes = {run["case"]: run["outcome"] for run in study.read(options)}
-    for language in options.only:
-        with work_folder(options, f"public/{language}") as work:
-            for seed in range(options.runs):
-                name = f"{language}/seed-{seed}"
-                if outcomes.get(name) in ("found", "refused", "PASSED"):
-                    continue
-                try:
-                    result = run_case(options, language, seed, work)
-                except BrokenCase as error:
-                    result = {"outcome": "broken", "output": str(error)}
-                study.keep(options, case=name, **result)
-                outcomes[name] = result["outcome"]
-    return int("broken" in outcomes.values() if options.prepare else not print_table(outcomes, by_hand=False))
-
-
-if __name__ == "__main__":
-    sys.exit(main())
