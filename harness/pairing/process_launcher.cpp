@@ -1,6 +1,8 @@
 #include "harness/pairing/process_launcher.h"
 
 #include <algorithm>
+#include <atomic>
+#include <shared_mutex>
 #include <utility>
 
 #include "harness/pairing/allocation_round.h"
@@ -37,17 +39,44 @@ std::vector<std::unique_ptr<ProcessLauncher>> launchers_for(const std::vector<in
   return launchers;
 }
 
+// Listings that run at the same time may compete for a port or a file, so one that fails then is repeated alone.
+Listing list_among_others(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
+  static std::shared_mutex turn;
+  static std::atomic<int> begun = 0, ended = 0;
+  {
+    const std::shared_lock together(turn);
+    const int ended_before = ended;
+    ++begun;
+    try {
+      Listing listing = list_suite(suite, lane_arguments);
+      ++ended;
+      return listing;
+    } catch (const Error& error) {
+      const bool was_alone = begun == ended_before + 1;
+      ++ended;
+      if (was_alone || error.exit != Exit::benchmark || error.setting == Setting::launch_limit) throw;
+    }
+  }
+  const std::unique_lock alone(turn);
+  return list_suite(suite, lane_arguments);
+}
+
 }  // namespace
 
 Listing ProcessLauncher::list(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
   const SuiteKey key{suite.name, suite.folder, suite.command, lane_arguments};
+  std::unique_lock lock(query_mutex_);
   const auto cached = listings_.find(key);
   if (cached != listings_.end()) return cached->second;
   const auto failure = listing_errors_.find(key);
   if (failure != listing_errors_.end()) throw Error(failure->second);
+  lock.unlock();
   try {
-    return listings_.emplace(key, list_suite(suite, lane_arguments)).first->second;
+    Listing listing = list_among_others(suite, lane_arguments);
+    lock.lock();
+    return listings_.emplace(key, std::move(listing)).first->second;
   } catch (const Error& error) {
+    lock.lock();
     listing_errors_.emplace(key, error);
     throw;
   }
