@@ -34,9 +34,8 @@ TEST(CauseFinding, IsShownAtItsLineWithUserTextEscaped) {
                                          .line = 114,
                                          .line_text = "a = </code>@ann",
                                          .commit = CauseCommit{"4f2a1c9000aaaa", "Copy <b>", 3, 7, true}});
-  EXPECT_EQ(
-      page.findings[0].text,
-      "91 % of the extra time is in Lexer.next, lexer.go:114; came with 4f2a1c9000 \"Copy <b>\" (commit 3 of 7)");
+  EXPECT_EQ(page.findings[0].text,
+            "91 % of the extra time is in Lexer.next, lexer.go:114; came with 4f2a1c9000 \"Copy <b>\" (commit 3 of 7)");
   EXPECT_THAT(annotations(page), HasSubstr("::error file=lexer.go,line=114,"));
   const std::string comment = markdown(page, comment_limit_bytes),
                     visible = comment.substr(0, comment.find("<details>"));
@@ -60,6 +59,8 @@ TEST(ShortNames, KeepTheFunctionAndItsScope) {
       {"Table<int>::operator[]", "Table::operator[]"},
       {"Parser::run(int) const::{lambda(char)#1}::operator()", "Parser::run"},
       {"example.org/x/lex.(*Lexer[go.shape.int]).next", "lex.Lexer.next"},
+      {"example.org/mixer/v2.(*Decoder).decode", "mixer.Decoder.decode"},
+      {"example.org/api/v1.Parse", "v1.Parse"},
       {"<hex::Chars<T> as core::iter::Iterator>::next", "Chars::next"},
       {"hex::decode::{{closure}}", "hex::decode"},
       {"Parser.parse.<locals>.<listcomp>", "Parser.parse"},

@@ -23,6 +23,14 @@ std::size_t after_brackets(std::string_view name, std::size_t open) {
   return name.size();
 }
 
+// In "example.org/mixer/v2.Mix", "/v2" is the major version of Go's module, and the package is called mixer.
+std::size_t major_version_length(std::string_view rest) {
+  const std::size_t end = rest.find_first_not_of("0123456789", 2);
+  const bool is_version = rest.starts_with("/v") && end > 2 && end < rest.size() && rest[end] == '.';
+  // Versions 0 and 1 have no such suffix, so a folder "v1" is a package of that name.
+  return is_version && rest.substr(0, end) != "/v0" && rest.substr(0, end) != "/v1" ? end : 0;
+}
+
 // Splits a name at "::", and drops the return type and any text in brackets.
 std::vector<std::string> scopes_of_function(std::string_view name) {
   std::vector<std::string> scopes(1);
@@ -54,6 +62,10 @@ std::vector<std::string> scopes_of_function(std::string_view name) {
         scope += scopes_of_function(inside.substr(std::size_t(inside.starts_with('*')))).back();
       i += after_brackets(rest, 0);
     } else {
+      if (const std::size_t suffix = major_version_length(rest); suffix > 0) {
+        i += suffix;
+        continue;
+      }
       if (rest[0] == '/') scope.clear();
       if (rest[0] != '/' && rest[0] != '&') scope += rest[0];
       ++i;
