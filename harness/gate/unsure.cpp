@@ -93,7 +93,15 @@ Remedy remedy_of(const Verdict& v) {
   return may_be_decided(v) ? Remedy::more_time : Remedy::as_noted;
 }
 
-std::string text_of(Remedy remedy, const Verdict& v) {
+// Returns a tolerance in per cent that works for all of them, so that one [[override]] is enough.
+double common_tolerance_percent(std::span<const Verdict* const> verdicts) {
+  double works = 0;
+  for (const Verdict* v : verdicts) works = std::max(works, workable_share(*v));
+  return std::ceil(100 * works);
+}
+
+// `same` are the benchmarks with this remedy.
+std::string text_of(Remedy remedy, const Verdict& v, std::span<const Verdict* const> same) {
   switch (remedy) {
     case Remedy::more_time:
       return "more time would settle it";
@@ -103,7 +111,7 @@ std::string text_of(Remedy remedy, const Verdict& v) {
       return fmt::format(
           "its results vary by {}. Set tolerance = \"{:.0f}%\" for it in an [[override]] of bench.toml, or leave it "
           "out",
-          share_text(scatter(v), v), std::ceil(100 * workable_share(v)));
+          share_text(scatter(v), v), common_tolerance_percent(same));
     case Remedy::less_noise:
       return fmt::format("its results vary by {}. Make it repeatable, or leave it out", share_text(scatter(v), v));
     default:
@@ -141,18 +149,16 @@ std::vector<bool> withholding(std::span<const Verdict> verdicts, bool strict) {
 namespace {
 
 std::string text_for_all(Remedy remedy, std::span<const Verdict* const> same) {
-  double works = 0;
   switch (remedy) {
     case Remedy::more_time:
       return "more time would settle them";
     case Remedy::measure_again:
       return "measure them again";
     case Remedy::wider_tolerance:
-      for (const Verdict* v : same) works = std::max(works, workable_share(*v));
       return fmt::format(
           "their results vary too much. Set tolerance = \"{:.0f}%\" for them in an [[override]] of bench.toml, or "
           "leave them out",
-          std::ceil(100 * works));
+          common_tolerance_percent(same));
     case Remedy::less_noise:
       return "their results vary too much. Make them repeatable, or leave them out";
     default:
@@ -194,7 +200,7 @@ std::vector<harness::Finding> withheld_by(std::span<const Verdict> verdicts, boo
     const Remedy remedy = remedy_of(v);
     const std::string open =
         v.hi && *v.hi > 0 ? "it may be " + share_text(*v.hi, v) + " slower" : std::string("it is unsure");
-    tell(v.series.benchmark, open + "; " + text_of(remedy, v), remedy);
+    tell(v.series.benchmark, open + "; " + text_of(remedy, v, by_remedy[remedy]), remedy);
   }
   const auto all_unsure =
       std::ranges::count_if(verdicts, [](const Verdict& v) { return v.verdict == harness::VerdictKind::unsure; });

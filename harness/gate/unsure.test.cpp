@@ -86,6 +86,15 @@ TEST(Unsure, ManyThatVaryTooMuchAreToldAsOne) {
   }
 }
 
+TEST(Unsure, AllThatVaryTooMuchGetTheSameTolerance) {
+  std::vector<Verdict> noisy(2, verdict("unsure", 0.14));
+  noisy[0].spread = 0.06;
+  noisy[1].spread = 0.08;
+  const auto findings = withheld_by(noisy, false);
+  ASSERT_EQ(findings.size(), 2u);
+  for (const auto& finding : findings) EXPECT_THAT(finding.text, HasSubstr("Set tolerance = \"13%\""));
+}
+
 // It answers the question of a gate, whatever its share of the plan.
 TEST(Unsure, WhatCannotHaveBecomeSlowerWithholdsNothing) {
   for (const double hi : {-0.08, 0.0, 0.04}) {
