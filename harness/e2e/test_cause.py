@@ -51,7 +51,7 @@ def test_an_inlined_line_is_named_everywhere(project: Any, tmp_path: pathlib.Pat
     assert (place["artifactLocation"]["uri"], place["region"]["startLine"]) == ("work.h", 4)
 
     out = project.call(*arguments).out
-    assert f' % of the extra time is in first, work.h:4\n        {PLANTED.strip()}\n    the line came with {culprit[:10]} "Count <more>" (2 of 3' in out
+    assert f' % of the extra time is in first, work.h:4\n        {PLANTED.strip()}\n    the line came with {culprit[:10]} "Count <more>" (commit 2 of 3' in out
     assert "swarmperf bisect" not in out and "swarmperf profile" not in out
     without = project.call(*arguments, "--no-cause")
     assert without.code == 1 and "extra time" not in without.out and "swarmperf bisect" in without.out
@@ -64,6 +64,17 @@ def commit_more_rounds(project: Any, before_build: str = "true") -> tuple[str, s
     project.write(work_dot_h=rounds, bench_dot_toml=settings)
     project.commit("Add rounds")
     return commit_branch(project, {"work.h": rounds.replace("rounds = 1", "rounds = 9")})
+
+
+def test_the_only_commit_that_edits_code_needs_no_bisection(project: Any) -> None:
+    base, culprit = commit_more_rounds(project)
+    project.git("reset", "--hard", base)
+    project.write(README="one")
+    project.commit("Add a README")
+    project.git("checkout", culprit, "work.h")
+    culprit = project.commit("Add more rounds")
+    cause = cause_of(project.call("gate", "--base", base, "--filter", "first", *QUICK, "--json"))
+    assert cause["commit"] == {"id": culprit, "subject": "Add more rounds", "position": 2, "commits": 2, "bisected": False}
 
 
 def commit_with_endless_builds(project: Any, marker: pathlib.Path) -> str:

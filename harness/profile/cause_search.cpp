@@ -108,6 +108,10 @@ class CauseSearch {
     const CommitName& only_commit = sides_.commits.only;
     if (sides_.commits.count == 1 && is_committed() && is_descendant())
       cause.commit = {only_commit.id, only_commit.subject, 1, 1};
+    if (!cause.commit && sides_.commits.count > 1 && is_committed() && is_descendant()) {
+      const auto ids = commits_editing_code(checkout(), sides_.base.build.commit, sides_.head.build.commit);
+      if (ids.size() == 1) cause.commit = commit_in_branch(ids[0]);
+    }
     return cause;
   }
 
@@ -269,9 +273,13 @@ class CauseSearch {
       editing_commits.insert(ids.begin(), ids.end());
     }
     if (editing_commits.size() != 1) return std::nullopt;
-    const std::vector<std::string> all = branch_commits(checkout(), base, head);
-    const auto position = std::ranges::find(all, *editing_commits.begin());
-    const std::vector<CommitName> names = commit_names(checkout(), {*editing_commits.begin()});
+    return commit_in_branch(*editing_commits.begin());
+  }
+
+  std::optional<CauseCommit> commit_in_branch(const std::string& id) const {
+    const std::vector<std::string> all = branch_commits(checkout(), sides_.base.build.commit, sides_.head.build.commit);
+    const auto position = std::ranges::find(all, id);
+    const std::vector<CommitName> names = commit_names(checkout(), {id});
     if (position == all.end() || names.empty()) return std::nullopt;
     return CauseCommit{names[0].id, names[0].subject, std::size_t(position - all.begin()) + 1, all.size()};
   }

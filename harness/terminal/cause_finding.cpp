@@ -48,9 +48,9 @@ std::string share_text(const Cause& cause) {
 std::string commit_text(const Cause& cause) {
   if (!cause.commit) return "";
   const CauseCommit& commit = *cause.commit;
-  const std::string position =
-      commit.count > 1 ? fmt::format(" (commit {} of {})", commit.position, commit.count) : "";
-  return fmt::format("{}came with {} \"{}\"{}", commit.is_bisected || commit.count == 1 ? "" : "the line ",
+  const std::string position = commit.count > 1 ? fmt::format(" (commit {} of {})", commit.position, commit.count) : "";
+  return fmt::format("{}came with {} \"{}\"{}",
+                     commit.is_bisected || commit.count == 1 || cause.line == 0 ? "" : "the line ",
                      short_commit(commit.id), commit.subject, position);
 }
 

@@ -28,6 +28,16 @@ std::vector<std::string> branch_commits(const std::string& folder, const std::st
                            timeout_s);
 }
 
+std::vector<std::string> commits_editing_code(const std::string& folder, const std::string& base,
+                                              const std::string& head) {
+  constexpr double timeout_s = 60;
+  // A document in any other folder may be a benchmark's input.
+  std::string arguments = "rev-list " + quoted(base + ".." + head) + " -- .";
+  for (const char* document : {"README*", "CHANGELOG*", "*.md", "*.rst", "docs/**/*.md", "docs/**/*.rst"})
+    arguments += " " + quoted(std::string(":(exclude,glob)") + document);
+  return hashes_printed_by(arguments, folder, timeout_s);
+}
+
 std::vector<std::string> commits_editing_line(const std::string& folder, const std::string& base,
                                               const std::string& head, const std::string& file, int line,
                                               double limit_s) {
