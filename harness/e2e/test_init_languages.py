@@ -417,6 +417,18 @@ def test_a_workspace_package_may_have_its_own_vitest(theirs):
 
 
 @needs("npm")
+@pytest.mark.parametrize("read, is_built", [("name.txt", False), ("dist/name.txt", True)])
+def test_a_package_is_only_built_if_vitest_reads_the_result(theirs, read, is_built):
+    add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "devDependencies": {"vitest": "file:tools/src"}, '
+                 '"scripts": {"build": "mkdir -p dist && cp name.txt dist"}}', ".npmrc": "offline=true\naudit=false\n",
+                 ".gitignore": "node_modules\ndist\n", "tools/src/cli.js": VITEST.replace("dist/name.txt", read),
+                 "tools/src/package.json": '{"name": "vitest", "version": "3.0.0", "bin": {"vitest": "cli.js"}}',
+                 "name.txt": "few\n", "src/sorts.bench.js": ""})
+    check_init(theirs, "src/sorts.bench.js > sorts > few")
+    assert ('"npm run build"' in config_of(theirs.folder)) == is_built
+
+
+@needs("npm")
 def test_a_shared_vitest_runs_in_each_packages_folder(theirs):
     """The fake Vitest needs a file that only exists in the package's own folder."""
     add(theirs, {"package.json": '{"name": "x", "private": true, "workspaces": ["packages/*"], "devDependencies": {"vitest": "file:tools/vitest"}}',

@@ -11,6 +11,7 @@
 #include "harness/init/ecosystem.h"
 #include "harness/init/project_files.h"
 #include "harness/init/trial_build.h"
+#include "harness/languages/javascript/init/needless_build.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
 #include "harness/languages/javascript/init/npm_workspace.h"
@@ -185,10 +186,24 @@ std::set<std::string> packages_of(const Package& package) {
   return folders;
 }
 
+void drop_needless_build(const Package& package, fs::file_time_type build_start, Recipe& recipe) {
+  // The build of a workspace's member may need that of the root.
+  if (recipe.commands.empty() || recipe.commands.back() != manager_for_scripts(".").run_command("build")) return;
+  const auto needs_no_build = [&](const FoundSuite& suite) {
+    return reads_only_sources(suite, package.files, build_start);
+  };
+  if (!recipe.has_suite() || !std::ranges::all_of(recipe.suites, needs_no_build)) return;
+  recipe.remarks.push_back(fmt::format(
+      "the benchmarks only read sources, so bench.toml leaves out `{}`; add it to [build] commands if that changes",
+      recipe.commands.back()));
+  recipe.commands.pop_back();
+}
+
 Recipe find(Search& search) {
   if (!search.may_build) return {};
   Package package = scan_current_package();
   if (package.scripts.empty() && package.vitest.empty()) return {};
+  const fs::file_time_type build_start = fs::file_time_type::clock::now();
   Recipe recipe = npm_package_recipe(package.files, search);
   if (!recipe.obstacle.empty()) return recipe;
   for (const std::string& folder : packages_of(package)) {
@@ -202,6 +217,7 @@ Recipe find(Search& search) {
     }
   }
   recipe.suites = suites_of(package, search);
+  drop_needless_build(package, build_start, recipe);
   if (!recipe.has_suite()) recipe.obstacle = recipe.suites[0].name + ": " + recipe.suites[0].problem;
   return recipe;
 }
