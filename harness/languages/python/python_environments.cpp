@@ -33,11 +33,14 @@ bool installs_when_started(const SuiteSpec& suite) {
   return (has_word("uv") || has_word("pixi")) && has_word("run") && !has_word("--no-sync");
 }
 
-// A new environment has no bytecode. If Python may not keep any, as in many containers, each launch compiles pytest.
-void allow_bytecode(Version& version) {
+// A checkout has no bytecode. If Python may not keep any, as in many containers, each launch compiles the project, and
+// in a new environment pytest, too. A whole program's time includes that, so it stays as it is in the user's
+// environment.
+void allow_bytecode(Version& version, bool has_new_environment) {
   if (std::getenv("PYTHONDONTWRITEBYTECODE") == nullptr) return;
   for (SuiteSpec& suite : version.suites) {
-    if (suite_runs_python(suite)) suite.command.insert(suite.command.begin(), {"env", "PYTHONDONTWRITEBYTECODE="});
+    if (suite_runs_python(suite) && (has_new_environment || !is_whole_program(suite.kind)))
+      suite.command.insert(suite.command.begin(), {"env", "PYTHONDONTWRITEBYTECODE="});
   }
 }
 
@@ -92,10 +95,9 @@ void compare_python_packages(VersionPair& sides, Repository& repository, const C
         refuse_changed_python_packages(suite, sides.base, sides.head, repository);
     }
   }
-  if (has_built_environment(sides.base) || has_built_environment(sides.head)) {
-    allow_bytecode(sides.base);
-    allow_bytecode(sides.head);
-  }
+  const bool has_new_environment = has_built_environment(sides.base) || has_built_environment(sides.head);
+  allow_bytecode(sides.base, has_new_environment);
+  allow_bytecode(sides.head, has_new_environment);
   const std::set<std::string> before = built_packages(sides.base), now = built_packages(sides.head);
   if (before == now || before.empty() || now.empty()) return;
   listener.remark(fmt::format("note: the versions have different Python packages; old: {}; new: {}",

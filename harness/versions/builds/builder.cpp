@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
@@ -48,11 +49,11 @@ std::string claim_key(const Repository& repository, const BuildOrder& order) {
 }
 
 // Returns false if the version has to be built.
-bool restore_kept(Repository& repository, const BuildOrder& order) {
+bool restore_kept(Repository& repository, const BuildOrder& order, bool keeps_bytecode) {
   const std::string kept = repository.build_folder(order.key), source = source_folder_of(repository, order);
   const auto restore = [&](const std::string& root, const std::string& twin) {
     const auto check_out = [&](const std::vector<std::string>& paths) { repository.check_out_files(root, paths); };
-    if (!restore_tree(root, {{twin, repository.root()}, check_out})) return false;
+    if (!restore_tree(root, {{twin, repository.root()}, check_out}, keeps_bytecode)) return false;
     if (!fs::exists(git_state_file(kept))) repository.write_git_folders(order.checkout, root);
     return true;
   };
@@ -72,10 +73,10 @@ void in_cache(const Repository& repository, const Checkout& checkout, const std:
   }
 }
 
-void restore_or_build(Repository& repository, const BuildOrder& order,
+void restore_or_build(Repository& repository, const BuildOrder& order, bool keeps_bytecode,
                       const std::function<void(const std::string&)>& say) {
   in_cache(repository, order.checkout, [&] {
-    if (!restore_kept(repository, order)) build_and_keep(repository, order, say);
+    if (!restore_kept(repository, order, keeps_bytecode)) build_and_keep(repository, order, say);
   });
 }
 
@@ -122,8 +123,12 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
   built.build.details = with_commit_name(details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
                                          repository.root(), checkout.commit);
   built.folder = repository.build_folder(order.key) + (repository.inside().empty() ? "" : "/" + repository.inside());
-  restore_or_build(repository, order, say);
-  built.restore = [repository, order]() mutable { restore_or_build(repository, order, [](const std::string&) {}); };
+  restore_or_build(repository, order, false, say);
+  // Bytecode from the trials only shortens a suite's start, unless that's part of what is measured.
+  const bool keeps_bytecode = std::ranges::none_of(config.suites, is_whole_program, &SuiteSpec::kind);
+  built.restore = [repository, order, keeps_bytecode]() mutable {
+    restore_or_build(repository, order, keeps_bytecode, [](const std::string&) {});
+  };
   return built;
 }
 

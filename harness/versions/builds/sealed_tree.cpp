@@ -35,13 +35,21 @@ std::vector<std::string> names_in(const fs::path& folder) {
 
 class TreeRestorer {
  public:
-  TreeRestorer(const fs::path& root, Manifest sealed) : root_(root.string() + "/"), sealed_(std::move(sealed)) {}
+  TreeRestorer(const fs::path& root, Manifest sealed, bool keeps_bytecode)
+      : root_(root.string() + "/"), sealed_(std::move(sealed)), keeps_bytecode_(keeps_bytecode) {}
 
   // Removes everything below `folder` that doesn't match the seal. `folder` is empty or ends with a slash.
   void remove_changes(const std::string& folder) {
     for (const std::string& name : names_in(root_ + folder)) {
       const std::string path = folder + name;
       if (is_layout(path, sealed_)) continue;
+      if (keeps_bytecode_ && !sealed_.contains(path)) {
+        if (fs::path(path).parent_path().filename() == "__pycache__" && name.ends_with(".pyc")) continue;
+        if (name == "__pycache__" && fs::is_directory(fs::symlink_status(root_ + path))) {
+          remove_changes(path + "/");
+          continue;
+        }
+      }
       if (!accept(path)) {
         remove_tree(root_ + path);
       } else if (sealed_.at(path).type == ManifestEntry::Type::folder) {
@@ -108,6 +116,7 @@ class TreeRestorer {
 
   const std::string root_;
   Manifest sealed_;
+  const bool keeps_bytecode_;
   std::set<const ManifestEntry*> intact_;
   bool has_new_stamps_ = false;
 };
@@ -123,11 +132,11 @@ void seal_tree(const fs::path& root, const fs::path& final, const Manifest& know
   write_manifest(sealed, sealed_files(final));
 }
 
-bool restore_tree(const fs::path& root, const Originals& originals) {
+bool restore_tree(const fs::path& root, const Originals& originals, bool keeps_bytecode) {
   std::optional<Manifest> sealed = read_manifest(sealed_files(root));
   if (!sealed || !fs::is_directory(fs::symlink_status(root)) || !fs::exists(sealed_git_folder(root))) return false;
   fs::permissions(root, fs::perms::owner_all, fs::perm_options::add);
-  TreeRestorer restorer(root, std::move(*sealed));
+  TreeRestorer restorer(root, std::move(*sealed), keeps_bytecode);
   restorer.remove_changes("");  // This also removes .git, which no manifest lists.
   copy_git_folder(sealed_git_folder(root), root / ".git");
   const std::vector<std::string> missing = restorer.fill_gaps(originals.trees);

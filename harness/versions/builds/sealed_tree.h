@@ -24,7 +24,8 @@ struct Originals {
 
 // Removes the files that were added since the tree was sealed, except code layouts, and puts back those that were
 // changed or removed. Returns false if there is no seal, or if a file can't be found: the tree has to be built again.
-bool restore_tree(const std::filesystem::path& root, const Originals& originals);
+// With `keeps_bytecode`, Python's compiled modules stay, too. Python itself checks that they match their sources.
+bool restore_tree(const std::filesystem::path& root, const Originals& originals, bool keeps_bytecode = false);
 
 // Works like remove_all(), but also if a build or a benchmark has made a folder read-only.
 void remove_tree(const std::filesystem::path& path);
