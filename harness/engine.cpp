@@ -7,6 +7,7 @@
 #include "harness/compare/stopping_rule.h"
 #include "harness/pairing/shuffled_launcher.h"
 #include "harness/versions/preflight.h"
+#include "harness/versions/version_isolation.h"
 
 namespace harness {
 namespace {
@@ -27,6 +28,26 @@ BuiltVersions build_versions(const Request& request, Tools& tools) {
   return {std::move(sides), std::move(release)};
 }
 
+ComparisonResult build_and_compare(const Request& request, const StoppingRule* rule, Tools& tools) {
+  const Deadline start = tools.launcher.now();
+  const BuiltVersions versions = [&] {
+    try {
+      return build_versions(request, tools);
+    } catch (const Error& error) {
+      store_failed_gate(tools.store, {.kind = request.kind, .parent = {}, .base = {}, .head = {}}, error);
+      throw;
+    }
+  }();
+  if (rule != nullptr) return compare(request, versions.sides, tools, *rule);
+  ComparisonOptions options{.prepared_s = seconds_since(tools.launcher, start)};
+  options.find_commits = [&](ComparisonResult& result, double measuring_s, double limit_s) {
+    bisect_worst_cause(result, request, tools, measuring_s, limit_s);
+  };
+  if (versions.release)
+    options.then = [&](ComparisonResult& result) { compare_with_release(*versions.release, tools, result); };
+  return compare(request, versions.sides, tools, options);
+}
+
 Listener& silent_listener() {
   static Listener listener;
   return listener;
@@ -45,23 +66,14 @@ ComparisonResult Engine::compare(const Request& request) { return compare(reques
 ComparisonResult Engine::compare(const Request& request, const StoppingRule& rule) { return compare(request, &rule); }
 
 ComparisonResult Engine::compare(const Request& request, const StoppingRule* rule) {
-  const Deadline start = tools_.launcher.now();
-  const BuiltVersions versions = [&] {
-    try {
-      return harness::build_versions(request, tools_);
-    } catch (const Error& error) {
-      store_failed_gate(tools_.store, {.kind = request.kind, .parent = {}, .base = {}, .head = {}}, error);
-      throw;
-    }
-  }();
-  if (rule != nullptr) return harness::compare(request, versions.sides, tools_, *rule);
-  ComparisonOptions options{.prepared_s = seconds_since(tools_.launcher, start)};
-  options.find_commits = [&](ComparisonResult& result, double measuring_s, double limit_s) {
-    bisect_worst_cause(result, request, tools_, measuring_s, limit_s);
-  };
-  if (versions.release)
-    options.then = [&](ComparisonResult& result) { compare_with_release(*versions.release, tools_, result); };
-  return harness::compare(request, versions.sides, tools_, options);
+  try {
+    return build_and_compare(request, rule, tools_);
+  } catch (const NeedsIsolation& why) {
+    tools_.listener.remark(std::string("note: ") + why.what() + "; the comparison begins again");
+    Request again = request;
+    again.resume = false;  // The pairs so far may have run the other version's files.
+    return build_and_compare(again, rule, tools_);
+  }
 }
 
 RunResult Engine::run(const RunRequest& request) { return run_alone(request, tools_); }

@@ -14,6 +14,7 @@
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/git/file_kinds.h"
 #include "harness/versions/unlisted_suites.h"
+#include "harness/versions/version_isolation.h"
 
 namespace harness {
 namespace {
@@ -37,6 +38,11 @@ struct ListedVersions {
     }
   }
 };
+
+void trace_edited(const Request& request, const VersionPair& sides, const std::vector<Task>& tasks, Tools& tools) {
+  const std::size_t cores = tools.launcher.untimed_places().size();
+  trace_briefly(sides, tasks, std::min(cores, request.measuring.cores.value_or(cores)), tools.listener);
+}
 
 // A trial shows which scripts and data a benchmark reads, but not what was compiled into it.
 bool may_use(const Task& task, const BenchmarkEdit& edit, const VersionPair& sides) {
@@ -78,6 +84,7 @@ std::optional<VersionPair> with_same_files(const Request& request, const Version
   same->findings = sides.findings;
   same->renames.clear();
   const ListedVersions listed(request, *same, tools.launcher);
+  trace_edited(request, *same, listed.matched.tasks, tools);
   for (const Task& task : tasks) {
     const auto found = std::ranges::find_if(listed.matched.tasks, [&](const Task& other) {
       return other.head.name == task.head.name || other.head.suite_name == task.head.suite_name;
@@ -97,6 +104,8 @@ ComparisonResult compare_despite_edits(const Request& request, const VersionPair
       is_plain_request ? find_benchmark_edits(sides) : std::vector<BenchmarkEdit>();
   if (std::ranges::none_of(edits, &BenchmarkEdit::alters_benchmarks)) return compare_once(request, sides, options, {});
   const ListedVersions listed(request, sides, tools.launcher);
+  if (!std::ranges::all_of(edits, is_compiled_source, &BenchmarkEdit::path))
+    trace_edited(request, sides, listed.matched.tasks, tools);
   EditedBenchmarks edited = edited_benchmarks(edits, listed.matched.tasks, sides);
   const auto compare_as_committed = [&](const ComparisonOptions& with, const char* reason) {
     edited.own_files_reason = reason;

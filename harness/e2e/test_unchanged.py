@@ -204,6 +204,13 @@ def test_a_passing_gate_reports_its_coverage(linked):
     assert [f["text"] for f in result.json["findings"] if f["code"] == "N052"] == ["no benchmark runs 1 of the 2 changed functions: unused"]
 
 
+def test_a_function_with_the_same_machine_code_is_not_called_unused(linked):
+    linked.write(**{"parse.cpp": PARSE.replace("sum", "total").replace("n + 1", "n + 2")})
+    linked.commit("rename a variable")
+    result, _ = gate(linked)
+    assert [f["text"] for f in result.json["findings"] if f["code"] == "N052"] == ["no benchmark runs 1 of the 2 changed functions: unused"]
+
+
 def test_the_all_flag_measures_unchanged_benchmarks(linked):
     linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2")})
     linked.commit("change what nobody calls")

@@ -46,15 +46,20 @@ std::string code_hash_to_hex(const CodeHash& hash) { return fmt::format("{:016x}
 BuildCode::BuildCode(const Version& version, const InPlaceBuild& in_place)
     : files_(version, in_place), footprints_(version.footprints), root_(in_place.root) {}
 
-BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark, const Footprint* other) {
+BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark) {
+  static const Footprint no_trial;
+  const Footprint& trial = footprints_ ? footprints_->of(arm, benchmark) : no_trial;
+  return of(arm, benchmark, trial, trial);
+}
+
+BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark, const Footprint& own, const Footprint& other) {
   BenchmarkCode code;
   const std::string& root = files_.folder();
   code.inputs.push_back(
       {"the command of suite " + arm.suite.name + " changed",
        hash_text(join_without_root(arm.suite.command, root) + '\n' + join_without_root(arm.lane_arguments, root))});
   if (footprints_) {
-    const Footprint& own = footprints_->of(arm, benchmark);
-    add_touched(arm, own, other != nullptr ? *other : own, benchmark, code);
+    add_touched(arm, own, other, benchmark, code);
   } else {
     add_listed(arm, benchmark, code);
   }
@@ -71,12 +76,6 @@ const ExecutedFunctions& BuildCode::functions_of(const Footprint& footprint) {
   const auto [found, is_new] = functions_.try_emplace(&footprint);
   if (is_new) found->second = parse_executed_functions(footprint.functions);
   return found->second;
-}
-
-ExecutedFunctions BuildCode::known_functions(const Arm& arm) {
-  ExecutedFunctions all;
-  for (const Footprint* footprint : footprints_->all_of(arm)) all.learn_from(functions_of(*footprint));
-  return all;
 }
 
 void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Footprint& other,

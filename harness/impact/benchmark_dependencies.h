@@ -50,14 +50,13 @@ class BuildCode {
   // Whether the build folder exists. Without it, nothing can be analysed.
   bool is_known() const { return files_.are_known(); }
   const std::string& folder() const { return files_.folder(); }
-  BenchmarkCode of(const Arm& arm, const Benchmark& benchmark) { return of(arm, benchmark, nullptr); }
-  // Also includes the files that the benchmark touched in `other`, a trial of another version.
-  BenchmarkCode of(const Arm& arm, const Benchmark& benchmark, const Footprint* other);
+  // Runs a brief trial if this is a commit, and the benchmark has had none.
+  BenchmarkCode of(const Arm& arm, const Benchmark& benchmark);
+  // For a commit, takes the files that the benchmark touches from these trials, of this version and of another one.
+  BenchmarkCode of(const Arm& arm, const Benchmark& benchmark, const Footprint& own, const Footprint& other);
   // Returns nullptr unless this is a commit that swarmperf built.
   Footprints* footprints() const { return footprints_.get(); }
   const ExecutedFunctions& functions_of(const Footprint& footprint);
-  // Returns the code of all functions that any trial of the suite has reported. footprints() must not be null.
-  ExecutedFunctions known_functions(const Arm& arm);
   // Returns a single hash of all inputs and the installed toolchain, or "" if the build can't be analysed.
   std::string identity(const Arm& arm, const Benchmark& benchmark);
   // Whether both builds are of commits, and their files at this path are identical.

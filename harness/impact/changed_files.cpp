@@ -21,8 +21,11 @@ class FileUsers {
       : base_(*base.footprints), head_(*head.footprints), paths_(differing_paths(base_.manifest(), head_.manifest())) {}
 
   void add(const Task& task, bool is_measured) {
-    add(base_, *task.base_arm, task.base, task.head.name, is_measured);
-    add(head_, *task.head_arm, task.head, task.head.name, is_measured);
+    const Footprint *const old_trial = base_.known(*task.base_arm, task.base), *const new_trial = head_.known(
+                                                                                   *task.head_arm, task.head);
+    if (old_trial != nullptr) add(base_, *task.base_arm, *old_trial, task.head.name, is_measured);
+    if (new_trial != nullptr) add(head_, *task.head_arm, *new_trial, task.head.name, is_measured);
+    if (old_trial == nullptr && new_trial == nullptr) untraced_.insert(task.head.name);
   }
 
   std::vector<ChangedFile> changed_files() {
@@ -55,8 +58,7 @@ class FileUsers {
     return false;
   }
 
-  void add(Footprints& version, const Arm& arm, const Benchmark& benchmark, const std::string& name, bool is_measured) {
-    const Footprint& footprint = version.of(arm, benchmark);
+  void add(Footprints& version, const Arm& arm, const Footprint& footprint, const std::string& name, bool is_measured) {
     if (!footprint.blind_spot.empty()) untraced_.insert(name);
     const auto [used, is_new] = used_paths_.try_emplace(&footprint);
     if (is_new) {

@@ -1,11 +1,37 @@
 #include "harness/impact/code_comparison.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
+#include "harness/process/opened_files.h"
 #include "harness/versions/file_footprints.h"
 
 namespace harness {
+namespace {
+
+bool differ_only_in_functions(const std::vector<CodeInput>& differing, const BenchmarkCode& base,
+                              const BenchmarkCode& head) {
+  if (base.functions == nullptr || head.functions == nullptr) return false;
+  return std::ranges::all_of(differing, [&](const CodeInput& input) {
+    const bool is_read_as_text = input.text.empty();
+    // If a file was added or removed, the same functions may do something else.
+    const bool is_in_both = std::ranges::count(differing, input.file, &CodeInput::file) > 1;
+    return !is_read_as_text && is_in_both && base.functions->has_file(input.file) &&
+           head.functions->has_file(input.file);
+  });
+}
+
+}  // namespace
+
+std::array<const Footprint*, 2> CodeComparison::trials_of(const Task& task) {
+  Footprints *const base = base_.footprints(), *const head = head_.footprints();
+  if (base == nullptr || head == nullptr) return {};
+  // Without ptrace, a trial runs nothing, and reports that it's blind.
+  if (is_whole_program(task.head_arm->suite.kind) || !can_trace_files())
+    return {&base->of(*task.base_arm, task.base), &head->of(*task.head_arm, task.head)};
+  return {base->known(*task.base_arm, task.base), head->known(*task.head_arm, task.head)};
+}
 
 CodeImpact CodeComparison::of(const Task& task, const std::set<std::string>& unread) {
   if (!base_.is_known() || !head_.is_known())
@@ -14,14 +40,17 @@ CodeImpact CodeComparison::of(const Task& task, const std::set<std::string>& unr
       task.base.suite_name == task.head.suite_name)
     return {.is_unchanged = true};
   const bool is_traced = base_.footprints() != nullptr && head_.footprints() != nullptr;
-  const Footprint* const old_trial = is_traced ? &base_.footprints()->of(*task.base_arm, task.base) : nullptr;
-  const Footprint* const new_trial = is_traced ? &head_.footprints()->of(*task.head_arm, task.head) : nullptr;
-  const BenchmarkCode base = base_.of(*task.base_arm, task.base, new_trial),
-                      head = head_.of(*task.head_arm, task.head, old_trial);
+  const std::array<const Footprint*, 2> trials = trials_of(task);
+  // The trial of one version stands for the other one up to the first difference, which is all that has to be found.
+  static const Footprint no_trial;
+  const Footprint& old_files = trials[0] != nullptr ? *trials[0] : trials[1] != nullptr ? *trials[1] : no_trial;
+  const Footprint& new_files = trials[1] != nullptr ? *trials[1] : old_files;
+  const BenchmarkCode base = base_.of(*task.base_arm, task.base, old_files, new_files),
+                      head = head_.of(*task.head_arm, task.head, new_files, old_files);
   const auto missing_trial = [&](bool has_changed_module) {
-    if (!is_traced || new_trial->is_full) return MissingTrial::none;
+    if (!is_traced || (trials[1] != nullptr && trials[1]->is_full)) return MissingTrial::none;
     if (has_changed_module) return MissingTrial::of_new_version;
-    return old_trial->is_full ? MissingTrial::none : MissingTrial::of_either_version;
+    return trials[0] != nullptr && trials[0]->is_full ? MissingTrial::none : MissingTrial::of_either_version;
   };
   const bool is_same_program = !base.program.empty() && base.program == head.program;
   // Collect the inputs that differ or that only one side has, starting with head's.
@@ -48,11 +77,18 @@ CodeImpact CodeComparison::of(const Task& task, const std::set<std::string>& unr
     if (!input.file.empty()) impact.may_read.insert(input.file);
   }
   if (!impact.doubt.empty()) return impact;
-  if (auto functions = differing_functions(differing, task, base, head))
-    return {.is_unchanged = functions->empty(),
-            .commented = std::move(commented),
-            .changed = std::move(*functions),
-            .missing_trial = missing_trial(true)};
+  if (differ_only_in_functions(differing, base, head)) {
+    if (auto functions = differing_functions(differing, task, base, head)) {
+      const bool is_unchanged = functions->empty();
+      return {.is_unchanged = is_unchanged,
+              .commented = std::move(commented),
+              .changed = std::move(*functions),
+              .missing_trial = is_unchanged ? missing_trial(true) : MissingTrial::none};
+    }
+    impact.runs_change_earlier = true;
+    // Another benchmark of the same process may have run the change.
+    if (new_files.benchmarks.size() > 1) impact.missing_trial = missing_trial(true);
+  }
   for (const CodeInput& input : differing) {  // For an interpreted language, only the files are known.
     if (!input.file.empty() &&
         std::find(impact.changed.begin(), impact.changed.end(), input.file) == impact.changed.end())
@@ -74,21 +110,13 @@ CodeImpact CodeComparison::of(const Task& task, const std::set<std::string>& unr
 std::optional<std::vector<std::string>> CodeComparison::differing_functions(const std::vector<CodeInput>& differing,
                                                                             const Task& task, const BenchmarkCode& base,
                                                                             const BenchmarkCode& head) {
-  if (base.functions == nullptr || head.functions == nullptr) return std::nullopt;
   const bool is_traced = base_.footprints() != nullptr && head_.footprints() != nullptr;
   const ExecutedFunctions &before = is_traced ? old_functions(*task.base_arm) : *base.functions, &now = *head.functions;
-  for (const CodeInput& input : differing) {
-    const bool is_read_as_text = input.text.empty();
-    // If a file was added or removed, the same functions may do something else.
-    if (is_read_as_text || !base.functions->has_file(input.file) || !now.has_file(input.file)) return std::nullopt;
-  }
   const auto [found, is_new] = entering_nothing_altered_.try_emplace(&now);
   if (is_new) {
-    // A full trial isn't repeated with a subset of its benchmarks, because that could take longer than measuring them.
-    const bool is_full = is_traced && head_.footprints()->of(*task.head_arm, task.head).is_full;
     found->second = find_unaffected_benchmarks(before, now, [&](const std::set<std::string>& names) {
-      const ExecutedFunctions again =
-          is_full ? ExecutedFunctions() : ScriptDependencies::run_by(*task.head_arm, names, head_.folder());
+      if (is_traced) return ExecutedFunctions();  // Repeating a trial could take longer than measuring.
+      const ExecutedFunctions again = ScriptDependencies::run_by(*task.head_arm, names, head_.folder());
       // If a file was read as text this time, its functions are missing, and would look unchanged.
       const bool has_all =
           std::ranges::all_of(differing, [&](const CodeInput& input) { return again.has_file(input.file); });
@@ -102,9 +130,31 @@ std::optional<std::vector<std::string>> CodeComparison::differing_functions(cons
 }
 
 const ExecutedFunctions& CodeComparison::old_functions(const Arm& arm) {
-  const auto [found, is_new] = old_functions_.try_emplace(&arm);
-  if (is_new) found->second = base_.known_functions(arm);
-  return found->second;
+  ExecutedFunctions& all = old_functions_[&arm];
+  for (const Footprint* trial : base_.footprints()->all_of(arm)) {
+    if (!old_trials_.emplace(&arm, trial).second) continue;
+    all.learn_from(base_.functions_of(*trial));
+    entering_nothing_altered_.clear();
+  }
+  return all;
+}
+
+std::vector<std::string> CodeComparison::reachable_functions(const Task& task) {
+  const Footprint* const trial = trials_of(task)[1];
+  const Footprint no_trial, &files = trial != nullptr ? *trial : no_trial;
+  const Reachability nothing(CodeGraph{});
+  std::vector<std::string> names;
+  for (const ReachedCode& code : head_.of(*task.head_arm, task.head, files, files).reached)
+    std::ranges::move(code.reach->changed_since(nothing, code.reach->everything()), std::back_inserter(names));
+  return names;
+}
+
+bool CodeComparison::lacks_old_functions(const Task& task) {
+  const auto [old_trial, new_trial] = trials_of(task);
+  if (old_trial != nullptr || new_trial == nullptr || new_trial->functions.empty()) return false;
+  const ExecutedFunctions& before = old_functions(*task.base_arm);
+  return !std::ranges::all_of(head_.functions_of(*new_trial).code,
+                              [&](const auto& function) { return before.code.contains(function.first); });
 }
 
 std::map<std::string, bool> CodeComparison::changed_script_functions(const Task& task) {

@@ -17,8 +17,8 @@
 
 namespace harness {
 
-// A brief trial may end before a benchmark first opens a changed file, or first calls a changed function. A full trial
-// of either version shows the files. Changed functions can only be seen in a trial of the new version.
+// Only a full trial lasts until a benchmark first opens a changed file, or first calls a changed function. One of
+// either version shows the files. Changed functions can only be seen in a trial of the new version.
 enum class MissingTrial { none, of_either_version, of_new_version };
 
 struct CodeImpact {
@@ -31,6 +31,9 @@ struct CodeImpact {
   std::string doubt = {};                           // why the benchmark is measured although no change was found, or ""
   std::set<std::string> may_read = {};              // changed files that the benchmark touches
   MissingTrial missing_trial = MissingTrial::none;  // `is_unchanged` only holds if this trial agrees.
+  bool runs_change_earlier = false;  // A script's changed function ran in the same process, before the benchmark began.
+
+  bool is_proven_unchanged() const { return is_unchanged && missing_trial == MissingTrial::none; }
 };
 
 class CodeComparison {
@@ -39,6 +42,7 @@ class CodeComparison {
   CodeComparison(const Version& base, const Version& head) : base_(base), head_(head) {}
   CodeComparison(BuildCode base, BuildCode head) : base_(std::move(base)), head_(std::move(head)) {}
 
+  // For commits, this only uses the trials that have already run, unless the suite is a whole program.
   CodeImpact of(const Task& task) { return of(task, {}); }
   // Ignores the `unread` files, which are known not to affect the benchmark.
   CodeImpact of(const Task& task, const std::set<std::string>& unread);
@@ -51,11 +55,17 @@ class CodeComparison {
   // For JavaScript and Python, returns the changed functions of the modules that this suite loads, such as "parse
   // (lib/index.js)", and whether a trial has run each. Both versions must have footprints.
   std::map<std::string, bool> changed_script_functions(const Task& task);
+  // Returns the demangled names of all functions that the task's programs can run in the new version.
+  std::vector<std::string> reachable_functions(const Task& task);
+  // Whether the task has only had a trial in the new version, and that ran functions whose old text is unknown.
+  bool lacks_old_functions(const Task& task);
 
  private:
+  // Returns the task's trials of the old and the new version. Each may be null.
+  std::array<const Footprint*, 2> trials_of(const Task& task);
   const ExecutedFunctions& old_functions(const Arm& arm);
   // For JavaScript and Python, returns the changed functions that the benchmark runs, which may be none. Returns
-  // nothing if they're unknown.
+  // nothing if changed code ran before it.
   std::optional<std::vector<std::string>> differing_functions(const std::vector<CodeInput>& differing, const Task& task,
                                                               const BenchmarkCode& base, const BenchmarkCode& head);
   std::optional<std::set<std::string>> altered(const BenchmarkCode& base, const BenchmarkCode& head);
@@ -64,6 +74,7 @@ class CodeComparison {
   std::map<const Reachability*, ChangedFunctions> altered_;  // by the new version of a program
   std::map<const ExecutedFunctions*, std::set<std::string>> entering_nothing_altered_;  // unaffected benchmarks
   std::map<const Arm*, ExecutedFunctions> old_functions_;
+  std::set<std::pair<const Arm*, const Footprint*>> old_trials_;  // those that old_functions_ includes
 };
 
 }  // namespace harness

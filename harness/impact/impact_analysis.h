@@ -21,10 +21,10 @@ class ImpactAnalysis {
   explicit ImpactAnalysis(double tolerance) : tolerance_(tolerance) {}
 
   // Removes the tasks that are known, without a full trial, to be unable to reach a change. For the other tasks,
-  // records what changed, or reports why that's unknown.
+  // records what changed. It has no findings: leave_out_unentered() reports all of them.
   std::vector<Finding> leave_out(std::vector<Task>& tasks, CodeComparison code);
-  // The second step: runs the missing trials, and removes the tasks that used no changed code or file. Reports how many
-  // trials were skipped for lack of time.
+  // The second step: runs the missing trials as long as they pay, and removes the tasks that used no changed code or
+  // file. The others are sorted, so that those that most likely run changed code come first. Reports why tasks stay.
   std::vector<Finding> leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random, double limit_s,
                                            std::size_t max_cores);
 
@@ -34,17 +34,23 @@ class ImpactAnalysis {
   std::vector<std::string> changed_functions(const Task& task) const;
   // Whether changed_functions() are the only reason to measure the task.
   bool knows_cause(const Task& task) const;
+  // Returns the functions that the suites' programs can run, and those of them whose machine code changed.
+  std::vector<std::string> reachable_functions() const;
+  std::vector<std::string> changed_functions() const;
   // For JavaScript and Python, returns the changed functions of loaded modules, and whether a trial has run each. The
   // result is empty if they're unknown for any of the `measured` tasks.
   std::map<std::string, bool> changed_script_functions(std::span<const Task> measured) const;
 
  private:
   void take(const Task& task);
+  // Returns a value for each task. It's 1 or more if the task can reach a change, and its name decides the rest.
+  std::vector<double> suspicions(std::span<const Task> tasks) const;
 
   const double tolerance_;
   std::shared_ptr<CodeComparison> code_;
   std::map<const Arm*, Task> one_task_of_;  // by suite of the new version
   std::vector<gate::Evidence> evidence_;
+  std::set<std::string> commented_;  // Tasks were removed although the comments of these files changed.
   std::map<std::pair<const Listing*, std::string>, CodeImpact> reached_;  // by head's suite and benchmark name
 };
 

@@ -275,6 +275,7 @@ std::vector<std::string> Reachability::changed_since(const Reachability& before,
     if (part.is_function) known.emplace(without_llvm_suffix(part.name), part.own);
   }
   std::vector<std::string> changed, benchmark_functions;
+  std::set<std::pair<const void*, std::string>> listed;
   for (const std::uint32_t at : all_reached(entry_points)) {
     const CodePart& part = graph_.parts()[at];
     if (!part.is_function || part.name.empty()) continue;
@@ -283,7 +284,7 @@ std::vector<std::string> Reachability::changed_since(const Reachability& before,
     std::vector<std::string>& list = is_benchmark || is_test_in_go(part.name) ? benchmark_functions : changed;
     const std::string name =
         is_initialiser(part.name) ? "static initialisation" : without_return_type(function_name(part.name));
-    if (std::find(list.begin(), list.end(), name) == list.end()) list.push_back(name);
+    if (listed.emplace(&list, name).second) list.push_back(name);
   }
   // A changed callee is more informative than the benchmark that calls it. In Go, tests also appear to be reachable.
   changed.insert(changed.end(), benchmark_functions.begin(), benchmark_functions.end());

@@ -30,6 +30,13 @@ std::vector<Finding> uncovered_findings(std::vector<std::string> uncovered, std:
   return {some_functions_are_uncovered("", count, changed, fmt::format("{}{}", fmt::join(uncovered, ", "), others))};
 }
 
+// Returns the plain names of the edited functions that are among `symbols`, or may have been inlined into them.
+std::set<std::string> edited_among(const std::vector<std::string>& symbols, const EditedFunctions& edited) {
+  std::set<std::string> names;
+  for (const std::string& function : edited.likeliest_first(symbols)) names.insert(last_name(function));
+  return names;
+}
+
 }  // namespace
 
 std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, const ImpactAnalysis& analysis,
@@ -53,6 +60,12 @@ std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, con
   }
   uncovered = all;
   std::erase_if(uncovered, [&](const std::string& function) { return reached.contains(function); });
+  if (uncovered.empty()) return {};
+  // No trial watches a function whose machine code is equal, so benchmarks may well run it.
+  const std::set<std::string> reachable = edited_among(analysis.reachable_functions(), edited),
+                              watched = edited_among(analysis.changed_functions(), edited);
+  std::erase_if(uncovered,
+                [&](const std::string& name) { return reachable.contains(name) && !watched.contains(name); });
   return uncovered_findings(std::move(uncovered), all.size());
 }
 

@@ -26,6 +26,7 @@
 #include "harness/process/started_program.h"
 #include "harness/process/temporary.h"
 #include "harness/versions/builds/artefacts.h"
+#include "harness/versions/git/file_kinds.h"
 #include "harness/whole_file.h"
 
 namespace harness {
@@ -74,7 +75,7 @@ void avoid_claimed_cores(Command& command) {
 }
 
 WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
-                      Footprint& footprint) {
+                      RecordedCalls calls, Footprint& footprint) {
   std::vector<std::string> watched = {folders.root, folders.cache, folders.checkout};
   std::erase(watched, "");
   if (arm.suite.kind == SuiteKind::server) {
@@ -116,8 +117,8 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   record_functions(command, functions, folders.root);
   avoid_claimed_cores(command);
   double limit_s = is_timed_as_a_whole ? std::min(whole_program_limit_s, arm.suite.limit_s) : arm.suite.limit_s;
+  if (is_long_run || calls == RecordedCalls::first) command.added["SWARMPERF_FIRST_CALLS"] = "1";
   if (is_long_run) {
-    command.added["SWARMPERF_FULL_TRIAL"] = "1";
     limit_s += 3 * arm.suite.long_run_s * double(benchmarks.size());
     // If timed by the wall clock, the benchmark would do fewer operations on a busy machine. Even Google Benchmark
     // limits the real time.
@@ -250,7 +251,7 @@ std::optional<Footprint> load_footprint(const fs::path& file) {
 }  // namespace
 
 Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
-                           TrialLength length) {
+                           TrialLength length, RecordedCalls calls) {
   Footprint footprint;
   footprint.is_full = length == TrialLength::full || is_whole_program(arm.suite.kind);
   for (const Benchmark& benchmark : benchmarks) footprint.benchmarks.insert(benchmark.suite_name);
@@ -258,7 +259,7 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     footprint.blind_spot = "this system doesn't allow ptrace, so the files that benchmarks read are unknown";
     return footprint;
   }
-  const WatchedRun run = traced_run(arm, benchmarks, folders, footprint);
+  const WatchedRun run = traced_run(arm, benchmarks, folders, calls, footprint);
   const auto classify = [&](const std::string& path, std::set<std::string>& destination) {
     for (const std::string& own_folder : {folders.root, folders.own_build}) {
       if (own_folder.empty() || !lies_in(own_folder, path)) continue;
@@ -349,9 +350,15 @@ void Footprints::add(const Arm& arm, Footprint footprint) {
 }
 
 const Footprint& Footprints::of(const Arm& arm, const Benchmark& benchmark) {
-  FootprintsByBenchmark& known = known_for(arm);
-  if (!known.contains(benchmark.suite_name)) add(arm, trace_benchmarks(arm, {benchmark}, folders_));
-  return *known.at(benchmark.suite_name);
+  if (known(arm, benchmark) == nullptr)
+    add(arm, trace_benchmarks(arm, {benchmark}, folders_, TrialLength::brief, RecordedCalls::first));
+  return *known(arm, benchmark);
+}
+
+const Footprint* Footprints::known(const Arm& arm, const Benchmark& benchmark) {
+  const FootprintsByBenchmark& all = known_for(arm);
+  const auto found = all.find(benchmark.suite_name);
+  return found == all.end() ? nullptr : found->second.get();
 }
 
 Footprint Footprints::of_listing(const SuiteSpec& suite) const {
@@ -359,7 +366,7 @@ Footprint Footprints::of_listing(const SuiteSpec& suite) const {
   arm.suite = suite;
   const std::string file = folders_.root + ".traces/" + key_of(arm) + ".listing";
   if (std::optional<Footprint> kept = load_footprint(file)) return std::move(*kept);
-  Footprint footprint = trace_benchmarks(arm, {}, folders_);
+  Footprint footprint = trace_benchmarks(arm, {}, folders_, TrialLength::brief, RecordedCalls::first);
   if (!footprint.has_failed && !footprint.has_timed_out) store_footprint(footprint, file);
   return footprint;
 }
@@ -393,8 +400,7 @@ void Footprints::adopt(const Arm& arm, Footprints& other, const Arm& other_arm) 
 
 Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requests, TrialLength length,
                                               std::size_t cores, Listener& listener,
-                                              const std::function<void(const std::set<std::string>&)>& announce,
-                                              const std::function<bool()>& may_begin) {
+                                              const std::function<void(const std::set<std::string>&)>& announce) {
   std::vector<TraceRequest> runs;
   std::set<std::string> names;
   TraceResult result;
@@ -406,7 +412,6 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
              (found->second->is_full || length == TrialLength::brief);
     });
     for (const Benchmark& benchmark : request.benchmarks) names.insert(benchmark.name);
-    result.untried += request.benchmarks.size();
     for (std::vector<Benchmark>& group : group_by_process(*request.arm, request.benchmarks, length))
       runs.push_back({request.footprints, request.arm, std::move(group), request.trapped});
   }
@@ -416,7 +421,7 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
   const auto trace = [&](std::size_t run, std::size_t /*core*/) {
     const TraceRequest& request = runs[run];
     return trace_benchmarks(request.trapped != nullptr ? *request.trapped : *request.arm, request.benchmarks,
-                            request.footprints->folders_, length);
+                            request.footprints->folders_, length, RecordedCalls::first);
   };
   const auto record_result = [&](const TraceRequest& request, Footprint footprint) {
     if (!footprint.has_failed && !footprint.has_timed_out) {
@@ -439,17 +444,26 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
   cores = std::clamp<std::size_t>(cores, 1, runs.size());
   std::vector<std::size_t> failed_runs;
   std::size_t finished = 0;
-  parallel_for_each<Footprint>(runs.size(), cores, may_begin, trace, [&](std::size_t run, Footprint footprint) {
-    listener.show(double(++finished) / double(runs.size()), std::numeric_limits<double>::infinity(),
-                  "trying " + runs[run].benchmarks[0].name);
-    result.untried -= runs[run].benchmarks.size();
-    if (footprint.has_failed && runs[run].trapped != nullptr) return;  // The run entered changed code.
-    if (footprint.has_failed && cores > 1) return failed_runs.push_back(run);
-    record_result(runs[run], std::move(footprint));
-  });
+  parallel_for_each<Footprint>(
+      runs.size(), cores, [] { return true; }, trace,
+      [&](std::size_t run, Footprint footprint) {
+        listener.show(double(++finished) / double(runs.size()), std::numeric_limits<double>::infinity(),
+                      "trying " + runs[run].benchmarks[0].name);
+        if (footprint.has_failed && runs[run].trapped != nullptr) return;  // The run entered changed code.
+        if (footprint.has_failed && cores > 1) return failed_runs.push_back(run);
+        record_result(runs[run], std::move(footprint));
+      });
   // Retry failures one at a time, because parallel processes may have competed for a port or a file.
   for (const std::size_t run : failed_runs) record_result(runs[run], trace(run, 0));
   return result;
+}
+
+bool differ_only_in_documents(const Footprints& first, const Footprints& last) {
+  return std::ranges::all_of(differing_paths(first.manifest(), last.manifest()), [&](const std::string& path) {
+    const Manifest& manifest = (last.manifest().contains(path) ? last : first).manifest();
+    if (!manifest.at(path).is_tracked) return true;  // Logs differ with every build.
+    return is_document(path) || path.starts_with(".github") || path == "docs" || path.starts_with("docs/");
+  });
 }
 
 }  // namespace harness

@@ -17,9 +17,14 @@
 
 namespace harness {
 
-// A brief trial shows whether a benchmark stays within its version, and whether it definitely has to be measured. Only
-// a full trial, which lasts as long as a long run, can show that the benchmark may be skipped.
+// A brief trial shows whether a benchmark stays within its version. Only a full trial, which lasts as long as a long
+// run, can show that the benchmark may be skipped.
 enum class TrialLength { brief, full };
+
+// Recording every call of a script's functions makes it several times slower, so full trials never do that.
+enum class RecordedCalls { all, first };
+
+struct CommitOrigin;  // version_isolation.cpp
 
 // Describes one process of a suite, with all its children. Relative paths start at the root of the version's tree.
 struct Footprint {
@@ -49,7 +54,7 @@ struct VersionFolders {
 
 // Runs the benchmarks in one process, or lists the suite if there are none. The result isn't cached.
 Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
-                           TrialLength length = TrialLength::brief);
+                           TrialLength length = TrialLength::brief, RecordedCalls calls = RecordedCalls::all);
 
 class Footprints {
  public:
@@ -59,14 +64,16 @@ class Footprints {
   const VersionFolders& folders() const { return folders_; }
   const Manifest& manifest() const { return manifest_; }
 
-  // If set, calling this makes later commands build each version in a folder of its own.
-  std::function<void()> separate_folders = {};
+  // ensure_isolation() sets this, so that later trials can be checked, too.
+  std::shared_ptr<CommitOrigin> origin = {};
   // Undoes all that benchmarks have written into the version. It does nothing by default.
   std::function<void()> restore = [] {};
 
   // Returns the footprint from the benchmark's longest recorded trial. If it has none, a brief trial is run first. The
   // result lives as long as this object.
   const Footprint& of(const Arm& arm, const Benchmark& benchmark);
+  // The same, but returns null instead of running a trial.
+  const Footprint* known(const Arm& arm, const Benchmark& benchmark);
   // Traces how the suite lists its benchmarks, which may depend on files that no listed benchmark touches.
   Footprint of_listing(const SuiteSpec& suite) const;
   // Returns the footprints from all recorded trials of the suite.
@@ -86,14 +93,12 @@ class Footprints {
   };
   struct TraceResult {
     std::set<std::pair<const Arm*, std::string>> succeeded = {};  // These benchmarks ran to completion in this call.
-    std::size_t untried = 0;                                      // Time ran out for this many benchmarks.
   };
   // Traces many benchmarks in parallel, so that of() only has to look them up. `announce` is called with the names of
   // the benchmarks that have to run, if there are any.
   static TraceResult trace_all(
       std::span<const TraceRequest> requests, TrialLength length, std::size_t cores, Listener& listener,
-      const std::function<void(const std::set<std::string>&)>& announce,
-      const std::function<bool()>& may_begin = [] { return true; });
+      const std::function<void(const std::set<std::string>&)>& announce = [](const auto&) {});
 
  private:
   using FootprintsByBenchmark = std::map<std::string, std::shared_ptr<const Footprint>>;  // by benchmark
@@ -107,5 +112,8 @@ class Footprints {
   std::map<std::string, FootprintsByBenchmark> known_;      // by key_of()
   std::vector<std::shared_ptr<const Footprint>> replaced_;  // Callers may still refer to them.
 };
+
+// If only documents differ, hardly any benchmark will be measured.
+bool differ_only_in_documents(const Footprints& first, const Footprints& last);
 
 }  // namespace harness

@@ -14,11 +14,13 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "harness/languages/java/jmh_settings.h"
 #include "harness/languages/javascript/script_files.h"
 #include "harness/languages/python/python_environments.h"
+#include "harness/pairing/parallel_for_each.h"
 #include "harness/process/opened_files.h"
 #include "harness/versions/builds/artefacts.h"
 #include "harness/versions/builds/build_cache.h"
@@ -27,6 +29,12 @@
 #include "harness/whole_file.h"
 
 namespace harness {
+
+struct CommitOrigin {
+  Repository repository;
+  Checkout checkout;
+};
+
 namespace {
 
 namespace fs = std::filesystem;
@@ -83,10 +91,7 @@ class IsolationCheck {
         checkout_(*commit.checkout),
         manifest_(version_.footprints->manifest()),
         builds_folder_(fs::path(repository.build_folder("")).parent_path()),
-        version_root_(version_.footprints->folders().root) {
-    if (version_.footprints->folders().own_build.empty())
-      version_.footprints->separate_folders = [repository] { remember_separate_folders(repository); };
-  }
+        version_root_(version_.footprints->folders().root) {}
 
   // A file that a suite read from an npm-installed copy of the project instead of from this version, or "".
   std::string installed_self;
@@ -108,6 +113,19 @@ class IsolationCheck {
     }
   }
 
+  // Returns the folders that Python has to search first, so that the benchmark imports this version's modules.
+  std::set<std::string> check_trial(const SuiteSpec& suite, const Benchmark& benchmark, const Footprint& footprint,
+                                    bool may_redirect) {
+    check_build_folder(benchmark, footprint);
+    const std::vector<ForeignFile> foreign = foreign_files(footprint);
+    std::set<std::string> folders;
+    for (const ForeignFile& found : foreign) {
+      if (may_redirect && is_python_module(found.project_path)) folders.insert(import_root_of(found.project_path));
+    }
+    if (!foreign.empty() && folders.empty()) refuse(suite, foreign[0]);
+    return folders;
+  }
+
   // Returns whether the check changed a suite's command, in which case the suite has to be traced again.
   bool check(std::span<const Footprints::TraceRequest> traced, bool may_redirect) {
     std::map<std::string, std::set<std::string>> python_folders;  // by suite
@@ -117,13 +135,7 @@ class IsolationCheck {
       for (const Benchmark& benchmark : request.benchmarks) {
         const Footprint& footprint = request.footprints->of(*request.arm, benchmark);
         if (!seen.insert(&footprint).second) continue;
-        check_build_folder(benchmark, footprint);
-        const std::vector<ForeignFile> foreign = foreign_files(footprint);
-        std::set<std::string> folders;
-        for (const ForeignFile& found : foreign) {
-          if (may_redirect && is_python_module(found.project_path)) folders.insert(import_root_of(found.project_path));
-        }
-        if (!foreign.empty() && folders.empty()) refuse(request.arm->suite, foreign[0]);
+        std::set<std::string> folders = check_trial(request.arm->suite, benchmark, footprint, may_redirect);
         if (!folders.empty()) python_folders[request.arm->suite.name].merge(folders);
       }
     }
@@ -367,16 +379,44 @@ void check_python_packages(std::span<const Footprints::TraceRequest> traced, Pyt
   }
 }
 
-// If only documents differ, hardly any benchmark will be measured, so a brief trial before the full trial would be
-// wasted.
-bool differ_only_in_documents(std::span<const BuiltCommit> commits) {
-  const Footprints &first = *commits.front().version->footprints, &last = *commits.back().version->footprints;
-  return commits.size() > 1 &&
-         std::ranges::all_of(differing_paths(first.manifest(), last.manifest()), [&](const std::string& path) {
-           const Manifest& manifest = (last.manifest().contains(path) ? last : first).manifest();
-           if (!manifest.at(path).is_tracked) return true;  // Logs differ with every build.
-           return is_document(path) || path.starts_with(".github") || path == "docs" || path.starts_with("docs/");
-         });
+// Keeps one benchmark of each suite, which should be quick, and the same in all versions. That finds the usual faults,
+// since the benchmarks of a suite load the same libraries.
+void keep_one_of_each_suite(std::vector<Footprints::TraceRequest>& requests) {
+  std::map<std::string, std::string> chosen;  // by suite
+  for (Footprints::TraceRequest& request : requests) {
+    // One process reports all numbers of a whole program.
+    if (request.benchmarks.empty() || is_whole_program(request.arm->suite.kind)) continue;
+    std::string& name = chosen[request.arm->suite.name];
+    const Benchmark one = *std::ranges::min_element(request.benchmarks, {}, [&](const Benchmark& benchmark) {
+      const bool needs_trial = request.footprints->known(*request.arm, benchmark) == nullptr;
+      return std::tuple(benchmark.suite_name != name, needs_trial, benchmark.about_s);
+    });
+    name = one.suite_name;
+    request.benchmarks = {one};
+  }
+}
+
+// Lists all versions at once, because listing may run each benchmark. The launcher keeps the results.
+void list_side_by_side(std::span<const BuiltCommit> commits, const std::vector<std::string>& lanes, std::size_t cores,
+                       Launcher& launcher) {
+  const auto list = [&](std::size_t commit, std::size_t /*core*/) {
+    try {
+      std::vector<UnlistedSuite> reported_later;
+      return !arms_of(launcher, commits[commit].version->suites, lanes, &reported_later).empty();
+    } catch (const Error& error) {
+      if (error.is_interrupt()) throw;
+      return false;
+    }
+  };
+  if (cores > 1)
+    parallel_for_each<bool>(
+        commits.size(), commits.size(), [] { return true; }, list, [](std::size_t, bool) {});
+}
+
+std::string brief_trial_line(const std::set<std::string>& names) {
+  return names.size() == 1
+             ? fmt::format("trial  running {} once, to see which files it uses", *names.begin())
+             : fmt::format("trial  running {} benchmarks once, to see which files they use", names.size());
 }
 
 // The other versions reuse the first version's trials where possible, and only trace the remaining benchmarks.
@@ -384,10 +424,7 @@ void trace_versions(std::span<const Footprints::TraceRequest> requests, const Fo
                     std::size_t cores, Listener& listener) {
   bool has_announced = false;
   const auto announce = [&](const std::set<std::string>& names) {
-    if (std::exchange(has_announced, true)) return;
-    listener.say(names.size() == 1
-                     ? fmt::format("trial  running {} once, to see which files it uses", *names.begin())
-                     : fmt::format("trial  running {} benchmarks once, to see which files they use", names.size()));
+    if (!std::exchange(has_announced, true)) listener.say(brief_trial_line(names));
   };
   std::vector<Footprints::TraceRequest> first_requests;
   std::ranges::copy_if(requests, std::back_inserter(first_requests),
@@ -405,7 +442,7 @@ void trace_versions(std::span<const Footprints::TraceRequest> requests, const Fo
 
 std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
                              const MeasurementOptions& measuring, Launcher& launcher, Listener& listener,
-                             bool skips_unchanged) {
+                             bool skips_unchanged, bool checks_again) {
   const Version &base = *commits.front().version, &head = *commits.back().version;
   const std::set<std::string> differing = differing_tracked_files(base, head);
   for (const SuiteSpec& suite : head.suites) {
@@ -417,20 +454,70 @@ std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& r
     return "";
   }
   std::deque<IsolationCheck> versions;
-  for (const BuiltCommit& commit : commits) versions.emplace_back(commit, repository);
+  for (const BuiltCommit& commit : commits) {
+    versions.emplace_back(commit, repository);
+    commit.version->footprints->origin = std::make_shared<CommitOrigin>(CommitOrigin{repository, *commit.checkout});
+  }
+  // A brief trial before the full one would be wasted.
+  const bool is_first_full =
+      skips_unchanged && commits.size() > 1 && differ_only_in_documents(*base.footprints, *head.footprints);
   const std::size_t cores = std::min(launcher.untimed_places().size(), measuring.cores.value_or(SIZE_MAX));
   // A package that's redirected may import another one that has to be redirected, too.
   constexpr int max_rounds = 3;
   for (int round = 1, redirected = 1; redirected > 0; ++round) {
     std::vector<Footprints::TraceRequest> requests;
+    list_side_by_side(commits, measuring.lanes, cores, launcher);
     for (IsolationCheck& version : versions) version.list(selection, measuring.lanes, launcher, requests);
-    trace_versions(requests, commits.front().version->footprints.get(),
-                   skips_unchanged && differ_only_in_documents(commits), cores, listener);
+    if (checks_again && !needs_all_trials_first(repository)) keep_one_of_each_suite(requests);
+    trace_versions(requests, base.footprints.get(), is_first_full, cores, listener);
     redirected = 0;
     for (IsolationCheck& version : versions) redirected += version.check(requests, round < max_rounds) ? 1 : 0;
     if (redirected == 0) check_python_packages(requests, {base, head, repository, differing});
   }
   return versions.back().installed_self;
+}
+
+void trace_briefly(const VersionPair& sides, std::span<const Task> tasks, std::size_t cores, Listener& listener) {
+  std::vector<Footprints::TraceRequest> requests;
+  const auto add = [&](Footprints& version, const Arm* arm, const Benchmark& benchmark) {
+    if (version.known(*arm, benchmark) != nullptr) return;
+    auto request = std::ranges::find(requests, arm, &Footprints::TraceRequest::arm);
+    if (request == requests.end()) request = requests.insert(request, {&version, arm, {}});
+    request->benchmarks.push_back(benchmark);
+  };
+  for (const Task& task : tasks) {
+    add(*sides.base.footprints, task.base_arm, task.base);
+    add(*sides.head.footprints, task.head_arm, task.head);
+  }
+  Footprints::trace_all(requests, TrialLength::brief, cores, listener, [&](const std::set<std::string>& names) {
+    listener.say(brief_trial_line(names));
+    // A benchmark might not open a file if an earlier run has left its result in the tree.
+    for (const Version* side : {&sides.base, &sides.head}) side->footprints->restore();
+  });
+}
+
+void check_isolation_again(const VersionPair& sides, std::span<const Task> tasks, bool may_pass) {
+  Repository& repository = sides.head.footprints->origin->repository;
+  const std::set<std::string> differing = differing_tracked_files(sides.base, sides.head);
+  PythonPackageCheck packages(sides.base, sides.head, repository, differing);
+  for (const bool is_base : {true, false}) {
+    Version version = is_base ? sides.base : sides.head;
+    IsolationCheck isolation({&version, &version.footprints->origin->checkout}, repository);
+    std::set<const Footprint*> seen;
+    for (const Task& task : tasks) {
+      const Footprint *own = sides.base.footprints->known(*task.base_arm, task.base),
+                      *other = sides.head.footprints->known(*task.head_arm, task.head);
+      if (!is_base) std::swap(own, other);
+      const Footprint* const trial = own == nullptr && may_pass ? other : own;
+      if (trial == nullptr || !seen.insert(trial).second) continue;
+      const SuiteSpec& suite = (is_base ? task.base_arm : task.head_arm)->suite;
+      if (!isolation.check_trial(suite, task.head, *trial, !needs_all_trials_first(repository)).empty()) {
+        remember_all_trials_first(repository);
+        throw NeedsIsolation(task.head.name + " imports another copy of the project, so each version now gets its own");
+      }
+      if (own != nullptr) packages.check(suite, *own, version.footprints->folders().root);
+    }
+  }
 }
 
 std::string ensure_isolation(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher) {

@@ -273,8 +273,9 @@ VersionPair from_refs(const Request& request, Tools& tools) {
     refuse_changed_cargo_runner(sides.head, repository, base_to_build, head);
     follow_changed_npm_scripts(sides.base, sides.head);
     const BuiltCommit commits[] = {{&sides.base, &base_to_build}, {&sides.head, &head}};
-    const std::string installed = ensure_isolation(commits, repository, selection_of(request, sides), request.measuring,
-                                                   tools.launcher, tools.listener, !request.all);
+    const std::string installed =
+        ensure_isolation(commits, repository, selection_of(request, sides), request.measuring, tools.launcher,
+                         tools.listener, !request.all, request.kind != SessionKind::profile);
     add_first_runs(sides.base, sides.head, tools.listener);
     if (!can_trace_files()) sides.findings.push_back(untraced_versions(""));
     if (!installed.empty()) {

@@ -116,4 +116,13 @@ void remember_separate_folders(const Repository& repository) {
       << "Benchmarks of this project use paths into the build folder, so each version is built in its own.\n";
 }
 
+bool needs_all_trials_first(const Repository& repository) {
+  return fs::exists(project_cache(repository) / "all-trials-first");
+}
+
+void remember_all_trials_first(const Repository& repository) {
+  std::ofstream(project_cache(repository) / "all-trials-first")
+      << "Some benchmarks of this project import an installed copy of it, so all are traced before they're measured.\n";
+}
+
 }  // namespace harness

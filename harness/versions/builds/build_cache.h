@@ -30,4 +30,8 @@ void prune_builds(const Repository& repository, const CacheLimit& limit = {});
 bool needs_separate_folders(const Repository& repository);
 void remember_separate_folders(const Repository& repository);
 
+// Whether all benchmarks are traced before the first measurement, because a trial afterwards once came too late.
+bool needs_all_trials_first(const Repository& repository);
+void remember_all_trials_first(const Repository& repository);
+
 }  // namespace harness

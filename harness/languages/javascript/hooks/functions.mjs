@@ -11,7 +11,7 @@ const file = process.env.SWARMPERF_FUNCTIONS;
 const ownFolder = new URL(".", import.meta.url).href;
 const thread = `${process.pid}/${threadId}`;
 
-const isFullTrial = "SWARMPERF_FULL_TRIAL" in process.env;
+const onlyFirstCalls = "SWARMPERF_FIRST_CALLS" in process.env;
 
 // In a brief trial, each benchmark runs for this long, because later calls may take other paths than the first one.
 export const trialSeconds = file ? 0.02 : 0;
@@ -110,7 +110,7 @@ class Functions {
     this.#post("Profiler.enable");
     // Counting calls turns V8's optimiser off. In a full trial, a benchmark has to do as many operations as if nothing were
     // recorded, so a function only reports its first call.
-    this.#post("Profiler.startPreciseCoverage", {callCount: !isFullTrial, detailed: false});
+    this.#post("Profiler.startPreciseCoverage", {callCount: !onlyFirstCalls, detailed: false});
   }
 
   #post(method, parameters) {

@@ -175,7 +175,7 @@ class AllCalls(Calls):
 
 
 class Recorder(NullRecorder):
-    def __init__(self, file: str, root: str, is_full_trial: bool) -> None:
+    def __init__(self, file: str, root: str, only_first_calls: bool) -> None:
         from swarmperf_sources import Sources  # only trials need it
         self.file, self.root, self.read = file, root + "/", Sources
         self.ran: Codes = set()
@@ -184,7 +184,7 @@ class Recorder(NullRecorder):
         # These modules are already loaded, so we don't know which functions ran during their import. pytest itself imports pluggy, for example.
         self.unsplit_files = {os.path.realpath(getattr(module, "__file__", None) or "/") for module in list(sys.modules.values())}
         # In a full trial, a benchmark has to do as many operations as if nothing were recorded.
-        self.calls = (AllCalls(self.ran) if not is_full_trial else
+        self.calls = (AllCalls(self.ran) if not only_first_calls else
                       FirstCallsByMonitoring(self.ran) if hasattr(sys, "monitoring") else FirstCallsByCounters(self.ran, self.root))
         sys.addaudithook(self.audit)
 
@@ -245,7 +245,7 @@ def start() -> NullRecorder:
         return NullRecorder()
     if importlib.util.find_spec("_ctypes") is None:
         return NullRecorder()
-    return Recorder(file, os.environ["SWARMPERF_ROOT"], "SWARMPERF_FULL_TRIAL" in os.environ)
+    return Recorder(file, os.environ["SWARMPERF_ROOT"], "SWARMPERF_FIRST_CALLS" in os.environ)
 
 
 recorder = start()

@@ -53,7 +53,7 @@ recorder.report()
 """
 
 
-@pytest.fixture(params=[{}, {"SWARMPERF_FULL_TRIAL": "1"}], ids=["brief", "full"])
+@pytest.fixture(params=[{}, {"SWARMPERF_FIRST_CALLS": "1"}], ids=["brief", "full"])
 def trial(tmp_path, request):
     def hashes(module, statement):
         """Returns the hashes of the module's functions that ran, or None if the trial reports nothing about the module."""

@@ -1,0 +1,92 @@
+// Tests when trials go on, when they end, and which benchmarks count as suspects. The trials and their times are made
+// up.
+#include "harness/impact/trial_plan.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+
+#include "harness/impact/suspects.h"
+
+namespace harness {
+namespace {
+
+std::vector<TrialPlan::Candidate> trial_candidates(std::size_t count) {
+  std::vector<TrialPlan::Candidate> candidates;
+  for (std::size_t i = 0; i < count; ++i) candidates.push_back({.suite = "main", .family = std::to_string(i)});
+  return candidates;
+}
+
+// Returns the candidates that were tried on two cores, in order. Each trial takes `trial_s`.
+std::vector<std::size_t> tried_candidates(const std::vector<TrialPlan::Candidate>& candidates, bool has_suspect,
+                                          double trial_s, const std::function<bool(std::size_t)>& is_spared) {
+  TrialPlan plan(candidates, 2, has_suspect);
+  std::vector<std::size_t> tried;
+  for (auto round = plan.next_round(); !round.empty(); round = plan.next_round()) {
+    std::set<std::size_t> spared;
+    for (const TrialPlan::Batch& batch : round) {
+      for (const std::size_t i : batch) {
+        EXPECT_EQ(candidates[i].group, candidates[batch[0]].group);
+        EXPECT_THAT(tried, testing::Not(testing::Contains(i)));
+        tried.push_back(i);
+        if (is_spared(i)) spared.insert(i);
+      }
+    }
+    plan.end_round(spared, trial_s * double(round[0].size()));
+  }
+  return tried;
+}
+
+bool spares_each(std::size_t) { return true; }
+bool spares_none(std::size_t) { return false; }
+
+TEST(TrialPlan, EndsIfTheFirstFewSpareNothing) {
+  EXPECT_EQ(tried_candidates(trial_candidates(70), false, 1, spares_none).size(), 4u);
+  EXPECT_EQ(tried_candidates(trial_candidates(70), false, 0.01, spares_none).size(), 70u) << "these cost nothing";
+}
+
+TEST(TrialPlan, GoesOnWhileNothingHasToBeMeasured) {
+  std::vector<TrialPlan::Candidate> candidates = trial_candidates(40);
+  for (std::size_t i = 0; i < candidates.size(); ++i) candidates[i].group = i % 3;
+  EXPECT_EQ(tried_candidates(candidates, false, 1, spares_each).size(), 40u);
+}
+
+TEST(TrialPlan, LetsASuspectWaitOnlyForALargeSaving) {
+  std::vector<TrialPlan::Candidate> candidates = trial_candidates(40);
+  EXPECT_EQ(tried_candidates(candidates, true, 1, spares_each).size(), 16u);
+  EXPECT_GT(tried_candidates(trial_candidates(500), true, 1, spares_each).size(), 450u);
+  for (TrialPlan::Candidate& candidate : candidates) candidate.has_same_code = true;
+  EXPECT_EQ(tried_candidates(candidates, true, 1, spares_each).size(), 40u);
+}
+
+TEST(TrialPlan, JudgesEachSuiteByItself) {
+  std::vector<TrialPlan::Candidate> candidates = trial_candidates(23);
+  for (std::size_t i = 20; i < candidates.size(); ++i) candidates[i].suite = "other";
+  EXPECT_THAT(tried_candidates(candidates, false, 1, [](std::size_t i) { return i >= 20; }),
+              testing::ElementsAre(0, 1, 2, 3, 20, 21, 22));
+}
+
+TEST(TrialPlan, BeginsWithTheLeastSuspectOfEachFamily) {
+  std::vector<TrialPlan::Candidate> candidates = trial_candidates(5);
+  candidates[0].suspicion = 1;
+  candidates[2].family = candidates[1].family;
+  EXPECT_THAT(tried_candidates(candidates, false, 0.01, spares_each), testing::ElementsAre(1, 3, 4, 2, 0));
+}
+
+TEST(Suspects, ShareRareWordsWithTheChange) {
+  const std::vector<double> likeness =
+      name_likeness({"BM_JsonPrint", "BM_JsonParse/10", "BM_Hash"}, {"src/json/parser.cpp"});
+  EXPECT_GT(likeness[1], likeness[0]);
+  EXPECT_GT(likeness[0], likeness[2]);
+  EXPECT_LT(likeness[1], 1);
+}
+
+TEST(Suspects, FormFamiliesWithoutTheirParameters) {
+  EXPECT_EQ(family_of_benchmark("BM_parse/100/2"), "BM_parse");
+  EXPECT_EQ(family_of_benchmark("tests/a.py::test_b[c/d]"), "tests/a.py::test_b");
+  EXPECT_EQ(family_of_benchmark("src/a.bench.ts > parse"), "src/a.bench.ts > parse");
+}
+
+}  // namespace
+}  // namespace harness
