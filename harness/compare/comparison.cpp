@@ -23,6 +23,7 @@
 #include "harness/compare/conclusion.h"
 #include "harness/compare/counting.h"
 #include "harness/compare/edited_benchmarks.h"
+#include "harness/compare/late_checks.h"
 #include "harness/compare/memory_comparison.h"
 #include "harness/compare/paired_measurement.h"
 #include "harness/compare/regression_tracker.h"
@@ -270,7 +271,7 @@ std::vector<Finding> skip_unaffected_benchmarks(const ComparisonContext& context
   const bool are_refs = context.request.base.kind == Source::Kind::ref;
   BuildCode base = are_refs ? BuildCode(base_side) : code_in_place(base_side);
   BuildCode head = are_refs ? BuildCode(head_side) : code_in_place(head_side);
-  if (!are_refs || !context.sides.is_one_build) {  // avoids tracing benchmarks just to store their identities
+  if (!are_refs) {  // Commits need trials for that, so run_late_checks() stores theirs.
     keep_code(context.tools.store, base_side.build, base, tasks, Side::base);
     keep_code(context.tools.store, head_side.build, head, tasks, Side::head);
   }
@@ -366,13 +367,13 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
     if (side->footprints) side->footprints->restore();
   }
   if (request.pair.empty() && shard.of == 1) {
-    collected.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
     // A benchmark that is new, or that a filter leaves out, may well run the functions that seem uncovered.
     const bool covers_all_benchmarks = collected.evidence.empty() && request.measuring.filter.patterns().empty();
     if (timed && covers_all_benchmarks && !selected.empty())
       collected.coverage_notes = find_uncovered_functions(sides.edited, impact, tasks);
     collected.diagnostics.add(collected.coverage_notes);
   }
+  const std::vector<Task> not_skipped = tasks;
   // If no benchmark runs changed code, there's no need to wait for other measurements.
   if (should_count || !tasks.empty())
     measured.claim =
@@ -428,6 +429,11 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   skip_empty_benchmarks(collected.evidence, selected, policy);
   locate(collected.evidence, benchmarks.head_arms, sides.renames);
   measured.measuring_s = seconds_since(tools.launcher, measuring_start);
+  collected.diagnostics.add(run_late_checks({sides, benchmarks.base_arms, benchmarks.head_arms, selected,
+                                             timed ? not_skipped : selected, collected.evidence, policy, max_cores},
+                                            tools));
+  if (request.pair.empty() && shard.of == 1)
+    collected.changed_files = account_for_changes(sides.base, sides.head, selected, not_skipped);
   for (BenchmarkState& state : paired.states) {
     if (!state.is_control && !state.measured.pairs.empty()) measured.tasks.push_back(std::move(state.measured));
   }
@@ -541,8 +547,13 @@ ComparisonResult compare(const Request& request, const VersionPair& sides, Tools
   std::unique_ptr<OpenSession> session;
   try {
     const bool counts = counts_instructions(tools.launcher, policy.metrics);
-    refuse_missing_data_of_listings(sides);
-    SelectedBenchmarks benchmarks = select_benchmarks(request, sides, policy, tools.launcher);
+    SelectedBenchmarks benchmarks;
+    try {
+      benchmarks = select_benchmarks(request, sides, policy, tools.launcher);
+    } catch (const Error& error) {
+      if (!error.is_interrupt()) refuse_missing_data_of_listings(sides);  // That may be why nothing was listed.
+      throw;
+    }
     refuse_missing_data(sides, benchmarks.base_arms, benchmarks.head_arms);
     keep_unmatched(benchmarks.matched, edited);
     wanted.details = details_of(request, sides, policy, options, tools.launcher.core());
