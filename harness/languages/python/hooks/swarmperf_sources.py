@@ -4,9 +4,12 @@ The top level of a module counts as a function. It includes its classes, and the
 functions, because these are evaluated when it's imported.
 """
 import ast
+import functools
+import glob
 import hashlib
+import os
 import re
-from typing import AbstractSet, Dict, Iterable, List, NamedTuple, Tuple, Union
+from typing import AbstractSet, Dict, FrozenSet, Iterable, List, NamedTuple, Tuple, Union
 
 # PLY takes its tokens and grammars from docstrings.
 READS_DOCSTRINGS = re.compile(rb"__doc__|getdoc|yacc|ply\.lex|ply import")
@@ -66,8 +69,27 @@ class Splitter(ast.NodeTransformer):
         return self.generic_visit(node)
 
 
+@functools.lru_cache(maxsize=None)
+def installed_from_paths(site_packages: str) -> FrozenSet[str]:
+    """Returns the files of the packages that didn't come from an index, such as the project itself."""
+    files: List[str] = []
+    for origin in glob.glob(os.path.join(glob.escape(site_packages), "*.dist-info", "direct_url.json")):
+        try:
+            with open(os.path.join(os.path.dirname(origin), "RECORD"), errors="replace") as record:
+                files += (line.split(",")[0] for line in record)
+        except OSError:
+            pass
+    return frozenset(files)
+
+
+def is_dependency(path: str) -> bool:
+    """Splitting pytest and all other packages would take seconds in each trial, and a change seldom edits them."""
+    folder, separator, module = path.rpartition("/site-packages/")
+    return bool(separator) and module not in installed_from_paths(folder + separator)
+
+
 class Sources:
-    """The project's files in which code ran. The files in `whole` aren't split into functions."""
+    """The project's files in which code ran. Dependencies, and the files in `whole`, aren't split into functions."""
 
     def __init__(self, root: str, paths: AbstractSet[str], whole: AbstractSet[str]) -> None:
         self.root = root
@@ -81,6 +103,8 @@ class Sources:
         keeps_docstrings = any(READS_DOCSTRINGS.search(text) for text in texts.values())
         self.functions: Dict[str, List[Function]] = {}
         for path in texts.keys() - whole:
+            if is_dependency(path):
+                continue
             try:
                 splitter = Splitter(keeps_docstrings)
                 splitter.visit(ast.parse(texts[path]))
@@ -101,9 +125,8 @@ class Sources:
         return found
 
     def all_texts(self) -> Dict[str, Tuple[str, str]]:
-        """Like texts_of(), but for every function in these files, except those of installed packages."""
-        return {self.id_of(path, one): (one.name, one.hash)
-                for path, functions in self.functions.items() if "/site-packages/" not in path for one in functions}
+        """Like texts_of(), but for every function in these files."""
+        return {self.id_of(path, one): (one.name, one.hash) for path, functions in self.functions.items() for one in functions}
 
     def id_of(self, path: str, function: Function) -> str:
         number = [other for other in self.functions[path] if other.name == function.name].index(function)  # a getter and a setter share a name
