@@ -9,6 +9,7 @@ from __future__ import annotations
 import argparse
 import contextlib
 import json
+import math
 import os
 import re
 import shutil
@@ -154,15 +155,17 @@ def print_table(runs: list[Run]) -> bool:
               f"{'named' if run['names_cause'] else ''} |")
     slow, harmless = ([run for run in runs if run["branch"] == branch] for branch in BRANCHES)
 
-    def is_within(times: list[float], worst_s: float, median_s: float) -> bool:
+    def is_within(some: list[Run], key: str, worst_s: float, median_s: float) -> bool:
+        """A gate without the right verdict misses every limit."""
+        times = [(run[key] or 0) if run["code"] == BRANCHES[run["branch"]] else math.inf for run in some]
         return not times or (max(times) <= worst_s and statistics.median(times) <= median_s)
 
     targets = {
         "each verdict is right": all(run["code"] == BRANCHES[run["branch"]] for run in runs),
-        "the first pair begins within 15 s": all((run["first_pair_s"] or 0) <= 15 for run in runs),
-        "the gate says that it will fail within 60 s, and 20 s in the median": is_within([run["failure_s"] or float("inf") for run in slow], 60, 20),
-        "a failing gate ends within 150 s, and 60 s in the median": is_within([run["seconds"] for run in slow], 150, 60),
-        "a passing gate ends within 120 s, and 45 s in the median": is_within([run["seconds"] for run in harmless], 120, 45),
+        "the first pair begins within 15 s": is_within(runs, "first_pair_s", 15, 15),
+        "the gate says that it will fail within 60 s, and 20 s in the median": is_within(slow, "failure_s", 60, 20),
+        "a failing gate ends within 150 s, and 60 s in the median": is_within(slow, "seconds", 150, 60),
+        "a passing gate ends within 120 s, and 45 s in the median": is_within(harmless, "seconds", 120, 45),
         "at most 5 % of the results are unsure": sum(run["unsure"] for run in runs) <= 0.05 * sum(run["results"] for run in runs),
         "function and line are named in 5 of 6 projects": 6 * sum(run["names_cause"] for run in slow) >= 5 * len(slow)}
     print("", *(f"{'met   ' if is_met else 'MISSED'}  {target}" for target, is_met in targets.items()), sep="\n")
