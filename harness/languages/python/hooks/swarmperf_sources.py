@@ -4,12 +4,10 @@ The top level of a module counts as a function. It includes its classes, and the
 functions, because these are evaluated when it's imported.
 """
 import ast
-import functools
-import glob
 import hashlib
 import os
 import re
-from typing import AbstractSet, Dict, FrozenSet, Iterable, List, NamedTuple, Tuple, Union
+from typing import AbstractSet, Dict, Iterable, List, NamedTuple, Tuple, Union
 
 # PLY takes its tokens and grammars from docstrings.
 READS_DOCSTRINGS = re.compile(rb"__doc__|getdoc|yacc|ply\.lex|ply import")
@@ -69,23 +67,15 @@ class Splitter(ast.NodeTransformer):
         return self.generic_visit(node)
 
 
-@functools.lru_cache(maxsize=None)
-def installed_from_paths(site_packages: str) -> FrozenSet[str]:
-    """Returns the files of the packages that didn't come from an index, such as the project itself."""
-    files: List[str] = []
-    for origin in glob.glob(os.path.join(glob.escape(site_packages), "*.dist-info", "direct_url.json")):
-        try:
-            with open(os.path.join(os.path.dirname(origin), "RECORD"), errors="replace") as record:
-                files += (line.split(",")[0] for line in record)
-        except OSError:
-            pass
-    return frozenset(files)
-
-
-def is_dependency(path: str) -> bool:
-    """Splitting pytest and all other packages would take seconds in each trial, and a change seldom edits them."""
-    folder, separator, module = path.rpartition("/site-packages/")
-    return bool(separator) and module not in installed_from_paths(folder + separator)
+def is_dependency(path: str, root: str) -> bool:
+    """Splitting pytest and all other packages would take seconds in each trial, so only installed copies of the project are split."""
+    _, separator, module = path.rpartition("/site-packages/")
+    if not separator:
+        return False
+    os.access("/swarmperf/ignore-probes", os.F_OK)  # The tracer would count these files as the benchmark's (opened_files.cpp).
+    has_source = any(os.path.exists(root + folder + module) for folder in ("", "src/", "lib/", "python/"))
+    os.access("/swarmperf/heed-probes", os.F_OK)
+    return not has_source
 
 
 class Sources:
@@ -103,7 +93,7 @@ class Sources:
         keeps_docstrings = any(READS_DOCSTRINGS.search(text) for text in texts.values())
         self.functions: Dict[str, List[Function]] = {}
         for path in texts.keys() - whole:
-            if is_dependency(path):
+            if is_dependency(path, root):
                 continue
             try:
                 splitter = Splitter(keeps_docstrings)

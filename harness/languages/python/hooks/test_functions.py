@@ -127,10 +127,10 @@ def test_only_a_brief_trial_slows_calls_down(trial):
 
 
 def test_of_the_installed_packages_only_the_project_is_split(tmp_path):
-    site = tmp_path.resolve() / "site-packages"
-    (site / "ours-1.dist-info").mkdir(parents=True)
-    for name, text in {"ours.py": "", "theirs.py": "", "ours-1.dist-info/direct_url.json": "{}", "ours-1.dist-info/RECORD": "ours.py,,\n"}.items():
-        (site / name).write_text(text)
-    script = f"from swarmperf_sources import Sources; print(*Sources('{site}/', {{'{site}/ours.py', '{site}/theirs.py'}}, set()).all_texts())"
+    site = tmp_path / "site-packages"
+    site.mkdir()
+    for file in site / "ours.py", site / "theirs.py", tmp_path / "ours.py":
+        file.write_text("")
+    script = f"from swarmperf_sources import Sources; print(*Sources('{tmp_path}/', {{'{site}/ours.py', '{site}/theirs.py'}}, set()).all_texts())"
     printed = subprocess.run([sys.executable, "-B", "-c", script], cwd=pathlib.Path(__file__).parent, check=True, capture_output=True, text=True)
-    assert printed.stdout == "ours.py #0\n"
+    assert printed.stdout == "site-packages/ours.py #0\n"
