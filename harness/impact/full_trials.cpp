@@ -55,10 +55,9 @@ class FullTrials {
     if (language_of(suite.kind).is_linked && suite.prepare.empty()) return;
     const auto part = loaded_part_of(task);
     if ((signs_[part] += impact.runs_change_earlier ? 1 : signs_of_shared_change) < signs_of_shared_change) return;
-    const CodeImpact shared = impact;
     for (std::size_t i = 0; i < candidates_.size(); ++i) {
       if (loaded_part_of(*candidates_[i].task) != part || !plan_.drop(i)) continue;
-      *candidates_[i].impact = shared;
+      *candidates_[i].impact = impact;
       candidates_[i].outcome = TrialOutcome::futile;
     }
   }
