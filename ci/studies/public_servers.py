@@ -47,7 +47,7 @@ def flight_service(options: argparse.Namespace, repository: Repository, severity
     base, head = (f"env SEVERITY={each} LOG_LEVEL=error BIND_ADDRESS=127.0.0.1:{{port}} ./server" for each in (0, severity))
 
     def load(factor: int) -> str:
-        return (f"k6 run --quiet --no-usage-report --address '' -e target=127.0.0.1:{{port}} -e searchFlights_vus=5 -e searchAndBookFlight_vus=1 "
+        return (f"k6 run --quiet --address '' -e target=127.0.0.1:{{port}} -e searchFlights_vus=5 -e searchAndBookFlight_vus=1 "
                 f"-e searchFlights_iterations={3 * factor} -e searchAndBookFlight_iterations={factor} load.js")
 
     return Comparison((base, head), load, 45,

@@ -117,6 +117,16 @@ def test_errors_that_a_tool_only_prints_fail_the_benchmark(site):
     assert code == 5 and "head: the load reports errors: Non-2xx or 3xx responses: 9000" in said, said
 
 
+@pytest.mark.parametrize("summary, message", [
+    ('{"metrics": {"iterations": {"count": 1}, "http_req_failed": {"passes": 1}}}', "the load reports errors: http_req_failed...: 1"),
+    ("", "the load printed no summary")], ids=["exported", "none"])
+def test_k6_cannot_hide_errors_behind_a_summary_of_its_own(site, summary, message):
+    site.write(k6=f"""#!/bin/sh\n${{K6_NO_USAGE_REPORT?}} && curl -s "http://127.0.0.1:$PORT/" && echo '{summary}' > "${{K6_SUMMARY_EXPORT?}}" """)
+    (site.folder / "k6").chmod(0o755)
+    code, said = compare(site, "", load="./k6 run")
+    assert code == 5 and message in said, said
+
+
 @pytest.mark.parametrize("load, more, message", [
     ("true", [], "the load never connected to the server"),
     ("hey -z 10s http://127.0.0.1:{port}/", [], "replace -z with -n 200"),

@@ -47,7 +47,7 @@ const std::vector<OutputRule>& error_rules() {
       {"Status code distribution:", std::regex(R"(^\[[45]\d\d\] (\d+) responses)")},
       {"Error distribution:", std::regex(R"(^\[(\d+)\] (?!\d+ responses|aborted due to deadline))")},
       // k6, both before and since version 1. A threshold puts a mark in front of the name.
-      {"_failed...", std::regex(R"(\b(?:http_req|checks)_failed\.+: \S+% (?:✓ )?(\d+))")},
+      {"_failed...", std::regex(R"(\b(?:http_req|checks)_failed\.+: (?:\S+% )?(?:✓ )?(\d+))")},
       {"checks...", std::regex(R"(\bchecks\.+: (?:\S+% ✓ \d+ ✗ (\d+)))")},
       {"checks...", std::regex(R"(\bchecks\.+: \d\d?\.\d+% \d+ out of)")},
       {"source=stacktrace", std::regex("source=stacktrace")},
@@ -93,16 +93,35 @@ std::string with_json_as_text(const std::string& output) {
          "Error distribution:\n" + format_counts("errorDistribution", "[{1}] {0}\n");
 }
 
+// Rewrites the file of k6's --summary-export as the text that k6 prints by default.
+std::string k6_export_as_text(const std::string& exported) {
+  const auto summary = nlohmann::json::parse(exported, nullptr, false);
+  const auto count = [&](const std::string& path) {
+    const nlohmann::json::json_pointer pointer("/metrics/" + path);
+    return summary.contains(pointer) && summary[pointer].is_number() ? summary[pointer].get<std::int64_t>() : 0;
+  };
+  if (count("iterations/count") == 0) return "";
+  // http_req_failed is a rate, whose "passes" are the requests for which it was true.
+  return fmt::format("\niterations...: {}\nhttp_req_failed...: {}\nchecks_failed...: {}\n", count("iterations/count"),
+                     count("http_req_failed/passes"), count("checks/fails"));
+}
+
+std::string load_tool_name(const std::vector<std::string>& command) {
+  return std::filesystem::path(program_path(command)).filename();
+}
+
 }  // namespace
 
-LoadReport read_load_output(const std::string& output, const std::string& pattern) {
+LoadReport read_load_output(const std::string& output, const std::string& pattern, const std::string& k6_export) {
   std::string text = with_json_as_text(output);
+  if (text.find("iterations...") == std::string::npos) text += k6_export_as_text(k6_export);
   std::ranges::replace(text, '\r', '\n');  // progress lines overwrite each other
   LoadReport report;
-  if (pattern.empty()) {
-    for (const OutputRule& rule : request_rules())
-      for_each_count(text, rule, [&](const std::string&, std::int64_t count) { report.requests += count; });
-  } else {
+  for (const OutputRule& rule : request_rules())
+    for_each_count(text, rule, [&](const std::string&, std::int64_t count) { report.requests += count; });
+  report.has_summary = report.requests > 0;
+  if (!pattern.empty()) {
+    report.requests = 0;
     const std::regex expression(pattern);
     std::istringstream lines(output);
     std::smatch match;
@@ -122,7 +141,12 @@ LoadReport read_load_output(const std::string& output, const std::string& patter
   return report;
 }
 
-std::string advice_for_fixed_time(const std::vector<std::string>& command) {
+bool only_prints_errors(const std::vector<std::string>& command) {
+  constexpr std::string_view tools[] = {"ab", "hey", "oha", "k6", "h2load", "wrk"};
+  return std::ranges::count(tools, load_tool_name(command)) > 0;
+}
+
+std::string load_problem(const std::vector<std::string>& command, bool has_pattern) {
   struct TimeFlag {
     std::string_view tool, flag, replacement;
   };
@@ -138,8 +162,7 @@ std::string advice_for_fixed_time(const std::vector<std::string>& command) {
                                 {"pgbench", "-T", "-t 200"},
                                 {"pgbench", "--time", "-t 200"},
                                 {"redis-benchmark", "-l", "-n 2000"}};
-  const std::string program = std::filesystem::path(program_path(command)).filename();
-  if (program == "wrk") return "wrk always does, so use another tool, such as hey -n 200";
+  const std::string program = load_tool_name(command);
   const auto has_flag = [&](std::string_view flag) {
     return std::ranges::any_of(command, [&](const std::string& word) {
       if (!word.starts_with(flag)) return false;
@@ -147,9 +170,18 @@ std::string advice_for_fixed_time(const std::vector<std::string>& command) {
       return next == 0 || next == '=' || (next >= '0' && next <= '9');
     });
   };
+  const auto runs_for_fixed_time = [](const std::string& advice) {
+    return "runs for a fixed time, so a slower server would just get fewer requests; " + advice +
+           ", or add a pattern that reads the number of requests from its output";
+  };
+  if (program == "redis-benchmark" && has_flag("--threads"))
+    return "only ends in steps of 250 ms, so its time would hide a slower server; remove --threads";
+  if (has_pattern) return "";
+  if (program == "wrk") return runs_for_fixed_time("wrk always does, so use another tool, such as hey -n 200");
   if (program == "k6" && (has_flag("-i") || has_flag("--iterations"))) return "";  // the duration is only a limit
   for (const auto& [tool, flag, replacement] : flags) {
-    if (program == tool && has_flag(flag)) return fmt::format("replace {} with {}", flag, replacement);
+    if (program == tool && has_flag(flag))
+      return runs_for_fixed_time(fmt::format("replace {} with {}", flag, replacement));
   }
   return "";
 }

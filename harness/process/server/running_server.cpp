@@ -11,6 +11,8 @@
 #include "harness/process/last_words.h"
 #include "harness/process/private_folders.h"
 #include "harness/process/server/load_tools.h"
+#include "harness/process/temporary.h"
+#include "harness/whole_file.h"
 
 namespace harness {
 namespace {
@@ -50,10 +52,14 @@ std::string client_failure(Outcome outcome) {
   return ended.empty() || lines.empty() ? ended : ended + ": " + lines;
 }
 
-Outcome run_load(const ServerLoad& load, int port, const std::vector<int>& cores) {
+std::pair<Outcome, LoadReport> run_load(const ServerLoad& load, int port, const std::vector<int>& cores) {
+  const TemporaryFolder folder;
   Command command = client_command(*load.suite, load.load->command, port);
   command.cores = cores;
-  return run(command, {.seconds = load.suite->limit_s, .watched_file = "", .from = load.suite->limit_from});
+  const std::string k6_export = command.added["K6_SUMMARY_EXPORT"] = folder.path + "/summary.json";
+  const Outcome outcome =
+      run(command, {.seconds = load.suite->limit_s, .watched_file = "", .from = load.suite->limit_from});
+  return {outcome, read_load_output(outcome.output, load.suite->server.pattern, whole_file(k6_export).value_or(""))};
 }
 
 Command command_with_port(const SuiteSpec& suite, const std::vector<std::string>& arguments, int port) {
@@ -77,6 +83,7 @@ Command server_command(const SuiteSpec& suite, int port) {
 Command client_command(const SuiteSpec& suite, const std::vector<std::string>& arguments, int port) {
   Command command = command_with_port(suite, arguments, port);
   command.output = Command::Keep::with_errors;
+  command.added["K6_NO_USAGE_REPORT"] = "true";  // k6 would wait up to 3 s for its report to Grafana
   return command;
 }
 
@@ -185,10 +192,9 @@ std::optional<Traffic> RunningServer::count_traffic(const ServerLoad& load, cons
   std::optional<Traffic> traffic;
   if (address_) {
     TrafficCounter counter(*address_, port_.number());
-    const Outcome outcome = run_load(load, counter.port(), cores);
+    const auto [outcome, report] = run_load(load, counter.port(), cores);
     traffic = counter.finish();
     if (outcome.took_too_long) fail("the load failed: " + outcome.failure + "; let it send fewer requests");
-    const LoadReport report = read_load_output(outcome.output, load.suite->server.pattern);
     // A failure may be due to going through the relay's port. If it isn't, the next turn reports it.
     const bool has_succeeded = outcome.exit == 0 && report.errors.empty() && traffic->is_complete;
     was_missed_by_load_ = traffic->connections == 0 && traffic->is_complete && outcome.failure.empty();
@@ -205,15 +211,18 @@ ServerTurn RunningServer::take_turn(const ServerLoad& load, const std::vector<in
   constexpr int exit_wait_ms = 300;  // a server that crashes closes its connections before it's seen to have ended
   const TreeUsage before = usage_;
   const double start_s = monotonic_s();
-  const Outcome outcome = run_load(load, port_.number(), cores);
+  const auto [outcome, report] = run_load(load, port_.number(), cores);
   const std::string& pattern = load.suite->server.pattern;
-  const LoadReport report = read_load_output(outcome.output, pattern);
   if (const std::string failure = client_failure(outcome); !failure.empty() || !report.errors.empty()) {
     fail_if_ended("under load", exit_wait_ms);
     const std::string why =
         failure.empty() ? "the load reports errors: " + report.errors : "the load failed: " + failure;
     fail(was_missed_by_load_ ? fmt::format("{}; it never connected to 127.0.0.1:{{port}}", why) : why);
   }
+  if (!report.has_summary && only_prints_errors(load.load->command))
+    fail(
+        "the load printed no summary, so failed requests would go unnoticed; remove the option that changes its output",
+        false);
   if (!pattern.empty() && report.requests <= 0)
     fail("the pattern finds no number of requests in the load's output: " + last_output_lines(outcome.errors), false);
   if (pattern.empty() && std::exchange(requests_, report.requests).value_or(report.requests) != report.requests) {

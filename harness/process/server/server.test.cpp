@@ -79,13 +79,29 @@ TEST(LoadOutput, MayGroupTheDigitsOfItsCount) {
   EXPECT_EQ(read_load_output("sent 1,234 requests\n", "([0-9,]+) requests").requests, 1234);
 }
 
-TEST(LoadCommand, IsRecognisedIfItRunsForAFixedTime) {
-  const auto advice = [](const char* line) { return advice_for_fixed_time(split_arguments(line)); };
-  EXPECT_EQ(advice("env A=1 /usr/bin/ab -t10 URL"), "replace -t with -n 200");
-  EXPECT_EQ(advice("pgbench --time=5"), "replace --time with -t 200");
-  EXPECT_THAT(advice("wrk URL"), testing::HasSubstr("always"));
+// k6 1.2.3 wrote these numbers for a script with handleSummary().
+TEST(LoadOutput, IsCompletedByTheExportOfK6) {
+  const auto report = [](const std::string& metrics) {
+    return read_load_output("done\n", "",
+                            R"({"metrics": {"iterations": {"count": 3, "rate": 432.05})" + metrics + "}}");
+  };
+  EXPECT_EQ(report(R"(, "http_req_failed": {"passes": 3, "fails": 0})").errors, "http_req_failed...: 3");
+  EXPECT_EQ(report(R"(, "checks": {"passes": 4, "fails": 2})").errors, "checks_failed...: 2");
+  const LoadReport good = report(R"(, "http_req_failed": {"passes": 0, "fails": 3})");
+  EXPECT_TRUE(good.has_summary && good.errors.empty() && good.requests == 3);
+  for (const char* exported : {"", "[1]", R"({"metrics": {"iterations": 3}})"})
+    EXPECT_FALSE(read_load_output("done\n", "", exported).has_summary) << exported;
+}
+
+TEST(LoadCommand, IsRefusedIfItsDurationDoesNotFollowTheServer) {
+  const auto problem = [](const char* line) { return load_problem(split_arguments(line), false); };
+  EXPECT_THAT(problem("env A=1 /usr/bin/ab -t10 URL"), testing::HasSubstr("replace -t with -n 200"));
+  EXPECT_THAT(problem("pgbench --time=5"), testing::HasSubstr("replace --time with -t 200"));
+  EXPECT_THAT(problem("wrk URL"), testing::HasSubstr("always"));
   for (const char* line : {"hey -n 200 -t 5 URL", "pgbench -t 50", "k6 run -d 1m -i 10 a.js", "redis-benchmark -t get"})
-    EXPECT_EQ(advice(line), "") << line;
+    EXPECT_EQ(problem(line), "") << line;
+  EXPECT_EQ(load_problem({"wrk", "--threads", "2"}, true), "");
+  EXPECT_THAT(load_problem({"redis-benchmark", "--threads", "2"}, true), testing::HasSubstr("remove --threads"));
 }
 
 TEST(ReservedPorts, AreNeverEqual) {

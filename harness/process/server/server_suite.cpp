@@ -31,12 +31,8 @@ void check_server_starts(const SuiteSpec& suite) {
   if (!can_list_children())
     throw ServerFailure("this kernel has no /proc/PID/task/TID/children, so the server's processes can't be found");
   for (const ServerSettings::Load& load : suite.server.loads) {
-    const std::string advice = suite.server.pattern.empty() ? advice_for_fixed_time(load.command) : "";
-    if (advice.empty()) continue;
-    throw ServerFailure(
-        fmt::format("the load '{}' runs for a fixed time, so a slower server would just get fewer requests; {}, or add "
-                    "a pattern that reads the number of requests from its output",
-                    fmt::join(load.command, " "), advice));
+    if (const std::string problem = load_problem(load.command, !suite.server.pattern.empty()); !problem.empty())
+      throw ServerFailure(fmt::format("the load '{}' {}", fmt::join(load.command, " "), problem));
   }
   RunningServer server(suite);
   server.start();
