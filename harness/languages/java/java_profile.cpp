@@ -25,6 +25,9 @@ constexpr const char* flight_settings = R"(<?xml version="1.0" encoding="UTF-8"?
 </configuration>
 )";
 
+// Flight Recorder's default is 64 frames. Much more would overflow the limit of a command's output.
+constexpr const char* max_flight_frames = "256";
+
 // Parses "org.example.Parser$Token.parse(String) line: 12".
 SourceFrame parse_flight_frame(const std::string& line) {
   const std::string name = line.substr(0, line.find('('));
@@ -53,8 +56,9 @@ class FlightRecorder final : public StackSampler {
     const char* const inherited = std::getenv(variable);
     recorded.added.try_emplace(variable, inherited == nullptr ? "" : inherited).first->second += fmt::format(
         " -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:+DebugNonSafepoints "
+        "-XX:FlightRecorderOptions=stackdepth={1} "
         "\"-XX:StartFlightRecording=settings={0}/settings.jfc,filename={0}/recordings,dumponexit=true\"",
-        folder_.path);
+        folder_.path, max_flight_frames);
     return recorded;
   }
   void started() override {}
@@ -82,9 +86,9 @@ class FlightRecorder final : public StackSampler {
                          "--events",
                          "jdk.ExecutionSample",
                          "--stack-depth",
-                         "64",
+                         max_flight_frames,
                          recording};
-    command.output = Command::Keep::whole;
+    command.output = Command::Keep::with_errors;
     const Outcome outcome = run(command, Limits());
     if (outcome.exit != 0 || !outcome.failure.empty())
       throw Error(Exit::no_verdict, "the JDK's program jfr couldn't read the recording; use a JDK 11 or newer");
@@ -110,14 +114,18 @@ std::string find_benchmark_recording(const std::string& folder) {
 std::vector<StackSample> parse_flight_samples(const std::string& printed) {
   std::vector<StackSample> samples;
   StackSample sample;
-  bool is_in_stack = false;
+  bool is_in_stack = false, is_worker = false;
   std::istringstream lines(printed);
   for (std::string line; std::getline(lines, line);) {
     line = trimmed(line, " \r");
-    if (line == "stackTrace = [") {
+    // A stack that was cut off doesn't reach JMH's loop, so only its thread shows that it's the benchmark's.
+    const bool reaches_loop = line.find("_jmhStub(") != std::string::npos || (line == "..." && is_worker);
+    if (line.starts_with("sampledThread = ")) {
+      is_worker = line.find("-jmh-worker-") != std::string::npos;
+    } else if (line == "stackTrace = [") {
       is_in_stack = true;
       sample = {};
-    } else if (is_in_stack && line.find("_jmhStub(") != std::string::npos) {
+    } else if (is_in_stack && reaches_loop) {
       samples.push_back(sample);
       is_in_stack = false;
     } else if (is_in_stack && line.find('(') != std::string::npos) {

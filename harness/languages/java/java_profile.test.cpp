@@ -34,6 +34,15 @@ jdk.ExecutionSample {
   EXPECT_EQ(samples[0].frames[1].file, "Main.java");
 }
 
+TEST(FlightSamples, IncludeStacksOfTheBenchmarkThatWereCutOff) {
+  const auto count = [](const std::string& thread) {
+    return parse_flight_samples("sampledThread = \"" + thread + "\"\nstackTrace = [\n  Tree.walk() line: 3\n  ...\n]\n")
+        .size();
+  };
+  EXPECT_EQ(count("Tree.sum-jmh-worker-1"), 1U);
+  EXPECT_EQ(count("main"), 0U);
+}
+
 TEST(JavaProfile, FindsTheBenchmarksRecordingAmongThoseOfOtherJvms) {
   const TemporaryFolder folder;
   for (const std::string name : {"probe", "other_probe", "fork", "jmh"})
