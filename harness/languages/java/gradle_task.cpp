@@ -13,7 +13,8 @@ namespace harness {
 namespace {
 
 // Gradle also runs an init script for included builds, so the script skips any build that has a parent. The task is
-// configured lazily, once the project's build file has declared its source sets.
+// configured lazily, once the project's build file has declared its source sets. The link `java` leads to the JVM that
+// Gradle would start: the project's toolchain, or else Gradle's own.
 constexpr const char* gradle_init_script = R"(allprojects { p ->
   if (p.gradle.parent != null || p.projectDir != p.gradle.startParameter.currentDir) return
   p.tasks.register("swarmperfJmh", Sync) { t ->
@@ -24,6 +25,15 @@ constexpr const char* gradle_init_script = R"(allprojects { p ->
     t.into("build/swarmperf/" + wanted)
     t.from(files.filter { it.name.endsWith(".jar") }) { into("lib") }
     t.from(files.filter { !it.name.endsWith(".jar") }) { into("classes") }
+    def toolchains = p.extensions.findByName("javaToolchains")
+    def java = toolchains ? toolchains.launcherFor(p.java.toolchain).get().executablePath.asFile.path
+                          : System.getProperty("java.home") + "/bin/java"
+    def link = p.file("build/swarmperf/" + wanted + "/java")
+    t.inputs.property("java", java)
+    t.doLast {
+      Files.deleteIfExists(link.toPath())
+      Files.createSymbolicLink(link.toPath(), new File(java).toPath())
+    }
   }
 })";
 
@@ -44,13 +54,14 @@ SuiteCommands gradle_task_commands(const std::vector<std::string>& words, const 
   const std::string& task = words.back();
   const std::string enter = folder == "." ? "" : "cd " + harness::quoted(folder) + " && ";
   const std::string output = "build/swarmperf/" + task;
-  const std::string script = fmt::format("def wanted = \"{}\"\n{}", task, gradle_init_script);
+  const std::string script =
+      fmt::format("import java.nio.file.Files\ndef wanted = \"{}\"\n{}", task, gradle_init_script);
   std::string gradle;
   for (const std::string& word : gradle_words) gradle += harness::quoted(word) + " ";
   // A daemon would go on compiling and collecting garbage while the benchmarks run.
   return {{fmt::format("{}mkdir -p build/swarmperf && echo {} > {}.gradle", enter, harness::quoted(script), output),
            fmt::format("{}{}--no-daemon --console=plain --init-script {}.gradle swarmperfJmh", enter, gradle, output)},
-          fmt::format("java -cp '{0}/classes:{0}/lib/*' org.openjdk.jmh.Main", output),
+          fmt::format("{0}/java -cp '{0}/classes:{0}/lib/*' org.openjdk.jmh.Main", output),
           folder + "/" + output};
 }
 
