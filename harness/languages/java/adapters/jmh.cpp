@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <regex>
 #include <sstream>
 
@@ -14,6 +15,7 @@
 #include "harness/process/allocation_counter.h"
 #include "harness/process/fair_clock/summary.h"
 #include "harness/process/runtime_traits.h"
+#include "harness/process/shell.h"
 
 namespace harness::jmh_suite {
 namespace {
@@ -145,7 +147,25 @@ std::string prepare_counting(const CountingJob& job, Command& command) {
   return "";
 }
 
-std::vector<AllocationCount> read_allocations(const CountingJob& /*job*/, const Command& /*command*/,
+// Returns whether the benchmark's source names a class with a fixture that runs in each iteration or call. JMH's
+// profiler divides what those allocate among the operations, so a change of speed would look like one of allocations.
+bool has_repeated_fixture(const std::string& benchmark, const std::string& folder) {
+  std::istringstream files(shell(R"(git grep -lzE --untracked '@(Setup|TearDown) *\([^)]*(Iteration|Invocation)' -- )"
+                                 "':/*.java' ':/*.kt' ':/*.scala'",
+                                 folder, {}, 60, Command::Keep::whole)
+                               .output);
+  std::string classes, sources;
+  for (std::string file; std::getline(files, file, '\0');)
+    classes += " -e " + harness::quoted(std::filesystem::path(file).stem().string());
+  if (classes.empty()) return false;
+  // The class may be nested, so any part of the name may be that of its file.
+  std::istringstream parts(benchmark.substr(0, benchmark.rfind('.', benchmark.find('/'))));
+  for (std::string part; std::getline(parts, part, '.');)
+    sources += " " + harness::quoted(":(top,glob)**/" + part + ".*");
+  return shell("git grep -qwF --untracked" + classes + " --" + sources, folder).exit == 0;
+}
+
+std::vector<AllocationCount> read_allocations(const CountingJob& job, const Command& /*command*/,
                                               std::span<const Launch> launches) {
   constexpr double overhead_bytes = 1000;  // JMH itself allocates about half this much in each iteration
   const std::vector<Sample>& samples = launches[0].samples;
@@ -154,6 +174,11 @@ std::vector<AllocationCount> read_allocations(const CountingJob& /*job*/, const 
   if (bytes == samples.end())
     return {AllocationCount::none_because(AllocationCount::Problem::failed, "JMH's profiler gc didn't report them")};
   const double operations = std::max(1.0, counted_iteration_s / samples[0].values.at(0));
+  if (has_repeated_fixture(job.benchmarks[0].suite_name, job.suite.folder)) {
+    return {AllocationCount::none_because(
+        AllocationCount::Problem::unsupported,
+        "JMH also counts what @Setup and @TearDown allocate; use Level.Trial instead of Iteration or Invocation")};
+  }
   return {{.bytes = bytes->values.at(0), .operations = operations, .bytes_error = overhead_bytes / operations}};
 }
 
