@@ -54,7 +54,7 @@ MAY_INCLUDE = {
     "harness/stats": VOCABULARY,
     "harness/process": [*VOCABULARY, "harness/languages/cpp/google_benchmark.h", "harness/terminal/build_display.h",
                         "harness/terminal/command_line.h"],  # a build's commands are shown while they run
-    "harness/config": [*VOCABULARY, "harness/process/suite.h"],  # what a suite is
+    "harness/config": [*VOCABULARY, "harness/process/suite.h", "harness/terminal/unicode_normalization.h"],  # what a suite is, and a name
     "harness/impact/binary": [*VOCABULARY, "harness/languages/rust/rust_names.h"],
     "harness/versions/git": [*VOCABULARY, *COMMANDS],
     "harness/versions/layouts": [*VOCABULARY, *COMMANDS, "harness/config/config.h", "harness/impact/binary",
@@ -74,7 +74,7 @@ MAY_INCLUDE = {
     "harness/versions": [*VOCABULARY, "harness/config", "harness/gate", "harness/languages/javascript/changed_npm_scripts.h",
                          "harness/languages/java/jmh_settings.h",
                          "harness/languages/python/python_environments.h", "harness/languages/rust/cargo_runner.h", "harness/pairing",
-                         "harness/process", "harness/store", *BUILDS],
+                         "harness/process", "harness/store", "harness/terminal/unicode_normalization.h", *BUILDS],
     "harness/impact": [*VOCABULARY, "harness/config", "harness/gate", "harness/impact/binary", "harness/languages/go/go_code.h",
                        "harness/languages/java/java_hash.h", "harness/languages/javascript/comment_lines.h",
                        "harness/languages/javascript/wasm_host_modules.h", "harness/languages/rust/rust_names.h", "harness/pairing", "harness/process",

@@ -12,6 +12,7 @@
 #include "harness/config/toml_reader.h"
 #include "harness/error.h"
 #include "harness/languages/built_by.h"
+#include "harness/lower_case.h"
 #include "harness/whole_file.h"
 
 namespace harness {
@@ -42,8 +43,12 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
   SuiteSpec suite;
   suite.name = reader.text("name", "");
   const std::string kind = reader.text("kind", text_of(SuiteKind::benchmark));
-  const std::optional<SuiteKind> known_kind = Word<SuiteKind>::find(kind);
-  if (known_kind) suite.kind = *known_kind;
+  const std::optional<SuiteKind> known_kind = Word<SuiteKind>::find(lower_case(kind));
+  if (!known_kind) {  // This comes first, because the kind decides which other keys are allowed.
+    reader.fail(reader.find("kind")->source(), fmt::format("suite {}: kind has to be one of {}, not '{}'", suite.name,
+                                                           fmt::join(words_of(SuiteKind{}), ", "), kind));
+  }
+  suite.kind = *known_kind;
   std::string command = reader.text("command", "");
   const BuiltBy built_by = {suite.name, reader.text("built_by", ""), reader.text("folder", ".")};
   if (suite.kind != SuiteKind::command && reader.find("clock") != nullptr)
@@ -68,10 +73,6 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
   suite.folder = folder;
   reader.refuse_unknown_keys();
   if (suite.name.empty()) reader.fail_here("a [[suite]] needs a name");
-  if (!known_kind) {
-    reader.fail_here(fmt::format("suite {}: kind has to be one of {}, not '{}'", suite.name,
-                                 fmt::join(words_of(SuiteKind{}), ", "), kind));
-  }
   if (suite.clock != wall_clock && suite.clock != cpu_clock) {
     reader.fail_here(fmt::format("suite {}: clock has to be 'wall' or 'cpu', not '{}'", suite.name, suite.clock));
   }
@@ -148,10 +149,10 @@ Config parse_config(const std::string& text, const std::string& path, const std:
   config.folder = folder;
   TomlReader top(path, document, "bench.toml");
   const toml::node* schema = top.find("schema");
+  if (schema == nullptr) throw Error(Exit::usage, path + ":1:1: the line schema = 1 is missing");
   // As a double, which toml++ also makes of an integer: it converts 3e46 to an integer without a look at the range.
-  if (schema == nullptr || schema->value<double>() != 1) {
-    throw Error(Exit::usage, path + ":1:1: the line schema = 1 is missing");
-  }
+  if (schema->value<double>() != 1 && schema->value_exact<std::string>() != "1")
+    top.fail(schema->source(), "this swarmperf only knows schema = 1; write that, or update swarmperf");
   if (auto reader = top.section("build")) {
     config.build.commands = reader->texts("commands", {});
     config.build.artefacts = reader->texts("artefacts", {});

@@ -6,6 +6,7 @@
 #include <regex>
 
 #include "harness/error.h"
+#include "harness/terminal/unicode_normalization.h"
 
 namespace harness {
 namespace {
@@ -35,7 +36,8 @@ std::regex pattern_of(const std::string& text) {
 }
 
 bool any(const std::vector<std::regex>& patterns, const std::string& name) {
-  return std::any_of(patterns.begin(), patterns.end(), [&](const std::regex& p) { return std::regex_search(name, p); });
+  const std::string composed = to_nfc(name);
+  return std::ranges::any_of(patterns, [&](const std::regex& p) { return std::regex_search(composed, p); });
 }
 
 }  // namespace
@@ -51,17 +53,20 @@ Filter::Filter(const std::vector<std::string>& patterns) : patterns_(patterns) {
       throw Error(Exit::usage, "the pattern is empty; give a part of a name, or a glob", Setting::filter);
     if (text[0] != '!') including_.push_back(text);
     comma_ = comma_ || text.find(',') != std::string::npos;
-    (text[0] == '!' ? all.excluding : all.including).push_back(pattern_of(text[0] == '!' ? text.substr(1) : text));
+    (text[0] == '!' ? all.excluding : all.including)
+        .push_back(pattern_of(to_nfc(text[0] == '!' ? text.substr(1) : text)));
   }
   expressions_ = std::make_shared<const Expressions>(std::move(all));
 }
 
 bool Filter::asks_for(const std::string& name) const {
   if (!matches(name)) return false;
+  const std::string composed = to_nfc(name);
   for (std::size_t i = 0; i < including_.size(); ++i) {
     const std::string& text = including_[i];
     const bool is_exact = text.starts_with("re:") || text.starts_with("is:");
-    if (is_exact ? std::regex_search(name, expressions_->including[i]) : name.ends_with(text)) return true;
+    if (is_exact ? std::regex_search(composed, expressions_->including[i]) : composed.ends_with(to_nfc(text)))
+      return true;
   }
   return false;
 }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/config/policy.h"
 #include "harness/error.h"
 
 namespace harness {
@@ -15,6 +16,13 @@ TEST(Filter, MatchesAnExactNameLiterally) {
     EXPECT_TRUE(others.matches(name + "/8")) << name;
   }
   EXPECT_THROW(Filter({"is:"}), Error);
+}
+
+TEST(Filter, MatchesBothSpellingsOfAnAccent) {
+  const std::string composed = "caf\u00e9", decomposed = "cafe\u0301";
+  EXPECT_TRUE(Filter({composed}).asks_for(decomposed) && Filter({"is:" + decomposed}).asks_for(composed));
+  EXPECT_TRUE(glob_matches(composed + "/*", decomposed + "/8") && glob_matches(decomposed, composed));
+  EXPECT_FALSE(Filter({"!" + composed}).matches(decomposed));
 }
 
 TEST(Filter, ReadsOtherPatternsAsSubstringsAndGlobs) {

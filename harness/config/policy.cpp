@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "harness/error.h"
+#include "harness/terminal/unicode_normalization.h"
 
 namespace harness {
 namespace {
@@ -26,13 +27,14 @@ std::optional<std::string> through(const std::string& from, const std::string& t
 
 bool glob_matches(const std::string& pattern, const std::string& name) {
   if (pattern.empty()) return true;
+  const std::string glob = to_nfc(pattern), text = to_nfc(name);
   // The last star takes one character more whenever what follows it does not fit: never worse than quadratic.
   std::size_t p = 0, n = 0, star = std::string::npos, taken = 0;
-  while (n < name.size()) {
-    if (p < pattern.size() && pattern[p] == '*') {
+  while (n < text.size()) {
+    if (p < glob.size() && glob[p] == '*') {
       star = p++;
       taken = n;
-    } else if (p < pattern.size() && (pattern[p] == '?' || pattern[p] == name[n])) {
+    } else if (p < glob.size() && (glob[p] == '?' || glob[p] == text[n])) {
       ++p, ++n;
     } else if (star != std::string::npos) {
       p = star + 1;
@@ -41,8 +43,8 @@ bool glob_matches(const std::string& pattern, const std::string& name) {
       return false;
     }
   }
-  while (p < pattern.size() && pattern[p] == '*') ++p;
-  return p == pattern.size();
+  while (p < glob.size() && glob[p] == '*') ++p;
+  return p == glob.size();
 }
 
 std::optional<std::string> new_name(const std::vector<Rename>& renames, const std::string& name) {

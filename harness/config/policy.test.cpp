@@ -122,8 +122,15 @@ TEST(BenchToml, RefusesWithLineAndColumn) {
 TEST(BenchToml, TheSchemaIsOne) {
   EXPECT_THAT(complaint("schema = 1\n"), testing::HasSubstr("there is no [[suite]]"));
   EXPECT_TRUE(parse_config("schema = 1\n", "b.toml", "", WithoutSuites::accepted).suites.empty());
-  for (const char* text : {"", "schema = 2\n", "schema = 3E46\n", "schema = 'one'\n"})
-    EXPECT_THAT(complaint(text), testing::HasSubstr("the line schema = 1 is missing")) << text;
+  EXPECT_THAT(complaint(""), testing::HasSubstr("the line schema = 1 is missing"));
+  for (const char* text : {"schema = 2\n", "schema = 3E46\n", "schema = 'one'\n"})
+    EXPECT_THAT(complaint(text), testing::HasSubstr("b.toml:1:10: this swarmperf only knows schema = 1")) << text;
+}
+
+TEST(BenchToml, IsReadAsPeopleTypeIt) {
+  const std::string server = "schema = '1'\n[[suite]]\nname = 'a'\ncommand = 'b'\nload = 'c'\n";
+  EXPECT_EQ(parse_config(server + "kind = 'Server'\n", "b.toml", "").suites.at(0).kind, SuiteKind::server);
+  EXPECT_THAT(complaint(server + "kind = 'sever'\n"), testing::HasSubstr("not 'sever'"));
 }
 
 const std::string whole =

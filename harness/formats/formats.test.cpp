@@ -50,6 +50,14 @@ constexpr const char* gbench =
   {"name":"BM_a_median","run_name":"BM_a","run_type":"aggregate","aggregate_name":"median","iterations":3,"real_time":9,"cpu_time":8,"time_unit":"ns"}
  ]})";
 
+TEST_F(Formats, CsvMayHaveRemarksAndBothSpellingsOfAnAccent) {
+  const Record record = read("benchmark,value,Remarks\ncaf\u00e9,1,\"noisy, again\"\ncafe\u0301,2,\n").at(0);
+  ASSERT_EQ(record.launches.size(), 2u);
+  EXPECT_EQ(first(record.launches[1]).series.benchmark, "caf\u00e9");
+  EXPECT_EQ(record.findings.at(0).text, "not imported: the remarks in the column 'remarks'");
+  EXPECT_THAT(refusal("benchmark,value,threads\nx,1,2\n"), HasSubstr("call it 'notes'"));
+}
+
 TEST_F(Formats, GoogleBenchmarkIsOneLaunchWhoseRepetitionsAreValues) {
   const auto records = read(gbench);
   ASSERT_EQ(records.size(), 1u);

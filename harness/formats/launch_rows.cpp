@@ -18,6 +18,7 @@
 #include "harness/lower_case.h"
 #include "harness/notices.h"
 #include "harness/terminal/rate.h"
+#include "harness/terminal/unicode_normalization.h"
 #include "harness/trimmed.h"
 
 namespace harness {
@@ -43,6 +44,15 @@ enum Field {
 constexpr std::array<const char*, columns> names = {"benchmark", "impl",   "lane",       "metric",  "unit",
                                                     "kind",      "better", "clock",      "version", "primary",
                                                     "side",      "round",  "iterations", "value"};
+
+constexpr Notice<std::string> remarks_not_imported{"W205", "not imported: the remarks in the column '{}'", {"column"}};
+
+// Any other unknown column may be misspelt, or may tell benchmarks apart, as "threads" does. Ignoring it would mix up
+// their values.
+bool is_column_of_remarks(const std::string& name) {
+  constexpr std::string_view words[] = {"note", "remark", "comment", "description"};
+  return std::ranges::any_of(words, [&](std::string_view word) { return name.find(word) != std::string::npos; });
+}
 
 }  // namespace
 
@@ -135,10 +145,15 @@ class LaunchRows::Rows {
       }
       std::size_t column = 0;
       while (column < names.size() && name != names[column]) ++column;
+      if (column == names.size() && is_column_of_remarks(name)) {
+        record_.findings.push_back(remarks_not_imported("", name.substr(0, 60)));
+        continue;
+      }
       if (column == names.size()) {
         std::string known;
         for (const char* one : names) known += (known.empty() ? "" : ", ") + std::string(one);
-        refuse(fmt::format("'{}' is not a known column; the columns are {}", name.substr(0, 60), known));
+        refuse(fmt::format("'{}' is not a known column; the columns are {}; to have it ignored, call it 'notes'",
+                           name.substr(0, 60), known));
       }
       if (position_[column] != absent) refuse(fmt::format("column '{}' appears twice", name));
       position_[column] = i;
@@ -185,8 +200,9 @@ class LaunchRows::Rows {
     return of == "time" || (of.empty() && (called.empty() || called == "time")) ? "s" : "1";
   }
 
-  Series read_series(const CsvRow& row) const {
-    const std::string& name = row.fields[position_[benchmark]];
+  Series read_series(const CsvRow& row) {
+    const std::string& written = row.fields[position_[benchmark]];
+    const std::string& name = first_spellings_.try_emplace(to_nfc(written), written).first->second;
     if (name.empty()) refuse("a benchmark needs a name");
     const std::string called = field(row, metric).empty() ? "time" : field(row, metric);
     const ForeignUnit known = foreign_unit(written_unit(row));
@@ -250,6 +266,7 @@ class LaunchRows::Rows {
   std::unordered_map<std::string, std::size_t> samples_;  // position in its launch
   std::map<std::tuple<std::string, std::string, std::string, std::string>, std::int64_t> next_round_;
   std::map<std::string, bool> sides_;
+  std::unordered_map<std::string, std::string> first_spellings_;  // of the benchmarks, by their composed names
 };
 
 const std::vector<std::string>& launch_fields() {

@@ -10,6 +10,7 @@
 #include "harness/config/config.h"
 #include "harness/error.h"
 #include "harness/notices.h"
+#include "harness/terminal/unicode_normalization.h"
 
 namespace harness {
 namespace {
@@ -120,6 +121,25 @@ void undo_renames(const BenchmarksByKey& base, BenchmarksByKey& head, const std:
     node.mapped().second.name = name;
     head.insert(std::move(node));
     findings.push_back(notices::renamed(*renamed, name, lane));
+  }
+}
+
+// Gives head's benchmarks the names that they have in base, if those only differ in how Unicode spells an accent.
+void unify_accents(const BenchmarksByKey& base, BenchmarksByKey& head) {
+  std::map<BenchmarkKey, BenchmarkKey> only_in_head;  // by the key with the composed name
+  for (const auto& [key, entry] : head) {
+    const auto& [lane, name, impl] = key;
+    if (!base.contains(key)) only_in_head[{lane, to_nfc(name), impl}] = key;
+  }
+  for (const auto& [key, entry] : base) {
+    const auto& [lane, name, impl] = key;
+    if (head.contains(key)) continue;
+    const auto namesake = only_in_head.extract({lane, to_nfc(name), impl});
+    if (namesake.empty()) continue;
+    auto node = head.extract(namesake.mapped());
+    node.key() = key;
+    node.mapped().second.name = name;
+    head.insert(std::move(node));
   }
 }
 
@@ -328,6 +348,7 @@ MatchedBenchmarks match(const std::vector<std::unique_ptr<Arm>>& base, const std
     add_counterparts(base, head_benchmarks, selection.renames, base_benchmarks);
     add_counterparts(head, base_benchmarks, selection.renames, head_benchmarks);
     undo_renames(base_benchmarks, head_benchmarks, selection.renames, matched.findings);
+    unify_accents(base_benchmarks, head_benchmarks);
   } else {
     pair_two_benchmarks(base_benchmarks, head_benchmarks, selection.pair);
   }
