@@ -66,6 +66,15 @@ runs:
         rm -rf swarmperf && mkdir swarmperf
         tar --extract --file swarmperf.tar.xz --directory swarmperf
         dirname "$(find "$PWD/swarmperf" -path '*/bin/swarmperf')" >> "$GITHUB_PATH"
+    - name: install lld
+      shell: bash
+      run: |
+        # lld shuffles the code layouts of C, C++ and Rust. The gate works without it, and warns (W113).
+        command -v ld.lld > /dev/null && exit 0
+        [ -n "$(git -c safe.directory="$PWD" ls-files -- '*.c' '*.cc' '*.cpp' '*.cxx' '*.rs')" ] || exit 0
+        [ "$(id -u)" = 0 ] && root=() || root=(sudo --non-interactive)
+        { "${root[@]}" apt-get update && "${root[@]}" apt-get install --yes --no-install-recommends lld; } ||
+          echo "::warning::lld couldn't be installed, so code layouts aren't shuffled; install it in an earlier step"
     - name: gate
       shell: bash
       working-directory: ${{ inputs.folder }}

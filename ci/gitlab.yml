@@ -13,7 +13,7 @@ performance:
     ARCHIVE: ""
     SHA256: ""
   before_script:
-    - apt-get update && apt-get install --yes --no-install-recommends ca-certificates curl git xz-utils g++ cmake ninja-build
+    - apt-get update && apt-get install --yes --no-install-recommends ca-certificates curl git xz-utils g++ cmake ninja-build lld
     - |
       curl --fail --silent --show-error --location --retry 3 --output /tmp/swarmperf.tar.xz "$ARCHIVE"
       echo "$SHA256  /tmp/swarmperf.tar.xz" | sha256sum --check

@@ -41,7 +41,7 @@ jobs:
           tar --extract --file "$RUNNER_TEMP/swarmperf.tar.xz" --directory "$RUNNER_TEMP/swarmperf"
           dirname "$(find "$RUNNER_TEMP/swarmperf" -path '*/bin/swarmperf')" >> "$GITHUB_PATH"
       - name: install what the build needs
-        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends g++ cmake ninja-build
+        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends g++ cmake ninja-build lld
       - uses: actions/cache/restore@v5
         with:
           path: swarmperf.db

@@ -43,7 +43,7 @@ jobs:
           tar --extract --file "$RUNNER_TEMP/swarmperf.tar.xz" --directory "$RUNNER_TEMP/swarmperf"
           dirname "$(find "$RUNNER_TEMP/swarmperf" -path '*/bin/swarmperf')" >> "$GITHUB_PATH"
       - name: install what the build needs
-        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends g++ cmake ninja-build
+        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends g++ cmake ninja-build lld
       # What ci/history.yml keeps says how long each benchmark takes, and so what makes equal parts.
       - uses: actions/cache/restore@v5
         with:

@@ -186,6 +186,21 @@ def test_the_action_installs_the_release_of_its_version(action, tmp_path, proces
     assert run_step(install, work, **values).returncode != 0, "nor one that the release does not name"
 
 
+@pytest.mark.parametrize("file, code, output", [("a.rs", 0, "--no-install-recommends lld"), ("a.cpp", 1, "::warning::lld couldn't"), ("a.py", 0, None)])
+def test_the_action_installs_lld_for_the_languages_that_use_it(action, tmp_path, file, code, output):
+    programs = tmp_path / "bin"
+    programs.mkdir()
+    for name in "bash", "git":
+        (programs / name).symlink_to(shutil.which(name))
+    for name, script in ("id", "echo 1000"), ("sudo", f'echo "$@"; exit {code}'):
+        (programs / name).write_text(f"#!/bin/sh\n{script}\n")
+        (programs / name).chmod(0o755)
+    (tmp_path / file).write_text("")
+    assert run("sh", "-c", f"git init -q && git add {file}", cwd=tmp_path).returncode == 0
+    result = run_step(action["install lld"], tmp_path, PATH=str(programs))
+    assert result.returncode == 0 and (output in result.stdout if output else not result.stdout), result.stdout + result.stderr
+
+
 @pytest.mark.parametrize("name, folder, artefact", [("", ".", "performance"), ("", "libs/a b", "performance-libs-a-b"), ("mine", "x", "mine")])
 def test_the_action_names_an_artefact_for_each_folder(action, tmp_path, name, folder, artefact):
     """Artefact names must be unique within a workflow run."""

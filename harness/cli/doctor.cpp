@@ -15,6 +15,7 @@
 #include "harness/process/cpu_quota.h"
 #include "harness/process/machine.h"
 #include "harness/process/opened_files.h"
+#include "harness/process/shared_core.h"
 #include "harness/process/shell.h"
 #include "harness/profile/sampler.h"
 #include "harness/terminal/json.h"
@@ -99,12 +100,17 @@ std::vector<Check> checks(const Machine& machine) {
                      ? node.output + "; benchmarks in JavaScript need Node 18 or newer"
                      : "not found; needed for benchmarks in JavaScript: " + install_command("nodejs", "nodejs")});
   const std::string obstacle = Sampler::obstacle();
-  out.push_back(
-      {obstacle.empty(), "N034", "profiles", obstacle.empty() ? "the kernel permits taking samples" : obstacle});
+  out.push_back({obstacle.empty(), "N034", "profiles",
+                 obstacle.empty() ? "samples can be taken, for causes and profiles" : obstacle});
   out.push_back({can_trace_files(), "W115", "tracing",
                  can_trace_files() ? "ptrace shows which files a benchmark uses"
                                    : "ptrace isn't allowed, so every benchmark is measured, and changes of Python get "
                                      "no verdict: docker run --cap-add SYS_PTRACE"});
+  const bool has_clock = has_right_clock(measuring_core());
+  out.push_back({has_clock, "N060", "clock",
+                 has_clock ? "both versions can share a core"
+                           : "the clock for a shared core is missing or wrong here, or LD_PRELOAD is set, so versions "
+                             "that read the wall clock take turns, which is noisier"});
   const std::string no_counts = counting_obstacle();
   out.push_back({no_counts.empty(), "N035", "counts",
                  no_counts.empty() ? "valgrind can count instructions and allocations" : no_counts});

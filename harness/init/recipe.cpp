@@ -58,7 +58,9 @@ Recipe search_ecosystem(const Ecosystem& ecosystem, Search& search) {
   }
 }
 
-Recipe unknown_project() { return {.what = "a project", .preparation = {.packages = {"g++"}}, .has_build = false}; }
+Recipe unknown_project() {
+  return {.what = "a project", .preparation = {.packages = {"g++", "lld"}}, .has_build = false};
+}
 
 }  // namespace
 

@@ -1,5 +1,7 @@
 #include "harness/init/workflow.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
@@ -38,7 +40,7 @@ std::string project_folder_line(Ci ci, const std::string& folder) {
 }
 
 // The templates install the packages that a CMake project needs.
-constexpr const char* cmake_packages = "g++ cmake ninja-build";
+constexpr const char* cmake_packages = "g++ cmake ninja-build lld";
 
 void insert_preparation(std::string& text, Ci ci, const Preparation& preparation) {
   const bool is_github = ci == Ci::github;
@@ -56,7 +58,7 @@ void insert_preparation(std::string& text, Ci ci, const Preparation& preparation
                        : "    - export PATH=" + preparation.programs + ":$PATH\n";
   }
   if (!is_github) {
-    replace_in_template(text, std::string(" ") + cmake_packages + "\n",
+    replace_in_template(text, fmt::format(" {}\n", cmake_packages),
                         (packages.empty() ? "" : " ") + packages + "\n" + lines);
     if (!preparation.image.empty()) replace_in_template(text, "image: debian:12", "image: " + preparation.image);
     return;

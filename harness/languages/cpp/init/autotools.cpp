@@ -53,7 +53,7 @@ Recipe find(Search& search) {
   if (!has("configure.ac") && !has("configure.in")) return {};
   Recipe recipe;
   recipe.what = "a project with a configure script";
-  recipe.preparation.packages = {"g++", "make", "autoconf", "automake", "libtool", "pkgconf"};
+  recipe.preparation.packages = {"g++", "make", "autoconf", "automake", "libtool", "pkgconf", "lld"};
   if (!search.may_build) return {};
   if (!has("configure")) recipe.commands = {"test -x configure || autoreconf --force --install"};
   search.say("configuring this project");

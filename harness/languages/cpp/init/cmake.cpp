@@ -18,7 +18,7 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-const std::vector<std::string> cmake_build_packages = {"g++", "cmake", "ninja-build"};
+const std::vector<std::string> cmake_build_packages = {"g++", "cmake", "ninja-build", "lld"};
 
 std::vector<std::string> release_build_arguments(const std::vector<std::string>& more) {
   std::vector<std::string> arguments = {"-DCMAKE_BUILD_TYPE=Release"};

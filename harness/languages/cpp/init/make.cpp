@@ -80,7 +80,7 @@ Recipe find(Search& search) {
   if (!has_make_build || std::none_of(files.begin(), files.end(), is_c_or_cpp_unit)) return {};
   Recipe recipe;
   recipe.what = has_configure ? "a project with a configure script" : "a project with a Makefile";
-  recipe.preparation.packages = {"g++", "make"};
+  recipe.preparation.packages = {"g++", "make", "lld"};
   if (has_configure) recipe.commands = {"./configure"};
   if (!search.may_build) {
     if (has_configure) {

@@ -106,7 +106,7 @@ Recipe find(Search& search) {
   if (!fs::exists("meson.build")) return {};
   Recipe recipe;
   recipe.what = "a Meson project";
-  recipe.preparation.packages = {"g++", "meson", "ninja-build", "pkgconf"};
+  recipe.preparation.packages = {"g++", "meson", "ninja-build", "pkgconf", "lld"};
   const std::string build = free_build_folder();
   recipe.commands = {"meson setup " + build + " --buildtype=release", "meson compile -C " + build};
   if (!search.may_build) return recipe;

@@ -148,6 +148,11 @@ std::vector<FoundSuite> suites_of(std::vector<Package>& packages) {
   return suites;
 }
 
+// If go.mod needs a newer Go than the runner has, the go tool fetches one, which can't get our files (go_clock.h).
+Preparation newest_go() {
+  return {.image = "golang:latest", .actions = {{"actions/setup-go@v6", "go-version: stable, cache: false"}}};
+}
+
 // Returns how to build a program that the user named. Go embeds the package's path in the binary.
 Recipe recipe_for(const std::string& program_file) {
   static const std::regex path(R"((^|\n)\tpath\t(\S+))");
@@ -163,7 +168,7 @@ Recipe recipe_for(const std::string& program_file) {
   return {.what = "a Go module",
           .commands = {fmt::format("go {} -o {} {}", is_test ? "test -c" : "build", harness::quoted(program_file),
                                    package)},
-          .preparation = {.image = "golang:latest"}};
+          .preparation = newest_go()};
 }
 
 Recipe find(Search& search) {
@@ -172,7 +177,7 @@ Recipe find(Search& search) {
   if (packages.empty()) return {};
   Recipe recipe;
   recipe.what = "a Go module";
-  recipe.preparation = {.image = "golang:latest"};
+  recipe.preparation = newest_go();
   if (!is_installed("go")) {
     recipe.obstacle = "go is not installed: apt-get install golang-go";
     return recipe;

@@ -121,7 +121,7 @@ Recipe recipe_for(const std::string& program_file) {
   const char* const kind = found[1].matched ? "example" : "bin";
   return {.what = "a Rust package",
           .commands = {fmt::format("cargo build --release --{} {}", kind, harness::quoted(found[2].str()))},
-          .preparation = {.packages = {"gcc", "libc6-dev"}, .image = "rust:latest"}};
+          .preparation = {.packages = {"gcc", "libc6-dev", "lld"}, .image = "rust:latest"}};
 }
 
 Recipe find(Search& search) {
@@ -130,7 +130,7 @@ Recipe find(Search& search) {
   if (folders.empty()) return {};
   Recipe recipe;
   recipe.what = "a Rust package";
-  recipe.preparation = {.packages = {"gcc", "libc6-dev"}, .image = "rust:latest"};
+  recipe.preparation = {.packages = {"gcc", "libc6-dev", "lld"}, .image = "rust:latest"};
   if (!is_installed("cargo")) {
     recipe.obstacle = "cargo is not installed: https://rustup.rs, or apt-get install cargo";
     return recipe;
