@@ -31,6 +31,33 @@ function uniqueName(name, all) {
   return `${sanitized.slice(0, 55)}_${hashOf(name)}`;  // OpenAI's server allows at most 64 characters
 }
 
+/**
+ * Returns the properties of a schema and of its branches, as pairs of name and schema.
+ * @param {any} schema @param {any} root @param {number} depth is limited, because references may form a cycle @returns {[string, object][]}
+ */
+function branchProperties(schema, root, depth = 0) {
+  if (!schema || depth > 8) return [];
+  const [, section, name] = /^#\/(\$defs|definitions)\/(.*)/.exec(schema.$ref) ?? [];
+  const branches = [root[section]?.[name], schema.allOf, schema.anyOf, schema.oneOf].flat();
+  return [...Object.entries(schema.properties ?? {}), ...branches.flatMap((branch) => branchProperties(branch, root, depth + 1))];
+}
+
+/**
+ * Model servers reject a whole request if one tool has allOf, anyOf or oneOf at the top of its schema. The branches become text, so that the
+ * model still knows which arguments belong together. llm/mcp.cpp does the same.
+ * @param {any} schema
+ */
+function withoutTopLevelBranches(schema) {
+  const {allOf, anyOf, oneOf, ...flat} = schema;
+  if (!allOf && !anyOf && !oneOf) return flat;
+  /** The different schemas of each property, by their JSON. @type {Map<string, Map<string, object>>} */
+  const found = new Map();
+  for (const [name, property] of branchProperties(schema, schema)) found.set(name, (found.get(name) ?? new Map()).set(JSON.stringify(property), property));
+  const properties = [...found].map(([name, choices]) => [name, choices.size === 1 ? [...choices.values()][0] : {anyOf: [...choices.values()]}]);
+  const description = `${flat.description ?? ""} The arguments must also fit ${JSON.stringify({allOf, anyOf, oneOf})}`.trim();
+  return {...flat, properties: Object.fromEntries(properties), description};
+}
+
 /** @param {import("./models.d.ts").McpClient} client @param {object} call @param {AbortSignal} [signal] @returns {Promise<Result>} */
 function callTool(client, call, signal) {
   const options = signal ? {signal, timeout: timerMax} : {};  // the signal enforces `within`, so disable the client's one-minute timeout
@@ -50,7 +77,8 @@ export async function mcpTools(client, {signal} = {}) {
     for (const {name, description, inputSchema, annotations} of page.tools) {
       if (tools.has(name)) continue;
       tools.set(name, {
-        about: description, schema: {type: "object", properties: {}, ...inputSchema}, repeatable: Boolean(annotations?.readOnlyHint || annotations?.idempotentHint),
+        about: description, schema: withoutTopLevelBranches({type: "object", properties: {}, ...inputSchema}),
+        repeatable: Boolean(annotations?.readOnlyHint || annotations?.idempotentHint),
         async run(input, about) {
           const result = await callTool(client, {name, arguments: input}, about?.signal), text = textOf(result);
           if (result.isError) throw new Error(text);

@@ -326,6 +326,44 @@ Task<std::string> call_tool(Context& self, std::shared_ptr<Server> server, std::
   co_return content;
 }
 
+// Collects the properties of a schema and of its branches. A property that differs between them gets anyOf.
+void collect_branch_properties(const json& schema, const json& root, int depth, json& properties) {
+  constexpr int max_depth = 8;  // References may form a cycle.
+  if (!schema.is_object() || depth > max_depth) return;
+  const json own = schema.value("properties", json());
+  for (auto property = own.begin(); own.is_object() && property != own.end(); ++property) {
+    json& known = properties[property.key()];
+    if (std::find(known.begin(), known.end(), *property) == known.end()) known.push_back(*property);
+  }
+  const std::string reference = text_at(schema, "$ref");
+  for (const std::string section : {"$defs", "definitions"}) {
+    const std::string prefix = "#/" + section + "/";
+    if (reference.starts_with(prefix))
+      collect_branch_properties(member_at(member_at(root, section.c_str()), reference.c_str() + prefix.size()), root,
+                                depth + 1, properties);
+  }
+  for (const char* keyword : {"allOf", "anyOf", "oneOf"}) {
+    for (const json& branch : member_at(schema, keyword))
+      collect_branch_properties(branch, root, depth + 1, properties);
+  }
+}
+
+// Model servers reject a whole request if one tool has allOf, anyOf or oneOf at the top of its schema. The branches
+// become text, so that the model still knows which arguments belong together. js/mcp_tools.mjs does the same.
+json without_top_level_branches(const json& schema) {
+  json flat = schema, branches, properties = json::object();
+  for (const char* keyword : {"allOf", "anyOf", "oneOf"}) {
+    if (flat.erase(keyword) > 0) branches[keyword] = schema[keyword];
+  }
+  if (branches.is_null()) return schema;
+  collect_branch_properties(schema, schema, 0, properties);
+  for (json& choices : properties) choices = choices.size() == 1 ? json(choices[0]) : json{{"anyOf", choices}};
+  flat["properties"] = properties;
+  const std::string about = text_at(schema, "description");
+  flat["description"] = about + (about.empty() ? "" : " ") + "The arguments must also fit " + dump_json(branches);
+  return flat;
+}
+
 Tool make_mcp_tool(const std::shared_ptr<Server>& server, const json& description, std::string name_for_model) {
   const std::string name = text_at(description, "name");
   const json hints = description.value("annotations", json());
@@ -333,7 +371,8 @@ Tool make_mcp_tool(const std::shared_ptr<Server>& server, const json& descriptio
   if (const json input_schema = description.value("inputSchema", json()); input_schema.is_object())
     schema.update(input_schema);
   Tool tool;
-  tool.definition = {std::move(name_for_model), text_at(description, "description"), dump_json(schema)};
+  tool.definition = {std::move(name_for_model), text_at(description, "description"),
+                     dump_json(without_top_level_branches(schema))};
   tool.plan.repeatable = is_true_at(hints, "readOnlyHint") || is_true_at(hints, "idempotentHint");
   tool.plan.within = server->config().call_within;
   tool.call = [server, name, schema](Context& self, const std::string& arguments) {

@@ -27,7 +27,9 @@ using ::testing::Not;
 constexpr const char* program = R"(
 import json, sys
 tools = [{"name": "add", "description": "Adds.", "inputSchema": {"type": "object"}, "annotations": {"readOnlyHint": True}},
-         {"name": "fail", "inputSchema": {"type": "object"}}, {"name": "hang", "inputSchema": {}},
+         {"name": "fail", "inputSchema": {"$defs": {"b": {"properties": {"by": {"const": 2}, "id": {}}}},
+                                          "anyOf": [{"properties": {"by": {"const": 1}}}, {"$ref": "#/$defs/b"}]}},
+         {"name": "hang", "inputSchema": {}},
          {"name": "end", "description": None, "inputSchema": None, "annotations": None}]
 def say(**message): print(json.dumps({"jsonrpc": "2.0", **message}), flush=True)
 ready = False
@@ -96,6 +98,10 @@ TEST(McpServers, WorkAsChildProcesses) {
     EXPECT_EQ(tools[0].definition.about, "Adds.");
     EXPECT_TRUE(tools[0].plan.repeatable);
     EXPECT_FALSE(tools[1].plan.repeatable);
+    const json merged = json::parse(tools[1].definition.schema);
+    EXPECT_FALSE(merged.contains("anyOf"));
+    EXPECT_EQ(merged["properties"].dump(), R"({"by":{"anyOf":[{"const":1},{"const":2}]},"id":{}})");
+    EXPECT_THAT(merged["description"].get<std::string>(), HasSubstr(R"(must also fit {"anyOf":[)"));
     for (const std::size_t without_schema : {2, 3})
       EXPECT_EQ(tools[without_schema].definition.schema, R"({"properties":{},"type":"object"})") << without_schema;
     std::string result = co_await call(self, tools[0], R"({"a":2,"b":3})");
