@@ -93,10 +93,23 @@ void report_left_out_files(const SavedFiles& files, TryResult& result) {
 
 // An idea that makes a benchmark skip its work is the fastest of all, so a suspicious gain needs the user's approval.
 void hold_back_suspicious_gain(const IdeaOptions& options, const ComparisonResult& compared, TryResult& result) {
+  // A benchmark repeats one input, so remembering the last result removes nearly all of its time, and no function.
+  constexpr double memo_speedup = 20;
+  std::vector<std::string> warnings;
   for (const Finding& finding : compared.findings) {
-    const bool is_suspicious = nlohmann::json::parse(finding.facts, nullptr, false).contains("suspicious_speedup");
-    if (result.idea.answer != Answer::kept || !is_suspicious) continue;
-    const std::string warning = finding.subject + ": " + finding.text;
+    if (nlohmann::json::parse(finding.facts, nullptr, false).contains("suspicious_speedup"))
+      warnings.push_back(finding.subject + ": " + finding.text);
+  }
+  for (const Verdict& v : compared.verdicts) {
+    const double speedup = std::exp(-v.change.value_or(0));
+    if (v.series.kind != MetricKind::time || speedup < memo_speedup) continue;
+    warnings.push_back(
+        fmt::format("{}: it's {:.0f} times as fast, so the work may no longer be done in each call; check "
+                    "that it doesn't just remember the result for the benchmark's input",
+                    v.series.benchmark, speedup));
+  }
+  for (const std::string& warning : warnings) {
+    if (result.idea.answer != Answer::kept) return;
     if (options.trust_gain) {
       result.remarks.push_back(warning);
     } else {

@@ -117,6 +117,14 @@ TEST_F(OptimisationLoop, KeepsASuspiciousGainOnlyWithTrustGain) {
   EXPECT_EQ(try_idea("takes 10, parse skips", {.trust_gain = true}).idea.answer, Answer::kept);
 }
 
+TEST_F(OptimisationLoop, KeepsWhatMayBeAMemoOnlyWithTrustGain) {
+  const TryResult held = try_idea("takes 1");
+  EXPECT_EQ(held.idea.answer, Answer::undecided);
+  EXPECT_THAT(held.idea.reason,
+              HasSubstr("parse: it's 100 times as fast, so the work may no longer be done in each call"));
+  EXPECT_EQ(try_idea("takes 1", {.trust_gain = true}).idea.answer, Answer::kept);
+}
+
 TEST_F(OptimisationLoop, RecordsTheLatestTotal) {
   try_idea("takes 90");
   try_idea("takes 80");
