@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <optional>
 #include <string>
 
 #include "harness/notice.h"
@@ -40,6 +41,12 @@ constexpr Notice<> server_ignores_children{"W194",
                                            {}};
 constexpr Notice<> server_is_reachable{
     "W195", "the server listens on all interfaces, so other machines can reach it; let it listen on 127.0.0.1", {}};
+constexpr Notice<double, double> first_load_is_slower{
+    "W196",
+    "the first load after the server's start takes {1:.0f} ms of CPU time instead of {0:.0f} ms, and only later loads "
+    "are judged; if the server caches its answers, turn that off, or vary the requests",
+    {"base_ms", "head_ms"},
+    Urgency::urgent};
 
 // Returns one version's values of the metric. Launches without the metric are skipped.
 std::vector<double> server_metric(const PairedTask& measured, std::size_t side, std::string_view metric) {
@@ -92,6 +99,16 @@ std::string peak_memory_note(const PairedTask& measured) {
                      with_unit(stats::median(peaks[1]), "B"));
 }
 
+std::optional<Finding> check_first_load(const PairedTask& measured, const std::string& load) {
+  constexpr double min_ratio = 1.5, min_extra_ms = 20;  // The CPU time of children comes in steps of 10 ms.
+  const std::vector<double> base = server_metric(measured, 0, server_metrics::first_load_cpu_ms),
+                            head = server_metric(measured, 1, server_metrics::first_load_cpu_ms);
+  if (base.empty() || head.empty()) return std::nullopt;
+  const double base_ms = stats::median(base), head_ms = stats::median(head);
+  if (head_ms < std::max(min_ratio * base_ms, base_ms + min_extra_ms)) return std::nullopt;
+  return first_load_is_slower(load, base_ms, head_ms);
+}
+
 // These findings apply to both benchmarks of a load (CPU time and wall time), and are reported once.
 std::vector<Finding> setup_findings(const PairedTask& measured, const std::string& load) {
   constexpr double long_turn_s = 1;
@@ -126,6 +143,9 @@ std::vector<Finding> check_server(gate::Evidence& evidence, const PairedTask& me
                                  "the load seems to run for a fixed time; give it a fixed number of requests, or add a "
                                  "pattern that reads the number from its output"});
     return findings;
+  }
+  if (verdict != VerdictKind::slower && task.base.clock != wall_clock) {
+    if (const std::optional<Finding> finding = check_first_load(measured, load)) findings.push_back(*finding);
   }
   const std::vector<double> base = server_metric(measured, 0, server_metrics::response_bytes),
                             head = server_metric(measured, 1, server_metrics::response_bytes);

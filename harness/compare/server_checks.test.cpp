@@ -15,6 +15,7 @@ namespace {
 struct ScriptedServer {
   double time_s = 0.05, request_bytes = 100, response_bytes = 1000;  // 0 bytes: not counted
   std::int64_t requests = 1;
+  double first_load_cpu_ms = 50;
 };
 
 // Returns pairs of scripted servers in place of real ones.
@@ -35,7 +36,8 @@ class ScriptedServers final : public Launcher {
       launch.peak_rss_bytes = std::int64_t(side + 1) << 20;
       if (server.response_bytes == 0) continue;
       for (const auto& [metric, bytes] : {std::pair(server_metrics::request_bytes, server.request_bytes),
-                                          {server_metrics::response_bytes, server.response_bytes}})
+                                          {server_metrics::response_bytes, server.response_bytes},
+                                          {server_metrics::first_load_cpu_ms, server.first_load_cpu_ms}})
         launch.samples.push_back(
             {{.benchmark = "api/cpu", .metric = std::string(metric), .primary = false}, 1, {bytes}});
     }
@@ -78,6 +80,12 @@ TEST(ServerChecks, RefuseASpeedUpIfTheResponsesDiffer) {
   }
   EXPECT_THAT(checked_server_verdict({}, {.time_s = 0.1, .response_bytes = 100}), testing::StartsWith("slower W190"));
   EXPECT_THAT(checked_server_verdict({}, {.time_s = 0.02, .response_bytes = 0}), testing::StartsWith("faster W191"));
+}
+
+TEST(ServerChecks, WarnIfOnlyTheFirstLoadIsSlower) {
+  EXPECT_THAT(checked_server_verdict({}, {.first_load_cpu_ms = 200}), testing::StartsWith("same W196: "));
+  EXPECT_THAT(checked_server_verdict({}, {.first_load_cpu_ms = 72}), testing::StartsWith("same: "));
+  EXPECT_THAT(checked_server_verdict({}, {.time_s = 0.2, .first_load_cpu_ms = 200}), testing::StartsWith("slower: "));
 }
 
 TEST(ServerChecks, RefuseAScriptThatSendsLessInTheSameTime) {

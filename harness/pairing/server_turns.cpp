@@ -229,6 +229,7 @@ Launch launch_of_server(const ServerRun& run, const Benchmark& benchmark, std::i
   if (const std::optional<Traffic>& traffic = run.traffic) {
     add(server_metrics::request_bytes, MetricKind::bytes, double(traffic->request_bytes) / double(traffic->requests));
     add(server_metrics::response_bytes, MetricKind::bytes, double(traffic->response_bytes) / double(traffic->requests));
+    add(server_metrics::first_load_cpu_ms, MetricKind::count, 1000 * traffic->server_cpu_s);
   }
   double load_cpu_s = 0, wall_s = 0;
   for (const ServerTurn& turn : run.turns) {

@@ -14,7 +14,8 @@ namespace harness {
 // A server's launches have these metrics in addition to their time. They aren't judged.
 namespace server_metrics {
 inline constexpr std::string_view request_bytes = "request_bytes", response_bytes = "response_bytes";  // if known
-inline constexpr std::string_view load_cpu_share = "load_cpu_share";  // the load's CPU time over its wall time
+inline constexpr std::string_view load_cpu_share = "load_cpu_share";        // the load's CPU time over its wall time
+inline constexpr std::string_view first_load_cpu_ms = "first_load_cpu_ms";  // the server's, if known
 // These two metrics are only present if they apply.
 inline constexpr std::string_view listens_beyond_loopback = "listens_beyond_loopback";
 inline constexpr std::string_view ignores_children = "ignores_children";

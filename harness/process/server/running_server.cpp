@@ -190,6 +190,7 @@ void RunningServer::wait_until_idle(double limit_s) {
 
 std::optional<Traffic> RunningServer::count_traffic(const ServerLoad& load, const std::vector<int>& cores) {
   std::optional<Traffic> traffic;
+  const std::int64_t cpu_before_ns = usage_of_tree(process_->id()).cpu_ns;
   if (address_) {
     TrafficCounter counter(*address_, port_.number());
     const auto [outcome, report] = run_load(load, counter.port(), cores);
@@ -204,6 +205,7 @@ std::optional<Traffic> RunningServer::count_traffic(const ServerLoad& load, cons
     if (!has_succeeded) traffic.reset();
   }
   wait_until_idle(0.1);
+  if (traffic) traffic->server_cpu_s = 1e-9 * double(usage_.cpu_ns - cpu_before_ns);
   return traffic;
 }
 
