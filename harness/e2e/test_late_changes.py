@@ -154,6 +154,18 @@ def test_the_first_run_of_a_program_with_a_cache_is_compared_too(project):
     assert result.code == 1 and rows["lint (first run)"]["verdict"] == "slower" and "W128" not in findings(result), json.dumps(rows)
 
 
+@pytest.mark.parametrize("script, advice", [
+    ("mkdir -p .lint; test -e .lint/memo || { echo 1 > .lint/new; mv .lint/new .lint/memo; }; cat .lint/memo", "rm -rf .lint"),
+    ("grep -q 1 state || echo 1 > state", "git checkout -- state"),
+    ("echo 1 > report; echo 1 > scratch; cat scratch; rm scratch", None)], ids=["cache", "tracked", "output"])
+def test_a_cache_in_the_project_is_named(project, script, advice):
+    commit(project, {"bench.toml": 'schema = 1\n[[suite]]\nname = "lint"\nkind = "command"\ncommand = "sh lint.sh"\n', "lint.sh": script, "state": ""})
+    commit(project, {"lint.sh": script + "\ntrue\n"})
+    for _ in "with new trials", "with kept ones":
+        warning = findings(gate(project, rules=("--budget", "1s"))[0]).get("W128")
+        assert warning is None if advice is None else f'prepare = "{advice}"' in warning
+
+
 def test_a_large_gain_lists_the_functions_that_no_longer_run(project):
     checking = """#include <cstdio>
 __attribute__((noinline)) int validate() { volatile int sum = 0; for (int i = 0; i < 9000; ++i) sum = sum + i; return sum; }

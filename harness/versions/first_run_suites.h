@@ -11,4 +11,8 @@ namespace harness {
 // folders.
 void add_first_runs(Version& base, Version& head, Listener& listener);
 
+// Returns W128 for each command without `prepare` that reads a file which its earlier run wrote into the version's own
+// tree. Such a file can't be removed for a first run, because the ordinary runs have the same tree.
+std::vector<Finding> find_caches_in_tree(const Version& version);
+
 }  // namespace harness

@@ -276,6 +276,7 @@ VersionPair from_refs(const Request& request, Tools& tools) {
     const std::string installed = ensure_isolation(commits, repository, selection_of(request, sides), request.measuring,
                                                    tools.launcher, tools.listener, !request.all);
     add_first_runs(sides.base, sides.head, tools.listener);
+    for (const Finding& cache : find_caches_in_tree(sides.head)) sides.findings.push_back(cache);
     if (!can_trace_files()) sides.findings.push_back(untraced_versions(""));
     if (!installed.empty()) {
       tools.listener.remark(
