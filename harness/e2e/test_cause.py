@@ -2,13 +2,15 @@
 import json
 import pathlib
 import signal
+import subprocess
 import sys
 import time
 from typing import Any
 
 import pytest
-from conftest import WORK_H, Result
+from conftest import ROOT, TOOL, WORK_H, Result
 from test_init_languages import needs
+from test_unread import wrapper_without
 
 QUICK = "--tolerance", "50%", "--cores", "1"
 PLANTED = "  for (volatile int i = 0; i < 20000; i = i + 1) {}"
@@ -22,6 +24,23 @@ def cause_of(result: Any) -> Any:
     if cause["reason"] == "no permission":
         pytest.skip(cause["detail"])
     return cause
+
+
+def refuse(project: Any, *system_calls: str) -> None:
+    """Makes the system calls fail in all later commands of the project."""
+    wrappers = " ".join(f"'{wrapper_without(call, project.folder.parent)}'" for call in system_calls)
+    script = project.folder.parent / "refusing"
+    script.write_text(f"#!/bin/sh\nexec {wrappers} '{project.tool}' \"$@\"\n")
+    script.chmod(0o755)
+    project.tool = script
+
+
+@pytest.fixture(params=["perf", "ptrace"])
+def sampled(project: Any, request: Any) -> Any:
+    """A project for each of the two samplers of native code."""
+    if request.param == "ptrace":
+        refuse(project, "perf_event_open")
+    return project
 
 
 def commit_branch(project: Any, files: dict[str, str]) -> tuple[str, str]:
@@ -55,6 +74,52 @@ def test_an_inlined_line_is_named_everywhere(project: Any, tmp_path: pathlib.Pat
     assert "swarmperf bisect" not in out and "swarmperf profile" not in out
     without = project.call(*arguments, "--no-cause")
     assert without.code == 1 and "extra time" not in without.out and "swarmperf bisect" in without.out
+
+
+THREADS_CPP = """#include <thread>
+void count() {
+  for (volatile int i = 0; i < 2000000; i = i + 1) {}
+}
+int main() { std::thread(count).join(); }
+"""
+
+
+def test_without_perf_event_open_a_thread_of_a_static_child_is_sampled(project: Any) -> None:
+    refuse(project, "perf_event_open")
+    files = {"count.cpp": THREADS_CPP, "bench.toml": 'schema = 1\n[build]\ncommands = ["c++ -g1 -static -pthread count.cpp -o count"]\n'
+                                                     '[[suite]]\nname = "count"\nkind = "command"\ncommand = "sh -c \'./count; true\'"\n'}
+    slow = "  for (volatile int j = 0; j < 40000000; j = j + 1) {}\n"
+    cause = gate_project(project, files, "count.cpp", "count() {\n", "count() {\n" + slow)
+    assert (cause["function"], cause["file"], cause["line"]) == ("count", "count.cpp", 3), cause
+
+
+def test_doctor_only_complains_if_both_samplers_are_refused(project: Any) -> None:
+    def check() -> Any:
+        return next(row for row in project.call("doctor", "--json").json["results"] if row["subject"] == "profiles")
+
+    tool = project.tool
+    refuse(project, "perf_event_open")
+    assert check()["fine"]
+    project.tool = tool
+    refuse(project, "perf_event_open", "ptrace")
+    assert check()["code"] == "N034" and "ptrace isn't allowed, and perf_event_open: " in check()["text"]
+
+
+def test_executables_without_debug_information_get_the_function_from_their_symbols(project: Any) -> None:
+    for name, rounds, flags in ("old", "2000000", "-g1"), ("new", "40000000", "-g0"):
+        subprocess.run(["c++", "-x", "c++", "-", flags, "-pthread", "-o", project.folder / name], input=THREADS_CPP.replace("2000000", rounds), text=True,
+                       check=True)
+    result = project.call("ab", "--kind", "command", "./old", "./new", *QUICK, "--json")
+    cause = result.json["results"][0]["cause"]
+    assert (cause["function"], cause["file"], cause["line"]) == ("count", "new", None), cause
+
+
+@pytest.mark.measures
+def test_the_sample_of_scripts_try_shows_function_line_and_commit() -> None:
+    shown = subprocess.run([ROOT / "packaging/samples/show_gate.sh", TOOL], capture_output=True, text=True)
+    assert shown.returncode == 0, shown.stdout + shown.stderr
+    for part in "is in hash_word, words.cpp:8", "std::tolower(letter)", '"Ignore case"':
+        assert part in shown.stdout, shown.stdout
 
 
 def commit_more_rounds(project: Any, before_build: str = "true") -> tuple[str, str]:
@@ -145,17 +210,17 @@ GO = {"go.mod": "module example.org/somebody/table\n\ngo 1.21\n",
 
 @pytest.mark.weekly
 @needs("go")
-def test_go_blames_the_loop_header_if_a_loop_gets_longer(project: Any) -> None:
-    cause = gate_project(project, GO, "t.go", "1000", "9000")
+def test_go_blames_the_loop_header_if_a_loop_gets_longer(sampled: Any) -> None:
+    cause = gate_project(sampled, GO, "t.go", "1000", "9000")
     assert (cause["function"], cause["file"], cause["line"]) == ("table.Total", "t.go", 4)
 
 
 @pytest.mark.weekly
 @needs("go")
-def test_a_longer_sleep_is_reported_as_waiting(project: Any) -> None:
+def test_a_longer_sleep_is_reported_as_waiting(sampled: Any) -> None:
     waiting = {"wait.go": 'package table\n\nimport "time"\n\nconst pause = 0\n\nfunc Wait() { time.Sleep(pause * time.Millisecond) }\n',
                "t.go": GO["t.go"].replace("1000", "500000"), "t_test.go": GO["t_test.go"].replace("sink += Total()", "sink += Total()\n\t\tWait()")}
-    assert gate_project(project, GO | waiting, "wait.go", "pause = 0", "pause = 5")["reason"] == "waiting"
+    assert gate_project(sampled, GO | waiting, "wait.go", "pause = 0", "pause = 5")["reason"] == "waiting"
 
 
 @pytest.mark.weekly

@@ -99,14 +99,14 @@ def test_a_benchmark_is_measured_for_any_way_of_touching_a_changed_file(project)
 
 
 # This wrapper runs a command in a process that may not use ptrace, as in some containers.
-WITHOUT_PTRACE = """#include <errno.h>
+REFUSING_CPP = """#include <errno.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 int main(int, char** arguments) {
-  sock_filter rules[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_ptrace, 0, 1),
+  sock_filter rules[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, REFUSED, 0, 1),
                          BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
   sock_fprog program = {4, rules};
   if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program)) return 99;
@@ -115,9 +115,15 @@ int main(int, char** arguments) {
 """
 
 
+def wrapper_without(system_call, folder):
+    """Builds a program that runs its arguments as a command whose system call fails, as in a container."""
+    wrapper = folder / f"without_{system_call}"
+    subprocess.run(["c++", "-x", "c++", "-", f"-DREFUSED=SYS_{system_call}", "-o", wrapper], input=REFUSING_CPP, text=True, check=True)
+    return wrapper
+
+
 def test_without_ptrace_everything_is_measured_and_python_gets_no_verdict(project, tmp_path):
-    wrapper = tmp_path / "without_ptrace"
-    subprocess.run(["c++", "-x", "c++", "-", "-o", wrapper], input=WITHOUT_PTRACE, text=True, check=True)
+    wrapper = wrapper_without("ptrace", tmp_path)
 
     def call(*arguments):
         return subprocess.run([wrapper, project.tool, *arguments], cwd=project.folder, env=project.environment | project.lock("run"),

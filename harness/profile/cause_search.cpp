@@ -121,7 +121,8 @@ class CauseSearch {
     return branch_commits(checkout(), sides_.head.build.commit, sides_.base.build.commit).empty();
   }
 
-  static bool can_sample(const Task& task, Cause& cause) {
+  bool can_sample(const Task& task, Cause& cause) {
+    uses_symbols_ = false;
     if (is_webassembly(cause.lane)) {
       cause.missing = NoCause::webassembly;
       return false;
@@ -131,8 +132,11 @@ class CauseSearch {
       // A program from PATH, such as a shell or a build tool, may start the real program.
       const std::string program = program_path(arm->suite.command);
       const bool is_project_program = program.find('/') != std::string::npos && !program.starts_with("/usr/bin/");
-      if (is_project_program && lacks_line_numbers(std::filesystem::path(arm->suite.folder) / program, cause))
-        return false;
+      if (!is_project_program || !lacks_line_numbers(std::filesystem::path(arm->suite.folder) / program, cause))
+        continue;
+      // Executables have no diff, and so no changed line. Their symbols are enough to name the function.
+      uses_symbols_ = cause.missing == NoCause::no_debug_information && !sides_.head.footprints;
+      if (!uses_symbols_) return false;
     }
     cause.detail = Sampler::obstacle();
     if (!cause.detail.empty()) cause.missing = NoCause::no_permission;
@@ -184,6 +188,8 @@ class CauseSearch {
       round_s = seconds_since(tools_.launcher, start);
     }
     fill_in_cause(found, cause);
+    if (cause.file == unknown_source_file)
+      cause.file = std::filesystem::path(program_path(arms[1].suite.command)).filename();
   }
 
   // Returns false if time ran out.
@@ -191,7 +197,7 @@ class CauseSearch {
     const SuiteSpec& suite = task.head_arm->suite;
     const auto make_sampler = [&]() -> std::unique_ptr<StackSampler> {
       if (const auto make = language_of(suite.kind).make_stack_sampler) return make();
-      return std::make_unique<NativeStackSampler>(debug_files_, is_whole_program(suite.kind));
+      return std::make_unique<NativeStackSampler>(debug_files_, is_whole_program(suite.kind), uses_symbols_);
     };
     const std::array<std::unique_ptr<StackSampler>, 2> samplers = {make_sampler(), make_sampler()};
     const std::vector<Launch> launches =
@@ -281,6 +287,7 @@ class CauseSearch {
   const Deadline deadline_;
   Random random_;
   bool has_changed_lines_ = false;
+  bool uses_symbols_ = false;  // in the current profile, for both versions
   ChangedLines changes_;
   std::array<ProjectSources, 2> sources_;  // base, head
   SourceFramesByFile debug_files_;

@@ -27,6 +27,14 @@ std::vector<const Hit*> timed_hits(const Watched& watched, const Launch& launch,
   return hits;
 }
 
+// Without a source file, only its name shows that a function belongs to a library that was linked into the program.
+bool has_library_name(const std::string& function) {
+  constexpr std::string_view prefixes[] = {"std::",        "core::",          "alloc::",    "<std::",
+                                           "<core::",      "<alloc::",        "runtime.",   "__",
+                                           "operator new", "operator delete", "benchmark::"};
+  return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return function.starts_with(prefix); });
+}
+
 template <class Key>
 Key most_frequent_key(const std::map<Key, std::size_t>& counts) {
   const auto largest = std::ranges::max_element(counts, {}, [](const auto& entry) { return entry.second; });
@@ -67,16 +75,23 @@ StackProfile NativeStackSampler::take(const Launch& launch, double timed_s) {
     const int process = watched.hits[copy.hit].process;
     ++by_process[process];
     StackSample& sample = profile.samples.emplace_back();
+    sample.weight = copy.periods;
     std::set<std::string> on_stack;
     for (const std::uint64_t address : copy.calls) {
       const Mapping* const mapping = mapping_of({.address = address, .process = process}, watched);
       if (mapping == nullptr || !mapping->file.starts_with('/') || mapping->file.starts_with("//")) continue;
-      SourceFrames& file = files_.try_emplace(mapping->file, mapping->file).first->second;
-      const std::vector<SourceFrame>& frames = file.at(address - mapping->start + mapping->offset);
-      sample.frames.insert(sample.frames.end(), frames.begin(), frames.end());
       // The C library is on every stack, because it calls main.
       const bool is_system_library = mapping->file.starts_with("/usr/lib") || mapping->file.starts_with("/lib");
       if (!is_system_library && on_stack.insert(mapping->file).second) ++by_file[mapping->file];
+      if (uses_symbols_) {
+        const std::string name =
+            is_system_library ? "" : names.in_file({.address = address, .process = process}, watched);
+        if (!has_library_name(name)) sample.frames.push_back({name, unknown_source_file});
+        continue;
+      }
+      SourceFrames& file = files_.try_emplace(mapping->file, mapping->file).first->second;
+      const std::vector<SourceFrame>& frames = file.at(address - mapping->start + mapping->offset);
+      sample.frames.insert(sample.frames.end(), frames.begin(), frames.end());
     }
   }
   profile.program = most_frequent_key(by_file);

@@ -1,4 +1,4 @@
-// Samples the call stacks of machine code through the kernel, and reads their lines from the debug information.
+// Samples the call stacks of machine code, and reads their lines from the debug information.
 #pragma once
 
 #include <map>
@@ -13,11 +13,15 @@ namespace harness {
 // The debug information of each file, which is read once for all launches.
 using SourceFramesByFile = std::map<std::string, SourceFrames>;
 
+// The file of all frames that come from symbols. It's the same in both versions, whatever their executables are called.
+inline constexpr const char* unknown_source_file = "?";
+
 class NativeStackSampler final : public StackSampler {
  public:
   // If `is_all_timed` is set, the whole process is measured. Otherwise, the benchmark is assumed to run at the end of
-  // the process.
-  NativeStackSampler(SourceFramesByFile& files, bool is_all_timed) : files_(files), is_all_timed_(is_all_timed) {}
+  // the process. With `uses_symbols`, the functions come from the symbol table, and have no file or line.
+  NativeStackSampler(SourceFramesByFile& files, bool is_all_timed, bool uses_symbols)
+      : files_(files), is_all_timed_(is_all_timed), uses_symbols_(uses_symbols) {}
 
   Command instead_of(const Command& command) override { return sampler_.instead_of(command); }
   void started() override { sampler_.started(); }
@@ -25,7 +29,7 @@ class NativeStackSampler final : public StackSampler {
 
  private:
   SourceFramesByFile& files_;
-  const bool is_all_timed_;
+  const bool is_all_timed_, uses_symbols_;
   Sampler sampler_;
 };
 

@@ -19,16 +19,16 @@
 
 #include "harness/error.h"
 #include "harness/process/machine.h"
+#include "harness/profile/ptrace_sampler.h"
 
 namespace harness {
 namespace {
 
 const std::string refusal = "cannot take a profile: ";
 constexpr auto period_ns = std::uint64_t(1e9 * sample_period_s);
-constexpr unsigned preempted_flag = 1U << 14;   // PERF_RECORD_MISC_SWITCH_OUT_PREEMPT, since Linux 4.17
-constexpr std::size_t ring_bytes = 512 << 10;   // what every user may lock for each core
-constexpr std::uint32_t stack_bytes = 8 << 10;  // what `perf record --call-graph dwarf` copies, too
-constexpr std::size_t most_stacks = 2048;       // of a launch, 16 MB; a usual one has 1000 samples
+constexpr unsigned preempted_flag = 1U << 14;  // PERF_RECORD_MISC_SWITCH_OUT_PREEMPT, since Linux 4.17
+constexpr std::size_t ring_bytes = 512 << 10;  // what every user may lock for each core
+constexpr std::size_t most_stacks = 2048;      // of a launch, 16 MB; a usual one has 1000 samples
 
 // The kernel's numbers of registers in DWARF's order; the last one is the address of the instruction.
 #if defined(__x86_64__)
@@ -65,7 +65,7 @@ perf_event_attr wanted(bool with_kernel) {
   attributes.sample_period = period_ns;
   attributes.sample_type = PERF_SAMPLE_IP | PERF_SAMPLE_TID | PERF_SAMPLE_TIME | stack_sample;
   attributes.sample_regs_user = register_mask();
-  attributes.sample_stack_user = stack_bytes;
+  attributes.sample_stack_user = copied_stack_bytes;
   attributes.disabled = attributes.enable_on_exec = attributes.inherit = 1;
   attributes.mmap = attributes.mmap2 = attributes.task = 1;
   attributes.context_switch = attributes.sample_id_all = 1;
@@ -105,6 +105,13 @@ void share_mappings(Watched& watched) {
 }
 
 }  // namespace
+
+void Watched::add_stack(StackCopy copy) {
+  stacks.push_back(std::move(copy));
+  if (stacks.size() < most_stacks) return;
+  hits_per_stack *= 2;
+  std::erase_if(stacks, [this](const StackCopy& stack) { return !wants_stack(stack.hit); });
+}
 
 // The samples of one core, which the kernel writes.
 class Sampler::Ring {
@@ -177,7 +184,7 @@ class Sampler::Ring {
     if (stack_sample == 0) return;
     const std::uint64_t first = body + 32, size_at = first + registers.size() * 8;
     if (value<std::uint64_t>(body + 24) == 0 || size_at + 16 > end) return;
-    if ((watched.hits.size() - 1) % stride_ != 0) return;
+    if (!watched.wants_stack(watched.hits.size() - 1)) return;
     StackCopy copy{.hit = watched.hits.size() - 1};
     for (const int which : registers) {
       const std::uint64_t before = register_mask() & ((std::uint64_t(1) << which) - 1);
@@ -189,10 +196,7 @@ class Sampler::Ring {
     const std::uint64_t real = std::min(size, value<std::uint64_t>(size_at + 8 + size));
     copy.bytes.resize(real);
     this->copy(size_at + 8, copy.bytes.data(), real);
-    watched.stacks.push_back(std::move(copy));
-    if (watched.stacks.size() < most_stacks) return;
-    stride_ *= 2;
-    std::erase_if(watched.stacks, [this](const StackCopy& s) { return s.hit % stride_ != 0; });
+    watched.add_stack(std::move(copy));
   }
   // Each record but a sample ends with the process, the thread and the time.
   void add_switch(Watched& watched, const perf_event_header& header) const {
@@ -218,16 +222,21 @@ class Sampler::Ring {
 
   int event_ = -1;
   void* memory_ = nullptr;
-  std::uint64_t at_ = 0, stride_ = 1;
+  std::uint64_t at_ = 0;
 };
 
-std::string Sampler::obstacle() {
+std::string Sampler::perf_obstacle() {
   try {
     Ring(getpid(), allowed_cores().front());
   } catch (const Error& error) {
     return std::string(error.what()).substr(refusal.size());
   }
   return "";
+}
+
+std::string Sampler::obstacle() {
+  const std::string perf = perf_obstacle(), tracing = perf.empty() ? "" : PtraceSampler::obstacle();
+  return tracing.empty() ? "" : tracing + ", and " + perf;
 }
 
 Sampler::Sampler() = default;
@@ -265,8 +274,12 @@ void Sampler::started() {
   for (char c = 0; read(its_number_[0], &c, 1) == 1 && c != '\n';) number += c;
   if (number.empty()) return;  // its outcome says why
   process_ = std::stoi(number);
-  for (const int core : cores_) rings_.push_back(std::make_unique<Ring>(process_, core));
-  reader_ = std::thread([this] { keep_reading(); });
+  if (!perf_obstacle().empty() && PtraceSampler::obstacle().empty()) {
+    tracer_ = std::make_unique<PtraceSampler>(process_);
+  } else {
+    for (const int core : cores_) rings_.push_back(std::make_unique<Ring>(process_, core));
+    reader_ = std::thread([this] { keep_reading(); });
+  }
   [[maybe_unused]] const auto sent = write(go_[1], "\n", 1);
   close_pipes();
 }
@@ -287,6 +300,7 @@ Watched Sampler::take() {
   if (reader_.joinable()) reader_.join();
   read_rings();
   rings_.clear();
+  if (tracer_) watched_ = tracer_->take();
   share_mappings(watched_);
   std::set<int> processes;
   for (const Hit& hit : watched_.hits) processes.insert(hit.process);

@@ -1,6 +1,7 @@
 // Where a process spends its processor time: every millisecond of it the kernel takes a sample of the instruction that
 // runs (perf_event_open(2), by its software clock, because virtual machines have no counters). Each costs an interrupt,
 // on a virtual machine some 3 % in all. A shell holds the process until it is watched, so that nothing of it is missed.
+// If the kernel refuses, ptrace_sampler.h takes the samples.
 #pragma once
 
 #include <atomic>
@@ -16,7 +17,8 @@
 
 namespace harness {
 
-inline constexpr double sample_period_s = 0.001;  // of processor time
+inline constexpr double sample_period_s = 0.001;              // of processor time
+inline constexpr std::uint32_t copied_stack_bytes = 8 << 10;  // what `perf record --call-graph dwarf` copies, too
 
 // One sample.
 struct Hit {
@@ -41,6 +43,7 @@ struct StackCopy {
   std::uint64_t address = 0;                  // of the bytes
   std::string bytes = {};
   std::vector<std::uint64_t> calls = {};  // once they are followed
+  double periods = 1;                     // how many hits it stands for
 };
 
 // A thread got or lost a processor, or ended. One that was only preempted stays runnable.
@@ -58,13 +61,20 @@ struct Watched {
   std::map<int, int> parents = {};     // of the processes that were started meanwhile
   std::map<int, PerfMap> made = {};    // code that each process made while it ran, where that has names
   std::vector<ThreadSwitch> switches = {};
+  std::size_t hits_per_stack = 1;
+
+  bool wants_stack(std::size_t hit) const { return hit % hits_per_stack == 0; }
+  // Drops every other stack if there are too many.
+  void add_stack(StackCopy copy);
 };
+
+class PtraceSampler;
 
 class Sampler final : public Tap {
  public:
   Sampler();
   ~Sampler() override;
-  // Why the kernel does not let this process watch others that it starts; "" where it does.
+  // Returns why neither perf_event_open nor ptrace can take samples here, or "".
   static std::string obstacle();
   // Throws Error(no_verdict) where the kernel does not let us watch.
   Command instead_of(const Command& command) override;
@@ -74,6 +84,7 @@ class Sampler final : public Tap {
 
  private:
   class Ring;
+  static std::string perf_obstacle();
   void close_pipes();
   void read_rings();
   void keep_reading();
@@ -82,6 +93,7 @@ class Sampler final : public Tap {
   int its_number_[2] = {-1, -1}, go_[2] = {-1, -1};  // pipes: the shell tells its process number, then waits
   int process_ = 0;
   std::vector<std::unique_ptr<Ring>> rings_;
+  std::unique_ptr<PtraceSampler> tracer_;  // in place of the rings
   Watched watched_;
   std::atomic<bool> has_ended_ = false;
   std::thread reader_;  // the kernel's room is full after a twentieth of a second
