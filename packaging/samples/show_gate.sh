@@ -27,9 +27,9 @@ git checkout --quiet -b ignore-case
 sed -i '/^std::uint64_t hash_word/a\  for (char\& letter : word) letter = char(std::tolower(letter));' words.cpp
 commit "Ignore case"
 
-echo "$ swarmperf gate --base main --layout as-built"
+echo "$ swarmperf gate --base main --all --layout as-built"
 status=0
-"$1" gate --base main --layout as-built || status=$?
+"$1" gate --base main --all --layout as-built || status=$?
 if [[ $status != 1 ]]; then
   echo "the sample's slowdown wasn't found (exit $status); see what disturbs this machine: $1 doctor" >&2
   exit 1
