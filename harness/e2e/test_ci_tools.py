@@ -118,6 +118,21 @@ def test_gradle(ci: Any) -> None:
     check_job(ci, "core/src/main/java/core/Work.java")
 
 
+@needs("gradle", "java")
+def test_gradle_starts_the_java_of_its_toolchain(ci: Any) -> None:
+    """The java in PATH only fails, and Gradle finds its own through JAVA_HOME."""
+    home = pathlib.Path(shutil.which("java") or "").resolve().parents[1]
+    (ci.folder.parent / "programs/java").symlink_to(shutil.which("false") or "")
+    ci.environment["JAVA_HOME"] = str(home)
+    add(ci, {"settings.gradle": "", "src/main/java/speed/Speed.java": "package speed;\npublic class Speed { @org.openjdk.jmh.annotations.Benchmark "
+                                                                      "public void work() {} }\n",
+             "build.gradle": "plugins { id 'java' }\nrepositories { mavenCentral() }\ndependencies {\n  implementation 'org.openjdk.jmh:jmh-core:1.37'\n"
+                             "  annotationProcessor 'org.openjdk.jmh:jmh-generator-annprocess:1.37'\n}\n",
+             "bench.toml": 'schema = 1\n[[suite]]\nname = "jmh"\nkind = "jmh"\nbuilt_by = "gradle classes"\n'})
+    listed = ci.call("list")
+    assert listed.code == 0 and "speed.Speed.work" in listed.out, listed.err
+
+
 @needs("git-lfs")
 def test_a_private_repository_with_lfs(ci: Any) -> None:
     """The LFS server only accepts requests with the job's token, and the benchmark reads a file that's stored there."""

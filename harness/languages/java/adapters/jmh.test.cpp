@@ -20,7 +20,8 @@ TEST(JmhAllocations, AreNotJudgedIfAFixtureRunsInEachIterationOrCall) {
   SuiteSpec suite;
   suite.folder = folder.path;
   Launch launch;
-  launch.samples = {{{.metric = "time"}, 1, {1e-6}}, {{.metric = "gc.alloc.rate.norm"}, 1, {64}}};
+  launch.samples = {{{.benchmark = "a", .metric = "time"}, 1, {1e-6}},
+                    {{.benchmark = "a", .metric = "gc.alloc.rate.norm"}, 1, {64}}};
   const auto count = [&](const std::string& name) {
     Benchmark benchmark;
     benchmark.suite_name = name;
