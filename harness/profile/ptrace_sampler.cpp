@@ -229,7 +229,7 @@ class SamplingTracer {
   }
 
   struct AddressSpace {
-    std::set<std::pair<std::uint64_t, std::uint64_t>> ranges = {};  // of the known mappings
+    std::set<std::pair<std::uint64_t, std::uint64_t>> ranges = {};  // These mappings are known.
     std::size_t samples = 0;
   };
 

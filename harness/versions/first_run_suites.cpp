@@ -10,7 +10,7 @@
 
 #include "harness/notice.h"
 #include "harness/process/private_folders.h"
-#include "harness/terminal/command_line.h"
+#include "harness/process/shell.h"
 #include "harness/versions/file_footprints.h"
 
 namespace harness {

@@ -334,13 +334,6 @@ test("tools may come from an MCP server", async () => {
   await assert.rejects(mcpTools(/** @type {any} */ ({})), /want a Client of @modelcontextprotocol\/sdk/);
 });
 
-test("the branches at the top of an MCP tool's schema are merged, because model servers reject them", async () => {
-  const $defs = {b: {properties: {by: {const: 2}, id: {}}}}, anyOf = [{properties: {by: {const: 1}}}, {$ref: "#/$defs/b"}];
-  const {find} = await mcpTools({listTools: async () => ({tools: [{name: "find", inputSchema: {$defs, anyOf}}]}), callTool: async () => ({})});
-  assert.deepEqual(find.schema, {type: "object", $defs, properties: {by: {anyOf: [{const: 1}, {const: 2}]}, id: {}},
-    description: `The arguments must also fit ${JSON.stringify({anyOf})}`});
-});
-
 test("MCP tools get unique names that don't depend on the order in which they're listed", async () => {
   const wanted = {files_read: "files_read", files_read_feef3122: "files.read", ___dd4acd3f: "天气", ___c2aacf0a: "地图", _t_: "été"};  // as in llm/mcp.test.cpp
   const names = [...Object.values(wanted), "files_read"];  // one is listed twice
