@@ -108,9 +108,10 @@ BROKEN_WRAPPER = "echo 'Exception in thread \"main\" java.io.IOException: no way
     ("", "me.champeau.jmh", "sh ../gradlew jmhJar", "eclipse-temurin:17"),
     (BROKEN_WRAPPER, "java", "gradle jmhClasses", "gradle:9.1-jdk17")], ids=["wrapper", "installed"])
 def test_gradle(theirs: Any, wrapper: str, plugin: str, built_by: str, image: str) -> None:
-    install_scripts(theirs, java=JAVA, gradle="echo Gradle 9.1")
+    link_java = 'for task in jmhJar jmhClasses; do mkdir -p build/swarmperf/$task; ln -sf "$(command -v java)" build/swarmperf/$task; done'
+    install_scripts(theirs, java=JAVA, gradle=f'case "$*" in *swarmperfJmh) {link_java};; esac; echo Gradle 9.1')
     theirs.environment.pop("JAVA_HOME", None)
-    add(theirs, {"gradlew": wrapper, "settings.gradle": "include 'speed'\n", "speed/build.gradle": f"plugins {{ id '{plugin}' }}\n",
+    add(theirs, {"gradlew": wrapper or 'gradle "$@"', "settings.gradle": "include 'speed'\n", "speed/build.gradle": f"plugins {{ id '{plugin}' }}\n",
                  "speed/src/jmh/java/Parse.java": "import org.openjdk.jmh.annotations.*;\n@Benchmark"})
     result = theirs.call("init", *RELEASED, "--ci", "gitlab")
     assert result.code == 0 and ("that failed: java.io.IOException: no way\n" in result.err) == bool(wrapper), result.err
