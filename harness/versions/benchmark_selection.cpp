@@ -164,7 +164,7 @@ void pair_two_benchmarks(BenchmarksByKey& base, BenchmarksByKey& head, const std
   // Names may contain commas, so look for the comma that has a benchmark on both sides.
   for (std::size_t comma = names.find(','); comma != std::string::npos; comma = names.find(',', comma + 1)) {
     const std::string first_name = names.substr(0, comma), second_name = names.substr(comma + 1);
-    const std::string shared_name = first_name + " -> " + second_name;
+    const std::string shared_name = fmt::format("{} -> {}", first_name, second_name);
     BenchmarksByKey base_benchmarks = select_family(base, first_name, shared_name),
                     head_benchmarks = select_family(head, second_name, shared_name);
     if (base_benchmarks.empty() || head_benchmarks.empty()) continue;
@@ -271,6 +271,7 @@ std::vector<Finding> competitor_findings(const std::vector<std::unique_ptr<Arm>>
   for (const auto& arm : arms) descriptions.insert(arm->listing.about);
   descriptions.erase("");
   std::vector<Finding> findings;
+  findings.reserve(descriptions.size());
   for (const std::string& about : descriptions) findings.push_back(notices::competitor("", about));
   return findings;
 }

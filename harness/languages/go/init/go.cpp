@@ -91,7 +91,7 @@ std::string build(Package& package) {
   const std::string workspace = shell("go env GOWORK", package.folder).output;
   if (!workspace.empty())
     package.ignores_workspace = shell("git check-ignore --quiet " + harness::quoted(workspace)).exit == 0;
-  const std::string error = run_and_get_error({build_command(package)});
+  std::string error = run_and_get_error({build_command(package)});
   if (error.empty() || workspace.empty() || package.ignores_workspace) return error;
   package.ignores_workspace = true;
   if (run_and_get_error({build_command(package)}).empty()) return "";
