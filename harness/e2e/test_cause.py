@@ -78,7 +78,7 @@ def test_an_inlined_line_is_named_everywhere(project: Any, tmp_path: pathlib.Pat
 
 THREADS_CPP = """#include <thread>
 void count() {
-  for (volatile int i = 0; i < 2000000; i = i + 1) {}
+  for (volatile int i = 0; i < 10000000; i = i + 1) {}
 }
 int main() { std::thread(count).join(); }
 """
@@ -88,7 +88,7 @@ def test_without_perf_event_open_a_thread_of_a_static_child_is_sampled(project: 
     refuse(project, "perf_event_open")
     files = {"count.cpp": THREADS_CPP, "bench.toml": 'schema = 1\n[build]\ncommands = ["c++ -g1 -static -pthread count.cpp -o count"]\n'
                                                      '[[suite]]\nname = "count"\nkind = "command"\ncommand = "sh -c \'./count; true\'"\n'}
-    slow = "  for (volatile int j = 0; j < 40000000; j = j + 1) {}\n"
+    slow = "  for (volatile int j = 0; j < 80000000; j = j + 1) {}\n"
     cause = gate_project(project, files, "count.cpp", "count() {\n", "count() {\n" + slow)
     assert (cause["function"], cause["file"], cause["line"]) == ("count", "count.cpp", 3), cause
 
@@ -106,8 +106,8 @@ def test_doctor_only_complains_if_both_samplers_are_refused(project: Any) -> Non
 
 
 def test_executables_without_debug_information_get_the_function_from_their_symbols(project: Any) -> None:
-    for name, rounds, flags in ("old", "2000000", "-g1"), ("new", "40000000", "-g0"):
-        subprocess.run(["c++", "-x", "c++", "-", flags, "-pthread", "-o", project.folder / name], input=THREADS_CPP.replace("2000000", rounds), text=True,
+    for name, rounds, flags in ("old", "10000000", "-g1"), ("new", "90000000", "-g0"):
+        subprocess.run(["c++", "-x", "c++", "-", flags, "-pthread", "-o", project.folder / name], input=THREADS_CPP.replace("10000000", rounds), text=True,
                        check=True)
     result = project.call("ab", "--kind", "command", "./old", "./new", *QUICK, "--json")
     cause = result.json["results"][0]["cause"]

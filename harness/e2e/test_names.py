@@ -20,3 +20,9 @@ def test_a_session_keeps_its_own_labels_for_commits(project):
     rows = project.call("log", "--json").json["results"]
     gates = [(r["head"]["label"], r["head"]["commit"], r["head"]["dirty"]) for r in rows if r["kind"] == "gate"]
     assert gates == [("work tree", first, True), ("v2", slower, False)]
+
+
+def test_both_spellings_of_an_accent_name_one_benchmark(project):
+    scripted.commit(project, {"caf\u00e9": 1000})
+    scripted.commit(project, {"cafe\u0301": 2000})
+    assert project.call("gate", "--base", "HEAD~1", "--json").verdicts() == {"caf\u00e9": "slower"}

@@ -33,8 +33,10 @@ namespace harness {
 namespace {
 
 constexpr std::size_t max_reported_causes = 3;
-constexpr std::size_t max_samples_per_cause = 3000;  // for each version
-constexpr std::int64_t max_rounds_per_cause = 60;    // Whole programs may give only a few samples each.
+constexpr std::int64_t max_extra_rounds_for_samples = 10;
+constexpr double max_wait_for_samples_s = 2;
+constexpr std::size_t min_samples_per_cause = 5, max_samples_per_cause = 3000;  // for each version
+constexpr std::int64_t max_rounds_per_cause = 60;  // Whole programs may give only a few samples each.
 constexpr std::size_t max_line_text_columns = 120;
 
 double timed_seconds_of(const Launch& launch) {
@@ -178,13 +180,21 @@ class CauseSearch {
       tools_.listener.say("cause    profiling " + cause.benchmark);
       load_changed_lines();
     }
+    const double first_left_s = left_s();
     for (std::int64_t round = 0; found.needs_more_samples && round < max_rounds_per_cause; ++round) {
       if (round_s >= left_s() || count_samples(profiles.head) >= max_samples_per_cause) break;
       const Deadline start = tools_.launcher.now();
       for (Arm& arm : arms) arm.suite.limit_s = left_s() / (task.pairing == Pairing::twin ? 1 : 2);
       if (!profile_one_round(task, round, profiles)) break;
-      if (lacks_project_samples(profiles, cause)) return;
-      found = locate_extra_time(profiles, changes_);
+      // A program that runs for a few milliseconds may get no sample in its first rounds, above all on a busy machine.
+      const bool has_few_samples =
+          std::min(count_samples(profiles.base), count_samples(profiles.head)) < min_samples_per_cause;
+      const bool may_get_more =
+          round < max_extra_rounds_for_samples && left_s() > first_left_s - max_wait_for_samples_s;
+      if (!has_few_samples || !may_get_more) {
+        if (lacks_project_samples(profiles, cause)) return;
+        found = locate_extra_time(profiles, changes_);
+      }
       round_s = seconds_since(tools_.launcher, start);
     }
     fill_in_cause(found, cause);

@@ -153,7 +153,7 @@ class SamplingTracer {
   struct Thread {
     int process = 0;
     std::int64_t sampled_cpu_ns = 0;  // the part of its CPU time that earlier samples stand for
-    std::int64_t slices = -1;         // when we last interrupted or sampled it
+    std::int64_t slices = -1;         // when it was last interrupted or stopped
     bool is_runnable = false, is_interrupted = false;
   };
 
@@ -184,7 +184,7 @@ class SamplingTracer {
     // Any stop ends an interruption, but the others aren't at random places.
     const bool is_sample = std::exchange(thread.is_interrupted, false) && event == PTRACE_EVENT_STOP;
     if (is_sample) take_sample(id, thread);
-    if (!is_sample) thread.slices = -1;
+    if (!is_sample) thread.slices = scheduled_time_of(id).slices;
     if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) {
       ptrace(PTRACE_LISTEN, id, nullptr, nullptr);  // It stays stopped until it gets SIGCONT.
     } else {
