@@ -33,8 +33,10 @@ namespace harness {
 namespace {
 
 constexpr std::size_t max_reported_causes = 3;
-constexpr std::size_t max_samples_per_cause = 3000;  // for each version
-constexpr std::int64_t max_rounds_per_cause = 60;    // Whole programs may give only a few samples each.
+constexpr std::int64_t max_extra_rounds_for_samples = 10;
+constexpr double max_wait_for_samples_s = 2;
+constexpr std::size_t min_samples_per_cause = 5, max_samples_per_cause = 3000;  // for each version
+constexpr std::int64_t max_rounds_per_cause = 60;  // Whole programs may give only a few samples each.
 constexpr std::size_t max_line_text_columns = 120;
 
 double timed_seconds_of(const Launch& launch) {
@@ -125,7 +127,8 @@ class CauseSearch {
     return branch_commits(checkout(), sides_.head.build.commit, sides_.base.build.commit).empty();
   }
 
-  static bool can_sample(const Task& task, Cause& cause) {
+  bool can_sample(const Task& task, Cause& cause) {
+    uses_symbols_ = false;
     if (is_webassembly(cause.lane)) {
       cause.missing = NoCause::webassembly;
       return false;
@@ -135,8 +138,11 @@ class CauseSearch {
       // A program from PATH, such as a shell or a build tool, may start the real program.
       const std::string program = program_path(arm->suite.command);
       const bool is_project_program = program.find('/') != std::string::npos && !program.starts_with("/usr/bin/");
-      if (is_project_program && lacks_line_numbers(std::filesystem::path(arm->suite.folder) / program, cause))
-        return false;
+      if (!is_project_program || !lacks_line_numbers(std::filesystem::path(arm->suite.folder) / program, cause))
+        continue;
+      // Executables have no diff, and so no changed line. Their symbols are enough to name the function.
+      uses_symbols_ = cause.missing == NoCause::no_debug_information && !sides_.head.footprints;
+      if (!uses_symbols_) return false;
     }
     cause.detail = Sampler::obstacle();
     if (!cause.detail.empty()) cause.missing = NoCause::no_permission;
@@ -178,16 +184,26 @@ class CauseSearch {
       tools_.listener.say("cause    profiling " + cause.benchmark);
       load_changed_lines();
     }
+    const double first_left_s = left_s();
     for (std::int64_t round = 0; found.needs_more_samples && round < max_rounds_per_cause; ++round) {
       if (round_s >= left_s() || count_samples(profiles.head) >= max_samples_per_cause) break;
       const Deadline start = tools_.launcher.now();
       for (Arm& arm : arms) arm.suite.limit_s = left_s() / (task.pairing == Pairing::twin ? 1 : 2);
       if (!profile_one_round(task, round, profiles)) break;
-      if (lacks_project_samples(profiles, cause)) return;
-      found = locate_extra_time(profiles, changes_);
+      // A program that runs for a few milliseconds may get no sample in its first rounds, above all on a busy machine.
+      const bool has_few_samples =
+          std::min(count_samples(profiles.base), count_samples(profiles.head)) < min_samples_per_cause;
+      const bool may_get_more =
+          round < max_extra_rounds_for_samples && left_s() > first_left_s - max_wait_for_samples_s;
+      if (!has_few_samples || !may_get_more) {
+        if (lacks_project_samples(profiles, cause)) return;
+        found = locate_extra_time(profiles, changes_);
+      }
       round_s = seconds_since(tools_.launcher, start);
     }
     fill_in_cause(found, cause);
+    if (cause.file == unknown_source_file)
+      cause.file = std::filesystem::path(program_path(arms[1].suite.command)).filename();
   }
 
   // Returns false if time ran out.
@@ -195,7 +211,7 @@ class CauseSearch {
     const SuiteSpec& suite = task.head_arm->suite;
     const auto make_sampler = [&]() -> std::unique_ptr<StackSampler> {
       if (const auto make = language_of(suite.kind).make_stack_sampler) return make();
-      return std::make_unique<NativeStackSampler>(debug_files_, is_whole_program(suite.kind));
+      return std::make_unique<NativeStackSampler>(debug_files_, is_whole_program(suite.kind), uses_symbols_);
     };
     const std::array<std::unique_ptr<StackSampler>, 2> samplers = {make_sampler(), make_sampler()};
     const std::vector<Launch> launches =
@@ -289,6 +305,7 @@ class CauseSearch {
   const Deadline deadline_;
   Random random_;
   bool has_changed_lines_ = false;
+  bool uses_symbols_ = false;  // in the current profile, for both versions
   ChangedLines changes_;
   std::array<ProjectSources, 2> sources_;  // base, head
   SourceFramesByFile debug_files_;

@@ -10,6 +10,7 @@
 #include "harness/config/config.h"
 #include "harness/error.h"
 #include "harness/notices.h"
+#include "harness/terminal/unicode_normalization.h"
 
 namespace harness {
 namespace {
@@ -123,6 +124,25 @@ void undo_renames(const BenchmarksByKey& base, BenchmarksByKey& head, const std:
   }
 }
 
+// Gives head's benchmarks the names that they have in base, if those only differ in how Unicode spells an accent.
+void unify_accents(const BenchmarksByKey& base, BenchmarksByKey& head) {
+  std::map<BenchmarkKey, BenchmarkKey> only_in_head;  // by the key with the composed name
+  for (const auto& [key, entry] : head) {
+    const auto& [lane, name, impl] = key;
+    if (!base.contains(key)) only_in_head[{lane, to_nfc(name), impl}] = key;
+  }
+  for (const auto& [key, entry] : base) {
+    const auto& [lane, name, impl] = key;
+    if (head.contains(key)) continue;
+    const auto namesake = only_in_head.extract({lane, to_nfc(name), impl});
+    if (namesake.empty()) continue;
+    auto node = head.extract(namesake.mapped());
+    node.key() = key;
+    node.mapped().second.name = name;
+    head.insert(std::move(node));
+  }
+}
+
 // Keeps only the benchmark or family with this name, and renames it to the name that both sides share.
 BenchmarksByKey select_family(const BenchmarksByKey& all, const std::string& name, const std::string& shared_name) {
   BenchmarksByKey family;
@@ -144,7 +164,7 @@ void pair_two_benchmarks(BenchmarksByKey& base, BenchmarksByKey& head, const std
   // Names may contain commas, so look for the comma that has a benchmark on both sides.
   for (std::size_t comma = names.find(','); comma != std::string::npos; comma = names.find(',', comma + 1)) {
     const std::string first_name = names.substr(0, comma), second_name = names.substr(comma + 1);
-    const std::string shared_name = first_name + " -> " + second_name;
+    const std::string shared_name = fmt::format("{} -> {}", first_name, second_name);
     BenchmarksByKey base_benchmarks = select_family(base, first_name, shared_name),
                     head_benchmarks = select_family(head, second_name, shared_name);
     if (base_benchmarks.empty() || head_benchmarks.empty()) continue;
@@ -251,6 +271,7 @@ std::vector<Finding> competitor_findings(const std::vector<std::unique_ptr<Arm>>
   for (const auto& arm : arms) descriptions.insert(arm->listing.about);
   descriptions.erase("");
   std::vector<Finding> findings;
+  findings.reserve(descriptions.size());
   for (const std::string& about : descriptions) findings.push_back(notices::competitor("", about));
   return findings;
 }
@@ -328,6 +349,7 @@ MatchedBenchmarks match(const std::vector<std::unique_ptr<Arm>>& base, const std
     add_counterparts(base, head_benchmarks, selection.renames, base_benchmarks);
     add_counterparts(head, base_benchmarks, selection.renames, head_benchmarks);
     undo_renames(base_benchmarks, head_benchmarks, selection.renames, matched.findings);
+    unify_accents(base_benchmarks, head_benchmarks);
   } else {
     pair_two_benchmarks(base_benchmarks, head_benchmarks, selection.pair);
   }
