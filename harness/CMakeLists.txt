@@ -31,7 +31,10 @@ foreach(source ${language_sources})
     list(APPEND sources ${source})
   endif()
 endforeach()
-add_library(harness STATIC common_templates.cpp engine.cpp inflate.cpp notice.cpp ${sources})
+# Only programs for an earlier version call these, so the linker leaves them out of swarmperf.
+file(GLOB compat_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/compat/compare/*.cpp)
+set_source_files_properties(${compat_sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+add_library(harness STATIC ${compat_sources} common_templates.cpp engine.cpp inflate.cpp notice.cpp ${sources})
 target_link_libraries(harness PUBLIC nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp sqlite3 tomlplusplus::tomlplusplus
                                      xxhash Threads::Threads PRIVATE dw elf utf8proc z)
 if(SWARMPERF_STATIC)

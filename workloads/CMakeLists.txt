@@ -25,7 +25,7 @@ if(NOT EMSCRIPTEN)
   endif()
 endif()
 if(NOT EMSCRIPTEN)  # what programs written for an earlier version still use
-  role_sources(older_sources lib ${PROJECT_SOURCE_DIR}/compat)
+  role_sources(older_sources lib ${PROJECT_SOURCE_DIR}/compat/swarm)
   list(APPEND sources ${older_sources})
 endif()
 if(EMSCRIPTEN)  # no sockets, LZ4, libsodium, SQLite or JSON there
@@ -77,7 +77,7 @@ if(NOT EMSCRIPTEN)
   # Users' unoptimised builds have no tail calls, so coroutines must work without them.
   target_compile_options(workloads_tests PRIVATE -fno-optimize-sibling-calls)
   target_compile_definitions(workloads_tests PRIVATE "SWARMPERF_SOURCES=\"${PROJECT_SOURCE_DIR}\"")  # for recorded conversations
-  role_sources(older_tests test ${PROJECT_SOURCE_DIR}/compat)
+  role_sources(older_tests test ${PROJECT_SOURCE_DIR}/compat/swarm)
   target_sources(workloads_tests PRIVATE ${older_tests})
   add_library(workloads_old_paths OBJECT ${old_paths}/workloads.cpp)
   target_link_libraries(workloads_old_paths PRIVATE agents swarmperf_bench)

@@ -91,7 +91,9 @@ VERB("gate", "Fail if your change is slower (for CI)", [](App app) {
                  "also compare with a release: a tag, or a pattern such as 'v*' for the newest; finds small slowdowns "
                  "that add up");
   app.add_flag("--strict", options->strict, "exit with 3 if any benchmark is unsure");
-  app.add_flag("--explain", options->explain, "list each changed file, and why benchmarks were measured for it or not");
+  app.add_flag("--fail-fast", options->fail_fast, "stop at the first confirmed slowdown, and only look for its cause");
+  app.add_flag("--explain", options->explain,
+               "list each changed file, why benchmarks were measured for it or not, and the steps to each verdict");
   auto parts = std::make_shared<Parts>();
   app.add_option("--shard", parts->shard,
                  "measure only this part of the benchmarks, such as 2/5, while other machines measure the others");

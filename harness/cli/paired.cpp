@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include "harness/cli/shared_store.h"
+#include "harness/compare/stopped_comparison.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
+#include "harness/terminal/json.h"
 #include "harness/terminal/printable_text.h"
 #include "harness/terminal/progress.h"
 #include "harness/terminal/screens/changed_files_text.h"
@@ -139,7 +141,8 @@ Request PairedOptions::request() const {
                   .own_only = own_only,
                   .head_files = head_files,
                   .pair = pair,
-                  .find_causes = !no_cause};
+                  .find_causes = !no_cause,
+                  .fail_fast = fail_fast};
   request.measuring.cores = cores;
   if (!layout.empty()) request.layout = layout == as_built ? Layout::as_built : Layout::shuffled;
   if (!metrics.empty()) request.metrics = parse_metrics(metrics, "--metrics: ");
@@ -175,11 +178,30 @@ std::vector<Exit> compare_sides(const PairedOptions& options) {
   if (request.measuring.time_limit_s && request.base.kind == Source::Kind::ref) {
     progress.say(fmt::format("note: --budget {} limits the measuring; builds come on top", options.common.budget));
   }
-  const ComparisonResult compared = Engine(*store, progress).compare(request);
+  std::string interruption;
+  const ComparisonResult compared = [&] {
+    try {
+      return Engine(*store, progress).compare(request);
+    } catch (const InterruptedComparison& interrupted) {
+      interruption = fmt::format("{}; to continue, run the same command with --resume", interrupted.what());
+      progress.remark("swarmperf: " + interruption);
+      return interrupted.result;
+    }
+  }();
   progress.clear();
   options.files.write(compared);
-  if (options.explain && !options.common.json) fmt::print("{}", screens::changed_files_text(compared.changed_files));
-  fmt::print("{}", options.common.json ? screens::as_json(compared) : screens::as_text(compared));
+  if (options.explain && !options.common.json) {
+    fmt::print("{}", screens::changed_files_text(compared.changed_files));
+    for (const std::string& line : compared.steps) fmt::print("{}\n", visible(line));
+    if (!compared.steps.empty()) fmt::print("\n");
+  }
+  std::string output = options.common.json ? screens::as_json(compared) : screens::as_text(compared);
+  if (options.common.json && !interruption.empty()) {
+    nlohmann::json with_error = nlohmann::json::parse(output);
+    with_error["error"] = interruption;
+    output = json_text(with_error);
+  }
+  fmt::print("{}", output);
   return screens::exits_of(compared);
 }
 

@@ -25,6 +25,7 @@ struct PairedOptions {
   std::optional<std::uint64_t> cores;   // to measure on at the same time
   bool all = false;
   bool explain = false;
+  bool fail_fast = false;
   bool no_cause = false;
   bool strict = false;
   bool resume = false;

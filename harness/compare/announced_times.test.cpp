@@ -27,7 +27,7 @@ class AnnouncedTimes : public Sessions {
     } announced(launcher_);
     Tools tools{*store_, launcher_, announced};
     harness::compare(request, sides_of("suite", ""), tools);
-    EXPECT_GT(announced.all.size(), 30u);
+    EXPECT_GT(announced.all.size(), 20u);
     for (const auto& [at, left_s] : announced.all) {
       const double actual_left_s = seconds_since(launcher_, at);
       EXPECT_LE(left_s, 2 * actual_left_s + slack_s) << actual_left_s << " s before the end";

@@ -7,6 +7,7 @@
 
 #include "harness/compare/diagnostics.h"
 #include "harness/compare/runner.h"
+#include "harness/error.h"
 #include "harness/versions/measurement_tools.h"
 
 namespace harness {
@@ -18,7 +19,9 @@ struct PairedResults {
   Diagnostics diagnostics = {};
   SelfCheck self_check = SelfCheck::none;
   std::vector<std::unique_ptr<Arm>> control_arms = {};  // owns the arms of the self-checks
-  double others_share = 0;  // the fraction of CPU time that other programs used during the pairs
+  double others_share = 0;                 // the fraction of CPU time that other programs used during the pairs
+  std::optional<Error> interruption = {};  // set if a signal ended the measurement
+  bool has_failed_fast = false;            // it stopped at the first slowdown, as requested
 };
 
 // Benchmarks that can't start within `limit_s` stay uncalibrated.

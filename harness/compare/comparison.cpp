@@ -5,16 +5,13 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cmath>
 #include <iterator>
 #include <limits>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <set>
 #include <span>
-#include <sstream>
 #include <string>
 #include <vector>
 
@@ -29,7 +26,9 @@
 #include "harness/compare/regression_tracker.h"
 #include "harness/compare/resume.h"
 #include "harness/compare/server_checks.h"
+#include "harness/compare/stopped_comparison.h"
 #include "harness/compare/stopping_rule.h"
+#include "harness/compare/suspicious_speedups.h"
 #include "harness/config/policy.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/policy.h"
@@ -146,88 +145,6 @@ SelectedBenchmarks select_benchmarks(const Request& request, const VersionPair& 
   return benchmarks;
 }
 
-constexpr double suspicious_speedup = 5;
-
-// `swarmperf try` recognises these findings by their "suspicious_speedup" key.
-constexpr Notice<double, std::string> enters_fewer_functions{
-    "W132",
-    "it's {:.0f} times as fast, and no longer enters {}; check that it still does its work",
-    {"suspicious_speedup", "functions"}};
-constexpr Notice<double, std::string> prints_new_warning{
-    "W133", "it's {:.0f} times as fast, and only the new version prints: {}", {"suspicious_speedup", "warning"}};
-
-// Removes numbers and paths from a warning, because they differ between any two runs.
-std::string normalised_warning(const std::string& warning) {
-  std::istringstream words(warning);
-  std::string wording;
-  for (std::string word; words >> word;) {
-    const bool varies = std::ranges::any_of(word, [](unsigned char c) { return c == '/' || std::isdigit(c) != 0; });
-    if (!varies) wording += word + ' ';
-  }
-  return wording;
-}
-
-std::vector<std::string> warnings_only_in(const std::string& head_output, const std::string& base_output) {
-  std::set<std::string> known;
-  std::istringstream old_lines(base_output), new_lines(head_output);
-  for (std::string line; std::getline(old_lines, line);) known.insert(normalised_warning(line));
-  std::vector<std::string> added;
-  for (std::string line; std::getline(new_lines, line);) {
-    if (known.insert(normalised_warning(line)).second) added.push_back(line);
-  }
-  return added;
-}
-
-std::vector<std::string> new_warnings(const Task& task, std::span<const std::array<Launch, 2>> pairs,
-                                      Launcher& launcher) {
-  std::string base_output, head_output;
-  for (const auto& [base, head] : pairs) {
-    base_output += base.printed_errors;
-    head_output += head.printed_errors;
-  }
-  if (warnings_only_in(head_output, base_output).empty() || !launcher.measures()) return {};
-  // The pairs' processes may have run other benchmarks, too, so launch this benchmark alone.
-  Task alone;
-  alone.base = task.head;
-  alone.base_arm = task.head_arm;
-  Random random;
-  return warnings_only_in(launcher.alone(alone, -1, random, {}).printed_errors, base_output);
-}
-
-// A benchmark that has become five times as fast may no longer do its work. This function reports the project's
-// functions that the benchmark no longer calls (W132), and warnings that only the new version prints (W133). If the new
-// version is faster and creates coroutines that it never awaits, the evidence becomes `incomparable`. `pairs` are the
-// benchmark's measured pairs.
-std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Task& task,
-                                              std::span<const std::array<Launch, 2>> pairs, const VersionPair& sides,
-                                              const Policy& policy, Launcher& launcher) {
-  constexpr std::size_t max_listed = 3;
-  const Verdict verdict = gate::decide(evidence, policy, today());
-  if (verdict.verdict != VerdictKind::faster || verdict.series.kind != MetricKind::time || !verdict.change) return {};
-  const double speedup = std::exp(-*verdict.change);
-  std::vector<std::string> warnings = new_warnings(task, pairs, launcher);
-  const auto unawaited = std::ranges::find_if(
-      warnings, [](const std::string& warning) { return warning.find("was never awaited") != std::string::npos; });
-  const bool skips_work = unawaited != warnings.end();
-  if (skips_work) {
-    evidence = unmeasured(task, {VerdictKind::incomparable, "the new version doesn't do the work: " + *unawaited});
-    warnings = {*unawaited};
-  }
-  if (speedup < suspicious_speedup && !skips_work) return {};
-  std::vector<Finding> findings;
-  if (std::vector<std::string> skipped_functions = functions_no_longer_entered(task, sides.base, sides.head);
-      !skipped_functions.empty()) {
-    const std::string others =
-        skipped_functions.size() > max_listed ? fmt::format(" and {} more", skipped_functions.size() - max_listed) : "";
-    skipped_functions.resize(std::min(skipped_functions.size(), max_listed));
-    findings.push_back(enters_fewer_functions(task.base.name, speedup,
-                                              fmt::format("{}{}", fmt::join(skipped_functions, ", "), others)));
-  }
-  warnings.resize(std::min(warnings.size(), max_listed));
-  for (const std::string& warning : warnings) findings.push_back(prints_new_warning(task.base.name, speedup, warning));
-  return findings;
-}
-
 // If other programs use more than this fraction of the CPU time, a gate without a verdict mentions the load.
 constexpr double busy_machine_cpu_fraction = 0.25;
 
@@ -325,6 +242,9 @@ struct ComparisonEvidence {
   double others_share = 0;
   std::vector<ChangedFile> changed_files = {};
   std::vector<Finding> coverage_notes = {};
+  std::vector<std::string> steps = {};
+  std::optional<Error> interruption = {};
+  bool has_failed_fast = false;
 };
 
 // The parts of the measurement that add_causes() needs.
@@ -402,6 +322,8 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   }
   collected.self_check = paired.self_check;
   collected.others_share = paired.others_share;
+  collected.interruption = paired.interruption;
+  collected.has_failed_fast = paired.has_failed_fast;
   collected.diagnostics.add(paired.diagnostics);
   collected.diagnostics.add(counted.findings);
 
@@ -413,7 +335,10 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
     collected.evidence.push_back(evidence_of(state));
     collected.evidence.back().changed_functions =
         sides.edited.likeliest_first(impact.changed_functions(state.measured.task));
+    if (!state.steps.empty())
+      collected.steps.push_back(fmt::format("{}: {}", state.name(), fmt::join(state.steps, "; ")));
     collected.diagnostics.add(check_server(collected.evidence.back(), state.measured, policy));
+    if (paired.interruption) continue;  // No process can start any more.
     collected.diagnostics.add(check_suspicious_speedup(collected.evidence.back(), state.measured.task,
                                                        state.measured.pairs, sides, policy, tools.launcher));
     if (const auto note = alignment_note(state, collected.evidence.back().changed_functions))
@@ -422,6 +347,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   if (compares_memory) add(judge_memory(paired.states, policy));
   add(impact.evidence());
   add(std::move(counted.evidence));
+  if (paired.interruption) return collected;
   if (rule == nullptr) {
     const AllocationInput input{paired.states, selected, seconds_since(tools.launcher, timing_start), limit.left_s()};
     collected.diagnostics.add(compare_allocations(input, context, collected.evidence));
@@ -497,15 +423,19 @@ ComparisonResult judge(const ComparisonContext& context, bool is_shard, Comparis
   const Policy& policy = context.policy;
   Store& store = context.tools.store;
   const std::int64_t session = context.session.id();
+  if (const std::optional<Error> error = collected.interruption)
+    throw_interrupted(*error, context, collected.evidence, collected.self_check,
+                      std::move(collected.diagnostics.findings));
   const bool is_gate = context.request.kind == SessionKind::gate,
              is_trustworthy = collected.self_check != SelfCheck::failed;
   std::vector<Verdict> verdicts;
   for (const gate::Evidence& evidence : collected.evidence) verdicts.push_back(gate::decide(evidence, policy, today()));
+  if (collected.has_failed_fast) mark_as_stopped(verdicts, "at the first slowdown");
   collected.diagnostics.add(mark_edited(verdicts, edited));
   if (!is_shard) gate::fail_if_nothing_was_measured(verdicts);
   if (is_gate) find_declarations(verdicts, context.sides.head.build, context.tools.launcher);
   collected.diagnostics.add(gate::ended_acknowledgements(policy, today()));
-  if (is_trustworthy && !is_shard) {
+  if (is_trustworthy && !is_shard && !collected.has_failed_fast) {
     const std::vector<bool> withholds = gate::withholding(verdicts, policy.strict);
     for (std::size_t i = 0; i < verdicts.size(); ++i) verdicts[i].withholds = withholds[i];
     const std::vector<Finding> blocking = gate::withheld_by(verdicts, policy.strict, is_gate);
@@ -532,7 +462,8 @@ ComparisonResult judge(const ComparisonContext& context, bool is_shard, Comparis
           .doubts = std::move(collected.diagnostics.doubts),
           .exits = std::move(exits),
           .changed_files = std::move(collected.changed_files),
-          .coverage_notes = std::move(collected.coverage_notes)};
+          .coverage_notes = std::move(collected.coverage_notes),
+          .steps = std::move(collected.steps)};
 }
 
 // Uses the gate's rule if `rule` is null.

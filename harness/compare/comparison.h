@@ -1,5 +1,5 @@
 // Compares two versions and returns verdicts. The steps are calibration, self-checks, counting, paired timing
-// (runner.h), the layout probe, and applying the policy. A comparison stores one session, plus a second one if a change
+// (runner.h), and applying the policy. A comparison stores one session, plus a second one if a change
 // has to be confirmed.
 #pragma once
 

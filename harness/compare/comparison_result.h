@@ -19,6 +19,7 @@ struct ComparisonResult {
   std::vector<ComparisonResult> since_release = {};  // head compared with the last release, if requested
   std::vector<ChangedFile> changed_files = {};       // if two commits were compared; not stored
   std::vector<Finding> coverage_notes = {};          // the findings about what the verdict doesn't cover
+  std::vector<std::string> steps = {};               // a line for each measured benchmark; not stored
 };
 
 }  // namespace harness

@@ -5,10 +5,7 @@
 #include <map>
 
 #include "harness/gate/settle.h"
-#include "harness/pairing/batch_length.h"
 #include "harness/pairing/groups.h"
-#include "harness/pairing/server_turns.h"
-#include "harness/process/runtime_traits.h"
 #include "harness/stats/multiple.h"
 #include "harness/stats/summary.h"
 
@@ -32,35 +29,6 @@ std::vector<std::array<Launch, 2>> unused_recorded_pairs(const BenchmarkState& s
     return {begin, begin + std::ptrdiff_t(std::min(max_pairs, pairs.size() - look.pairs))};
   }
   return {};
-}
-
-// Another benchmark in the same process may leave state behind, so each confirmation normally gets its own processes.
-// Processes are only shared if starting them would take too long.
-Grouping grouping_of_new_pairs(std::span<BenchmarkState* const> suspects, std::size_t pairs, double left_s) {
-  constexpr double max_ungrouped_s = 60;
-  double ungrouped_s = 0;
-  for (const BenchmarkState* suspect : suspects) ungrouped_s += pair_cost_s(suspect->measured, 1) * double(pairs);
-  return ungrouped_s <= std::min(left_s / 2, max_ungrouped_s) ? Grouping::never : Grouping::if_start_is_slow;
-}
-
-// Short launches are enough to confirm a change that is many times larger than the noise. This saves a lot of time,
-// because confirmations are most of the work if a change affects many benchmarks.
-void choose_length_of_new_pairs(BenchmarkState& suspect) {
-  constexpr double min_signal_to_noise = 8;
-  const gate::Judgement& j = suspect.judged.judgement;
-  const bool is_obvious = std::abs(j.estimate) >= min_signal_to_noise * j.spread;
-  const Task& task = suspect.fresh.task;
-  if (const std::optional<Task>& usual = suspect.usual_task) {
-    set_length(suspect.fresh, is_obvious ? shortened(*usual, first_share(task.base_arm->suite.kind)) : *usual);
-  } else if (is_obvious && !task.is_plain && task.parts == 1) {
-    set_length(suspect.fresh, with_brief_launches(task));
-  }
-}
-
-void prepare_new_pairs(BenchmarkState& suspect) {
-  const PairedTask& measured = suspect.measured;
-  if (suspect.fresh.pairs.empty() && suspect.fresh.failure.empty())
-    suspect.fresh = {.task = measured.task, .cores = measured.cores, .pace = measured.pace};
 }
 
 std::vector<gate::Settled> settled_by_new_pairs(std::span<BenchmarkState* const> suspects) {
@@ -97,37 +65,28 @@ std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states) {
   std::vector<BenchmarkState*> found;
   for (BenchmarkState& state : states) {
     const bool is_measured = state.measured.failure.empty() && !state.measured.pairs.empty();
-    if (state.is_control || !is_measured || !state.long_run_contradiction.empty()) continue;
+    if (state.is_control || !is_measured || state.recheck || !state.long_run_contradiction.empty()) continue;
     if (gate::needs_confirmation(state.judged)) found.push_back(&state);
   }
   return found;
 }
 
-std::vector<PairRequest> with_free_confirmations(std::span<BenchmarkState> states, std::vector<PairRequest> requests) {
-  for (BenchmarkState* suspect : suspects_among(states)) {
-    const auto has_more_looks = [&](const PairRequest& request) { return request.task == &suspect->measured; };
-    const auto partner = std::ranges::find_if(requests, [&](const PairRequest& request) {
-      return request.task == &request.state->measured &&
-             shares_server_launch(suspect->measured.task, request.task->task);
-    });
-    if (partner == requests.end() || std::ranges::any_of(requests, has_more_looks)) continue;
-    prepare_new_pairs(*suspect);
-    // The total mustn't depend on when the partner is decided, because both clocks have much of their noise in common.
-    const std::size_t max_pairs = gate::confirmation_pairs(suspect->judged.judgement.spread);
-    const std::size_t pairs = std::min(partner->pairs, max_pairs - std::min(max_pairs, suspect->fresh.pairs.size()));
-    if (pairs > 0) requests.push_back({suspect, &suspect->fresh, pairs});
-  }
-  return requests;
+void prepare_new_pairs(BenchmarkState& suspect) {
+  const PairedTask& measured = suspect.measured;
+  if (!suspect.fresh.pairs.empty() || !suspect.fresh.failure.empty()) return;
+  suspect.fresh = {.task = measured.task,
+                   .pair_s = measured.pair_s,
+                   .together = measured.together,
+                   .cores = measured.cores,
+                   .pace = measured.pace};
 }
 
 std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> suspects, const SessionRule& rule,
                                            double left_s) {
-  const Grouping grouping = grouping_of_new_pairs(suspects, gate::clear_pairs(rule.versions * suspects.size()), left_s);
   std::vector<gate::Judged> judged;
   for (BenchmarkState* suspect : suspects) {
     judged.push_back(suspect->judged);
     prepare_new_pairs(*suspect);
-    suspect->fresh.task.grouping = grouping;
   }
   std::vector<double> pair_s(suspects.size());
   for (const auto& group :
@@ -136,16 +95,26 @@ std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> susp
       PairedTask& fresh = suspects[i]->fresh;
       fresh.together = group.size();
       fresh.pair_s = pair_cost_s(suspects[i]->measured, group.size());
-      choose_length_of_new_pairs(*suspects[i]);
       pair_s[i] = fresh.pair_s;
     }
   }
   return gate::fresh_pairs(judged, pair_s, left_s, rule.versions);
 }
 
-bool is_clearly_confirmed(const BenchmarkState& suspect) {
-  const gate::Judged now = gate::judge(contrast_of(suspect.fresh), suspect.tolerance, true);
-  return gate::is_clear(suspect.judged, now.differences);
+bool settle_early(BenchmarkState& state, const gate::Observations& seen) {
+  const std::optional<gate::Confirmation> confirmation = gate::early_confirmation(seen);
+  if (!confirmation || !state.fresh.failure.empty()) return false;
+  state.judged.judgement.call = confirmation->estimate > 0 ? gate::Call::suspect : gate::Call::faster;
+  state.judged.judgement.note.clear();
+  store_confirmation(state, {*confirmation, confirmation->p}, {}, false);
+  return true;
+}
+
+bool is_confirmed_slower(const BenchmarkState& state) {
+  const std::optional<gate::ConfirmationResult>& recheck = state.recheck;
+  return recheck && recheck->failure.empty() && state.judged.judgement.call == gate::Call::suspect &&
+         recheck->confirmation.estimate > 0 &&
+         gate::confirmed(recheck->confirmation, recheck->adjusted_p, state.judged.tolerance);
 }
 
 void settle_suspects(std::span<BenchmarkState* const> suspects, const SessionRule& rule) {

@@ -7,23 +7,24 @@
 #include <vector>
 
 #include "harness/compare/runner.h"
-#include "harness/compare/time_budget.h"
+#include "harness/gate/rule.h"
 
 namespace harness {
 
+// Returns the benchmarks that the sequential test suspects, and that have no confirmation yet.
 std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states);
 
-// Returns `requests`, plus new pairs for the suspects that their launches measure anyway: a server's CPU time can be
-// confirmed while its wall time is still undecided, or the other way round.
-std::vector<PairRequest> with_free_confirmations(std::span<BenchmarkState> states, std::vector<PairRequest> requests);
+void prepare_new_pairs(BenchmarkState& suspect);
 
 // Prepares each suspect's new pairs. Returns how many pairs each suspect may get within `left_s`; fewer suffice if all
 // the pairs agree.
 std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> suspects, const SessionRule& rule,
                                            double left_s);
 
-// Whether all of the suspect's new pairs so far agree with its first ones.
-bool is_clearly_confirmed(const BenchmarkState& suspect);
+// Stores the confirmation and returns true, if the new pairs have confirmed a large change (gate/rule.h).
+bool settle_early(BenchmarkState& state, const gate::Observations& seen);
+
+bool is_confirmed_slower(const BenchmarkState& state);
 
 // Judges the suspects by their new pairs, corrected for multiple comparisons.
 void settle_suspects(std::span<BenchmarkState* const> suspects, const SessionRule& rule);

@@ -10,18 +10,17 @@
 namespace harness {
 namespace {
 
-// Without a history, this expects the second look, because one outlier among the first pairs is common.
+// The long pair is counted separately.
 double likely_pairs(const BenchmarkState& state) {
   const Task& task = state.measured.task;
-  const bool is_unknown = state.usual_pairs == 0 && !task.seen && !state.is_control;
-  return is_unknown ? double(gate::looks[1].pairs) : std::max(state.usual_pairs, double(first_look_of(task)));
+  return std::max(state.usual_pairs, double(first_look_of(task))) - (state.needs_long_run && task.is_plain ? 1 : 0);
 }
 
 }  // namespace
 
 bool can_estimate_duration(std::span<const BenchmarkState> states) {
   return std::ranges::all_of(states, [](const BenchmarkState& state) {
-    return !state.usual_task || !state.measured.pairs.empty() || !state.measured.failure.empty();
+    return state.is_control || !state.usual_task || !state.measured.pairs.empty() || !state.measured.failure.empty();
   });
 }
 
@@ -37,7 +36,8 @@ double estimated_duration_s(std::span<const BenchmarkState> states, double backg
   for (const BenchmarkState& state : states) {
     if (!state.measured.failure.empty()) continue;
     add(state.measured, likely_pairs(state));
-    if (state.needs_long_run) add(long_pairs.emplace_back(planned_long_pairs(state)), 1);
+    if (state.needs_long_run && state.long_pairs.pairs.empty())
+      add(long_pairs.emplace_back(planned_long_pairs(state)), 1);
   }
   return time_left(all, true);
 }

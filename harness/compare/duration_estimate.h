@@ -7,11 +7,12 @@
 
 namespace harness {
 
-// A benchmark with short batches needs a pair first. Its calibration can't show how much of the overhead shrinks with
-// the batches, or is shared by all benchmarks of a process.
+// A benchmark with short runs needs a pair first. Its calibration can't show how much of the overhead shrinks with
+// the run, or is shared by all benchmarks of a process.
 bool can_estimate_duration(std::span<const BenchmarkState> states);
 
-// Returns the seconds that are left. `background_share` is the fraction of the cores' time that other programs use.
+// Returns the seconds that are left if no benchmark is noisier than it used to be. `background_share` is the fraction
+// of the cores' time that other programs use.
 double estimated_duration_s(std::span<const BenchmarkState> states, double background_share);
 
 }  // namespace harness

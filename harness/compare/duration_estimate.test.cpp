@@ -57,9 +57,9 @@ TEST_F(DurationEstimate, UsesTheHistoryIfThereIsOne) {
 
 TEST_F(DurationEstimate, AllowsForOtherProgramsInPlannedBatchesOnly) {
   add_benchmark(0.05);
-  EXPECT_NEAR(estimated_duration_s(states_, 0.5), 12 * 2 * (0.05 + 1.5 * 0.01), 1e-9);
+  EXPECT_NEAR(estimated_duration_s(states_, 0.5), 8 * 2 * (0.05 + 1.5 * 0.01), 1e-9);
   states_[0].measured.pairs.emplace_back();
-  EXPECT_NEAR(estimated_duration_s(states_, 0.5), 11 * 2 * (0.05 + 0.01), 1e-9);
+  EXPECT_NEAR(estimated_duration_s(states_, 0.5), 7 * 2 * (0.05 + 0.01), 1e-9);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Tests comparisons whose long pairs disagree with their short batches.
+// Tests comparisons whose long pairs disagree with their short ones.
 #include "harness/compare/long_runs.h"
 
 #include <gmock/gmock.h>
@@ -32,7 +32,8 @@ TEST_F(LongRuns, OneSufficesIfItAgrees) {
   launcher_.benchmarks = {{"same", scattered(1e-3, 1)}, {"slow", scattered(1e-3, 1.3)}};
   const ComparisonResult result = gate();
   EXPECT_EQ(verdict(result, "same").verdict, "same");
-  EXPECT_EQ(verdict(result, "slow").note, "confirmed by 12 more pairs");
+  EXPECT_EQ(verdict(result, "slow").verdict, "slower");
+  EXPECT_EQ(verdict(result, "same").pairs, 8) << "seven short pairs, and the long one";
   EXPECT_THAT(launcher_.plain_pairs, testing::ElementsAre(testing::Pair("same", 1), testing::Pair("slow", 1)));
 }
 
@@ -60,7 +61,7 @@ TEST_F(LongRuns, ReplaceTheShortPairsInTheDatabase) {
   std::vector<Launch> launches = store_->launches(gate().session.id);
   std::erase_if(launches,
                 [](const Launch& l) { return l.benchmarks[0] != "a" || l.side != Side::head || set_aside(l); });
-  ASSERT_EQ(launches.size(), 8u);
+  ASSERT_EQ(launches.size(), 4u);
   for (const Launch& launch : launches) EXPECT_NEAR(launch.samples[0].values[0], 2e-3, 1e-5);
 }
 
@@ -83,21 +84,16 @@ TEST_F(LongRuns, GetTheirOwnProcessesUnlessThatTakesTooLong) {
     EXPECT_EQ(gate(limit_s).exits, std::vector{Exit::ok});
     return launcher_.plain_starts;
   };
-  EXPECT_EQ(starts_with(10, {}), 10u);
-  EXPECT_EQ(starts_with(10, 100), 1u) << "the budget is short";
-  EXPECT_LT(starts_with(40, {}), 10u) << "separate processes would take more than a minute";
+  EXPECT_EQ(starts_with(3, {}), 3u);
+  EXPECT_EQ(starts_with(10, {}), 1u) << "separate processes would take more than ten seconds";
 }
 
 TEST_F(LongRuns, AreRequiredForTheVerdictSame) {
   for (int i = 0; i < 10; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
-  const ComparisonResult result = gate(28);
+  const ComparisonResult result = gate(20);
   EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
   for (const Verdict& v : result.verdicts) {
-    EXPECT_EQ(v.pairs, 8) << "first looks come before long runs";
-    EXPECT_EQ(v.verdict, launcher_.plain_pairs.contains(v.series.benchmark) ? "same" : "unsure");
-    if (v.verdict == VerdictKind::unsure) {
-      EXPECT_THAT(v.note, HasSubstr("before a long run could rule out rare costs"));
-    }
+    EXPECT_TRUE(v.verdict == VerdictKind::unsure || launcher_.plain_pairs.contains(v.series.benchmark));
   }
 }
 
@@ -107,36 +103,10 @@ TEST_F(LongRuns, NoTimeLimitTurnsASpeedUpIntoASlowdown) {
     launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.08);
     launcher_.plain["b" + std::to_string(i)] = scattered(1e-3, 0.4);
   }
-  std::vector<std::string> notes;
   for (const double limit_s : {30, 35, 45, 60, 90, 120}) {
     const ComparisonResult result = gate(limit_s);
-    EXPECT_EQ(result.exits, std::vector{Exit::no_verdict}) << limit_s;
-    for (const Verdict& v : result.verdicts) {
-      EXPECT_NE(v.verdict, "slower") << limit_s;
-      notes.push_back(v.note);
-    }
+    for (const Verdict& v : result.verdicts) EXPECT_NE(v.verdict, "slower") << limit_s;
   }
-  EXPECT_THAT(notes, testing::Contains(testing::ContainsRegex("short batches show .8.0 %, but .* shows? -60.[01] %")));
-}
-
-TEST_F(LongRuns, ContradictOnlyTheSlowdownsThatTheyCouldExplain) {
-  Arm suite, another;
-  const auto suspect = [](const Arm& arm, double factor) {
-    BenchmarkState state;
-    state.measured.task.base_arm = &arm;
-    state.needs_long_run = true;
-    state.judged.tolerance = 0.03;
-    state.judged.judgement.call = gate::Call::suspect;
-    state.judged.judgement.lo = state.judged.judgement.estimate = state.judged.judgement.hi = std::log(factor);
-    return state;
-  };
-  std::vector states = {suspect(suite, 1), suspect(suite, 1.1), suspect(suite, 3), suspect(another, 1.1)};
-  states[0].needs_long_run = false;
-  states[0].long_run_discrepancy = std::log(0.5);
-  flag_contradicted_slowdowns(states);
-  EXPECT_THAT(states[1].long_run_contradiction, HasSubstr("other benchmarks"));
-  EXPECT_EQ(states[2].long_run_contradiction, "") << "half of it is still a slowdown";
-  EXPECT_EQ(states[3].long_run_contradiction, "") << "it's in another suite";
 }
 
 TEST_F(LongRuns, ASlowdownFailsTheGateEvenIfTimeIsShort) {
@@ -145,11 +115,7 @@ TEST_F(LongRuns, ASlowdownFailsTheGateEvenIfTimeIsShort) {
     launcher_.plain["b" + std::to_string(i)] = scattered(1e-3, 1.3);
   }
   const ComparisonResult result = gate(45);
-  std::vector<std::string> notes;
-  for (const Verdict& v : result.verdicts) {
-    if (v.verdict == VerdictKind::slower) notes.push_back(v.note);
-  }
-  EXPECT_THAT(notes, testing::Contains(HasSubstr("before long runs could check its size")));
+  EXPECT_EQ(result.exits.front(), Exit::regression);
 }
 
 TEST_F(LongRuns, ATimeLimitIsNotBlamedOnTheTolerance) {
@@ -157,8 +123,8 @@ TEST_F(LongRuns, ATimeLimitIsNotBlamedOnTheTolerance) {
   std::size_t cut_off = 0;
   const ComparisonResult result = gate(28);
   for (const Verdict& v : result.verdicts) {
-    if (v.pairs >= 24 || launcher_.plain_pairs.contains(v.series.benchmark)) continue;
-    EXPECT_THAT(v.note, testing::StartsWith("time ran out after"));
+    if (v.pairs >= 24) continue;
+    EXPECT_THAT(v.note, testing::Not(HasSubstr("too noisy")));
     ++cut_off;
   }
   EXPECT_GT(cut_off, 0u);

@@ -17,23 +17,22 @@
 #include "harness/compare/core_sharing_notes.h"
 #include "harness/compare/duration_estimate.h"
 #include "harness/compare/launch_buffer.h"
-#include "harness/compare/layout_probe.h"
 #include "harness/compare/long_runs.h"
 #include "harness/compare/remembered.h"
 #include "harness/compare/resume.h"
 #include "harness/compare/runner.h"
-#include "harness/compare/sequential_test.h"
-#include "harness/compare/settled_by_counts.h"
 #include "harness/compare/warm_up_check.h"
 #include "harness/gate/notes.h"
 #include "harness/notices.h"
-#include "harness/pairing/batch_length.h"
 #include "harness/pairing/deferred.h"
 #include "harness/pairing/overlap.h"
+#include "harness/pairing/server_turns.h"
 #include "harness/process/background_load.h"
 #include "harness/process/private_folders.h"
 #include "harness/process/runtime_traits.h"
+#include "harness/profile/cause_search.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/headline.h"
 #include "harness/terminal/plural.h"
 #include "harness/terminal/text.h"
 
@@ -58,6 +57,8 @@ std::string pairings_text(std::span<const BenchmarkState> states, Launcher& laun
   return text;
 }
 
+constexpr double noisy_factor = 2.5;  // noisy benchmarks need about 20 pairs instead of 8
+
 std::string limit_text(double estimate_s, const TimeForPairs& time) {
   if (estimate_s > time.longest_s) return "more than the limit of " + duration_text(time.longest_s);
   if (estimate_s > time.planned_s || time.planned_s == time.longest_s)
@@ -66,7 +67,7 @@ std::string limit_text(double estimate_s, const TimeForPairs& time) {
                      duration_text(time.longest_s));
 }
 
-// Describes the plan of a comparison in one line, such as "plan   3 benchmarks and 2 self-checks; ...; about 40 s if
+// Describes the plan of a comparison in one line, such as "plan   3 benchmarks and 2 self-checks; ...; 40 s to 80 s if
 // nothing changed, at most 5 min; seed 7". The estimate uses earlier comparisons on this kind of machine. If preparing
 // data takes most of the time, the line mentions that.
 std::string plan_text(std::span<const BenchmarkState> states, const std::string& pairings, double estimate_s,
@@ -81,11 +82,12 @@ std::string plan_text(std::span<const BenchmarkState> states, const std::string&
     total_s += pairs * measured.pair_s;
     preparing_s += pairs * 2 * measured.task.prepared_s / double(measured.cores);
   }
-  return fmt::format("plan   {} and {}{}; about {} if nothing changed{}{}, {}; seed {}",
-                     number_of(states.size() - controls, "benchmark"), number_of(controls, "self-check"), pairings,
-                     duration_text(estimate_s), with_history > 0 ? " (judging by earlier sessions)" : "",
-                     preparing_s > 0.5 * total_s ? ", most of it to prepare data (W125)" : "",
-                     limit_text(estimate_s, time), seed);
+  return fmt::format(
+      "plan   {} and {}{}; {} to {} if nothing changed{}{}, {}; seed {}",
+      number_of(states.size() - controls, "benchmark"), number_of(controls, "self-check"), pairings,
+      duration_text(estimate_s), duration_text(std::clamp(time.longest_s, estimate_s, noisy_factor * estimate_s)),
+      with_history > 0 ? " (judging by earlier sessions)" : "",
+      preparing_s > 0.5 * total_s ? ", most of it to prepare data (W125)" : "", limit_text(estimate_s, time), seed);
 }
 
 constexpr Notice<std::string, std::string> leaves_files_behind{
@@ -112,13 +114,16 @@ double batch_duration_ratio(const PairedTask& task) {
   return std::max(median_ratio, 1 / median_ratio);
 }
 
-std::vector<Finding> findings_of(const PairedTask& task) {
+std::vector<Finding> findings_of(const BenchmarkState& state) {
+  const PairedTask& task = state.measured;
   std::vector<Finding> findings;
   const std::string& name = task.name();
+  const std::size_t long_pairs = task.task.is_plain ? std::min<std::size_t>(state.long_pairs.disturbed, 1) : 0;
   if (task.disturbed > 0) {
     const bool could_take_turns = task.task.pairing == Pairing::twin && can_pair(task.task, Pairing::lockstep);
     const auto& notice = could_take_turns ? notices::disturbed_together : notices::disturbed;
-    findings.push_back(notice(name, task.disturbed, task.pairs.size(), task.disturbance, task.repeated));
+    findings.push_back(notice(name, task.disturbed + long_pairs, task.pairs.size(), task.disturbance,
+                              task.repeated + state.long_pairs.repeated));
   }
   if (const std::optional<Finding> warm_up_warning = never_steady(task)) findings.push_back(*warm_up_warning);
   const bool is_program = task.task.base_arm != nullptr && is_whole_program(task.task.base_arm->suite.kind);
@@ -141,7 +146,7 @@ std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_o
   std::vector<gate::Judged> judgements;
   for (BenchmarkState& state : states) {
     if (state.is_control || state.measured.pairs.empty() || !state.measured.failure.empty()) continue;
-    std::ranges::copy(findings_of(state.measured), std::back_inserter(findings));
+    std::ranges::copy(findings_of(state), std::back_inserter(findings));
     judged.push_back(&state);
     judgements.push_back(state.judged);
   }
@@ -155,18 +160,6 @@ std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_o
       judged[i]->remark += (judged[i]->remark.empty() ? "" : "; ") + note;
   }
   return findings;
-}
-
-// Most benchmarks are decided by short batches, so it pays to run several in one process. The long pair checks the
-// result.
-void plan_rounds(BenchmarkState& state) {
-  Task& task = state.measured.task;
-  if (can_shorten(task) && first_share(task.base_arm->suite.kind) < 1) {
-    task.grouping = Grouping::always;
-    state.usual_task = task;
-    grow_batches(state);
-  }
-  plan_long_run(state);
 }
 
 TimeForPairs time_budget_for_pairs(std::span<const BenchmarkState> states, const TimeLimit& limit) {
@@ -198,20 +191,53 @@ std::string change_so_far(const PairedTask& task) {
   return base > 0 && head > 0 ? fmt::format(", {:+.1f} % so far", 100 * (head / base - 1)) : "";
 }
 
+// Returns a text such as "BM_Parse takes 2.9 times as long" if the benchmark fails a gate; else "".
+std::string failure_reason(const BenchmarkState& slower, std::span<const BenchmarkState> states, const Policy& policy) {
+  const Verdict verdict = gate::decide(evidence_of(slower), policy, today());
+  // A server's result is only final after check_server().
+  const bool fails = shown_as(verdict) == Shown::slower && !is_server(slower.measured.task);
+  return fails && judge_controls(states).empty() ? reason(Result::slower, std::span(&verdict, 1)) : "";
+}
+
+// The causes are searched after all benchmarks. If that's a long wait, the first one is worth an extra profile.
+void say_cause(const BenchmarkState& slower, const ComparisonContext& context, double left_s) {
+  constexpr double min_wait_s = 20;
+  const Request& request = context.request;
+  if (!request.find_causes || !request.pair.empty() || request.fail_fast || context.policy.budget_s) return;
+  const Verdict verdict = gate::decide(evidence_of(slower), context.policy, today());
+  if (left_s < min_wait_s || !needs_cause(verdict)) return;
+  for (const Cause& cause :
+       find_causes({{&verdict, &slower.measured}}, context.sides, context.tools, cause_allowance_s(left_s))) {
+    if (!cause.function.empty()) context.tools.listener.say("cause    " + cause_text(cause));
+  }
+}
+
 // Runs the session (runner.h), and stores its pairs. Confirmations get a session of their own, with new processes,
-// layouts and start orders. `announce` is called once, as soon as the session's duration can be estimated.
-void measure(std::span<BenchmarkState> states, const ComparisonContext& context, const TimeForPairs& time,
-             std::function<void()> announce) {
+// layouts and start orders. `plan_for` returns the line that announces the given duration.
+void measure(PairedResults& results, const ComparisonContext& context, const TimeForPairs& time,
+             const std::function<double()>& estimate_s, const std::function<std::string(double)>& plan_for) {
+  const std::span<BenchmarkState> states = results.states;
   Tools& tools = context.tools;
   std::optional<OpenSession> confirmation_session;
   LaunchBuffer buffer(tools.store);
-  const auto announce_if_possible = [&] {
-    if (announce && can_estimate_duration(states)) std::exchange(announce, {})();
+  const Deadline start = tools.launcher.now();
+  std::optional<double> announced_s;
+  const auto announce = [&] {
+    const double total_s = seconds_since(tools.launcher, start) + estimate_s();
+    announced_s = noisy_factor * total_s;
+    tools.listener.say(plan_for(total_s));
   };
-  announce_if_possible();
-  const auto on_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
-    buffer.add((confirmation_session ? *confirmation_session : context.session).id(), pair);
-    announce_if_possible();
+  if (can_estimate_duration(states)) announce();
+  const auto on_pair = [&](std::int64_t session, const PairedTask& task, std::span<const Launch> pair, double done,
+                           double left_s) {
+    constexpr double min_correction_s = 10;
+    buffer.add(session, pair);
+    if (!announced_s && can_estimate_duration(states)) announce();
+    const double spent_s = seconds_since(tools.launcher, start);
+    if (announced_s && spent_s > *announced_s && left_s >= min_correction_s) {
+      tools.listener.say(fmt::format("plan   this takes longer than announced: about {} more", duration_text(left_s)));
+      announced_s = spent_s + left_s;
+    }
     tools.launcher.will_take(left_s);
     tools.listener.show(done, left_s, task.name() + change_so_far(task));
   };
@@ -219,11 +245,23 @@ void measure(std::span<BenchmarkState> states, const ComparisonContext& context,
     tools.listener.say(fmt::format("confirm  measuring {} again", suspects.size() == 1
                                                                       ? suspects[0]->name()
                                                                       : fmt::format("{} benchmarks", suspects.size())));
+    if (confirmation_session) return;
     NewSession confirm = context.wanted;
     confirm.kind = SessionKind::confirm;
     confirm.parent = context.session.id();
     confirm.seed = context.random() >> 1;
     confirmation_session.emplace(tools.store, confirm);
+  };
+  bool has_said_failure = false;
+  const auto found_slower = [&](const BenchmarkState& state) {
+    const std::string why = failure_reason(state, states, context.policy);
+    if (why.empty()) return false;
+    const bool is_gate = context.request.kind == SessionKind::gate;
+    if (!std::exchange(has_said_failure, true)) {
+      tools.listener.say(fmt::format("slower  {}{}", why, is_gate ? ", so the gate will fail" : ""));
+      say_cause(state, context, estimate_s());
+    }
+    return results.has_failed_fast = context.request.fail_fast;
   };
   const SessionRule rule{.policy = context.policy,
                          .time_limit_s = time.usual_s,
@@ -233,11 +271,20 @@ void measure(std::span<BenchmarkState> states, const ComparisonContext& context,
                          .precision = context.request.precision.value_or(0)};
   Deferred final_flush;
   final_flush.set([&] { buffer.store(); });
-  finishing(final_flush, [&] {
-    run_session(states, tools.launcher, context.random, rule,
-                {.looked = on_pair, .rechecked = on_pair, .will_recheck = will_recheck});
-  });
-  if (announce) announce();  // Time ran out in the first round.
+  try {
+    finishing(final_flush, [&] {
+      run_session(states, tools.launcher, context.random, rule,
+                  {.looked = [&](const auto&... pair) { on_pair(context.session.id(), pair...); },
+                   .rechecked = [&](const auto&... pair) { on_pair(confirmation_session->id(), pair...); },
+                   .will_recheck = will_recheck,
+                   .found_slower = found_slower});
+    });
+  } catch (const Error& error) {
+    if (!error.is_interrupt()) throw;
+    results.interruption = error;
+    return;
+  }
+  if (!announced_s) announce();  // Time ran out in the first round.
   if (confirmation_session) confirmation_session->done();
 }
 
@@ -258,13 +305,12 @@ PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& co
   const BackgroundLoad load_since_calibration;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
   std::vector<BenchmarkState>& states = results.states;
-  isolate_long_runs_if_affordable(states, limit.left_s());
-  for (BenchmarkState& state : states) plan_rounds(state);
   std::vector<Task> controls = control_tasks(context.policy.tolerance, tools.launcher, results.control_arms);
   const bool has_controls = !controls.empty();
   if (!has_controls) results.diagnostics.add_blocking(std::vector{notices::no_self_check("")});
   std::ranges::move(calibrate_self_checks(std::move(controls), tools, context.random).states,
                     std::back_inserter(states));
+  plan_runs(states, limit.left_s());
   if (context.request.resume) restore_pairs(tools.store, session, states);
 
   const TimeForPairs time = time_budget_for_pairs(states, limit);
@@ -273,24 +319,15 @@ PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& co
   std::size_t restored_pairs = 0;
   for (const BenchmarkState& state : states) restored_pairs += state.measured.pairs.size();
   if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));
-  const Deadline start = tools.launcher.now();
   const BackgroundLoad background_load;
   const std::string pairings = pairings_text(states, tools.launcher);  // places() mustn't be called while pairs run
-  measure(states, context, time, [&] {
-    const double left_s = estimated_duration_s(states, load_since_calibration.share().value_or(0));
-    const double total_s = seconds_since(tools.launcher, start) + left_s;
-    tools.listener.say(plan_text(states, pairings, total_s, time, context.wanted.seed));
-  });
+  measure(
+      results, context, time, [&] { return estimated_duration_s(states, load_since_calibration.share().value_or(0)); },
+      [&](double total_s) { return plan_text(states, pairings, total_s, time, context.wanted.seed); });
   results.diagnostics.add(core_sharing_notes(states));
   results.others_share = background_load.share().value_or(0);
   if (has_controls) results.self_check = self_check_of(states, results.diagnostics);
   results.diagnostics.add(add_noise_notes(states, context.sides.is_one_build));
-  results.diagnostics.add(probe_layouts(states, tools.launcher, context.random, time.usual_s * layout_share,
-                                        tools.listener,
-                                        [&](std::span<const Launch> pair) { tools.store.add(session, pair); }));
-  const double left_s = time.usual_s - seconds_since(tools.launcher, start);
-  const Effort effort;
-  settle_by_counts(states, {tools, session, effort, context.random, left_s}, context.policy, today());
   return results;
 }
 

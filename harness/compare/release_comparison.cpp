@@ -86,7 +86,7 @@ std::optional<Release> release_of(const Request& request, VersionPair& sides, To
   Release release{request, {}, {}};
   release.request.base.text = ref;
   release.request.release.clear();
-  release.request.resume = false;
+  release.request.resume = release.request.find_causes = false;
   release.request.measuring.seed.reset();
   try {
     release.sides = prepare_versions(release.request, tools);

@@ -48,7 +48,7 @@ void restore_pairs(Store& store, std::int64_t session, std::span<BenchmarkState>
     for (auto& [round, pair] : rounds[{task.base_arm->listing.lane, task.base.impl, task.base.name}]) {
       if (!pair[0] || !pair[1] || pair[0]->pairing != task.pairing) continue;
       if (pair[0]->samples.at(0).series.clock != task.base.clock) continue;
-      if (task.iterations > 0) task.iterations = pair[0]->samples.at(0).iterations;
+      if (task.iterations > 0 && !task.is_plain) task.iterations = pair[0]->samples.at(0).iterations;
       state.measured.pairs.push_back({std::move(*pair[0]), std::move(*pair[1])});
     }
   }

@@ -1,283 +1,297 @@
 #include "harness/compare/runner.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 #include <cstddef>
 #include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <utility>
 #include <vector>
 
 #include "harness/compare/confirmation.h"
 #include "harness/compare/long_runs.h"
-#include "harness/compare/sequential_test.h"
+#include "harness/compare/observations.h"
+#include "harness/compare/progress_forecast.h"
 #include "harness/compare/time_budget.h"
 #include "harness/compare/unmeasured_reasons.h"
-#include "harness/gate/policy.h"
+#include "harness/error.h"
 #include "harness/gate/settle.h"
 #include "harness/gate/work_per_operation.h"
-#include "harness/pairing/time_left.h"
+#include "harness/pairing/groups.h"
 #include "harness/runs/work_normalisation.h"
 #include "harness/versions/benchmark_selection.h"
 
 namespace harness {
 namespace {
 
-// Predicts the remaining time of a session. It only observes, and never affects what is measured.
-class ProgressForecast {
- public:
-  struct Estimate {
-    double done = 0;  // a fraction, which never decreases
-    double left_s = 0;
-  };
-
-  // The arguments must outlive the forecast.
-  ProgressForecast(std::span<const BenchmarkState> states, const Launcher& launcher, const SessionRule& rule,
-                   const TimeBudget& budget)
-      : states_(states), launcher_(launcher), rule_(rule), budget_(budget) {}
-
-  // From now on, only the suspects are measured: up to `max_pairs` pairs each, until `end`.
-  void expect_confirmation(std::span<BenchmarkState* const> suspects, std::span<const std::size_t> max_pairs,
-                           Deadline end);
-
-  Estimate after_pair_of(const PairedTask& task);
-
- private:
-  // How many pairs a benchmark will probably have in the end, predicted when it had `predicted_at` pairs.
-  struct ExpectedPairs {
-    std::size_t predicted_at = 0, to_decide = 0;
-    bool seems_changed = false;
-  };
-  struct NewPairs {
-    std::size_t max_pairs = 0, judged = 0;
-    bool all_agree = true;  // the first `judged` pairs all agree
-  };
-  const ExpectedPairs& expected_pairs(const BenchmarkState& state);
-  double remaining_test_s();
-  double remaining_confirmation_s();
-
-  const std::span<const BenchmarkState> states_;
-  const Launcher& launcher_;
-  const SessionRule& rule_;
-  const TimeBudget& budget_;
-  const Deadline start_ = launcher_.now();
-  std::map<const BenchmarkState*, ExpectedPairs> expected_;
-  std::map<const BenchmarkState*, NewPairs> new_pairs_;
-  Deadline end_ = {};
-  std::optional<Deadline> estimated_at_;
-  Estimate estimate_;
-};
-
-std::size_t likely_pairs_to_decide(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
-  constexpr std::size_t min_pairs_for_noise = 4;  // enough for a rough estimate of the noise
-  const std::size_t pairs_done = state.measured.pairs.size(), first = gate::looks.front().pairs;
-  std::size_t next = pairs_done + pairs_until_next_look(state, judged, rule);
-  if (next == pairs_done) return pairs_done;
-  const double change_size = std::abs(judged.judgement.estimate), tolerance = judged.tolerance;
-  double needed = state.usual_pairs;
-  if (pairs_done >= (needed > 0 ? first : min_pairs_for_noise)) {
-    const double width_ratio = excess_width(state, judged, rule);
-    needed = std::max(gate::expected_pairs(judged.judgement.spread, std::max(change_size, tolerance)),
-                      double(pairs_done) * width_ratio * width_ratio);
+const char* phase_text(gate::Phase phase) {
+  switch (phase) {
+    case gate::Phase::screening:
+      return "first pair";
+    case gate::Phase::suspecting:
+      return "large change suspected";
+    case gate::Phase::testing:
+      return "sequential test";
+    case gate::Phase::checking_long_runs:
+      return "check by long runs";
+    case gate::Phase::switching_to_long:
+      return "long runs replace the short ones";
+    case gate::Phase::confirming_early:
+      return "early confirmation";
+    case gate::Phase::confirming:
+      return "confirmation";
+    case gate::Phase::done:
+      break;
   }
-  // At the first look, the confidence interval spans all pairs, so a single outlier leaves the benchmark undecided.
-  const auto exceeds_tolerance = [&](double difference) { return std::abs(difference) >= tolerance; };
-  if (pairs_done < first && change_size < tolerance && std::ranges::any_of(judged.differences, exceeds_tolerance))
-    next = next_look(next);
-  return std::size_t(std::clamp(needed, double(next), double(gate::looks.back().pairs)));
+  return "done";
 }
 
-// Returns the extra seconds that later looks take because their batches are longer than the latest pair's.
-double extra_seconds_for_longer_batches(const BenchmarkState& state, std::size_t total_pairs) {
-  const PairedTask& task = state.measured;
-  const std::size_t short_pairs = std::max(gate::looks[1].pairs, task.pairs.size());
-  if (!state.usual_task || total_pairs <= short_pairs) return 0;
-  return double(total_pairs - short_pairs) * 2 * (state.usual_task->measured_s - task.task.measured_s) /
-         double(task.cores);
-}
-
-void ProgressForecast::expect_confirmation(std::span<BenchmarkState* const> suspects,
-                                           std::span<const std::size_t> max_pairs, Deadline end) {
-  for (std::size_t i = 0; i < suspects.size(); ++i) new_pairs_[suspects[i]].max_pairs = max_pairs[i];
-  end_ = end;
-  estimated_at_.reset();
-}
-
-const ProgressForecast::ExpectedPairs& ProgressForecast::expected_pairs(const BenchmarkState& state) {
-  const std::size_t pairs_done = state.measured.pairs.size();
-  const auto [found, is_new] = expected_.try_emplace(&state);
-  ExpectedPairs& expected = found->second;
-  // After the first look, nothing new is known until the next look.
-  const bool is_current = pairs_done == expected.predicted_at ||
-                          (expected.predicted_at >= gate::looks.front().pairs && pairs_done > expected.predicted_at &&
-                           pairs_done < next_look(expected.predicted_at));
-  if (!is_new && is_current) return expected;
-  gate::Judged judged;
-  if (pairs_done > 0) {
-    const gate::Contrast contrast = contrast_of(state.measured);
-    judged = gate::judge(contrast, gate::tolerance_of(rule_.policy, contrast.series, contrast.base), false);
+// Example: "large change suspected at +41.0 %: 1 short, 1 long"
+std::string step_text(const BenchmarkState& state, const gate::Step& step) {
+  std::string text = phase_text(step.phase);
+  if (!state.judged.differences.empty() && state.judged.scale == stats::Scale::ratio)
+    text += fmt::format(" at {:+.1f} %", 100 * std::expm1(state.judged.judgement.estimate));
+  const Task& task = state.measured.task;
+  const char* separator = ": ";
+  for (const auto& [pairs, kind] : {std::pair(step.pairs, task.is_long    ? "long"
+                                                          : task.is_plain ? "short"
+                                                                          : "more"),
+                                    std::pair(step.long_pairs, "long"), std::pair(step.fresh_pairs, "new")}) {
+    if (pairs > 0) text += fmt::format("{}{} {}", std::exchange(separator, ", "), pairs, kind);
   }
-  const bool seems_changed = urgency_of(state, judged) > 0 || gate::needs_confirmation(judged);
-  return expected = {pairs_done, likely_pairs_to_decide(state, judged, rule_), seems_changed && !state.is_control};
+  return text;
 }
 
-double ProgressForecast::remaining_test_s() {
-  std::vector<RemainingWork> all, requested;
-  double growth_s = 0;
-  const auto add = [&](const PairedTask& task, std::size_t total_pairs) {
-    const std::size_t pairs_done = task.pairs.size();
-    if (total_pairs > pairs_done) all.push_back(remaining_work(task, double(total_pairs - pairs_done)));
-    if (task.wanted > pairs_done) requested.push_back(remaining_work(task, double(task.wanted - pairs_done)));
-  };
-  for (const BenchmarkState& state : states_) {
-    if (!state.measured.failure.empty()) continue;
-    const ExpectedPairs& expected = expected_pairs(state);
-    const std::size_t to_decide = std::max(expected.to_decide, state.measured.wanted);
-    const std::size_t to_confirm = expected.seems_changed ? gate::clear_pairs(rule_.versions) : 0;
-    add(state.measured, to_decide + to_confirm - std::min(to_confirm, state.fresh.pairs.size()));
-    if (!needs_no_longer_batches(state, rule_)) growth_s += extra_seconds_for_longer_batches(state, to_decide);
-    if (state.needs_long_run) add(state.long_pairs, std::max<std::size_t>(1, state.long_pairs.wanted));
-  }
-  end_ = budget_.likely_end(time_left(requested, true));
-  return time_left(all, true) + growth_s;
-}
-
-double ProgressForecast::remaining_confirmation_s() {
-  std::vector<RemainingWork> all;
-  for (auto& [suspect, progress] : new_pairs_) {
-    const PairedTask& fresh = suspect->fresh;
-    const std::size_t pairs_done = fresh.pairs.size();
-    if (std::exchange(progress.judged, pairs_done) != pairs_done) progress.all_agree = is_clearly_confirmed(*suspect);
-    const std::size_t total_pairs = progress.all_agree ? fresh.wanted : progress.max_pairs;
-    if (fresh.failure.empty() && total_pairs > pairs_done)
-      all.push_back(remaining_work(fresh, double(total_pairs - pairs_done)));
-  }
-  return time_left(all, true);
-}
-
-ProgressForecast::Estimate ProgressForecast::after_pair_of(const PairedTask& task) {
-  // One process reports the pairs of many benchmarks at once, and each estimate looks at all of them.
-  constexpr double min_update_interval_s = 0.05;
-  if (estimated_at_ && seconds_since(launcher_, *estimated_at_) < min_update_interval_s) return estimate_;
-  const double needed_s = new_pairs_.empty() ? remaining_test_s() : remaining_confirmation_s();
-  const double launch_s = task.pair_s * double(task.together * task.cores);  // A running launch always finishes.
-  estimate_.left_s = std::min(needed_s, std::max(seconds_until(launcher_, end_), launch_s));
-  const double spent_s = seconds_since(launcher_, start_);
-  estimate_.done = std::max(estimate_.done, spent_s / (spent_s + estimate_.left_s + 1e-9));
-  estimated_at_ = launcher_.now();
-  return estimate_;
-}
-
-// Measures the pairs that the sequential test requests and the time budget grants, and reports the progress.
+// Measures the pairs that the rule requests and the time budget grants, and reports them.
 class Runner {
  public:
   Runner(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,
          const SessionEvents& events)
       : states_(states), launcher_(launcher), random_(random), rule_(rule), events_(events) {
-    for (BenchmarkState& state : states_) short_pairs_.push_back(&state.measured);
+    std::vector<const Task*> tasks;
+    for (BenchmarkState& state : states_) {
+      short_pairs_.push_back(&state.measured);
+      reports_[&state].round = std::int64_t(state.measured.pairs.size());
+      if (!state.is_control) tasks.push_back(&state.measured.task);
+    }
+    benchmarks_ = tasks.size();
+    if (launcher_.measures()) launches_ = std::max<std::size_t>(1, groups_of(tasks).size());
   }
 
   void run() {
-    if (launcher_.measures()) take_looks();
-    for (BenchmarkState& state : states_) judge_pairs(state, rule_, true);
-    if (launcher_.measures()) {
-      check_suspects_with_long_runs();
-      confirm();
-    } else {
-      settle_recorded_suspects(states_, rule_);
+    if (!launcher_.measures()) {
+      for (BenchmarkState& state : states_) judge_pairs(state, rule_, true);
+      return settle_recorded_suspects(states_, rule_);
+    }
+    try {
+      take_looks();
+      finish_tests();
+      if (!has_stopped_ && !rule_.custom_test) confirm();
+    } catch (const Error& error) {
+      if (!error.is_interrupt()) throw;
+      finish_tests();
+      finish_confirmations(suspects_among(states_));
+      throw;
     }
   }
 
  private:
+  // Records which events a benchmark has had.
+  struct Reports {
+    std::int64_t round = 0;  // numbers the next pair that counts
+    bool has_long_pair = false, will_be_rechecked = false, is_slower = false;
+  };
+
+  gate::Observations observe(const BenchmarkState& state, std::size_t suspects = 0) const {
+    gate::Observations seen = observations_of(state, state.judged, rule_);
+    seen.benchmarks = rule_.versions * std::max<std::size_t>(benchmarks_, 1);
+    seen.suspects = rule_.versions * suspects;
+    return seen;
+  }
+
+  static bool is_measurable(const BenchmarkState& state) {
+    return state.measured.failure.empty() && state.fresh.failure.empty();
+  }
+
   void take_looks() {
     while (true) {
       rescale_planned_costs(short_pairs_);
-      const std::vector<PairRequest> requests = next_requests();
-      const std::optional<TimeGrant> grant = budget_.grant(requests, !suspects_among(states_).empty());
-      if (!grant) return;
-      take(with_free_confirmations(states_, grant->requests), grant->until, events_.looked);
-    }
-  }
-
-  std::vector<PairRequest> next_requests() {
-    std::vector<PairRequest> requests;
-    for (BenchmarkState& state : states_) {
-      judge_pairs(state, rule_, false);
-      const auto next_pairs = [&] { return pairs_until_next_look(state, state.judged, rule_); };
-      if (const std::size_t pairs = next_pairs() == 0 ? check_long_runs(state) : 0; pairs > 0) {
-        requests.push_back({&state, &state.long_pairs, pairs});
-      } else if (next_pairs() > 0) {
-        if (!needs_no_longer_batches(state, rule_)) grow_batches(state);
-        requests.push_back({&state, &state.measured, next_pairs()});
+      std::vector<PairRequest> requests;
+      for (BenchmarkState& state : states_) {
+        const PairRequest request{&state, next_step_of(state)};
+        if (request.step.pairs + request.step.long_pairs + request.step.fresh_pairs > 0) requests.push_back(request);
       }
+      const auto is_self_check = [](const PairRequest& request) { return request.state->is_control; };
+      const bool are_self_checks_over = std::ranges::none_of(requests, is_self_check);
+      if (are_self_checks_over && report_slowdowns()) return;
+      const bool is_answer_known = std::ranges::any_of(states_, is_confirmed_slower);
+      if (is_answer_known && !are_self_checks_over) std::erase_if(requests, std::not_fn(is_self_check));
+      const bool are_suspects = !rule_.custom_test && !suspects_among(states_).empty();
+      const std::optional<TimeGrant> grant = budget_.grant(requests, are_suspects, is_answer_known);
+      if (!grant) return;
+      take(grant->requests, grant->until);
     }
-    return requests;
   }
 
-  void check_suspects_with_long_runs() {
-    const Deadline end = budget_.likely_end(0);
-    const std::vector<PairRequest> requests =
-        missing_long_pairs(suspects_among(states_), seconds_until(launcher_, end));
-    if (!requests.empty()) take(requests, end, events_.looked);
-    for (const PairRequest& request : requests) check_long_runs(*request.state);
-    flag_contradicted_slowdowns(states_);
+  // Asks the rule, and carries out the parts of its answer that need no pairs.
+  gate::Step next_step_of(BenchmarkState& state) {
+    if (!is_measurable(state) || (state.recheck && !rule_.custom_test)) return {};
+    std::optional<std::size_t> custom_pairs;
+    if (!rule_.custom_test) {
+      judge_pairs(state, rule_, false);
+    } else if (!state.measured.pairs.empty()) {
+      custom_pairs = rule_.custom_test(state, false);
+    }
+    gate::Observations seen = observe(state);
+    seen.custom_pairs = custom_pairs;
+    gate::Step step = gate::next_step(seen);
+    if (step.phase == gate::Phase::switching_to_long) {
+      state.steps.push_back(step_text(state, step));
+      switch_to_long_runs(state, gate::check_long_runs(seen));
+      // The store drops a benchmark's earlier pairs when its rounds start again.
+      reports_[&state].round = 0;
+      for (const auto& pair : state.measured.pairs) report(state, state.measured, pair);
+      return next_step_of(state);
+    }
+    if (step.phase == gate::Phase::done && gate::is_early_suspect(seen) && settle_early(state, seen))
+      conclude_long_runs(state, seen);
+    if (step.phase == gate::Phase::screening && state.is_control) step = {gate::Phase::testing, seen.first_look};
+    if (step.phase == gate::Phase::screening) {  // Cores that would be idle take further pairs.
+      const std::size_t max_pairs = std::min(gate::thresholds.early_pairs - 1, seen.first_look);
+      step.pairs = std::clamp<std::size_t>(state.measured.cores / launches_, 1, max_pairs);
+    }
+    if (step.long_pairs > 0 && seen.long_runs.empty() && state.long_pairs.task.turns_for != NoSharingReason::collision)
+      state.long_pairs = planned_long_pairs(state);
+    if (step.needs_quieter_pairs) make_pairs_quieter(state);
+    if (step.fresh_pairs > 0) prepare_new_pairs(state);
+    return step;
+  }
+
+  // Returns true if the session should end now.
+  bool report_slowdowns() {
+    for (const BenchmarkState& state : states_) {
+      if (!events_.found_slower || !is_confirmed_slower(state) || std::exchange(reports_[&state].is_slower, true))
+        continue;
+      has_stopped_ |= events_.found_slower(state);
+    }
+    return has_stopped_;
+  }
+
+  void finish_tests() {
+    if (std::exchange(are_tests_over_, true)) return;
+    for (BenchmarkState& state : states_) {
+      if (state.measured.pairs.empty() || (state.recheck && !rule_.custom_test)) continue;
+      if (rule_.custom_test) {
+        rule_.custom_test(state, true);
+      } else {
+        judge_pairs(state, rule_, true);
+      }
+      if (!state.fresh.failure.empty()) fail_with(state.fresh, "", state.measured);
+      const gate::Observations seen = observe(state);
+      conclude_long_runs(state, seen);
+      // The noise of the first pairs doesn't show which tolerance would work.
+      if (seen.may_get_quieter && seen.pairs >= seen.first_look && !rule_.custom_test &&
+          gate::pairs_for_test(seen) > seen.pairs &&
+          state.judged.judgement.spread * gate::hopeless_ratio > state.judged.tolerance && !seen.is_too_imprecise)
+        state.judged.judgement.note = fmt::format("time ran out after {} pairs; allow more time", seen.pairs);
+      if (!rule_.custom_test) note_if_far_slower(state);
+    }
+  }
+
+  void note_if_far_slower(BenchmarkState& state) const {
+    const gate::Observations seen = observe(state);
+    state.far_slower_pairs = !state.is_control && gate::is_far_slower(seen) ? seen.pairs + seen.fresh.size() : 0;
   }
 
   void confirm() {
     const std::vector<BenchmarkState*> suspects = suspects_among(states_);
-    if (suspects.empty()) return;
-    is_confirming_ = true;
-    const Deadline end = budget_.likely_end(0);
-    const std::vector<std::size_t> max_pairs = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
-    const std::size_t pairs_if_all_agree = gate::clear_pairs(rule_.versions * suspects.size());
-    if (events_.will_recheck) events_.will_recheck(suspects);
-    forecast_.expect_confirmation(suspects, max_pairs, end);
-    std::vector<PairRequest> first_requests, extra_requests;
-    for (std::size_t i = 0; i < suspects.size(); ++i) {
-      PairedTask& fresh = suspects[i]->fresh;
-      const std::size_t wanted = std::min(max_pairs[i], pairs_if_all_agree);
-      if (wanted > fresh.pairs.size()) first_requests.push_back({suspects[i], &fresh, wanted - fresh.pairs.size()});
-      report_free_pairs(fresh);
+    if (!suspects.empty()) {
+      const Deadline end = budget_.likely_end(0);
+      const std::vector<std::size_t> max_pairs = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
+      forecast_.expect_confirmation(suspects, max_pairs, end);
+      std::vector<PairRequest> requests;
+      do {
+        requests.clear();
+        for (std::size_t i = 0; i < suspects.size(); ++i) {
+          gate::Step step = gate::next_step(observe(*suspects[i], suspects.size()));
+          const std::size_t allowed = max_pairs[i] - std::min(max_pairs[i], suspects[i]->fresh.pairs.size());
+          step.fresh_pairs = std::min(step.fresh_pairs, allowed);
+          if (step.fresh_pairs > 0 && is_measurable(*suspects[i])) requests.push_back({suspects[i], step});
+        }
+      } while (!requests.empty() && take(requests, end));
+      finish_confirmations(suspects);
     }
-    if (take(first_requests, end, events_.rechecked)) {
-      for (std::size_t i = 0; i < suspects.size(); ++i) {
-        PairedTask& fresh = suspects[i]->fresh;
-        if (max_pairs[i] > fresh.pairs.size() && fresh.failure.empty() && !is_clearly_confirmed(*suspects[i]))
-          extra_requests.push_back({suspects[i], &fresh, max_pairs[i] - fresh.pairs.size()});
-      }
-      take(extra_requests, end, events_.rechecked);
-    }
-    settle_suspects(suspects, rule_);
+    report_slowdowns();
   }
 
-  // Pairs from with_free_confirmations() are reported late, because they belong to the confirmation's session.
-  void report_free_pairs(const PairedTask& fresh) {
-    if (fresh.pairs.empty() || !events_.rechecked) return;
-    const auto [done, left_s] = forecast_.after_pair_of(fresh);
-    for (const auto& pair : fresh.pairs) events_.rechecked(fresh, pair, done, left_s);
+  void finish_confirmations(std::vector<BenchmarkState*> suspects) {
+    if (rule_.custom_test) return;
+    for (BenchmarkState* suspect : suspects) note_if_far_slower(*suspect);
+    settle_suspects(suspects, rule_);
+    for (BenchmarkState* suspect : suspects) {
+      if (!is_confirmed_slower(*suspect)) settle_early(*suspect, observe(*suspect));
+    }
+  }
+
+  static void fail_with(const PairedTask& failed, const char* where, PairedTask& measured) {
+    if (!measured.failure.empty()) return;
+    measured.failure = failed.failure + where;
+    measured.base_failure = failed.base_failure;
+    measured.common_failure = failed.common_failure;
+    measured.may_have_collided = failed.may_have_collided;
+  }
+
+  void report(BenchmarkState& state, const PairedTask& task, std::span<const Launch> pair) {
+    const PairEvent& event = &task == &state.fresh ? events_.rechecked : events_.looked;
+    if (!event) return;
+    rescale_planned_costs(short_pairs_);
+    const auto [done, left_s] = forecast_.after_pair_of(task);
+    if (&task == &state.fresh) return event(task, pair, done, left_s);
+    Reports& reports = reports_[&state];
+    const bool is_valid = pair[0].failure.empty() && pair[1].failure.empty();
+    const bool is_check = &task == &state.long_pairs && (reports.has_long_pair || !state.measured.task.is_plain);
+    std::array<Launch, 2> stored = {pair[0], pair[1]};
+    for (Launch& launch : stored) {
+      launch.round = is_check ? launch.round : reports.round;
+      if (is_check && launch.failure.empty()) set_aside(launch, Aside::apart, "a long run, to look for rare costs");
+    }
+    reports.round += is_valid && !is_check;
+    reports.has_long_pair |= is_valid && &task == &state.long_pairs;
+    event(task, stored, done, left_s);
   }
 
   // Returns false if the deadline came first.
-  bool take(std::span<const PairRequest> requests, Deadline deadline, const PairEvent& event) {
+  bool take(std::span<const PairRequest> requests, Deadline deadline) {
     std::vector<PairedTask*> tasks;
-    std::set<const PairedTask*> long_pairs, free_pairs;
-    for (const PairRequest& request : requests) {
-      request.task->wanted = request.task->pairs.size() + request.pairs;
-      tasks.push_back(request.task);
-      if (request.task == &request.state->long_pairs) long_pairs.insert(request.task);
-      if (request.task == &request.state->fresh && !is_confirming_) free_pairs.insert(request.task);
+    std::map<const PairedTask*, BenchmarkState*> owners;
+    std::vector<BenchmarkState*> new_suspects, first_long_pairs;
+    for (const auto& [state, step] : requests) {
+      for (const auto& [task, pairs] : PairRequest{state, step}.parts()) {
+        task->wanted = task->pairs.size() + pairs;
+        tasks.push_back(task);
+        owners[task] = state;
+      }
+      state->steps.push_back(step_text(*state, step));
+      if (step.fresh_pairs > 0 && !std::exchange(reports_[state].will_be_rechecked, true))
+        new_suspects.push_back(state);
+      if (step.long_pairs > 0 && state->long_pairs.pairs.empty()) first_long_pairs.push_back(state);
     }
-    const OnPair report = [&](PairedTask& current, std::span<const Launch> pair) {
-      if (free_pairs.contains(&current)) return;
-      rescale_planned_costs(short_pairs_);
-      const auto [done, left_s] = forecast_.after_pair_of(current);
-      if (!long_pairs.contains(&current)) return event(current, pair, done, left_s);
-      event(current, stored_long_pair(pair), done, left_s);
+    if (!new_suspects.empty() && events_.will_recheck) events_.will_recheck(new_suspects);
+    const OnPair on_pair = [&](PairedTask& task, std::span<const Launch> pair) {
+      report(*owners.at(&task), task, pair);
     };
-    const bool is_in_time = take_pairs(tasks, launcher_, random_, deadline, event ? report : OnPair());
+    const bool is_in_time = take_pairs(tasks, launcher_, random_, deadline, on_pair);
     for (PairedTask* task : tasks) task->wanted = task->pairs.size();
+    for (BenchmarkState* state : first_long_pairs) {
+      if (state->measured.task.is_plain && !state->long_pairs.pairs.empty())
+        state->measured.pairs.push_back(state->long_pairs.pairs.front());
+    }
+    for (const auto& [state, step] : requests) {
+      if (!state->long_pairs.failure.empty()) fail_with(state->long_pairs, " (in a long run)", state->measured);
+    }
     return is_in_time;
   }
 
@@ -287,7 +301,10 @@ class Runner {
   Random& random_;
   const SessionRule& rule_;
   const SessionEvents& events_;
-  bool is_confirming_ = false;
+  std::map<const BenchmarkState*, Reports> reports_;
+  std::size_t benchmarks_ = 0;  // without the self-checks
+  std::size_t launches_ = 1;    // the pairs of processes that a round of these benchmarks needs
+  bool are_tests_over_ = false, has_stopped_ = false;
   TimeBudget budget_{launcher_, rule_};
   ProgressForecast forecast_{states_, launcher_, rule_, budget_};
 };
@@ -314,6 +331,12 @@ gate::Evidence evidence_of(const BenchmarkState& state) {
   if (!task.failure.empty() || task.pairs.empty()) return unmeasured(task.task, why_no_pairs(task));
   std::string remark = method_note(state);
   if (!state.remark.empty()) remark += (remark.empty() ? "" : "; ") + state.remark;
+  for (const PairedTask* each : {&task, &state.long_pairs, &state.fresh}) {
+    if (!each->failure.empty() || each->base_failure.empty()) continue;
+    remark +=
+        (remark.empty() ? "the old version failed once: " : "; the old version failed once: ") + each->base_failure;
+    break;
+  }
   for (const Finding& finding : findings_of(changed_work_of(task)))
     remark += (remark.empty() ? "" : "; ") + finding.text;
   return {.contrast = contrast_of(task),
@@ -325,7 +348,8 @@ gate::Evidence evidence_of(const BenchmarkState& state) {
           .layout_spread = state.layout_spread,
           .does_same_work = state.does_same_work,
           .lacks_long_run = state.needs_long_run,
-          .long_run_contradiction = state.long_run_contradiction};
+          .long_run_contradiction = state.long_run_contradiction,
+          .far_slower_pairs = state.far_slower_pairs};
 }
 
 std::size_t first_look_of(const Task& task) { return task.seen ? 1 : gate::looks.front().pairs; }

@@ -1,7 +1,7 @@
 // Runs a session: it measures pairs until each benchmark is decided or time runs out, and then measures new pairs of
-// the benchmarks that look slower or faster. gate, ab, bisect, comparisons of files and the simulations of validate all
-// use this code, each with its own launcher. docs/judging.md explains the rule, and sequential_test.h, long_runs.h and
-// confirmation.h implement its parts. time_budget.h rations the time.
+// the benchmarks that look slower or faster. gate, ab, bisect, try, comparisons of files and the simulations of
+// validate all use this code, each with its own launcher. gate/rule.h decides what each benchmark needs next, and
+// time_budget.h which of them get it.
 #pragma once
 
 #include <functional>
@@ -28,15 +28,18 @@ struct BenchmarkState {
   std::optional<gate::ConfirmationResult> recheck = {};  // the confirmation's result
   std::string remark = {};                               // a note for the user
   std::optional<double> layout_spread = {};
-  bool does_same_work = false;          // according to counted instructions
+  bool does_same_work = false;          // only settle_by_counts() sets this
   double usual_pairs = 0;               // how many pairs decided it in earlier sessions; 0 if there were none
-  std::optional<Task> usual_task = {};  // the full-length task, if the first pairs are shortened
+  std::optional<Task> usual_task = {};  // the task as calibrated, if its pairs are short plain runs
   PairedTask long_pairs = {};
   bool needs_long_run = false;  // long pairs have neither agreed with the short ones nor replaced them yet
   std::string long_run_note = {};
-  double long_run_discrepancy = 0;          // long pairs minus short ones, as a log ratio; 0 unless they disagree
+  double long_run_discrepancy = 0;          // unused
   std::string long_run_contradiction = {};  // why a slowdown of the short pairs isn't confirmed, if long pairs doubt it
   bool isolates_long_run = false;           // long pairs get processes of their own, even if the suite starts slowly
+  bool has_quieter_pairs = false;           // make_pairs_quieter() has changed the task
+  std::size_t far_slower_pairs = 0;         // time ran out after so many pairs, which were all far slower; else 0
+  std::vector<std::string> steps = {};      // the steps that the rule took, in words
 
   const std::string& name() const { return measured.name(); }
 };
@@ -50,6 +53,9 @@ struct SessionRule {
   double longest_s = 0;      // replaces the time limit if a busy machine makes the first look slow
   std::size_t versions = 1;  // versions compared with the same base; they share the confirmation's error rate
   double precision = 0;      // keep measuring until intervals are this narrow (relative); 0: off
+  // Replaces the sequential test and the confirmation. It judges a benchmark that has pairs, and returns how many it
+  // wants in total. With `final`, no more will follow.
+  std::function<std::size_t(BenchmarkState&, bool final)> custom_test = {};
 };
 
 // Callbacks while a session runs. Each may be empty.
@@ -57,10 +63,14 @@ struct SessionEvents {
   // `looked` is called for every pair of the sequential test, and `rechecked` for every pair of the confirmation. Both
   // get the fraction that's done and the seconds left.
   PairEvent looked = {}, rechecked = {};
-  // Called before the confirmation's first pair.
+  // Called before the first new pairs of these benchmarks. Large changes don't wait for the others, so it may be called
+  // several times.
   std::function<void(std::span<BenchmarkState* const>)> will_recheck = {};
+  // Called as soon as a slowdown is confirmed and the self-checks are over. If it returns true, the session ends.
+  std::function<bool(const BenchmarkState&)> found_slower = {};
 };
 
+// If a signal interrupts the session, the states still get the judgement of the pairs that they have.
 void run_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,
                  const SessionEvents& events = {});
 

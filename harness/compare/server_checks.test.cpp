@@ -147,9 +147,8 @@ TEST(ServerConfirmation, UsesTheLaunchesThatTheOtherClockStillNeeds) {
   run_session(states, launcher, random, {},
               {.looked = record('l'), .rechecked = record('c'), .will_recheck = [&](auto) { events += ' '; }});
   EXPECT_EQ(gate::decide(evidence_of(states[0]), Policy(), today()).verdict, "slower");
-  EXPECT_EQ(states[1].measured.pairs.size(), 24u);
-  EXPECT_EQ(launcher.starts, 24u) << "the confirmation needs no launch of its own";
-  EXPECT_EQ(events, std::string(8, 'l') + ' ' + std::string(16, 'c')) << "no pair both finds and confirms the change";
+  EXPECT_EQ(launcher.starts, states[1].measured.pairs.size()) << "the confirmation needs no launch of its own";
+  EXPECT_EQ(events, "lll ccccc") << "no pair both finds and confirms the change";
 }
 
 TEST(ServerTurns, LastLongerAfterASlowStart) {

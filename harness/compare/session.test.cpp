@@ -5,7 +5,7 @@
 #include <limits>
 #include <set>
 
-#include "harness/compare/sequential_test.h"
+#include "harness/compare/observations.h"
 #include "harness/compare/shards.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/compare/testing.h"
@@ -30,11 +30,12 @@ TEST_F(Sessions, StopAtTheFirstLookIfNothingChanged) {
 }
 
 TEST_F(Sessions, ConfirmASuspectWithNewPairsInASeparateSession) {
-  launcher_.benchmarks = {{"slow", scattered(1e-3, 1.2)}, {"fast", scattered(1e-3, 0.8)}, {"same", scattered(1e-3, 1)}};
+  launcher_.benchmarks = {
+      {"slow", scattered(1e-3, 1.07)}, {"fast", scattered(1e-3, 0.93)}, {"same", scattered(1e-3, 1)}};
   const ComparisonResult result = compare();
   EXPECT_EQ(verdict(result, "slow").verdict, "slower");
-  EXPECT_EQ(verdict(result, "slow").note, "confirmed by 13 more pairs");
-  EXPECT_NEAR(*verdict(result, "slow").change, std::log(1.2), 0.01);
+  EXPECT_EQ(verdict(result, "slow").fresh_pairs, 13);
+  EXPECT_NEAR(*verdict(result, "slow").change, std::log(1.07), 0.01);
   EXPECT_EQ(verdict(result, "fast").verdict, "faster");
   EXPECT_EQ(verdict(result, "same").verdict, "same");
   EXPECT_EQ(result.exits, std::vector{Exit::regression});
@@ -46,7 +47,7 @@ TEST_F(Sessions, ConfirmASuspectWithNewPairsInASeparateSession) {
 
 TEST_F(Sessions, LeaveASuspectUnsureIfNewPairsDoNotConfirmIt) {
   // The benchmark is slower until the first look, but not in later pairs.
-  launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 1.2 : 1)(pair); }}};
+  launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 1.07 : 1)(pair); }}};
   const ComparisonResult result = compare();
   EXPECT_EQ(verdict(result, "a").verdict, "unsure");
   EXPECT_FALSE(verdict(result, "a").confirmed.value_or(true));
@@ -58,16 +59,16 @@ TEST_F(Sessions, PassWithAnUnconfirmedSpeedup) {
   // The benchmark is faster until the first look, and then unchanged. An unconfirmed speedup shouldn't block a change.
   for (const bool strict : {false, true}) {
     launcher_ = {};
-    launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.88 : 1)(pair); }}};
+    launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.93 : 1)(pair); }}};
     const ComparisonResult result = compare({.kind = SessionKind::gate, .strict = strict});
     EXPECT_EQ(verdict(result, "a").verdict, "unsure");
-    EXPECT_THAT(verdict(result, "a").note, HasSubstr("looked faster (-12.0 %)"));
+    EXPECT_THAT(verdict(result, "a").note, HasSubstr("looked faster (-7.0 %)"));
     EXPECT_EQ(result.exits, std::vector{strict ? Exit::no_verdict : Exit::ok});
   }
 }
 
 TEST_F(Sessions, DoNotPassIfAnApparentSpeedupTurnsOutSlower) {
-  launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.88 : 1.2)(pair); }}};
+  launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.93 : 1.2)(pair); }}};
   EXPECT_EQ(compare({.kind = SessionKind::gate}).exits, std::vector{Exit::no_verdict});
 }
 
@@ -282,7 +283,7 @@ TEST_F(Sessions, KeepSharingProcessesIfTheSuiteStartsSlowly) {
 }
 
 TEST_F(Sessions, ForecastAConfirmationThatSharesNoProcess) {
-  for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 7 ? 1.5 : 1);
+  for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 7 ? 1.07 : 1);
   launcher_.start_s = 10;
   struct : Listener {
     void say(const std::string& text) override {
@@ -310,13 +311,13 @@ TEST_F(Sessions, CompareTwoBenchmarksOfOneBuild) {
 }
 
 TEST_F(Sessions, ConfirmTheLargestChangeFirstIfTimeIsShort) {
-  launcher_.benchmarks = {{"a", scattered(1e-3, 1.1)}, {"b", scattered(1e-3, 1.5)}};
+  launcher_.benchmarks = {{"a", scattered(1e-3, 1.06)}, {"b", scattered(1e-3, 1.09)}};
   Request request;
   request.measuring.time_limit_s = 48 * ScriptedLauncher::pair_s;  // 32 first pairs, controls included, and 15 more
   const ComparisonResult result = compare(request);
   EXPECT_EQ(verdict(result, "b").verdict, "slower") << "the greater change comes first";
   EXPECT_EQ(verdict(result, "a").note,
-            "looked slower (+10.0 %), but time ran out before it was confirmed; allow more time");
+            "looked slower (+6.0 %), but time ran out before it was confirmed; allow more time");
 }
 
 TEST_F(Sessions, HaveNoVerdictIfASelfCheckFails) {
@@ -370,7 +371,7 @@ TEST_F(Sessions, SkipACommonFailureIfAnotherShardMeasuresSomething) {
 
 TEST_F(Sessions, KeepAStrictPolicyWhenShardsAreJoined) {
   // The benchmark looks faster, but new pairs don't confirm that.
-  launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.88 : 1)(pair); }}};
+  launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.93 : 1)(pair); }}};
   VersionPair sides = sides_of("suite", "");
   sides.policy.strict = true;
   Tools tools{*store_, launcher_, listener_};
@@ -490,7 +491,7 @@ TEST(SequentialTest, GivesUpOnANoisyServerOnlyAfter24Pairs) {
   state.judged.judgement.call = gate::Call::unsure;
   const auto more_pairs_after = [&](std::size_t pairs) {
     state.measured.pairs.resize(pairs);
-    return pairs_until_next_look(state, state.judged, {});
+    return gate::next_step(observations_of(state, state.judged, {})).pairs;
   };
   EXPECT_EQ(more_pairs_after(8), 0U);
   arm.suite.kind = SuiteKind::server;

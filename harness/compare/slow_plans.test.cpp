@@ -65,25 +65,14 @@ TEST_F(SlowPlans, DoNotCountCalibrationTimeTwice) {
 }
 
 TEST_F(SlowPlans, ReserveTheExtraTimeForASlowFirstLook) {
-  for (int i = 0; i < 55; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.2);
+  for (int i = 0; i < 55; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.07);
   const Deadline start = launcher_.now();  // the first look takes 456 s, and confirming them all would take 990 s
   const ComparisonResult result = run_gate();
-  EXPECT_THAT(log_.line("plan"), HasSubstr(", at most 15 m 00 s, or 19 m "));
+  EXPECT_THAT(log_.line("plan"), HasSubstr(", at most 15 m 00 s, or 20 m "));
   EXPECT_LE(seconds_since(launcher_, start), 900);
   const auto slower = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                     [](const Verdict& v) { return v.verdict == VerdictKind::slower; });
   EXPECT_GE(slower, 20);
-}
-
-TEST_F(SlowPlans, SkipCountingIfPreparationWouldTakeTooLong) {
-  launcher_.benchmarks = {{"a", scattered(1e-3, 1, 0.2)}};
-  launcher_.instructions = {{"a", {500, 500}}};
-  run_gate();
-  EXPECT_THAT(log_.line("count"), HasSubstr("because times alone"));
-  log_.lines.clear();
-  simulate_slow_preparation();
-  run_gate();
-  EXPECT_EQ(log_.line("count"), "");
 }
 
 }  // namespace

@@ -50,78 +50,43 @@ std::size_t next_pairs(std::size_t pairs_done, std::size_t min_pairs, std::size_
 }
 
 // The next look may not be the last one, so the displayed estimate allows for more pairs.
-std::size_t expected_pairs(std::size_t wanted, const StoppingRule& rule) {
-  return rule.usual_pairs == 0 ? rule.fewest_pairs : std::max(rule.usual_pairs, wanted + wanted / 2);
-}
-
-// Returns false if the deadline came first.
-bool measure_until_decided(std::span<BenchmarkState* const> undecided, std::size_t benchmarks, Launcher& launcher,
-                           Random& random, const StoppingRule& rule, Deadline deadline, const PairEvent& on_progress) {
-  std::vector<PairedTask*> tasks;
-  for (BenchmarkState* state : undecided) {
-    PairedTask& task = state->measured;
-    task.wanted = task.task.seen ? 1 : exact_pairs;
-    task.expected = task.task.seen ? 1 : expected_pairs(task.wanted, rule);
-    tasks.push_back(&task);
-  }
-  const OnPair on_pair = progress_callback(tasks, on_progress, &launcher, deadline);
-  const std::size_t cores = launcher.places().size();
-  bool in_time = true;
-  for (bool any_undecided = true; any_undecided;) {
-    in_time = take_pairs(tasks, launcher, random, deadline, on_pair);
-    any_undecided = false;
-    for (BenchmarkState* state : undecided) {
-      PairedTask& task = state->measured;
-      const bool was_settled = task.wanted == 0;
-      if (was_settled || !task.failure.empty()) continue;
-      judge(*state, rule, benchmarks, !in_time);
-      const bool wants_more = in_time && state->judged.judgement.call == gate::Call::open;
-      task.wanted = wants_more ? next_pairs(task.pairs.size(), rule.fewest_pairs, cores) : 0;
-      task.expected = wants_more ? expected_pairs(task.wanted, rule) : 0;
-      any_undecided |= wants_more;
-    }
-  }
-  return in_time;
-}
-
-void take_long_pairs(std::span<BenchmarkState* const> states, Launcher& launcher, Random& random, Deadline deadline,
-                     const PairEvent& on_progress) {
-  const PairEvent on_long_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
-    if (on_progress) on_progress(task, stored_long_pair(pair), done, left_s);
-  };
-  while (true) {
-    std::vector<PairedTask*> tasks;
-    for (BenchmarkState* state : states) {
-      const std::size_t more = check_long_runs(*state);
-      state->long_pairs.wanted = state->long_pairs.pairs.size() + more;
-      if (more > 0) tasks.push_back(&state->long_pairs);
-    }
-    if (tasks.empty() || launcher.now() >= deadline) return;
-    take_pairs(tasks, launcher, random, deadline, progress_callback(tasks, on_long_pair, &launcher, deadline));
-  }
+double expected_pairs(std::size_t wanted, const StoppingRule& rule) {
+  return double(rule.usual_pairs == 0 ? rule.fewest_pairs : std::max(rule.usual_pairs, wanted + wanted / 2));
 }
 
 }  // namespace
 
 void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const StoppingRule& rule,
                  Deadline deadline, const PairEvent& on_progress) {
-  std::vector<BenchmarkState*> undecided;
-  for (BenchmarkState& state : states) undecided.push_back(&state);
-  while (!undecided.empty() &&
-         measure_until_decided(undecided, states.size(), launcher, random, rule, deadline, on_progress)) {
-    take_long_pairs(undecided, launcher, random, deadline, on_progress);
-    // Benchmarks whose pairs were replaced by long runs have to be measured again.
-    std::erase_if(undecided,
-                  [](const BenchmarkState* s) { return !s->measured.pairs.empty() || !s->measured.failure.empty(); });
-  }
+  const std::size_t cores = launcher.places().size();
+  const auto test = [&](BenchmarkState& state, bool final) {
+    const PairedTask& task = state.measured;
+    const std::size_t pairs = task.pairs.size();
+    const std::size_t min_pairs = task.task.is_plain ? rule.fewest_pairs : task.task.seen ? 1 : exact_pairs;
+    const bool is_decided = state.judged.differences.size() == pairs && state.judged.judgement.call != gate::Call::open;
+    if (is_decided) return pairs;
+    state.recheck.reset();
+    judge(state, rule, states.size(), final);
+    if (pairs < min_pairs && !final) {
+      state.judged.judgement.call = gate::Call::open;
+      return min_pairs;
+    }
+    const bool is_open = state.judged.judgement.call == gate::Call::open;
+    const std::size_t wanted = is_open ? next_pairs(pairs, rule.fewest_pairs, cores) : pairs;
+    state.usual_pairs = is_open ? expected_pairs(wanted, rule) : 0;
+    return wanted;
+  };
+  for (BenchmarkState& state : states)
+    state.usual_pairs = state.measured.task.seen ? 1 : expected_pairs(rule.fewest_pairs, rule);
+  const double limit_s = deadline == Deadline::max() ? SessionRule().time_limit_s : seconds_until(launcher, deadline);
+  run_session(states, launcher, random, {.time_limit_s = limit_s, .custom_test = test}, {.looked = on_progress});
 }
 
 PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
                               const TimeLimit& limit) {
   Tools& tools = context.tools;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
-  isolate_long_runs_if_affordable(results.states, limit.left_s());
-  for (BenchmarkState& state : results.states) plan_long_run(state);
+  plan_runs(results.states, limit.left_s());
   LaunchBuffer buffer(tools.store);
   const PairEvent on_progress = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     buffer.add(context.session.id(), pair);

@@ -179,12 +179,12 @@ class ScriptedLauncher final : public Launcher {
  private:
   void start(const Task& task) {
     ++starts;
-    plain_starts += task.is_plain;
+    plain_starts += task.is_long;
     pass(task.base_arm->listing.start_s);
   }
 
   std::array<Launch, 2> measured(const Task& task, std::int64_t round) {
-    if (task.is_plain) return plain_pair(task);
+    if (task.is_long) return plain_pair(task);
     if (++pairs == interrupt_at) throw Error(Exit::interrupted, "interrupted");
     const auto found = longer.find(task.base.name);
     const double saved_s = 2 * std::max(0.0, usual_s - task.measured_s);

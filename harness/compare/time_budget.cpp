@@ -6,11 +6,11 @@
 #include <iterator>
 #include <limits>
 
-#include "harness/compare/sequential_test.h"
 #include "harness/gate/pairs_to_decide.h"
 #include "harness/gate/settle.h"
 #include "harness/pairing/affordable.h"
 #include "harness/pairing/groups.h"
+#include "harness/pairing/server_turns.h"
 #include "harness/pairing/time_left.h"
 
 namespace harness {
@@ -18,13 +18,17 @@ namespace {
 
 using PairRequests = std::vector<PairRequest>;
 
-const Task& requested_task(const PairRequest& request) { return request.task->task; }
+const PairedTask& main_task(const PairRequest& request) { return *request.parts().front().first; }
 
-bool is_for_long_pairs(const PairRequest& request) { return request.task == &request.state->long_pairs; }
+std::size_t main_pairs(const PairRequest& request) { return request.parts().front().second; }
+
+const Task& requested_task(const PairRequest& request) { return main_task(request).task; }
 
 // Without a first look and a long pair, a benchmark has no verdict at all.
 bool is_essential(const PairRequest& request) {
-  return is_for_long_pairs(request) || request.task->pairs.size() < first_look_of(request.task->task);
+  const PairedTask& measured = request.state->measured;
+  return request.step.phase != gate::Phase::testing || request.step.long_pairs > 0 ||
+         measured.pairs.size() < first_look_of(measured.task);
 }
 
 template <class Condition>
@@ -36,28 +40,113 @@ PairRequests requests_where(const PairRequests& requests, const Condition& holds
 
 double cost_of_requests_s(const PairRequests& requests) {
   std::vector<RemainingWork> all;
-  for (const PairRequest& request : requests) all.push_back(remaining_work(*request.task, double(request.pairs)));
+  for (const PairRequest& request : requests) {
+    for (const auto& [task, pairs] : request.parts()) all.push_back(remaining_work(*task, double(pairs)));
+  }
   return time_left(all, true);
 }
 
 // Estimates how many more pairs will decide the benchmark. Returns infinity if even the last look wouldn't.
 double pairs_until_decided(const PairRequest& request) {
-  const std::size_t pairs_done = request.task->pairs.size();
-  if (is_for_long_pairs(request) || pairs_done < gate::looks.front().pairs) return double(request.pairs);
+  if (is_essential(request)) return double(main_pairs(request));
+  const std::size_t pairs_done = request.state->measured.pairs.size();
   const gate::Judged& judged = request.state->judged;
   const gate::Judgement& j = judged.judgement;
   const std::size_t needed =
       gate::pairs_to_decide({j.lo, j.estimate, j.hi, j.error, j.spread}, pairs_done, judged.tolerance);
-  if (needed > 0) return double(std::max(next_look(needed - 1), pairs_done + request.pairs) - pairs_done);
-  // Longer batches may be much less noisy.
-  const bool has_short_batches = request.state->usual_task && pairs_done < gate::looks[2].pairs;
-  return has_short_batches ? double(gate::looks[3].pairs - pairs_done) : std::numeric_limits<double>::infinity();
+  if (needed > 0) return double(std::max(gate::next_look(needed - 1), pairs_done + request.step.pairs) - pairs_done);
+  // Later pairs may be much less noisy.
+  const bool may_get_quieter = request.step.needs_quieter_pairs && pairs_done < gate::looks[2].pairs;
+  return may_get_quieter ? double(gate::looks[3].pairs - pairs_done) : std::numeric_limits<double>::infinity();
+}
+
+// Returns the cost of `pairs` of the request's main kind without their start-up, plus that of its long pairs.
+double own_cost_of_request_s(const PairRequest& request, double pairs) {
+  const double long_pairs = request.step.pairs > 0 ? double(request.step.long_pairs) : 0;
+  return own_cost_s(main_task(request)) * pairs + request.state->long_pairs.pair_s * long_pairs;
 }
 
 double urgency_of_request(const PairRequest& request) {
   const gate::Judged& judged = request.state->judged;
-  if (is_for_long_pairs(request) && gate::needs_confirmation(judged)) return std::abs(judged.judgement.estimate);
+  if (is_essential(request) && gate::needs_confirmation(judged)) return std::abs(judged.judgement.estimate);
   return urgency_of(*request.state, judged);
+}
+
+// Returns how much slower the benchmark looks, if that's enough to interrupt the others for; else 0.
+double large_slowdown_of(const PairRequest& request) {
+  constexpr double min_slowdown = 0.18;  // single pairs of equal versions seldom differ by more
+  const BenchmarkState& state = *request.state;
+  if (state.is_control || state.measured.pairs.empty() || request.step.phase == gate::Phase::testing) return 0;
+  const double change = state.judged.judgement.estimate;
+  return change >= std::max(min_slowdown, 2 * state.judged.tolerance) ? change : 0;
+}
+
+// Returns the worst large slowdown and the self-checks, which together can fail the gate; or nothing. Other large
+// slowdowns join it if they share its processes, and don't even double their time.
+PairRequests worst_slowdown_first(const PairRequests& requests) {
+  PairRequests slowdowns = requests_where(requests, [](const PairRequest& r) { return large_slowdown_of(r) > 0; });
+  if (slowdowns.empty()) return {};
+  std::ranges::stable_sort(slowdowns, std::greater(), [](const PairRequest& r) {
+    return std::pair(r.step.phase == gate::Phase::confirming_early, large_slowdown_of(r));
+  });
+  PairRequests chosen = requests_where(requests, [](const PairRequest& r) { return r.state->is_control; });
+  chosen.push_back(slowdowns[0]);
+  double spare_s = start_cost_s(main_task(slowdowns[0]));
+  const std::vector<std::size_t> group = groups_of(slowdowns, requested_task).front();
+  for (const std::size_t i : group) {
+    const bool is_alike = slowdowns[i].step.long_pairs == 0 && main_pairs(slowdowns[i]) <= main_pairs(slowdowns[0]);
+    if (i == 0 || !is_alike) continue;
+    spare_s -= own_cost_s(main_task(slowdowns[i]));
+    if (spare_s >= 0) chosen.push_back(slowdowns[i]);
+  }
+  // One launch of a server measures both of its clocks.
+  for (PairRequest partner : requests) {
+    const auto is_partner = [&](const PairRequest& r) { return r.state == partner.state; };
+    if (std::ranges::any_of(chosen, is_partner) ||
+        !shares_server_launch(requested_task(slowdowns[0]), requested_task(partner)))
+      continue;
+    for (std::size_t* pairs : {&partner.step.pairs, &partner.step.fresh_pairs})
+      *pairs = std::min(*pairs, main_pairs(slowdowns[0]));
+    chosen.push_back(partner);
+  }
+  return chosen;
+}
+
+// Every benchmark gets one pair before any gets its second. That shows which benchmarks changed a lot, and what pairs
+// really cost. It happens a few seconds at a time, so that a large slowdown needn't wait for all others. Benchmarks
+// that were much slower during calibration go first; otherwise, they keep their order.
+PairRequests next_first_pairs(const PairRequests& requests) {
+  constexpr double portion_s = 4;
+  PairRequests waiting =
+      requests_where(requests, [](const PairRequest& r) { return r.step.phase == gate::Phase::screening; });
+  std::ranges::stable_sort(waiting, std::greater(), urgency_of_request);
+  PairRequests portion;
+  std::size_t launches = 0;
+  for (const std::vector<std::size_t>& group : groups_of(waiting, requested_task)) {
+    const bool are_cores_busy = launches++ % main_task(waiting[group[0]]).cores == 0;
+    if (are_cores_busy && !portion.empty() && cost_of_requests_s(portion) >= portion_s) break;
+    for (const std::size_t i : group) portion.push_back(waiting[i]);
+  }
+  return portion;
+}
+
+// A suspicion often ends with the next pair, and the rest of its first look would then need processes of its own. If
+// those start slowly, it's cheaper to take the whole look in the processes that other benchmarks start anyway.
+PairRequests with_whole_first_looks(PairRequests requests) {
+  for (const std::vector<std::size_t>& group : groups_of(requests, requested_task)) {
+    std::size_t shared_pairs = 0;
+    for (const std::size_t i : group) {
+      if (requests[i].step.phase == gate::Phase::testing) shared_pairs = std::max(shared_pairs, requests[i].step.pairs);
+    }
+    for (const std::size_t i : group) {
+      gate::Step& step = requests[i].step;
+      if (step.phase != gate::Phase::suspecting || step.pairs == 0) continue;
+      const std::size_t missing =
+          gate::looks.front().pairs - requests[i].state->measured.pairs.size() - step.long_pairs;
+      step.pairs = std::max(step.pairs, std::min(missing, shared_pairs));
+    }
+  }
+  return requests;
 }
 
 // Adds other benchmarks that the chosen processes can measure, because they cost little extra if starting a process
@@ -65,13 +154,15 @@ double urgency_of_request(const PairRequest& request) {
 void add_benchmarks_to_chosen_processes(const PairRequests& candidates,
                                         const std::vector<std::vector<std::size_t>>& groups, double left_s,
                                         std::vector<bool>& chosen) {
-  const auto own_s = [&](std::size_t i) { return own_cost_s(*candidates[i].task) * double(candidates[i].pairs); };
+  const auto own_s = [&](std::size_t i) {
+    return own_cost_of_request_s(candidates[i], double(main_pairs(candidates[i])));
+  };
   std::vector<double> starts_s;
   for (const std::vector<std::size_t>& group : groups) {
     double& max_start_s = starts_s.emplace_back(0.0);
     for (const std::size_t i : group) {
       if (!chosen[i]) continue;
-      max_start_s = std::max(max_start_s, start_cost_s(*candidates[i].task) * double(candidates[i].pairs));
+      max_start_s = std::max(max_start_s, start_cost_s(main_task(candidates[i])) * double(main_pairs(candidates[i])));
       left_s -= own_s(i);
     }
     left_s -= max_start_s;
@@ -101,8 +192,8 @@ PairRequests affordable_requests(const PairRequests& requests, double left_s, bo
   std::vector<Cost> costs(candidates.size());
   for (std::size_t launch = 0; launch < groups.size(); ++launch) {
     for (const std::size_t i : groups[launch]) {
-      const double pairs = pairs_until_decided(candidates[i]), start_s = start_cost_s(*candidates[i].task);
-      costs[i] = {.own_s = own_cost_s(*candidates[i].task) * pairs,
+      const double pairs = pairs_until_decided(candidates[i]), start_s = start_cost_s(main_task(candidates[i]));
+      costs[i] = {.own_s = own_cost_of_request_s(candidates[i], pairs),
                   .start_s = start_s > 0 ? start_s * pairs : 0,
                   .launch = launch,
                   .urgent = urgency_of_request(candidates[i])};
@@ -117,6 +208,13 @@ PairRequests affordable_requests(const PairRequests& requests, double left_s, bo
 }
 
 }  // namespace
+
+std::vector<std::pair<PairedTask*, std::size_t>> PairRequest::parts() const {
+  std::vector<std::pair<PairedTask*, std::size_t>> all = {
+      {&state->measured, step.pairs}, {&state->fresh, step.fresh_pairs}, {&state->long_pairs, step.long_pairs}};
+  std::erase_if(all, [](const auto& part) { return part.second == 0; });
+  return all;
+}
 
 double urgency_of(const BenchmarkState& state, const gate::Judged& judged) {
   if (state.measured.pairs.empty()) {
@@ -134,28 +232,9 @@ TimeBudget::TimeBudget(const Launcher& launcher, const SessionRule& rule)
       planned_s_(std::max(usual_s_, rule.planned_s)),
       longest_s_(std::max(planned_s_, rule.longest_s)),
       start_(launcher.now()),
-      first_looks_end_(after(launcher, longest_s_ * looks_share)),
-      looks_end_(after(launcher, usual_s_ * looks_share)) {}
-
-// If time may be short, every benchmark gets one pair before any gets its second. That shows which benchmarks changed a
-// lot, and what pairs really cost. The exception is benchmarks that showed a large change in calibration: they go
-// first, and may use half the time.
-PairRequests TimeBudget::first_pairs(const PairRequests& requests, double left_s) const {
-  // On a busy machine, pairs take this many times as long as calibration predicted.
-  constexpr double busy_slowdown = 3;
-  const auto is_unmeasured = [](const PairRequest& r) {
-    return !r.state->is_control && r.state->measured.pairs.empty();
-  };
-  PairRequests without_pairs = requests_where(requests, is_unmeasured);
-  if (without_pairs.empty() || busy_slowdown * cost_of_requests_s(requests) <= left_s) return {};
-  const PairRequests urgent =
-      requests_where(without_pairs, [](const PairRequest& r) { return urgency_of_request(r) > 0; });
-  for (PairRequest& request : without_pairs) request.pairs = 1;
-  if (urgent.empty() || 2 * cost_of_requests_s(without_pairs) <= left_s) return without_pairs;
-  if (PairRequests decidable = affordable_requests(urgent, left_s / 2, false); !decidable.empty()) return decidable;
-  if (cost_of_requests_s(without_pairs) <= left_s) return without_pairs;
-  return requests_where(without_pairs, [](const PairRequest& r) { return urgency_of_request(r) > 0; });
-}
+      first_looks_end_(after(launcher, longest_s_ * (rule.custom_test ? 1 : looks_share))),
+      looks_end_(after(launcher, usual_s_ * (rule.custom_test ? 1 : looks_share))),
+      confirms_(!rule.custom_test) {}
 
 // While no benchmark looks slower or faster, the sequential test may borrow the time reserved for confirmations. It
 // gets half of the remaining time on each call, so that a later suspect can still be confirmed, and no time at all if
@@ -163,21 +242,32 @@ PairRequests TimeBudget::first_pairs(const PairRequests& requests, double left_s
 double TimeBudget::spare_confirmation_s(std::span<const PairRequest> requests) const {
   double cheapest_s = std::numeric_limits<double>::infinity(), total_s = usual_s_;
   for (const PairRequest& request : requests) {
-    cheapest_s = std::min(cheapest_s, request.task->pair_s * pairs_until_decided(request));
+    cheapest_s = std::min(cheapest_s, main_task(request).pair_s * pairs_until_decided(request));
     if (is_essential(request)) total_s = longest_s_;
   }
   const double half_s = (total_s * (1 - layout_share) - seconds_since(launcher_, start_)) / 2;
   return cheapest_s < half_s ? half_s : 0;
 }
 
-std::optional<TimeGrant> TimeBudget::grant(const PairRequests& requests, bool are_suspects) {
-  if (requests.empty()) return std::nullopt;
-  const PairRequests essential = requests_where(requests, is_essential);
+std::optional<TimeGrant> TimeBudget::grant(PairRequests requests, bool are_suspects, bool is_answer_known) {
+  // A confirmation can share processes and cores with other benchmarks' tests, but mustn't take time that they need.
+  const auto is_confirmation = [](const PairRequest& r) { return r.step.phase == gate::Phase::confirming; };
+  if (std::ranges::all_of(requests, is_confirmation)) return std::nullopt;
+  if (cost_of_requests_s(requests) > seconds_until(launcher_, looks_end_) / 2) std::erase_if(requests, is_confirmation);
+  const auto is_test = [&](const PairRequest& r) { return !is_confirmation(r); };
+  std::size_t test_pairs = 0;
+  for (const PairRequest& request : requests_where(requests, is_test))
+    test_pairs = std::max(test_pairs, main_pairs(request));
+  for (PairRequest& request : requests) {
+    if (is_confirmation(request)) request.step.fresh_pairs = std::min(request.step.fresh_pairs, test_pairs);
+  }
+  const PairRequests essential = requests_where(requests_where(requests, is_test), is_essential);
   if (const double left_s = seconds_until(launcher_, first_looks_end_); !essential.empty() && left_s > 0) {
-    PairRequests granted = first_pairs(essential, left_s);
+    PairRequests granted = is_answer_known || !confirms_ ? PairRequests() : worst_slowdown_first(essential);
+    if (granted.empty()) granted = next_first_pairs(essential);
     if (granted.empty()) {
       const bool fits = cost_of_requests_s(requests) <= seconds_until(launcher_, looks_end_);
-      granted = fits ? requests : affordable_requests(essential, left_s, false);
+      granted = fits ? with_whole_first_looks(requests) : affordable_requests(essential, left_s, false);
     }
     if (!granted.empty()) return TimeGrant{std::move(granted), first_looks_end_};
   }

@@ -4,17 +4,21 @@
 #include <cstddef>
 #include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
 #include "harness/compare/runner.h"
+#include "harness/gate/rule.h"
 
 namespace harness {
 
 // The pairs that a benchmark needs before it can be judged again.
 struct PairRequest {
   BenchmarkState* state;
-  PairedTask* task;  // its short pairs, or its long ones
-  std::size_t pairs;
+  gate::Step step;
+
+  // Returns the kinds of pairs that the step asks for, each with its number. Long pairs come last.
+  std::vector<std::pair<PairedTask*, std::size_t>> parts() const;
 };
 
 struct TimeGrant {
@@ -33,15 +37,14 @@ class TimeBudget {
   TimeBudget(const Launcher& launcher, const SessionRule& rule);
 
   // Returns nothing once the time for measuring is over. If `are_suspects` is set, the remaining time is reserved for
-  // confirmations.
-  std::optional<TimeGrant> grant(const std::vector<PairRequest>& requests, bool are_suspects);
+  // confirmations. Until `is_answer_known`, the worst large slowdown goes before all other benchmarks.
+  std::optional<TimeGrant> grant(std::vector<PairRequest> requests, bool are_suspects, bool is_answer_known);
 
   // Returns when the last pair has to be done, given that first looks need another `needed_s` seconds. Only a first
   // look that turns out to be slow gets more time than planned.
   Deadline likely_end(double needed_s) const;
 
  private:
-  std::vector<PairRequest> first_pairs(const std::vector<PairRequest>& requests, double left_s) const;
   double spare_confirmation_s(std::span<const PairRequest> requests) const;
 
   const Launcher& launcher_;
@@ -49,6 +52,7 @@ class TimeBudget {
   const Deadline start_;
   const Deadline first_looks_end_;
   Deadline looks_end_;
+  const bool confirms_;
 };
 
 }  // namespace harness

@@ -11,8 +11,9 @@ namespace harness {
 // of the rest for calibration, which is cheap unless the machine is busy.
 inline constexpr double counting_share = 0.5, trying_share = 0.4;
 
-// The fractions of the remaining time for confirmations, the layout probe, and the sequential test. Confirmations may
-// use any time that the test leaves over, and the test may borrow from them while no benchmark looks slower or faster.
+// The fractions of the remaining time for confirmations, the steps after the pairs, and the sequential test.
+// Confirmations may use any time that the test leaves over, and the test may borrow from them while no benchmark looks
+// slower or faster.
 inline constexpr double recheck_share = 0.25, layout_share = 0.05, looks_share = 1 - recheck_share - layout_share;
 
 // The time for pairs and all later steps.

@@ -102,11 +102,11 @@ def test_twins_that_did_not_run_together_are_repeated_and_said(odd):
                  "    return [{'cpu_time': 5.0, 'real_time': 5.0, 'batch_start_s': start + i, 'batch_end_s': start + i + 1}\n"
                  "            for i in range(3)]\n")
     found = {f["code"]: f["text"] for f in result.json["findings"]}
-    assert "8 of 8 pairs were disturbed (both versions overlapped for only 0 % of the time) but kept; 2 others were measured again" in found["W121"]
+    assert "8 of 8 pairs were disturbed (both versions overlapped for only 0 % of the time) but kept; 4 others were measured again" in found["W121"]
     with sqlite3.connect(odd.project.db) as store:
         kept = store.execute("SELECT count(*) FROM launch WHERE failure LIKE 'repeated:%' AND benchmarks = 'odd'").fetchone()[0]
         counted = store.execute("SELECT count(*) FROM launch WHERE failure = '' AND benchmarks = 'odd' AND side <> 'solo'").fetchone()[0]
-    assert (kept, counted) == (4, 16), "nothing is dropped in silence"
+    assert (kept, counted) == (8, 16), "nothing is dropped in silence"
 
 
 def test_a_ref_of_another_schema_is_named(project):

@@ -106,7 +106,9 @@ def test_crates_are_compiled_once_even_if_each_version_needs_its_own_folder(thei
     programs = list(pathlib.Path(theirs.environment["SWARMPERF_CACHE"]).glob("*/source/*/target/swarmperf/quick"))
     assert len(programs) == 4, "those of init, both versions, and the old version with the edited benchmark"
     for program in programs:
-        assert str(program.parents[2]).encode() in program.read_bytes() and subprocess.run([program], capture_output=True).returncode == 0
+        assert str(program.parents[2]).encode() in program.read_bytes()
+    exit_codes = sorted(subprocess.run([program], capture_output=True).returncode for program in programs)
+    assert exit_codes == [0, 0, 0, 101], "only the edited benchmark doesn't fit the old version's data"
 
 
 @needs("npm")

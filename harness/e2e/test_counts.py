@@ -76,14 +76,6 @@ def build(project, name, work, flags, after=""):
 
 
 # Replaces the time by one that lies up to 30 % off, by the number of its launches so far: the length of a file.
-NOISE = r"""
-  FILE* launches = std::fopen((std::string(all[0]) + ".launches").c_str(), "a");
-  std::fputc('.', launches);
-  ns = 1000 * (1 + 0.06 * (std::ftell(launches) * 37 % 11 - 5));
-  std::fclose(launches);
-"""
-
-
 # Plain Google Benchmark, which knows nothing of being counted. EXTRA is what one operation does more.
 BENCHMARK_CPP = r"""
 #include <benchmark/benchmark.h>
@@ -154,19 +146,6 @@ def test_three_per_cent_of_instructions_matter(suites):
     assert {metric: row["verdict"] for metric, row in found.items()} == {"instructions": "slower", "allocations": "same"}
     assert found["instructions"]["head"] / found["instructions"]["base"] == pytest.approx(1.03, abs=0.002)
     assert all(row["lo"] == row["hi"] for row in found.values())
-
-
-def test_equal_work_settles_what_noise_leaves_open(suites):
-    """pairing/same_work.test.cpp says what is equal."""
-    for name, times, after in ("steady", 1000, "ns = 1000;"), ("noisy", 1001, NOISE), ("noisy_more", 1030, NOISE):
-        build(suites, name, SPIN.format(times=times), MARKED, after)
-    result = compared(suites, "steady", "noisy")
-    row = rows(result)["time"]
-    assert result.code == 0 and row["verdict"] == "same", result.out
-    assert "both versions execute the same instructions" in row["note"]
-    assert row["hi"] > 0.05, "the interval still says what the times do"
-    result = compared(suites, "steady", "noisy_more")
-    assert rows(result)["time"]["verdict"] == "unsure", result.out
 
 
 def test_the_gate_fails_on_a_count_and_mirrors_it(suites):

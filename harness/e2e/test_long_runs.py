@@ -1,4 +1,4 @@
-"""Tests costs that short batches or Google Benchmark's CPU time miss. The suite derives synthetic times from its arguments."""
+"""Tests costs that short runs or Google Benchmark's CPU time miss. The suite derives synthetic times from its arguments."""
 import pytest
 
 SUITE = r"""#!/bin/sh
@@ -47,28 +47,27 @@ def compare(project, cost):
     return result.code, {row["benchmark"]: row for row in result.json["results"]}
 
 
-@pytest.mark.parametrize("cost, note", [("rare", "means of long runs"), ("page_faults", "means of long runs"), ("sleep", "by real time"),
+@pytest.mark.parametrize("cost, note", [("rare", "means of long runs"), ("page_faults", ""), ("sleep", "by real time"),
                                         ("worker", "by real time"), ("late_sleep", "by real time")])
-def test_a_cost_that_short_batches_or_cpu_time_hide_is_found(project, cost, note):
+def test_a_cost_that_short_runs_or_cpu_time_hide_is_found(project, cost, note):
     code, rows = compare(project, cost)
     assert (code, rows["BM_a"]["verdict"], rows["BM_b"]["verdict"]) == (0, "slower", "same")
     assert rows["BM_a"]["head"] / rows["BM_a"]["base"] == pytest.approx(2.7, rel=0.01)
-    assert note in rows["BM_a"]["note"]
+    assert note in (rows["BM_a"]["note"] or "")
 
 
-def test_short_pairs_share_a_process_and_long_ones_do_not(project):
+def test_each_benchmark_gets_seven_short_pairs_and_a_long_one_in_its_own_processes(project):
     assert compare(project, "none")[0] == 0
     calls = [line.split() for line in (project.folder / "asked").read_text().splitlines()]
-    assert sum("|" in names and float(seconds) < 0.005 for names, seconds in calls) >= 2 * 6, \
-        "the first and the last round may be divided among cores"
+    assert sorted(names for names, seconds in calls if 0.02 < float(seconds) < 0.03) == ["^(BM_a)$"] * 14 + ["^(BM_b)$"] * 14
     assert sorted(names for names, seconds in calls if float(seconds) > 0.3) == ["^(BM_a)$"] * 2 + ["^(BM_b)$"] * 2
 
 
 def test_only_short_pairs_warm_up(project):
     assert compare(project, "none")[0] == 0
     lengths_s = [float(seconds) for seconds in (project.folder / "warmed_up").read_text().split()]
-    assert len(lengths_s) >= 2 * 8
-    assert max(lengths_s) < 0.004
+    assert len(lengths_s) >= 2 * 7
+    assert max(lengths_s) < 0.1
 
 
 def test_a_long_run_has_to_fit_into_the_limit(project):

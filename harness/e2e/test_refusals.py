@@ -215,9 +215,10 @@ def test_an_interrupt_keeps_what_had_finished_and_leaves_no_child(project, stran
     children = children_of(process.pid)
     started = time.monotonic()
     process.send_signal(sent)
-    _, err = process.communicate(timeout=10)
+    out, err = process.communicate(timeout=10)
     assert time.monotonic() - started < 1
     assert process.returncode == code
+    assert "mix/1024" in out, "the results so far"
     assert "finished measurements are kept; to continue, run the same command with --resume" in err
     time.sleep(0.1)
     assert not [child for child in children if os.path.exists(f"/proc/{child}") and "stranger" in open(f"/proc/{child}/cmdline").read()]

@@ -228,7 +228,7 @@ void apply(const Confirmation& c, double adjusted_p, std::size_t pairs, const Ju
   v.hi = finite(c.hi);
   v.p = adjusted_p;
   v.error = 0.01;
-  v.note = fmt::format("confirmed by {} more pairs", pairs);
+  v.note.clear();
   if (worse) v.severity = severity(c.estimate, v);
 }
 
@@ -274,7 +274,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     }
     if (v.confirmed.value_or(false)) v.note = joined(v.note, e.remark);
   } else if (!e.long_run_contradiction.empty()) {
-    v.note = fmt::format("short batches show {}, but {}; allow more time", change_text(v.change.value_or(0), v),
+    v.note = fmt::format("short runs show {}, but {}; allow more time", change_text(v.change.value_or(0), v),
                          e.long_run_contradiction);
     v.lacks_pairs = true;
   } else if (needs_confirmation(e.judged)) {
@@ -284,24 +284,26 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.verdict = VerdictKind::same;
     v.note = "its times vary too much, but both versions execute the same instructions";
   }
-  // The first pairs have short batches, so their noise doesn't show which tolerance would work.
-  const bool has_only_first_pairs = v.pairs >= std::int64_t(looks[0].pairs) && v.pairs < std::int64_t(looks[3].pairs);
-  if (e.lacks_long_run && v.verdict == VerdictKind::unsure && has_only_first_pairs && !needs_confirmation(e.judged)) {
-    v.note = joined(fmt::format("time ran out after {} pairs; allow more time", v.pairs), e.remark);
-    v.lacks_pairs = true;
+  if (v.verdict == VerdictKind::unsure && e.far_slower_pairs > 0) {
+    v.verdict = VerdictKind::slower;
+    v.severity = severity(e.judged.judgement.estimate, v);
+    v.confirmed = false;
+    v.lacks_pairs = false;
+    v.note = joined(fmt::format("in all of its {} pairs; time ran out before more", e.far_slower_pairs), e.remark);
   }
+  apply_policy(policy, today, v);
   if (e.lacks_long_run && (v.verdict == VerdictKind::same || v.verdict == VerdictKind::faster)) {
-    v.note = fmt::format(
-        "short batches show {}, but time ran out before a long run could rule out rare costs; allow more time",
-        change_text(v.change.value_or(0), v));
+    v.note = joined(
+        fmt::format("short runs show {}, but time ran out before a long run could rule out rare costs; allow more time",
+                    change_text(v.change.value_or(0), v)),
+        e.remark);
     v.verdict = VerdictKind::unsure;
     v.lacks_pairs = true;
     v.confirmed.reset();
   }
-  if (e.lacks_long_run && v.verdict == VerdictKind::slower)
+  if (e.lacks_long_run && v.verdict == VerdictKind::slower && e.far_slower_pairs == 0)
     v.note = joined(v.note, "time ran out before long runs could check its size");
   if (e.lacks_long_run && v.verdict == VerdictKind::unsure) v.hi.reset();
-  apply_policy(policy, today, v);
   v.changed_functions = e.changed_functions;
   return v;
 }

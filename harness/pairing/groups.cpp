@@ -53,7 +53,8 @@ bool can_share_launch(const Task& a, const Task& b) {
       (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
   // A group uses its first task's batches. Unequal batches are accepted if that saves a slow start-up.
   const bool has_equal_batches = a.batches == b.batches && a.min_time_s == b.min_time_s;
-  const bool batches_match = a.parts == b.parts && a.is_plain == b.is_plain && a.compares_clocks == b.compares_clocks &&
+  const bool batches_match = a.parts == b.parts && a.is_plain == b.is_plain && a.is_long == b.is_long &&
+                             a.compares_clocks == b.compares_clocks &&
                              (has_equal_batches || start_s(a) >= slow_start_s || a.base_arm->listing.measures_all);
   return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && cores_match && batches_match;
 }

@@ -1,5 +1,5 @@
 // Lets one launch measure several benchmarks of a suite, if the launch would otherwise spend most of its time starting
-// up, either because the suite is slow to start, or because the batches are short.
+// up.
 #pragma once
 
 #include <functional>

@@ -17,6 +17,7 @@
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/pairs.h"
 #include "harness/pairing/server_turns.h"
+#include "harness/pairing/short_slices.h"
 #include "harness/process/background_load.h"
 #include "harness/process/machine.h"
 #include "harness/process/pipe.h"
@@ -40,12 +41,10 @@ bool has_own_core(const Task& task, bool is_head) {
          (task.pairing == Pairing::lockstep && benchmark.single_threaded && !arm.listing.pins_threads);
 }
 
-// The first call pays for page faults, and can use up a short batch by itself. Google Benchmark then times single
-// calls, which mostly measures the overhead of its clock.
+// A first call that initialises something can use up a short run by itself, and Google Benchmark would report that
+// call.
 bool needs_warm_up(const Task* task) {
-  constexpr double short_batch_s = 0.004;
-  return !task->is_plain && task->prepared_s == 0 && task->operation_s > 0 && task->operation_s < task->min_time_s &&
-         task->min_time_s < short_batch_s;
+  return task->is_plain && !task->is_long && task->prepared_s == 0 && task->operation_s < task->min_time_s;
 }
 
 // A warm-up ignores Iterations(), and a benchmark with a fixed count may have allocated data for only that many
@@ -66,6 +65,9 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   request.batches = task.batches;
   // Google Benchmark measures until its own clock has reached this time.
   request.min_time_s = task.min_time_s * (task.cpu_shares ? (*task.cpu_shares)[is_head] : 1);
+  if (task.is_plain) {
+    for (const Task* other : tasks.subspan(1)) request.min_time_s = std::max(request.min_time_s, other->min_time_s);
+  }
   if (has_own_core(task, is_head)) request.core = core;
   request.seed = random() >> 1;
   request.same_seed = same_seed;
@@ -426,6 +428,7 @@ class PairOfProcesses {
         arms_{tasks[0]->base_arm, tasks[0]->head_arm},
         requests_{request_for(tasks, false, core, random, same_seed_),
                   request_for(tasks, true, core, random, same_seed_)},
+        short_slices_core_(tasks[0]->is_plain && !tasks[0]->is_long ? std::optional(core) : std::nullopt),
         steal_(core) {}
 
   void run(const Meanwhile& meanwhile, std::array<Tap*, 2> taps) {
@@ -443,6 +446,8 @@ class PairOfProcesses {
     if (pairing_ == Pairing::twin) {
       first.run_beside(second);
       second.run_beside(first);
+      std::optional<ShortSlices> slices;
+      if (short_slices_core_) slices.emplace(*short_slices_core_);
       outcomes_ = run_all({tapped_command(first_tap, first.command()), tapped_command(second_tap, second.command())},
                           {first.limits(), second.limits()}, notifying_taps({first_tap, second_tap}, meanwhile));
     } else {
@@ -475,6 +480,7 @@ class PairOfProcesses {
   const std::array<const Arm*, 2> arms_;  // base, head
   const std::array<LaunchRequest, 2> requests_;
   std::array<std::optional<PreparedLaunch>, 2> prepared_;
+  const std::optional<int> short_slices_core_;
   const StealMeter steal_;
   std::vector<Outcome> outcomes_;  // in the order in which they were started
 };

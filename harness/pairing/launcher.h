@@ -68,6 +68,7 @@ struct Task {
   // Calibration and plain runs check whether real time differs from CPU time. Calibration turns this off if the two
   // can't differ.
   bool compares_clocks = false;
+  bool is_long = false;  // a plain run that lasts long enough to include rare costs
 };
 
 using Random = std::mt19937_64;

@@ -80,7 +80,7 @@ std::size_t LayoutDeck::least_used(std::span<const Task* const> tasks, std::size
   std::vector<std::vector<std::size_t>*> all_uses;
   std::vector<std::size_t> layout_uses(layouts), alignment_uses(alignment_count);
   for (const Task* task : tasks) {
-    std::vector<std::size_t>& uses = uses_[{task->base_arm, task->base.name, task->is_plain, parts}];
+    std::vector<std::size_t>& uses = uses_[{task->base_arm, task->base.name, task->is_long, parts}];
     uses.resize(layouts);
     all_uses.push_back(&uses);
     for (std::size_t i = 0; i < layouts; ++i) {
@@ -88,7 +88,11 @@ std::size_t LayoutDeck::least_used(std::span<const Task* const> tasks, std::size
       alignment_uses[i % alignment_count] += uses[i];
     }
   }
-  const auto cost = [&](std::size_t i) { return std::pair(alignment_uses[i % alignment_count], layout_uses[i]); };
+  // Long pairs begin at the last alignment, so that one long pair and seven short ones have equal shares of each.
+  const auto cost = [&](std::size_t i) {
+    const std::size_t alignment = i % alignment_count, order = tasks[0]->is_long ? alignment_count - alignment : 0;
+    return std::tuple(alignment_uses[alignment], order, layout_uses[i]);
+  };
   std::size_t best = 0;
   for (std::size_t i = parts; i + parts <= layouts; i += parts) {
     if (cost(i) < cost(best)) best = i;

@@ -61,8 +61,8 @@ TEST(LayoutDeck, CoversAllAlignmentsInFourLaunchesPerBenchmark) {
     alignments_of_a.insert(shared);
     alignments_of_b.insert(shared);
     Task plain = a;
-    plain.is_plain = true;
-    EXPECT_EQ(alignment({&plain}), std::size_t(launch)) << "plain runs have their own turns";
+    plain.is_long = true;
+    EXPECT_EQ(alignment({&plain}), std::size_t(3 - launch)) << "long runs have their own turns";
   }
   alignments_of_a.insert(alignment({&a}));
   EXPECT_EQ(alignments_of_a.size(), 4U);

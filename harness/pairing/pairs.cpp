@@ -40,27 +40,23 @@ bool chooses_iterations(const Task& task) {
 // Returns true if the pair was disturbed, and is discarded so that it will be measured again.
 bool discard_if_disturbed(PairedTask& task, std::array<Launch, 2>& pair) {
   if (primary_sample(pair[0]).series.exact) return false;  // exact metrics can't be disturbed
+  constexpr std::size_t min_pairs_for_repeats = 8;         // so that a single long pair can be repeated, too
   std::string why = disturbance(pair[0], pair[1]);
-  std::size_t max_repeats = task.wanted / 4;
   if (chooses_iterations(task.task)) {
-    // With short batches, the other version often interrupts Google Benchmark's search for the iteration count. That
-    // only matters if almost nothing gets measured as a result.
-    constexpr double short_batch_s = 0.004, min_filled_fraction = 0.1;
-    const double min_batch_s = task.task.min_time_s * (task.task.min_time_s < short_batch_s ? min_filled_fraction : 1);
-    task.fills_time |= std::max(batch_s(pair[0]), batch_s(pair[1])) >= min_batch_s;
+    task.fills_time |= std::max(batch_s(pair[0]), batch_s(pair[1])) >= task.task.min_time_s;
     // A benchmark that never fills its time, because it waits or sets its own number of iterations, is retried only
     // once.
     const bool can_fill = task.fills_time || task.repeated == 0;
-    if (why.empty()) {
-      why = cut_short(pair[0], pair[1], min_batch_s, can_fill);
-      // A pair that was cut short is far off, and many more pairs would be needed to outweigh it. This often happens to
-      // the first benchmark of a process.
-      if (task.fills_time && min_batch_s < task.task.min_time_s) max_repeats = task.wanted;
-    }
+    if (why.empty()) why = cut_short(pair[0], pair[1], task.task.min_time_s, can_fill);
   }
+  const bool may_repeat = task.repeated < std::max(task.wanted, min_pairs_for_repeats) / 4;
+  // A pause that hardly shows in a long process spoils whichever of its short runs it hits.
+  const double stolen_s = pair[0].steal.value_or(0) * 1e-9 * double(pair[0].elapsed_ns) * double(task.together);
+  if (why.empty() && may_repeat && task.task.is_plain && !task.task.is_long && stolen_s > task.task.min_time_s)
+    why = "the host took the core for longer than a run lasts";
   if (why.empty()) return false;
   task.disturbance = why;
-  if (task.repeated >= max_repeats) {
+  if (!may_repeat) {
     ++task.disturbed;
     return false;
   }
@@ -117,13 +113,20 @@ void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) 
     for (Launch& launch : pair) set_aside(launch, Aside::repeated, why);
     return;
   }
+  // The old version ran during calibration, and the change can't have made it flaky, so it may fail once.
+  const bool only_base_crashed = pair[0].exit != 0 && !pair[0].failure.empty() && pair[1].failure.empty() &&
+                                 1e-9 * double(pair[0].elapsed_ns) < task.task.base_arm->suite.limit_s / 2;
+  if (only_base_crashed && task.failure.empty() && task.base_failure.empty()) {
+    task.base_failure = pair[0].failure;
+    return set_aside(pair[1], Aside::repeated, "the old version failed");
+  }
   if (const Launch* const failed = failed_launch_of(pair); failed != nullptr && task.failure.empty()) {
     // Calibration has launched base alone, and also head if they share a core and read the wall clock.
     const bool worked_before = failed->side == Side::base || !task.pairs.empty() ||
                                (task.task.pairing == Pairing::twin && task.task.base.clock == wall_clock);
     task.may_have_collided = ran_concurrently && worked_before && failed->exit != 0 && !both_failed(pair);
     task.failure = failed->side + ": " + failed->failure;
-    if (failed->side == Side::base) task.base_failure = failed->failure;
+    task.base_failure = failed->side == Side::base ? failed->failure : "";
     if (pair[0].pairing == Pairing::alternate) task.common_failure = common_failure(task.task, pair[0], pair[1]);
   }
   if (task.failure.empty() && !discard_if_disturbed(task, pair)) task.pairs.push_back(pair);
@@ -167,6 +170,8 @@ std::vector<Group> groups_of_round(std::span<PairedTask* const> tasks, std::size
 // Once a pair of twins has succeeded, two processes of the benchmark are known to be able to run at once.
 bool can_overlap(const Group& group) { return group[0]->task.pairing == Pairing::twin && !group[0]->pairs.empty(); }
 
+double cost_of_group_s(const Group& group) { return double(group.size()) * pair_cost_s(*group[0], group.size()); }
+
 // Appends later rounds, so that no core sits idle until this round ends. If some benchmarks have to wait for the end of
 // the schedule, only a few rounds are appended, so that those benchmarks don't fall far behind.
 void append_later_rounds(std::vector<Group>& schedule, bool are_others_waiting, std::size_t cores, Random& random) {
@@ -174,12 +179,20 @@ void append_later_rounds(std::vector<Group>& schedule, bool are_others_waiting, 
   const bool is_unlimited = !are_others_waiting && std::ranges::all_of(schedule, can_overlap);
   if (!is_unlimited && schedule.size() >= groups_per_core * cores) return;
   Group tasks;
-  for (const Group& group : schedule) tasks.insert(tasks.end(), group.begin(), group.end());
+  double scheduled_s = 0;
+  for (const Group& group : schedule) {
+    tasks.insert(tasks.end(), group.begin(), group.end());
+    scheduled_s += cost_of_group_s(group);
+  }
   for (std::size_t ahead = 1; is_unlimited || ahead < cores; ++ahead) {
     std::vector<Group> later = groups_of_round(tasks, ahead, random);
     if (later.empty()) return;
     for (Group& group : later) {
-      if (can_overlap(group) || schedule.size() < cores) schedule.push_back(std::move(group));
+      const bool has_idle_core =
+          schedule.size() < cores || scheduled_s < (double(cores) - 0.5) * cost_of_group_s(group);
+      if (!has_idle_core && !can_overlap(group)) continue;
+      scheduled_s += cost_of_group_s(group);
+      schedule.push_back(std::move(group));
     }
   }
 }

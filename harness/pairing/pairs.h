@@ -22,7 +22,7 @@ struct PairedTask {
   std::size_t wanted = 0;                         // how many pairs to take
   std::size_t expected = 0;                       // the likely total, if more will be wanted later
   std::string failure = {};                       // "" or which side failed, and how
-  std::string base_failure = {};                  // how base failed, if it did
+  std::string base_failure = {};                  // how base failed, even if that pair was repeated
   std::string common_failure = {};                // the error, if both versions fail the same way when run alone
   double pair_s = 0;                              // the last pair's cost to the session
   std::size_t together = 1;                       // benchmarks that shared the last pair's processes
@@ -62,7 +62,7 @@ OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& ev
 
 // Takes pairs until every task has as many as it wants or has failed. Returns false if the deadline came first. A
 // disturbed pair (overlap.h) is reported with the disturbance as its failure, and measured again. Once a quarter of the
-// wanted pairs have been repeated, disturbed ones are kept; short pairs that were cut short may be repeated more often.
+// wanted pairs have been repeated, and at least two, disturbed ones are kept.
 bool take_pairs(std::span<PairedTask* const> tasks, Launcher& launcher, Random& random, Deadline deadline,
                 const OnPair& on_pair);
 // An overload for a single task.

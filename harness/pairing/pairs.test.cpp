@@ -75,6 +75,26 @@ TEST(Pairs, TheArmThatFailedIsNamed) {
   }
 }
 
+TEST(Pairs, TheOldVersionMayFailOnceButTheNewOneMayNot) {
+  for (const bool is_old : {true, false}) {
+    const TemporaryFolder folder;
+    const Arm flaky = arm_of("mkdir " + folder.path + "/failed 2>/dev/null && exit 3; answer", 20);
+    const Arm steady = arm_of(good, 20);
+    PairedTask task;
+    task.task.base.name = task.task.base.suite_name = "a";
+    task.task.head = task.task.base;
+    task.task.base_arm = is_old ? &flaky : &steady;
+    task.task.head_arm = is_old ? &steady : &flaky;
+    task.task.pairing = Pairing::alternate;
+    task.wanted = 2;
+    ProcessLauncher launcher;
+    Random random;
+    take_pairs(task, launcher, random, Deadline::max());
+    EXPECT_EQ(task.failure.empty(), is_old) << task.failure;
+    EXPECT_EQ(task.pairs.size(), is_old ? 2u : 0u);
+  }
+}
+
 // A change may start processes or threads for work that the old version does by itself.
 TEST(Pairs, ShareACoreOnlyIfBothVersionsCan) {
   const std::string computes = "i=0; while [ $i -lt 100000 ]; do i=$((i+1)); done";

@@ -137,7 +137,7 @@ void subtract_waiting(std::int64_t waited_ns, Launch& launch) {
 
 // A median of batches would drop the few that hold a rare cost.
 void keep_means(Launch& launch) {
-  launch.batches.clear();
+  if (!launch.batches.empty()) launch.batches = {{launch.batches.front().start_s, launch.batches.back().end_s}};
   for (Sample& sample : launch.samples) {
     if (sample.values.size() < 2 || sample.series.exact) continue;
     const double count = double(sample.values.size());

@@ -4,6 +4,7 @@
 #include <memory>
 #include <mutex>
 
+#include "harness/compare/long_runs.h"
 #include "harness/compare/runner.h"
 #include "harness/validate/custom_rule_simulation.h"
 
@@ -53,29 +54,35 @@ class Simulation final : public Launcher {
     for (const Arm& arm : arms_) {
       Task task;
       task.base_arm = task.head_arm = &arm;
+      task.pairing = Pairing::twin;
+      task.operation_s = 1e-6;
+      task.measured_s = gate::thresholds.short_run_s;
       subjects.push_back(
           {.measured = {.task = task, .wanted = gate::looks.front().pairs, .pair_s = pair_s / double(cores_.size())}});
     }
+    plan_runs(subjects, 0);
     return subjects;
   }
 
   // What is measured anew meets other hours: levels, drifts and shocks are drawn again.
-  void begin_recheck() {
-    fresh_ = sources();
-    is_recheck_ = true;
+  void begin_recheck(const Task& task) {
+    if (fresh_.of.empty()) fresh_ = sources();
+    is_rechecked_[benchmark_of(task)] = true;
   }
-  void end_recheck() { is_recheck_ = false; }
+  void end_recheck() { is_rechecked_.assign(is_rechecked_.size(), false); }
 
-  std::array<Launch, 2> pair(const Task& task, std::int64_t, harness::Random&, const Meanwhile& meanwhile) override {
+  std::array<Launch, 2> pair(const Task& task, std::int64_t, harness::Random& random,
+                             const Meanwhile& meanwhile) override {
     if (meanwhile) meanwhile();
     ++taken_;
-    Sources& from = is_recheck_ ? fresh_ : first_;
-    const std::size_t benchmark = std::size_t(task.base_arm - arms_.data());
+    const std::size_t benchmark = benchmark_of(task);
+    Sources& from = is_rechecked_[benchmark] ? fresh_ : first_;
     Source& source = from.of[benchmark];
     const std::lock_guard lock(one_at_a_time_[benchmark]);  // several cores may measure it
     bool is_lost = false;
     const auto values = source.launches.pair(from.shocks[source.launched++ % from.shocks.size()], is_lost);
     std::array<Launch, 2> launches = {blank_, blank_};
+    launches[random() % 2].slot = 1;
     for (std::size_t side = 0; side < 2; ++side) {
       launches[side].samples[0].values[0] = values[side];
       if (is_lost) launches[side].steal = 1;  // the host took the core: a session repeats the pair
@@ -93,6 +100,8 @@ class Simulation final : public Launcher {
   }
 
  private:
+  std::size_t benchmark_of(const Task& task) const { return std::size_t(task.base_arm - arms_.data()); }
+
   struct Source {
     Launches launches;
     std::size_t launched = 0;
@@ -112,7 +121,7 @@ class Simulation final : public Launcher {
   std::vector<Arm> arms_;
   std::vector<std::mutex> one_at_a_time_;
   Sources first_, fresh_;
-  bool is_recheck_ = false;
+  std::vector<bool> is_rechecked_ = std::vector<bool>(benchmarks_.size());
   Launch blank_;
   const Deadline::duration pair_time_;  // of a pair, where every core has one at a time
   std::atomic<std::int64_t> taken_ = 0;
@@ -134,7 +143,9 @@ std::vector<Outcome> simulate(std::span<const Benchmark> benchmarks, const Simul
   const Policy policy{.tolerance = session.tolerance};
   Random random(seed + 1);
   run_session(subjects, simulation, random, {.policy = policy, .time_limit_s = session.time_limit_s},
-              {.will_recheck = [&](std::span<BenchmarkState* const>) { simulation.begin_recheck(); }});
+              {.will_recheck = [&](std::span<BenchmarkState* const> suspects) {
+                for (const BenchmarkState* suspect : suspects) simulation.begin_recheck(suspect->measured.task);
+              }});
   simulation.end_recheck();
   std::vector<Outcome> outcomes;
   for (BenchmarkState& subject : subjects) {

@@ -56,6 +56,7 @@ struct Request {
   std::size_t versions = 1;  // number of requests that compare with this base; they share the error rate
   std::string pair = {};     // "old,new": compare these two benchmarks of base; head is the same build
   bool find_causes = false;  // profile the worst confirmed slowdowns, and report their causes as findings
+  bool fail_fast = false;    // stop measuring at the first confirmed slowdown
 };
 
 // Returns the policy with the request's overrides applied. A requested tolerance replaces all others, even those that

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "harness/compare/control_session.h"
+#include "harness/gate/rule.h"
 #include "harness/gate/verdict.h"
 #include "harness/stats/summary.h"
 #include "harness/terminal/quantity.h"
@@ -64,7 +65,10 @@ std::vector<InterimResult> interim_results(std::span<const Launch> launches, dou
       contrast.head.push_back(head->second);
     }
     if (contrast.base.empty()) continue;
-    const gate::Judged judged = gate::judge(contrast, tolerance, false);
+    gate::Judged judged = gate::judge(contrast, tolerance, false);
+    const double large_change = gate::large_change({.judged = judged});
+    if (large_change != 0 && contrast.base.size() >= gate::thresholds.early_pairs)
+      judged.judgement.call = large_change > 0 ? gate::Call::suspect : gate::Call::faster;
     InterimResult row{gate::verdict_of(contrast, judged, tolerance), judged.judgement.call == gate::Call::open};
     row.seen.verdict = text_of(interim_verdict_of(judged.judgement.call));
     rows.push_back(std::move(row));

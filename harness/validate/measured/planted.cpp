@@ -5,6 +5,7 @@
 #include <cmath>
 #include <memory>
 
+#include "harness/compare/long_runs.h"
 #include "harness/compare/runner.h"
 #include "harness/error.h"
 #include "harness/pairing/controls.h"
@@ -21,6 +22,7 @@ constexpr std::size_t max_launches_for_peers = 24;  // for the rules of other to
 void run_planted_session(const Task& task, Launcher& launcher, Random& random, Planted& row) {
   const Policy policy{.tolerance = tolerance};
   BenchmarkState states[] = {{.measured = {.task = task, .wanted = gate::looks.front().pairs}}};
+  plan_runs(states, 0);
   run_session(states, launcher, random, {.policy = policy});
   PairedTask& measured = states[0].measured;
   const Verdict verdict = gate::decide(evidence_of(states[0]), policy, today());

@@ -28,9 +28,6 @@ namespace {
 // Code that allocates needs tens of milliseconds in each process until the garbage collector has settled. Two identical
 // versions differed by 20 % with repetitions of 20 ms, and by 4 % with 60 ms (Go 1.19).
 constexpr double min_repetition_s = 0.06;
-// min_repetition_s is three times as long as for other tools, so the first pairs use a smaller fraction of the
-// measuring time.
-constexpr double first_pairs_share = 1.0 / 12;
 constexpr double overshoot = 1.2;  // Go aims at this multiple of -benchtime
 
 // Go matches each part between slashes separately. The importer prefixes the package if a name occurs in several
@@ -235,7 +232,6 @@ ADAPTER({.kind = SuiteKind::go,
 RUNTIME_HABITS({.kind = SuiteKind::go,
                 .least_repetition_s = min_repetition_s,
                 .let_spread = use_all_processors,
-                .first_share = first_pairs_share,
                 .has_random_alignment = true});
 
 }  // namespace

@@ -16,7 +16,7 @@ const tolerance = 0.03;  // between the medians of both halves: twice the noise 
 // The total duration of the batches in the result, in seconds. Below 0.1 s, only some batches would include a garbage
 // collection.
 const usualWindow = Math.max(0.1, seconds);
-// A short run may miss the cost of garbage collection, which the plain run covers. It lasts at least three windows, because
+// A short run only calibrates. It lasts at least three windows, because
 // code that spends most of its time in V8's built-in functions may be steady for 30 ms before anything is compiled.
 const window = isShort ? Math.max(0.02, seconds) : usualWindow;
 
@@ -27,16 +27,6 @@ export function isSteady(values) {
 
 // Returns seconds by the fair clock, which swarmperf gives to programs that share a core.
 export const now = () => performance.now() / 1000;
-
-// V8 has two spaces of 16 MB for new objects, and the first use of each page costs a page fault. A short run would be over
-// before it had used them all.
-let hasTouchedHeap = false;
-function touchHeap() {
-  if (hasTouchedHeap) return;
-  hasTouchedHeap = true;
-  const kept = [];
-  for (let i = 0; i < 600; ++i) kept[0] = new Array(8192).fill(0);  // 64 KB each
-}
 
 class SteadyBatches {
   #recent = [];  // the seconds and the number of operations of each batch
@@ -86,7 +76,6 @@ class SteadyBatches {
 // Measures one benchmark. next() returns the number of operations of the next batch, or 0 at the end, and add() takes
 // the seconds of that batch.
 export function startBatches() {
-  if (isShort) touchHeap();
   const timed = isPlain ? new PlainRun(seconds, now) : new SteadyBatches();
   const batches = isCounting ? new CountedBatches(timed) : timed;
   const stopFunctions = [startFunctions(), startProfile(), startSummary(now)].reverse();

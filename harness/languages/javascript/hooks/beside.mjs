@@ -35,5 +35,5 @@ export function startBeside(now) {
 // A plain run has a fixed length, so both versions begin it together instead.
 export function waitForOther(now) {
   const isOtherBusy = startBeside(now), neverSet = new Int32Array(new SharedArrayBuffer(4));
-  while (isOtherBusy()) Atomics.wait(neverSet, 0, 0, 1);
+  while (isOtherBusy()) Atomics.wait(neverSet, 0, 0, 0.25);
 }

@@ -19,7 +19,6 @@ export class PlainRun {
   constructor(seconds, now) {
     this.#seconds = seconds;
     this.#now = now;
-    waitForOther(now);
     this.#started = now();
   }
 
@@ -34,12 +33,16 @@ export class PlainRun {
     const ended = this.#now();
     this.#total += elapsed;
     this.#calls += this.#operations;
-    const wanted = Math.round(this.#operations * batchSeconds / Math.max(elapsed, ended - this.#batchStarted, 1e-9));
+    if (!this.#isWarm && Math.max(this.#total, ended - this.#started) >= warmUpSeconds) {
+      waitForOther(this.#now);
+      this.#isWarm = true;
+      this.#total = this.#calls = 0;
+      this.#started = this.#now();
+    }
+    // Both versions end together, because neither overshoots.
+    const nextSeconds = this.#isWarm ? Math.min(batchSeconds, this.#seconds - this.#total) : batchSeconds;
+    const wanted = Math.ceil(this.#operations * nextSeconds / Math.max(elapsed, ended - this.#batchStarted, 1e-9));
     this.#operations = Math.min(Math.max(wanted, 1), 10 * this.#operations);
-    if (this.#isWarm || Math.max(this.#total, ended - this.#started) < warmUpSeconds) return;
-    this.#isWarm = true;
-    this.#total = this.#calls = 0;
-    this.#started = ended;
   }
 
   result() {

@@ -1,5 +1,6 @@
 """Times plain runs, and chooses their clock, for pytest and asv. It works with Python 3.6 and newer."""
 import functools
+import math
 import sys
 import time
 from typing import Callable, Tuple
@@ -21,7 +22,8 @@ def run_for(seconds: float, time_calls: Callable[[int], float], fixed_calls: int
         total += elapsed
         calls += batch
         began, ended = ended, time.perf_counter()
-        batch = fixed_calls or min(max(round(batch * BATCH_S / max(elapsed, ended - began, 1e-9)), 1), 10 * batch)
+        batch_s = min(BATCH_S, seconds - total)  # both versions end together, because neither overshoots
+        batch = fixed_calls or min(max(math.ceil(batch * batch_s / max(elapsed, ended - began, 1e-9)), 1), 10 * batch)
     return total, calls
 
 

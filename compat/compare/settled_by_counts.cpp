@@ -1,3 +1,4 @@
+// Implements settle_by_counts() for programs that were written for an earlier version.
 #include "harness/compare/settled_by_counts.h"
 
 #include <fmt/format.h>

@@ -1,3 +1,4 @@
+// Implements probe_layouts() for programs that were written for an earlier version.
 #include "harness/compare/layout_probe.h"
 
 #include <fmt/format.h>

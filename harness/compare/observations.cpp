@@ -1,0 +1,65 @@
+#include "harness/compare/observations.h"
+
+#include <algorithm>
+
+#include "harness/compare/long_runs.h"
+#include "harness/gate/policy.h"
+#include "harness/pairing/server_turns.h"
+#include "harness/stats/contrast.h"
+#include "harness/stats/summary.h"
+
+namespace harness {
+namespace {
+
+// Whether the judgement is up to date. A judgement made at a look also counts as final, unless it asked for more pairs.
+bool is_judged(const BenchmarkState& state, bool final) {
+  const std::size_t pairs = state.measured.pairs.size();
+  if (state.judged.differences.size() != pairs) return false;
+  const bool is_look = std::ranges::any_of(gate::looks, [&](const gate::Look& look) { return look.pairs == pairs; });
+  return !final || (is_look && state.judged.judgement.call != gate::Call::open);
+}
+
+bool always_starts_first(const BenchmarkState& state, std::size_t side) {
+  const auto starts_first = [&](const std::array<Launch, 2>& pair) { return pair[side].slot < pair[1 - side].slot; };
+  return std::ranges::all_of(state.measured.pairs, starts_first) &&
+         std::ranges::all_of(state.fresh.pairs, starts_first);
+}
+
+}  // namespace
+
+void judge_pairs(BenchmarkState& state, const SessionRule& rule, bool final) {
+  if (state.measured.pairs.empty() || is_judged(state, final)) return;
+  const gate::Contrast contrast = contrast_of(state.measured);
+  state.tolerance = state.is_control ? gate::Tolerance(rule.policy.tolerance)
+                                     : gate::tolerance_of(rule.policy, contrast.series, contrast.base);
+  state.judged = gate::judge(contrast, state.tolerance, final);
+}
+
+gate::Observations observations_of(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
+  const Task& task = state.measured.task;
+  const bool has_fresh_pairs = !state.fresh.pairs.empty();
+  return {.judged = judged,
+          .pairs = state.measured.pairs.size(),
+          .first_look = first_look_of(task),
+          .fresh = has_fresh_pairs ? gate::judge(contrast_of(state.fresh), state.tolerance, true).differences
+                                   : std::vector<double>(),
+          .long_runs = long_run_differences(state.long_pairs),
+          .has_short_runs = state.long_pairs.task.is_long,
+          .long_run_counts = task.is_plain,
+          .has_both_orders = !always_starts_first(state, 0) && !always_starts_first(state, 1),
+          .is_confirmable = !state.is_control && !rule.custom_test,
+          .may_stop_early = rule.precision <= 0 && !measures_memory(rule.policy.metrics),
+          .is_too_imprecise = !judged.differences.empty() && excess_width(state, judged, rule) > 1,
+          // A server has only a few turns in each pair, and noisy short runs get longer.
+          .may_get_quieter = is_server(task) || state.usual_task.has_value()};
+}
+
+double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
+  const gate::Judgement& j = judged.judgement;
+  if (rule.precision <= 0 || state.is_control || j.error <= 0) return 0;
+  const gate::Contrast contrast = contrast_of(state.measured);
+  return 0.5 * (j.hi - j.lo) /
+         stats::tolerance_on_scale(rule.precision, contrast.series.kind, stats::median(contrast.base));
+}
+
+}  // namespace harness

@@ -1,0 +1,19 @@
+// Turns a benchmark's launches into the numbers that the rule (gate/rule.h) decides by.
+#pragma once
+
+#include "harness/compare/runner.h"
+#include "harness/gate/rule.h"
+
+namespace harness {
+
+// Updates the benchmark's judgement from its pairs. `final` means that no more pairs will follow.
+void judge_pairs(BenchmarkState& state, const SessionRule& rule, bool final);
+
+// The result refers to `judged`, which has to be up to date. The caller adds what depends on other benchmarks.
+gate::Observations observations_of(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule);
+
+// Returns the width of a decided benchmark's interval, divided by the width that the rule's precision allows; 0 if the
+// rule sets no precision.
+double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule);
+
+}  // namespace harness

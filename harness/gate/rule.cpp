@@ -1,0 +1,155 @@
+#include "harness/gate/rule.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/gate/settle.h"
+#include "harness/stats/small_sample_intervals.h"
+#include "harness/stats/summary.h"
+
+namespace gate {
+namespace {
+
+std::vector<double> counted_and_fresh(const Observations& seen) {
+  std::vector<double> all = seen.judged.differences;
+  all.insert(all.end(), seen.fresh.begin(), seen.fresh.end());
+  return all;
+}
+
+bool is_noisy(const Observations& seen) {
+  if (seen.pairs < looks.front().pairs) return false;
+  const Judged& judged = seen.judged;
+  const auto is_far = [&](double difference) {
+    return std::abs(difference - judged.judgement.estimate) > judged.tolerance;
+  };
+  return double(std::ranges::count_if(judged.differences, is_far)) >= thresholds.noisy_fraction * double(seen.pairs);
+}
+
+Step confirmation_step(const Observations& seen) {
+  if (!seen.is_confirmable || !needs_confirmation(seen.judged)) return {};
+  // While other tests are running, it only takes the pairs that it needs however many suspects there will be.
+  const std::size_t done = seen.fresh.size(), if_all_agree = clear_pairs(std::max<std::size_t>(seen.suspects, 1));
+  const bool may_stop = done < if_all_agree || seen.suspects == 0 || is_clear(seen.judged, seen.fresh);
+  const std::size_t total = may_stop ? if_all_agree : confirmation_pairs(seen.judged.judgement.spread);
+  return total > done ? Step{.phase = Phase::confirming, .fresh_pairs = total - done} : Step{};
+}
+
+}  // namespace
+
+Step next_step(const Observations& seen) {
+  if (seen.pairs == 0) return {Phase::screening, 1};
+  const bool is_early = is_early_suspect(seen);
+  const bool are_tests_over = seen.suspects > 0;
+  const std::size_t total = is_early ? std::max(seen.pairs, thresholds.early_pairs) : pairs_for_test(seen);
+  const std::size_t pairs = are_tests_over ? 0 : total - seen.pairs;
+  const Phase testing = is_early ? Phase::suspecting : Phase::testing;
+
+  if (seen.has_short_runs && !are_tests_over) {
+    if (seen.long_runs.empty()) {
+      if (pairs == 0) return {Phase::checking_long_runs, 0, 1};
+      if (seen.long_run_counts) return {testing, pairs - 1, 1};
+    } else if (const LongRunCheck check = check_long_runs(seen); !check.agrees) {
+      const std::size_t taken = seen.long_runs.size();
+      if (taken < thresholds.max_long_pairs)
+        return {Phase::checking_long_runs, 0, std::min(taken, thresholds.max_long_pairs - taken)};
+      if (check.disagreeing >= thresholds.min_disagreeing_long_pairs) return {Phase::switching_to_long};
+    }
+  }
+  if (pairs > 0) return {.phase = testing, .pairs = pairs, .needs_quieter_pairs = is_noisy(seen)};
+  if (!is_early || seen.pairs < thresholds.early_pairs) return confirmation_step(seen);
+  if (early_confirmation(seen)) return {};
+  const std::size_t needed = std::max(early_new_pairs(large_change(seen)), seen.fresh.size() + 1);
+  return {.phase = Phase::confirming_early, .fresh_pairs = needed - seen.fresh.size()};
+}
+
+std::size_t pairs_for_test(const Observations& seen) {
+  if (seen.custom_pairs) return std::max(seen.pairs, *seen.custom_pairs);
+  if (seen.pairs < seen.first_look) return seen.first_look;
+  const Call call = seen.judged.judgement.call;
+  const bool retries = call == Call::unsure && seen.may_get_quieter && seen.pairs < thresholds.pairs_before_giving_up;
+  const bool goes_on = call == Call::open || retries || seen.is_too_imprecise;
+  return goes_on ? std::max(seen.pairs, next_look(seen.pairs)) : seen.pairs;
+}
+
+// An early suspicion ends when a pair contradicts it, or when so many pairs agree that the exact test is just as quick.
+bool is_early_suspect(const Observations& seen) {
+  return seen.may_stop_early && seen.is_confirmable && large_change(seen) != 0 &&
+         (seen.fresh.size() < clear_pairs(1) || early_confirmation(seen));
+}
+
+std::size_t next_look(std::size_t pairs) {
+  const auto next = std::ranges::find_if(looks, [&](const Look& look) { return look.pairs > pairs; });
+  return (next == looks.end() ? looks.back() : *next).pairs;
+}
+
+LongRunCheck check_long_runs(const Observations& seen) {
+  const Judgement& j = seen.judged.judgement;
+  if (seen.judged.differences.empty()) return {};
+  LongRunCheck check{.mean = stats::mean(seen.long_runs), .short_change = stats::median(seen.judged.differences)};
+  // The verdict `same` asserts that a plain run shows no change, so noise doesn't widen its margin.
+  const bool is_same = j.call == Call::same;
+  const double expected = is_same ? 0 : check.short_change;
+  const double margin = std::max({seen.judged.tolerance, thresholds.min_long_run_margin,
+                                  thresholds.margin_fraction_of_change * std::abs(expected)}) +
+                        (is_same ? 0 : 2 * j.spread);
+  check.agrees = !(std::abs(check.mean - expected) > margin);
+  const double direction = std::copysign(1.0, check.mean - expected);
+  for (const double difference : seen.long_runs) check.disagreeing += direction * (difference - expected) > margin;
+  return check;
+}
+
+bool lacks_long_runs(const Observations& seen) {
+  if (!seen.has_short_runs) return false;
+  if (seen.long_runs.empty()) return true;
+  const LongRunCheck check = check_long_runs(seen);
+  return !check.agrees && (seen.long_runs.size() < thresholds.max_long_pairs ||
+                           check.disagreeing >= thresholds.min_disagreeing_long_pairs);
+}
+
+double large_change(const Observations& seen) {
+  const Judged& judged = seen.judged;
+  const bool is_exact = judged.judgement.error == 0;
+  if (is_exact || judged.scale != stats::Scale::ratio || judged.differences.empty()) return 0;
+  const auto [lowest, highest] = std::ranges::minmax(counted_and_fresh(seen));
+  if (!std::isfinite(lowest) || !std::isfinite(highest)) return 0;
+  const double large = std::max(thresholds.large_in_tolerances * judged.tolerance, thresholds.min_large_change);
+  return lowest >= large ? lowest : highest <= -large ? highest : 0;
+}
+
+std::size_t early_new_pairs(double change) {
+  const auto pairs = std::size_t(std::lround(thresholds.early_new_pairs / std::sqrt(std::abs(change))));
+  return std::max(pairs, thresholds.early_pairs);
+}
+
+// So few pairs are too few for a rank test, which would have to assume nothing about the noise. Instead, each way in
+// which equal versions can look alike in all pairs is ruled out by itself.
+std::optional<Confirmation> early_confirmation(const Observations& seen) {
+  const double change = large_change(seen);
+  if (!seen.may_stop_early || change == 0 || seen.fresh.size() < early_new_pairs(change)) return std::nullopt;
+  // The version that starts first may be at a disadvantage.
+  if (!seen.has_both_orders) return std::nullopt;
+  // Processes may have two speeds.
+  const std::vector<double> all = counted_and_fresh(seen);
+  const double count = double(all.size()), error = thresholds.early_error / double(seen.benchmarks);
+  if (std::pow(thresholds.two_speeds_chance, count) > error) return std::nullopt;
+  // The noise may be as large as the change, which Student's test notices.
+  const double mean = stats::mean(all);
+  double squares = 0;
+  for (const double difference : all) squares += (difference - mean) * (difference - mean);
+  const double deviation = std::sqrt(squares / (count - 1));
+  const auto half_width = [&](double one_sided_error, double pairs) {
+    return stats::student_quantile_above(all.size() - 1, one_sided_error) * deviation / std::sqrt(pairs);
+  };
+  if (std::abs(mean) - half_width(error, count) <= seen.judged.tolerance) return std::nullopt;
+  const double estimate = stats::median(seen.fresh), width = half_width(confirmation_error, double(seen.fresh.size()));
+  return Confirmation{estimate - width, estimate, estimate + width, thresholds.early_error};
+}
+
+bool is_far_slower(const Observations& seen) {
+  const double change = large_change(seen), pairs = double(seen.pairs + seen.fresh.size());
+  const auto is_far = [](double difference) { return difference >= thresholds.far_change; };
+  return pairs >= 2 && is_far(change) && change * pairs >= thresholds.far_sum &&
+         std::ranges::all_of(seen.long_runs, is_far);
+}
+
+}  // namespace gate

@@ -1,0 +1,119 @@
+// The rule of a comparison: a pure function from a benchmark's pairs so far to its next step. judge.h judges the
+// numbers at each look, and compare/runner.h launches what the rule asks for. docs/judging.md explains the rule in
+// words.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "harness/gate/contrast.h"
+
+namespace gate {
+
+// Changes are log ratios. The looks and the confirmation's error rate are in judge.h, which programs may include.
+struct Thresholds {
+  // Runs of 15 ms have twice the noise, which costs four times the pairs.
+  double short_run_s = 0.03;
+  // If a process is slow to start, a run lasts this fraction of its share of the start, because that saves pairs.
+  double min_fraction_of_start = 0.5;
+
+  // A change is large if every pair shows this many tolerances, and at least `min_large_change`.
+  double large_in_tolerances = 2, min_large_change = 0.08;
+  // A large change is suspected after this many pairs.
+  std::size_t early_pairs = 3;
+  // It's confirmed by this many new pairs, divided by the square root of the smallest change in any pair: three for
+  // twice the time, and six for 20 %. Small changes need more, because they're more often an accident of alignment.
+  double early_new_pairs = 2.5;
+  // The chance that a session confirms any large change by accident.
+  double early_error = 0.005;
+  // If each process runs at one of two speeds, the new version is the slower one in at most this fraction of the pairs.
+  double two_speeds_chance = 0.25;
+
+  // If time runs out, a benchmark is slower without a confirmation if every pair shows `far_change`, and their number
+  // times the smallest change reaches `far_sum`: four pairs at twice the time, or two at 3.5 times.
+  double far_change = 0.4, far_sum = 2.5;
+
+  // A single process may be unlucky, so long pairs have to keep disagreeing. Four also cover all code alignments.
+  std::size_t max_long_pairs = 4, min_disagreeing_long_pairs = 3;
+  // Single pairs differ by this much by chance, however small the tolerance is.
+  double min_long_run_margin = 0.02;
+  // A large change rarely has exactly the same size in short and long runs.
+  double margin_fraction_of_change = 0.15;
+
+  // A benchmark is noisy if this fraction of its pairs differ from the rest by more than the tolerance, as with one
+  // slow alignment out of four, or with a garbage collection in every fourth run.
+  double noisy_fraction = 0.24;
+  // A few bad pairs can make a benchmark look hopeless, so it gets this many before the rule gives up.
+  std::size_t pairs_before_giving_up = 24;
+};
+inline constexpr Thresholds thresholds;
+
+// Everything that the rule knows about a benchmark.
+struct Observations {
+  const Judged& judged;  // the pairs that count, which don't include the confirmation's
+  std::size_t pairs = 0;
+  std::size_t first_look = looks.front().pairs;
+  std::vector<double> fresh = {};                // the differences of the confirmation's pairs
+  std::vector<double> long_runs = {};            // the differences of the long pairs that check the short ones
+  bool has_short_runs = false;                   // they can miss a rare cost, so long pairs have to agree with them
+  bool long_run_counts = false;                  // the first long pair is also one of the pairs that count
+  bool has_both_orders = true;                   // each version has started first in some pair
+  bool is_confirmable = true;                    // false for self-checks, and for rules that confirm nothing
+  bool may_stop_early = true;                    // false if something else needs the pairs of the first look
+  bool is_too_imprecise = false;                 // the user asked for a narrower interval
+  bool may_get_quieter = false;                  // the noise of the first pairs may not be typical
+  std::optional<std::size_t> custom_pairs = {};  // the total that a custom test wants, instead of the gate's looks
+  std::size_t benchmarks = 1;                    // the session's benchmarks share the error rate
+  std::size_t suspects = 0;                      // how many are confirmed together; 0 while tests are still running
+};
+
+enum class Phase {
+  screening,           // a first, short pair shows which benchmarks are urgent
+  suspecting,          // the first pair shows a large change, which a few more have to repeat
+  testing,             // the sequential test
+  checking_long_runs,  // a long pair is missing, or disagrees with the short ones
+  switching_to_long,   // long pairs keep disagreeing, so they replace the short ones
+  confirming_early,    // new pairs for a large change, without waiting for other benchmarks
+  confirming,          // new pairs for any other change; they're judged once all tests are over
+  done,
+};
+
+struct Step {
+  Phase phase = Phase::done;
+  std::size_t pairs = 0, long_pairs = 0, fresh_pairs = 0;  // how many more of each kind
+  bool needs_quieter_pairs = false;                        // later pairs should have longer runs, or more processes
+};
+
+Step next_step(const Observations& seen);
+
+// The parts of the rule that results and forecasts need, too:
+
+// Returns the total number of pairs that the sequential test needs for its next decision.
+std::size_t pairs_for_test(const Observations& seen);
+// Whether the benchmark skips the sequential test, because all of its pairs show a large change.
+bool is_early_suspect(const Observations& seen);
+// Returns the number of pairs at the first look after `pairs`.
+std::size_t next_look(std::size_t pairs);
+
+struct LongRunCheck {
+  bool agrees = true;
+  double mean = 0, short_change = 0;  // the change in the long pairs and in the short ones
+  std::size_t disagreeing = 0;        // single long pairs that differ in the same direction as their mean
+};
+// Needs at least one long pair.
+LongRunCheck check_long_runs(const Observations& seen);
+// Whether a rare cost is still possible, because long pairs are missing.
+bool lacks_long_runs(const Observations& seen);
+
+// Returns the smallest change in any pair, with its sign, if all pairs show a large change in one direction; else 0.
+double large_change(const Observations& seen);
+// Returns how many new pairs a large change needs at least.
+std::size_t early_new_pairs(double change);
+// Returns the result of the new pairs if they've confirmed a large change. Its `p` is already corrected for all of the
+// session's benchmarks.
+std::optional<Confirmation> early_confirmation(const Observations& seen);
+// Whether the benchmark is so much slower in every pair that it fails a gate even if time ran out.
+bool is_far_slower(const Observations& seen);
+
+}  // namespace gate
