@@ -38,7 +38,8 @@ def versions(check: str) -> dict[str, tuple[str, str]]:
 
 
 def announced_seconds(progress: str) -> int | None:
-    plan = re.search(r"(?m)^plan .*?about (?:(\d+) h )?(?:(\d+) m\b ?)?(?:(?:under )?(\d+) s)?", progress)
+    """Returns the lower end of the announced range."""
+    plan = re.search(r"(?m)^plan .*?; (?:(\d+) h )?(?:(\d+) m\b ?)?(?:(?:under )?(\d+) s)? ?to ", progress)
     return sum(int(number or 0) * unit for number, unit in zip(plan.groups(), (3600, 60, 1))) if plan else None
 
 
