@@ -27,6 +27,14 @@ if(with_tool)
   install(FILES ${PROJECT_SOURCE_DIR}/reports/figures.py DESTINATION share/swarmperf/reports COMPONENT tool)
 endif()
 
+# Samples: the program of samples/show_gate.sh, and two executables for `swarmperf ab`.
+add_executable(sample_words EXCLUDE_FROM_ALL samples/words.cpp)
+foreach(sample before after)
+  add_executable(sample_${sample} EXCLUDE_FROM_ALL samples/two_builds.cpp)
+  target_link_libraries(sample_${sample} PRIVATE bench_plain)
+endforeach()
+target_compile_definitions(sample_after PRIVATE SAMPLE_IS_SLOWER)
+
 get_property(components GLOBAL PROPERTY swarmperf_components)
 list(REMOVE_DUPLICATES components)
 set(folder lib/cmake/swarmperf)
