@@ -59,8 +59,11 @@ def test_a_cost_that_short_runs_or_cpu_time_hide_is_found(project, cost, note):
 def test_each_benchmark_gets_seven_short_pairs_and_a_long_one_in_its_own_processes(project):
     assert compare(project, "none")[0] == 0
     calls = [line.split() for line in (project.folder / "asked").read_text().splitlines()]
-    assert sorted(names for names, seconds in calls if 0.02 < float(seconds) < 0.03) == ["^(BM_a)$"] * 14 + ["^(BM_b)$"] * 14
-    assert sorted(names for names, seconds in calls if float(seconds) > 0.3) == ["^(BM_a)$"] * 2 + ["^(BM_b)$"] * 2
+    short = [names for names, seconds in calls if 0.02 < float(seconds) < 0.03]
+    long = [names for names, seconds in calls if float(seconds) > 0.3]
+    assert set(short) == set(long) == {"^(BM_a)$", "^(BM_b)$"}
+    for name in set(short):  # A pair that the host disturbed is repeated.
+        assert short.count(name) >= 14 and 2 <= long.count(name) < short.count(name)
 
 
 def test_only_short_pairs_warm_up(project):

@@ -124,10 +124,14 @@ void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) 
     // Calibration has launched base alone, and also head if they share a core and read the wall clock.
     const bool worked_before = failed->side == Side::base || !task.pairs.empty() ||
                                (task.task.pairing == Pairing::twin && task.task.base.clock == wall_clock);
-    task.may_have_collided = ran_concurrently && worked_before && failed->exit != 0 && !both_failed(pair);
+    // The first pairs may run on several cores at once, and then both versions can collide with another pair.
+    const bool had_neighbour = cores > 1 && task.pairs.empty() && !task.task.is_long;
+    task.may_have_collided =
+        ran_concurrently && worked_before && failed->exit != 0 && (had_neighbour || !both_failed(pair));
     task.failure = failed->side + ": " + failed->failure;
     task.base_failure = failed->side == Side::base ? failed->failure : "";
-    if (pair[0].pairing == Pairing::alternate) task.common_failure = common_failure(task.task, pair[0], pair[1]);
+    if (pair[0].pairing == Pairing::alternate && !task.may_have_collided)
+      task.common_failure = common_failure(task.task, pair[0], pair[1]);
   }
   if (task.failure.empty() && !discard_if_disturbed(task, pair)) task.pairs.push_back(pair);
 }
