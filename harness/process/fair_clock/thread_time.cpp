@@ -16,6 +16,8 @@ namespace {
 // How long the counters are trusted after an update, which bounds the length of a missed wait. With rseq, waits are
 // only missed on kernels that don't clear the field when a thread blocks. Without rseq, time is the only signal.
 constexpr std::int64_t max_counter_age_ns = 1'000'000, max_counter_age_without_rseq_ns = 50'000;
+// The versions of a pair change places several times in a millisecond, so a longer gap between readings may be a wait.
+constexpr std::int64_t max_reading_gap_ns = 50'000;
 // An update that takes longer than this was interrupted, and the next update accounts for the wait.
 constexpr std::int64_t longest_update_ns = 50'000;
 constexpr int max_update_attempts = 10;
@@ -35,8 +37,8 @@ __attribute__((constructor)) void find_clock() {
 
 struct ThreadClock {
   std::int64_t behind_ns, ran_ns, waited_ns, updated_ns, others_ns, blocked_ns;
-  std::int64_t updated_at[clock_count],
-      last[clock_count];  // for each clock: its value at the last update; its last result
+  // For each clock: the kernel's value at the last update and at the last reading, and the last result.
+  std::int64_t updated_at[clock_count], read_at[clock_count], last[clock_count];
   bool is_initialised;
 };
 thread_local ThreadClock thread_clock;  // zero-initialised
@@ -112,7 +114,8 @@ int kernel_clock(clockid_t clock, timespec* time) { return original_clock_gettim
 std::int64_t own_time_ns(clockid_t clock, std::int64_t kernel_ns) {
   const bool has_rseq = can_tell_preemption();
   const std::int64_t counter_age_ns = kernel_ns - thread_clock.updated_at[clock];
-  const bool is_up_to_date = has_rseq ? ran_without_break() && counter_age_ns < max_counter_age_ns
+  const bool has_gap = kernel_ns - thread_clock.read_at[clock] >= max_reading_gap_ns;
+  const bool is_up_to_date = has_rseq ? ran_without_break() && counter_age_ns < max_counter_age_ns && !has_gap
                                       : counter_age_ns < max_counter_age_without_rseq_ns;
   // The thread may be preempted between an update and the clock reading that belongs to it. Newer kernels (seen in 7.3)
   // don't clear the rseq field if that happens in a system call, and an update makes several, so the update is timed,
@@ -123,6 +126,7 @@ std::int64_t own_time_ns(clockid_t clock, std::int64_t kernel_ns) {
     thread_clock.updated_at[clock] = kernel_ns = now_ns(clock);
     if ((!has_rseq || ran_without_break()) && kernel_ns - began_ns < longest_update_ns) break;
   }
+  thread_clock.read_at[clock] = kernel_ns;
   // The scheduler's clock and this one differ by a few parts per million.
   const std::int64_t own_ns =
       kernel_ns - thread_clock.behind_ns + __atomic_load_n(&forward_offset_ns, __ATOMIC_RELAXED);
