@@ -10,7 +10,7 @@ namespace {
 constexpr double measuring_to_trial_cost = 3;  // A long pair alone takes twice as long as a trial.
 // Trials may fail this often, and for this long, before a suite has to show that they pay.
 constexpr std::size_t free_futile_trials = 4;
-constexpr double free_futile_s = 2;
+constexpr double free_futile_s = 2, max_free_futile_s = 3;
 // A suspect waits this long, or for this many trials, unless further ones would save at least `saving_worth_a_wait_s`.
 constexpr double suspect_waits_s = 6, saving_worth_a_wait_s = 30;
 constexpr std::size_t suspect_waits_trials = 8;
@@ -39,7 +39,8 @@ bool TrialPlan::delays_answer() const {
 
 bool TrialPlan::is_worth_trying(const Candidate& candidate) const {
   const Tally& suite = suites_.at(candidate.suite);
-  const bool has_to_pay = all_.futile >= free_futile_trials && futile_s_ >= free_futile_s;
+  const bool has_to_pay = (all_.futile >= free_futile_trials && futile_s_ >= free_futile_s) ||
+                          (all_.futile >= free_futile_trials / 2 && futile_s_ >= max_free_futile_s);
   const bool pays = measuring_to_trial_cost * double(suite.spared) >= double(suite.spared + suite.futile);
   return (pays || !has_to_pay) && (candidate.has_same_code || !delays_answer());
 }

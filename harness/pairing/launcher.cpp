@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <future>
 #include <utility>
 
 #include "harness/error.h"
@@ -14,6 +15,7 @@
 #include "harness/languages/platforms.h"
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/exclusive_runs.h"
+#include "harness/pairing/groups.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/pairs.h"
 #include "harness/pairing/server_turns.h"
@@ -32,6 +34,7 @@ constexpr double calibration_time_s = 0.01;
 constexpr std::int64_t min_batches_per_launch = 3;
 constexpr std::int64_t third_party_batches = 3;  // for a suite that chooses its own iterations
 constexpr double slow_preparation_s = 0.3;       // three times as long as a launch measures
+constexpr double min_start_for_parallel_checks_s = 1;
 
 // Threaded work needs all cores. Single-threaded work on the wall clock is pinned, or it would migrate between cores.
 bool has_own_core(const Task& task, bool is_head) {
@@ -397,6 +400,15 @@ NoSharingReason check_core_sharing(std::span<const Task* const> tasks, bool is_h
 
 CoreSharingCheck launch_each_alone(std::span<const Task* const> tasks, int core, Random& random) {
   CoreSharingCheck sharing;
+  const bool has_distinct_head = tasks[0]->head_arm != nullptr && tasks[0]->head_arm != tasks[0]->base_arm;
+  if (has_distinct_head && !tasks[0]->compares_clocks && start_s(*tasks[0]) >= min_start_for_parallel_checks_s) {
+    Random head_random(random());
+    auto head_reason = std::async(std::launch::async,
+                                  [&] { return check_core_sharing(tasks, true, core, head_random, sharing.head); });
+    const NoSharingReason base_reason = check_core_sharing(tasks, false, core, random, sharing.base);
+    if (head_reason.get() == NoSharingReason::nothing && base_reason == NoSharingReason::nothing) return sharing;
+    sharing = {};  // Each may have disturbed the other, so they're checked again in turn.
+  }
   const auto check = [&](bool is_head) {
     std::vector<Launch>& launches = is_head ? sharing.head : sharing.base;
     const NoSharingReason why = check_core_sharing(tasks, is_head, core, random, launches);
@@ -404,7 +416,6 @@ CoreSharingCheck launch_each_alone(std::span<const Task* const> tasks, int core,
     return why == NoSharingReason::several_threads ? check_core_sharing(tasks, is_head, core, random, launches) : why;
   };
   sharing.why = check(false);
-  const bool has_distinct_head = tasks[0]->head_arm != nullptr && tasks[0]->head_arm != tasks[0]->base_arm;
   if (tasks[0]->compares_clocks) {
     const NoSharingReason head_reason =
         has_distinct_head && !sharing.base.empty() ? check(true) : NoSharingReason::nothing;

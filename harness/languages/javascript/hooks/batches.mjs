@@ -16,8 +16,7 @@ const tolerance = 0.03;  // between the medians of both halves: twice the noise 
 // The total duration of the batches in the result, in seconds. Below 0.1 s, only some batches would include a garbage
 // collection.
 const usualWindow = Math.max(0.1, seconds);
-// A short run only calibrates. It lasts at least three windows, because
-// code that spends most of its time in V8's built-in functions may be steady for 30 ms before anything is compiled.
+// A short run only calibrates, so it needn't be steady.
 const window = isShort ? Math.max(0.02, seconds) : usualWindow;
 
 export function isSteady(values) {
@@ -64,6 +63,7 @@ class SteadyBatches {
 
   #isEnough() {
     if (isQuick) return this.#total >= trialSeconds;
+    if (isShort) return this.#total >= 3 * window;
     if (this.#total >= Math.max(timeLimit, 10 * window)) return true;
     const spanned = this.#recent.reduce((sum, [elapsed]) => sum + elapsed, 0);
     // An operation that takes as long as several batches has loops of its own, which are compiled in its first call.
