@@ -8,6 +8,7 @@
 #include "harness/compare/diagnostics.h"
 #include "harness/compare/runner.h"
 #include "harness/error.h"
+#include "harness/terminal/cause_finding.h"
 #include "harness/versions/measurement_tools.h"
 
 namespace harness {
@@ -22,6 +23,7 @@ struct PairedResults {
   double others_share = 0;                 // the fraction of CPU time that other programs used during the pairs
   std::optional<Error> interruption = {};  // set if a signal ended the measurement
   bool has_failed_fast = false;            // it stopped at the first slowdown, as requested
+  std::vector<Cause> causes = {};          // those that were found before the end
 };
 
 // Benchmarks that can't start within `limit_s` stay uncalibrated.

@@ -253,6 +253,7 @@ struct MeasuredBenchmarks {
   std::unique_ptr<const FileLock> claim = {};
   double measuring_s = 0;
   std::optional<Deadline> end = {};  // when the user's time limit expires, if one was set
+  std::vector<Cause> causes = {};
 };
 
 ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard, bool should_count,
@@ -347,7 +348,11 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   if (compares_memory) add(judge_memory(paired.states, policy));
   add(impact.evidence());
   add(std::move(counted.evidence));
-  if (paired.interruption) return collected;
+  if (paired.interruption) {
+    for (const Cause& cause : paired.causes) collected.diagnostics.add(finding_of(cause));
+    return collected;
+  }
+  measured.causes = std::move(paired.causes);
   if (rule == nullptr) {
     const AllocationInput input{paired.states, selected, seconds_since(tools.launcher, timing_start), limit.left_s()};
     collected.diagnostics.add(compare_allocations(input, context, collected.evidence));
@@ -389,7 +394,7 @@ void add_causes(ComparisonResult& result, const ComparisonContext& context, cons
   const double profiling_s = seconds_until(launcher, std::min(allowance_end, end));
   try {
     const PatientInterrupts patient;  // Reading debug information can take seconds.
-    for (const Cause& cause : find_causes(slowdowns, context.sides, context.tools, profiling_s))
+    for (const Cause& cause : find_causes(slowdowns, context.sides, context.tools, profiling_s, measured.causes))
       result.findings.push_back(finding_of(cause));
     measured.claim.reset();
     // If the user set a time limit, the bisection may use all of the remaining time.

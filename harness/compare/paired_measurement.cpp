@@ -200,16 +200,21 @@ std::string failure_reason(const BenchmarkState& slower, std::span<const Benchma
 }
 
 // The causes are searched after all benchmarks. If that's a long wait, the first one is worth an extra profile.
-void say_cause(const BenchmarkState& slower, const ComparisonContext& context, double left_s) {
-  constexpr double min_wait_s = 20;
+// Returns the cause if it's complete.
+std::vector<Cause> say_cause(const BenchmarkState& slower, const ComparisonContext& context, double left_s) {
+  constexpr double min_wait_s = 20, pairs_for_profile = 2;
   const Request& request = context.request;
-  if (!request.find_causes || !request.pair.empty() || request.fail_fast || context.policy.budget_s) return;
+  if (!request.find_causes || !request.pair.empty() || request.fail_fast || context.policy.budget_s) return {};
   const Verdict verdict = gate::decide(evidence_of(slower), context.policy, today());
-  if (left_s < min_wait_s || !needs_cause(verdict)) return;
-  for (const Cause& cause :
-       find_causes({{&verdict, &slower.measured}}, context.sides, context.tools, cause_allowance_s(left_s))) {
+  if (left_s < min_wait_s || !needs_cause(verdict)) return {};
+  const double profile_s = pairs_for_profile * pair_cost_s(slower.measured, 1) * double(slower.measured.cores);
+  std::vector<Cause> causes = find_causes({{&verdict, &slower.measured}}, context.sides, context.tools,
+                                          std::max(cause_allowance_s(left_s), profile_s));
+  for (const Cause& cause : causes) {
     if (!cause.function.empty()) context.tools.listener.say("cause    " + cause_text(cause));
   }
+  std::erase_if(causes, [](const Cause& cause) { return !cause.line; });
+  return causes;
 }
 
 // Runs the session (runner.h), and stores its pairs. Confirmations get a session of their own, with new processes,
@@ -259,7 +264,7 @@ void measure(PairedResults& results, const ComparisonContext& context, const Tim
     const bool is_gate = context.request.kind == SessionKind::gate;
     if (!std::exchange(has_said_failure, true)) {
       tools.listener.say(fmt::format("slower  {}{}", why, is_gate ? ", so the gate will fail" : ""));
-      say_cause(state, context, estimate_s());
+      results.causes = say_cause(state, context, estimate_s());
     }
     return results.has_failed_fast = context.request.fail_fast;
   };

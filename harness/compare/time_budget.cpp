@@ -81,32 +81,40 @@ double large_slowdown_of(const PairRequest& request) {
   return change >= std::max(min_slowdown, 2 * state.judged.tolerance) ? change : 0;
 }
 
-// Returns the worst large slowdown and the self-checks, which together can fail the gate; or nothing. Other large
-// slowdowns join it if they share its processes, and don't even double their time.
+// Returns the worst large slowdown and the self-checks, which together can fail the gate; or nothing. Other benchmarks
+// join it if they share its processes, and add little to their time. A first pair may be misleading, so that
+// often finds the real slowdown sooner.
 PairRequests worst_slowdown_first(const PairRequests& requests) {
-  PairRequests slowdowns = requests_where(requests, [](const PairRequest& r) { return large_slowdown_of(r) > 0; });
-  if (slowdowns.empty()) return {};
-  std::ranges::stable_sort(slowdowns, std::greater(), [](const PairRequest& r) {
-    return std::pair(r.step.phase == gate::Phase::confirming_early, large_slowdown_of(r));
+  PairRequests ranked = requests;
+  std::ranges::stable_sort(ranked, std::greater(), [](const PairRequest& r) {
+    return std::pair(large_slowdown_of(r) > 0 && r.step.phase == gate::Phase::confirming_early, large_slowdown_of(r));
   });
+  if (ranked.empty() || large_slowdown_of(ranked[0]) == 0) return {};
+  const PairRequest& worst = ranked[0];
   PairRequests chosen = requests_where(requests, [](const PairRequest& r) { return r.state->is_control; });
-  chosen.push_back(slowdowns[0]);
-  double spare_s = start_cost_s(main_task(slowdowns[0]));
-  const std::vector<std::size_t> group = groups_of(slowdowns, requested_task).front();
-  for (const std::size_t i : group) {
-    const bool is_alike = slowdowns[i].step.long_pairs == 0 && main_pairs(slowdowns[i]) <= main_pairs(slowdowns[0]);
-    if (i == 0 || !is_alike) continue;
-    spare_s -= own_cost_s(main_task(slowdowns[i]));
-    if (spare_s >= 0) chosen.push_back(slowdowns[i]);
+  chosen.push_back(worst);
+  double spare_s = start_cost_s(main_task(worst)) * (worst.step.fresh_pairs > 0 ? 0.25 : 0.5);
+  const std::vector<std::size_t> group = groups_of(ranked, requested_task).front();
+  for (const std::size_t i : std::span(group).subspan(1)) {
+    PairRequest other = ranked[i];
+    spare_s -= own_cost_s(main_task(other));
+    if (spare_s < 0) break;
+    const bool joins_long_pair = worst.step.long_pairs > 0 && large_slowdown_of(other) > 0 &&
+                                 other.state->long_pairs.pair_s <= spare_s && !other.state->isolates_long_run;
+    if (joins_long_pair) spare_s -= other.state->long_pairs.pair_s;
+    if (!joins_long_pair && other.step.pairs + other.step.fresh_pairs > 0) other.step.long_pairs = 0;
+    for (std::size_t* pairs : {&other.step.pairs, &other.step.fresh_pairs})
+      *pairs = std::min(*pairs, main_pairs(worst));
+    chosen.push_back(other);
   }
   // One launch of a server measures both of its clocks.
   for (PairRequest partner : requests) {
     const auto is_partner = [&](const PairRequest& r) { return r.state == partner.state; };
     if (std::ranges::any_of(chosen, is_partner) ||
-        !shares_server_launch(requested_task(slowdowns[0]), requested_task(partner)))
+        !shares_server_launch(requested_task(worst), requested_task(partner)))
       continue;
     for (std::size_t* pairs : {&partner.step.pairs, &partner.step.fresh_pairs})
-      *pairs = std::min(*pairs, main_pairs(slowdowns[0]));
+      *pairs = std::min(*pairs, main_pairs(worst));
     chosen.push_back(partner);
   }
   return chosen;

@@ -326,13 +326,19 @@ double cause_allowance_s(double spent_s) {
   return std::max(share * spent_s, min_allowance_s);
 }
 
-std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools,
-                               double limit_s) {
+std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s,
+                               const std::vector<Cause>& known) {
   // A number that a program prints may be the time of any part of that program.
   std::erase_if(slowdowns, [](const Slowdown& slowdown) {
     return slowdown.measured->task.head_arm->suite.kind == SuiteKind::metric || only_reports_times(*slowdown.measured);
   });
   std::ranges::stable_sort(slowdowns, std::greater(), [](const Slowdown& s) { return s.verdict->change.value_or(0); });
+  const auto known_cause = [&](const Slowdown& slowdown) {
+    return std::ranges::find_if(known, [&series = slowdown.verdict->series](const Cause& cause) {
+      return cause.benchmark == series.benchmark && cause.lane == series.lane;
+    });
+  };
+  std::ranges::stable_partition(slowdowns, [&](const Slowdown& s) { return known_cause(s) != known.end(); });
   CauseSearch search(sides, tools, limit_s);
   std::vector<Cause> causes;
   std::vector<const Verdict*> searched;
@@ -340,7 +346,8 @@ std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPai
     const auto is_related = [&](const Verdict* other) { return have_common_cause(*other, *slowdown.verdict); };
     if (searched.size() == max_reported_causes || std::ranges::any_of(searched, is_related)) continue;
     searched.push_back(slowdown.verdict);
-    Cause cause = search.find(slowdown);
+    const auto earlier = known_cause(slowdown);
+    Cause cause = earlier != known.end() ? *earlier : search.find(slowdown);
     // One line is enough for an obstacle that several benchmarks share.
     const auto has_same_obstacle = [&](const Cause& other) {
       return NoCause(cause.missing) > NoCause::unclear && other.missing == cause.missing &&

@@ -24,7 +24,9 @@ bool needs_cause(const Verdict& verdict);
 double cause_allowance_s(double spent_s);
 
 // Returns at most three causes, starting with the worst slowdown's. If a cause can't be found, its entry gives the
-// reason. Throws only if the user interrupts it. The caller must have claimed a core.
-std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s);
+// reason. `known` causes aren't searched again. Throws only if the user interrupts it. The caller must have claimed a
+// core.
+std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s,
+                               const std::vector<Cause>& known = {});
 
 }  // namespace harness
