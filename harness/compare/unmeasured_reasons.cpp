@@ -43,10 +43,14 @@ gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Ef
 gate::Obstacle why_no_pairs(const PairedTask& task) {
   if (task.failure.empty()) return not_in_time(task.task);
   if (!task.common_failure.empty()) return fails_in_both(task.common_failure, task.base_failure);
-  const char* const advice =
-      task.may_have_collided
-          ? "; it had worked before, so it may have collided with the other version: swarmperf explain N060"
-          : "";
+  std::string advice;
+  if (!task.pairs.empty() && !task.base_failure.empty()) {
+    advice = fmt::format("; it had worked in {} processes, so it fails now and then, also without this change",
+                         2 * task.pairs.size());
+  }
+  if (task.may_have_collided)
+    advice += fmt::format("; {} may have collided with the other version: swarmperf explain N060",
+                          advice.empty() ? "it had worked before, so it" : "it");
   return {VerdictKind::failed, task.failure + advice, Unmeasured::none, task.base_failure};
 }
 
