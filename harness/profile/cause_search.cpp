@@ -5,6 +5,7 @@
 #include <cmath>
 #include <filesystem>
 #include <iterator>
+#include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <numeric>
@@ -89,6 +90,30 @@ ProjectSources project_sources_of(const Version& version) {
   }
   const VersionFolders& folders = version.footprints->folders();
   return {folders.root, folders.cache + "/source", tracked};
+}
+
+// Returns the stacks that take the most time, for a flame graph.
+std::vector<StackTimes> heaviest_stacks(const ComparedProfiles& profiles) {
+  constexpr std::size_t max_stacks = 30, max_depth = 12, max_name_columns = 100;
+  std::map<std::vector<std::string>, std::array<double, 2>> times;
+  for (const bool is_head : {false, true}) {
+    const std::vector<StackSample>& samples = (is_head ? profiles.head : profiles.base).samples;
+    double total = 0;
+    for (const StackSample& sample : samples) total += sample.weight;
+    for (const StackSample& sample : samples) {
+      std::vector<std::string> functions;
+      for (std::size_t depth = std::min(sample.frames.size(), max_depth); depth-- > 0;)
+        functions.emplace_back(first_columns(sample.frames[depth].function, max_name_columns));
+      if (!functions.empty() && total > 0)
+        times[functions][is_head] += sample.weight / total * (is_head ? profiles.ratio : 1);
+    }
+  }
+  const auto rounded = [](double fraction) { return std::round(1000 * fraction) / 1000; };
+  std::vector<StackTimes> stacks;
+  for (const auto& [functions, time] : times) stacks.push_back({functions, rounded(time[0]), rounded(time[1])});
+  std::ranges::stable_sort(stacks, std::greater(), [](const StackTimes& s) { return std::max(s.base, s.head); });
+  stacks.resize(std::min(stacks.size(), max_stacks));
+  return stacks;
 }
 
 class CauseSearch {
@@ -202,6 +227,7 @@ class CauseSearch {
       round_s = seconds_since(tools_.launcher, start);
     }
     fill_in_cause(found, cause);
+    cause.stacks = heaviest_stacks(profiles);
     if (cause.file == unknown_source_file)
       cause.file = std::filesystem::path(program_path(arms[1].suite.command)).filename();
   }
@@ -276,6 +302,13 @@ class CauseSearch {
     const std::string text = trimmed(lines[std::size_t(found.line - 1)], " \t\r");
     cause.line_text = first_columns(text, max_line_text_columns);
     if (cause.line_text.size() < text.size()) cause.line_text += " ...";
+    constexpr int neighbours = 3;
+    for (int line = std::max(1, found.line - neighbours); line <= found.line + neighbours; ++line) {
+      if (std::size_t(line) > lines.size()) break;
+      const std::string shown(first_columns(lines[std::size_t(line - 1)], max_line_text_columns));
+      if (line == found.line) cause.indented_line = shown;
+      if (line != found.line) (line < found.line ? cause.lines_before : cause.lines_after).push_back(shown);
+    }
     if (sides_.commits.count > 1 && is_committed()) cause.commit = commit_of_lines(found.changed_lines);
   }
 

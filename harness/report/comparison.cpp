@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "harness/compare/control_session.h"
+#include "harness/report/cause.h"
 #include "harness/report/fixed_point.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/pairs.h"
@@ -169,11 +170,13 @@ void add_comparison(const ReportData& report, json& page) {
   const Session& session = report.measured.session;
   const StoredPairs pairs(report);
   ComparisonResult compared = comparison_result_of(session, report.verdicts);
+  compared.findings = report.findings;
   json results = json::array();
   for (const Verdict& v : report.verdicts) {
     if (is_control(v.series.benchmark)) continue;
     json result = result_of(v, report);
     add_pairs(v, pairs, result);
+    result["cause"] = cause_json(v, report.findings, report);
     if (shown_as(v) == Shown::slower && session.base && session.head) result["steps"] = steps_of(compared, {v});
     if (const std::string command = rerun_command(session, v); !command.empty())
       result["steps"].push_back(pair("Measure it again", command));

@@ -1,5 +1,8 @@
 // Shows the newest profile of each benchmark: a table of its functions, and a flame graph.
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <cmath>
 #include <map>
@@ -8,6 +11,7 @@
 
 #include "harness/profile/profiling.h"
 #include "harness/profile/self_time.h"
+#include "harness/report/cause.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/stats/signed_rank.h"
@@ -85,6 +89,14 @@ class Profile {
     }
   }
 
+  Profile(const std::vector<StackTimes>& stacks, double base_s, double head_s) : total_{{base_s}, {head_s}} {
+    for (StackTimes stack : stacks) {
+      for (std::string& function : stack.functions) std::ranges::replace(function, ';', ',');
+      calls_.emplace_back(fmt::format("{}", fmt::join(stack.functions, ";")),
+                          Times{{stack.base * base_s}, {stack.head * base_s}});
+    }
+  }
+
   bool empty() const { return head_.empty() || functions_.empty(); }
   bool is_paired() const { return !base_.empty(); }
   // Returns the series under which the benchmark is normally timed.
@@ -153,7 +165,9 @@ class Profile {
     for (const Launch* l : head_) out.head.push_back(value(*l));
     return out;
   }
-  Times zero_times() const { return {std::vector<double>(base_.size()), std::vector<double>(head_.size())}; }
+  Times zero_times() const {
+    return {std::vector<double>(total_.base.size()), std::vector<double>(total_.head.size())};
+  }
 
   json box_to_json(const Box& box, double total) const {
     const double change = box.inclusive.change(), self = box.self.change(), size = total_.size();
@@ -184,6 +198,10 @@ class Profile {
 };
 
 }  // namespace
+
+json flame_graph(const std::vector<StackTimes>& stacks, double base_s, double head_s) {
+  return base_s > 0 ? Profile(stacks, base_s, head_s).calls() : nullptr;
+}
 
 void add_profiles(const ReportData& report, json& page) {
   std::set<std::string> shown_ids;

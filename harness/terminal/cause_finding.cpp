@@ -85,6 +85,9 @@ nlohmann::json json_of(const Cause& cause) {
 Finding finding_of(const Cause& cause) {
   nlohmann::json facts = json_of(cause);
   facts["lane"] = cause.lane;
+  if (cause.line > 0)
+    facts["source"] = nlohmann::json::array({cause.lines_before, cause.indented_line, cause.lines_after});
+  for (const auto& [functions, base, head] : cause.stacks) facts["stacks"].push_back({functions, base, head});
   const NoCause missing = cause.missing;
   const std::string_view code = missing == NoCause::none      ? named_cause_code
                                 : missing <= NoCause::unclear ? no_single_place_code
@@ -115,6 +118,15 @@ std::optional<Cause> cause_in(const Finding& finding) {
       cause.commit = {commit.at("id").get<std::string>(), commit.at("subject").get<std::string>(),
                       commit.at("position").get<std::size_t>(), commit.at("commits").get<std::size_t>(),
                       commit.at("bisected").get<bool>()};
+    }
+    if (facts.contains("source")) {
+      facts["source"].at(0).get_to(cause.lines_before);
+      facts["source"].at(1).get_to(cause.indented_line);
+      facts["source"].at(2).get_to(cause.lines_after);
+    }
+    for (const nlohmann::json& stack : facts.value("stacks", nlohmann::json::array())) {
+      cause.stacks.push_back(
+          {stack.at(0).get<std::vector<std::string>>(), stack.at(1).get<double>(), stack.at(2).get<double>()});
     }
     return cause;
   } catch (const nlohmann::json::exception&) {

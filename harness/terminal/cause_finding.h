@@ -8,6 +8,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "harness/model.h"
 
@@ -39,6 +40,12 @@ struct CauseCommit {
   bool is_bisected = false;             // If false, this is the branch's only commit that edits the line.
 };
 
+// A call stack, and its time in both versions, as fractions of the old version's time.
+struct StackTimes {
+  std::vector<std::string> functions = {};  // the outermost first
+  double base = 0, head = 0;
+};
+
 struct Cause {
   std::string benchmark = {}, lane = {};
   Word<NoCause> missing = {};
@@ -48,6 +55,10 @@ struct Cause {
   int line = 0;                          // the changed line that is responsible, or 0
   std::string line_text = {};
   std::optional<CauseCommit> commit = {};
+  // Only the report shows these:
+  std::vector<std::string> lines_before = {}, lines_after = {};  // around `line`
+  std::string indented_line = {};
+  std::vector<StackTimes> stacks = {};
 };
 
 Finding finding_of(const Cause& cause);

@@ -20,6 +20,7 @@ function blocks(id, open = true) {
       // A slowdown that a gate found on a branch doesn't appear in any run, so the chart wouldn't show it.
       const isRun = !to || runs.some(({commit}) => commit === to);
       card.append(make("div.two", isRun ? history(benchmark) : make("p.muted", "A gate found this. The history has no run of the commit."), steps(first.steps)));
+      if (first.cause) card.append(causeOf(first.cause));
       if (!others.length) return;
       const columns = [["Also", "name"], ["History", "drawn"], ["Change", "number"], ["Before → after", "number"]];
       card.append(table(columns, others.map((entry) => rowOf(entry, tone)), {label: `Also changed by ${block.title.slice(0, 80)}`, kind: "stacked"}));

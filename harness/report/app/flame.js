@@ -30,6 +30,15 @@ function flame(root) {
   return node;
 }
 
+function causeOf(cause, name) {
+  if (!cause) return undefined;
+  const {text, commit, url, lines, allocations, calls} = cause;
+  return make("div.cause", make("h3", "Cause", name && [" of ", nameOf(name, 160)]), make("p", make("b", text), commit && ["; ", link(commit, url)]),
+    lines.length > 0 && make("pre", {tabindex: 0}, lines.map(([number, code, isCause]) => make(isCause ? "mark" : "span", `${String(number).padStart(5)}  ${code}\n`))),
+    allocations && make("p", `Allocations: ${allocations}`),
+    calls && [flame(calls), make("p.legend", "Colour: the function itself takes ", make("span.worse", "longer"), " or ", make("span.better", "less"), ". Click a box to widen it.")]);
+}
+
 function profileOf({answer, versions, functions, calls, paired}) {
   const rows = functions.map(([name, share, before, after, change, tone]) => {
     const bar = make("span.bar");

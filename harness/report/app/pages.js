@@ -8,6 +8,7 @@ function benchmarkPage(id) {
   return [
     make("h2", nameOf(name, 400), about && make("small", about)),
     make("div.two", make("div", compared.map(oneResult), own.map(oneHistory), alone.map(everyProcess)), steps([...commands.values()])),
+    causeOf([...compared, ...own].find(({cause}) => cause)?.cause),
     where.map((one) => [make("h3", "Where the time goes"), profileOf(one)]),
   ];
 }

@@ -9,7 +9,8 @@ function allResults() {
   const unchanged = !isShort && part("same", `${calm.length} without a change`, "",
     () => [pairsTable(calm, scale, "Without a change"), !first.length && remarks], !first.length);
   if (!first.length) return [steps(next, "", "flat"), unchanged];
-  return [make("section.card.two", make("div", pairsTable(first, scale, "What was compared"), remarks), steps(next)), unchanged];
+  return [make("section.card.two", make("div", pairsTable(first, scale, "What was compared"), remarks), steps(next)),
+    others.filter(({cause}) => cause).map(({cause, name}) => make("section.card", causeOf(cause, name))), unchanged];
 }
 
 function pairsTable(some, scale, label) {

@@ -1,0 +1,40 @@
+#include "harness/report/cause.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/report/json_helpers.h"
+#include "harness/terminal/allocation_text.h"
+#include "harness/terminal/printable_text.h"
+
+namespace page {
+
+using namespace harness;
+
+json cause_json(const Verdict& verdict, std::span<const Finding> findings, const ReportData& report) {
+  const std::optional<Cause> cause = cause_for(verdict, findings);
+  if (!cause) return nullptr;
+  Cause place = *cause;
+  place.commit.reset();
+  json lines = json::array();
+  int number = cause->line - int(cause->lines_before.size());
+  const auto add_line = [&](std::string text) {
+    for (std::size_t tab = 0; (tab = text.find('\t', tab)) != std::string::npos;) text.replace(tab, 1, "    ");
+    std::erase(text, '\r');
+    lines.push_back({number, visible(text), number == cause->line});
+    ++number;
+  };
+  for (const std::string& line : cause->lines_before) add_line(line);
+  if (cause->line > 0) add_line(cause->indented_line.empty() ? cause->line_text : cause->indented_line);
+  for (const std::string& line : cause->lines_after) add_line(line);
+  const auto allocations = allocation_change_of(verdict, findings);
+  const double base_s = verdict.base_median.value_or(0);
+  return {{"text", visible(cause_text(place))},
+          {"commit", visible(commit_text(*cause))},
+          {"url", cause->commit ? commit_address(report, cause->commit->id) : ""},
+          {"lines", std::move(lines)},
+          {"allocations", allocations ? visible(allocation_text(*allocations, true)) : ""},
+          {"calls", flame_graph(cause->stacks, base_s, base_s * std::exp(verdict.change.value_or(0)))}};
+}
+
+}  // namespace page
