@@ -6,6 +6,7 @@
 #include "harness/compare/release_comparison.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/pairing/shuffled_launcher.h"
+#include "harness/record/kept_build.h"
 #include "harness/versions/preflight.h"
 #include "harness/versions/version_isolation.h"
 
@@ -76,7 +77,14 @@ ComparisonResult Engine::compare(const Request& request, const StoppingRule* rul
   }
 }
 
-RunResult Engine::run(const RunRequest& request) { return run_alone(request, tools_); }
+RunResult Engine::run(const RunRequest& request) {
+  if (!request.kept_build.empty()) check_kept_build_folder(request.kept_build);
+  RunResult result = run_alone(request, tools_);
+  if (!request.kept_build.empty())
+    compare_with_kept_build(request.kept_build, result.session, request.measuring, tools_);
+  return result;
+}
+
 ProfileResult Engine::profile(const ProfileRequest& request) { return harness::profile(request, tools_); }
 Bisected Engine::bisect(const BisectRequest& request) { return harness::bisect(request, tools_); }
 Backfilled Engine::backfill(const BackfillRequest& request) { return harness::backfill(request, tools_); }

@@ -85,6 +85,7 @@ MAY_INCLUDE = {
     "harness/targets": [*VOCABULARY, "harness/config", "harness/stats", "harness/store", "harness/terminal"],  # targets are read as bench.toml is
     "harness/compare": [*SESSION, "harness/languages/cpp/real_time_fallback.h", "harness/profile/cause_search.h", "harness/runs", "harness/trend"],
     "harness/record": [*SESSION, "harness/compare/counting.h", "harness/compare/open_session.h", "harness/compare/calibration_forecast.h",
+                       "harness/compare/comparison.h", "harness/compare/comparison_result.h", "harness/compare/edited_benchmarks.h",
                        "harness/runs", "harness/targets"],
     "harness/bisect": [*SESSION, "harness/compare/comparison.h", "harness/compare/comparison_result.h"],
     "harness/profile": [*SESSION, "harness/compare/open_session.h", "harness/impact/binary", "harness/languages/javascript/script_profile.h",

@@ -9,17 +9,44 @@
 #include "harness/cli/verb.h"
 #include "harness/engine.h"
 #include "harness/process/machine.h"
+#include "harness/terminal/cause_finding.h"
+#include "harness/terminal/effect_text.h"
 #include "harness/terminal/json.h"
 #include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
 #include "harness/terminal/progress.h"
+#include "harness/terminal/rate.h"
 #include "harness/terminal/screens/summary_table.h"
 #include "harness/terminal/text.h"
+#include "harness/trend/scan.h"
 
 namespace cli::backfill_verb {
 namespace {
 
 using namespace harness;
 using screens::summary_json;
+
+// Calls `visit` for each change that pairs with the previous point have confirmed.
+void for_each_step(const Backfilled& filled, const auto& visit) {
+  for (const ComparisonResult& step : filled.steps) {
+    for (const Verdict& verdict : step.verdicts) {
+      if (verdict.confirmed.value_or(false)) visit(step, verdict, cause_for(verdict, step.findings));
+    }
+  }
+}
+
+// A confirmed step doesn't have to wait for the next `trend`.
+void open_regressions(const Backfilled& filled, Store& store) {
+  std::vector<std::string> patterns;
+  double tolerance = 0;
+  for_each_step(filled, [&](const ComparisonResult&, const Verdict& verdict, const auto&) {
+    patterns.push_back("is:" + verdict.series.benchmark);
+    tolerance = std::max(tolerance, verdict.tolerance);
+  });
+  if (patterns.empty()) return;
+  trend::ScanResult scan = trend::scan_histories({.filter = Filter(patterns), .tolerance = tolerance}, store.history());
+  trend::store(scan, store.history());
+}
 
 void print_text(const Backfilled& filled, bool is_timed) {
   std::vector<std::vector<std::string>> rows;
@@ -32,6 +59,11 @@ void print_text(const Backfilled& filled, bool is_timed) {
   if (!rows.empty()) fmt::print("{}\n", table({{"commit"}, {"date"}, {"session", true}, {"subject"}}, rows));
   fmt::print("{} measured, {} skipped (measured before), {} failed\n", number_of(measured, "commit"), filled.known,
              rows.size() - measured);
+  for_each_step(filled, [](const ComparisonResult& step, const Verdict& verdict, const std::optional<Cause>& cause) {
+    fmt::print("{}  {} {} since {}\n", verdict_word(shown_as(verdict)), visible(verdict.series.benchmark),
+               effect_text(verdict), short_commit(step.head.commit));
+    if (cause) fmt::print("    {}\n", visible(cause_text(*cause)));
+  });
   // Counts are never the first metric of a benchmark.
   fmt::print("to see where the history changed: swarmperf trend{}\n", is_timed ? "" : " --all-metrics");
 }
@@ -48,6 +80,15 @@ void print_json(const Backfilled& filled) {
                               {"why", c.why},
                               {"measured", summary_json(c.summaries)}});
   }
+  out["steps"] = nlohmann::json::array();
+  for_each_step(filled, [&](const ComparisonResult& step, const Verdict& verdict, const std::optional<Cause>& cause) {
+    out["steps"].push_back({{"benchmark", verdict.series.benchmark},
+                            {"lane", verdict.series.lane},
+                            {"commit_before", step.base.commit},
+                            {"commit_after", step.head.commit},
+                            {"change", change_value(verdict.change.value_or(0), verdict.series)},
+                            {"cause", cause ? json_of(*cause) : nlohmann::json(nullptr)}});
+  });
   out["exit"] = int(Exit::ok);
   fmt::print("{}", json_text(out));
 }
@@ -75,6 +116,7 @@ Exit backfill(BackfillOptions options) {
   const auto store = open_store_for_writing(options.common);
   const Backfilled filled = filled_in(options.request, *store, progress);
   progress.clear();
+  open_regressions(filled, *store);
   options.common.json
       ? print_json(filled)
       : print_text(filled, measures_time(options.request.metrics) || measures_memory(options.request.metrics));

@@ -105,6 +105,8 @@ VERB("run", "Measure your last build and store the result", [](App app) {
                "only what targets and the report's charts use, and each target only until it is decided");
   app.add_flag("--gaps", options->request.gaps,
                "only benchmarks whose target (swarmperf targets) is not measured yet or unsure");
+  app.add_option("--keep-build", options->request.kept_build,
+                 "keep the build in this folder, and compare changed benchmarks with the one kept before, in pairs");
   app.add_flag("--all", options->all, "print every value, however many there are");
   options->common.add_selection(app);
   options->common.add_measuring(app);

@@ -16,6 +16,7 @@
 #include "harness/terminal/quantity.h"
 #include "harness/terminal/rate.h"
 #include "harness/terminal/text.h"
+#include "harness/trend/anchored_changes.h"
 #include "harness/trend/changed_functions.h"
 #include "harness/versions/git/commits.h"
 
@@ -58,6 +59,10 @@ Row row_of(const CurrentChange& entry, const TrendScreen& screen, bool has_lanes
     row.levels = joined(format_level(*entry.before), screen.utf8 ? " → " : " -> ", format_level(*entry.after));
   row.sparkline = chart(entry.history->values, chart_columns, screen.utf8);
   if (format_change(entry.was) != row.change) row.note = fmt::format("was {}", format_change(entry.was));
+  if (const auto cause = trend::cause_of(entry); cause && !cause->function.empty()) {
+    row.note += fmt::format("{}{} {}", row.note.empty() ? "" : "; ", share_text(*cause),
+                            visible(cause->function + ", " + location_text(*cause)));
+  }
   return row;
 }
 
@@ -155,6 +160,7 @@ std::string next_step(const Block& block, const std::string& project) {
   const Series& series = found->history->stored.series;
   if (can_be_bisected(series, block.commit_before, block.commit_after, project))
     return fmt::format("Find the commit:  swarmperf bisect --regression {}", found->regression);
+  if (const auto cause = trend::cause_of(*found); cause && !cause->function.empty()) return "";
   const bool is_single_commit = commits_between(project, block.commit_before, block.commit_after, 1).size() == 1;
   if (!is_single_commit || !is_native_platform(series.lane) || series.mode != Mode::time) return "";
   return "Find the function:  " + command_line("swarmperf profile", {series.benchmark},

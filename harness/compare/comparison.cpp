@@ -165,6 +165,8 @@ std::string details_of(const Request& request, const VersionPair& sides, const P
     details["edited"] = edited;
   if (options.shard.of > 1) details["shard"] = fmt::format("{}/{}", options.shard.number, options.shard.of);
   if (!options.release.empty()) details["release"] = options.release;
+  if (!options.history_role.empty()) details["history"] = options.history_role;
+  if (options.unchanged_benchmarks > 0) details["unchanged"] = options.unchanged_benchmarks;
   return details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
@@ -523,10 +525,13 @@ ComparisonResult compare(const Request& request, const VersionPair& sides, Tools
 
 ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools,
                          const ComparisonOptions& options) {
-  return compare_despite_edits(
-      request, sides, tools, options,
-      [&](const Request& part, const VersionPair& versions, const ComparisonOptions& part_options,
-          const EditedBenchmarks& edited) { return compare(part, versions, tools, part_options, nullptr, edited); });
+  const StoppingRule fixed = rule_of_fixed_pairs(options.fixed_pairs, in_force(sides.policy, request).tolerance);
+  return compare_despite_edits(request, sides, tools, options,
+                               [&](const Request& part, const VersionPair& versions,
+                                   const ComparisonOptions& part_options, const EditedBenchmarks& edited) {
+                                 return compare(part, versions, tools, part_options,
+                                                options.fixed_pairs > 0 ? &fixed : nullptr, edited);
+                               });
 }
 
 ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools, const StoppingRule& rule) {

@@ -7,6 +7,7 @@
 #include "harness/compare/launch_buffer.h"
 #include "harness/compare/long_runs.h"
 #include "harness/pairing/deferred.h"
+#include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
 
 namespace harness {
@@ -55,6 +56,23 @@ double expected_pairs(std::size_t wanted, const StoppingRule& rule) {
 }
 
 }  // namespace
+
+StoppingRule rule_of_fixed_pairs(std::size_t pairs, double tolerance) {
+  const auto estimate = [tolerance](std::span<const double> differences, std::size_t, bool) {
+    constexpr double error = 0.025;
+    const auto [lo, middle, hi] = stats::signed_rank_interval(differences, error);
+    const bool is_same = std::max(-lo, hi) <= std::log1p(tolerance);
+    return gate::Judgement{is_same ? gate::Call::same : gate::Call::unsure,
+                           lo,
+                           middle,
+                           hi,
+                           error,
+                           stats::robust_spread(differences),
+                           0,
+                           ""};
+  };
+  return {.judge = estimate, .fewest_pairs = pairs, .tolerance = tolerance};
+}
 
 void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const StoppingRule& rule,
                  Deadline deadline, const PairEvent& on_progress) {

@@ -22,6 +22,9 @@ struct StoppingRule {
   std::size_t usual_pairs = 0;   // for the time estimate; 0: always fewest_pairs
 };
 
+// Returns a rule that only estimates each change, with a 95 % interval. A sequential test would bias the estimates.
+StoppingRule rule_of_fixed_pairs(std::size_t pairs, double tolerance);
+
 // Takes pairs until the rule has decided every benchmark, or until the deadline.
 void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const StoppingRule& rule,
                  Deadline deadline, const PairEvent& on_progress = {});

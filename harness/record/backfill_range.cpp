@@ -13,6 +13,7 @@
 #include "harness/impact/code_identities.h"
 #include "harness/pairing/evenly.h"
 #include "harness/process/machine.h"
+#include "harness/record/anchor_measurement.h"
 #include "harness/record/backfill_stored.h"
 #include "harness/record/shared_code.h"
 #include "harness/terminal/plural.h"
@@ -63,7 +64,7 @@ class Backfill {
         stored_(tools.store, backfill_key(request)),
         seed_(request.measuring.seed.value_or(drawn_seed())),
         random_(seed_),
-        limit_s_(request.measuring.time_limit_s.value_or(0)) {
+        limit_s_(request.measuring.time_limit_s.value_or(0) / (measures_time(request.metrics) ? 2 : 1)) {
     selection_.filter = request.measuring.filter;
     if (const std::string project = find_project("."); !project.empty())
       current_config_ = read_config(project, WithoutSuites::accepted);
@@ -79,7 +80,14 @@ class Backfill {
     const auto chosen = evenly(is_stored, request_.points == 0 ? commits_.size() : request_.points);
     say_(fmt::format("backfill  {}: {}, {} already measured, {} to build and measure", request_.range,
                      number_of(commits_.size(), "commit"), result_.known, chosen.size()));
-    if (chosen.empty()) return result_;
+    if (!chosen.empty()) measure_runs(chosen);
+    prepared_.clear();
+    result_.steps = measure_against_anchors(commits_, request_, backfill_key(request_), limit_s_, tools_);
+    return result_;
+  }
+
+ private:
+  void measure_runs(const std::vector<std::size_t>& chosen) {
     warn_if_filter_matches_nothing(request_.measuring, "", tools_);
     build_all(chosen);
     if (!prepared_.empty()) measure();
@@ -88,10 +96,8 @@ class Backfill {
       throw Error(first_error_->exit, fmt::format("nothing was measured: {}", first_error_->what()));
     std::sort(result_.commits.begin(), result_.commits.end(),
               [](const BackfilledCommit& a, const BackfilledCommit& b) { return a.position < b.position; });
-    return result_;
   }
 
- private:
   // Builds the newest commits first, because they're the most likely to build and to be of interest.
   void build_all(const std::vector<std::size_t>& chosen) {
     const std::size_t count = chosen.size(), newest = commits_.size() - 1;
@@ -269,7 +275,7 @@ class Backfill {
   const std::uint64_t seed_;
   Random random_;
   const Effort effort_;
-  double limit_s_;         // 0: no limit
+  double limit_s_;         // for the runs, and as much for the ratios; 0: no limit
   double building_s_ = 0;  // total so far, excluding waits for other builds
   Selection selection_;
   std::optional<Config> current_config_;  // for commits without a bench.toml

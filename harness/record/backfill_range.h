@@ -1,13 +1,13 @@
-// The measuring of backfill: which commits of a range lack a run, their builds, and one session of kind run for each.
-// Every commit is built before the first is timed; then launches go round over all of them, in an order that is drawn
-// anew each time. Measured one commit after the other, the machine's day would stand in the history as if it were
-// theirs.
+// Gives the commits of a range their runs, and then their ratios (anchor_measurement.h). For the runs, every commit is
+// built before the first is timed, and launches go round over all of them in a new random order each time, so that a
+// slow phase of the machine affects them alike.
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <vector>
 
+#include "harness/compare/comparison_result.h"
 #include "harness/runs/summary.h"
 #include "harness/versions/git/commits.h"
 #include "harness/versions/measurement_tools.h"
@@ -33,8 +33,9 @@ struct BackfilledCommit {
 };
 
 struct Backfilled {
-  std::vector<BackfilledCommit> commits;  // that were looked at now, oldest first
-  std::size_t known = 0;                  // that had such a run before
+  std::vector<BackfilledCommit> commits;     // that were looked at now, oldest first
+  std::size_t known = 0;                     // that had such a run before
+  std::vector<ComparisonResult> steps = {};  // commits that looked changed, each compared with the previous point
 };
 
 // Throws Error where the question cannot be asked, and where no commit of the range has a run in the end.

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "harness/process/machine.h"
+#include "harness/store/anchor_history.h"
 #include "harness/store/liveness.h"
 
 namespace harness {
@@ -12,12 +13,15 @@ namespace harness {
 StoredBackfill::StoredBackfill(Store& store, std::string asked)
     : store_(store), asked_(std::move(asked)), machine_(this_machine()), runs_(store.sessions()) {
   std::erase_if(runs_, [&](const Session& s) { return s.kind != SessionKind::run || s.details != asked_ || !s.head; });
+  auto* const anchors = dynamic_cast<AnchorHistory*>(&store.history());
+  for (const HistoryComparison& c : anchors ? anchors->history_comparisons() : std::vector<HistoryComparison>())
+    commits_with_ratios_.insert({c.base, c.head});
 }
 
 bool StoredBackfill::has(const std::string& commit) const {
   return std::any_of(runs_.begin(), runs_.end(), [&](const Session& s) {
     return s.state == SessionState::done && s.head->commit == commit &&
-           s.machine.machine_class == machine_.machine_class;
+           (s.machine.machine_class == machine_.machine_class || commits_with_ratios_.contains(commit));
   });
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,7 +21,7 @@ class StoredBackfill {
   // what `run` measured was built with other flags.
   StoredBackfill(Store& store, std::string asked);
 
-  // Whether the commit has its run, measured on this class of machines.
+  // Whether the commit has its run, measured on this class of machines, or on any if it has ratios, too.
   bool has(const std::string& commit) const;
   // The session that an earlier call left of this build on this machine: interrupted, or without any value.
   std::optional<std::int64_t> left_of(const Build& build) const;
@@ -34,6 +35,7 @@ class StoredBackfill {
   std::string asked_;
   Machine machine_;
   std::vector<Session> runs_;  // that asked the same
+  std::set<std::string> commits_with_ratios_;
 };
 
 }  // namespace harness

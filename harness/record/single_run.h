@@ -20,6 +20,8 @@ struct RunRequest {
   bool gaps = false;  // only what the scorecard lacks, in every lane that it needs
   // Measures only what targets and charts use, in rounds (round_timing.h). `suite`, `launches` and lanes must be unset.
   bool is_for_targets = false;
+  std::string kept_build =
+      {};  // a folder: changed benchmarks are compared with its build, which this one then replaces
 };
 
 struct RunResult {

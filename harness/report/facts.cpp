@@ -141,7 +141,7 @@ void add_history_headline(const ReportData& report, json& page) {
   page["kicker"].push_back(number_of(names.size(), "benchmark"));
   page["kicker"].push_back(TimeAxis(report).extent());
   const bool has_targets = add_targets_headline(page);
-  if (longest < trend::fewest_points) {
+  if (longest < trend::fewest_points && slower.empty()) {
     if (!has_targets)
       append_headline(page, fmt::format("{} in {}", number_of(names.size(), "benchmark"), number_of(longest, "run")));
     add_supporting_sentence(page,

@@ -8,6 +8,7 @@
 
 #include "harness/compare/regression_tracker.h"
 #include "harness/languages/platforms.h"
+#include "harness/report/cause.h"
 #include "harness/report/history_chart.h"
 #include "harness/report/json_helpers.h"
 #include "harness/runs/across_machines.h"
@@ -17,6 +18,7 @@
 #include "harness/terminal/printable_text.h"
 #include "harness/terminal/quantity.h"
 #include "harness/terminal/rate.h"
+#include "harness/trend/anchored_changes.h"
 #include "harness/trend/changed_functions.h"
 
 namespace page {
@@ -52,7 +54,8 @@ json steps_of(const Block& block, const trend::BlockName& name, const CurrentCha
   const std::string before = short_commit(block.commit_before), after = short_commit(block.commit_after);
   if (!block.is_drift && !before.empty() && !after.empty() && before != after) {
     const std::string version_options = command_line({"--base", before, "--head", after});
-    if (is_native_platform(series.lane) && series.mode == Mode::time)
+    const bool knows_function = !trend::cause_of(current).value_or(Cause()).function.empty();
+    if (is_native_platform(series.lane) && series.mode == Mode::time && !knows_function)
       steps.push_back(
           pair("Find the function", command_line("swarmperf profile", {series.benchmark}, version_options)));
     if (name.commit.id.empty())
@@ -64,6 +67,16 @@ json steps_of(const Block& block, const trend::BlockName& name, const CurrentCha
     steps.push_back(
         pair("If intended", fmt::format("swarmperf regressions accept {} --note 'WHY'", current.regression)));
   return steps;
+}
+
+json cause_of_step(const CurrentChange& current, const ReportData& report) {
+  const ConfirmedStep* const step = confirmed_step_at(*current.history, current.session);
+  if (step == nullptr) return nullptr;
+  for (const Verdict& verdict : report.store->verdicts(step->session)) {
+    if (has_anchored_ratio(verdict.series) && ratio_key(verdict.series) == ratio_key(current.history->stored.series))
+      return cause_json(verdict, step->findings, report);
+  }
+  return nullptr;
 }
 
 class BenchmarkCharts {
@@ -90,6 +103,7 @@ class BenchmarkCharts {
     benchmark["tone"] = tone;
     benchmark["since"] = trend::day_text(block.since_ns);
     benchmark["steps"] = steps;
+    benchmark["cause"] = cause_of_step(current, report_);
     if (current.regression == 0) return;
     for (const RegressionEvent& e : report_.store->history().events(current.regression))
       benchmark["events"].push_back(event_text(e));
@@ -201,6 +215,7 @@ void add_history(const ReportData& report, json& page) {
                          {"was", original_size == current_size ? "" : original_size},
                          {"before", level_text_of(current, current.before)},
                          {"after", level_text_of(current, current.after)},
+                         {"cause", i == 0 ? cause_of_step(current, report) : nullptr},
                          {"steps", section.steps[i]}});
     }
     if (entries.empty()) continue;  // none of its benchmarks has a chart

@@ -9,6 +9,7 @@
 #include "harness/config/policy.h"
 #include "harness/report/fixed_point.h"
 #include "harness/report/json_helpers.h"
+#include "harness/runs/anchored_history.h"
 #include "harness/stats/summary.h"
 #include "harness/terminal/metric_direction.h"
 #include "harness/terminal/printable_text.h"
@@ -42,7 +43,12 @@ json line_of(const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& enc
   for (std::size_t i = 0; i < h.points.size(); ++i) {
     const json middle = encoder.of(medians[i]);
     if (middle.is_null()) continue;
-    const auto interval = stats::median_interval(h.points[i].launches, coverage);
+    auto interval = stats::median_interval(h.points[i].launches, coverage);
+    if (const auto ratio = h.anchored ? h.anchored->points[i] : std::nullopt) {
+      interval.emplace();
+      interval->lo = medians[i] * std::exp(-ratio->below);
+      interval->hi = medians[i] * std::exp(ratio->above);
+    }
     const json low = interval ? encoder.of(interval->lo) : json(), high = interval ? encoder.of(interval->hi) : json();
     const bool has_interval = low.is_number() && high.is_number();
     const auto encoded_median = middle.get<std::int64_t>();
@@ -54,6 +60,22 @@ json line_of(const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& enc
       {"machine", visible(h.stored.series.machine_class)}, {"from", *first}, {"values", encoder.differences(values)}};
   if (has_spread) out["spread"] = std::move(spread);
   return out;
+}
+
+// Adds the times as they were measured, and marks the points at which the line may not mean the same as before.
+void add_anchored_facts(const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& encoder, json& chart) {
+  chart["scaled_to"] = visible(h.stored.series.machine_class);
+  for (SeriesHistory measured : h.anchored->absolute) {
+    std::erase_if(measured.points, [&](const Point& p) { return !axis.position(p.session); });
+    if (!measured.points.empty()) chart["absolute"].push_back(line_of(measured, axis, encoder));
+  }
+  for (std::size_t i = 0; i < h.points.size(); ++i) {
+    const std::optional<AnchoredPoint>& point = h.anchored->points[i];
+    if (!point || !(point->is_edited || point->is_unlinked)) continue;
+    chart["marks"].push_back(
+        {axis.position(h.points[i].session).value_or(0),
+         point->is_unlinked ? "not comparable with the point before" : "the benchmark was edited"});
+  }
 }
 
 json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& encoder) {
@@ -139,6 +161,7 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
   const ChangePoint* last_lasting_change = nullptr;
   for (const SeriesHistory* h : histories) {
     out["lines"].push_back(line_of(*h, axis, encoder));
+    if (h->anchored) add_anchored_facts(*h, axis, encoder, out);
     for (const ChangePoint& c : report.trends.changes) {
       if (c.series != h->stored.id) continue;
       out["changes"].push_back(change_of(c, *h, axis, encoder));

@@ -13,6 +13,7 @@
 #include "harness/report/sections.h"
 #include "harness/runs/across_machines.h"
 #include "harness/runs/earlier_run.h"
+#include "harness/runs/kept_build_changes.h"
 #include "harness/runs/summary.h"
 #include "harness/stats/contrast.h"
 #include "harness/terminal/metric_direction.h"
@@ -62,23 +63,30 @@ std::string values_table_title(const Session& session) {
 }  // namespace
 
 void add_earlier(const ReportData& report, json& page) {
-  const auto is_long = [](const SeriesHistory& h) { return h.points.size() >= trend::fewest_points; };
-  const std::vector<SeriesHistory>& histories = report.trends.histories;
-  if (report.is_comparison() || std::any_of(histories.begin(), histories.end(), is_long)) return;  // trend covers it
-  const std::optional<ComparedRuns> compared = compare_with_earlier(report.measured.session, *report.store);
-  if (!compared) return;
-  page["grounds"].push_back(changes_since(*compared) + ".");
+  if (report.is_comparison()) return;
   Table table{.id = "earlier",
               .title = "Since the run before",
               .columns = {{"Benchmark", "name"}, {"Change", "number"}, {"Before → now", "ends"}, {"Platform", "text"}}};
+  const auto add_row = [&](const Series& s, double before, double now, double change, const char* tone) {
+    table.rows.push_back({name_cell(s), cell(change_text(change, s, before), change, tone),
+                          value_text(before, shown_unit(s)) + " → " + value_text(now, shown_unit(s)),
+                          about(s, report)});
+  };
+  if (const std::optional<KeptBuildChanges> paired = kept_build_changes(report.measured.session, *report.store)) {
+    page["grounds"].push_back(paired->summary + ".");
+    for (const Verdict& v : paired->changed)
+      add_row(v.series, v.base_median.value_or(0), v.head_median.value_or(0), *v.change,
+              *v.change > 0 ? worse : better);
+    return add_table(page, std::move(table), "swarmperf log");
+  }
+  const auto is_long = [](const SeriesHistory& h) { return h.points.size() >= trend::fewest_points; };
+  if (std::ranges::any_of(report.trends.histories, is_long)) return;  // trend covers it
+  const std::optional<ComparedRuns> compared = compare_with_earlier(report.measured.session, *report.store);
+  if (!compared) return;
+  page["grounds"].push_back(changes_since(*compared) + ".");
   for (const auto& [kind, tone] : {std::pair{VerdictKind::slower, worse}, {VerdictKind::faster, better}}) {
-    for (const ComparedSeries* row : rows_with(kind, *compared)) {
-      const Series& s = row->head.series;
-      const double before = row->base.median, now = row->head.median, change = row->change.estimate;
-      table.rows.push_back({name_cell(s), cell(change_text(change, s, before), change, tone),
-                            value_text(before, shown_unit(s)) + " → " + value_text(now, shown_unit(s)),
-                            about(s, report)});
-    }
+    for (const ComparedSeries* row : rows_with(kind, *compared))
+      add_row(row->head.series, row->base.median, row->head.median, row->change.estimate, tone);
   }
   add_table(page, std::move(table), "swarmperf compare");
 }

@@ -2,6 +2,7 @@
 // the same sessions measured one.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -10,14 +11,17 @@
 
 namespace harness {
 
+struct AnchoredLine;  // anchored_history.h
+
 struct SeriesHistory {
   StoredSeries stored;
   std::string reference;       // the implementation that the values are divided by, or ""
   std::vector<Point> points;   // oldest commit first
   std::vector<double> values;  // the median of each point's launches, or its ratio to the reference
   // These are set if histories of one machine were merged (same_machine.h):
-  std::vector<std::int64_t> parts = {};  // the ids of the merged series
-  std::size_t hosts = 0;                 // the number of unknown machines among them
+  std::vector<std::int64_t> parts = {};               // the ids of the merged series
+  std::size_t hosts = 0;                              // the number of unknown machines among them
+  std::shared_ptr<const AnchoredLine> anchored = {};  // set if points are ratios to an anchor
 };
 
 // An index that finds, in constant time, the series that differs from a given one only in its implementation.

@@ -1,13 +1,14 @@
 // The history of a store in SQLite, on the connection and ids of the store that it belongs to.
 #pragma once
 
+#include "harness/store/anchor_history.h"
 #include "harness/store/code_history.h"
 #include "harness/store/history.h"
 #include "harness/store/ids.h"
 
 namespace harness {
 
-class SqliteHistory final : public History, public CodeHistory {
+class SqliteHistory final : public History, public CodeHistory, public AnchorHistory {
  public:
   SqliteHistory(Connection& connection, Ids& ids) : connection_(connection), ids_(ids) {}
 
@@ -30,6 +31,9 @@ class SqliteHistory final : public History, public CodeHistory {
   void keep_code(const Build& build, std::span<const CodeIdentity> code) override;
   std::vector<CodeIdentity> code_of(const std::string& build) override;
   std::map<std::int64_t, std::string> codes(std::int64_t series) override;
+
+  std::vector<HistoryComparison> history_comparisons() override;
+  std::map<std::string, std::set<std::string>> editing_commits() override;
 
  private:
   std::vector<Point> read_points(SQLite::Statement& row);

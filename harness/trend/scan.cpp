@@ -15,6 +15,7 @@
 #include "harness/terminal/metric_direction.h"
 #include "harness/terminal/rate.h"
 #include "harness/terminal/text.h"
+#include "harness/trend/anchored_changes.h"
 #include "harness/trend/known_noise.h"
 #include "harness/trend/located.h"
 #include "harness/trend/sensitivity.h"
@@ -24,6 +25,9 @@ namespace trend {
 namespace {
 
 using namespace harness;
+
+constexpr Notice<std::string> unlinked_point{
+    "H606", "commit {} couldn't be compared with an earlier one, so a change at that commit doesn't show", {"commit"}};
 
 bool is_requested(const ScanRequest& request, const Series& s) {
   const auto& lanes = request.lanes;
@@ -40,6 +44,10 @@ void check_history(const SeriesHistory& h, std::vector<Finding>& out) {
   std::size_t non_finite = 0;
   for (const double v : h.values) non_finite += !std::isfinite(v);
   if (non_finite > 0) out.push_back(notices::not_finite(name, non_finite, h.values.size()));
+  for (std::size_t i = 0; h.anchored && i < h.points.size(); ++i) {
+    const std::optional<AnchoredPoint>& point = h.anchored->points[i];
+    if (point && point->is_unlinked) out.push_back(unlinked_point(name, short_commit(h.points[i].commit)));
+  }
   std::vector<const Point*> by_id;
   for (const Point& p : h.points) by_id.push_back(&p);
   std::sort(by_id.begin(), by_id.end(), [](const Point* l, const Point* r) { return l->session < r->session; });
@@ -102,7 +110,7 @@ std::vector<SeriesHistory> histories_of(const ScanRequest& request, History& his
     h.stored.series = with_direction(std::move(h.stored.series));
     found.push_back(std::move(h));
   }
-  found = join_machines(std::move(found));
+  found = join_by_anchors(join_machines(std::move(found)), history);
   for (SeriesHistory& h : found) {
     const auto with_regressions =
         std::find_if(h.parts.begin(), h.parts.end(), [&](std::int64_t id) { return stored_regressions.contains(id); });
@@ -122,15 +130,20 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
     const StoredSeries& s = h.stored;
     const bool has_direction = direction_of(s.series).has_value();
     check_history(h, out.findings);
-    out.short_ones += h.points.size() < fewest_points;
-    const std::optional<double> noise = known_noise(h);
-    const std::vector<Change> found = find_changes(h.values, noise);
-    if (has_direction && could_miss_large_change(h.values, noise, found)) out.noisy.insert(s.series.benchmark);
+    const bool is_short = h.points.size() < fewest_points && (!h.anchored || h.anchored->steps.empty());
+    out.short_ones += is_short;
+    const std::optional<double> noise = h.anchored ? anchored_noise(*h.anchored) : known_noise(h);
+    const std::vector<Change> found =
+        h.anchored ? find_anchored_changes(h.values, *h.anchored) : find_changes(h.values, noise);
+    // Pairs would have confirmed a large step among ratios, however noisy they are.
+    const bool ends_with_ratio = h.anchored && h.anchored->points.back();
+    if (has_direction && !ends_with_ratio && could_miss_large_change(h.values, noise, found))
+      out.noisy.insert(s.series.benchmark);
     std::vector<ChangePoint> changes = located(found, s, h.points, code_hashes_of(history, h));
     std::vector<std::int64_t> order;
     for (const Point& p : h.points) order.push_back(p.session);
     const double limit = stats::tolerance_on_scale(request.tolerance, s.series.kind, newest_level(h));
-    if (h.points.size() < fewest_points) order.clear();  // too short to detect anything, so no regression changes state
+    if (is_short) order.clear();  // too short to detect anything, so no regression changes state
     std::vector<Regression> series_regressions;
     for (const std::int64_t part : h.parts) {
       for (Regression& r : stored_regressions[part]) {

@@ -1,9 +1,23 @@
 // Charts the history of a benchmark: its levels, the tolerance as a band, and a vertical line at each commit that changed it.
-function history(benchmark, {height = 230} = {}) {
+function history(benchmark, options) {
+  if (!benchmark.absolute) return historyChart(benchmark, options);
+  const measured = {...benchmark, lines: benchmark.absolute, changes: [], marks: [], tone: "", tolerance: undefined, scaled_to: ""};
+  const place = make("div"), show = (isAbsolute) => {
+    forgetFigures(place);
+    const toggle = make("button.plain", {type: "button", click: () => { show(!isAbsolute); place.querySelector("button.plain").focus(); }},
+      isAbsolute ? "Show the ratios" : "Show the measured times");
+    place.replaceChildren(historyChart(isAbsolute ? measured : benchmark, options), make("p.legend", isAbsolute
+      ? "Times as they were measured. They move with the machine. " : `Ratios from pairs, scaled to ${benchmark.scaled_to}, with their 95 % intervals. `, toggle));
+  };
+  show(false);
+  return place;
+}
+
+function historyChart(benchmark, {height = 230} = {}) {
   const lines = linesOf(benchmark), places = [...new Set(lines.flatMap(({points}) => points.map(({at}) => at)))].sort((a, b) => a - b);
   if (!places.length) return undefined;
   const position = new Map(places.map((at, i) => [at, i]));
-  const {tolerance, changes, limits = [], tone} = benchmark, unit = 10 ** benchmark.decimals;
+  const {tolerance, changes, limits = [], marks = [], tone} = benchmark, unit = 10 ** benchmark.decimals;
   const columnOf = (points) => points.reduce((column, {at, value}) => { column[position.get(at)] = value; return column; }, new Array(places.length).fill(null));
   const columns = lines.map(({points}) => columnOf(points));
   // If a change persists, the points from its first run onwards are coloured, on the line of the machine that shows it.
@@ -20,6 +34,11 @@ function history(benchmark, {height = 230} = {}) {
     const under = (chart) => {
       const pen = penOf(chart, zoom);
       if (tolerance) pen.fill("band", pen.to.left, pen.y(tolerance.high), pen.to.right - pen.to.left, pen.y(tolerance.low) - pen.y(tolerance.high));
+      if (!benchmark.scaled_to) return;
+      for (const {points} of lines) {
+        const edge = (end) => points.map((point) => [pen.x(position.get(point.at)), pen.y(point[end])]);
+        pen.area("base", [...edge("high"), ...edge("low").reverse()]);
+      }
     };
     const over = (chart) => {
       const pen = penOf(chart, zoom), {left, right, top, bottom} = pen.to, gap = 6 * pen.ratio;
@@ -33,6 +52,10 @@ function history(benchmark, {height = 230} = {}) {
       if (tolerance) {
         const now = lines.at(-1).points.at(-1).value, isBelow = now < tolerance.low;
         pen.write(tolerance.text, right, isBelow ? pen.y(tolerance.high) - gap : pen.y(tolerance.low) + 2.3 * gap, "muted", {align: "right"});
+      }
+      for (const [at] of marks) {
+        const x = pen.x(position.get(at));
+        if (x >= left - 1 && x <= right + 1) pen.write("◆", x, bottom - gap / 2, "muted", {align: "center"});
       }
       let from = left, free = -Infinity;
       const level = (value, to, paint, isLast) => {
@@ -85,11 +108,12 @@ function history(benchmark, {height = 230} = {}) {
   const statusLine = make("span", {role: "status"});
   const tell = (i) => {
     const run = runs[places[i]];
-    if (!run) return statusLine.replaceChildren("Each point is one run. ", make("span.hint", "Drag to zoom."));
+    if (!run) return statusLine.replaceChildren("Each point is one run. ", marks.length ? `◆ ${[...new Set(marks.map(([, words]) => words))].join(", or ")}. ` : "",
+      make("span.hint", "Drag to zoom."));
     const here = lines.flatMap(({machine, points}) => points.filter(({at}) => at === run.at).map(({value, low, high}) =>
       `${valueOf(benchmark, value)}${low < high ? ` (${valueOf({...benchmark, unit: ""}, low)} to ${valueOf({...benchmark, unit: ""}, high)})` : ""}${lines.length > 1 ? ` on ${machine}` : ""}`));
     return statusLine.replaceChildren(make("b", here.join(", ")), ` · ${dayOf(run)} · `, nameOf(run.subject, 80), run.author && ` · ${run.author}`,
-      ...run.commit ? [" · ", link(hashOf(run.commit), run.url)] : []);
+      ...run.commit ? [" · ", link(hashOf(run.commit), run.url)] : [], ...marks.filter(([at]) => at === run.at).map(([, words]) => ` · ${words}`));
   };
   tell(-1);
   const ends = [lines.at(-1).points[0], lines.at(-1).points.at(-1)].map(({at, value}) => `${valueOf(benchmark, value)} on ${dayOf(runs[at])}`);

@@ -50,6 +50,13 @@ function penOf(chart, zoom) {
       ctx.stroke();
       ctx.restore();
     },
+    area(paint, corners) {
+      ctx.save();
+      ctx.clip(new Path2D(`M${left},${top}h${width}v${height}h${-width}z`));
+      Object.assign(ctx, {fillStyle: colour(paint), globalAlpha: 0.5});
+      ctx.fill(new Path2D(`M${corners.join("L")}z`));
+      ctx.restore();
+    },
     fill(paint, x, y, wide, high) {
       ctx.fillStyle = colour(paint);
       ctx.fillRect(x, y, wide, high);

@@ -12,6 +12,7 @@
 #include "harness/targets/target.h"
 #include "harness/targets/target_tally.h"
 #include "harness/terminal/command_line.h"
+#include "harness/terminal/json.h"
 #include "harness/terminal/plural.h"
 #include "harness/terminal/printable_text.h"
 #include "harness/terminal/quantity.h"
@@ -78,7 +79,19 @@ std::string missed_must_haves_text(const RunContext& context, const ScreenLimits
          omitted_rows_text(missed.size(), limits.rows) + "\n";
 }
 
+std::string paired_changes_text(const std::vector<Verdict>& changed, const ScreenLimits& limits) {
+  std::vector<std::vector<std::string>> rows;
+  for (const Verdict& v : std::span(changed).first(std::min(changed.size(), limits.rows))) {
+    rows.push_back({coloured(verdict_word(shown_as(v)), *v.change > 0 ? Direction::worse : Direction::better),
+                    v.series.benchmark, v.series.lane, change_text(*v.change, v)});
+  }
+  if (rows.empty()) return "";
+  return table({{"verdict"}, {"benchmark"}, {"platform", false, true}, {"change", true}}, rows) +
+         omitted_rows_text(changed.size(), limits.rows) + "\n";
+}
+
 std::string changes_text(const RunContext& context, const ScreenLimits& limits) {
+  if (context.paired) return paired_changes_text(context.paired->changed, limits);
   if (!context.earlier) return "";
   std::vector<std::vector<std::string>> rows;
   std::size_t left_out = 0;
@@ -150,7 +163,10 @@ std::string text_of(const RunResult& result, const RunContext& context, const Sc
   out += missed_must_haves_text(context, limits) + changes_text(context, limits);
   const std::optional<budget::TargetTally> tally = context.card ? budget::reached(*context.card) : std::nullopt;
   if (tally) out += tally->text() + coloured(tally->rest(), Direction::worse) + "\n";
-  if (context.earlier) {
+  if (context.paired) {
+    const bool is_slower = !context.paired->changed.empty() && *context.paired->changed[0].change > 0;
+    out += coloured(context.paired->summary, is_slower ? Direction::worse : Direction::none) + "\n";
+  } else if (context.earlier) {
     const bool is_slower = !rows_with(VerdictKind::slower, *context.earlier).empty();
     out += coloured(changes_since(*context.earlier), is_slower ? Direction::worse : Direction::none) + "\n" +
            ab_hint_text(context);
@@ -178,6 +194,7 @@ RunContext context_of(const Session& run, Store& store, const std::string& proje
     if (const auto targets = budget::targets_of(project))
       context.card = budget::scorecard(*targets, store, run.machine.machine_class);
   }
+  context.paired = kept_build_changes(run, store);
   context.earlier = compare_with_earlier(run, store);
   return context;
 }
@@ -210,6 +227,15 @@ nlohmann::json json_of(const RunContext& context) {
                         {"limited_by", r->limited_by}});
     }
     out["targets"] = {{"met", tally->met}, {"measured", tally->measured}, {"missed_must_haves", std::move(missed)}};
+  }
+  if (context.paired) {
+    out["paired"] = {{"summary", context.paired->summary}, {"changes", nlohmann::json::array()}};
+    for (const Verdict& v : context.paired->changed) {
+      out["paired"]["changes"].push_back({{"benchmark", v.series.benchmark},
+                                          {"lane", v.series.lane},
+                                          {"verdict", v.verdict},
+                                          {"change", change_value(*v.change, v.series)}});
+    }
   }
   if (context.earlier) {
     nlohmann::json changes = nlohmann::json::array();

@@ -8,14 +8,16 @@
 
 #include "harness/record/single_run.h"
 #include "harness/runs/earlier_run.h"
+#include "harness/runs/kept_build_changes.h"
 #include "harness/targets/scorecard.h"
 
 namespace screens {
 
 // The targets and the earlier run that a run is compared with.
 struct RunContext {
-  std::optional<harness::Scorecard> card;        // set if the project has targets
-  std::optional<harness::ComparedRuns> earlier;  // this machine's latest earlier run that shares a benchmark
+  std::optional<harness::Scorecard> card;                // set if the project has targets
+  std::optional<harness::ComparedRuns> earlier;          // this machine's latest earlier run that shares a benchmark
+  std::optional<harness::KeptBuildChanges> paired = {};  // replaces `earlier` on the screen
 };
 
 // Reads the targets of the project in that folder. Throws Error(usage) if they can't be read.

@@ -1,0 +1,269 @@
+#include "harness/record/anchor_measurement.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <set>
+#include <sstream>
+
+#include "harness/compare/comparison.h"
+#include "harness/compare/edited_benchmarks.h"
+#include "harness/compare/open_session.h"
+#include "harness/runs/anchored_history.h"
+#include "harness/runs/same_machine.h"
+#include "harness/store/code_history.h"
+#include "harness/versions/benchmark_edits.h"
+#include "harness/versions/commit_version.h"
+#include "harness/versions/git/git.h"
+#include "harness/versions/version_isolation.h"
+
+namespace harness {
+namespace {
+
+constexpr std::size_t point_pairs = 12, link_pairs = 24;
+// Beyond this log ratio, the commits do such different work that their ratio may depend on the processor.
+constexpr double max_distance_from_anchor = 0.4;
+// A point is checked if it differs from the previous one by this fraction of the tolerance, because both are estimates.
+constexpr double suspicious_fraction = 0.7;
+
+Filter filter_of(const std::set<std::string>& names) {
+  std::vector<std::string> patterns;
+  for (const std::string& name : names) patterns.push_back("is:" + name);
+  return Filter(patterns);
+}
+
+class AnchorMeasurement {
+ public:
+  AnchorMeasurement(const std::string& newest, const BackfillRequest& request, const std::string& asked, double limit_s,
+                    Tools& tools)
+      : request_(request),
+        tools_(tools),
+        end_(limit_s > 0 ? std::optional(after(tools.launcher, limit_s)) : std::nullopt) {
+    std::map<std::string, Session> runs;
+    std::set<std::int64_t> own_runs;
+    for (Session& s : tools.store.sessions()) {
+      if (s.kind != SessionKind::run || s.state != SessionState::done || s.details != asked || !s.head) continue;
+      own_runs.insert(s.id);
+      runs.try_emplace(s.head->commit, s);
+    }
+    for (const HistoryComparison& c : dynamic_cast<AnchorHistory&>(tools.store.history()).history_comparisons()) {
+      if (own_runs.contains(c.run)) remember(c.role, c.base, c.head);
+    }
+    const std::string arguments = "rev-list --first-parent --reverse " + newest;
+    std::istringstream line(git(arguments, "", {}, 60, Command::Keep::whole).output);
+    for (std::string commit; line >> commit;) {
+      if (runs.contains(commit)) points_.push_back(std::move(runs.at(commit)));
+    }
+  }
+
+  void measure_points(const std::set<std::string>& commits) {
+    for (std::size_t i = 1; i < points_.size() && has_time(); ++i) {
+      if (commits.contains(commit_of(i)) && !next_anchors_.contains(commit_of(i))) measure_point(i);
+    }
+  }
+
+  std::vector<ComparisonResult> check_steps(const std::set<std::string>& commits) {
+    const std::vector<SeriesHistory> histories = anchored_histories();
+    std::vector<ComparisonResult> results;
+    for (std::size_t i = 1; i < points_.size() && has_time(); ++i) {
+      if (!commits.contains(commit_of(i)) || checked_steps_.contains({commit_of(i - 1), commit_of(i)})) continue;
+      const std::set<std::string> suspects = jumps_at(histories, i);
+      if (suspects.empty()) continue;
+      std::optional<ComparisonResult> result =
+          compare_with(commit_of(i - 1), i, HistoryRole::step, filter_of(suspects));
+      if (!result) continue;
+      const bool is_refuted = std::ranges::any_of(result->verdicts, [&](const Verdict& v) {
+        return v.verdict == VerdictKind::same && suspects.contains(v.series.benchmark);
+      });
+      // The new machine sees another ratio to the anchor, so later points need an anchor that's closer.
+      if (is_refuted && points_[i].machine.machine_class != points_[i - 1].machine.machine_class)
+        link(commit_of(i - 1), i);
+      results.push_back(std::move(*result));
+    }
+    return results;
+  }
+
+ private:
+  const std::string& commit_of(std::size_t point) const { return points_[point].head->commit; }
+  bool has_time() const { return !end_ || tools_.launcher.now() < *end_; }
+
+  void remember(HistoryRole role, const std::string& base, const std::string& head) {
+    if (role == HistoryRole::step) checked_steps_.emplace(base, head);
+    if (role == HistoryRole::link) next_anchors_[head] = head;
+    if (role == HistoryRole::point) next_anchors_.try_emplace(head, base);
+  }
+
+  std::string anchor_of(std::size_t point) const {
+    for (std::size_t i = point; i-- > 0;) {
+      if (const auto found = next_anchors_.find(commit_of(i)); found != next_anchors_.end()) return found->second;
+    }
+    return commit_of(point - 1);
+  }
+
+  // Returns the benchmarks whose code may differ from the previous point's. It's empty if that's all of them.
+  std::optional<std::set<std::string>> changed_benchmarks(std::size_t point) const {
+    CodeHistory& codes = code_history(tools_.store.history());
+    const std::vector<CodeIdentity> before = codes.code_of(points_[point - 1].head->key),
+                                    now = codes.code_of(points_[point].head->key);
+    if (request_.all || now.empty()) return std::set<std::string>();
+    std::set<std::string> changed, known;
+    for (const CodeIdentity& code : now) {
+      known.insert(code.benchmark);
+      if (std::ranges::find(before, code) == before.end()) changed.insert(code.benchmark);
+    }
+    for (const Launch& launch : tools_.store.launches(points_[point].id)) {
+      for (const std::string& name : launch.benchmarks) {
+        if (launch.impl == own_impl && !known.contains(name)) changed.insert(name);
+      }
+    }
+    if (changed.empty()) return std::nullopt;
+    return changed == known ? std::set<std::string>() : changed;
+  }
+
+  void measure_point(std::size_t point) {
+    const std::optional<std::set<std::string>> changed = changed_benchmarks(point);
+    if (!changed) return;
+    const std::string anchor = anchor_of(point);
+    const std::optional<ComparisonResult> result = compare_with(
+        anchor, point, HistoryRole::point, changed->empty() ? request_.measuring.filter : filter_of(*changed));
+    const auto is_in_anchor = [](const Verdict& v) {
+      return v.verdict != VerdictKind::added && v.base_failure.empty();
+    };
+    if (!result || !std::ranges::all_of(result->verdicts, is_in_anchor)) return link(commit_of(point - 1), point);
+    std::vector<BenchmarkEdit> edits = edits_;
+    if (mark_edits(*result, point) && std::ranges::none_of(edits, &BenchmarkEdit::may_alter_code_under_test))
+      return link(anchor, point, edits);
+    const auto is_far = [](const Verdict& v) {
+      return has_anchored_ratio(v.series) && std::abs(v.change.value_or(0)) > max_distance_from_anchor;
+    };
+    if (std::ranges::any_of(result->verdicts, is_far)) link(anchor, point);
+  }
+
+  // Marks the benchmarks that were edited since the previous point, and returns whether there are any.
+  bool mark_edits(const ComparisonResult& result, std::size_t point) {
+    std::string arguments = fmt::format("diff --quiet {} {} --", commit_of(point - 1), commit_of(point));
+    for (const BenchmarkEdit& edit : edits_) arguments += " " + quoted(":(literal)" + edit.path);
+    const auto finding = std::ranges::find(result.findings, edited_benchmark_code, &Finding::code);
+    if (finding == result.findings.end() || git(arguments, find_project(".")).exit == 0) return false;
+    for (const Verdict& verdict : result.verdicts) {
+      Finding mark = *finding;
+      mark.subject = verdict.series.benchmark;
+      mark.facts = "{}";
+      if (verdict.series.primary && is_edited(verdict, result.findings)) tools_.store.add(points_[point].id, mark);
+    }
+    return true;
+  }
+
+  // Makes the point the next anchor. If it edits its benchmarks, both commits run the new ones.
+  void link(const std::string& base, std::size_t point, const std::vector<BenchmarkEdit>& edits = {}) {
+    std::vector<std::string> files;
+    for (const BenchmarkEdit& edit : edits) files.push_back(edit.path);
+    if (compare_with(base, point, HistoryRole::link, request_.measuring.filter, files)) return;
+    // A link without ratios records that the line begins anew.
+    const Session& run = points_[point];
+    const std::string details = nlohmann::json{{"history", text_of(HistoryRole::link)}}.dump();
+    OpenSession(tools_.store, {SessionKind::ab, run.id, points_[point - 1].head, run.head, 0, details}).done();
+    remember(HistoryRole::link, base, commit_of(point));
+  }
+
+  // Returns nothing if one of the commits doesn't build or run.
+  std::optional<ComparisonResult> compare_with(const std::string& base, std::size_t point, HistoryRole role,
+                                               const Filter& filter, const std::vector<std::string>& head_files = {}) {
+    tools_.listener.say(fmt::format("{}  {} against {}", role == HistoryRole::step ? "confirm" : "compare",
+                                    short_commit(commit_of(point)), short_commit(base)));
+    Request request{.base = {Source::Kind::ref, short_commit(base)},
+                    .head = {Source::Kind::ref, short_commit(commit_of(point))},
+                    .measuring = request_.measuring,
+                    .tags = {""},
+                    .metrics = {Metric::time},
+                    .all = request_.all,
+                    .own_only = true,
+                    .head_files = head_files,
+                    .find_causes = role == HistoryRole::step};
+    request.measuring.filter = filter;
+    if (end_) request.measuring.time_limit_s = std::max(1.0, seconds_until(tools_.launcher, *end_));
+    const std::size_t pairs = role == HistoryRole::point ? point_pairs : role == HistoryRole::link ? link_pairs : 0;
+    const ComparisonOptions options{.parent = points_[point].id, .history_role = text_of(role), .fixed_pairs = pairs};
+    const auto attempt = [&] {
+      const VersionPair sides = prepare_versions(request, tools_);
+      edits_ = find_benchmark_edits(sides);
+      return compare(request, sides, tools_, options);
+    };
+    try {
+      std::optional<ComparisonResult> result;
+      try {
+        result = attempt();
+      } catch (const NeedsIsolation&) {
+        result = attempt();
+      }
+      remember(role, base, commit_of(point));
+      return result;
+    } catch (const Error& error) {
+      if (!is_commit_specific(error) && error.exit != Exit::incomparable) throw;
+      tools_.listener.say("note: they can't be compared: " + commit_failure_reason(error));
+      return std::nullopt;
+    }
+  }
+
+  std::vector<SeriesHistory> anchored_histories() const {
+    History& history = tools_.store.history();
+    const std::vector<StoredSeries> all = history.series();
+    const ImplementationIndex index(all);
+    std::vector<SeriesHistory> histories;
+    for (const StoredSeries& s : all) {
+      if (!has_anchored_ratio(s.series) || !request_.measuring.filter.matches(s.series.benchmark)) continue;
+      histories.push_back(history_of(history, s, index, ""));
+    }
+    std::erase_if(histories, [](const SeriesHistory& h) { return h.points.empty(); });
+    return join_by_anchors(join_machines(std::move(histories)), history);
+  }
+
+  std::set<std::string> jumps_at(const std::vector<SeriesHistory>& histories, std::size_t point) const {
+    std::set<std::string> names;
+    for (const SeriesHistory& h : histories) {
+      const auto value_of = [&](const std::string& commit) -> std::optional<double> {
+        for (std::size_t i = h.points.size(); h.anchored && i-- > 0;) {
+          if (h.points[i].commit == commit && h.anchored->points[i]) return h.values[i];
+        }
+        return std::nullopt;
+      };
+      const std::optional<double> before = value_of(commit_of(point - 1)), now = value_of(commit_of(point));
+      if (before && now && std::abs(std::log(*now / *before)) >= suspicious_fraction * std::log1p(tolerance_))
+        names.insert(h.stored.series.benchmark);
+    }
+    return names;
+  }
+
+  static double project_tolerance() {
+    const std::string project = find_project(".");
+    return (project.empty() ? Policy() : read_config(project, WithoutSuites::accepted)->policy).tolerance;
+  }
+
+  const BackfillRequest& request_;
+  Tools& tools_;
+  const std::optional<Deadline> end_;
+  const double tolerance_ = project_tolerance();
+  std::vector<Session> points_;                      // the runs of the branch's commits, oldest first
+  std::map<std::string, std::string> next_anchors_;  // for each commit with ratios, the anchor of the one after it
+  std::set<std::pair<std::string, std::string>> checked_steps_;
+  std::vector<BenchmarkEdit> edits_;  // of the last comparison
+};
+
+}  // namespace
+
+std::vector<ComparisonResult> measure_against_anchors(const std::vector<LineCommit>& commits,
+                                                      const BackfillRequest& request, const std::string& asked,
+                                                      double limit_s, Tools& tools) {
+  if (!measures_time(request.metrics) || dynamic_cast<AnchorHistory*>(&tools.store.history()) == nullptr) return {};
+  std::set<std::string> ids;
+  for (const LineCommit& commit : commits) ids.insert(commit.id);
+  AnchorMeasurement measurement(commits.back().id, request, asked, limit_s, tools);
+  measurement.measure_points(ids);
+  return measurement.check_steps(ids);
+}
+
+}  // namespace harness

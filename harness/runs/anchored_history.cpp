@@ -1,0 +1,229 @@
+#include "harness/runs/anchored_history.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "harness/stats/summary.h"
+#include "harness/store/code_history.h"
+
+namespace harness {
+namespace {
+
+struct MeasuredPoint {
+  const Point* point;
+  std::size_t history;  // among those of its benchmark
+  std::string code;     // a hash, or ""
+};
+
+auto sort_key(const MeasuredPoint& measured) {
+  const Point& p = *measured.point;
+  return std::tuple(p.commit_time_s ? *p.commit_time_s * 1'000'000'000 : p.started_ns, p.started_ns, p.session);
+}
+
+struct Ratio {
+  const HistoryComparison* comparison = nullptr;
+  const PairedRatio* value = nullptr;
+};
+
+// The levels of one benchmark's commits, as log ratios to the first.
+class Levels {
+ public:
+  struct Level {
+    double value = 0;
+    AnchoredPoint point = {};
+  };
+
+  // `commits` has one point for each commit, oldest first.
+  Levels(const std::string& key, const std::vector<MeasuredPoint>& commits,
+         const std::vector<HistoryComparison>& comparisons)
+      : commits_(commits), entries_(commits.size()) {
+    for (std::size_t i = 0; i < commits.size(); ++i) positions_[commits[i].point->commit] = i;
+    std::set<std::int64_t> linked_runs;
+    for (const HistoryComparison& comparison : comparisons) {
+      if (comparison.role == HistoryRole::link) linked_runs.insert(comparison.run);
+    }
+    for (const HistoryComparison& comparison : comparisons) {
+      const auto base = positions_.find(comparison.base), head = positions_.find(comparison.head);
+      const auto ratio = comparison.ratios.find(key);
+      if (head == positions_.end()) continue;
+      Entry& entry = entries_[head->second];
+      entry.was_compared = true;
+      if (base == positions_.end() || ratio == comparison.ratios.end()) continue;
+      entries_[base->second].is_base = has_ratios_ = true;
+      if (comparison.role == HistoryRole::step) {
+        if (base->second + 1 == head->second) entry.step = {&comparison, &ratio->second};
+      } else if (comparison.role == HistoryRole::link || !linked_runs.contains(comparison.run)) {
+        entry.ratio = {&comparison, &ratio->second};
+      }
+    }
+  }
+
+  bool has_ratios() const { return has_ratios_; }
+  const Ratio& step_of(std::size_t position) const { return entries_[position].step; }
+
+  // Returns nothing if the commit only has an absolute time.
+  const std::optional<Level>& of(std::size_t position) {
+    Entry& entry = entries_[position];
+    if (!std::exchange(entry.was_visited, true)) entry.level = compute(position);
+    return entry.level;
+  }
+
+ private:
+  struct Entry {
+    Ratio ratio, step;
+    bool is_base = false, was_compared = false, was_visited = false;
+    std::optional<Level> level;
+  };
+
+  std::optional<Level> compute(std::size_t position) {
+    const Entry& entry = entries_[position];
+    // If pairs with the previous commit refute a jump, the jump came from noise or from another machine.
+    const bool is_refuted = entry.step.value != nullptr && entry.step.value->verdict == VerdictKind::same &&
+                            (entry.ratio.value == nullptr || entry.ratio.comparison->role != HistoryRole::link);
+    if (const auto [comparison, ratio] = is_refuted ? entry.step : entry.ratio; ratio != nullptr) {
+      if (const auto& base = of(positions_.at(comparison->base)))
+        return Level{base->value + ratio->change, {ratio->change - ratio->lo, ratio->hi - ratio->change}};
+    }
+    const std::string& code = commits_[position].code;
+    if (position > 0 && !code.empty() && code == commits_[position - 1].code) {
+      if (const auto& previous = of(position - 1))
+        return Level{previous->value, {previous->point.below, previous->point.above}};
+    }
+    if (!entry.is_base && !entry.was_compared) return std::nullopt;
+    for (std::size_t earlier = position; earlier-- > 0;) {
+      if (const auto& previous = of(earlier)) return Level{previous->value, {.is_unlinked = true}};
+    }
+    return Level{};
+  }
+
+  const std::vector<MeasuredPoint>& commits_;
+  std::map<std::string, std::size_t> positions_;
+  std::vector<Entry> entries_;
+  bool has_ratios_ = false;
+};
+
+std::vector<MeasuredPoint> points_of(const std::vector<SeriesHistory>& histories, History& history) {
+  std::vector<MeasuredPoint> all;
+  for (std::size_t i = 0; i < histories.size(); ++i) {
+    std::map<std::int64_t, std::string> codes;
+    for (const std::int64_t part : histories[i].parts) codes.merge(code_history(history).codes(part));
+    for (const Point& point : histories[i].points) all.push_back({&point, i, codes[point.session]});
+  }
+  std::ranges::sort(all, {}, sort_key);
+  return all;
+}
+
+// A commit may have several runs. The one that its comparisons belong to stands for it, or else the first.
+std::vector<MeasuredPoint> one_for_each_commit(const std::vector<MeasuredPoint>& all,
+                                               const std::set<std::int64_t>& compared_runs) {
+  std::map<std::string, const MeasuredPoint*> chosen;
+  for (const MeasuredPoint& measured : all) {
+    if (measured.point->dirty || measured.point->commit.empty()) continue;
+    const auto [known, is_new] = chosen.try_emplace(measured.point->commit, &measured);
+    if (!compared_runs.contains(known->second->point->session) && compared_runs.contains(measured.point->session))
+      known->second = &measured;
+  }
+  std::vector<MeasuredPoint> commits;
+  for (const auto& [commit, measured] : chosen) commits.push_back(*measured);
+  std::ranges::sort(commits, {}, sort_key);
+  return commits;
+}
+
+ConfirmedStep confirmed_step(std::size_t position, const Ratio& step, const std::string& benchmark) {
+  ConfirmedStep confirmed{position, step.value->change, step.comparison->session};
+  for (const Finding& finding : step.comparison->findings) {
+    if (finding.subject == benchmark) confirmed.findings.push_back(finding);
+  }
+  return confirmed;
+}
+
+// Takes the histories of one benchmark on all machines.
+std::vector<SeriesHistory> join_benchmark(std::vector<SeriesHistory> histories, History& history,
+                                          const std::vector<HistoryComparison>& comparisons,
+                                          const std::set<std::int64_t>& compared_runs,
+                                          const std::set<std::string>& editing_commits) {
+  const std::vector<MeasuredPoint> all = points_of(histories, history),
+                                   commits = one_for_each_commit(all, compared_runs);
+  Levels levels(ratio_key(histories[0].stored.series), commits, comparisons);
+  if (!levels.has_ratios()) return histories;
+  std::map<std::string, std::size_t> anchored;  // positions among `commits`
+  std::vector<std::vector<double>> scales(histories.size());
+  for (std::size_t i = 0; i < commits.size(); ++i) {
+    if (!levels.of(i)) continue;
+    anchored[commits[i].point->commit] = i;
+    scales[commits[i].history].push_back(stats::median(commits[i].point->launches) / std::exp(levels.of(i)->value));
+  }
+  const auto main = std::size_t(std::ranges::max_element(scales, {}, &std::vector<double>::size) - scales.begin());
+  if (scales[main].empty()) return histories;
+  const double scale = stats::median(scales[main]);
+
+  std::vector<SeriesHistory> joined;
+  for (const SeriesHistory& h : histories) joined.push_back({h.stored, h.reference, {}, {}, h.parts, h.hosts});
+  SeriesHistory& line = joined[main];
+  line.reference.clear();
+  const auto facts = std::make_shared<AnchoredLine>();
+  for (const auto& [point, index, code] : all) {
+    const auto found = point->dirty ? anchored.end() : anchored.find(point->commit);
+    if (found == anchored.end()) {
+      const double value = histories[index].values[std::size_t(point - histories[index].points.data())];
+      joined[index].points.push_back(*point);
+      joined[index].values.push_back(index == main ? stats::median(point->launches) : value);
+      if (index == main) facts->points.emplace_back();
+      continue;
+    }
+    if (commits[found->second].point != point) continue;
+    Levels::Level level = *levels.of(found->second);
+    level.point.is_edited = editing_commits.contains(point->commit);
+    level.point.machine = histories[index].stored.series.machine_class;
+    if (const Ratio& step = levels.step_of(found->second); step.value != nullptr && step.value->is_confirmed)
+      facts->steps.push_back(confirmed_step(line.points.size(), step, line.stored.series.benchmark));
+    line.values.push_back(scale * std::exp(level.value));
+    line.points.push_back(*point);
+    line.points.back().launches = {line.values.back()};
+    facts->points.emplace_back(std::move(level.point));
+  }
+  for (const SeriesHistory& h : joined) {
+    if (h.points.empty()) line.parts.insert(line.parts.end(), h.parts.begin(), h.parts.end());
+  }
+  facts->absolute = std::move(histories);
+  line.anchored = facts;
+  std::erase_if(joined, [](const SeriesHistory& h) { return h.points.empty(); });
+  return joined;
+}
+
+}  // namespace
+
+std::vector<SeriesHistory> join_by_anchors(std::vector<SeriesHistory> histories, History& history) {
+  auto* const anchors = dynamic_cast<AnchorHistory*>(&history);
+  if (anchors == nullptr) return histories;
+  const std::vector<HistoryComparison> comparisons = anchors->history_comparisons();
+  if (comparisons.empty()) return histories;
+  std::map<std::string, std::set<std::string>> editing_commits = anchors->editing_commits();
+  std::set<std::int64_t> compared_runs;
+  for (const HistoryComparison& comparison : comparisons) compared_runs.insert(comparison.run);
+  std::map<std::string, std::vector<SeriesHistory>> by_benchmark;
+  std::vector<SeriesHistory> joined;
+  for (SeriesHistory& h : histories)
+    (has_anchored_ratio(h.stored.series) ? by_benchmark[ratio_key(h.stored.series)] : joined).push_back(std::move(h));
+  for (auto& [key, group] : by_benchmark) {
+    const std::set<std::string>& edits = editing_commits[group[0].stored.series.benchmark];
+    for (SeriesHistory& h : join_benchmark(std::move(group), history, comparisons, compared_runs, edits))
+      joined.push_back(std::move(h));
+  }
+  std::ranges::stable_sort(joined, {}, [](const SeriesHistory& h) { return h.stored.series.benchmark; });
+  return joined;
+}
+
+const ConfirmedStep* confirmed_step_at(const SeriesHistory& history, std::int64_t session) {
+  if (!history.anchored) return nullptr;
+  for (const ConfirmedStep& step : history.anchored->steps) {
+    if (history.points[step.position].session == session) return &step;
+  }
+  return nullptr;
+}
+
+}  // namespace harness

@@ -1,0 +1,45 @@
+// Joins the ratios of commits to their anchors into one line for all machines. A ratio comes from pairs, so it doesn't
+// depend on how fast the machine was on that day. record/anchor_measurement.h measures the ratios.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/runs/series_values.h"
+#include "harness/store/anchor_history.h"
+
+namespace harness {
+
+struct AnchoredPoint {
+  double below = 0, above = 0;  // how far its 95 % interval reaches, as log ratios
+  bool is_edited = false;       // this commit edited the benchmark
+  bool is_unlinked = false;     // nothing links it to the previous point, so it merely continues at that level
+  std::string machine = {};
+};
+
+// A change from the previous point that pairs of the two commits have confirmed.
+struct ConfirmedStep {
+  std::size_t position = 0;
+  double change = 0;
+  std::int64_t session = 0;
+  std::vector<Finding> findings = {};  // those about this benchmark, such as the cause
+};
+
+struct AnchoredLine {
+  std::vector<std::optional<AnchoredPoint>> points;  // one for each point of the history; none for an absolute time
+  std::vector<ConfirmedStep> steps;
+  std::vector<SeriesHistory> absolute;  // the times as they were measured, on each kind of machine
+};
+
+// Replaces the points that have ratios by one history for each benchmark, scaled to the times of the machine that
+// measured most of them. That machine's other points stay in the line; those of other machines keep their own
+// histories.
+std::vector<SeriesHistory> join_by_anchors(std::vector<SeriesHistory> histories, History& history);
+
+// Returns the confirmed step at this session of the history, or null.
+const ConfirmedStep* confirmed_step_at(const SeriesHistory& history, std::int64_t session);
+
+}  // namespace harness

@@ -1,0 +1,61 @@
+// The comparisons that a history of ratios consists of (docs/trend.md). Each is an ordinary `ab` session whose parent
+// is the run of its new version, and whose details name its role under the key "history".
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/model.h"
+
+namespace harness {
+
+enum class HistoryRole {
+  point,       // a commit against its anchor
+  link,        // the same, but more precise, because the commit becomes the next anchor
+  step,        // a commit against the previous point, by the gate's rule
+  kept_build,  // a run's build against the build of an earlier run
+};
+constexpr std::array<std::string_view, 4> words_of(HistoryRole) { return {"point", "link", "step", "kept build"}; }
+
+// Identifies a benchmark's time on every kind of machine, whichever clock measured it.
+inline std::string ratio_key(const Series& series) {
+  return series.benchmark + '\n' + series.lane + '\n' + std::to_string(series.version);
+}
+inline bool has_anchored_ratio(const Series& series) {
+  return series.primary && series.impl == own_impl && series.mode == Mode::time && series.kind == MetricKind::time &&
+         series.better == Better::less && !series.exact;
+}
+
+struct PairedRatio {
+  Word<VerdictKind> verdict;
+  double change = 0, lo = 0, hi = 0;  // log ratios
+  bool is_confirmed = false;
+};
+
+struct HistoryComparison {
+  std::int64_t session = 0, run = 0;
+  Word<HistoryRole> role;
+  std::string base, head;                          // commits
+  std::map<std::string, PairedRatio> ratios = {};  // by ratio_key(); benchmarks without a ratio are missing
+  std::vector<Finding> findings = {};              // only those of a step, which name its cause
+};
+
+inline constexpr std::string_view edited_benchmark_code = "W134";
+
+class AnchorHistory {
+ public:
+  virtual ~AnchorHistory() = default;
+
+  // Returns the finished comparisons of commits, oldest first.
+  virtual std::vector<HistoryComparison> history_comparisons() = 0;
+  // Returns the commits that edited a benchmark, by the benchmark's name.
+  virtual std::map<std::string, std::set<std::string>> editing_commits() = 0;
+};
+
+}  // namespace harness
