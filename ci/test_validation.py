@@ -31,7 +31,7 @@ def says(monkeypatch):
 
 
 def test_lanes_are_those_that_the_tool_names():
-    said = "swarmperf: --lanes none: no suite runs on this platform; available are native/avx2, native/scalar, node/simd\n"
+    said = "swarmperf: --platforms none: no suite runs on this platform; available are native/avx2, native/scalar, node/simd\n"
     assert validation.lanes_here(said) == "native/avx2,native/scalar,node/simd"
     assert validation.lanes_here("") == validation.LANES
 

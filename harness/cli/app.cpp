@@ -17,7 +17,7 @@ Option Option::one_of(const std::vector<std::string>& words) const {
 
 template <class Value>
 Option App::add_option(const std::string& names, Value& value, const std::string& help) const {
-  return Option(app_->add_option(names, value, help));
+  return Option(app_->add_option(with_current_name(names), value, help));
 }
 template Option App::add_option(const std::string&, std::string&, const std::string&) const;
 template Option App::add_option(const std::string&, std::vector<std::string>&, const std::string&) const;

@@ -21,6 +21,32 @@ std::vector<std::string> words_of(const CLI::Option& option) {
   return words;
 }
 
+// Returns the name of an option's value. An option takes the same sort of value in every command.
+std::string value_name_of(const std::string& long_name) {
+  static const std::vector<std::pair<std::string, std::string>> options_by_value = {
+      {"COMMAND", " base-suite build head-suite load prepare ready "},
+      {"DURATION", " budget older-than timeout warm-up "},
+      {"FILE", " annotations db file junit markdown sarif summary "},
+      {"FOLDER", " base-build head-build "},
+      {"I/N", " shard "},
+      {"KIND", " kind "},
+      {"LIST", " better metrics platforms tags "},
+      {"N", " cores nights pairs points port processes regression seed sessions tier "},
+      {"OLD,NEW", " pair "},
+      {"PATH", " head-files out output "},
+      {"PATTERN", " filter "},
+      {"PERCENT", " least limit precision tolerance "},
+      {"REF", " base commit head release "},
+      {"REGEX", " pattern "},
+      {"TEXT", " idea label note owner reason "},
+      {"URL", " releases repository sources "}};
+  const std::string word = " " + long_name + " ";
+  for (const auto& [value, options] : options_by_value) {
+    if (options.find(word) != std::string::npos) return value;
+  }
+  return "VALUE";
+}
+
 constexpr char name_mark = '\x1f';
 
 void take_names_as_typed(CLI::App& verb) {
@@ -75,6 +101,7 @@ std::vector<OptionText> options_of(const CLI::App& command) {
     if (text.short_name.empty() && text.long_name.empty()) text.name = option->get_name(true);
     text.help = option->get_description();
     text.takes_value = option->get_items_expected_max() > 0;
+    text.value_name = value_name_of(text.long_name);
     text.words = words_of(*option);
     texts.push_back(std::move(text));
   }

@@ -28,6 +28,7 @@ struct OptionText {
   std::string name;                   // of a positional
   std::string help;
   bool takes_value = false;
+  std::string value_name;          // such as DURATION
   std::vector<std::string> words;  // what it may be; empty: anything
 };
 std::vector<OptionText> options_of(const CLI::App& command);

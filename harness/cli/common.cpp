@@ -13,6 +13,12 @@
 
 namespace cli {
 
+std::string with_current_name(const std::string& names) {
+  if (names == "--lanes") return "--platforms," + names;
+  if (names == "--launches") return "--processes," + names;
+  return names;
+}
+
 void Common::add_store(App app) {
   app.add_option(
       "--db", db,
@@ -47,7 +53,8 @@ void Common::add_selection(App app) {
 
 void Common::add_measuring(App app) {
   app.add_option("--budget", budget, "time limit for measuring, such as 90s or 5m; builds come on top");
-  app.add_option("--limit", limit,
+  // scripts/bench accepts the quoted options of this file, which include the older name "--limit".
+  app.add_option("--timeout,--limit", limit,
                  "kill a benchmark process after this long, such as 3m (default: 60s, or as in bench.toml)");
   app.add_option("--seed", seed, "seed for all random choices (default: random; it is stored)");
 }
@@ -55,10 +62,8 @@ void Common::add_measuring(App app) {
 void Common::add_kind(App app) {
   constexpr auto kinds = words_of(harness::SuiteKind{});
   app.add_option("--kind", kind,
-                 "how to measure the commands that you give: as a Google Benchmark executable (benchmark; default), by "
-                 "timing the whole program (command), by numbers that it prints (metric), as a server under load "
-                 "(server), or by the tool that runs the "
-                 "benchmarks, such as go or pytest")
+                 "how to measure the commands that you give; the default is a Google Benchmark executable, command "
+                 "times the whole program, and metric reads numbers that it prints")
       .one_of({kinds.begin(), kinds.end()});
   app.add_option(
          "--better", better,
@@ -101,7 +106,7 @@ harness::MeasurementOptions Common::measuring() const {
   return {.filter = harness::Filter(filter),
           .lanes = lanes,
           .time_limit_s = seconds(budget, "--budget"),
-          .launch_limit_s = seconds(limit, "--limit"),
+          .launch_limit_s = seconds(limit, "--timeout"),
           .seed = seed,
           .suite_kind = harness::Word<harness::SuiteKind>(kind),
           .numbers = {.all = harness::parse_number_directions(better)},

@@ -20,15 +20,15 @@ std::string with_flag(const harness::Error& error) {
     case Setting::several_filters:
       return "--filter: " + text + "; to give several patterns, repeat --filter";
     case Setting::lanes:
-      return "--lanes: " + text;
+      return "--platforms: " + text;
     case Setting::launch_limit:
-      return text + "; raise the limit with --limit";
+      return text + "; raise the limit with --timeout";
     case Setting::metrics:
       return "--metrics: " + text;
     case Setting::no_suites:
       return text + ", or have init write the file again: swarmperf init --force --suite 'COMMAND'";
     case Setting::one_lane:
-      return text + " with --lanes";
+      return text + " with --platforms";
     case Setting::only_in_head:
       return text + "; to run it on the old version, too, give its file with --head-files";
     case Setting::head_files:

@@ -77,7 +77,7 @@ Exit join_parts(const PairedOptions& options, const Parts& parts) {
     }
   }();
   options.files.write(compared);
-  fmt::print("{}", options.common.json ? screens::as_json(compared) : screens::as_text(compared));
+  fmt::print("{}", options.common.json ? screens::as_json(compared) : screens::as_text(compared, options.explain));
   return screens::exits_of(compared).front();
 }
 
@@ -92,8 +92,6 @@ VERB("gate", "Fail if your change is slower (for CI)", [](App app) {
                  "that add up");
   app.add_flag("--strict", options->strict, "exit with 3 if any benchmark is unsure");
   app.add_flag("--fail-fast", options->fail_fast, "stop at the first confirmed slowdown, and only look for its cause");
-  app.add_flag("--explain", options->explain,
-               "list each changed file, why benchmarks were measured for it or not, and the steps to each verdict");
   auto parts = std::make_shared<Parts>();
   app.add_option("--shard", parts->shard,
                  "measure only this part of the benchmarks, such as 2/5, while other machines measure the others");

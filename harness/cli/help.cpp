@@ -93,28 +93,67 @@ std::string overview_help(const CLI::App& app) {
 
 std::string term_of(const OptionText& option) {
   if (!option.name.empty()) return option.name;
-  const std::string value = option.words.empty() ? "VALUE" : fmt::format("{}", fmt::join(option.words, "|"));
+  const std::string value = option.words.empty() ? option.value_name : fmt::format("{}", fmt::join(option.words, "|"));
   std::string term = option.short_name.empty() ? "" : "-" + option.short_name;
   if (!option.long_name.empty()) term += (term.empty() ? "--" : ", --") + option.long_name;
   return option.takes_value ? term + " " + value : term;
 }
 
-std::string options_text(const CLI::App& command) {
-  std::string operands, options;
-  for (const OptionText& option : options_of(command)) {
-    const bool is_operand = !option.name.empty();
-    std::string term = term_of(option);
-    const bool is_too_long = harness::width(term) + 2 > help_width();  // then its choices move to the description
-    if (is_too_long) {
-      OptionText without_choices = option;
-      without_choices.words.clear();
-      term = term_of(without_choices);
-    }
-    const bool lists_choices = (is_operand || is_too_long) && !option.words.empty();
-    (is_operand ? operands : options) += format_help_entry(
-        term, option.help + (lists_choices ? fmt::format(" ({})", fmt::join(option.words, ", ")) : ""), option_column);
+std::string option_entry(const OptionText& option) {
+  std::string term = term_of(option);
+  const bool is_too_long = harness::width(term) + 2 > help_width();  // then its choices move to the description
+  if (is_too_long) {
+    OptionText without_choices = option;
+    without_choices.words.clear();
+    term = term_of(without_choices);
   }
-  return (operands.empty() ? "" : "\nArguments\n" + operands) + "\nOptions\n" + options;
+  const bool lists_choices = (!option.name.empty() || is_too_long) && !option.words.empty();
+  return format_help_entry(
+      term, option.help + (lists_choices ? fmt::format(" ({})", fmt::join(option.words, ", ")) : ""), option_column);
+}
+
+struct OptionGroup {
+  std::string title;
+  std::vector<std::string> long_names;
+};
+// Only `gate` and `ab` have so many options that they need groups. The first group has those that most people need.
+std::vector<OptionGroup> option_groups(const std::string& command) {
+  if (command != "gate" && command != "ab") return {};
+  return {
+      {"Common options",
+       {"base", "filter", "tolerance", "budget", "all", "explain", "json", command == "ab" ? "kind" : "markdown"}},
+      {"Versions", {"head", "release", "pair", "head-files", "base-build", "head-build", "base-suite", "head-suite"}},
+      {"What to measure", {"metrics", "tags", "platforms"}},
+      {"How to measure",
+       {"timeout", "precision", "fail-fast", "strict", "no-cause", "resume", "cores", "pairing", "layout", "seed"}},
+      {"Commands and servers", {"kind", "better", "prepare", "load", "ready", "pattern", "warm-up"}},
+      {"Output", {"summary", "annotations", "junit", "sarif", "db", "quiet"}},
+      {"Several machines", {"shard", "join"}}};
+}
+
+std::string options_text(const CLI::App& command) {
+  std::vector<OptionText> options = options_of(command);
+  std::string out;
+  const auto section = [&](const std::string& title, const std::string& entries) {
+    if (!entries.empty()) out += "\n" + title + "\n" + entries;
+  };
+  // Formats the options that match, and removes them, so that each is listed once.
+  const auto take = [&](const auto& matches) {
+    std::string entries;
+    for (const OptionText& option : options) entries += matches(option) ? option_entry(option) : "";
+    std::erase_if(options, matches);
+    return entries;
+  };
+  section("Arguments", take([](const OptionText& option) { return !option.name.empty(); }));
+  const std::vector<OptionGroup> groups = option_groups(command.get_name());
+  for (const OptionGroup& group : groups) {
+    std::string entries;
+    for (const std::string& name : group.long_names)
+      entries += take([&](const OptionText& option) { return option.long_name == name; });
+    section(group.title, entries);
+  }
+  section(groups.empty() ? "Options" : "Other options", take([](const OptionText&) { return true; }));
+  return out;
 }
 
 std::string command_help(const CLI::App& command, const std::string& invocation) {
@@ -150,6 +189,29 @@ std::string example_of(const std::string& command) {
 }
 
 std::string details_of(const std::string& command) {
+  if (command == "gate") {
+    return R"(Builds your files and the commit where your branch started, and compares their
+benchmarks. First run swarmperf init, once, and commit what it writes.
+
+  exit code 0  pass: nothing was shown to be slower, or somebody accepted it
+  exit code 1  a benchmark is slower
+  exit code 2  wrong option, argument or configuration
+  exit code 3  no verdict, for example because too many benchmarks are unsure
+  exit code 4  not comparable, for example because a benchmark was deleted
+  exit code 5  a benchmark failed
+  exit code 6  a commit didn't build
+)";
+  }
+  if (command == "ab") {
+    return R"(Measures like gate, but only reports. To fail a job on a slowdown, use gate.
+
+  exit code 0  compared, even if a benchmark is slower or unsure
+  exit code 2  wrong option, argument or configuration
+  exit code 4  not comparable, for example because a benchmark was deleted
+  exit code 5  a benchmark failed
+  exit code 6  a commit didn't build
+)";
+  }
   if (command != "try") return "";
   return R"(First run swarmperf init, once. It writes bench.toml, which says what to
 measure, and how to run your tests. If it didn't find them, name them there.

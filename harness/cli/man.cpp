@@ -67,7 +67,7 @@ std::string option_text(const OptionText& option) {
   if (flags.empty())
     flags = "\\fI" + roff(option.name) + "\\fR";
   else if (option.takes_value)
-    flags += " \\fIVALUE\\fR";
+    flags += " \\fI" + roff(option.value_name) + "\\fR";
   std::string text = ".TP\n" + flags + "\n" + roff(option.help);
   if (!option.words.empty()) {
     text += ": one of";

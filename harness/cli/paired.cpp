@@ -56,7 +56,7 @@ void PairedOptions::add(App app) {
                  "all if a suite has no tags)")
       .list();
   app.add_option("--metrics", metrics,
-                 "what to measure: time, instructions, allocations, and memory of whole programs (default: time, or "
+                 "time, instructions, allocations, and memory of whole programs and servers (default: time, or "
                  "bench.toml of the base commit)")
       .list();
   app.add_option("--pairing", pairing,
@@ -64,10 +64,12 @@ void PairedOptions::add(App app) {
                  "(one after the other) (default: the best that each benchmark allows)")
       .one_of({"auto", "twin", "lockstep", "alternate"});
   app.add_flag("--all", all, "for commits: also measure benchmarks whose code did not change");
+  app.add_flag("--explain", explain,
+               "also print how each changed file was covered, the steps to each verdict, and all notes");
   app.add_flag("--no-cause", no_cause, "don't look for the function, line and commit that caused a slowdown");
   app.add_flag("--resume", resume, "continue the last interrupted comparison of these two versions");
   app.add_option("--cores", cores,
-                 "measure on at most so many cores at once (default: all, or all but one if there are three or more)");
+                 "maximum number of cores to use (default: all, or all but one if there are three or more)");
   common.add_selection(app);
   common.add_measuring(app);
   common.add_store(app);
@@ -195,7 +197,7 @@ std::vector<Exit> compare_sides(const PairedOptions& options) {
     for (const std::string& line : compared.steps) fmt::print("{}\n", visible(line));
     if (!compared.steps.empty()) fmt::print("\n");
   }
-  std::string output = options.common.json ? screens::as_json(compared) : screens::as_text(compared);
+  std::string output = options.common.json ? screens::as_json(compared) : screens::as_text(compared, options.explain);
   if (options.common.json && !interruption.empty()) {
     nlohmann::json with_error = nlohmann::json::parse(output);
     with_error["error"] = interruption;

@@ -121,7 +121,7 @@ void print_text(const Evaluation& all, const std::string& report) {
 }
 
 Exit evaluate_verb(Options& options) {
-  if (!options.common.limit.empty()) options.place.limit_s = parse_seconds(options.common.limit, "--limit");
+  if (!options.common.limit.empty()) options.place.limit_s = parse_seconds(options.common.limit, "--timeout");
   const Evaluation all = evaluate_all(options);
   options.common.json ? print_json(all, options.output) : print_text(all, options.output);
   return all.exit();
@@ -185,7 +185,8 @@ VERB("swebench", "Run SWE-bench tests on patches", [](App app) {
       .add_option("--tests", options->place.test_command,
                   "command that runs the tests in a checkout, such as 'pytest -rA'")
       .required();
-  evaluate_app.add_option("--limit", options->common.limit, "time limit for the tests of one instance (default: 30m)");
+  evaluate_app.add_option("--timeout,--limit", options->common.limit,
+                          "time limit for the tests of one instance (default: 30m)");
   evaluate_app.add_option("-o,--output", options->output, "report file to write").required();
   const App compare_app = app.add_part("compare", "compare two reports: which one resolves more issues");
   compare_app.add_option("base", options->base, "the old report").required();

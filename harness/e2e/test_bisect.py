@@ -146,7 +146,7 @@ def test_an_interrupted_one_goes_on_with_what_is_in_the_store(project):
 
 
 @pytest.mark.parametrize("lane, said", [
-    ("native/second", "'work' runs on several platforms: native, native/second; choose one with --lanes"),
+    ("native/second", "'work' runs on several platforms: native, native/second; choose one with --platforms"),
     ("native", "suites scripted and second both have a benchmark 'work' on native; rename one, or add a line to [[suite]] second"),
 ])
 def test_a_benchmark_of_two_suites_is_refused_before_anything_is_measured(project, lane, said):

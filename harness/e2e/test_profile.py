@@ -93,7 +93,7 @@ def test_versions_whose_threads_need_several_cores_run_one_after_the_other(both)
     (["frist", "--base", "HEAD"], 2, "did you mean 'first'"),
     (["first", "--suite", "x", "--base", "HEAD"], 2, "--suite profiles one build"),
     (["first", "--suite", "./absent"], 5, "absent"),
-    (["first", "--launches", "0"], 2, "--launches"),
+    (["first", "--launches", "0"], 2, "--processes"),
     (["first", "--budget", "90"], 2, "--budget"),
 ])
 def test_mistakes_are_named(both, arguments, code, words):

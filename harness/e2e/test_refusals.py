@@ -22,8 +22,8 @@ import scripted
         (["gate", "--base", "no-such-ref"], 2, "is not a commit, branch or tag"),
         (["gate", "--tolerance", "5"], 2, "such as 5%"),
         (["run", "--budget", "90"], 2, "such as 90s"),
-        (["run", "--limit", "soon"], 2, "--limit"),
-        (["ab", "--base-suite", "a", "--head-suite", "b", "--limit", "3"], 2, "--limit"),
+        (["run", "--limit", "soon"], 2, "--timeout"),
+        (["ab", "--base-suite", "a", "--head-suite", "b", "--limit", "3"], 2, "--timeout"),
         (["gate", "--base", "HEAD", "--base-suite", "x"], 2, "have to be of one kind"),
         (["ab", "--base-suite", "x"], 2, "are both needed"),
         (["ab", "./bench.cpp"], 2, "only ./bench.cpp was given, and ab compares two"),
@@ -166,7 +166,7 @@ SLEEPER = "/bin/sh -c \"exec sleep 600\""
 def test_the_limit_of_a_launch_holds_for_bare_commands_too(project, arguments):
     result = project.call(*arguments, "--limit", "1s")
     assert result.code == 5 and "did not end within 1 s (--limit)" in result.err
-    assert "--limit" in result.err
+    assert "--timeout" in result.err
 
 
 def test_a_suite_of_bench_toml_keeps_its_limit_where_it_is_named(project):

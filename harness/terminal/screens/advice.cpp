@@ -29,9 +29,9 @@ std::string next_step(const Budget& b, const BudgetResult& r) {
   if (b.benchmark.empty() || place.lane.empty()) return "";
   if (b.metric.empty() && names_instruction_set(place.lane))
     return " To see which functions take the time: " +
-           command_line("swarmperf profile", {place.benchmark}, command_line({"--lanes", place.lane}));
+           command_line("swarmperf profile", {place.benchmark}, command_line({"--platforms", place.lane}));
   return " To test a change: " +
-         command_line({"swarmperf", "ab", "-f", "is:" + place.benchmark, "--lanes", place.lane});
+         command_line({"swarmperf", "ab", "-f", "is:" + place.benchmark, "--platforms", place.lane});
 }
 
 std::string method_of(const Budget& b) { return b.method.empty() ? "" : fmt::format(" Planned method: {}.", b.method); }
@@ -71,7 +71,7 @@ std::string advice(const Budget& b, const BudgetResult& r) {
   if (r.status == TargetStatus::unsure)
     return fmt::format(
         "{}: the interval includes the target, so it is undecided; measure again with more processes: {}", r.title,
-        command_line({"swarmperf", "run", "--launches", "20", "-f", b.benchmark}));
+        command_line({"swarmperf", "run", "--processes", "20", "-f", b.benchmark}));
   if (r.status == TargetStatus::unmeasured && !b.benchmark.empty()) return fmt::format("{}: {}", r.title, r.note);
   return "";
 }

@@ -236,12 +236,21 @@ std::string causes_text(const std::vector<Finding>& findings) {
   return out;
 }
 
+// Returns whether a finding only explains why the comparison took as long as it did, or why an optional count is
+// missing. A warning that limits what a pass proves must never be listed here.
+bool is_background_note(const Finding& finding) {
+  static const std::set<std::string> codes = {"N050", "N060", "N081", "W125", "W193"};
+  return finding.urgency == Urgency::note && codes.contains(finding.code);
+}
+
+bool is_any_unsure(const std::vector<Verdict>& verdicts) {
+  return std::ranges::any_of(verdicts, [](const Verdict& v) { return v.verdict == VerdictKind::unsure; });
+}
+
 std::string hints_for_unsure(const std::vector<Verdict>& verdicts) {
   if (std::any_of(verdicts.begin(), verdicts.end(), gate::more_time_helps))
     return "to measure longer: --budget 10m; to leave a benchmark out: --filter '!NAME'\n";
-  const bool is_any_unsure =
-      std::any_of(verdicts.begin(), verdicts.end(), [](const Verdict& v) { return v.verdict == VerdictKind::unsure; });
-  return is_any_unsure ? "to leave a benchmark out: --filter '!NAME'\n" : "";
+  return is_any_unsure(verdicts) ? "to leave a benchmark out: --filter '!NAME'\n" : "";
 }
 
 }  // namespace
@@ -275,7 +284,7 @@ std::vector<Finding> merge_similar_findings(const std::vector<Finding>& findings
 
 std::vector<Exit> exits_of(const ComparisonResult& result) { return command_exits(result); }
 
-std::string as_text(const ComparisonResult& result) {
+std::string as_text(const ComparisonResult& result, bool all_notes) {
   std::string out = side_text("base", build_text(result.base)) +
                     side_text("head", build_text(result.head) + commits_text(result.session)) + "\n";
   const std::vector<Verdict> verdicts = with_allocation_notes(worst_first(result.verdicts), result.findings);
@@ -308,7 +317,9 @@ std::string as_text(const ComparisonResult& result) {
            "\n";
   out += causes_text(result.findings) + folded.text(result.session.id != 0) + unchanged_benchmark_list(verdicts);
   std::string coverage_text;
+  const bool shows_background = all_notes || is_any_unsure(verdicts);
   for (const Finding& f : other_findings(result)) {
+    if (!shows_background && is_background_note(f)) continue;
     if (const std::optional<Cause> cause = cause_in(f); !cause || cause->function.empty()) out += finding_line(f);
   }
   for (const Finding& f : result.coverage_notes) {

@@ -37,6 +37,17 @@ std::string text_with(VerdictKind verdict, const std::string& note, int benchmar
   return as_text(compared);
 }
 
+TEST(VerdictScreen, PrintsBackgroundNotesOnlyIfAskedOrUnsure) {
+  ComparisonResult compared = passed_gate();
+  compared.findings = {notices::takes_turns("BM_Sum", "it has threads"), notices::no_self_check("")};
+  EXPECT_THAT(as_text(compared), Not(HasSubstr("N060")));
+  EXPECT_THAT(as_text(compared), HasSubstr("C503"));
+  EXPECT_THAT(as_text(compared, true), HasSubstr("N060"));
+  EXPECT_THAT(as_json(compared), HasSubstr("N060"));
+  compared.verdicts.emplace_back().verdict = VerdictKind::unsure;
+  EXPECT_THAT(as_text(compared), HasSubstr("N060"));
+}
+
 TEST(VerdictScreen, GroupsRowsWithTheSameReason) {
   for (const VerdictKind verdict : {VerdictKind::skipped, VerdictKind::failed, VerdictKind::added}) {
     const std::string text = text_with(verdict, "CPU does not support AVX-512", 53);
