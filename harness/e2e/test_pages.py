@@ -134,3 +134,12 @@ def test_the_manual_lists_the_tools_of_all_languages():
     assert described | {"command", "metric", "server"} == set(enumerators.replace(",", " ").split())
     kinds = (reference.ROOT / "docs/bench-toml.md").read_text().split("## Kinds of suites")[1].split("\n\n")[1]
     assert [kind for kind in described if f"`{kind}`" not in kinds] == []
+
+
+def test_the_suite_of_each_language_is_accepted(project):
+    blocks = re.findall(r"^```toml\n(.*?)^```", (ROOT / "docs/languages.md").read_text(), flags=re.MULTILINE | re.DOTALL)
+    assert len(blocks) == len(reference.languages())
+    for block in blocks:
+        (project.folder / "bench.toml").write_text(block if "schema" in block else f"schema = 1\n{block}")
+        result = project.call()
+        assert result.code == 0 and tomllib.loads(block)["suite"][0]["name"] in result.out, result.err
