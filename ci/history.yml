@@ -1,6 +1,7 @@
 # A history for `swarmperf trend`: every push to the default branch adds its commit. Copy to
 # .github/workflows/performance_history.yml, with ARCHIVE and SHA256 of your performance.yml.
-# The database is kept in the cache of the default branch, which pull requests can read and not write.
+# The database and the builds, among them the anchor's, are kept in the cache
+# of the default branch, which pull requests can read and not write.
 name: performance history
 on: push
 permissions:
@@ -44,7 +45,9 @@ jobs:
         run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends g++ cmake ninja-build lld
       - uses: actions/cache/restore@v5
         with:
-          path: swarmperf.db
+          path: |
+            swarmperf.db
+            ~/.cache/swarmperf
           key: swarmperf-${{ github.run_id }}
           restore-keys: swarmperf- # the newest
       - name: measure this commit and those that were skipped, and look at the history
@@ -52,8 +55,27 @@ jobs:
           first=$(git rev-list --first-parent --max-count=11 HEAD | tail -n 1)
           swarmperf backfill "$first..HEAD"
           swarmperf trend | tee -a "$GITHUB_STEP_SUMMARY"
+          mkdir -p "$RUNNER_TEMP/page"
+          swarmperf report --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --out "$RUNNER_TEMP/page/index.html"
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: ${{ runner.temp }}/page
+          retention-days: 30
       - uses: actions/cache/save@v5
         if: always()
         with:
-          path: swarmperf.db
+          path: |
+            swarmperf.db
+            ~/.cache/swarmperf
           key: swarmperf-${{ github.run_id }}-${{ github.run_attempt }}
+  publish:
+    if: vars.SWARMPERF_PAGES == 'true' # This replaces the repository's site.
+    needs: history
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      pages: write
+      id-token: write
+    environment: github-pages
+    steps:
+      - uses: actions/deploy-pages@v4

@@ -79,7 +79,7 @@ Exit run_verb(RunOptions options) {
   if (request.is_for_targets && selects_otherwise)
     throw Error(
         Exit::usage,
-        "--targets chooses what to measure, and how often; leave out --suite, --lanes, --launches, --metrics and "
+        "--targets chooses what to measure, and how often; leave out --suite, --platforms, --processes, --metrics and "
         "--gaps");
   Progress progress(options.common.quiet);
   const auto store = open_store_for_writing(options.common);

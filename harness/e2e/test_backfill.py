@@ -17,7 +17,7 @@ def rows_of(project, query):
 
 def measured(project):
     """The commits that have a run, in the order of their sessions."""
-    return [commit for commit, in rows_of(project, "SELECT commit_id FROM session JOIN build ON build.id = head ORDER BY session.id")]
+    return [commit for commit, in rows_of(project, "SELECT commit_id FROM session JOIN build ON build.id = head WHERE kind = 'run' ORDER BY session.id")]
 
 
 def test_a_step_in_the_middle_of_a_history_is_found_after_one_command(project):
@@ -27,14 +27,13 @@ def test_a_step_in_the_middle_of_a_history_is_found_after_one_command(project):
     assert measured(project) == commits[1:]
     (found,) = project.call("trend", "--json").json["results"]
     assert found["class"] == "step" and found["change"] == pytest.approx(0.1, abs=0.01)
-    before, after = commits.index(found["commit_before"]), commits.index(found["commit_after"])
-    assert 8 <= before < 11 <= after <= 13, "the range holds the commit that brought it, and few others"
+    assert [found["commit_before"], found["commit_after"]] == commits[10:12]
 
 
 def test_every_round_goes_over_all_commits_in_another_order(project):
     commits = row(project, [1000] * 6)
     assert project.call("backfill", f"{commits[0]}..", "--all", "--launches", "4", "--seed", "1").code == 0
-    launches = rows_of(project, "SELECT round, session FROM launch ORDER BY id")
+    launches = rows_of(project, "SELECT round, session FROM launch WHERE side = 'solo' ORDER BY id")
     orders = [[session for _, session in turn] for _, turn in groupby(launches, key=lambda launch: launch[0])]
     assert [sorted(order) for order in orders] == [[1, 2, 3, 4, 5]] * 4
     assert len({tuple(order) for order in orders}) > 1
@@ -45,10 +44,10 @@ def test_commits_that_run_one_code_share_its_launches(project):
     result = project.call("backfill", f"{commits[0]}..HEAD")
     assert result.code == 0 and "12 commits have 2 different versions" in result.err, result.err
     launches = dict(rows_of(project, "SELECT commit_id, count(launch.id) FROM session JOIN build ON build.id = head "
-                                     "LEFT JOIN launch ON launch.session = session.id GROUP BY session.id"))
+                                     "LEFT JOIN launch ON launch.session = session.id WHERE kind = 'run' GROUP BY session.id"))
     old, new = ([launches[commit] for commit in part] for part in (commits[1:9], commits[9:12]))
     assert old == [1] * 8 and new == [2, 2, 2] and launches[commits[12]] == 6
-    codes = rows_of(project, "SELECT commit_id, hash FROM code_identity JOIN build ON build.id = build")
+    codes = rows_of(project, "SELECT DISTINCT commit_id, hash FROM code_identity JOIN build ON build.id = build")
     assert len(codes) == 12 and len({code for _, code in codes}) == 2
     assert project.call("backfill", f"{commits[0]}..HEAD").out.startswith("0 commits measured, 12 skipped (measured before)")
 
@@ -119,8 +118,8 @@ def test_an_interrupted_one_goes_on_where_it_was(project):
     kept = rows_of(project, "SELECT id FROM launch ORDER BY id")
     assert rows_of(project, "SELECT state FROM session") == [("partial",)] * 3 and 7 <= len(kept) < 60
     assert project.call(*asked).code == 0
-    assert rows_of(project, "SELECT state FROM session") == [("done",)] * 3
-    assert rows_of(project, "SELECT count(*) FROM launch GROUP BY session") == [(20,)] * 3
+    assert rows_of(project, "SELECT state FROM session WHERE kind = 'run'") == [("done",)] * 3
+    assert rows_of(project, "SELECT count(*) FROM launch WHERE side = 'solo' GROUP BY session") == [(20,)] * 3
     assert rows_of(project, "SELECT id FROM launch ORDER BY id")[:len(kept)] == kept
 
 

@@ -97,6 +97,15 @@ def test_a_sharded_gate_on_gitlab(theirs, gitlab, way):
         assert jobs[name]["image"] and "swarmperf" in str(jobs[name]["before_script"]), "it's installed"
 
 
+def test_the_history_job_on_gitlab_installs_what_the_gate_does(theirs, gitlab):
+    on_gitlab(theirs)
+    main = theirs.folder / ".gitlab-ci.yml"
+    main.write_text(main.read_text() + (ROOT / "ci/gitlab_history.yml").read_text())
+    jobs = gitlab(theirs)
+    assert jobs["pages"]["before_script"] == jobs["performance"]["before_script"]
+    assert "swarmperf backfill" in str(jobs["pages"]["script"]) and jobs["pages"]["artifacts"]["paths"] == ["public/"]
+
+
 DOCKER = """#!/bin/sh
 # docker run --rm --volume FOLDER:/sources IMAGE COMMAND...
 folder=${4%%:*} command=${6#/sources}

@@ -134,9 +134,10 @@ class AnchorMeasurement {
       return v.verdict != VerdictKind::added && v.base_failure.empty();
     };
     if (!result || !std::ranges::all_of(result->verdicts, is_in_anchor)) return link(commit_of(point - 1), point);
-    std::vector<BenchmarkEdit> edits = edits_;
-    if (mark_edits(*result, point) && std::ranges::none_of(edits, &BenchmarkEdit::may_alter_code_under_test))
-      return link(anchor, point, edits);
+    if (mark_edits(*result, point) && std::ranges::none_of(edits_, &BenchmarkEdit::may_alter_code_under_test)) {
+      for (const BenchmarkEdit& edit : edits_) new_benchmark_files_[point].push_back(edit.path);
+      return link(anchor, point);
+    }
     const auto is_far = [](const Verdict& v) {
       return has_anchored_ratio(v.series) && std::abs(v.change.value_or(0)) > max_distance_from_anchor;
     };
@@ -145,10 +146,11 @@ class AnchorMeasurement {
 
   // Marks the benchmarks that were edited since the previous point, and returns whether there are any.
   bool mark_edits(const ComparisonResult& result, std::size_t point) {
-    std::string arguments = fmt::format("diff --quiet {} {} --", commit_of(point - 1), commit_of(point));
+    std::string arguments = fmt::format("diff --name-only {} {} --", commit_of(point - 1), commit_of(point));
     for (const BenchmarkEdit& edit : edits_) arguments += " " + quoted(":(literal)" + edit.path);
     const auto finding = std::ranges::find(result.findings, edited_benchmark_code, &Finding::code);
-    if (finding == result.findings.end() || git(arguments, find_project(".")).exit == 0) return false;
+    if (finding == result.findings.end()) return false;
+    if (const ShellResult diff = git(arguments, find_project(".")); diff.exit == 0 && diff.output.empty()) return false;
     for (const Verdict& verdict : result.verdicts) {
       Finding mark = *finding;
       mark.subject = verdict.series.benchmark;
@@ -158,11 +160,10 @@ class AnchorMeasurement {
     return true;
   }
 
-  // Makes the point the next anchor. If it edits its benchmarks, both commits run the new ones.
-  void link(const std::string& base, std::size_t point, const std::vector<BenchmarkEdit>& edits = {}) {
-    std::vector<std::string> files;
-    for (const BenchmarkEdit& edit : edits) files.push_back(edit.path);
-    if (compare_with(base, point, HistoryRole::link, request_.measuring.filter, files)) return;
+  // Makes the point the next anchor.
+  void link(const std::string& base, std::size_t point) {
+    if (compare_with(base, point, HistoryRole::link, request_.measuring.filter)) return;
+    if (base != commit_of(point - 1)) return link(commit_of(point - 1), point);
     // A link without ratios records that the line begins anew.
     const Session& run = points_[point];
     const std::string details = nlohmann::json{{"history", text_of(HistoryRole::link)}}.dump();
@@ -172,7 +173,7 @@ class AnchorMeasurement {
 
   // Returns nothing if one of the commits doesn't build or run.
   std::optional<ComparisonResult> compare_with(const std::string& base, std::size_t point, HistoryRole role,
-                                               const Filter& filter, const std::vector<std::string>& head_files = {}) {
+                                               const Filter& filter) {
     tools_.listener.say(fmt::format("{}  {} against {}", role == HistoryRole::step ? "confirm" : "compare",
                                     short_commit(commit_of(point)), short_commit(base)));
     Request request{.base = {Source::Kind::ref, short_commit(base)},
@@ -182,7 +183,7 @@ class AnchorMeasurement {
                     .metrics = {Metric::time},
                     .all = request_.all,
                     .own_only = true,
-                    .head_files = head_files,
+                    .head_files = new_benchmark_files_[point],
                     .find_causes = role == HistoryRole::step};
     request.measuring.filter = filter;
     if (end_) request.measuring.time_limit_s = std::max(1.0, seconds_until(tools_.launcher, *end_));
@@ -250,7 +251,8 @@ class AnchorMeasurement {
   std::vector<Session> points_;                      // the runs of the branch's commits, oldest first
   std::map<std::string, std::string> next_anchors_;  // for each commit with ratios, the anchor of the one after it
   std::set<std::pair<std::string, std::string>> checked_steps_;
-  std::vector<BenchmarkEdit> edits_;  // of the last comparison
+  std::map<std::size_t, std::vector<std::string>> new_benchmark_files_;  // by point; both commits run these
+  std::vector<BenchmarkEdit> edits_;                                     // of the last comparison
 };
 
 }  // namespace

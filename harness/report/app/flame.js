@@ -33,7 +33,7 @@ function flame(root) {
 function causeOf(cause, name) {
   if (!cause) return undefined;
   const {text, commit, url, lines, allocations, calls} = cause;
-  return make("div.cause", make("h3", "Cause", name && [" of ", nameOf(name, 160)]), make("p", make("b", text), commit && ["; ", link(commit, url)]),
+  return make("div.cause", make("h2", "Cause", name && [" of ", nameOf(name, 160)]), make("p", make("b", text), commit && ["; ", link(commit, url)]),
     lines.length > 0 && make("pre", {tabindex: 0}, lines.map(([number, code, isCause]) => make(isCause ? "mark" : "span", `${String(number).padStart(5)}  ${code}\n`))),
     allocations && make("p", `Allocations: ${allocations}`),
     calls && [flame(calls), make("p.legend", "Colour: the function itself takes ", make("span.worse", "longer"), " or ", make("span.better", "less"), ". Click a box to widen it.")]);

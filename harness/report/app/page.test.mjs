@@ -97,6 +97,14 @@ before(async () => {
   nine.results[8].pairs = [];  // instruction counts have no pairs
   write("nine", nine);
   write("counts", {...gate(), results: gate().results.map((one) => ({...one, pairs: []}))});
+  const cause = {text: "97 % of the extra time is in checksum, sum.cpp:8", commit: "came with 4f2a1c9e01", url: "", allocations: "12 → 1,036",
+    lines: [[7, "int checksum() {", false], [8, `  ${script_injection}`, true], [9, "}", false]], calls: gate().profiles[0].calls};
+  const explained = gate(), anchored = history();
+  explained.results[0].cause = anchored.slower[0].entries[0].cause = cause;
+  write("cause", explained);
+  Object.assign(anchored.benchmarks[0], {scaled_to: "AMD EPYC", absolute: history().benchmarks[1].lines, marks: [[9, "the benchmark was edited"]]});
+  anchored.benchmarks[0].lines[0].spread = Array(60).fill(40);
+  write("anchored", anchored);
   write("run", run());
   write("plan", plan());
   const unmeasured = gate({count: 20}).results.map((one) => ({...one, word: "same", sign: "=", tone: "", text: "", change: "", interval: "", before: "", after: "", pairs: [], middle: null, steps: []}));
@@ -137,7 +145,8 @@ async function open(t, address, {width = 1440, height = 900, scheme = "light", s
   return page;
 }
 
-for (const [address, width, scheme] of [["history", 1440, "light"], ["history#b-0", 390, "dark"], ["gate", 390, "dark"], ["gate#b-0", 1440, "light"], ["run", 1440, "light"], ["plan", 1280, "light"], ["plan", 390, "dark"], ["hostile", 390, "light"]]) {
+for (const [address, width, scheme] of [["history", 1440, "light"], ["history#b-0", 390, "dark"], ["gate", 390, "dark"], ["gate#b-0", 1440, "light"], ["run", 1440, "light"], ["plan", 1280, "light"], ["plan", 390, "dark"], ["hostile", 390, "light"],
+  ["cause", 390, "dark"], ["anchored", 1440, "light"]]) {
   test(`${address}, ${width} pixels, ${scheme}: nothing overflows, no injected script runs, and axe finds no violations`, async (t) => {
     const page = await open(t, address, {width, scheme});
     if (address !== "hostile") await page.evaluate(() => { for (const details of document.querySelectorAll("details")) details.open = true; });
@@ -162,6 +171,23 @@ test("the first screen shows what is slower, by how much, since whose commit, an
       }
     }
   }
+});
+
+test("a gate and a step in a history show their cause: the line, the commit, the allocations and a flame graph", async (t) => {
+  for (const address of ["cause", "cause#b-0", "anchored"]) {
+    const cause = (await open(t, address)).locator(".cause:visible").first();
+    assert.equal(await cause.locator("mark").textContent(), `    8    ${script_injection}\n`);
+    assert.match(await cause.textContent(), /sum\.cpp:8; came with 4f2a1c9e01.*int checksum.*Allocations: 12 → 1,036/s);
+    assert.equal(await cause.locator(".flame .slower").textContent(), "checksum +2 µs");
+  }
+});
+
+test("a line of ratios names its machine and its marks, and the measured times are one click away", async (t) => {
+  const card = (await open(t, "anchored")).locator("article.card").first();
+  assert.match(await card.textContent(), /◆ the benchmark was edited.*scaled to AMD EPYC/s);
+  await card.getByRole("button", {name: "Show the measured times"}).click();
+  assert.match(await card.textContent(), /Times as they were measured/);
+  assert.doesNotMatch(await card.textContent(), /◆/);
 });
 
 test("the first screen of a plan has the score, the missed must-have with its reason, and the answers", async (t) => {

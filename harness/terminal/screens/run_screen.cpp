@@ -151,7 +151,7 @@ std::string session_text(const RunResult& result, const ScreenLimits& limits) {
   std::string out =
       fmt::format("stored session #{}: {}{}{}\n", result.session.id, number_of(benchmarks.size(), "benchmark"),
                   process_count, failed == 0 ? "" : fmt::format(", {} failed", failed));
-  if (!has_intervals && limits.has_values) out += "too few processes for a 95 % interval; raise --launches\n";
+  if (!has_intervals && limits.has_values) out += "too few processes for a 95 % interval; raise --processes\n";
   if (!limits.has_values) out += "See every value: swarmperf report\n";
   return out;
 }

@@ -1,0 +1,148 @@
+"""A history of ratios: backfill measures each commit against an anchor, and `run` can compare with a kept build."""
+import json
+import re
+import sqlite3
+import struct
+
+import pytest
+import scripted
+from conftest import BENCH_CPP
+from scripted import row, state
+
+
+def add(project):
+    result = project.call("backfill", "HEAD", "--processes", "1", "--json")
+    assert result.code == 0, result.err
+    return result.json
+
+
+def days(project, times):
+    """Keeps a history one commit at a time, and returns the commits."""
+    commits = []
+    for time in times:
+        commits.append(state(project, f"day {len(commits)} takes {time}", time))
+        add(project)
+    return commits
+
+
+def comparisons(project):
+    with sqlite3.connect(project.db) as store:
+        return store.execute("SELECT json_extract(session.details, '$.history'), base.commit_id, head.commit_id FROM session "
+                             "JOIN build AS base ON base.id = session.base JOIN build AS head ON head.id = session.head "
+                             "WHERE kind = 'ab' ORDER BY session.id").fetchall()
+
+
+def changes(project):
+    return [(c["class"], c["commit_after"], round(c["change"], 2)) for c in project.call("trend", "--json").json["results"]]
+
+
+def chart(project, name="work"):
+    page = project.folder.parent / "report.html"
+    assert project.call("report", "--out", str(page)).code == 0
+    facts = json.loads(re.search(r'id="facts"[^>]*>(.*?)</script>', page.read_text(), re.DOTALL)[1])
+    (benchmark,) = (each for each in facts["benchmarks"] if each["name"] == name)
+    return benchmark
+
+
+def test_a_step_opens_a_regression_on_the_day_of_its_commit(project):
+    commits = days(project, [1000, 1001, 1002])
+    assert project.call("regressions", "--json").json["results"] == []
+    culprit = state(project, "slower", 1102)
+    (step,) = add(project)["steps"]
+    assert (step["commit_before"], step["commit_after"]) == (commits[-1], culprit)
+    assert [r["state"] for r in project.call("regressions", "--json").json["results"]] == ["open"]
+    assert changes(project) == [("step", culprit, 0.1)]
+    assert comparisons(project) == [*(("point", commits[0], head) for head in [*commits[1:], culprit]), ("step", commits[-1], culprit)]
+    assert add(project)["steps"] == [] and len(comparisons(project)) == 4, "nothing is measured twice"
+
+
+def test_a_commit_with_the_same_code_takes_the_value_of_the_previous_point(project):
+    commits = row(project, [1000, 1000, 1020, 1020, 1020])
+    assert project.call("backfill", f"{commits[0]}..HEAD", "--processes", "1").code == 0
+    assert comparisons(project) == [("point", commits[1], commits[2])]
+    assert chart(project)["lines"][0]["values"][-2:] == [0, 0]
+
+
+def test_small_slowdowns_add_up_to_a_drift(project):
+    commits = row(project, [1000, *(round(1000 * 1.01 ** i) for i in range(10))])
+    assert project.call("backfill", f"{commits[0]}..HEAD", "--processes", "1").code == 0
+    assert changes(project) == [("drift", commits[-1], pytest.approx(0.09, abs=0.011))]
+
+
+def test_a_slower_kind_of_machine_is_part_of_the_same_line(project):
+    days(project, [1000, 1001, 1002, 1003])
+    with sqlite3.connect(project.db) as store:
+        store.execute("UPDATE machine SET class = 'old', fingerprint = 'old'")
+        store.execute("UPDATE series SET machine_class = 'old'")
+        for launch, series, data in store.execute("SELECT launch, series, data FROM sample").fetchall():
+            slower = b"".join(struct.pack("<d", 1.5 * value) for value, in struct.iter_unpack("<d", data))
+            store.execute("UPDATE sample SET data = ? WHERE launch = ? AND series = ?", (slower, launch, series))
+    assert add(project)["known"] == 1, "a commit with a ratio isn't measured again on each kind of machine"
+    days(project, [1004, 1005, 1006])
+    assert changes(project) == [] and project.call("trend", "--json").json["series"] == 1
+    benchmark = chart(project)
+    (line,) = benchmark["lines"]
+    assert len(line["values"]) == 7 and all(abs(step) < 0.01 * line["values"][0] for step in line["values"][1:])
+    assert benchmark["scaled_to"] == "old" and len(benchmark["absolute"]) == 2
+
+
+def test_the_anchor_moves_after_a_large_change(project):
+    commits = days(project, [1000, 2000, 2001])
+    assert [c for c in comparisons(project) if c[0] != "step"] == [
+        ("point", commits[0], commits[1]), ("link", commits[0], commits[1]), ("point", commits[1], commits[2])]
+    assert changes(project) == [("step", commits[1], pytest.approx(1, abs=0.02))]
+
+
+def test_a_new_benchmark_gets_an_anchor_that_has_it(project):
+    commits = days(project, [1000])
+    for time in 500, 600:
+        commits.append(scripted.commit(project, {"work": 1000, "new": time}))
+        add(project)
+    assert ("link", commits[0], commits[1]) in comparisons(project)
+    assert changes(project) == [("step", commits[2], pytest.approx(0.2, abs=0.011))]
+
+
+def test_an_edited_benchmark_is_marked_and_its_larger_input_is_no_step(project):
+    add(project)
+    project.write(bench_dot_cpp=BENCH_CPP.replace("first(1000)", "first(5000)"))
+    project.commit("Enlarge the input")
+    assert add(project)["steps"] == []
+    assert [role for role, _, _ in comparisons(project)] == ["point", "link"]
+    (line,) = (benchmark := chart(project, "first"))["lines"]
+    assert benchmark["marks"] == [[1, "the benchmark was edited"]] and line["values"][1] == 0
+
+
+def test_a_line_that_cannot_be_joined_is_marked(project):
+    tool = project.folder.parent / "old compiler"
+    tool.touch()
+    scripted.write(project.folder, {"work": 1000})
+    settings = project.folder / "bench.toml"
+    settings.write_text(settings.read_text().replace('["true"]', json.dumps([f"test -e '{tool}'"])))
+    project.commit("first day")
+    add(project)
+    (project.folder / "times.txt").write_text("work 1001\n")
+    project.commit("second day")
+    add(project)
+    tool.unlink()
+    project.environment["SWARMPERF_CACHE"] += "-lost"
+    commits = days(project, [1500, 1501])
+    assert comparisons(project)[-1] == ("point", *commits)
+    assert [f["code"] for f in project.call("trend", "--json").json["findings"]] == ["H606"]
+    assert chart(project)["marks"] == [[2, "not comparable with the point before"]]
+
+
+def test_a_run_is_compared_with_the_kept_build(project):
+    run = "run", "--processes", "1", "--keep-build", str(project.folder.parent / "kept")
+    old = scripted.commit(project, {"a": 1000, "b": 1000})
+    assert "paired" not in project.call(*run, "--json").json
+    scripted.commit(project, {"a": 1100, "b": 1000})
+    paired = project.call(*run, "--json").json["paired"]
+    assert paired["summary"] == f"1 benchmark is slower than at {old[:10]}"
+    assert [(c["benchmark"], round(c["change"], 1)) for c in paired["changes"]] == [("a", 0.1)]
+    assert ": 0 were measured, 2 run unchanged code\n" in project.call(*run).out
+
+
+def test_a_folder_with_other_files_is_not_replaced(project):
+    scripted.commit(project, {"a": 1000})
+    result = project.call("run", "--keep-build", ".")
+    assert result.code == 2 and "name a new folder" in result.err

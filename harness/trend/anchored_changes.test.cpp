@@ -1,0 +1,65 @@
+#include "harness/trend/anchored_changes.h"
+
+#include <gtest/gtest.h>
+
+#include <cmath>
+#include <random>
+
+namespace trend {
+namespace {
+
+constexpr double point_error = 0.006;
+
+struct RatioHistory {
+  std::vector<double> values;
+  harness::AnchoredLine line;
+};
+
+RatioHistory ratio_history(std::size_t points, double rise_per_point, std::mt19937_64& random) {
+  RatioHistory made;
+  std::normal_distribution<double> noise(0, point_error);
+  for (std::size_t i = 0; i < points; ++i) {
+    made.values.push_back(std::exp(rise_per_point * double(i) + noise(random)));
+    made.line.points.emplace_back(harness::AnchoredPoint{2 * point_error, 2 * point_error});
+  }
+  return made;
+}
+
+TEST(AnchoredChanges, CommitsThatEachAddOnePerCentAreADriftByTheTenth) {
+  std::mt19937_64 random(1);
+  for (int i = 0; i < 200; ++i) {
+    const auto [values, line] = ratio_history(11, 0.01, random);
+    const std::vector<Change> found = find_anchored_changes(values, line);
+    ASSERT_EQ(found.size(), 1u);
+    EXPECT_EQ(found[0].kind, Class::drift);
+    EXPECT_NEAR(found[0].change, 0.1, 0.025);
+  }
+}
+
+TEST(AnchoredChanges, NoiseIsNoChange) {
+  std::mt19937_64 random(2);
+  int alarms = 0;
+  for (std::size_t i = 0; i < 600; ++i) {
+    const auto [values, line] = ratio_history(6 + i % 15, 0, random);
+    for (const Change& c : find_anchored_changes(values, line))
+      alarms += c.kind == Class::step || c.kind == Class::drift;
+  }
+  EXPECT_LE(alarms, 6);
+}
+
+TEST(AnchoredChanges, AConfirmedStepIsReportedOnceHoweverFewPointsFollow) {
+  std::mt19937_64 random(3);
+  for (std::size_t points = 2; points < 20; ++points) {
+    auto [values, line] = ratio_history(points, 0, random);
+    const std::size_t position = std::min<std::size_t>(points - 1, 7);
+    for (std::size_t i = position; i < points; ++i) values[i] *= 1.1;
+    line.steps.push_back({position, std::log(1.09)});
+    const std::vector<Change> found = find_anchored_changes(values, line);
+    ASSERT_EQ(found.size(), 1u) << points;
+    EXPECT_EQ(found[0].position, position);
+    EXPECT_NEAR(found[0].after / found[0].before, 1.09, 1e-9);
+  }
+}
+
+}  // namespace
+}  // namespace trend
