@@ -166,6 +166,7 @@ std::string details_of(const Request& request, const VersionPair& sides, const P
   if (options.shard.of > 1) details["shard"] = fmt::format("{}/{}", options.shard.number, options.shard.of);
   if (!options.release.empty()) details["release"] = options.release;
   if (!options.history_role.empty()) details["history"] = options.history_role;
+  if (!options.history_base.empty()) details["against"] = options.history_base;
   if (options.unchanged_benchmarks > 0) details["unchanged"] = options.unchanged_benchmarks;
   return details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }

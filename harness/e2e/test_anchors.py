@@ -27,9 +27,9 @@ def days(project, times):
 
 def comparisons(project):
     with sqlite3.connect(project.db) as store:
-        return store.execute("SELECT json_extract(session.details, '$.history'), base.commit_id, head.commit_id FROM session "
-                             "JOIN build AS base ON base.id = session.base JOIN build AS head ON head.id = session.head "
-                             "WHERE kind = 'ab' ORDER BY session.id").fetchall()
+        return store.execute("SELECT json_extract(ab.details, '$.history'), json_extract(ab.details, '$.against'), commit_id FROM session AS ab "
+                             "JOIN session AS run ON run.id = ab.parent JOIN build ON build.id = run.head "
+                             "WHERE ab.kind = 'ab' ORDER BY ab.id").fetchall()
 
 
 def changes(project):
@@ -61,6 +61,15 @@ def test_a_commit_with_the_same_code_takes_the_value_of_the_previous_point(proje
     assert project.call("backfill", f"{commits[0]}..HEAD", "--processes", "1").code == 0
     assert comparisons(project) == [("point", commits[1], commits[2])]
     assert chart(project)["lines"][0]["values"][-2:] == [0, 0]
+
+
+def test_a_revert_returns_to_the_level_of_its_anchor(project):
+    _, culprit = days(project, [1000, 1100])
+    project.git("revert", "--no-edit", "HEAD")
+    (step,) = add(project)["steps"]
+    assert (step["commit_before"], step["commit_after"]) == (culprit, project.git("rev-parse", "HEAD"))
+    assert [round(change, 1) for _, _, change in changes(project)] == [0.1, -0.1]
+    assert [r["state"] for r in project.call("regressions", "--all", "--json").json["results"]] == ["fixed"]
 
 
 def test_small_slowdowns_add_up_to_a_drift(project):

@@ -166,7 +166,7 @@ class AnchorMeasurement {
     if (base != commit_of(point - 1)) return link(commit_of(point - 1), point);
     // A link without ratios records that the line begins anew.
     const Session& run = points_[point];
-    const std::string details = nlohmann::json{{"history", text_of(HistoryRole::link)}}.dump();
+    const std::string details = nlohmann::json{{"history", text_of(HistoryRole::link)}, {"against", base}}.dump();
     OpenSession(tools_.store, {SessionKind::ab, run.id, points_[point - 1].head, run.head, 0, details}).done();
     remember(HistoryRole::link, base, commit_of(point));
   }
@@ -188,7 +188,8 @@ class AnchorMeasurement {
     request.measuring.filter = filter;
     if (end_) request.measuring.time_limit_s = std::max(1.0, seconds_until(tools_.launcher, *end_));
     const std::size_t pairs = role == HistoryRole::point ? point_pairs : role == HistoryRole::link ? link_pairs : 0;
-    const ComparisonOptions options{.parent = points_[point].id, .history_role = text_of(role), .fixed_pairs = pairs};
+    const ComparisonOptions options{
+        .parent = points_[point].id, .history_role = text_of(role), .history_base = base, .fixed_pairs = pairs};
     const auto attempt = [&] {
       const VersionPair sides = prepare_versions(request, tools_);
       edits_ = find_benchmark_edits(sides);
@@ -201,6 +202,8 @@ class AnchorMeasurement {
       } catch (const NeedsIsolation&) {
         result = attempt();
       }
+      result->base.commit = base;
+      result->head.commit = commit_of(point);
       remember(role, base, commit_of(point));
       return result;
     } catch (const Error& error) {

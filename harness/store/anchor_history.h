@@ -1,5 +1,5 @@
 // The comparisons that a history of ratios consists of (docs/trend.md). Each is an ordinary `ab` session whose parent
-// is the run of its new version, and whose details name its role under the key "history".
+// is the run of its new version, and whose details name its role under "history", and the old commit under "against".
 #pragma once
 
 #include <array>

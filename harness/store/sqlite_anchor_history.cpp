@@ -12,16 +12,18 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
   return connection_.guarded([&] {
     std::vector<HistoryComparison> all;
     SQLite::Statement& session = connection_.query(
-        "SELECT session.id, parent, session.details, base.commit_id, head.commit_id FROM session "
-        "JOIN build AS base ON base.id = session.base JOIN build AS head ON head.id = session.head "
-        "WHERE kind = 'ab' AND state = 'done' AND parent IS NOT NULL ORDER BY session.id");
+        "SELECT session.id, run.id, session.details, build.commit_id FROM session "
+        "JOIN session AS run ON run.id = session.parent JOIN build ON build.id = run.head "
+        "WHERE session.kind = 'ab' AND session.state = 'done' ORDER BY session.id");
     while (session.executeStep()) {
       const auto details = nlohmann::json::parse(text(session.getColumn(2)), nullptr, false);
-      if (!details.contains("history") || !details["history"].is_string()) continue;
-      const auto role = Word<HistoryRole>::find(details["history"].get<std::string>());
-      if (!role || *role == HistoryRole::kept_build) continue;
-      all.push_back({session.getColumn(0).getInt64(), session.getColumn(1).getInt64(), *role,
-                     text(session.getColumn(3)), text(session.getColumn(4))});
+      const auto detail = [&](const char* key) {
+        return details.contains(key) && details[key].is_string() ? details[key].get<std::string>() : "";
+      };
+      const auto role = Word<HistoryRole>::find(detail("history"));
+      if (!role || detail("against").empty()) continue;
+      all.push_back({session.getColumn(0).getInt64(), session.getColumn(1).getInt64(), *role, detail("against"),
+                     text(session.getColumn(3))});
     }
     for (HistoryComparison& comparison : all) {
       SQLite::Statement& row = connection_.query(
