@@ -167,7 +167,6 @@ std::string details_of(const Request& request, const VersionPair& sides, const P
   if (!options.release.empty()) details["release"] = options.release;
   if (!options.history_role.empty()) details["history"] = options.history_role;
   if (!options.history_base.empty()) details["against"] = options.history_base;
-  if (options.unchanged_benchmarks > 0) details["unchanged"] = options.unchanged_benchmarks;
   return details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
@@ -185,18 +184,18 @@ void record_comparison_error(const Error& error, const NewSession& new_session, 
 }
 
 // Stores the code identities of both builds, and drops the benchmarks that can't reach any change.
-std::vector<Finding> skip_unaffected_benchmarks(const ComparisonContext& context, std::vector<Task>& tasks,
-                                                ImpactAnalysis& impact) {
+std::vector<Finding> skip_unaffected_benchmarks(const ComparisonContext& context, bool has_code_records,
+                                                std::vector<Task>& tasks, ImpactAnalysis& impact) {
   const Version &base_side = context.sides.base, &head_side = context.sides.head;
-  const bool are_refs = context.request.base.kind == Source::Kind::ref;
-  BuildCode base = are_refs ? BuildCode(base_side) : code_in_place(base_side);
-  BuildCode head = are_refs ? BuildCode(head_side) : code_in_place(head_side);
-  if (!are_refs) {  // Commits need trials for that, so run_late_checks() stores theirs.
+  const bool is_recorded = has_code_records || context.request.base.kind == Source::Kind::ref;
+  BuildCode base = is_recorded ? BuildCode(base_side) : code_in_place(base_side);
+  BuildCode head = is_recorded ? BuildCode(head_side) : code_in_place(head_side);
+  if (!is_recorded) {  // Commits need trials for that, so run_late_checks() stores theirs.
     keep_code(context.tools.store, base_side.build, base, tasks, Side::base);
     keep_code(context.tools.store, head_side.build, head, tasks, Side::head);
   }
   const bool is_launched = measures_time(context.policy.metrics) || measures_memory(context.policy.metrics);
-  if (!is_launched || !are_refs || context.request.all) return {};
+  if (!is_launched || !is_recorded || context.request.all) return {};
   return impact.leave_out(tasks, {std::move(base), std::move(head)});
 }
 
@@ -259,9 +258,10 @@ struct MeasuredBenchmarks {
   std::vector<Cause> causes = {};
 };
 
-ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard, bool should_count,
+ComparisonEvidence measure(const ComparisonContext& context, const ComparisonOptions& options, bool should_count,
                            SelectedBenchmarks& benchmarks, const StoppingRule* rule, MeasuredBenchmarks& measured) {
   const auto& [request, sides, policy, tools, random, wanted, session] = context;
+  const Shard& shard = options.shard;
   const bool timed = measures_time(policy.metrics), compares_memory = measures_memory(policy.metrics);
   std::vector<Task> tasks = std::move(benchmarks.matched.tasks);
   ComparisonEvidence collected{.evidence = std::move(benchmarks.matched.unmatched)};
@@ -271,7 +271,8 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   collected.diagnostics.add(benchmarks.findings);
   ImpactAnalysis impact(policy.tolerance);
   const std::vector<Task> selected = tasks;
-  if (request.pair.empty()) collected.diagnostics.add(skip_unaffected_benchmarks(context, tasks, impact));
+  if (request.pair.empty())
+    collected.diagnostics.add(skip_unaffected_benchmarks(context, options.has_code_records, tasks, impact));
   // If time isn't a metric, only whole programs need pairs, for their peak memory.
   if (rule == nullptr && !timed)
     std::erase_if(tasks, [&](const Task& task) { return !compares_memory || !is_program(task); });
@@ -502,7 +503,7 @@ ComparisonResult compare(const Request& request, const VersionPair& sides, Tools
     const ComparisonContext context{request, sides, policy, tools, random, wanted, *session};
     MeasuredBenchmarks measured;
     ComparisonResult result =
-        judge(context, shard.of > 1, measure(context, shard, counts, benchmarks, rule, measured), edited);
+        judge(context, shard.of > 1, measure(context, options, counts, benchmarks, rule, measured), edited);
     const std::size_t stored = result.findings.size();
     add_causes(result, context, options, std::move(measured),
                options.prepared_s + seconds_since(tools.launcher, start));

@@ -23,10 +23,10 @@ struct ComparisonOptions {
   // May add the responsible commits to the findings about causes. `measuring_s` is how long one benchmark took to
   // measure, and `limit_s` is the time limit for the search.
   std::function<void(ComparisonResult&, double measuring_s, double limit_s)> find_commits = {};
-  std::string history_role = {};         // if the comparison is part of a history (store/anchor_history.h)
-  std::string history_base = {};         // the old commit; commits with equal files share a build, which names only one
-  std::size_t fixed_pairs = 0;           // if set, every benchmark gets this many pairs, and changes aren't confirmed
-  std::size_t unchanged_benchmarks = 0;  // those that the caller has left out, because they run the same code
+  std::string history_role = {};  // if the comparison is part of a history (store/anchor_history.h)
+  std::string history_base = {};  // the old commit; commits with equal files share a build, which names only one
+  std::size_t fixed_pairs = 0;    // if set, every benchmark gets this many pairs, and changes aren't confirmed
+  bool has_code_records = false;  // both folders record their code like a commit's build, so unchanged code is skipped
 };
 
 ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools,

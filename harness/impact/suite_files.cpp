@@ -203,7 +203,12 @@ const std::vector<std::string>& SuiteFiles::read_by(const SuiteSpec& suite) {
 bool SuiteFiles::may_read(const SuiteSpec& suite, const std::string& file) {
   const std::string program = program_of(suite), name = fs::path(file).filename();
   const std::string& program_word = suite.command[program_index(suite.command)];
-  const auto is_named = [&](const std::string& word) { return &word != &program_word && has_substring(word, name); };
+  const auto is_named = [&](const std::string& word) {
+    // The path of another file may contain a program's name by chance, as suite.mjs contains suite.
+    const std::string path = (fs::path(inside_) / word).lexically_normal();
+    const bool is_other_file = programs_.contains(file) && path != file && files_.contains(path);
+    return &word != &program_word && !is_other_file && has_substring(word, name);
+  };
   if (std::any_of(suite.command.begin(), suite.command.end(), is_named)) return true;
   const bool is_native = !program.empty() && is_machine_code(program);
   if (programs_.contains(file)) {

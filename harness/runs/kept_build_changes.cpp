@@ -47,6 +47,8 @@ std::string summary_of(const Session& comparison, const std::vector<Verdict>& ve
   const std::size_t slower = count(VerdictKind::slower), faster = count(VerdictKind::faster),
                     failed = count(VerdictKind::failed),
                     measured = count_benchmarks(verdicts, [](const Verdict&v) { return v.pairs > 0; });
+  const std::size_t unchanged = count_benchmarks(verdicts, [](const Verdict&) { return true; }) -
+                                count_benchmarks(verdicts, [](const Verdict& v) { return !runs_unchanged_code(v); });
   const Build& base = *comparison.base;
   const std::string before = base.commit.empty() ? "in the last run" : "at " + short_commit(base.commit, base.dirty);
   if (comparison.conclusion.self_check == SelfCheck::failed)
@@ -55,7 +57,7 @@ std::string summary_of(const Session& comparison, const std::vector<Verdict>& ve
                          ? fmt::format("{} {} slower than {}", number_of(slower, "benchmark"), verb(slower), before)
                          : fmt::format("None is slower by {:g} % than {}: {} {} measured, {} run unchanged code",
                                        100 * details.value("tolerance", 0.05), before, measured,
-                                       measured == 1 ? "was" : "were", details.value("unchanged", 0));
+                                       measured == 1 ? "was" : "were", unchanged);
   if (faster > 0) text += fmt::format("; {} {} faster", faster, verb(faster));
   if (failed > 0) text += fmt::format("; {} failed", failed);
   return text + unsure_text(verdicts);
