@@ -47,7 +47,9 @@ double short_run_seconds(const BenchmarkState& state) {
   const SuiteKind kind = usual.base_arm->suite.kind;
   const double usual_long_s = SuiteSpec().long_run_s;
   if (first_share(kind) >= 1) return usual_long_s;
-  const double fixed_s = start_s(usual) / double(state.measured.together) + usual.prepared_s;
+  // A quick start is mostly the listing's own work, such as one call of each benchmark.
+  const double slow_start = start_s(usual) >= slow_start_s ? start_s(usual) : 0;
+  const double fixed_s = slow_start / double(state.measured.together) + usual.prepared_s;
   return std::min(usual_long_s,
                   std::max({gate::thresholds.short_run_s, gate::thresholds.min_fraction_of_start * fixed_s}));
 }
