@@ -159,7 +159,11 @@ class Runner {
     if (step.phase == gate::Phase::done && gate::is_early_suspect(seen) && settle_early(state, seen))
       conclude_long_runs(state, seen);
     if (step.phase == gate::Phase::screening && state.is_control) step = {gate::Phase::testing, seen.first_look};
-    if (step.phase == gate::Phase::screening) {  // Cores that would be idle take further pairs.
+    // Cores that would be idle take further pairs, unless they can divide a long group among them.
+    const bool is_divisible =
+        state.measured.together > 1 && !is_indivisible(state.measured.task) &&
+        own_cost_s(state.measured) * double(state.measured.together) > 2 * start_cost_s(state.measured);
+    if (step.phase == gate::Phase::screening && !is_divisible) {
       const std::size_t max_pairs = std::min(gate::thresholds.early_pairs - 1, seen.first_look);
       step.pairs = std::clamp<std::size_t>(state.measured.cores / launches_, 1, max_pairs);
     }

@@ -15,6 +15,7 @@
 #include "harness/process/private_folders.h"
 #include "harness/process/shared_core.h"
 #include "harness/process/temporary.h"
+#include "harness/whole_file.h"
 
 namespace harness {
 namespace {
@@ -175,6 +176,9 @@ Listing list_adapted(const SuiteSpec& suite) {
   listing.lane = adapter.lane;
   listing.loads_libraries = listed.loads_clock;
   listing.start_s = double(outcome.elapsed_ns) * 1e-9;
+  // A listing may also run each benchmark once, so a hook can report how much of its time was the start.
+  if (const auto reported = whole_file(request.answer + ".start_s"))
+    listing.start_s = std::min(listing.start_s, std::strtod(reported->c_str(), nullptr));
   listing.takes_several = adapter.takes_several;
   listing.measures_all = adapter.measures_all;
   std::set<std::string> seen;

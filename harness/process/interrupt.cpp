@@ -34,10 +34,14 @@ void end_now(int /*alarm*/) {
 }
 
 void note(int signal) {
+  constexpr double same_request_s = 0.1;  // `timeout` signals its child, and then the whole group.
+  static std::atomic<double> caught_s = 0;
   if (caught != 0) {
+    if (steady_clock_s() - caught_s < same_request_s) return;
     std::signal(signal, SIG_DFL);
     std::raise(signal);
   }
+  caught_s = steady_clock_s();
   caught = signal;
   alarm(patience_s);
   const char byte = 1;

@@ -22,6 +22,7 @@ from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, plain_run, with
 
 MIN_ROUND_S = 1e-4  # reading the clock then takes less than 1 % of a round
 WARM_UP_SHARE = 0.15  # as a fraction of the measuring time
+EXIT_S = 0.3  # about how long pytest takes to set up its first test, report and exit
 MOST_RUNS, MOST_RUNS_S = 20, 1.0  # limits for repeating a test with too few rounds: a count, and CPU time
 
 with open(os.environ["SWARMPERF_QUESTION"]) as file:
@@ -204,6 +205,13 @@ def pytest_ignore_collect() -> Iterator[None]:
     os.access("/swarmperf/ignore-probes", os.F_OK)
     yield
     os.access("/swarmperf/heed-probes", os.F_OK)
+
+
+def pytest_collection_finish() -> None:
+    """Reports what a process costs apart from its tests, which decides how many benchmarks share one."""
+    if not positions:
+        with open(question["answer"] + ".start_s", "w") as file:
+            file.write(str(time.process_time() + EXIT_S))
 
 
 def pytest_runtest_logstart(nodeid: str) -> None:
