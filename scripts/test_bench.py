@@ -15,6 +15,7 @@ shift
 for word; do echo "<$word>"; done > run.txt
 exit "${ENDS:-0}"
 """
+KEEP_BUILD = "--keep-build", "build/last-bench"
 
 
 @pytest.fixture
@@ -45,7 +46,7 @@ def bench(tmp_path):
 ], ids=["its own", "environment", "option", "option in a word"])
 def test_what_was_measured_is_reported(bench, arguments, environment, store):
     assert bench(*arguments, **environment) == (0, [f"run {store}", f"report {store}"])
-    assert (bench.folder / "run.txt").read_text() == "".join(f"<{word}>\n" for word in ["--targets", *arguments])
+    assert (bench.folder / "run.txt").read_text() == "".join(f"<{word}>\n" for word in ["--targets", *arguments, *KEEP_BUILD])
 
 
 @pytest.mark.parametrize("arguments, passed", [
@@ -57,7 +58,7 @@ def test_what_was_measured_is_reported(bench, arguments, environment, store):
 ])
 def test_it_measures_for_the_targets_unless_told_otherwise(bench, arguments, passed):
     assert bench(*arguments)[0] == 0
-    assert (bench.folder / "run.txt").read_text() == "".join(f"<{word}>\n" for word in passed)
+    assert (bench.folder / "run.txt").read_text() == "".join(f"<{word}>\n" for word in [*passed, *KEEP_BUILD])
 
 
 @pytest.mark.parametrize("code, reported", [(2, False), (5, True), (130, False)])
