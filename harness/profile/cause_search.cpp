@@ -226,6 +226,11 @@ class CauseSearch {
       }
       round_s = seconds_since(tools_.launcher, start);
     }
+    // A file that nobody edited may have a good half of the extra time only because the compiler inlines differently.
+    constexpr double min_share_in_unedited_file = 0.7;
+    const std::vector<std::string>& lines = sources_[1].lines_of(found.file);
+    if (!lines.empty() && found.share < min_share_in_unedited_file && lines == sources_[0].lines_of(found.file))
+      found = {.missing = NoCause::unclear};
     fill_in_cause(found, cause);
     cause.stacks = heaviest_stacks(profiles);
     if (cause.file == unknown_source_file)
