@@ -155,6 +155,7 @@ class AnchorMeasurement {
       Finding mark = *finding;
       mark.subject = verdict.series.benchmark;
       mark.facts = "{}";
+      mark.urgency = Urgency::note;
       if (verdict.series.primary && is_edited(verdict, result.findings)) tools_.store.add(points_[point].id, mark);
     }
     return true;
