@@ -28,12 +28,16 @@ double squared_deviations(std::span<const double> values) {
 std::optional<Change> drift_from(std::span<const double> values, std::size_t begin, double noise) {
   std::vector<double> logs;
   for (const double value : values.subspan(begin)) logs.push_back(std::log(value));
+  // A point with unchanged code repeats the previous value, and so adds no evidence.
+  std::size_t measured = 1;
+  for (std::size_t i = 1; i < logs.size(); ++i) measured += logs[i] != logs[i - 1];
+  if (measured < fewest_points) return std::nullopt;
   const double count = double(logs.size()), middle = (count - 1) / 2, mean = stats::mean(logs);
   const double spread = count * (count * count - 1) / 12;
   double slope = 0;
   for (std::size_t i = 0; i < logs.size(); ++i) slope += (double(i) - middle) * logs[i] / spread;
   const double squares = std::max(0.0, squared_deviations(logs) - slope * slope * spread), rise = slope * (count - 1);
-  const double error = std::max(noise, std::sqrt(squares / (count - 2))) / std::sqrt(spread);
+  const double error = std::max(noise, std::sqrt(squares / (count - 2))) / std::sqrt(spread * double(measured) / count);
   if (!(std::abs(slope) >= min_drift_t * error) || std::abs(rise) < min_drift_rise) return std::nullopt;
   for (std::size_t step = 1; step < logs.size(); ++step) {  // A single step mustn't fit better.
     if (squared_deviations(std::span(logs).first(step)) + squared_deviations(std::span(logs).subspan(step)) < squares)

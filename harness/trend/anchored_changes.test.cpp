@@ -47,6 +47,13 @@ TEST(AnchoredChanges, NoiseIsNoChange) {
   EXPECT_LE(alarms, 6);
 }
 
+TEST(AnchoredChanges, RepeatedValuesAreNoEvidenceOfADrift) {
+  std::mt19937_64 random(4);
+  auto [values, line] = ratio_history(20, 0, random);
+  for (std::size_t i = 0; i < values.size(); ++i) values[i] = std::pow(0.985, std::floor(double(i) / 5));
+  for (const Change& c : find_anchored_changes(values, line)) EXPECT_NE(c.kind, Class::drift);
+}
+
 TEST(AnchoredChanges, AConfirmedStepIsReportedOnceHoweverFewPointsFollow) {
   std::mt19937_64 random(3);
   for (std::size_t points = 2; points < 20; ++points) {
