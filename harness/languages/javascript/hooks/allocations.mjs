@@ -1,7 +1,7 @@
 // Counts the bytes that one operation allocates on V8's heap, if swarmperf asks for that. Optimised code allocates less, so
 // counting only starts once the timed batches have become steady.
 import v8 from "node:v8";
-import {median} from "./warm_up.mjs";
+import {median} from "./median.mjs";
 
 export const isCounting = process.env.SWARMPERF_HEAP_BYTES !== undefined;
 

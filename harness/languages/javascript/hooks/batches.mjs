@@ -4,11 +4,11 @@ import {performance} from "node:perf_hooks";
 import {CountedBatches, isCounting} from "./allocations.mjs";
 import {startBeside} from "./beside.mjs";
 import {startFunctions, trialSeconds} from "./functions.mjs";
+import {median} from "./median.mjs";
 import {PlainRun} from "./plain_run.mjs";
 import {startProfile} from "./profile.mjs";
 import {isPlain, isQuick, isShort, seconds} from "./question.mjs";
 import {startSummary} from "./shared_core.mjs";
-import {WarmUp, median} from "./warm_up.mjs";
 
 const maxBatches = 20;  // the number of batches in the result
 const timeLimit = 1.5;  // seconds, after which an unsteady result is accepted
@@ -31,7 +31,6 @@ class SteadyBatches {
   #recent = [];  // the seconds and the number of operations of each batch
   #operations = 1;
   #total = 0;
-  #warmUp = new WarmUp();
   #isReady = false;
   #isOtherBusy = startBeside(now);
 
@@ -44,7 +43,6 @@ class SteadyBatches {
   add(elapsed) {
     elapsed = Math.max(elapsed, 1e-9);  // a first call may end within one tick of the clock
     this.#total += elapsed;
-    this.#warmUp.add(elapsed, this.#operations);
     this.#recent.push([elapsed, this.#operations]);
     if (this.#recent.length > maxBatches) this.#recent.shift();
     // The first calls are slower than later ones, so the batch size grows gradually.
@@ -68,7 +66,7 @@ class SteadyBatches {
     const spanned = this.#recent.reduce((sum, [elapsed]) => sum + elapsed, 0);
     // An operation that takes as long as several batches has loops of its own, which are compiled in its first call.
     const isFull = this.#recent.length === maxBatches || (this.#operations === 1 && this.#recent.length >= 4);
-    const isWarm = this.#total >= 3 * usualWindow || (this.#total >= 3 * window && this.#warmUp.isDone());
+    const isWarm = this.#total >= 3 * window;
     return isFull && spanned >= 0.8 * window && isWarm && isSteady(this.#values());
   }
 }
