@@ -50,10 +50,6 @@ bool discard_if_disturbed(PairedTask& task, std::array<Launch, 2>& pair) {
     if (why.empty()) why = cut_short(pair[0], pair[1], task.task.min_time_s, can_fill);
   }
   const bool may_repeat = task.repeated < std::max(task.wanted, min_pairs_for_repeats) / 4;
-  // A pause that hardly shows in a long process spoils whichever of its short runs it hits.
-  const double stolen_s = pair[0].steal.value_or(0) * 1e-9 * double(pair[0].elapsed_ns) * double(task.together);
-  if (why.empty() && may_repeat && task.task.is_plain && !task.task.is_long && stolen_s > task.task.min_time_s)
-    why = "the host took the core for longer than a run lasts";
   if (why.empty()) return false;
   task.disturbance = why;
   if (!may_repeat) {

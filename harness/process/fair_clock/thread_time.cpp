@@ -2,6 +2,7 @@
 
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <sys/resource.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -36,7 +37,7 @@ __attribute__((constructor)) void find_clock() {
 }
 
 struct ThreadClock {
-  std::int64_t behind_ns, ran_ns, waited_ns, updated_ns, others_ns, blocked_ns;
+  std::int64_t behind_ns, ran_ns, waited_ns, updated_ns, others_ns, blocked_ns, sleeps;
   // For each clock: the kernel's value at the last update and at the last reading, and the last result.
   std::int64_t updated_at[clock_count], read_at[clock_count], last[clock_count];
   bool is_initialised;
@@ -71,6 +72,14 @@ std::int64_t now_ns(clockid_t clock = CLOCK_MONOTONIC) {
   return ns_of(now);
 }
 
+// Returns how often the thread has given up its processor by itself, or -1 if that's unknown.
+std::int64_t sleeps_so_far() {
+  rusage used;
+  used.ru_nvcsw = -1;
+  harness::system_call(SYS_getrusage, RUSAGE_THREAD, harness::address_of(&used));
+  return used.ru_nvcsw;
+}
+
 void update_counters() {
   if (can_tell_preemption()) watch_for_break();
   const std::int64_t began_ns = now_ns();
@@ -83,7 +92,14 @@ void update_counters() {
   const std::int64_t ran_ns = has_previous_update ? ran_so_far - thread_clock.ran_ns : 0;
   const std::int64_t waited_ns = has_previous_update ? waited_so_far - thread_clock.waited_ns : 0;
   const std::int64_t elapsed_ns = has_previous_update ? began_ns - thread_clock.updated_ns : 0;
-  const std::int64_t slept_ns = std::max<std::int64_t>(0, elapsed_ns - ran_ns - waited_ns);
+  std::int64_t slept_ns = std::max<std::int64_t>(0, elapsed_ns - ran_ns - waited_ns);
+  // If the thread never slept, the host of a virtual machine has taken this time.
+  const std::int64_t sleeps = sleeps_so_far();
+  if (sleeps >= 0 && sleeps == thread_clock.sleeps && slept_ns >= longest_update_ns) {
+    thread_clock.behind_ns += slept_ns;
+    slept_ns = 0;
+  }
+  thread_clock.sleeps = sleeps;
   const std::int64_t process_ns = __atomic_load_n(&process_behind_ns, __ATOMIC_RELAXED);
   thread_clock.behind_ns += waited_ns;
   if (!thread_clock.is_initialised || slept_ns > elapsed_ns / 2) {

@@ -29,6 +29,7 @@ type ownTime struct {
 	behind            int64  // the lag behind the kernel's clock
 	looked, ran       int64  // the time of the last update, and the CPU time of all threads until then
 	toldAt            int64
+	sleeps            [2]int64  // the thread of the last update, and how often it had slept
 	childrenRan       int64  // CPU time of child processes that have ended
 	idle, beside      int64  // time in which all threads slept; CPU time of all threads but the busiest
 	threads           [256]threadTime
@@ -146,6 +147,13 @@ func processorTime(whose int) int64 {
 	return used.Utime.Nano() + used.Stime.Nano()
 }
 
+// sleepsOfThread returns the calling thread, and how often it has given up its processor by itself.
+func sleepsOfThread() [2]int64 {
+	var used syscall.Rusage
+	syscall.Getrusage(syscall.RUSAGE_THREAD, &used)
+	return [2]int64{int64(syscall.Gettid()), int64(used.Nvcsw)}
+}
+
 // look updates the counters, and returns the time that they belong to. If the thread is preempted between reading the clock and
 // the counters, that wait would be missing from the next interval, and be mistaken for sleep. In that case it reads both again.
 func (o *ownTime) look() time.Time {
@@ -164,10 +172,12 @@ func (o *ownTime) look() time.Time {
 		}
 	}
 	now, childrenRan := int64(at.Sub(began)), processorTime(syscall.RUSAGE_CHILDREN)
+	sleeps := sleepsOfThread()
 	if o.isKnown {
 		// A child process's work never counts as waiting, even if a thread waited for the processor meanwhile.
 		off, byChildren := now-o.looked-(ran-o.ran), childrenRan-o.childrenRan
-		if waited > off-byChildren {
+		// If the thread never slept, the host of a virtual machine has taken the rest of that time.
+		if waited > off-byChildren || (sleeps == o.sleeps && waited > 0) {
 			waited = off - byChildren
 		}
 		if waited < 0 {
@@ -179,7 +189,7 @@ func (o *ownTime) look() time.Time {
 		o.behind += waited
 		o.beside += beside
 	}
-	o.isKnown = true
+	o.isKnown, o.sleeps = true, sleeps
 	o.looked, o.ran, o.childrenRan = now, ran, childrenRan
 	return at
 }
