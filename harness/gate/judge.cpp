@@ -9,15 +9,17 @@
 
 #include "harness/gate/pairs_to_decide.h"
 #include "harness/gate/unsure.h"
+#include "harness/stats/binomial.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/planning.h"
 #include "harness/stats/signed_rank.h"
+#include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
 
 namespace gate {
 namespace {
 
-// Mean pairs of unchanged normal benchmarks by their tolerance in spreads: 40,000 sessions a row by this very rule,
+// Mean pairs of unchanged normal benchmarks by their tolerance in spreads: 10,000 sessions a row by this very rule,
 // with a standard error of 0.1. An interval of few pairs at a small error is far wider than normal quantiles would have
 // it.
 struct Expected {
@@ -27,21 +29,21 @@ constexpr std::array<Expected, 18> expected = {{{0.1, 8.9},
                                                 {0.2, 9.0},
                                                 {0.3, 9.2},
                                                 {0.4, 10.0},
-                                                {0.5, 12.0},
+                                                {0.5, 11.9},
                                                 {0.6, 15.2},
-                                                {0.7, 18.6},
-                                                {0.8, 20.7},
-                                                {0.9, 21.1},
-                                                {1.0, 20.3},
-                                                {1.2, 17.2},
-                                                {1.4, 14.2},
-                                                {1.6, 12.1},
-                                                {1.8, 10.6},
-                                                {2.0, 9.6},
+                                                {0.7, 18.1},
+                                                {0.8, 20.1},
+                                                {0.9, 20.3},
+                                                {1.0, 19.4},
+                                                {1.2, 16.3},
+                                                {1.4, 13.5},
+                                                {1.6, 11.6},
+                                                {1.8, 10.3},
+                                                {2.0, 9.5},
                                                 {2.5, 8.4},
                                                 {3.0, 8.1},
                                                 {4.0, 8.0}}};
-// In spreads, the tolerance by which 0.99 of 400,000 simulated benchmarks were the same at one of the first two looks.
+// In spreads, the tolerance by which 0.99 of 40,000 simulated benchmarks were the same at one of the first two looks.
 constexpr double most_reach = 2.43;
 
 const Look* reached(std::size_t pairs) {
@@ -63,6 +65,24 @@ Counted seen_at(const Look& look, std::size_t pairs, bool final) {
   const Look& next = &look == &looks.back() ? look : *(&look + 1);
   if (std::ldexp(1.0, -int(pairs)) > next.error) return {look.pairs, look.error};
   return {pairs, next.error};
+}
+
+// The signed-rank test needs 24 pairs to outweigh a single outlier. The sign test forgives one pair in eight from the
+// second look on, and together they still err in less than 1 % of all sessions. An outlier may be a rare cost or a slow
+// alignment, so the mean has to be within the tolerance, too.
+void narrow_by_sign_test(std::span<const double> differences, double tolerance, double slack, bool are_log_ratios,
+                         Judgement& j) {
+  if (differences.size() < looks[1].pairs || (j.lo > -tolerance && j.hi < tolerance)) return;
+  std::vector<double> sorted(differences.begin(), differences.end());
+  std::ranges::sort(sorted);
+  const std::size_t outliers = sorted.size() / looks[0].pairs, others = sorted.size() - outliers;
+  // Only the signed-rank test may exclude 0, because the p-value comes from it.
+  const double lo = j.lo > -tolerance ? j.lo : std::min(0.0, sorted[outliers] - slack);
+  const double hi = j.hi < tolerance ? j.hi : std::max(0.0, sorted[others - 1] + slack);
+  for (double& value : sorted) value = are_log_ratios ? std::expm1(value) : value;
+  if (!(lo > -tolerance && hi < tolerance && std::abs(stats::mean(sorted)) < tolerance)) return;
+  j.lo = lo, j.hi = hi;
+  j.error += stats::mcnemar_p(outliers, others) / 2;
 }
 
 std::string hopeless_note(double spread, const Measure& m) {
@@ -116,8 +136,9 @@ Judgement judge(std::span<const double> differences, double tolerance, bool fina
   const Counted seen = seen_at(*look, differences.size(), final);
   const auto interval = stats::signed_rank_interval(differences.first(seen.pairs), seen.error);
   j.lo = interval.lo - slack, j.estimate = interval.estimate, j.hi = interval.hi + slack, j.error = seen.error;
+  narrow_by_sign_test(differences.first(seen.pairs), tolerance, slack, has_ratios(measure.kind), j);
   const double half_width = 0.5 * (j.hi - j.lo);
-  j.detectable = stats::detectable_change(half_width, seen.error);
+  j.detectable = stats::detectable_change(half_width, j.error);
   const bool unchanged = j.lo == 0 && j.hi == 0;  // of counts that are 0 the tolerance is 0 as well
   if (unchanged || (j.lo > -tolerance && j.hi < tolerance)) {
     j.call = Call::same;

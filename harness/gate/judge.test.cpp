@@ -35,6 +35,36 @@ TEST(Judge, CallsAtTheFirstLook) {
   EXPECT_EQ(judge(around(0.02, 8), five, false).call, Call::same);  // proven, but within the tolerance
 }
 
+TEST(Judge, ForgivesOneOutlierAtTheSecondLookUnlessItMovesTheMean) {
+  const auto call_with = [](std::size_t pairs, std::size_t outliers, double size) {
+    std::vector<double> differences = around(0, pairs);
+    std::fill_n(differences.begin(), outliers, size);
+    return judge(differences, five, false).call;
+  };
+  EXPECT_EQ(call_with(8, 1, 0.2), Call::open);
+  EXPECT_EQ(call_with(12, 1, 0.2), Call::same);
+  EXPECT_EQ(call_with(12, 2, 0.2), Call::open);
+  EXPECT_EQ(call_with(16, 2, 0.2), Call::same);
+  EXPECT_EQ(call_with(12, 1, 0.55), Call::open) << "a rare cost of 6 %";
+}
+
+TEST(Judge, CallsAChangeOfExactlyTheToleranceTheSameInAtMostOnePerCent) {
+  constexpr int sessions = 40'000;
+  std::mt19937_64 random(1);
+  std::normal_distribution<> pair(five, 0.02);
+  int passed = 0;
+  for (int session = 0; session < sessions; ++session) {
+    std::vector<double> differences;
+    Call call = Call::open;
+    for (auto look = looks.begin(); call == Call::open; ++look) {
+      while (differences.size() < look->pairs) differences.push_back(pair(random));
+      call = judge(differences, five, false).call;
+    }
+    passed += call == Call::same;
+  }
+  EXPECT_LE(passed, sessions / 100);
+}
+
 TEST(Judge, BetweenLooksOnlyTheLastLookCounts) {
   std::vector<double> d = around(0.03, 8, 0.008);
   EXPECT_EQ(judge(d, five, false).call, Call::open);
