@@ -16,19 +16,23 @@ from _pytest.runner import runtestprotocol
 from swarmperf_allocations import JOB, Counter
 from swarmperf_beside import wait_for_other
 from swarmperf_functions import recorder
-from swarmperf_stacks import sampling_stacks
+from swarmperf_stacks import IS_SAMPLING, sampling_stacks
 from swarmperf_threads import let_threads_rest, watching_threads
-from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, plain_run, with_waiting
+from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, listing_run, plain_run, with_waiting
 
 MIN_ROUND_S = 1e-4  # reading the clock then takes less than 1 % of a round
 WARM_UP_SHARE = 0.15  # as a fraction of the measuring time
 EXIT_S = 0.3  # about how long pytest takes to set up its first test, report and exit
 MOST_RUNS, MOST_RUNS_S = 20, 1.0  # limits for repeating a test with too few rounds: a count, and CPU time
+MOST_SINGLE_CALLS, MOST_SINGLE_CALLS_S = 200, 0.1  # the same for a test with one round
+COLD_CALL_S = 2e-4  # cold caches and a cold interpreter add less than this to a first call
 
 with open(os.environ["SWARMPERF_QUESTION"]) as file:
     question = json.load(file)
 positions = {name: position for position, name in enumerate(question["wanted"])}
+has_own_loop = question["is_plain"] or not positions  # A listing has no positions.
 measured: List[Dict[str, Any]] = []
+is_repeating = False
 collects_garbage = True  # whether the garbage collector was on when the current test began
 
 # pytest-benchmark runs `git describe --dirty` when it's loaded, which is after this plugin. Each benchmark would then seem to use
@@ -40,6 +44,10 @@ os.environ["GIT_DIR"] = os.devnull
 @contextlib.contextmanager
 def measuring() -> Iterator[None]:
     """Wraps only the calls of the benchmarked function, not the test's setup and assertions."""
+    if is_repeating:  # The first run has shown the threads, and reading them takes longer than a single call.
+        with sampling_stacks():
+            yield
+        return
     let_threads_rest()
     wait_for_other()
     with watching_threads(), sampling_stacks():
@@ -60,7 +68,7 @@ def measure_plain_run(timer: Timer, function: Callable[..., Any], args: Any, kwa
         result = function(*args, **kwargs)
         return timer() - start
 
-    total, calls = plain_run(question["seconds"], time_calls)
+    total, calls = plain_run(question["seconds"], time_calls) if positions else listing_run(time_calls)
     return total, calls, result
 
 
@@ -105,7 +113,7 @@ def observe_codspeed() -> None:
             if question["is_plain"] and collects_garbage:
                 gc.enable()  # the tool has turned it off
             with measuring():
-                if not question["is_plain"] or "fn" not in parameters:
+                if not has_own_loop or "fn" not in parameters:
                     return measure(*args, **kwargs)
                 function, *arguments = args[parameters.index("fn"):]
                 total, calls, result = measure_plain_run(time.perf_counter, function, arguments, kwargs)
@@ -136,7 +144,7 @@ def observe_fixture(fixture_class: Any) -> None:
             elif question["is_short"]:
                 fixture._max_time = SHORTEST_JIT_RUN_S if HAS_JIT else question["seconds"]
             with measuring():
-                if not question["is_plain"] or has_fixed_rounds or fixture.disabled:
+                if not has_own_loop or has_fixed_rounds or fixture.disabled:
                     return measure(*args, **kwargs)
                 total, calls, result = measure_plain_run(fixture._timer, args[1], args[2:], kwargs)
             fixture._make_stats(calls).update(total)
@@ -252,10 +260,28 @@ def pytest_runtest_call(item: Any) -> Iterator[None]:
         yield
 
 
+def repeat_test(item: Any, nextitem: Any, results: List[Any], most_runs: int, until_s: float) -> List[float]:
+    """Runs the test of the last result again, with new fixtures, and as often as the other version does. Returns the new rounds."""
+    global is_repeating
+    first, known = results[-1], len(results)
+    rounds: List[float] = []
+    has_passed, is_repeating = not first.has_error, True
+    for _ in range(most_runs - 1):
+        is_short = (sum(first.stats.data) + sum(rounds)) * first.iterations < first.options["max_time"] / 2
+        if not wait_for_other(has_passed and is_short and time.process_time() < until_s):
+            break
+        has_passed = all(report.passed for report in runtestprotocol(item, log=False, nextitem=nextitem))
+        if has_passed:
+            rounds.extend(each for again in results[known:] for each in again.stats.data)
+        del results[known:]
+    is_repeating = False
+    return rounds
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_protocol(item: Any, nextitem: Any) -> Iterator[None]:
-    """benchmark.pedantic() has a fixed number of rounds, which may be over in less than a millisecond. A test may rely on that
-    number, so the whole test runs again, with new fixtures. A test with one round isn't repeated: it may be measuring a first call."""
+    """benchmark.pedantic() has a fixed number of rounds, which may be over in a microsecond. A test may rely on that number, so the
+    whole test runs again."""
     results = getattr(getattr(item.config, "_benchmarksession", None), "benchmarks", [])
     before, started_s = len(results), time.process_time()
     yield
@@ -263,21 +289,26 @@ def pytest_runtest_protocol(item: Any, nextitem: Any) -> Iterator[None]:
         return
     first = results[-1]
     rounds = first.stats.data
-    if len(rounds) < 2 or "pedantic" not in str(getattr(getattr(first, "fixture", None), "_mode", "")):
+    if not rounds or "pedantic" not in str(getattr(getattr(first, "fixture", None), "_mode", "")):
         return
-    has_passed = not first.has_error
-    for _ in range(MOST_RUNS - 1):
-        is_short = sum(rounds) * first.iterations < first.options["max_time"] / 2
-        if not wait_for_other(has_passed and is_short and time.process_time() - started_s < MOST_RUNS_S):
-            break
-        has_passed = all(report.passed for report in runtestprotocol(item, log=False, nextitem=nextitem))
-        if has_passed:
-            rounds.extend(each for again in results[before + 1:] for each in again.stats.data)
-        del results[before + 1:]
+    if len(rounds) > 1:
+        rounds.extend(repeat_test(item, nextitem, results, MOST_RUNS, started_s + MOST_RUNS_S))
+        return
+    limit_s = question["seconds"] if IS_SAMPLING else min(question["seconds"], MOST_SINGLE_CALLS_S)
+    # One interrupt can take longer than all calls together, so their mean would be too noisy.
+    typical = statistics.median(repeat_test(item, nextitem, results, MOST_SINGLE_CALLS, started_s + limit_s) or rounds)
+    # If the first call of either version does more than later ones, the test is about that call.
+    if wait_for_other(rounds[0] - typical < max(COLD_CALL_S / first.iterations, typical / 2)):
+        rounds[0] = typical
 
 
 def pytest_sessionfinish(session: Any) -> None:
     recorder.report()
+    # Summaries and the last collections can take a quarter of a second, and nobody reads them.
+    if session.testsfailed == 0 and session.exitstatus == 0:
+        session.config.option.no_summary = True
+    if hasattr(gc, "freeze"):
+        gc.freeze()
     if session.config.getoption("codspeed", False):
         with open(question["answer"], "w") as file:
             json.dump({"machine_info": {}, "benchmarks": measured}, file)

@@ -17,6 +17,7 @@ RESUME = opcode.opmap.get("RESUME")
 Stack = Tuple[Tuple[CodeType, int], ...]
 
 path = os.environ.get("SWARMPERF_STACKS", "")
+IS_SAMPLING = bool(path)
 
 
 def stack_of(frame: Optional[FrameType]) -> Stack:

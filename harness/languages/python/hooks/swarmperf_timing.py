@@ -12,6 +12,7 @@ MAX_DURATION_FACTOR = 2  # limits the run to this multiple of the measuring time
 HAS_JIT = sys.implementation.name != "cpython"
 JIT_WARM_UP_S = 0.15  # any cost that comes later is part of the result
 SHORTEST_JIT_RUN_S = 0.06
+LISTING_S, SLOW_CALL_S = 0.003, 0.1
 
 
 def run_for(seconds: float, time_calls: Callable[[int], float], fixed_calls: int) -> Tuple[float, int]:
@@ -34,6 +35,12 @@ def plain_run(seconds: float, time_calls: Callable[[int], float], fixed_calls: i
     """
     run_for(JIT_WARM_UP_S if HAS_JIT else 0, time_calls, fixed_calls)
     return run_for(seconds, time_calls, fixed_calls)
+
+
+def listing_run(time_calls: Callable[[int], float]) -> Tuple[float, int]:
+    """Runs a benchmark just long enough to show how long it takes, and whether it uses threads."""
+    first = time_calls(1)
+    return (first, 1) if first > SLOW_CALL_S else run_for(LISTING_S, time_calls, 0)
 
 
 @functools.lru_cache(maxsize=None)

@@ -79,6 +79,31 @@ def test_a_test_with_few_fixed_rounds_runs_again_with_new_fixtures(tmp_path, rou
     assert measured(tmp_path, test, is_in_pair=in_pair) == (1, pytest.approx(calls * 1e-6, rel=0.01))
 
 
+SINGLE_CALL = """
+import swarmperf_pytest
+swarmperf_pytest.MOST_SINGLE_CALLS, swarmperf_pytest.MOST_SINGLE_CALLS_S = 6, 1e9
+costs = iter([{first}, 1e-6, 1e-6, 5e-5, 1e-6, 1e-6])
+
+
+def work():
+    clock.now += next(costs)
+
+
+def test_work(benchmark):
+    benchmark.pedantic(work)
+"""
+
+
+@pytest.mark.parametrize(("first", "reported"), [(2e-5, 1e-6), (2e-3, 2e-3)], ids=["cold caches", "work of its own"])
+def test_a_single_call_is_repeated_unless_the_first_one_does_more(tmp_path, first, reported):
+    assert measured(tmp_path, SINGLE_CALL.format(first=first), is_in_pair=True, seconds=1e9) == (1, pytest.approx(reported, rel=0.01))
+
+
+def test_a_listing_calls_a_slow_benchmark_only_once(tmp_path):
+    test = "def work():\n    clock.now += 1\n\ndef test_work(benchmark):\n    benchmark(work)\n    assert clock.now < 2\n"
+    assert measured(tmp_path, test, wanted=[], seconds=0) == (1, pytest.approx(1))
+
+
 RARE_COST = """
 def work():
     assert gc.isenabled()
