@@ -1,7 +1,9 @@
 // The entry point, which every Node process of a suite loads before the project's code (NODE_OPTIONS=--import). It hooks any
 // benchmarking tool that is imported or required, so that the requested benchmarks are measured by batches.mjs without any
 // change to the project.
+import {realpathSync} from "node:fs";
 import Module from "node:module";
+import {pathToFileURL} from "node:url";
 import {isMainThread} from "node:worker_threads";
 import {observeBenchmarkJs} from "./benchmarkjs.mjs";
 import {load} from "./loader.mjs";
@@ -29,8 +31,22 @@ internal._load = function (request, ...others) {
 // it needs a thread of its own and slows down every import.
 const isLauncher = isMainThread && /\/(bin\/(npm|npx)(-cli\.js)?|node_modules\/(\.bin\/vitest|vitest\/vitest\.mjs))$/.test(process.argv[1] ?? "");
 
+// Vitest's workers don't need that hook either if they know which tinybench Vitest imports.
+function tinybenchOfVitest() {
+  try {
+    const found = Module.createRequire(realpathSync(process.argv[1])).resolve("tinybench");
+    return String(pathToFileURL(realpathSync(found.replace(/\.cjs$/, ".js"))));
+  } catch {
+    return "";
+  }
+}
+
 if (internal.registerHooks) {
   internal.registerHooks({load});
-} else if (!isLauncher) {
+} else if (isLauncher) {
+  if (/vitest(\.mjs)?$/.test(process.argv[1]) && !process.versions.pnp) process.env.SWARMPERF_TINYBENCH = tinybenchOfVitest();
+} else if (process.env.SWARMPERF_TINYBENCH) {
+  observeTinybench(await import(process.env.SWARMPERF_TINYBENCH));
+} else {
   internal.register("./loader.mjs", import.meta.url);
 }
