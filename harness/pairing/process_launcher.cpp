@@ -61,6 +61,23 @@ Listing list_among_others(const SuiteSpec& suite, const std::vector<std::string>
   return list_suite(suite, lane_arguments);
 }
 
+bool is_calibrated_by_listing(const Task* task) {
+  const auto is_known = [](const Benchmark& b) { return b.single_threaded && b.about_s > 0; };
+  return task->head_arm != nullptr && is_known(task->base) && is_known(task->head);
+}
+
+// Returns what the old version's listing showed, as if its benchmarks had been launched together.
+std::vector<Launch> launches_of_listing(std::span<const Task* const> tasks) {
+  std::vector<Launch> launches;
+  for (const Task* task : tasks) {
+    Launch& launch = launches.emplace_back();
+    launch.elapsed_ns =
+        std::int64_t(1e9 * (task->base_arm->listing.start_s / double(tasks.size()) + task->base.about_s));
+    launch.samples = {{Series{}, 1, {task->base.about_s}}};
+  }
+  return launches;
+}
+
 }  // namespace
 
 Listing ProcessLauncher::list(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
@@ -132,6 +149,7 @@ CoreSharingCheck ProcessLauncher::try_sharing(std::span<const Task* const> tasks
     return !*has_right_clock_;
   }();
   if (is_clock_wrong && !first.compares_clocks) return {NoSharingReason::wrong_clock};
+  if (std::ranges::all_of(tasks, is_calibrated_by_listing)) return {.base = launches_of_listing(tasks)};
   CoreSharingCheck sharing = launch_each_alone(tasks, core_, random);
   if (is_clock_wrong) sharing.why = NoSharingReason::wrong_clock;
   return sharing;

@@ -11,6 +11,7 @@
 #include <sstream>
 
 #include "harness/error.h"
+#include "harness/languages/language.h"
 #include "harness/process/last_words.h"
 #include "harness/process/private_folders.h"
 #include "harness/process/shared_core.h"
@@ -205,6 +206,9 @@ Listing list_adapted(const SuiteSpec& suite) {
     fail(error.what());
   }
   if (listing.benchmarks.empty()) fail("it has none");
+  // Our hooks run each benchmark for a few milliseconds on all cores, which is all that a calibration would do.
+  for (Benchmark& b : listing.benchmarks)
+    b.single_threaded = !language_of(suite.kind).is_linked && listed.single_threaded == listing.benchmarks.size();
   if (adapter.can_select_several && listing.benchmarks.size() > 1)
     listing.takes_several = adapter.can_select_several(command, limits);
   return listing;

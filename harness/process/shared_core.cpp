@@ -154,6 +154,8 @@ RunWithClock run_with_clock(const Command& command, const Limits& limits) {
     Command with_clock = command;
     load_shared_core_clock(with_clock, folder.path);
     RunWithClock listed = {run(with_clock, limits), turns_for(with_clock) != NoSharingReason::not_loaded};
+    if (turns_for(with_clock) == NoSharingReason::nothing)
+      listed.single_threaded = read_report_lines(with_clock, fair_clock::summary_variable, 3, ".measured").size();
     const bool has_succeeded = listed.outcome.failure.empty() && listed.outcome.exit == 0;
     if (has_succeeded || listed.outcome.took_too_long) return listed;
   }

@@ -34,6 +34,7 @@ bool has_right_clock(int core);
 struct RunWithClock {
   Outcome outcome;
   bool loads_clock = false;
+  std::size_t single_threaded = 0;  // how many benchmarks ran, if none of them used several threads
 };
 RunWithClock run_with_clock(const Command& command, const Limits& limits);
 

@@ -11,6 +11,7 @@ import {isPlain, isQuick, isShort, seconds} from "./question.mjs";
 import {startSummary} from "./shared_core.mjs";
 
 const maxBatches = 20;  // the number of batches in the result
+const listingSeconds = 0.003;  // long enough to show whether a benchmark uses threads
 const timeLimit = 1.5;  // seconds, after which an unsteady result is accepted
 const tolerance = 0.03;  // between the medians of both halves: twice the noise of a busy machine
 // The total duration of the batches in the result, in seconds. Below 0.1 s, only some batches would include a garbage
@@ -60,7 +61,7 @@ class SteadyBatches {
   }
 
   #isEnough() {
-    if (isQuick) return this.#total >= trialSeconds;
+    if (isQuick) return this.#total >= Math.max(trialSeconds, listingSeconds);
     if (isShort) return this.#total >= 3 * window;
     if (this.#total >= Math.max(timeLimit, 10 * window)) return true;
     const spanned = this.#recent.reduce((sum, [elapsed]) => sum + elapsed, 0);
