@@ -15,6 +15,7 @@ namespace harness {
 namespace {
 
 constexpr double min_share_of_location = 0.5;
+constexpr double min_share_of_only_line = 0.35;       // if nothing else explains the extra time
 constexpr double required_standard_errors = 3;        // the required margin above half of the minimum share
 constexpr double target_share_standard_error = 0.15;  // Sampling continues until the share is this precise.
 
@@ -79,9 +80,12 @@ class ExtraTimeLocator {
     // Garbage collectors work outside the project's stacks, so a line that allocates accounts for only part of the
     // time.
     const double min_share_for_line = std::clamp(0.75 * share_of(in_project_).value, 0.25, min_share_of_location);
-    const Candidates lines = candidates_in(hunks_, min_share_for_line);
+    Candidates lines = candidates_in(hunks_, min_share_for_line);
     const Candidates functions = candidates_in(functions_, min_share_of_location);
     const Candidate* const function = functions.empty() ? nullptr : &functions.front();
+    // An edit also changes how the code around it is compiled, which may spread the rest of the time.
+    if (lines.empty() && (function == nullptr || function->share.value < 1 - min_share_of_only_line))
+      lines = candidates_in(hunks_, min_share_of_only_line);
     if (const Candidate* const line = responsible_line(lines);
         line != nullptr && !merely_calls_changed_function(*line, function)) {
       ExtraTime found = result_for(*line);
