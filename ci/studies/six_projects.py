@@ -67,6 +67,10 @@ PROJECTS = {
     "tailwind-merge": Project(
         "dcastil/tailwind-merge", "v3.4.0", "src/lib/parse-class-name.ts", "parseClassName", "const len = className.length",
         "const len = className.split('').map((each) => each.normalize()).join('').length", "const { length: len } = className"),
+    # JMH has a limit of its own, so this project only runs if --only names it.
+    "fast-uuid": Project(
+        "jchambers/fast-uuid", "9a60f41", "src/main/java/com/eatthepath/uuid/FastUUID.java", "parseUUID", "uuidSequence.length() != UUID_STRING_LENGTH",
+        "uuidSequence.toString().toUpperCase().length() != UUID_STRING_LENGTH", "UUID_STRING_LENGTH != uuidSequence.length()"),
 }
 
 
@@ -176,7 +180,7 @@ def main() -> int:
     parser = study.arguments(__doc__, 1)
     parser.add_argument("--sources", required=True, help="a folder or an address with the repositories as OWNER/NAME")
     parser.add_argument("--program", type=Path, default=study.TOOL, help="the swarmperf to study")
-    parser.add_argument("--only", nargs="+", choices=list(PROJECTS), default=list(PROJECTS))
+    parser.add_argument("--only", nargs="+", choices=list(PROJECTS), default=list(PROJECTS)[:6])
     parser.add_argument("--branches", nargs="+", choices=list(BRANCHES), default=list(BRANCHES))
     parser.add_argument("--gate", default="", help="options for each gate, such as '--cores 1'")
     parser.add_argument("--give-up", type=int, default=330, metavar="SECONDS", help="interrupt a gate after this long")
