@@ -56,8 +56,8 @@ bool may_have_collided(const GroupCalibration& calibration) {
          (first.turns_for == NoSharingReason::not_loaded || std::ranges::any_of(calibration.launches, has_failed));
 }
 
-PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limit_s, Tools& tools,
-                              Random& random) {
+PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limit_s, Tools& tools, Random& random,
+                              std::vector<Task>* postponed = nullptr) {
   const Effort effort = are_controls ? control_effort : Effort();
   const std::size_t cores = tools.launcher.places().size();
   const Deadline start = tools.launcher.now();
@@ -91,7 +91,8 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
   const auto has_time_left = [&] { return seconds_since(tools.launcher, start) <= limit_s; };
   const auto show_progress = [&](std::size_t group) {
     const double elapsed_s = seconds_since(tools.launcher, start);
-    const double left_s = std::min(forecast.left_s(), limit_s / trying_share - elapsed_s);
+    const double left_s =
+        postponed ? forecast.left_s() : std::min(forecast.left_s(), limit_s / trying_share - elapsed_s);
     // Self-checks calibrate almost instantly, so they don't predict how long the benchmarks take.
     if (!are_controls)
       tools.listener.show(elapsed_s / (elapsed_s + left_s + 1e-9), left_s,
@@ -137,6 +138,8 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
     for (std::size_t i = 0; i < groups[group].size(); ++i) {
       if (calibrations[group]) {
         add_result(calibrations[group]->tasks[i], calibrations[group]->launches[i], groups[group].size());
+      } else if (postponed != nullptr) {
+        postponed->push_back(tasks[groups[group][i]]);
       } else {
         results.uncalibrated.push_back(unmeasured(tasks[groups[group][i]], not_in_time()));
       }
@@ -147,8 +150,9 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
 
 }  // namespace
 
-PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random) {
-  return calibrate_tasks(std::move(tasks), false, limit_s, tools, random);
+PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random,
+                                   std::vector<Task>* postponed) {
+  return calibrate_tasks(std::move(tasks), false, limit_s, tools, random, postponed);
 }
 
 PairedResults calibrate_self_checks(std::vector<Task> tasks, Tools& tools, Random& random) {

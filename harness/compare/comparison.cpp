@@ -284,28 +284,47 @@ ComparisonEvidence measure(const ComparisonContext& context, const ComparisonOpt
   }
   const std::size_t max_cores = request.measuring.cores.value_or(std::numeric_limits<std::size_t>::max());
   const Deadline probes_start = tools.launcher.now();
-  collected.diagnostics.add(
-      impact.leave_out_unentered(tasks, tools, random, TimeLimit::for_entering_s(policy.budget_s), max_cores));
-  const auto budget_s = TimeLimit::after_entering_s(policy.budget_s, seconds_since(tools.launcher, probes_start));
-  refuse_missing_data(sides, benchmarks.base_arms, benchmarks.head_arms);
-  for (const Version* side : {&sides.base, &sides.head}) {
-    if (side->footprints) side->footprints->restore();
-  }
+  const auto claim_cores = [&](std::span<const Task> some) {
+    const auto say = [&listener = context.tools.listener](const std::string& line) { listener.say(line); };
+    return context.tools.launcher.claim_cores(std::min(max_cores, cores_to_claim(some)), say);
+  };
+  // Neither a trial nor a measurement may find what the other has left in a tree.
+  const auto reset_versions = [&] {
+    refuse_missing_data(context.sides, benchmarks.base_arms, benchmarks.head_arms);
+    for (const Version* side : {&context.sides.base, &context.sides.head}) {
+      if (side->footprints) side->footprints->restore();
+    }
+  };
+  TimeComparison times(context, tasks.size());
+  const auto measure_suspects = [&](std::vector<Task> suspects) {
+    if (rule != nullptr || !timed || should_count || !times.wants_suspects()) return true;
+    reset_versions();
+    const auto claim = claim_cores(suspects);
+    collected.diagnostics.add(check_layouts(suspects, benchmarks));
+    if (!times.measure_suspects(std::move(suspects))) return false;
+    reset_versions();
+    return true;
+  };
+  std::optional<double> budget_s = policy.budget_s;
+  times.keep_results_at_signal([&] {
+    const std::vector<Finding> reasons = impact.leave_out_unentered(
+        tasks, context.tools, context.random, TimeLimit::for_entering_s(budget_s), max_cores, measure_suspects);
+    if (times.has_stopped()) return;
+    collected.diagnostics.add(reasons);
+    budget_s = TimeLimit::after_entering_s(budget_s, seconds_since(context.tools.launcher, probes_start));
+    reset_versions();
+    // If no benchmark runs changed code, there's no need to wait for other measurements.
+    if (should_count || !tasks.empty()) measured.claim = claim_cores(tasks);
+    collected.diagnostics.add(check_layouts(tasks, benchmarks));  // like building, not counted against the limit
+  });
   if (request.pair.empty() && shard.of == 1) {
     // A benchmark that is new, or that a filter leaves out, may well run the functions that seem uncovered.
     const bool covers_all_benchmarks = collected.evidence.empty() && request.measuring.filter.patterns().empty();
-    if (timed && covers_all_benchmarks && !selected.empty())
+    if (timed && covers_all_benchmarks && !selected.empty() && !times.has_stopped())
       collected.coverage_notes = find_uncovered_functions(sides.edited, impact, tasks);
     collected.diagnostics.add(collected.coverage_notes);
   }
   const std::vector<Task> not_skipped = tasks;
-  // If no benchmark runs changed code, there's no need to wait for other measurements.
-  if (should_count || !tasks.empty())
-    measured.claim =
-        tools.launcher.claim_cores(std::min(max_cores, cores_to_claim(tasks)),
-                                   [&listener = tools.listener](const std::string& line) { listener.say(line); });
-
-  collected.diagnostics.add(check_layouts(tasks, benchmarks));  // like building, not counted against the limit
   const TimeLimit limit(budget_s, tools.launcher);
   const Deadline measuring_start = tools.launcher.now();
   if (budget_s) measured.end = after(tools.launcher, *budget_s);
@@ -321,7 +340,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const ComparisonOpt
   if (rule != nullptr) {
     paired = compare_by_rule(std::move(tasks), context, *rule, limit);
   } else if (timed && !tasks.empty()) {  // without tasks, there's no need for a self-check
-    paired = compare_times(std::move(tasks), context, limit);
+    paired = times.finish(std::move(tasks), limit);
   } else if (compares_memory) {
     paired = measure_peak_memory(std::move(tasks), context, limit);
   }

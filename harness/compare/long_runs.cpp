@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/languages/cpp/real_time_fallback.h"
+#include "harness/languages/warm_up.h"
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/pairing/groups.h"
@@ -42,16 +43,27 @@ double long_run_seconds(const BenchmarkState& state) {
   return std::min(suite.long_run_s, suite.limit_s / runs_in_limit / (slowdown < significant_slowdown ? 1 : slowdown));
 }
 
-double short_run_seconds(const BenchmarkState& state) {
+// `start_share_s` is how much of a process's start the benchmark has to pay for.
+double short_run_seconds(const BenchmarkState& state, double start_share_s = 0) {
   const Task& usual = *state.usual_task;
-  const SuiteKind kind = usual.base_arm->suite.kind;
-  const double usual_long_s = SuiteSpec().long_run_s;
-  if (first_share(kind) >= 1) return usual_long_s;
-  // A quick start is mostly the listing's own work, such as one call of each benchmark.
-  const double slow_start = start_s(usual) >= slow_start_s ? start_s(usual) : 0;
-  const double fixed_s = slow_start / double(state.measured.together) + usual.prepared_s;
-  return std::min(usual_long_s,
-                  std::max({gate::thresholds.short_run_s, gate::thresholds.min_fraction_of_start * fixed_s}));
+  if (first_share(usual.base_arm->suite.kind) >= 1) return SuiteSpec().long_run_s;
+  // Four parts are quieter than one run, even if each is half as long.
+  const double factor = !state.has_quieter_pairs ? 1 : usual.parts > 1 ? 0.5 : 2;
+  return std::clamp((start_share_s + usual.prepared_s) / 2, factor * gate::thresholds.short_run_s,
+                    gate::thresholds.max_short_run_s);
+}
+
+void set_run_length(PairedTask& pairs, const Task& usual, double seconds) {
+  Task& task = pairs.task;
+  const Task resized = as_short_run(usual, seconds);
+  const double measured_s = double(task.parts) * resized.measured_s;
+  constexpr double min_cost_fraction = 0.2;  // because start-up takes time, too
+  pairs.pair_s = std::max(pairs.pair_s + 2 * (measured_s - task.measured_s) / double(pairs.cores),
+                          min_cost_fraction * pairs.pair_s);
+  task.iterations = resized.iterations;
+  task.batches = resized.batches;
+  task.min_time_s = resized.min_time_s;
+  task.measured_s = measured_s;
 }
 
 // Versions that take turns meet different noise, and a server's load has turns of its own, so both keep the medians of
@@ -62,9 +74,8 @@ void plan_short_runs(BenchmarkState& state) {
   if (usual.pairing != Pairing::twin || is_server(usual)) return;
   state.usual_task = usual;
   measured.task = as_short_run(usual, short_run_seconds(state));
-  const double saved_s = 2 * (usual.measured_s - measured.task.measured_s) / double(measured.cores);
-  constexpr double min_cost_fraction = 0.2;  // because start-up takes time, too
-  measured.pair_s = std::max(measured.pair_s - saved_s, min_cost_fraction * measured.pair_s);
+  measured.task.measured_s = usual.measured_s;  // The planned cost is still that of the usual task.
+  set_run_length(measured, usual, short_run_seconds(state));
 }
 
 // An earlier benchmark in the same process can hide a slowdown, for example by filling a cache. So each long pair gets
@@ -119,19 +130,24 @@ PairedTask planned_long_pairs(const BenchmarkState& state) {
 }
 
 void make_pairs_quieter(BenchmarkState& state) {
-  PairedTask& measured = state.measured;
-  Task& task = measured.task;
   if (!state.usual_task || std::exchange(state.has_quieter_pairs, true)) return;
-  // Four parts are quieter than one run, even if each is half as long.
-  const std::int64_t parts = state.usual_task->parts;
-  const double seconds = std::min(long_run_s(task) * (parts > 1 ? 0.5 : 2), SuiteSpec().long_run_s);
-  const Task quieter = as_short_run(*state.usual_task, seconds);
-  measured.pair_s += 2 * (double(parts) * quieter.measured_s - task.measured_s) / double(measured.cores);
-  task.parts = parts;
-  task.iterations = quieter.iterations;
-  task.batches = quieter.batches;
-  task.min_time_s = quieter.min_time_s;
-  task.measured_s = double(parts) * quieter.measured_s;
+  state.measured.task.parts = state.usual_task->parts;
+  set_run_length(state.measured, *state.usual_task, short_run_seconds(state));
+}
+
+void fit_short_runs(std::span<const PairRequest> requests, bool is_urgent) {
+  const auto pairs_of = [](const PairRequest& request) -> PairedTask& { return *request.parts().front().first; };
+  for (const auto& group : groups_of(requests, [&](const PairRequest& r) -> const Task& { return pairs_of(r).task; })) {
+    for (const std::size_t i : group) {
+      const BenchmarkState& state = *requests[i].state;
+      PairedTask& pairs = pairs_of(requests[i]);
+      // A quick start is mostly the listing's own work, such as one call of each benchmark.
+      if (!state.usual_task || pairs.task.is_long || start_s(pairs.task) < slow_start_s) continue;
+      const double warm_up_s = warm_up_per_benchmark_s(pairs.task.base_arm->listing.lane);
+      const double start_share_s = is_urgent ? 0 : start_s(pairs.task) / double(group.size()) + warm_up_s;
+      set_run_length(pairs, *state.usual_task, short_run_seconds(state, start_share_s));
+    }
+  }
 }
 
 std::vector<double> long_run_differences(const PairedTask& long_pairs) {

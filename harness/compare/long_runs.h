@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/compare/runner.h"
+#include "harness/compare/time_budget.h"
 #include "harness/gate/rule.h"
 
 namespace harness {
@@ -19,6 +20,9 @@ PairedTask planned_long_pairs(const BenchmarkState& state);
 
 // Gives each further pair a pair of processes for each alignment if the suite allows that, and otherwise longer runs.
 void make_pairs_quieter(BenchmarkState& state);
+
+// Adapts the length of short runs to how many benchmarks share a slow start. Urgent ones stay as short as possible.
+void fit_short_runs(std::span<const PairRequest> requests, bool is_urgent);
 
 // Returns the log ratio of each long pair, based on real time if a version waited.
 std::vector<double> long_run_differences(const PairedTask& long_pairs);

@@ -16,11 +16,13 @@
 #include "harness/compare/control_session.h"
 #include "harness/compare/core_sharing_notes.h"
 #include "harness/compare/duration_estimate.h"
+#include "harness/compare/first_pairs.h"
 #include "harness/compare/launch_buffer.h"
 #include "harness/compare/long_runs.h"
 #include "harness/compare/remembered.h"
 #include "harness/compare/resume.h"
 #include "harness/compare/runner.h"
+#include "harness/compare/unmeasured_reasons.h"
 #include "harness/compare/warm_up_check.h"
 #include "harness/gate/notes.h"
 #include "harness/notices.h"
@@ -35,6 +37,7 @@
 #include "harness/terminal/headline.h"
 #include "harness/terminal/plural.h"
 #include "harness/terminal/text.h"
+#include "harness/versions/benchmark_selection.h"
 
 namespace harness {
 namespace {
@@ -165,7 +168,7 @@ std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_o
 TimeForPairs time_budget_for_pairs(std::span<const BenchmarkState> states, const TimeLimit& limit) {
   double first_look_s = 0, confirmations_s = 0;
   for (const BenchmarkState& state : states) {
-    first_look_s += state.measured.pair_s * double(state.measured.wanted);
+    first_look_s += state.measured.pair_s * double(first_look_of(state.measured.task));
     if (state.needs_long_run) first_look_s += state.long_pairs.pair_s;
     if (!state.is_control) confirmations_s += state.measured.pair_s * double(gate::confirmation_pairs(0));
   }
@@ -213,84 +216,9 @@ std::vector<Cause> say_cause(const BenchmarkState& slower, const ComparisonConte
   for (const Cause& cause : causes) {
     if (!cause.function.empty()) context.tools.listener.say("cause    " + cause_text(cause));
   }
-  std::erase_if(causes, [](const Cause& cause) { return !cause.line; });
+  constexpr double clear_share = 0.9;
+  std::erase_if(causes, [](const Cause& cause) { return !cause.line && cause.share < clear_share; });
   return causes;
-}
-
-// Runs the session (runner.h), and stores its pairs. Confirmations get a session of their own, with new processes,
-// layouts and start orders. `plan_for` returns the line that announces the given duration.
-void measure(PairedResults& results, const ComparisonContext& context, const TimeForPairs& time,
-             const std::function<double()>& estimate_s, const std::function<std::string(double)>& plan_for) {
-  const std::span<BenchmarkState> states = results.states;
-  Tools& tools = context.tools;
-  std::optional<OpenSession> confirmation_session;
-  LaunchBuffer buffer(tools.store);
-  const Deadline start = tools.launcher.now();
-  std::optional<double> announced_s;
-  const auto announce = [&] {
-    const double total_s = seconds_since(tools.launcher, start) + estimate_s();
-    announced_s = noisy_factor * total_s;
-    tools.listener.say(plan_for(total_s));
-  };
-  if (can_estimate_duration(states)) announce();
-  const auto on_pair = [&](std::int64_t session, const PairedTask& task, std::span<const Launch> pair, double done,
-                           double left_s) {
-    constexpr double min_correction_s = 10;
-    buffer.add(session, pair);
-    if (!announced_s && can_estimate_duration(states)) announce();
-    const double spent_s = seconds_since(tools.launcher, start);
-    if (announced_s && spent_s > *announced_s && left_s >= min_correction_s) {
-      tools.listener.say(fmt::format("plan   this takes longer than announced: about {} more", duration_text(left_s)));
-      announced_s = spent_s + left_s;
-    }
-    tools.launcher.will_take(left_s);
-    tools.listener.show(done, left_s, task.name() + change_so_far(task));
-  };
-  const auto will_recheck = [&](std::span<BenchmarkState* const> suspects) {
-    tools.listener.say(fmt::format("confirm  measuring {} again", suspects.size() == 1
-                                                                      ? suspects[0]->name()
-                                                                      : fmt::format("{} benchmarks", suspects.size())));
-    if (confirmation_session) return;
-    NewSession confirm = context.wanted;
-    confirm.kind = SessionKind::confirm;
-    confirm.parent = context.session.id();
-    confirm.seed = context.random() >> 1;
-    confirmation_session.emplace(tools.store, confirm);
-  };
-  bool has_said_failure = false;
-  const auto found_slower = [&](const BenchmarkState& state) {
-    const std::string why = failure_reason(state, states, context.policy);
-    if (why.empty()) return false;
-    const bool is_gate = context.request.kind == SessionKind::gate;
-    if (!std::exchange(has_said_failure, true)) {
-      tools.listener.say(fmt::format("slower  {}{}", why, is_gate ? ", so the gate will fail" : ""));
-      results.causes = say_cause(state, context, estimate_s());
-    }
-    return results.has_failed_fast = context.request.fail_fast;
-  };
-  const SessionRule rule{.policy = context.policy,
-                         .time_limit_s = time.usual_s,
-                         .planned_s = time.planned_s,
-                         .longest_s = time.longest_s,
-                         .versions = context.request.versions,
-                         .precision = context.request.precision.value_or(0)};
-  Deferred final_flush;
-  final_flush.set([&] { buffer.store(); });
-  try {
-    finishing(final_flush, [&] {
-      run_session(states, tools.launcher, context.random, rule,
-                  {.looked = [&](const auto&... pair) { on_pair(context.session.id(), pair...); },
-                   .rechecked = [&](const auto&... pair) { on_pair(confirmation_session->id(), pair...); },
-                   .will_recheck = will_recheck,
-                   .found_slower = found_slower});
-    });
-  } catch (const Error& error) {
-    if (!error.is_interrupt()) throw;
-    results.interruption = error;
-    return;
-  }
-  if (!announced_s) announce();  // Time ran out in the first round.
-  if (confirmation_session) confirmation_session->done();
 }
 
 // Judges the session's self-checks, and adds a blocking finding for each one that failed or didn't finish.
@@ -302,38 +230,163 @@ SelfCheck self_check_of(std::span<const BenchmarkState> states, Diagnostics& dia
   return unfinished.empty() ? SelfCheck::passed : SelfCheck::unfinished;
 }
 
+std::pair<const Arm*, std::string> benchmark_key(const Task& task) { return {task.head_arm, task.head.suite_name}; }
+
 }  // namespace
 
-PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {
-  Tools& tools = context.tools;
-  const std::int64_t session = context.session.id();
-  const BackgroundLoad load_since_calibration;
-  PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
-  std::vector<BenchmarkState>& states = results.states;
-  std::vector<Task> controls = control_tasks(context.policy.tolerance, tools.launcher, results.control_arms);
-  const bool has_controls = !controls.empty();
-  if (!has_controls) results.diagnostics.add_blocking(std::vector{notices::no_self_check("")});
-  std::ranges::move(calibrate_self_checks(std::move(controls), tools, context.random).states,
-                    std::back_inserter(states));
-  plan_runs(states, limit.left_s());
-  if (context.request.resume) restore_pairs(tools.store, session, states);
+// Stores the pairs of a session. Confirmations get a session of their own, with new processes, layouts and start
+// orders.
+void TimeComparison::measure(const SessionRun& run, const TimeForPairs& time, const std::function<double()>& estimate_s,
+                             const std::function<void(double)>& after_pair) {
+  Tools& tools = context_.tools;
+  LaunchBuffer buffer(tools.store);
+  const auto on_pair = [&](std::int64_t session, const PairedTask& task, std::span<const Launch> pair, double done,
+                           double left_s) {
+    buffer.add(session, pair);
+    after_pair(left_s);
+    tools.launcher.will_take(left_s);
+    tools.listener.show(done, left_s, task.name() + change_so_far(task));
+  };
+  const auto will_recheck = [&](std::span<BenchmarkState* const> suspects) {
+    tools.listener.say(fmt::format("confirm  measuring {} again", suspects.size() == 1
+                                                                      ? suspects[0]->name()
+                                                                      : fmt::format("{} benchmarks", suspects.size())));
+    if (confirmation_session_) return;
+    NewSession confirm = context_.wanted;
+    confirm.kind = SessionKind::confirm;
+    confirm.parent = context_.session.id();
+    confirm.seed = context_.random() >> 1;
+    confirmation_session_.emplace(tools.store, confirm);
+  };
+  const auto found_slower = [&](const BenchmarkState& state) {
+    const std::string why = failure_reason(state, results_.states, context_.policy);
+    if (why.empty()) return false;
+    const bool is_gate = context_.request.kind == SessionKind::gate;
+    if (!std::exchange(has_said_failure_, true)) {
+      tools.listener.say(fmt::format("slower  {}{}", why, is_gate ? ", so the gate will fail" : ""));
+      results_.causes = say_cause(state, context_, estimate_s());
+    }
+    return results_.has_failed_fast = context_.request.fail_fast;
+  };
+  const SessionRule rule{.policy = context_.policy,
+                         .time_limit_s = time.usual_s,
+                         .planned_s = time.planned_s,
+                         .longest_s = time.longest_s,
+                         .versions = context_.request.versions,
+                         .precision = context_.request.precision.value_or(0)};
+  Deferred final_flush;
+  final_flush.set([&] { buffer.store(); });
+  keep_results_at_signal([&] {
+    finishing(final_flush, [&] {
+      run(rule, {.looked = [&](const auto&... pair) { on_pair(context_.session.id(), pair...); },
+                 .rechecked = [&](const auto&... pair) { on_pair(confirmation_session_->id(), pair...); },
+                 .will_recheck = will_recheck,
+                 .found_slower = found_slower});
+    });
+  });
+}
 
+void TimeComparison::keep_results_at_signal(const std::function<void()>& work) {
+  try {
+    work();
+  } catch (const Error& error) {
+    if (!error.is_interrupt() || results_.states.empty()) throw;
+    results_.interruption = error;
+  }
+}
+
+// Only the postponed tasks stay in `tasks`.
+void TimeComparison::calibrate(std::vector<Task>& tasks, double limit_s, double left_s, bool may_postpone) {
+  Tools& tools = context_.tools;
+  const Deadline start = tools.launcher.now();
+  std::vector<Task> postponed;
+  PairedResults added =
+      calibrate_benchmarks(tasks, limit_s, tools, context_.random, may_postpone ? &postponed : nullptr);
+  if (!has_self_checks_) {
+    std::vector<Task> controls = control_tasks(context_.policy.tolerance, tools.launcher, results_.control_arms);
+    has_self_checks_ = !controls.empty();
+    if (controls.empty()) added.diagnostics.add_blocking(std::vector{notices::no_self_check("")});
+    std::ranges::move(calibrate_self_checks(std::move(controls), tools, context_.random).states,
+                      std::back_inserter(added.states));
+  }
+  plan_runs(added.states, std::max(0.0, left_s - seconds_since(tools.launcher, start)));
+  std::ranges::move(added.states, std::back_inserter(results_.states));
+  std::ranges::move(added.uncalibrated, std::back_inserter(results_.uncalibrated));
+  results_.diagnostics.add(added.diagnostics);
+  for (const Task& task : std::exchange(tasks, std::move(postponed))) calibrated_.insert(benchmark_key(task));
+  for (const Task& task : tasks) calibrated_.erase(benchmark_key(task));
+}
+
+// If calibration takes long, the benchmarks that are ready get their first pair in between.
+void TimeComparison::calibrate_in_portions(std::vector<Task>& tasks, bool measures_last) {
+  constexpr double first_portion_s = 2, limit_s = TimeLimit::default_s, unknown_rest_s = 60;
+  std::erase_if(tasks, [&](const Task& task) { return calibrated_.contains(benchmark_key(task)); });
+  for (double portion_s = first_portion_s; !tasks.empty() && wants_suspects() && !has_stopped(); portion_s *= 2) {
+    calibrate(tasks, portion_s, limit_s, true);
+    if (tasks.empty() && !measures_last) return;
+    const auto run = [&](const SessionRule& rule, const SessionEvents& events) {
+      take_first_pairs(results_.states, benchmarks_, context_.tools.launcher, context_.random, rule, events);
+    };
+    measure(
+        run, {limit_s, limit_s, limit_s}, [] { return unknown_rest_s; }, [](double) {});
+  }
+}
+
+bool TimeComparison::measure_suspects(std::vector<Task> tasks) {
+  calibrate_in_portions(tasks, true);
+  return !has_stopped();
+}
+
+PairedResults TimeComparison::finish(std::vector<Task> tasks, const TimeLimit& limit) {
+  Tools& tools = context_.tools;
+  std::vector<BenchmarkState>& states = results_.states;
+  const BackgroundLoad load_since_calibration;
+  keep_results_at_signal([&] {
+    calibrate_in_portions(tasks, false);
+    if (!has_stopped()) calibrate(tasks, limit.for_trials_s(), limit.left_s(), false);
+  });
+  for (const Task& task : tasks) results_.uncalibrated.push_back(unmeasured(task, not_in_time()));
+  if (context_.request.resume) {
+    restore_pairs(tools.store, context_.session.id(), states);
+    std::size_t restored_pairs = 0;
+    for (const BenchmarkState& state : states) restored_pairs += state.measured.pairs.size();
+    if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));
+  }
   const TimeForPairs time = time_budget_for_pairs(states, limit);
-  predict_pairs_from_history(states, RememberedSpreads(tools.store, context.session.record().machine.machine_class),
-                             context.policy.tolerance);
-  std::size_t restored_pairs = 0;
-  for (const BenchmarkState& state : states) restored_pairs += state.measured.pairs.size();
-  if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));
+  predict_pairs_from_history(states, RememberedSpreads(tools.store, context_.session.record().machine.machine_class),
+                             context_.policy.tolerance);
   const BackgroundLoad background_load;
   const std::string pairings = pairings_text(states, tools.launcher);  // places() mustn't be called while pairs run
-  measure(
-      results, context, time, [&] { return estimated_duration_s(states, load_since_calibration.share().value_or(0)); },
-      [&](double total_s) { return plan_text(states, pairings, total_s, time, context.wanted.seed); });
-  results.diagnostics.add(core_sharing_notes(states));
-  results.others_share = background_load.share().value_or(0);
-  if (has_controls) results.self_check = self_check_of(states, results.diagnostics);
-  results.diagnostics.add(add_noise_notes(states, context.sides.is_one_build));
-  return results;
+  const auto estimate_s = [&] { return estimated_duration_s(states, load_since_calibration.share().value_or(0)); };
+  const Deadline start = tools.launcher.now();
+  std::optional<double> announced_s;
+  const auto announce = [&] {
+    if (announced_s || has_stopped()) return;
+    const double total_s = seconds_since(tools.launcher, start) + estimate_s();
+    announced_s = noisy_factor * total_s;
+    tools.listener.say(plan_text(states, pairings, total_s, time, context_.wanted.seed));
+  };
+  const auto update_plan = [&](double left_s) {
+    constexpr double min_correction_s = 10;
+    if (!announced_s && can_estimate_duration(states)) announce();
+    const double spent_s = seconds_since(tools.launcher, start);
+    if (!announced_s || spent_s <= *announced_s || left_s < min_correction_s) return;
+    tools.listener.say(fmt::format("plan   this takes longer than announced: about {} more", duration_text(left_s)));
+    announced_s = spent_s + left_s;
+  };
+  update_plan(0);
+  const auto run = [&](const SessionRule& rule, const SessionEvents& events) {
+    run_session(states, tools.launcher, context_.random, rule, events);
+  };
+  measure(run, time, estimate_s, update_plan);
+  announce();  // Time may have run out in the first round.
+  if (confirmation_session_ && !results_.interruption) confirmation_session_->done();
+  confirmation_session_.reset();
+  results_.diagnostics.add(core_sharing_notes(states));
+  results_.others_share = background_load.share().value_or(0);
+  if (has_self_checks_.value_or(false)) results_.self_check = self_check_of(states, results_.diagnostics);
+  results_.diagnostics.add(add_noise_notes(states, context_.sides.is_one_build));
+  return std::move(results_);
 }
 
 PairedResults measure_peak_memory(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "harness/compare/confirmation.h"
+#include "harness/compare/first_pairs.h"
 #include "harness/compare/long_runs.h"
 #include "harness/compare/observations.h"
 #include "harness/compare/progress_forecast.h"
@@ -74,7 +75,9 @@ class Runner {
     std::vector<const Task*> tasks;
     for (BenchmarkState& state : states_) {
       short_pairs_.push_back(&state.measured);
-      reports_[&state].round = std::int64_t(state.measured.pairs.size());
+      reports_[&state] = {.round = std::int64_t(state.measured.pairs.size()),
+                          .has_long_pair = !state.long_pairs.pairs.empty(),
+                          .will_be_rechecked = !state.fresh.pairs.empty()};
       if (!state.is_control) tasks.push_back(&state.measured.task);
     }
     benchmarks_ = tasks.size();
@@ -98,6 +101,11 @@ class Runner {
     }
   }
 
+  void take_first_pairs(std::size_t benchmarks) {
+    benchmarks_ = benchmarks;
+    take_looks(true);
+  }
+
  private:
   // Records which events a benchmark has had.
   struct Reports {
@@ -116,7 +124,7 @@ class Runner {
     return state.measured.failure.empty() && state.fresh.failure.empty();
   }
 
-  void take_looks() {
+  void take_looks(bool only_urgent = false) {
     while (true) {
       rescale_planned_costs(short_pairs_);
       std::vector<PairRequest> requests;
@@ -129,10 +137,14 @@ class Runner {
       if (are_self_checks_over && report_slowdowns()) return;
       const bool is_answer_known = std::ranges::any_of(states_, is_confirmed_slower);
       if (is_answer_known && !are_self_checks_over) std::erase_if(requests, std::not_fn(is_self_check));
+      if (only_urgent && (are_self_checks_over || !is_answer_known)) {
+        if (is_answer_known) return;
+        requests = urgent_requests(requests);
+      }
       const bool are_suspects = !rule_.custom_test && !suspects_among(states_).empty();
       const std::optional<TimeGrant> grant = budget_.grant(requests, are_suspects, is_answer_known);
       if (!grant) return;
-      take(grant->requests, grant->until);
+      take(grant->requests, grant->until, grant->is_urgent);
     }
   }
 
@@ -268,10 +280,11 @@ class Runner {
   }
 
   // Returns false if the deadline came first.
-  bool take(std::span<const PairRequest> requests, Deadline deadline) {
+  bool take(std::span<const PairRequest> requests, Deadline deadline, bool is_urgent = false) {
     std::vector<PairedTask*> tasks;
     std::map<const PairedTask*, BenchmarkState*> owners;
     std::vector<BenchmarkState*> new_suspects, first_long_pairs;
+    fit_short_runs(requests, is_urgent);
     for (const auto& [state, step] : requests) {
       for (const auto& [task, pairs] : PairRequest{state, step}.parts()) {
         task->wanted = task->pairs.size() + pairs;
@@ -328,6 +341,11 @@ gate::ChangedWork changed_work_of(const PairedTask& task) {
 void run_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,
                  const SessionEvents& events) {
   Runner(states, launcher, random, rule, events).run();
+}
+
+void take_first_pairs(std::span<BenchmarkState> states, std::size_t benchmarks, Launcher& launcher, Random& random,
+                      const SessionRule& rule, const SessionEvents& events) {
+  Runner(states, launcher, random, rule, events).take_first_pairs(benchmarks);
 }
 
 gate::Evidence evidence_of(const BenchmarkState& state) {

@@ -62,7 +62,7 @@ double pairs_until_decided(const PairRequest& request) {
 
 // Returns the cost of `pairs` of the request's main kind without their start-up, plus that of its long pairs.
 double own_cost_of_request_s(const PairRequest& request, double pairs) {
-  const double long_pairs = request.step.pairs > 0 ? double(request.step.long_pairs) : 0;
+  const double long_pairs = request.parts().size() > 1 ? double(request.step.long_pairs) : 0;
   return own_cost_s(main_task(request)) * pairs + request.state->long_pairs.pair_s * long_pairs;
 }
 
@@ -90,7 +90,10 @@ PairRequests worst_slowdown_first(const PairRequests& requests) {
     return std::pair(large_slowdown_of(r) > 0 && r.step.phase == gate::Phase::confirming_early, large_slowdown_of(r));
   });
   if (ranked.empty() || large_slowdown_of(ranked[0]) == 0) return {};
-  const PairRequest& worst = ranked[0];
+  PairRequest& worst = ranked[0];
+  // A confirmation often needs one more pair, which costs no time if a core would be idle.
+  if (gate::Step& step = worst.step; step.fresh_pairs > 0 && start_s(requested_task(worst)) >= slow_start_s)
+    step.fresh_pairs += (step.fresh_pairs + step.long_pairs) % main_task(worst).cores > 0;
   PairRequests chosen = requests_where(requests, [](const PairRequest& r) { return r.state->is_control; });
   chosen.push_back(worst);
   double spare_s = start_cost_s(main_task(worst)) * (worst.step.fresh_pairs > 0 ? 0.25 : 0.5);
@@ -123,7 +126,7 @@ PairRequests worst_slowdown_first(const PairRequests& requests) {
 // Every benchmark gets one pair before any gets its second. That shows which benchmarks changed a lot, and what pairs
 // really cost. It happens a few seconds at a time, so that a large slowdown needn't wait for all others. Benchmarks
 // that were much slower during calibration go first; otherwise, they keep their order.
-PairRequests next_first_pairs(const PairRequests& requests) {
+PairRequests next_first_pairs(const PairRequests& requests, bool may_divide_groups) {
   constexpr double portion_s = 4;
   PairRequests waiting =
       requests_where(requests, [](const PairRequest& r) { return r.step.phase == gate::Phase::screening; });
@@ -133,7 +136,16 @@ PairRequests next_first_pairs(const PairRequests& requests) {
   for (const std::vector<std::size_t>& group : groups_of(waiting, requested_task)) {
     const bool are_cores_busy = launches++ % main_task(waiting[group[0]]).cores == 0;
     if (are_cores_busy && !portion.empty() && cost_of_requests_s(portion) >= portion_s) break;
-    for (const std::size_t i : group) portion.push_back(waiting[i]);
+    // Slow benchmarks wait for the next portion, unless starting their processes again would cost more.
+    const PairedTask& first = main_task(waiting[group[0]]);
+    double spare_s = std::max(portion_s / 2, start_cost_s(first)) / double(main_pairs(waiting[group[0]]));
+    for (const std::size_t i : group) {
+      const PairedTask& task = main_task(waiting[i]);
+      const bool is_slow = task.task.operation_s > gate::thresholds.short_run_s && !is_indivisible(task.task);
+      if (may_divide_groups && is_slow && i != group[0] && own_cost_s(task) > spare_s) continue;
+      spare_s -= own_cost_s(task);
+      portion.push_back(waiting[i]);
+    }
   }
   return portion;
 }
@@ -234,6 +246,14 @@ double urgency_of(const BenchmarkState& state, const gate::Judged& judged) {
   return judged.judgement.call == gate::Call::open && size >= 2 * judged.tolerance ? size : 0;
 }
 
+PairRequests urgent_requests(const PairRequests& requests) {
+  const PairRequests worst = worst_slowdown_first(requests);
+  const bool may_divide_groups = std::ranges::any_of(requests, [](const PairRequest& r) {
+    return r.step.phase == gate::Phase::screening && requested_task(r).operation_s <= gate::thresholds.short_run_s;
+  });
+  return worst.empty() ? next_first_pairs(requests, may_divide_groups) : worst;
+}
+
 TimeBudget::TimeBudget(const Launcher& launcher, const SessionRule& rule)
     : launcher_(launcher),
       usual_s_(rule.time_limit_s),
@@ -271,13 +291,14 @@ std::optional<TimeGrant> TimeBudget::grant(PairRequests requests, bool are_suspe
   }
   const PairRequests essential = requests_where(requests_where(requests, is_test), is_essential);
   if (const double left_s = seconds_until(launcher_, first_looks_end_); !essential.empty() && left_s > 0) {
-    PairRequests granted = is_answer_known || !confirms_ ? PairRequests() : worst_slowdown_first(essential);
-    if (granted.empty()) granted = next_first_pairs(essential);
-    if (granted.empty()) {
+    PairRequests granted =
+        is_answer_known || !confirms_ ? next_first_pairs(essential, false) : urgent_requests(essential);
+    const bool is_urgent = !granted.empty();
+    if (!is_urgent) {
       const bool fits = cost_of_requests_s(requests) <= seconds_until(launcher_, looks_end_);
       granted = fits ? with_whole_first_looks(requests) : affordable_requests(essential, left_s, false);
     }
-    if (!granted.empty()) return TimeGrant{std::move(granted), first_looks_end_};
+    if (!granted.empty()) return TimeGrant{std::move(granted), first_looks_end_, is_urgent};
   }
   if (seconds_until(launcher_, looks_end_) <= 0) {
     const double more_s = are_suspects ? 0 : spare_confirmation_s(requests);

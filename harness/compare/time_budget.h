@@ -24,12 +24,16 @@ struct PairRequest {
 struct TimeGrant {
   std::vector<PairRequest> requests;
   Deadline until;
+  bool is_urgent = false;  // These pairs only look for large changes.
 };
 
 // Returns the size of a benchmark's apparent change if that's at least twice the tolerance; else 0. Such a benchmark
 // goes first, because users most want to know about large changes. Until the benchmark has a pair, the change is
 // estimated from its calibration.
 double urgency_of(const BenchmarkState& state, const gate::Judged& judged);
+
+// Returns the requests of the worst large slowdown and the self-checks; or else some for a first pair, if any are left.
+std::vector<PairRequest> urgent_requests(const std::vector<PairRequest>& requests);
 
 class TimeBudget {
  public:

@@ -87,6 +87,18 @@ def go_library(cost, head=""):
 
 
 @needs_go
+def test_a_suspect_is_confirmed_before_the_trials_of_the_others(theirs):
+    others = "".join(f'func BenchmarkIdle{i}(b *testing.B) {{ b.ReportMetric(1000, "ns/op") }}\n' for i in range(16))
+    commit(theirs, GO | {"shop.go": go_library(100), "shop_test.go": GO_BENCHMARK.replace("Total", "Cost") + others})
+    commit(theirs, {"shop.go": go_library(300)})
+    for flags, most_spared in (["--fail-fast"], 1), ([], 17):
+        result = gate(theirs, "--cores", "2", *flags)
+        verdicts = [row["verdict"] for row in result.json["results"]]
+        assert (result.code, len(verdicts), verdicts.count("slower")) == (1, 18, 1), result.out + result.err
+        assert most_spared - 1 <= verdicts.count("same") <= most_spared, result.out + result.err
+
+
+@needs_go
 @pytest.mark.parametrize("change", [
     {"shop_test.go": "//go:debug panicnil=1\n" + GO_BENCHMARK},
     {"bench.toml": GO_TOML.replace("-c", "-c -ldflags=-X=example.org/shop.mode=thorough")}], ids=["go:debug", "ldflags"])

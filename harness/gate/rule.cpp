@@ -25,6 +25,14 @@ bool is_noisy(const Observations& seen) {
   return double(std::ranges::count_if(judged.differences, is_far)) >= thresholds.noisy_fraction * double(seen.pairs);
 }
 
+// Returns how many more new pairs a large change needs, both for its size and to rule out processes with two speeds.
+std::size_t missing_early_pairs(const Observations& seen) {
+  const double error = thresholds.early_error / double(seen.benchmarks);
+  const auto in_all = std::size_t(std::ceil(std::log(error) / std::log(thresholds.two_speeds_chance)));
+  const std::size_t counted = std::min(in_all, std::max(seen.pairs, thresholds.early_pairs));
+  return std::max({early_new_pairs(large_change(seen)), in_all - counted, seen.fresh.size()}) - seen.fresh.size();
+}
+
 Step confirmation_step(const Observations& seen) {
   if (!seen.is_confirmable || !needs_confirmation(seen.judged)) return {};
   // While other tests are running, it only takes the pairs that it needs however many suspects there will be.
@@ -47,6 +55,9 @@ Step next_step(const Observations& seen) {
   if (seen.has_short_runs && !are_tests_over) {
     if (seen.long_runs.empty()) {
       if (pairs == 0) return {Phase::checking_long_runs, 0, 1};
+      // The new pairs don't wait for the long one, which would leave the other cores idle.
+      if (seen.long_run_counts && is_early && pairs == 1)
+        return {Phase::confirming_early, 0, 1, missing_early_pairs(seen)};
       if (seen.long_run_counts) return {testing, pairs - 1, 1};
     } else if (const LongRunCheck check = check_long_runs(seen); !check.agrees) {
       const std::size_t taken = seen.long_runs.size();
@@ -58,8 +69,7 @@ Step next_step(const Observations& seen) {
   if (pairs > 0) return {.phase = testing, .pairs = pairs, .needs_quieter_pairs = is_noisy(seen)};
   if (!is_early || seen.pairs < thresholds.early_pairs) return confirmation_step(seen);
   if (early_confirmation(seen)) return {};
-  const std::size_t needed = std::max(early_new_pairs(large_change(seen)), seen.fresh.size() + 1);
-  return {.phase = Phase::confirming_early, .fresh_pairs = needed - seen.fresh.size()};
+  return {.phase = Phase::confirming_early, .fresh_pairs = std::max<std::size_t>(missing_early_pairs(seen), 1)};
 }
 
 std::size_t pairs_for_test(const Observations& seen) {

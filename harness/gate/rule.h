@@ -15,8 +15,9 @@ namespace gate {
 struct Thresholds {
   // Runs of 15 ms have twice the noise, which costs four times the pairs.
   double short_run_s = 0.03;
-  // If a process is slow to start, a run lasts this fraction of its share of the start, because that saves pairs.
-  double min_fraction_of_start = 0.5;
+  // If a process is slow to start, a run lasts as long as its share of the start, because that saves pairs. Beyond this
+  // length, most of the noise comes from the differences between processes.
+  double max_short_run_s = 0.15;
 
   // A change is large if every pair shows this many tolerances, and at least `min_large_change`.
   double large_in_tolerances = 2, min_large_change = 0.08;

@@ -106,6 +106,14 @@ TEST(Rule, ConfirmsNothingEarlyWhileOneVersionAlwaysStartedFirst) {
   EXPECT_EQ(next_step(seen).fresh_pairs, 1u);
 }
 
+TEST(Rule, AsksForAllPairsOfALargeChangeAtOnce) {
+  const Judged judged = judged_by({0.70, 0.71});
+  const Step step =
+      next_step({.judged = judged, .pairs = 2, .has_short_runs = true, .long_run_counts = true, .benchmarks = 70});
+  EXPECT_EQ(step.long_pairs, 1u);
+  EXPECT_EQ(step.fresh_pairs, 4u) << "among 70 benchmarks, two speeds may fake six pairs";
+}
+
 TEST(Rule, CallsABenchmarkFarSlowerOnlyIfEveryPairIs) {
   const auto is_far = [](const std::vector<double>& differences) {
     const Judged judged = judged_by(differences);

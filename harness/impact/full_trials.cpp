@@ -62,12 +62,16 @@ class FullTrials {
     }
   }
 
-  bool run(double limit_s) {
+  bool run(double limit_s, std::span<const TrialCandidate> measured, const SuspectHandler& measure_suspects) {
     const Deadline deadline = after(tools_.launcher, limit_s);
     for (bool is_first = true;; is_first = false) {
       const std::vector<TrialPlan::Batch> round = plan_.next_round();
       if (round.empty()) return true;
       if (seconds_until(tools_.launcher, deadline) <= 0) return false;
+      if (const std::vector<Task> suspects = waiting_suspects(measured); measure_suspects && !suspects.empty()) {
+        if (!measure_suspects(suspects)) return true;
+        copies_.clear();  // The handler may have restored the tree that had them.
+      }
       if (is_first) announce();
       const Deadline start = tools_.launcher.now();
       const std::set<std::size_t> spared = judge(round, trace(round));
@@ -76,6 +80,27 @@ class FullTrials {
   }
 
  private:
+  // Returns the benchmarks that are known to need a measurement, if some are new and the other trials will take a
+  // while.
+  std::vector<Task> waiting_suspects(std::span<const TrialCandidate> measured) {
+    constexpr double max_wait_s = 3;
+    std::vector<TrialCandidate> suspects(measured.begin(), measured.end());
+    double wait_s = 0;
+    for (const TrialCandidate& candidate : candidates_) {
+      const Arm& arm = *candidate.task->head_arm;
+      if (candidate.outcome == TrialOutcome::untried) {
+        wait_s += (arm.suite.long_run_s + arm.listing.start_s) / double(cores_);
+      } else if (candidate.outcome != TrialOutcome::spared) {
+        suspects.push_back(candidate);
+      }
+    }
+    if (wait_s < max_wait_s || std::exchange(known_suspects_, suspects.size()) == suspects.size()) return {};
+    std::ranges::stable_sort(suspects, std::greater(), &TrialCandidate::suspicion);
+    std::vector<Task> tasks;
+    for (const TrialCandidate& suspect : suspects) tasks.push_back(*suspect.task);
+    return tasks;
+  }
+
   // Prefers base, because its trials are cached and can be reused for other changes on top of the same base. But only
   // the new version shows whether a changed function of a script runs.
   bool uses_base(const TrialCandidate& candidate) const {
@@ -95,8 +120,7 @@ class FullTrials {
       all.push_back({.suite = suite,
                      .family = suite + '\n' + family_of_benchmark(task.head.suite_name),
                      .group = group.first->second,
-                     .suspicion = candidate.suspicion,
-                     .has_same_code = uses_base(candidate)});
+                     .suspicion = candidate.suspicion});
     }
     return all;
   }
@@ -171,6 +195,7 @@ class FullTrials {
   const std::size_t cores_;
   const bool has_only_new_documents_;
   TrialPlan plan_;
+  std::size_t known_suspects_ = 0;
   std::map<std::pair<const Arm*, std::set<std::string>>, TrappedArm> copies_;
   std::map<std::pair<const Arm*, std::string>, int> signs_;  // by part of a suite
 };
@@ -178,10 +203,11 @@ class FullTrials {
 }  // namespace
 
 bool run_full_trials(std::span<TrialCandidate> candidates, std::span<const TrialCandidate> measured,
-                     CodeComparison& code, Tools& tools, double limit_s, std::size_t max_cores) {
+                     CodeComparison& code, Tools& tools, double limit_s, std::size_t max_cores,
+                     const SuspectHandler& measure_suspects) {
   FullTrials trials(candidates, code, tools, max_cores, !measured.empty());
   for (const TrialCandidate& other : measured) trials.learn_from(*other.task, *other.impact);
-  return trials.run(limit_s);
+  return trials.run(limit_s, measured, measure_suspects);
 }
 
 }  // namespace harness

@@ -4,7 +4,9 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <span>
+#include <vector>
 
 #include "harness/impact/code_comparison.h"
 #include "harness/versions/measurement_tools.h"
@@ -21,9 +23,13 @@ struct TrialCandidate {
   TrialOutcome outcome = TrialOutcome::untried;
 };
 
+// Gets benchmarks that have to be measured, the likeliest suspects first. Returns whether trials should go on.
+using SuspectHandler = std::function<bool(std::vector<Task>)>;
+
 // Tries candidates for as long as that pays (trial_plan.h). Returns false if the time ran out before that. The
 // `measured` benchmarks are already known to need a measurement.
 bool run_full_trials(std::span<TrialCandidate> candidates, std::span<const TrialCandidate> measured,
-                     CodeComparison& code, Tools& tools, double limit_s, std::size_t max_cores);
+                     CodeComparison& code, Tools& tools, double limit_s, std::size_t max_cores,
+                     const SuspectHandler& measure_suspects);
 
 }  // namespace harness

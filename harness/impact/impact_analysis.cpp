@@ -121,7 +121,8 @@ std::vector<double> ImpactAnalysis::suspicions(std::span<const Task> tasks) cons
 }
 
 std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random,
-                                                         double limit_s, std::size_t max_cores) {
+                                                         double limit_s, std::size_t max_cores,
+                                                         const SuspectHandler& measure_suspects) {
   if (!code_) return {};
   std::erase_if(tasks, [&](const Task& task) {
     const bool is_left_out = reached_.at(key_of(task)).is_proven_unchanged();
@@ -138,7 +139,7 @@ std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& task
   std::map<std::string, std::size_t> counts_by_doubt;
   bool had_time = true;
   if (const auto [base, head] = code_->footprints(); !candidates.empty() && base != nullptr && head != nullptr) {
-    had_time = run_full_trials(candidates, measured, *code_, tools, limit_s, max_cores);
+    had_time = run_full_trials(candidates, measured, *code_, tools, limit_s, max_cores, measure_suspects);
   } else if (!candidates.empty()) {
     if (const std::size_t untried = probe_existing_builds(candidates, tools, random, limit_s, max_cores); untried > 0)
       counts_by_doubt[no_time] = untried;

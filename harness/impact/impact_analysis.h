@@ -2,6 +2,7 @@
 // or a trial run shows that they don't enter it.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -25,8 +26,10 @@ class ImpactAnalysis {
   std::vector<Finding> leave_out(std::vector<Task>& tasks, CodeComparison code);
   // The second step: runs the missing trials as long as they pay, and removes the tasks that used no changed code or
   // file. The others are sorted, so that those that most likely run changed code come first. Reports why tasks stay.
+  // If trials would keep such tasks waiting, `measure_suspects` gets them first; if it returns false, the trials end.
   std::vector<Finding> leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random, double limit_s,
-                                           std::size_t max_cores);
+                                           std::size_t max_cores,
+                                           const std::function<bool(std::vector<Task>)>& measure_suspects = {});
 
   // Returns the evidence for all removed tasks.
   const std::vector<gate::Evidence>& evidence() const { return evidence_; }

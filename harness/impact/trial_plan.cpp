@@ -1,6 +1,7 @@
 #include "harness/impact/trial_plan.h"
 
 #include <algorithm>
+#include <functional>
 #include <tuple>
 #include <utility>
 
@@ -11,16 +12,13 @@ constexpr double measuring_to_trial_cost = 3;  // A long pair alone takes twice 
 // Trials may fail this often, and for this long, before a suite has to show that they pay.
 constexpr std::size_t free_futile_trials = 4;
 constexpr double free_futile_s = 2, max_free_futile_s = 3;
-// A suspect waits this long, or for this many trials, unless further ones would save at least `saving_worth_a_wait_s`.
-constexpr double suspect_waits_s = 6, saving_worth_a_wait_s = 30;
-constexpr std::size_t suspect_waits_trials = 8;
 // A benchmark that enters changed code spoils the trials that follow it in the same process.
 constexpr std::size_t max_trial_batch = 8;
 
 }  // namespace
 
 TrialPlan::TrialPlan(std::vector<Candidate> candidates, std::size_t cores, bool has_suspect)
-    : candidates_(std::move(candidates)), cores_(std::max<std::size_t>(cores, 1)), has_suspect_(has_suspect) {
+    : candidates_(std::move(candidates)), cores_(std::max<std::size_t>(cores, 1)), seeks_suspect_(!has_suspect) {
   std::map<std::string, std::size_t> family_sizes;
   for (std::size_t i = 0; i < candidates_.size(); ++i) {
     waiting_.insert(i);
@@ -29,20 +27,12 @@ TrialPlan::TrialPlan(std::vector<Candidate> candidates, std::size_t cores, bool 
   }
 }
 
-bool TrialPlan::delays_answer() const {
-  const std::size_t tried = all_.spared + all_.futile;
-  if (!has_suspect_ || spent_s_ < suspect_waits_s || tried < suspect_waits_trials) return false;
-  const double cost_s = spent_s_ / double(tried) * double(waiting_.size());
-  const double spared_s = measuring_to_trial_cost * cost_s * double(all_.spared) / double(tried);
-  return spared_s - cost_s < saving_worth_a_wait_s;
-}
-
 bool TrialPlan::is_worth_trying(const Candidate& candidate) const {
   const Tally& suite = suites_.at(candidate.suite);
-  const bool has_to_pay = (all_.futile >= free_futile_trials && futile_s_ >= free_futile_s) ||
-                          (all_.futile >= free_futile_trials / 2 && futile_s_ >= max_free_futile_s);
+  const bool has_to_pay = (futile_trials_ >= free_futile_trials && futile_s_ >= free_futile_s) ||
+                          (futile_trials_ >= free_futile_trials / 2 && futile_s_ >= max_free_futile_s);
   const bool pays = measuring_to_trial_cost * double(suite.spared) >= double(suite.spared + suite.futile);
-  return (pays || !has_to_pay) && (candidate.has_same_code || !delays_answer());
+  return pays || !has_to_pay;
 }
 
 std::vector<TrialPlan::Batch> TrialPlan::next_round() {
@@ -52,6 +42,9 @@ std::vector<TrialPlan::Batch> TrialPlan::next_round() {
   std::ranges::stable_sort(queue, {}, [&](std::size_t i) {
     return std::tuple(futile_families_.contains(candidates_[i].family), candidates_[i].suspicion, rank_in_family_[i]);
   });
+  const auto suspicion_of = [&](std::size_t i) { return candidates_[i].suspicion; };
+  seeks_suspect_ = seeks_suspect_ && !queue.empty() && suspicion_of(queue.front()) < suspicion_of(queue.back());
+  if (seeks_suspect_) std::ranges::stable_sort(queue, std::greater(), suspicion_of);
   std::vector<Batch> round;
   running_.clear();
   for (const std::size_t first : queue) {
@@ -70,22 +63,21 @@ std::vector<TrialPlan::Batch> TrialPlan::next_round() {
 }
 
 void TrialPlan::end_round(const std::set<std::size_t>& spared, double seconds) {
-  spent_s_ += seconds;
+  const bool was_expected_to_fail = std::exchange(seeks_suspect_, false);
   for (const std::size_t i : spared) {
     Tally& suite = suites_.at(candidates_[i].suite);
     ++suite.spared;
     ++suite.streak;
-    ++all_.spared;
   }
   for (const std::size_t i : running_) {
     if (spared.contains(i)) continue;
+    futile_families_.insert(candidates_[i].family);
+    if (was_expected_to_fail) continue;
     Tally& suite = suites_.at(candidates_[i].suite);
     ++suite.futile;
     suite.streak = 0;
-    ++all_.futile;
+    ++futile_trials_;
     futile_s_ += seconds / double(running_.size());
-    futile_families_.insert(candidates_[i].family);
-    has_suspect_ = true;
   }
 }
 

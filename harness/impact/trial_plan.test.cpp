@@ -52,12 +52,11 @@ TEST(TrialPlan, GoesOnWhileNothingHasToBeMeasured) {
   EXPECT_EQ(tried_candidates(candidates, false, 1, spares_each).size(), 40u);
 }
 
-TEST(TrialPlan, LetsASuspectWaitOnlyForALargeSaving) {
-  std::vector<TrialPlan::Candidate> candidates = trial_candidates(40);
-  EXPECT_EQ(tried_candidates(candidates, true, 1, spares_each).size(), 16u);
-  EXPECT_GT(tried_candidates(trial_candidates(500), true, 1, spares_each).size(), 450u);
-  for (TrialPlan::Candidate& candidate : candidates) candidate.has_same_code = true;
-  EXPECT_EQ(tried_candidates(candidates, true, 1, spares_each).size(), 40u);
+TEST(TrialPlan, LooksForASuspectFirstAndDoesNotCountThatAsAWaste) {
+  std::vector<TrialPlan::Candidate> candidates = trial_candidates(6);
+  candidates[3].suspicion = candidates[4].suspicion = 1;
+  EXPECT_THAT(tried_candidates(candidates, false, 10, [](std::size_t i) { return i != 3 && i != 4; }),
+              testing::ElementsAre(3, 4, 0, 1, 2, 5));
 }
 
 TEST(TrialPlan, JudgesEachSuiteByItself) {
@@ -71,7 +70,7 @@ TEST(TrialPlan, BeginsWithTheLeastSuspectOfEachFamily) {
   std::vector<TrialPlan::Candidate> candidates = trial_candidates(5);
   candidates[0].suspicion = 1;
   candidates[2].family = candidates[1].family;
-  EXPECT_THAT(tried_candidates(candidates, false, 0.01, spares_each), testing::ElementsAre(1, 3, 4, 2, 0));
+  EXPECT_THAT(tried_candidates(candidates, true, 0.01, spares_each), testing::ElementsAre(1, 3, 4, 2, 0));
 }
 
 TEST(Suspects, ShareRareWordsWithTheChange) {

@@ -50,6 +50,15 @@ Task as_plain_run(Task usual, double seconds) {
 Task as_short_run(Task usual, double seconds) {
   Task task = as_plain_run(std::move(usual), seconds);
   task.is_long = task.compares_clocks = false;
+  // Each step of Google Benchmark's search prepares the data again, so a version that needs one more step is far
+  // behind. The last step follows the first one that takes a tenth of the time, and this keeps a margin to that
+  // threshold.
+  if (task.prepared_s > 0 && task.iterations == 0) {
+    constexpr double lowest_fraction = 0.05, safe_fraction = 0.16;
+    double step_s = task.operation_s;
+    while (step_s < lowest_fraction * task.min_time_s) step_s *= 10;
+    task.min_time_s = std::min(task.min_time_s, step_s / safe_fraction);
+  }
   return task;
 }
 
