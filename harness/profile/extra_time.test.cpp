@@ -40,6 +40,15 @@ TEST_F(ExtraTimeTest, BlamesTheNewCallNotItsEditedCaller) {
   EXPECT_FALSE(found.needs_more_samples);
 }
 
+TEST_F(ExtraTimeTest, BlamesTheOnlyChangedLineIfTheRestIsSpreadOut) {
+  const ExtraTime found =
+      locate({samples(2000, {at("find", 3)}), samples(2000, {at("sort", 6)})},
+             {samples(2300, {at("find", 3)}), samples(2300, {at("sort", 6)}), samples(400, {at("next", 11)})},
+             "@@ -10,0 +11 @@\n+validate(text);\n");
+  EXPECT_EQ(found.line, 11);
+  EXPECT_NEAR(found.share, 0.4, 0.01);
+}
+
 TEST_F(ExtraTimeTest, BlamesAChangedLoopHeader) {
   lines = {"int total() {", "  for (r = 0; r < 40; r++) {", "    if (r)", "      sum += r;", "  }", "}"};
   const ExtraTime found = locate({samples(500, {at("total", 4)})}, {samples(2000, {at("total", 4)})},
