@@ -181,8 +181,7 @@ DOORS = {
 FOR_TESTS_OR_BY_HAND = re.compile(r"(kernels|harness/(versions/git|compare|impact)|workloads/runtime(/llm)?)/testing\.h"
                                   r"|harness/e2e/(history_store|json_page|manual_project)\.py|harness/process/example_suite\.py"
                                   r"|workloads/runtime/js/fixture/package\.mjs|workloads/wasm/page_times\.mjs"
-                                  r"|reports/demo\.py|ci/studies/(all_cores|dead_branches|drift_bound|first_try|loop|more_cores)\.py"
-                                  r"|ci/studies/(needless|npm_commits|other_tools|public_servers|trend_few|trend_kinds)\.py"
+                                  r"|reports/demo\.py|ci/studies/(dead_branches|drift_bound|trend_few|trend_kinds)\.py"
                                   r"|docs/examples/words/words\.h|workloads/runtime/signatures/shifted_signer\.h"
                                   r"|ci/studies/reach/\w+\.h")  # found by their folder
 TEST = re.compile(r"(^|/)(test_[^/]*|conftest\.py|[^/]*\.test\.[^/]*)$")
