@@ -26,10 +26,6 @@ KERNEL_INLINE Sixteenths split_by_sixteenths(vec<float> x) {
   return {n, fma(n, vec<float>(sign * 2.12194440e-4f), fma(n, vec<float>(sign * -0.693359375f), x)), bits(shifted)};
 }
 
-// Several vectors, each step for all of them before the next one: the processor then finds work near by while results
-// are on their way. Beside one vector after the other tanh takes 16 % less on Zen 5, sigmoid 9 %.
-#define KERNEL_EACH KERNEL_UNROLL for (size k = 0; k < count; ++k)
-
 // exp(x) for x <= 0, 0 below -104, within 1.2 units in the last place; NaN stays NaN.
 template <size count>
 KERNEL_INLINE void exp_of_negative(vec<float> (&x)[count]) {
@@ -83,8 +79,6 @@ KERNEL_INLINE void tanh_of(vec<float> (&x)[count]) {
   }
   KERNEL_EACH x[k] = ratio[k] * x[k];
 }
-
-#undef KERNEL_EACH
 
 }  // namespace
 }  // namespace kernels::KERNEL_ISA
