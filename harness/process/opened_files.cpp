@@ -17,7 +17,6 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
-#include <sys/user.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -41,6 +40,7 @@
 #include <string_view>
 #include <tuple>
 
+#include "harness/process/breakpoint_tracer.h"
 #include "harness/process/busybox.h"
 #include "harness/process/interrupt.h"
 
@@ -53,16 +53,6 @@ namespace fs = std::filesystem;
 constexpr std::uint32_t native_audit_arch = AUDIT_ARCH_AARCH64;
 #else
 constexpr std::uint32_t native_audit_arch = AUDIT_ARCH_X86_64;
-#endif
-
-// Rewinds the instruction pointer of a process that has hit a breakpoint, and returns the breakpoint's address. The
-// processor stops before arm64's brk, but after x86-64's int3.
-#ifdef __aarch64__
-constexpr std::size_t breakpoint_size = 4;
-std::uint64_t rewind_to_breakpoint(user_regs_struct& registers) { return registers.pc; }
-#elif defined(__x86_64__)
-constexpr std::size_t breakpoint_size = 1;
-std::uint64_t rewind_to_breakpoint(user_regs_struct& registers) { return --registers.rip; }
 #endif
 
 constexpr long faccessat2_number = 439;  // Headers before Linux 5.8 lack it; it's the same on all processors.
@@ -129,7 +119,7 @@ constexpr std::string_view ignore_probes_path = "/swarmperf/ignore-probes",
 
 // The tracer prefixes each record with one of these, and ends it with a NUL.
 constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_mark = 'c', slowed_mark = 's',
-               breakpoint_mark = 'b', blind_mark = '?', missing_mark = 'm', created_mark = 'w';
+               blind_mark = '?', missing_mark = 'm', created_mark = 'w';
 // An ELF file that is read gets a second record, which shows whether it's loaded as code or opened as data.
 constexpr char loaded_mark = 'x', data_mark = 'd';
 
@@ -263,38 +253,6 @@ class FileTracer {
     send(loads ? loaded_mark : data_mark, elf_file);
   }
 
-  // Returns whether the process has hit one of the breakpoints, and can continue.
-  bool remove_breakpoint([[maybe_unused]] pid_t process, [[maybe_unused]] const Breakpoints& breakpoints) {
-#if defined(__x86_64__) || defined(__aarch64__)
-    user_regs_struct registers{};
-    iovec register_set{&registers, sizeof registers};
-    if (breakpoints.originals.empty() || ptrace(PTRACE_GETREGSET, process, NT_PRSTATUS, &register_set) != 0)
-      return false;
-    const std::uint64_t address = rewind_to_breakpoint(registers);
-    const std::string proc_folder = "/proc/" + std::to_string(process);
-    std::ifstream maps(proc_folder + "/maps");
-    for (std::string line; std::getline(maps, line);) {
-      unsigned long long begin = 0, end = 0, offset = 0;
-      if (std::sscanf(line.c_str(), "%llx-%llx %*s %llx", &begin, &end, &offset) != 3) continue;
-      if (address < begin || address >= end || !line.ends_with(breakpoints.file)) continue;
-      const std::uint64_t file_offset = address - begin + offset;
-      std::array<char, breakpoint_size> instruction;
-      for (std::size_t i = 0; i < breakpoint_size; ++i) {
-        const auto original = breakpoints.originals.find(file_offset + i);
-        if (original == breakpoints.originals.end()) return false;
-        instruction[i] = original->second;
-      }
-      send(breakpoint_mark, std::to_string(file_offset));
-      const int memory = open((proc_folder + "/mem").c_str(), O_WRONLY | O_CLOEXEC);
-      const bool is_restored =
-          pwrite(memory, instruction.data(), breakpoint_size, off_t(address)) == ssize_t(breakpoint_size);
-      close(memory);
-      return is_restored && ptrace(PTRACE_SETREGSET, process, NT_PRSTATUS, &register_set) == 0;
-    }
-#endif
-    return false;
-  }
-
   void count_stop(const std::string& cause) {
     if (++stops_[cause] == max_stops_per_cause) send(slowed_mark, "");
   }
@@ -362,7 +320,7 @@ class FileTracer {
 
 // The tracer's main function, which runs in its own process. It forks a child that executes the command, and exits when
 // that child does, with 0 if it succeeded.
-[[noreturn]] void run_tracer(const std::vector<std::string>& folders, const Breakpoints& breakpoints, int record_fd,
+[[noreturn]] void run_tracer(const std::vector<std::string>& folders, BreakpointTracer& breakpoints, int record_fd,
                              const std::function<void()>& exec_command) {
   int ready[2] = {-1, -1};
   char is_traced = 0;
@@ -379,9 +337,12 @@ class FileTracer {
   is_traced = ptrace(PTRACE_SEIZE, process, 0, options) == 0;
   [[maybe_unused]] const auto written = write(ready[1], &is_traced, 1);
   FileTracer tracer(folders, record_fd);
+  breakpoints.start();
   while (true) {
+    breakpoints.renew_if_due();
     int status = 0;
     const pid_t tracee = waitpid(-1, &status, __WALL);
+    if (tracee < 0 && errno == EINTR) continue;
     if (tracee < 0) _exit(127);
     if (!WIFSTOPPED(status)) {
       if (tracee == process) _exit(status == 0 ? 0 : 1);
@@ -392,7 +353,7 @@ class FileTracer {
     if (event == PTRACE_EVENT_CLONE || event == PTRACE_EVENT_FORK || event == PTRACE_EVENT_VFORK)
       tracer.count_stop("new threads and processes");
     const bool is_stopped = event == PTRACE_EVENT_STOP && signal != SIGTRAP;  // by job control, until it's continued
-    const bool forwards_signal = event == 0 && !(signal == SIGTRAP && tracer.remove_breakpoint(tracee, breakpoints));
+    const bool forwards_signal = event == 0 && !(signal == SIGTRAP && breakpoints.remove_breakpoints(tracee));
     ptrace(is_stopped ? PTRACE_LISTEN : PTRACE_CONT, tracee, 0, forwards_signal ? signal : 0);
   }
 }
@@ -481,6 +442,16 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
 
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders,
                        const Breakpoints& breakpoints) {
+  BreakpointTracer tracer(breakpoints);
+  WatchedRun run = watched_run(command, limit_s, folders, tracer);
+  for (const CodeActivity& code : tracer.activity()) {
+    if (code.hits > 0) run.hit_breakpoints.push_back(code.offset);
+  }
+  return run;
+}
+
+WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders,
+                       BreakpointTracer& breakpoints) {
   constexpr int tick_ms = 5;
   const MemoryFile records, output;
   const Command portable = for_busybox_env(command);
@@ -511,8 +482,6 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
       run.missing.push_back(record.substr(1));
     } else if (record[0] == created_mark) {
       run.created.push_back(record.substr(1));
-    } else if (record[0] == breakpoint_mark) {
-      run.hit_breakpoints.push_back(std::stoull(record.substr(1)));
     } else {
       (record[0] == read_mark     ? run.files
        : record[0] == listed_mark ? run.folders
