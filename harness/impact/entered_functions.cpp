@@ -1,11 +1,14 @@
 #include "harness/impact/entered_functions.h"
 
 #include <fmt/format.h>
+#include <sched.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <functional>
+#include <numeric>
 #include <optional>
 #include <set>
 #include <sstream>
@@ -16,8 +19,13 @@
 #include "harness/impact/binary/symbols.h"
 #include "harness/impact/binary/trapped_copy.h"
 #include "harness/impact/executed_functions.h"
+#include "harness/pairing/pairs.h"
+#include "harness/process/breakpoint_tracer.h"
+#include "harness/process/machine.h"
+#include "harness/process/machine_queue.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/started_program.h"
+#include "harness/process/temporary.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/git/file_kinds.h"
 #include "harness/versions/git/source_functions.h"
@@ -61,44 +69,81 @@ class ProjectFunctions {
   std::vector<std::string> go_modules_;
 };
 
-// Runs a copy of the executable that has a breakpoint in each of the project's functions.
-std::optional<FunctionNameSet> entered_machine_code(const Arm& original, const Benchmark& benchmark, double seconds,
-                                                    const ProjectFunctions& project) {
+struct WatchedFunctions {
+  std::multimap<std::string, CodeActivity> entered;  // by readable name, which overloads share
+  Launch launch;
+};
+
+// Runs a copy of the executable in which the functions that `is_watched` accepts are filled with breakpoints.
+std::optional<WatchedFunctions> watch_machine_code(const Arm& original, const LaunchRequest& request,
+                                                   const std::function<bool(const std::string&)>& is_watched,
+                                                   std::optional<BreakpointRenewal> renewal) {
   std::error_code ignored;
   const std::string executable = fs::path(original.suite.folder) / program_path(original.suite.command);
   const std::string suffix = fmt::format("{}{}-entered", trapped_ending, getpid());
   const Symbols symbols(executable);
-  std::string bytes = whole_file(executable).value_or("");
+  const std::string bytes = whole_file(executable).value_or("");
   const InstructionSet* const instructions = instruction_set_of(bytes);
-  if (instructions == nullptr) return std::nullopt;
+  if (instructions == nullptr || !fs::path(program_path(original.suite.command)).is_relative()) return std::nullopt;
   const std::string_view breakpoint = instructions->breakpoint;
-  Breakpoints breakpoints{.file = fs::weakly_canonical(executable + suffix, ignored)};
+  std::string trapped = bytes;
+  std::map<std::uint64_t, std::string> originals;
   for (const std::string& name : symbols.names()) {
-    if (!project.has(function_name(name))) continue;
+    if (!is_watched(function_name(name))) continue;
     for (const FilePart& range : symbols.places_of({name}).value_or(std::vector<FilePart>())) {
-      for (std::size_t i = 0; i < breakpoint.size() && range.offset + i < bytes.size(); ++i)
-        breakpoints.originals.try_emplace(range.offset + i, std::exchange(bytes[range.offset + i], breakpoint[i]));
+      if (range.offset + range.size > bytes.size()) return std::nullopt;
+      // A function that contains the benchmark's loop is entered before the timing, so its start doesn't show enough.
+      const std::size_t size = renewal ? range.size : std::min<std::size_t>(range.size, breakpoint.size());
+      if (!originals.try_emplace(range.offset, bytes, range.offset, size).second) continue;
+      for (std::size_t i = 0; i < size; ++i) trapped[range.offset + i] = breakpoint[i % breakpoint.size()];
     }
   }
-  if (breakpoints.originals.empty()) return std::nullopt;
+  if (originals.empty()) return std::nullopt;
   const struct FileRemover {
-    const std::string& file;
+    std::string file;
     ~FileRemover() { unlink(file.c_str()); }
-  } copy{breakpoints.file};
-  std::ofstream(copy.file, std::ios::binary) << bytes;
+  } copy{fs::weakly_canonical(executable + suffix, ignored)};
+  std::ofstream(copy.file, std::ios::binary) << trapped;
   fs::permissions(copy.file, fs::perms::owner_all, ignored);
   Arm arm = original;
   arm.suite.command[program_index(arm.suite.command)] += suffix;
+  const PreparedLaunch prepared(arm.suite, arm.listing, request);
+  Command command = prepared.command();
+  if (renewal) command.cores = {renewal->core};
+  BreakpointTracer tracer(copy.file, std::move(originals), renewal);
+  const WatchedRun run = watched_run(command, arm.suite.limit_s, {}, tracer);
+  if (!run.has_succeeded) return std::nullopt;
+  Outcome outcome;
+  outcome.output = run.output;
+  WatchedFunctions watched{{}, prepared.finish(outcome)};
+  for (const CodeActivity& code : tracer.activity()) {
+    if (code.hits > 0) watched.entered.emplace(function_name(symbols.at(code.offset)), code);
+  }
+  return watched;
+}
+
+LaunchRequest watched_request(const Arm& arm, const Benchmark& benchmark, double seconds) {
   LaunchRequest request;
   request.benchmarks = {benchmark};
   request.lane_arguments = arm.lane_arguments;
   request.min_time_s = seconds;
-  const PreparedLaunch prepared(arm.suite, arm.listing, std::move(request));
-  const WatchedRun run = watched_run(prepared.command(), arm.suite.limit_s, {}, breakpoints);
-  if (!run.has_succeeded) return std::nullopt;
+  return request;
+}
+
+std::optional<FunctionNameSet> entered_machine_code(const Arm& arm, const Benchmark& benchmark, double seconds,
+                                                    const ProjectFunctions& project) {
+  const auto is_watched = [&](const std::string& function) { return project.has(function); };
+  const auto watched = watch_machine_code(arm, watched_request(arm, benchmark, seconds), is_watched, std::nullopt);
+  if (!watched) return std::nullopt;
   FunctionNameSet entered;
-  for (const std::uint64_t offset : run.hit_breakpoints) entered.insert(function_name(symbols.at(offset)));
+  for (const auto& [function, code] : watched->entered) entered.insert(function);
   return entered;
+}
+
+LaunchRequest long_watched_request(const Task& task) {
+  LaunchRequest request = watched_request(*task.head_arm, task.head, task.head_arm->suite.long_run_s);
+  request.is_plain = true;
+  return request;
 }
 
 // In the old version, only calls during the measurement count. In the new version, every call counts.
@@ -125,7 +170,7 @@ std::vector<std::string> functions_no_longer_entered(const Task& task, const Ver
   if (!base.footprints->of(*task.base_arm, task.base).functions.empty()) {
     before = entered_script_code(*task.base_arm, task.base, base, TrialLength::brief);
     if (before) now = entered_script_code(*task.head_arm, task.head, head, TrialLength::full);
-  } else if (fs::path(program_path(task.base_arm->suite.command)).is_relative()) {
+  } else {
     constexpr double brief_s = 0.01;
     before = entered_machine_code(*task.base_arm, task.base, brief_s, ProjectFunctions(*base.footprints));
     if (before) {
@@ -136,6 +181,56 @@ std::vector<std::string> functions_no_longer_entered(const Task& task, const Ver
   if (!now) return {};
   std::erase_if(*before, [&](const std::string& function) { return now->contains(function); });
   return {before->begin(), before->end()};
+}
+
+std::vector<std::string> only_project_functions(std::vector<std::string> functions, const Version& version) {
+  const ProjectFunctions project(*version.footprints);
+  std::erase_if(functions, [&](const std::string& function) { return !project.has(function); });
+  return functions;
+}
+
+// Native tools don't report when they time, only for how long. But it's the last long thing that they do.
+std::optional<TimedFunctions> timed_machine_functions(const Task& task, const std::vector<std::string>& functions) {
+  FunctionNameSet plain_names;
+  for (const std::string& function : functions) plain_names.insert(last_name(function));
+  const auto is_watched = [&](const std::string& function) { return plain_names.contains(last_name(function)); };
+  const LaunchRequest request = long_watched_request(task);
+  const std::vector<int> cores = cores_for_untimed(machine_users(), measuring_cores(), allowed_cores());
+  const BreakpointRenewal renewal{cores.empty() ? sched_getcpu() : cores.back(), task.head.clock == wall_clock};
+  const auto watched = watch_machine_code(*task.head_arm, request, is_watched, renewal);
+  if (!watched || !watched->launch.failure.empty()) return std::nullopt;
+  const Sample& times = primary_sample(watched->launch);
+  if (times.series.kind != MetricKind::time) return std::nullopt;
+  const double operations = double(times.iterations) * double(times.values.size());
+  const double timed_s = std::max(double(times.iterations) * std::reduce(times.values.begin(), times.values.end()),
+                                  request.min_time_s / 2);
+  TimedFunctions timed;
+  for (const auto& [function, code] : watched->entered) {
+    // Code that ran about as often as timed code would may only be idle because of a slow teardown.
+    const bool ran_often = code.hits >= std::min(timed_s / breakpoint_period_s, operations) / 2;
+    timed[function] |= ran_often || code.idle_s < 0.8 * timed_s;
+  }
+  return timed;
+}
+
+std::optional<TimedFunctions> timed_script_functions(const Task& task, const Version& head) {
+  const PreparedLaunch prepared(task.head_arm->suite, task.head_arm->listing, long_watched_request(task));
+  const TemporaryFolder folder;
+  Command command = prepared.command();
+  record_functions(command, folder.path + "/functions", head.footprints->folders().root);
+  if (!prepared.finish(run(command, prepared.limits())).failure.empty()) return std::nullopt;
+  const ExecutedFunctions executed = read_executed_functions(folder.path + "/functions");
+  if (executed.benchmarks.empty()) return std::nullopt;
+  TimedFunctions functions;
+  const auto add = [&](const std::vector<std::string>& ids, bool is_timed) {
+    for (const std::string& name : executed.names_of({ids.begin(), ids.end()})) functions[name] |= is_timed;
+  };
+  add(executed.beside, true);  // A worker thread doesn't know when the timing begins.
+  for (const ExecutedFunctions::BenchmarkRun& benchmark : executed.benchmarks) {
+    add(benchmark.before, false);
+    add(benchmark.measured, true);
+  }
+  return functions;
 }
 
 }  // namespace harness

@@ -4,11 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
-#include <utility>
 
+#include "harness/impact/entered_functions.h"
+#include "harness/languages/language.h"
 #include "harness/notice.h"
 #include "harness/versions/git/source_functions.h"
 
@@ -19,15 +21,20 @@ constexpr Notice<std::size_t, std::size_t, std::string> some_functions_are_uncov
     "N052", "no benchmark runs {} of the {} changed functions: {}", {"unrun", "changed", "functions"}};
 constexpr Notice<std::string> one_function_is_uncovered{
     "N052", "no benchmark runs the changed function {}", {"functions"}};
+constexpr Notice<std::string> functions_are_untimed{
+    "N054", "changed code that runs before the timing, but not during it, isn't covered: {}", {"functions"}};
 
-std::vector<Finding> uncovered_findings(std::vector<std::string> uncovered, std::size_t changed) {
+std::string first_function_names(std::vector<std::string> names) {
   constexpr std::size_t max_named = 3;
+  const std::string others = names.size() > max_named ? fmt::format(" and {} more", names.size() - max_named) : "";
+  names.resize(std::min(names.size(), max_named));
+  return fmt::format("{}{}", fmt::join(names, ", "), others);
+}
+
+std::vector<Finding> uncovered_findings(const std::vector<std::string>& uncovered, std::size_t changed) {
   if (uncovered.empty()) return {};
   if (changed == 1) return {one_function_is_uncovered("", uncovered[0])};
-  const std::size_t count = uncovered.size();
-  uncovered.resize(std::min(count, max_named));
-  const std::string others = count > max_named ? fmt::format(" and {} more", count - max_named) : "";
-  return {some_functions_are_uncovered("", count, changed, fmt::format("{}{}", fmt::join(uncovered, ", "), others))};
+  return {some_functions_are_uncovered("", uncovered.size(), changed, first_function_names(uncovered))};
 }
 
 // Returns the plain names of the edited functions that are among `symbols`, or may have been inlined into them.
@@ -35,6 +42,28 @@ std::set<std::string> edited_among(const std::vector<std::string>& symbols, cons
   std::set<std::string> names;
   for (const std::string& function : edited.likeliest_first(symbols)) names.insert(last_name(function));
   return names;
+}
+
+// Like timed_machine_functions(), but has the plain names of the edited functions, wherever they were inlined.
+std::optional<TimedFunctions> timed_edits(const Task& task, const std::vector<std::string>& changed,
+                                          const EditedFunctions& edited) {
+  std::set<std::string> watched;
+  for (const std::string& symbol : changed) watched.insert(last_name(symbol));
+  std::optional<TimedFunctions> symbols = timed_machine_functions(task, changed);
+  if (!symbols || edited.names().empty()) return symbols;
+  const auto is_edited = [&](const std::string& name) { return std::ranges::count(edited.names(), name) > 0; };
+  TimedFunctions functions;
+  for (const auto& [symbol, is_timed] : *symbols) {
+    const std::set<std::string> names = edited_among({symbol}, edited);
+    // If no edit explains why timed code differs, any edited function may have been inlined into it.
+    if (is_timed && std::ranges::none_of(names, is_edited)) return std::nullopt;
+    const std::string own_name = last_name(symbol);
+    for (const std::string& name : names) {
+      // A caller's own edit explains its change, so a callee with a symbol is judged by that symbol.
+      if (name == own_name || !is_edited(own_name) || !watched.contains(name)) functions[name] |= is_timed;
+    }
+  }
+  return functions;
 }
 
 }  // namespace
@@ -48,7 +77,7 @@ std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, con
     for (const auto& [name, has_run] : changed) {
       if (!has_run) uncovered.push_back(name);
     }
-    return uncovered_findings(std::move(uncovered), changed.size());
+    return uncovered_findings(uncovered, changed.size());
   }
   std::set<std::string> reached;
   for (const Task& task : measured) {
@@ -66,7 +95,47 @@ std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, con
                               watched = edited_among(analysis.changed_functions(), edited);
   std::erase_if(uncovered,
                 [&](const std::string& name) { return reachable.contains(name) && !watched.contains(name); });
-  return uncovered_findings(std::move(uncovered), all.size());
+  return uncovered_findings(uncovered, all.size());
+}
+
+std::vector<Finding> find_untimed_functions(const VersionPair& sides, const ImpactAnalysis& analysis,
+                                            std::span<const Task> measured, Launcher& launcher, double limit_s) {
+  if (measured.empty() || !sides.head.footprints || !launcher.measures()) return {};
+  const auto is_linked = [](const Task& task) { return language_of(task.head_arm->suite.kind).is_linked; };
+  std::vector<std::string> candidates = sides.edited.names();
+  // The edits of Go aren't known, and an edited constant belongs to no function.
+  if (candidates.empty() && std::ranges::any_of(measured, is_linked))
+    candidates = only_project_functions(analysis.changed_functions(), sides.head);
+  for (const auto& [name, has_run] : analysis.changed_script_functions({})) {
+    if (has_run) candidates.push_back(name);
+  }
+  std::set<std::string> not_seen_timed(candidates.begin(), candidates.end()), untimed;
+  const auto is_open = [&](const std::string& name) { return not_seen_timed.contains(name); };
+  const Deadline start = launcher.now();
+  constexpr int runs_without_limit = 3;
+  for (int runs = 0; const Task& task : measured) {
+    // A benchmark that can't be watched may time any function.
+    if (not_seen_timed.empty() || is_whole_program(task.head_arm->suite.kind)) return {};
+    const bool is_compiled = is_linked(task);
+    if ((is_compiled || !sides.edited.names().empty()) && !analysis.knows_cause(task)) return {};
+    const std::vector<std::string> changed = analysis.changed_functions(task);
+    if (is_compiled && std::ranges::none_of(changed, is_open) &&
+        std::ranges::none_of(edited_among(changed, sides.edited), is_open))
+      continue;
+    // Most changes have no such function, so the search for a first one only gets a part of the time.
+    const double allowed_s = untimed.empty() ? limit_s / 8 : limit_s;
+    if (++runs > runs_without_limit && seconds_since(launcher, start) > allowed_s) return {};
+    const auto functions =
+        is_compiled ? timed_edits(task, changed, sides.edited) : timed_script_functions(task, sides.head);
+    if (!functions) return {};
+    for (const auto& [name, is_timed] : *functions) {
+      if (is_timed) not_seen_timed.erase(name);
+      untimed.insert(name);
+    }
+    std::erase_if(untimed, std::not_fn(is_open));
+  }
+  if (untimed.empty()) return {};
+  return {functions_are_untimed("", first_function_names({untimed.begin(), untimed.end()}))};
 }
 
 }  // namespace harness

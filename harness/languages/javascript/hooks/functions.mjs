@@ -222,4 +222,6 @@ export function startFunctions() {
   attempt(() => functions?.startMeasuring());
   return () => attempt(() => functions?.endMeasuring());
 }
+// Counts the benchmark's calls so far as calls before it, unless V8 wouldn't report those functions again.
+export const endWarmUp = () => attempt(() => onlyFirstCalls || functions?.startMeasuring());
 export const tellFunctions = (benchmark) => attempt(() => functions?.tell(benchmark));

@@ -27,6 +27,9 @@ class NullRecorder:
     def benchmark(self, name: str) -> Iterator[None]:
         yield
 
+    def end_warm_up(self) -> None:
+        """Counts the benchmark's calls so far as calls before it."""
+
     def forget_children(self) -> None:
         """Ignores the child processes that have ended so far, because they ran none of the project's code."""
 
@@ -179,6 +182,8 @@ class Recorder(NullRecorder):
         from swarmperf_sources import Sources  # only trials need it
         self.file, self.root, self.read = file, root + "/", Sources
         self.ran: Codes = set()
+        self.before: Codes = set()
+        self.inspected: Codes = set()
         self.benchmarks: List[Tuple[str, Codes, Codes]] = []  # the name, the functions that ran before it, and those that ran in it
         self.forget_children()
         # These modules are already loaded, so we don't know which functions ran during their import. pytest itself imports pluggy, for example.
@@ -194,6 +199,7 @@ class Recorder(NullRecorder):
             if arguments[1] == "__code__":
                 codes = [part for part in gc.get_referents(arguments[0]) if isinstance(part, CodeType)]
                 self.ran.update(map(location_of, codes))
+                self.inspected.update(map(location_of, codes))
         elif event == "exec" or event == "function.__new__":
             if isinstance(arguments[0], CodeType):
                 self.calls.load(arguments[0])
@@ -212,9 +218,14 @@ class Recorder(NullRecorder):
 
     @contextlib.contextmanager
     def benchmark(self, name: str) -> Iterator[None]:
-        before = self.take_calls()
+        self.before = self.take_calls()
         yield
-        self.benchmarks.append((name, before, self.take_calls()))
+        self.benchmarks.append((name, self.before, self.take_calls()))
+
+    def end_warm_up(self) -> None:
+        if isinstance(self.calls, AllCalls):  # The others wouldn't report a function again.
+            self.before |= self.take_calls()
+            self.ran.update(self.inspected)  # Their compiled copies may run at any time.
 
     def report(self) -> None:
         # Child processes aren't traced.
