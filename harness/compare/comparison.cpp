@@ -386,6 +386,14 @@ ComparisonEvidence measure(const ComparisonContext& context, const ComparisonOpt
   collected.diagnostics.add(run_late_checks({sides, benchmarks.base_arms, benchmarks.head_arms, selected,
                                              timed ? not_skipped : selected, collected.evidence, policy, max_cores},
                                             tools));
+  const bool has_slowdown = std::ranges::any_of(collected.evidence, [&](const gate::Evidence& one) {
+    return gate::decide(one, context.policy, today()).verdict == VerdictKind::slower;
+  });
+  if (request.pair.empty() && shard.of == 1 && timed && rule == nullptr && !has_slowdown) {
+    const double limit_s = std::max(10.0, std::min(measured.measuring_s, limit.left_s()));
+    for (const Finding& note : find_untimed_functions(sides, impact, not_skipped, tools.launcher, limit_s))
+      collected.diagnostics.add(collected.coverage_notes.emplace_back(note));
+  }
   if (request.pair.empty() && shard.of == 1)
     collected.changed_files = account_for_changes(sides.base, sides.head, selected, not_skipped);
   for (BenchmarkState& state : paired.states) {

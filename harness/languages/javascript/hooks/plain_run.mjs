@@ -1,6 +1,7 @@
 // One unbroken run of a function, whose result is the mean of all calls. Unlike the median of batches, it includes costs
 // that come rarely, such as a flush or a garbage collection.
 import {waitForOther} from "./beside.mjs";
+import {endWarmUp} from "./functions.mjs";
 
 const batchSeconds = 0.005;
 const warmUpSeconds = 0.1;  // as in Vitest; any cost that comes later is part of the result
@@ -34,6 +35,7 @@ export class PlainRun {
     this.#total += elapsed;
     this.#calls += this.#operations;
     if (!this.#isWarm && Math.max(this.#total, ended - this.#started) >= warmUpSeconds) {
+      endWarmUp();
       waitForOther(this.#now);
       this.#isWarm = true;
       this.#total = this.#calls = 0;

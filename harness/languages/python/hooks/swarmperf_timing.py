@@ -5,6 +5,8 @@ import sys
 import time
 from typing import Callable, Tuple
 
+from swarmperf_functions import recorder
+
 Timer = Callable[[], float]
 
 BATCH_S = 0.005
@@ -34,6 +36,7 @@ def plain_run(seconds: float, time_calls: Callable[[int], float], fixed_calls: i
     As in the tools themselves, the first call doesn't count: it may import, compile or fill a cache.
     """
     run_for(JIT_WARM_UP_S if HAS_JIT else 0, time_calls, fixed_calls)
+    recorder.end_warm_up()
     return run_for(seconds, time_calls, fixed_calls)
 
 
