@@ -39,7 +39,9 @@ if(PROJECT_IS_TOP_LEVEL)  # what warns a project that takes this one in is not i
   # A build folder that CI began stays strict. Otherwise a new file compiles all others again, with other flags.
   option(SWARMPERF_STRICT "A warning is an error" OFF)
   # What is packed has other batches, about which g++ 12 gives false alarms; the tests compile the same sources strictly.
-  if(DEFINED ENV{CI} AND NOT SWARMPERF_STATIC)
+  # The program alone has the tests' batches, and shares their objects if it's strict, too. That's only safe with their compiler.
+  set(kind_of_build "${SWARMPERF_PARTS} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}")
+  if(DEFINED ENV{CI} AND (NOT SWARMPERF_STATIC OR kind_of_build STREQUAL "tool x86_64 GNU 12.2.0"))
     set(SWARMPERF_STRICT ON CACHE BOOL "A warning is an error" FORCE)
   endif()
   if(SWARMPERF_STRICT)
