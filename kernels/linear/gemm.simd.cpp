@@ -25,6 +25,10 @@ constexpr size row_limit = GemmBlock::rows / 2;
 #else
 constexpr size row_limit = GemmBlock::rows / 4;
 #endif
+// A shallow product, such as an update of weights, mostly moves C. With AVX2 it takes few rows at a time, which the
+// processor follows by itself, and asks for nothing ahead of time.
+constexpr size shallow_rows = 24;
+bool is_shallow(const Gemm& g) { return lanes<float> == 8 && g.k <= 64 && g.m > row_limit; }
 static_assert(shape.rows <= GemmBlock::padding && GemmBlock::padding % wide == 0);
 // What gemm_workspace_floats() reckons with: row_block() takes up to twice the limit.
 static_assert(2 * row_limit <= GemmBlock::rows && depth_limit <= GemmBlock::depth);
@@ -183,6 +187,7 @@ size depth_block(const Gemm& g) {
 // then used up one after the other and share one place, which stays in the caches. A shallow block of A better fits the
 // first level.
 size row_block(const Gemm& g, size depth) {
+  if (is_shallow(g)) return shallow_rows;
   constexpr size deep = 128, whole = 262144;
   const bool is_one = g.m <= 2 * row_limit && g.k >= deep && g.m * depth <= whole;
   return is_one ? round_up(g.m, shape.rows) : even_block(g.m, row_limit, shape.rows);
@@ -214,7 +219,9 @@ void block(const Gemm& g, const Block& s, Operands& o, const float* panels, floa
     o.c = g.c + s.i * g.c_stride + s.j + x;
     o.read = Read::far;
     o.next_rows = 0;
-    if (next >= s.n) {
+    if (is_shallow(g)) {
+      o.read = Read::near;
+    } else if (next >= s.n) {
       if (s.i + s.m < g.m) ask_for_panel(o, s, panels, wide);
     } else if (!copies) {
       ask_for_panel(o, s, panels + next / wide * panel_step, wide);
