@@ -71,6 +71,25 @@ namespace {
 
 using size = std::size_t;
 
+// The index i + offset in an unrolled loop, to be added to a pointer. For WebAssembly, clang would compute each such
+// address anew, in two or three instructions. If it can't see through p + i, the offset becomes part of the access.
+#ifdef __wasm_simd128__
+struct UnrolledIndex {
+  size i, offset;
+};
+template <class T>
+KERNEL_INLINE T* operator+(T* p, UnrolledIndex index) {
+  p += index.i;
+  asm("" : "+r"(p));
+  return p + index.offset;
+}
+KERNEL_INLINE UnrolledIndex unrolled_index(size i, size offset) { return {i, offset}; }
+inline constexpr bool is_wasm_simd = true;
+#else
+KERNEL_INLINE size unrolled_index(size i, size offset) { return i + offset; }
+inline constexpr bool is_wasm_simd = false;
+#endif
+
 #ifdef KERNEL_ARCH
 
 template <class T>
@@ -313,7 +332,11 @@ KERNEL_INLINE vec<float> where_positive(vec<float> x, vec<float> yes) {
 #elif defined(__AVX2__)
   return _mm256_and_ps(_mm256_cmp_ps(x, _mm256_setzero_ps(), _CMP_GT_OQ), yes);
 #else
-  return _mm_and_ps(_mm_cmpgt_ps(x, _mm_setzero_ps()), yes);
+  __m128 is_positive = _mm_cmpgt_ps(x, _mm_setzero_ps());
+#ifdef __EMSCRIPTEN__
+  asm("" : "+r"(is_positive));  // clang would make a selection of it, which takes Node 20 three instructions.
+#endif
+  return _mm_and_ps(is_positive, yes);
 #endif
 }
 

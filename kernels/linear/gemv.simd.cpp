@@ -34,7 +34,7 @@ void along(const Gemv& g, const float* a, float* y) {
 }  // namespace
 
 void gemv_in(const Gemv& g) {
-  constexpr size together = 8;
+  constexpr size together = is_wasm_simd ? 4 : 8;  // Node 20 loads all rows first, and has no registers for eight.
   if (g.transpose) return transposed(g);
   size i = 0;
   for (; i + together <= g.m; i += together) along<together>(g, g.a + i * g.a_stride, g.y + i);

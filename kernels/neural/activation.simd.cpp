@@ -7,14 +7,19 @@
 namespace kernels::KERNEL_ISA {
 namespace {
 
-// y[i] = f(a[i], b[i]), four vectors at a time.
+// y[i] = f(a[i], b[i]), several vectors at a time.
 template <class F>
 KERNEL_INLINE void map_two(const float* a, const float* b, float* y, size n, F f) {
-  constexpr size step = lanes<float>, together = 4;
+  constexpr size step = lanes<float>, together = is_wasm_simd ? 8 : 4;
   size i = 0;
   for (; i + together * step <= n; i += together * step) {
     vec<float> v[together];
-    KERNEL_UNROLL for (size k = 0; k < together; ++k) v[k] = f(load(a + i + k * step), load(b + i + k * step));
+    KERNEL_UNROLL for (size k = 0; k < together; ++k) {
+      const auto at = unrolled_index(i, k * step);
+      v[k] = f(load(a + at), load(b + at));
+      if (is_wasm_simd) store(y + at, v[k]);  // Otherwise Node 20 puts all loads first, which takes longer.
+    }
+    if (is_wasm_simd) continue;
     KERNEL_UNROLL for (size k = 0; k < together; ++k) store(y + i + k * step, v[k]);
   }
   for (; i + step <= n; i += step) store(y + i, f(load(a + i), load(b + i)));

@@ -13,7 +13,7 @@ KERNEL_INLINE void sweep(size n, Whole whole, Part part) {
   constexpr size step = lanes<float>;
   size i = 0;
   for (; i + together * step <= n; i += together * step) {
-    KERNEL_UNROLL for (size k = 0; k < together; ++k) whole(i + k * step);
+    KERNEL_UNROLL for (size k = 0; k < together; ++k) whole(unrolled_index(i, k * step));
   }
   for (; i + step <= n; i += step) whole(i);
   if (i < n) part(i, n - i);
@@ -34,10 +34,11 @@ KERNEL_INLINE float squares_of_block(const float* x, size n, float scale) {
   vec<float> total[chains];
   KERNEL_UNROLL for (size c = 0; c < chains; ++c) total[c] = vec<float>(0.0f);
   size i = 0;
-  for (; i + chains * step <= n; i += chains * step) {
-    KERNEL_UNROLL for (size c = 0; c < chains; ++c) {
-      const vec<float> v = load(x + i + c * step) * vec<float>(scale);
-      total[c] = fma(v, v, total[c]);
+  constexpr size vectors = is_wasm_simd ? 2 * chains : chains;  // They share V8's check for interrupts.
+  for (; i + vectors * step <= n; i += vectors * step) {
+    KERNEL_UNROLL for (size c = 0; c < vectors; ++c) {
+      const vec<float> v = load(x + unrolled_index(i, c * step)) * vec<float>(scale);
+      total[c % chains] = fma(v, v, total[c % chains]);
     }
   }
   float result = sum((total[0] + total[1]) + (total[2] + total[3]));
@@ -56,8 +57,8 @@ double squares(const float* x, size n, float scale) {
 
 void axpy(float alpha, const float* x, float* y, std::size_t n) {
   const vec<float> a(alpha);
-  sweep<4>(
-      n, [=](size i) { store(y + i, fma(a, load(x + i), load(y + i))); },
+  sweep<is_wasm_simd ? 16 : 4>(
+      n, [=](auto i) { store(y + i, fma(a, load(x + i), load(y + i))); },
       [=](size i, size k) { store_some(y + i, fma(a, load_some(x + i, k), load_some(y + i, k)), k); });
 }
 
@@ -73,7 +74,7 @@ void momentum_step(const Momentum& how, const float* gradient, float* velocity, 
   const vec<float> rate(-how.rate), momentum(how.momentum);
   sweep<4>(
       n,
-      [=](size i) {
+      [=](auto i) {
         const vec<float> v = fma(momentum, load(velocity + i), load(gradient + i));
         store(velocity + i, v);
         store(weights + i, fma(rate, v, load(weights + i)));
@@ -97,7 +98,7 @@ void adam_step(const Adam& how, const float* gradient, float* first, float* seco
   };
   sweep<1>(
       n,
-      [=](size i) {
+      [=](auto i) {
         vec<float> m = load(first + i), v = load(second + i), w = load(weights + i);
         step(load(gradient + i), m, v, w);
         store(first + i, m);
