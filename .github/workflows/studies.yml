@@ -109,6 +109,10 @@ jobs:
           https://github.com/mamba-org/micromamba-releases/releases/latest/download/micromamba-linux-64 &&
           chmod +x /usr/local/bin/micromamba
       - uses: actions/checkout@v7
+      - uses: actions/setup-go@v6
+        with: {go-version: stable, cache: false}
+      - name: install uv, without which its tests are skipped
+        run: apt-get install --yes --no-install-recommends python3-pip && python3 -m pip install --break-system-packages uv
       - name: test
         run: git config --global --add safe.directory "$PWD" && scripts/weekly
   sanitizers:

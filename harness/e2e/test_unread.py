@@ -109,7 +109,9 @@ int main(int, char** arguments) {
   sock_filter rules[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, REFUSED, 0, 1),
                          BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
   sock_fprog program = {4, rules};
-  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program)) return 99;
+  const auto filter = [&] { return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program); };
+  // Root needn't give up new privileges, so sudo keeps working.
+  if (filter() && (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || filter())) return 99;
   execv(arguments[1], arguments + 1);
 }
 """
