@@ -24,4 +24,3 @@ pages:
       swarmperf report --repository "$CI_PROJECT_URL" --out "$CI_PROJECT_DIR/public/index.html"
   artifacts:
     paths: [public/]
-    reports: null
