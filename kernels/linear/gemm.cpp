@@ -69,7 +69,8 @@ std::atomic<ShareOut> asked{nullptr};
 
 void gemm_here(const Gemm& g) {
   thread_local Workspace workspace;
-  float* memory = workspace.at_least(gemm_workspace_floats(g));
+  const bool is_row_in_place = g.m == 1 && !g.transpose_a && !g.transpose_b;
+  float* memory = is_row_in_place ? nullptr : workspace.at_least(gemm_workspace_floats(g));
   if (g.packed) {
     gemm_in[g.packed->isa()](g, memory);
   } else {

@@ -12,7 +12,6 @@ struct Mlp::Layer {
   Layer(std::size_t in, std::size_t out, std::size_t batch)
       : inputs(in),
         outputs(out),
-        weights(in * out),
         bias(out),
         weights_gradient(in * out),
         bias_gradient(out),
@@ -26,23 +25,35 @@ struct Mlp::Layer {
   bool packed_is_current = false;
 };
 
-Mlp::Mlp(std::vector<std::size_t> widths, std::size_t batch_max, Activation hidden, std::uint64_t seed)
-    : batch_max_(batch_max), hidden_(hidden) {
+static void check_matrix_size(std::size_t rows, std::size_t columns) {
+  KERNEL_CHECK(rows >= 1 && columns >= 1, "Mlp: a layer has at least one value");
+  KERNEL_CHECK(rows < PTRDIFF_MAX / 16 / columns, "Mlp: a layer exceeds the address space");
+}
+
+std::vector<std::vector<float>> initial_weights(const std::vector<std::size_t>& widths, std::uint64_t seed) {
   KERNEL_CHECK(widths.size() >= 2, "Mlp: give at least the widths of input and output");
-  KERNEL_CHECK(batch_max >= 1, "Mlp: a batch has at least one row");
+  std::vector<std::vector<float>> layers(widths.size() - 1);
   std::uint64_t state = seed * 0x9e3779b97f4a7c15u + 1;
-  for (std::size_t i = 0; i + 1 < widths.size(); ++i) {
-    std::size_t floats = 0;
-    KERNEL_CHECK(widths[i] >= 1 && widths[i + 1] >= 1, "Mlp: a layer has at least one value");
-    KERNEL_CHECK(!__builtin_mul_overflow(widths[i], widths[i + 1], &floats) && floats < PTRDIFF_MAX / 16 &&
-                     !__builtin_mul_overflow(batch_max, widths[i + 1], &floats) && floats < PTRDIFF_MAX / 16,
-                 "Mlp: a layer exceeds the address space");
-    layers_.push_back(std::make_unique<Layer>(widths[i], widths[i + 1], batch_max));
+  for (std::size_t i = 0; i < layers.size(); ++i) {
+    check_matrix_size(widths[i], widths[i + 1]);
+    layers[i].resize(widths[i] * widths[i + 1]);
     const float scale = std::sqrt(6.0f / float(widths[i]));
-    for (float& w : layers_.back()->weights) {
+    for (float& w : layers[i]) {
       state = state * 6364136223846793005u + 1442695040888963407u;
       w = scale * (float(state >> 40) * 0x1p-23f - 1.0f);
     }
+  }
+  return layers;
+}
+
+Mlp::Mlp(std::vector<std::size_t> widths, std::size_t batch_max, Activation hidden, std::uint64_t seed)
+    : batch_max_(batch_max), hidden_(hidden) {
+  KERNEL_CHECK(batch_max >= 1, "Mlp: a batch has at least one row");
+  std::vector<std::vector<float>> initial = initial_weights(widths, seed);
+  for (std::size_t i = 0; i < initial.size(); ++i) {
+    check_matrix_size(batch_max, widths[i + 1]);
+    layers_.push_back(std::make_unique<Layer>(widths[i], widths[i + 1], batch_max));
+    layers_.back()->weights = std::move(initial[i]);
   }
 }
 

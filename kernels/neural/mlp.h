@@ -72,4 +72,7 @@ class Mlp {
   std::vector<std::unique_ptr<Layer>> layers_;
 };
 
+// Returns the weights of each layer that an Mlp starts with, without the memory that training needs.
+std::vector<std::vector<float>> initial_weights(const std::vector<std::size_t>& widths, std::uint64_t seed);
+
 }  // namespace kernels

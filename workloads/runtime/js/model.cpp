@@ -10,9 +10,9 @@
 namespace workloads::swarm {
 
 Model::Model(const std::vector<std::size_t>& widths, std::uint64_t seed) {
-  kernels::Mlp start(widths, 1, kernels::Activation::relu, seed);
-  for (std::size_t i = 0; i < start.layers(); ++i) {
-    layers_.push_back({widths[i], widths[i + 1], std::move(start.weights(i)), std::move(start.bias(i))});
+  std::vector<std::vector<float>> weights = kernels::initial_weights(widths, seed);
+  for (std::size_t i = 0; i < weights.size(); ++i) {
+    layers_.push_back({widths[i], widths[i + 1], std::move(weights[i]), std::vector<float>(widths[i + 1])});
     widest_ = std::max(widest_, widths[i + 1]);
   }
 }
