@@ -14,8 +14,8 @@
 #include "harness/store/readable_file.h"
 #include "harness/store/store.h"
 #include "harness/targets/places.h"
-#include "harness/targets/score.h"
 #include "harness/targets/scorecard.h"
+#include "harness/targets/target_tally.h"
 #include "harness/terminal/json.h"
 #include "harness/terminal/screens/advice.h"
 #include "harness/terminal/text.h"
@@ -66,30 +66,36 @@ std::string score_text(const ScorePart& s) {
   return s.value ? fmt::format("{:.1f}", *s.value) : fmt::format("{:.0f} .. {:.0f}", s.lo, s.hi);
 }
 
-void print_scores(const std::vector<ScorePart>& parts) {
+void print_scores(const Scorecard& card) {
   std::vector<std::vector<std::string>> rows;
-  for (const ScorePart& s : parts)
-    rows.push_back({s.part, fmt::format("{:.2f}", s.weight), score_text(s),
-                    s.grade.empty() ? fmt::format("{} .. {}", budget::grade(s.lo), budget::grade(s.hi)) : s.grade,
+  for (const ScorePart& s : card.scores)
+    rows.push_back({s.part, fmt::format("{:.2f}", s.weight), score_text(s), grade_text(s, card),
                     fmt::format("{:.0f} %", 100 * s.measured)});
   fmt::print("\n{}", table({{"score"}, {"weight", true}, {"of 100", true}, {"grade"}, {"measured", true}}, rows));
-  if (!parts.back().value) fmt::print("\nA score with missing measurements is shown as a range.\n");
+  if (!card.scores.back().value) fmt::print("\nA score with missing measurements is shown as a range.\n");
 }
 
 void print_text(const Looked& c) {
   std::vector<std::vector<std::string>> rows;
   std::map<std::string, int> counts;
-  for (const BudgetResult& r : c.card.budgets) {
+  std::vector<BudgetResult> sorted = c.card.budgets;
+  std::ranges::stable_sort(sorted, {}, [](const BudgetResult& r) {
+    return std::tuple(r.status != TargetStatus::missed, r.status != TargetStatus::unsure, !r.value, r.tier);
+  });
+  // A narrow terminal has no room for the section, and gets the interval below the row.
+  const bool is_wide = screen_width() >= 160;
+  for (const BudgetResult& r : sorted) {
+    const std::string interval = interval_of(r);
     const std::string word = r.status == TargetStatus::unmeasured     ? "not measured yet"
                              : r.status == TargetStatus::unmeasurable ? "not measurable here"
                                                                       : r.status.text();
     ++counts[word];
-    rows.push_back({r.section, std::to_string(r.tier), r.title, r.target, r.value ? value_text(*r.value, r.unit) : "",
-                    interval_of(r),
-                    coloured(word, r.status == TargetStatus::missed ? Direction::worse
-                                   : r.status == TargetStatus::met  ? Direction::better
-                                                                    : Direction::none),
-                    measured_by(r)});
+    rows.push_back({is_wide ? r.section : "", std::to_string(r.tier), r.title, r.target,
+                    r.value ? value_text(*r.value, r.unit) : "", is_wide ? interval : "",
+                    coloured(is_wide || r.value ? word : "no value", r.status == TargetStatus::missed ? Direction::worse
+                                                                     : r.status == TargetStatus::met ? Direction::better
+                                                                                                     : Direction::none),
+                    measured_by(r) + (is_wide || interval.empty() ? "" : "; 95 % interval " + interval)});
   }
   fmt::print("machine   {}\nrun       {}\n\n",
              c.card.machine_class.empty() ? "none: no run is stored yet" : c.card.machine_class,
@@ -106,7 +112,9 @@ void print_text(const Looked& c) {
   std::string summary;
   for (const auto& [word, n] : counts) summary += fmt::format("{}{} {}", summary.empty() ? "" : ", ", n, word);
   fmt::print("\n{} of {} targets\n", summary, c.card.budgets.size());
-  if (!c.card.scores.empty()) print_scores(c.card.scores);
+  if (const MissCauses causes = miss_causes(c.budgets, c.card); causes.others.size() < causes.missed)
+    fmt::print("{}\n", causes.text());
+  if (!c.card.scores.empty()) print_scores(c.card);
   for (const std::string& line : advice(c.budgets, c.card.budgets)) fmt::print("\n- {}", line);
   bool gaps = false;
   for (std::size_t i = 0; i < c.budgets.size(); ++i) gaps = gaps || budget::is_gap(c.budgets[i], c.card.budgets[i]);

@@ -209,6 +209,7 @@ def test_targets_of_one_figure_are_one_finding(tmp_path):
         for name, target, benchmark, more in [("first", "< 100 ns", "x", ""), ("met", "< 1 s", "x", ""),
                                               ("second", "< 200 ns", "x", 'method = "less work"'), ("gone", "< 1 s", "gone", "")]))
     text = swarmperf("budget", "--db", db, "--file", str(budgets)).stdout
+    assert text.index("< 200 ns") < text.index("< 1 s"), "missed targets come first"
     (line,) = [line for line in text.splitlines() if "first" in line and line.startswith("- ")]
     assert line.startswith("- core/x native") and "misses 2 targets: first (< 100 ns), second (< 200 ns)." in line
     assert "less work" in line and "swarmperf " in line and "core/x" in line.split("swarmperf ")[1]

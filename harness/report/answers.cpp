@@ -8,7 +8,6 @@
 #include "harness/config/policy.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/plan.h"
-#include "harness/targets/score.h"
 #include "harness/targets/target_tally.h"
 #include "harness/terminal/printable_text.h"
 #include "harness/terminal/screens/advice.h"
@@ -36,9 +35,8 @@ std::string nonzero_counts(const std::vector<std::pair<std::size_t, const char*>
 json score_answer(const ScorePart& overall, const Scorecard& card) {
   const auto rounded_down = [](double score) { return fmt::format("{:.0f}", std::floor(score + 1e-9)); };
   const std::string low = rounded_down(overall.lo), high = rounded_down(overall.hi);
-  const std::string worst = budget::grade(overall.lo + 1e-9), best = budget::grade(overall.hi + 1e-9);
-  std::string text = "Grade " + (worst == best ? worst : worst + " to " + best);
-  if (!overall.value) text += ". It's a range because some targets have no value";
+  std::string text = "Grade " + budget::grade_text(overall, card);
+  if (!overall.value) text += ". The score is a range because some targets have no value";
   const auto is_lower = [](const ScorePart& a, const ScorePart& b) { return a.hi < b.hi; };
   const ScorePart& weakest = *std::ranges::min_element(card.scores, is_lower);
   if (overall.value && weakest.hi < 100) text += ". The weakest part is " + weakest.part;

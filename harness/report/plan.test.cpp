@@ -153,7 +153,22 @@ TEST_F(PlanPage, ShowsTheScoreFirstAndCountsEachMissedBenchmarkOnce) {
   EXPECT_EQ(page["answers"][1]["answer"], "1 missed");
   EXPECT_EQ(page["answers"][1]["text"], "Of the others: 1 not measured");
   EXPECT_EQ(page["targets"]["missed_must_haves"], json::array({0}));
+  EXPECT_THAT(page["answers"][0]["text"].get<std::string>(), HasSubstr("Grade withheld: a must-have is missed"));
   EXPECT_FALSE(page.contains("charts"));
+}
+
+TEST_F(PlanPage, CountsLimitsOfTheMachineAndListsEveryOtherCauseOnce) {
+  measure_ratio("dot", 2);
+  measure("dot", "copy", 0.5e-6);
+  const json page = report("", R"(target = [
+    {id = "a", title = "a", tier = 2, target = "< 100 ns", benchmark = "dot", bound = "impl=copy"},
+    {id = "b", title = "b", tier = 2, target = "< 100 ns", benchmark = "dot", bound = "slow", limited_by = "memory"},
+    {id = "c", title = "c", tier = 3, target = "< 800 ns", benchmark = "dot", bound = "impl=copy"},
+    {id = "d", title = "d", tier = 2, target = "< 900 ns", benchmark = "dot", bound = "nobody tuned it"},
+    {id = "e", title = "e", tier = 2, target = "> 3x", benchmark = "dot", versus = "impl=eigen"}])");
+  EXPECT_EQ(page["targets"]["misses"],
+            "5 targets are missed: 2 at a limit of this machine, and 3 for 2 other reasons.");
+  EXPECT_EQ(page["targets"]["causes"], json::parse("[[3, 2], [4]]"));
 }
 
 TEST_F(PlanPage, WarnsAboutAnInvalidChartAndShowsTheRest) {

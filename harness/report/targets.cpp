@@ -53,9 +53,8 @@ json result_of(const Budget& b, const BudgetResult& r) {
           {"advice", visible(with_command_in_backticks(screens::advice(b, r)))}};
 }
 
-json score_of(const ScorePart& s) {
-  return {s.part, s.value ? fmt::format("{:.1f}", *s.value) : fmt::format("{:.0f} to {:.0f}", s.lo, s.hi), s.grade,
-          fmt::format("{:.0f} %", 100 * s.weight)};
+std::string score_text(const ScorePart& s) {
+  return s.value ? fmt::format("{:.1f}", *s.value) : fmt::format("{:.0f} to {:.0f}", s.lo, s.hi);
 }
 
 // Returns the limit to draw in the benchmark's chart. Only an absolute upper bound on the primary metric is drawn.
@@ -78,18 +77,21 @@ void add_target_results(const Plan& plan, const budget::TargetTally& tally, Repo
   }
   json must_haves = json::array();
   for (const BudgetResult* r : budget::missed_must_haves(card)) must_haves.push_back(r - card.budgets.data());
-  for (const ScorePart& s : card.scores) scores.push_back(score_of(s));
+  for (const ScorePart& s : card.scores)
+    scores.push_back({s.part, score_text(s), budget::grade_text(s, card), fmt::format("{:.0f} %", 100 * s.weight)});
   // Only the last scorecard of each run counts, because every call of `swarmperf targets` stores one.
   std::optional<std::int64_t> last_session;
   for (const Scorecard& past_card : report.store->history().scorecards()) {
     for (const ScorePart& s : past_card.scores) {
       if (s.part != "overall") continue;
       if (!earlier.empty() && past_card.session == last_session) earlier.erase(earlier.size() - 1);
-      earlier.push_back({trend::day_text(past_card.at_ns), score_of(s)[1]});
+      earlier.push_back({trend::day_text(past_card.at_ns), score_text(s)});
       last_session = past_card.session;
     }
   }
-  page["targets"] = {{"text", tally.text()},          {"rest", tally.rest()},
+  const budget::MissCauses causes = budget::miss_causes(plan.targets, card);
+  page["targets"] = {{"misses", causes.text()},       {"causes", causes.others},
+                     {"text", tally.text()},          {"rest", tally.rest()},
                      {"missed", tally.missed_musts},  {"open", tally.open()},
                      {"list", std::move(list)},       {"scores", std::move(scores)},
                      {"earlier", std::move(earlier)}, {"missed_must_haves", std::move(must_haves)}};

@@ -323,7 +323,7 @@ Measured as_target_value(const Budget& b, Measured m) {
 void add_bound(Measured& m, const Budget& b, const Newest& ours, const Sources& sources) {
   constexpr double as_fast = 1.15;  // ours takes at most this many times as long
   if (b.bound.find('=') == std::string::npos) {
-    m.limited_by = b.bound;  // the reason in words
+    m.limited_by = b.limited_by.empty() || b.bound.empty() ? b.bound : "limited by " + b.limited_by + ": " + b.bound;
     return;
   }
   const StoredSeries* limit = find_series(sources.series, arm_of(ours.series, b.bound));

@@ -3,7 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
+#include "harness/targets/places.h"
+#include "harness/targets/score.h"
 #include "harness/terminal/plural.h"
 
 namespace budget {
@@ -38,6 +41,43 @@ std::vector<const BudgetResult*> missed_must_haves(const Scorecard& card) {
     if (!is_listed) missed.push_back(&r);
   }
   return missed;
+}
+
+std::string MissCauses::text() const {
+  if (missed == 0) return "";
+  std::string text = fmt::format("{} {} missed", number_of(missed, "target"), missed == 1 ? "is" : "are");
+  if (machine_limits == 0)
+    return others.size() == missed ? text + "." : text + ", for " + number_of(others.size(), "reason") + ".";
+  text += fmt::format(": {} at a limit of this machine", machine_limits);
+  if (others.empty()) return text + ".";
+  return fmt::format("{}, and {} for {}.", text, missed - machine_limits, number_of(others.size(), "other reason"));
+}
+
+MissCauses miss_causes(std::span<const Budget> targets, const Scorecard& card) {
+  MissCauses causes;
+  const auto cause_of = [&](std::size_t i) {
+    return std::tuple(card.budgets[i].benchmark, targets[i].impl, targets[i].metric, compared_with(targets[i]));
+  };
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    const Budget& b = targets[i];
+    if (card.budgets[i].status != TargetStatus::missed) continue;
+    ++causes.missed;
+    // A reason that is only a text may be anything, such as a flaw in the plan.
+    if (!card.budgets[i].limited_by.empty() && card.budgets[i].limited_by != b.bound) {
+      ++causes.machine_limits;
+      continue;
+    }
+    auto same = std::ranges::find(causes.others, cause_of(i), [&](const auto& cause) { return cause_of(cause[0]); });
+    if (same == causes.others.end()) same = causes.others.emplace(same);
+    same->insert(std::ranges::find_if(*same, [&](std::size_t k) { return targets[k].tier > b.tier; }), i);
+  }
+  return causes;
+}
+
+std::string grade_text(const ScorePart& score, const Scorecard& card) {
+  if (score.part == "overall" && !missed_must_haves(card).empty()) return "withheld: a must-have is missed";
+  const std::string worst = grade(score.lo + 1e-9), best = grade(score.hi + 1e-9);
+  return worst == best ? worst : worst + " to " + best;
 }
 
 std::optional<TargetTally> reached(const Scorecard& card) {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history.h"
+#include "harness/targets/budget.h"
 
 namespace budget {
 
@@ -23,6 +23,18 @@ struct TargetTally {
 // Returns the missed targets of tier 1, in their original order. If the same value of one benchmark misses several
 // targets, only the first is returned, because there's only one thing to fix.
 std::vector<const harness::BudgetResult*> missed_must_haves(const harness::Scorecard& card);
+
+// Sorts missed targets by cause. Targets have one cause if they compare the same metric of a benchmark in the same way.
+struct MissCauses {
+  std::size_t missed = 0, machine_limits = 0;
+  std::vector<std::vector<std::size_t>> others = {};  // the indices of each cause's targets, the lowest tier first
+
+  std::string text() const;  // "9 targets are missed: 5 at a limit of this machine, and 4 for 2 other reasons.", or ""
+};
+MissCauses miss_causes(std::span<const Budget> targets, const harness::Scorecard& card);
+
+// Returns a text such as "B" or "C to A". A mean hides a missed must-have, so the overall score then has no grade.
+std::string grade_text(const harness::ScorePart& score, const harness::Scorecard& card);
 
 // Returns nothing if no benchmark has measured any target, because the results then belong to another project.
 std::optional<TargetTally> reached(const harness::Scorecard& card);

@@ -10,7 +10,14 @@ const statusOf = {
 
 function missedMustHaves() {
   const missed = (facts.targets?.missed_must_haves || []).map((i) => facts.targets.list[i]);
-  return missed.length > 0 && make("section.card", {id: "must-haves"}, make("h2", "Must-haves that are missed"), missedTable(missed));
+  return missed.length > 0 && make("section.card", {id: "must-haves"}, missedTable("Must-haves that are missed", missed));
+}
+
+// Lists each cause once, unless it's a limit of the machine, or stands among the must-haves already.
+function otherMisses() {
+  const {list, misses, causes = []} = facts.targets || {};
+  const rows = causes.map(([first, ...more]) => ({...list[first], more: more.length})).filter(({tier}) => tier > 1);
+  return misses && make("section.card", {id: "misses"}, rows.length > 0 ? missedTable("Other targets that are missed", rows, misses) : make("p", misses));
 }
 
 // The reason why this machine can't reach a target is shown first. The note also begins with that reason, so restOfNote() strips it.
@@ -53,15 +60,15 @@ function pointsOf(list, width) {
     ]), sections.map(points));
 }
 
-function missedTable(missed) {
+function missedTable(title, missed, summary) {
   const commands = (advice) => {
     const found = [...advice.matchAll(/`([^`]+)`/g)].map(([, command]) => make("code", wordsOf(command)));
     return found.length ? found : prose(advice);
   };
-  return make("div.scroll", {tabindex: 0, role: "region", "aria-label": "Must-haves that are missed"}, make("table.stacked", make("tbody",
-    missed.map((one) => make("tr", make("th.name", {scope: "row"}, make("b", one.title), reasonOf(one),
+  return [make("h2", title), summary && make("p", summary), make("div.scroll", {tabindex: 0, role: "region", "aria-label": title}, make("table.stacked", make("tbody",
+    missed.map((one) => make("tr", make("th.name", {scope: "row"}, make("b", one.title), one.more > 0 && ` and ${counted(one.more, "more target")}`, reasonOf(one),
       make("small", one.benchmark, restOfNote(one) && ` (${restOfNote(one)})`)),
-      make("td.number", make("b.worse", one.value)), make("td", `target ${one.target}`), make("td.wrap", commands(one.advice || "")))))));
+      make("td.number", make("b.worse", one.value)), make("td", `target ${one.target}`), make("td.wrap", commands(one.advice || "")))))))];
 }
 
 function targetTable(list) {

@@ -39,9 +39,9 @@ function footer() {
 const isComparison = facts.kind === "comparison";
 const overview = make("div",
   progress(),
-  !isComparison && [answers(), missedMustHaves()],
+  !isComparison && [answers(), missedMustHaves(), otherMisses()],
   notes(true).length > 0 && make("section.notice", noted(notes(true))),
-  isComparison ? [allResults(), queue(), failures(), answers(), missedMustHaves()]
+  isComparison ? [allResults(), queue(), failures(), answers(), missedMustHaves(), otherMisses()]
     : [queue(), failures(), sinceTheRunBefore(), blocks("slower"), !facts.slower?.length && steps(facts.steps, "", "flat")],
   // A project that declares its charts doesn't need the charts that are inferred from benchmark names.
   declaredCharts(), eachTarget(), make("div.half", !facts.charts && [peers(), platforms(), growth()], score()),

@@ -58,7 +58,6 @@ std::string missed(std::span<const Budget> budgets, std::span<const BudgetResult
 std::string value_text(double value, const std::string& unit) {
   if (unit == "share") return fmt::format("{:.1f} %", 100 * value);
   if (unit == "x") return fmt::format("{:.2f}x", value);
-  if (unit == "1/s") return fmt::format("{:.4g} 1/s", value);
   if (unit == "B/s" || unit == "B/h") return with_unit(value, "B") + unit.substr(1);
   return with_unit(value, unit);
 }
@@ -71,7 +70,8 @@ std::string advice(const Budget& b, const BudgetResult& r) {
   if (r.status == TargetStatus::unsure)
     return fmt::format(
         "{}: the interval includes the target, so it is undecided; measure again with more processes: {}", r.title,
-        command_line({"swarmperf", "run", "--processes", "20", "-f", b.benchmark}));
+        b.benchmark.empty() ? "swarmperf run --processes 20"
+                            : command_line({"swarmperf", "run", "--processes", "20", "-f", b.benchmark}));
   if (r.status == TargetStatus::unmeasured && !b.benchmark.empty()) return fmt::format("{}: {}", r.title, r.note);
   return "";
 }
