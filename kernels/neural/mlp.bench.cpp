@@ -4,8 +4,10 @@
 #include "kernels/neural/mlp.h"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
+#include "kernels/linear/fma_peak.h"
 #include "kernels/neural/elementwise.cases.h"
 #include "kernels/neural/mlp.cases.h"
 #include "kernels/neural/relu.h"
@@ -165,6 +167,17 @@ BENCH({.name = "core/mlp_forward/784_256_128_10",
        .params = grid("batch", {32}),
        .impl = "scalar_activation",
        .make = [](const Params& p) { return scalar_activation_case(cases::small_net, p); }});
+// The network's multiplications alone, at the core's peak, show the most that any method can save.
+BENCH({.name = "core/mlp_forward/784_256_128_10",
+       .version = 2,
+       .params = grid("batch", {32}),
+       .impl = "fma_peak",
+       .make = [](const Params& p) {
+         const auto& net = cases::small_net;
+         const std::size_t weights = std::inner_product(net.begin() + 1, net.end(), net.begin(), std::size_t{0});
+         const std::size_t rounds = 2 * weights * std::size_t(p["batch"]) / kernels::fma_peak_flops();
+         return op([rounds] { return kernels::fma_peak(rounds); }).items(double(p["batch"])).expect(near(1, 0));
+       }});
 
 BENCH({.name = "core/mlp_training/784_512_256_10", .params = grid("batch", {1, 32}), .make = [](const Params& p) {
          const auto batch = std::size_t(p["batch"]);
