@@ -51,54 +51,78 @@ KERNEL_INLINE void map(Input input, float* y, size n, F f) {
 // waits for a result.
 #define KERNEL_EACH KERNEL_UNROLL for (size k = 0; k < count; ++k)
 
+// f for each vector of an array, one after the other.
+template <size count, class F>
+KERNEL_INLINE void each(vec<float> (&v)[count], F f) {
+  KERNEL_UNROLL for (size k = 0; k < count; ++k) v[k] = f(v[k]);
+}
+
 template <size count>
 KERNEL_INLINE void relu_of(vec<float> (&x)[count]) {
-  KERNEL_EACH x[k] = max(vec<float>(0.0f), x[k]);
+  each(x, [](vec<float> one) KERNEL_INLINE_LAMBDA { return max(vec<float>(0.0f), one); });
+}
+
+// times * x = n * ln 2 + rest with |rest| <= ln 2 / 2, and scale = 2^(n + bias).
+struct Split {
+  vec<float> rest, scale;
+};
+
+// Adding 1.5 * 2^23 rounds to an integer, which then stands in the low bits: no conversion, which is slow in places.
+// Valid for |n + bias| <= 126. ln 2 is subtracted in two parts, the first short enough for n * part to be exact.
+template <int bias, int times = 1>
+KERNEL_INLINE Split split_by_ln2(vec<float> x) {
+  static_assert(times == 1 || times == 2);
+  const vec<float> shift = constant(12582912.0f + float(bias));
+  const vec<float> shifted = fma(x, constant(float(times) * 1.44269504f), shift);
+  const vec<float> n = shifted - shift;
+  const vec<float> rest = fma(n, constant(2.12194440e-4f), fma(n, constant(-0.693359375f), times == 1 ? x : x + x));
+  return {rest, from_bits(shift_left<23>(bits(shifted)) + bits(constant(1.0f)))};
+}
+
+// Whether one instruction multiplies and adds.
+#ifdef __FMA__
+constexpr bool fuses = true;
+#else
+constexpr bool fuses = false;
+#endif
+
+// a + b r + c r^2 + d r^3 + e r^4: one after the other (Horner) where fma is one instruction, else in pairs (Estrin), a
+// multiplication more and two thirds of the wait.
+KERNEL_INLINE vec<float> polynomial(vec<float> r, float a, float b, float c, float d, float e) {
+  if constexpr (fuses) {
+    return fma(fma(fma(fma(constant(e), r, constant(d)), r, constant(c)), r, constant(b)), r, constant(a));
+  }
+  const vec<float> square = r * r;
+  const vec<float> low = fma(constant(b), r, constant(a)), high = fma(constant(d), r, constant(c));
+  return fma(fma(constant(e), square, high), square, low);
+}
+
+// exp(z) * 2^64 for z in [-104, 0]: the factor keeps a result that is denormal exact until it is taken out again.
+KERNEL_INLINE vec<float> exp_scaled(vec<float> z) {
+  const vec<float> one = constant(1.0f);
+  const Split s = split_by_ln2<64>(z);
+  const vec<float> r = s.rest;
+  // exp(r) = 1 + r + r^2 q(r): minimax fit on |r| <= ln 2 / 2, 4e-9 off.
+  const vec<float> q = polynomial(r, 0.49999994f, 0.16666518f, 0.041668423f, 0.008369064f, 0.001381388f);
+  return fma(fma(q, r, one), r * s.scale, s.scale);
 }
 
 #ifndef __AVX512F__
 
-// Adding 1.5 * 2^23 rounds to an integer, which then stands in the low bits. A conversion is slow on some platforms.
-constexpr float rounding_shift = 12582912.0f;
-
-// Splits x into n ln 2 + r with |r| <= ln 2 / 2, and leaves r in x. Adding `exponent` to the bits of a float multiplies
-// it by 2^n. ln 2 is subtracted in two parts, the first short enough for n * part to be exact.
-template <size count>
-KERNEL_INLINE void split_by_ln2(vec<float> (&x)[count], vec<std::int32_t> (&exponent)[count]) {
-  vec<float> n[count];
-  KERNEL_EACH n[k] = fma(x[k], constant(1.44269504f), constant(rounding_shift));
-  KERNEL_EACH exponent[k] = shift_left<23>(bits(n[k]));
-  KERNEL_EACH n[k] = n[k] - constant(rounding_shift);
-  KERNEL_EACH x[k] = fma(n[k], constant(-0.693359375f), x[k]);
-  KERNEL_EACH x[k] = fma(n[k], constant(2.12194440e-4f), x[k]);
+// exp(x) for x <= 0, 0 below -104, within 1.5 units in the last place; NaN stays NaN.
+KERNEL_INLINE vec<float> exp_of_negative(vec<float> x) {
+  return exp_scaled(max(constant(-104.0f), x)) * constant(0x1p-64f);
 }
 
-// exp(x) for x <= 0, 0 below -104, within 1.5 units in the last place; NaN stays NaN. A factor of 2^64 keeps a denormal
-// result exact until it is taken out again.
 template <size count>
 KERNEL_INLINE void exp_of_negative(vec<float> (&x)[count]) {
-  vec<std::int32_t> exponent[count];
-  vec<float> q[count];
-  KERNEL_EACH x[k] = max(constant(-104.0f), x[k]);
-  split_by_ln2(x, exponent);
-  // exp(r) = 1 + r + r^2 q(r) is a minimax fit, 4e-9 off.
-#ifdef __FMA__
-  KERNEL_EACH q[k] = fma(fma(constant(0.001381388f), x[k], constant(0.008369064f)), x[k], constant(0.041668423f));
-  KERNEL_EACH q[k] = fma(fma(q[k], x[k], constant(0.16666518f)), x[k], constant(0.49999994f));
-#else  // Pairs of terms (Estrin) take one more multiplication, and two thirds of the wait.
-  KERNEL_EACH q[k] =
-      fma(x[k] * x[k], constant(0.001381388f), fma(x[k], constant(0.008369064f), constant(0.041668423f)));
-  KERNEL_EACH q[k] = fma(x[k] * x[k], q[k], fma(x[k], constant(0.16666518f), constant(0.49999994f)));
-#endif
-  KERNEL_EACH {
-    const vec<float> scale = from_bits(exponent[k] + bits(constant(0x1p64f)));
-    x[k] = fma(fma(q[k], x[k], constant(1.0f)), x[k] * scale, scale) * constant(0x1p-64f);
-  }
+  each(x, [](vec<float> one) KERNEL_INLINE_LAMBDA { return exp_of_negative(one); });
 }
 
 // Sigmoid and tanh divide anyway, so they use a fraction: exp(2h) = (c + h) / (c - h) with c = h coth h. That takes
 // only three terms, c = 1 + coth_2 h^2 + coth_4 h^4, a minimax fit that is 2e-9 off for |h| <= ln 2 / 4.
 constexpr float coth_2 = 0.33333251f, coth_4 = -0.022133860f;
+constexpr float rounding_shift = 12582912.0f;  // See split_by_ln2().
 
 // With x = n ln 2 + 2h and e = 2^n (c + h), the result is e / (e - h + c). All terms are multiplied by 2^32, so that e
 // is a normal number even if the result is not. Unlike 0.5 + 0.5 tanh(x / 2), this is accurate in the left tail.
@@ -106,10 +130,14 @@ template <size count>
 KERNEL_INLINE void sigmoid_of(vec<float> (&x)[count]) {
   constexpr float scale = 0x1p32f;
   vec<std::int32_t> exponent[count];
-  vec<float> c[count], e[count];
+  vec<float> n[count], c[count], e[count];
   // Below -104 the result rounds to 0, from 17 on to 1. min and max return their second operand for NaN.
   KERNEL_EACH x[k] = min(constant(43.0f), max(constant(-104.0f), x[k]));
-  split_by_ln2(x, exponent);
+  KERNEL_EACH n[k] = fma(x[k], constant(1.44269504f), constant(rounding_shift));
+  KERNEL_EACH exponent[k] = shift_left<23>(bits(n[k]));
+  KERNEL_EACH n[k] = n[k] - constant(rounding_shift);
+  KERNEL_EACH x[k] = fma(n[k], constant(-0.693359375f), x[k]);
+  KERNEL_EACH x[k] = fma(n[k], constant(2.12194440e-4f), x[k]);
   KERNEL_EACH c[k] = x[k] * x[k];
   KERNEL_EACH x[k] = x[k] * constant(scale / 2);
   KERNEL_EACH c[k] = fma(fma(c[k], constant(scale / 16 * coth_4), constant(scale / 4 * coth_2)), c[k], constant(scale));
@@ -132,6 +160,17 @@ KERNEL_INLINE void tanh_of(vec<float> (&x)[count]) {
   KERNEL_EACH c[k] = fma(fma(c[k], constant(coth_4), constant(coth_2)), c[k], constant(1.0f));
   KERNEL_EACH h[k] = fma(n[k], c[k] + h[k], h[k]) / fma(n[k], c[k] + h[k], c[k]);
   KERNEL_EACH x[k] = from_bits(bits(h[k]) | (bits(x[k]) & bits(constant(-0.0f))));
+}
+
+KERNEL_INLINE vec<float> sigmoid_of(vec<float> x) {
+  vec<float> one[] = {x};
+  sigmoid_of(one);
+  return one[0];
+}
+KERNEL_INLINE vec<float> tanh_of(vec<float> x) {
+  vec<float> one[] = {x};
+  tanh_of(one);
+  return one[0];
 }
 
 #endif
