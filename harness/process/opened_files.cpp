@@ -23,6 +23,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cerrno>
 #include <chrono>
 #include <climits>
@@ -153,7 +154,7 @@ std::string read_tracee_string(pid_t process, std::uint64_t address) {
   while (text.size() < PATH_MAX) {
     // Never read across a page boundary, because the next page may be unmapped.
     const std::size_t size = part.size() - address % part.size();
-    const iovec local{part.data(), size}, remote{reinterpret_cast<void*>(address), size};
+    const iovec local{part.data(), size}, remote{std::bit_cast<void*>(std::uintptr_t(address)), size};
     const ssize_t bytes_read = process_vm_readv(process, &local, 1, &remote, 1, 0);
     if (bytes_read <= 0) return "";
     const std::string_view read(part.data(), std::size_t(bytes_read));
