@@ -156,13 +156,6 @@ def test_the_gate_fails_on_a_count_and_mirrors_it(suites):
     assert better.code == 0 and rows(better)["allocations"]["verdict"] == "faster"
 
 
-@pytest.mark.weekly  # GoOnWithAllPairsWhereInstructionsAreCounted in compare/session.test.cpp
-def test_times_and_counts_in_one_session(suites):
-    result = compared(suites, "plain", "allocating", "--metrics", "time,allocations", "--budget", "20s")
-    found = rows(result)
-    assert found["allocations"]["verdict"] == "slower" and found["time"]["pairs"] >= 8
-
-
 def test_what_does_not_repeat_proves_nothing(suites):
     result = compared(suites, "by_time", "by_time", "--metrics", "instructions", verb="gate")
     assert result.code == 3, result.out

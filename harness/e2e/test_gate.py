@@ -1,7 +1,6 @@
 """gate and ab on a project with a history: what changed is named, nothing else is, and nothing is green by accident."""
 
 import json
-import os
 import re
 import sqlite3
 
@@ -9,11 +8,8 @@ import pytest
 import scripted
 from conftest import BENCH_CPP, BENCH_TOML, COMMANDS, TOOL, WORK_H
 
-from scripts.eaters import eaters
-
 SLOWER = WORK_H.replace("i < n; ++i) h = mix(h + i)", "i < n * 2; ++i) h = mix(h + i)")
 FASTER = WORK_H.replace("i < n; ++i) h = mix(h ^ i)", "i < n / 2; ++i) h = mix(h ^ i)")
-NO_BENCHMARK_CHANGES = {"first", "second"}
 
 
 def test_one_slowed_one_sped_up_each_named(project):
@@ -54,22 +50,6 @@ def test_a_branch_is_compared_with_where_it_left_main(project):
     project.git("checkout", "-q", "-b", "branch")
     scripted.commit(project, {"work": 1001})
     assert project.call("gate", "--json").json["base"]["label"] == left[:10]
-
-
-@pytest.mark.weekly
-def test_the_same_ref_five_times_is_not_slower_and_is_built_once(project):
-    """Two of them beside a process that eats the measuring core; ci/studies/unchanged.py does it thirty times."""
-    project.tool = TOOL
-    built = 0
-    for turn in range(5):
-        with eaters([max(os.sched_getaffinity(0))] if turn >= 3 else []):
-            result = project.call("gate", "--base", "HEAD", "--head", "HEAD", "--all", "--json")
-        assert result.code in (0, 3), result.err
-        assert set(result.verdicts()) == NO_BENCHMARK_CHANGES
-        assert "slower" not in result.verdicts().values()
-        assert all(r["pairs"] >= 8 for r in result.json["results"])
-        built += result.err.count("building")
-    assert built == 1
 
 
 def layout_of(project):

@@ -3,7 +3,6 @@
 import re
 
 import pytest
-from conftest import BENCH_CPP, BENCH_TOML, WORK_H
 from scripted import commit, write
 
 BASE = {"agents/spawn": 1000, "core/dot": 500}
@@ -117,21 +116,6 @@ def test_strict_makes_no_verdict_of_one_unsure(project, where):
     assert result.code == 3
     if where == "command line":
         assert project.call("gate", "--base", base, "--json", timeout=180).code == 0
-
-
-@pytest.mark.weekly  # the others of this file, with made-up times
-def test_policy_on_a_project_that_is_compiled(project):
-    (project.folder / "baselines").mkdir()
-    (project.folder / "baselines/acknowledged.toml").write_text(acknowledged(limit="+150%").replace("agents/*", "first"))
-    base = project.commit("acknowledged")
-    renamed = BENCH_CPP.replace('Name("second")', 'Name("other")')
-    project.write(work_dot_h=WORK_H.replace("i < n; ++i) h = mix(h + i)", "i < n * 2; ++i) h = mix(h + i)"), bench_dot_cpp=renamed,
-                  bench_dot_toml=BENCH_TOML + '[[rename]]\nfrom = "second"\nto = "other"\n')
-    project.commit("slower, and a new name")
-    result = project.call("gate", "--base", base, "--json")
-    assert result.code in (0, 3), result.err
-    assert set(result.verdicts()) == {"first", "second"}
-    assert row(result, "first")["verdict"] == "slower" and "ann" in row(result, "first")["acknowledged"]
 
 
 @pytest.mark.parametrize("side", ["base", "head"])

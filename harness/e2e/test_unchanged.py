@@ -218,22 +218,6 @@ def test_the_all_flag_measures_unchanged_benchmarks(linked):
     assert rows["BM_print"]["pairs"] >= 8
 
 
-@pytest.mark.weekly  # test_each_code_is_measured_once in test_bisect.py covers most of it
-def test_bisect_measures_only_the_two_ends(linked):
-    linked.shares_machine = False
-    good = linked.git("rev-parse", "HEAD")
-    for number in range(6):
-        slow = number >= 3
-        linked.write(**{"parse.cpp": PARSE.replace("i < 500", "i < 900" if slow else "i < 500").replace("n + 1", f"n + {number + 2}")})
-        linked.commit(f"commit {number}")
-    result = linked.call("bisect", "BM_print", good, "--json")
-    assert result.code == 0, result.err
-    assert result.json["found"]["subject"] == "commit 3", result.json
-    with sqlite3.connect(linked.db) as store:
-        measured = store.execute("SELECT count(DISTINCT session) FROM launch").fetchone()[0]
-    assert measured == 2, "the two ends, and their confirmation"
-
-
 def test_a_profile_begins_with_the_changed_functions(linked):
     linked.write(**{"parse.cpp": PARSE.replace("return n % 10;", "return n % 11;")})
     linked.commit("another digit")
