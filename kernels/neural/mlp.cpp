@@ -27,7 +27,7 @@ struct Mlp::Layer {
 
 static void check_matrix_size(std::size_t rows, std::size_t columns) {
   KERNEL_CHECK(rows >= 1 && columns >= 1, "Mlp: a layer has at least one value");
-  KERNEL_CHECK(rows < PTRDIFF_MAX / 16 / columns, "Mlp: a layer exceeds the address space");
+  KERNEL_CHECK(rows <= (PTRDIFF_MAX / 16 - 1) / columns, "Mlp: a layer exceeds the address space");
 }
 
 std::vector<std::vector<float>> initial_weights(const std::vector<std::size_t>& widths, std::uint64_t seed) {
