@@ -138,8 +138,7 @@ def test_python_with_a_test_that_outlasts_the_limit(theirs):
     add(theirs, {"slug.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "benchmarks/test_slug.py": PYTHON_TEST,
                  "benchmarks/test_waits.py": "import time\n\n\ndef test_waits(benchmark):\n    benchmark(time.sleep, 1000)\n"})
     output = " ".join(check_init(theirs, "benchmarks/test_slug.py::test_slug").split())
-    assert "it was running benchmarks/test_waits.py::test_waits" in output
-    assert "benchmarks/test_waits.py::test_waits: left out" in output
+    assert "benchmarks/test_waits.py::test_waits: left out: it did not end within" in output
 
 
 @pytest.mark.usefixtures("with_python")
