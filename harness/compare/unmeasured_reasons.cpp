@@ -47,6 +47,8 @@ gate::Obstacle why_no_pairs(const PairedTask& task) {
   if (!task.pairs.empty() && !task.base_failure.empty()) {
     advice = fmt::format("; it had worked in {} processes, so it fails now and then, also without this change",
                          2 * task.pairs.size());
+  } else if (!task.pairs.empty() && task.may_have_collided) {
+    advice = fmt::format("; it had worked in {} processes, so it may only fail now and then", 2 * task.pairs.size());
   }
   if (task.may_have_collided)
     advice += fmt::format("; {} may have collided with the other version: swarmperf explain N060",
