@@ -106,16 +106,23 @@ function write(session, {nodes}) {
   appendFileSync(file, [...hits].map(([chain, count]) => `${count} ${chain}\n`).join(""));
 }
 
+// Returns the index of the line after a function's body, which is found by its indentation.
+function endOfBody(lines, {lineNumber}) {
+  const opensBlock = (line) => /[{(,>]\s*$/.test(line), start = lines[lineNumber] ?? "", indentation = start.search(/\S/);
+  const isInside = (line) => !/\S/.test(line) || line.search(/\S/) > indentation || opensBlock(line);
+  let end = lineNumber + 1;
+  while (opensBlock(start) && end < lines.length && isInside(lines[end])) ++end;
+  return end;
+}
+
 // V8 only reports line numbers for the innermost function. For a caller, this returns the line of its body that mentions the
 // callee, or 0 unless there is exactly one such line.
 function lineOfCall(lines, caller, callee) {
   const name = callee.functionName.split(/[. ]/).at(-1), start = lines[caller.lineNumber] ?? "";
   if (!/^[\w$]+$/.test(name)) return 0;
   if (!/[{(,>]\s*$/.test(start)) return start.includes(name) ? caller.lineNumber + 1 : 0;  // The function has only this line.
-  const call = new RegExp(`(?<![\\w$])${name.replaceAll("$", "\\$")}(?![\\w$])`), indentation = start.search(/\S/), found = [];
-  for (let at = caller.lineNumber + 1; at < lines.length; ++at) {
-    const own = lines[at].search(/\S/);
-    if (own >= 0 && own <= indentation && !/[{(,>]\s*$/.test(lines[at])) break;
+  const call = new RegExp(`(?<![\\w$])${name.replaceAll("$", "\\$")}(?![\\w$])`), found = [];
+  for (let at = caller.lineNumber + 1, end = endOfBody(lines, caller); at < end; ++at) {
     const isDefinition = callee.scriptId === caller.scriptId && at === callee.lineNumber;
     if (call.test(lines[at]) && !isDefinition && !/^\s*(\/\/|\/?\*)/.test(lines[at])) found.push(at + 1);
   }
@@ -132,16 +139,24 @@ function writeStacks(session, {nodes}) {
     return scripts.get(scriptId) ?? [];
   };
   const isScript = (frame) => frame.url !== "" && !frame.url.startsWith("node:") && !isFramework(frame);
-  const frameAt = (frame, line) => [frame.functionName || "an anonymous function", ...locations.ofLine(frame, line, linesOf(frame)[line - 1] ?? "")];
+  // A callback without a name counts for its caller if it's written there.
+  const nameOf = ({id, callFrame: own}) => {
+    let caller = parents.get(id);
+    while (!own.functionName && caller && !isScript(caller.callFrame)) caller = parents.get(caller.id);
+    const outer = caller?.callFrame;
+    const isNested = () => outer?.scriptId === own.scriptId && outer.lineNumber <= own.lineNumber && own.lineNumber < endOfBody(linesOf(outer), outer);
+    return own.functionName || (isNested() ? nameOf(caller) : "an anonymous function");
+  };
+  const frameAt = (node, line) => [nameOf(node), ...locations.ofLine(node.callFrame, line, linesOf(node.callFrame)[line - 1] ?? "")];
   for (const node of nodes) {
     if (!node.hitCount) continue;
     const callers = [];
     for (let callee = node, at = parents.get(node.id); at && !isFramework(at.callFrame); callee = at, at = parents.get(at.id)) {
-      if (isScript(at.callFrame)) callers.push(frameAt(at.callFrame, lineOfCall(linesOf(at.callFrame), at.callFrame, callee.callFrame)));
+      if (isScript(at.callFrame)) callers.push(frameAt(at, lineOfCall(linesOf(at.callFrame), at.callFrame, callee.callFrame)));
     }
     const known = node.positionTicks ?? [], others = node.hitCount - known.reduce((sum, {ticks}) => sum + ticks, 0);
     for (const {line, ticks} of others > 0 ? [...known, {line: 0, ticks: others}] : known) {
-      const frames = isScript(node.callFrame) ? [frameAt(node.callFrame, line), ...callers] : callers;
+      const frames = isScript(node.callFrame) ? [frameAt(node, line), ...callers] : callers;
       stacks.push(JSON.stringify({seconds: ticks * interval / 1e6, count: ticks, frames}) + "\n");
     }
   }

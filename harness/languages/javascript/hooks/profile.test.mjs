@@ -17,6 +17,7 @@ function inner() {
 function outer() {
   globalThis.sink = 0;
   inner();
+  [1e5].forEach((n) => { for (let i = 0; i < n; ++i) globalThis.sink ^= i; });
 }
 const stop = startProfile();
 for (let i = 0; i < 200; ++i) outer();
@@ -24,6 +25,7 @@ stop();`);
     execFileSync(process.execPath, [suite], {env: {...process.env, SWARMPERF_STACKS: file}});
     const stacks = readFileSync(file, "utf8").trim().split("\n").map((line) => JSON.stringify(JSON.parse(line).frames.slice(0, 2)));
     assert.ok(stacks.includes(JSON.stringify([["inner", suite, 3], ["outer", suite, 7]])), stacks.join("\n"));
+    assert.ok(stacks.some((stack) => stack.startsWith(`[${JSON.stringify(["outer", suite, 8])},["outer"`)), "a callback has the name of its function");
   } finally {
     rmSync(folder, {recursive: true});
   }
