@@ -93,6 +93,11 @@ export function observeTinybench({Bench, Task}) {
       const result = isWanted && await measureTask(this, own);
       if (known && result) tell(known.name, result);
       results.set(this, result);
+      // Vitest only passes our result on, and a second setup may take longer than the measurement.
+      if (!known && isInVitest()) {
+        Object.assign(this, {fn() {}, opts: {}});
+        Object.assign(this.bench, {setup() {}, teardown() {}});
+      }
     } catch (error) {
       if (known) tell(known.name, failure(error));
     }
