@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   try {

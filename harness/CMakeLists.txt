@@ -16,7 +16,7 @@ foreach(module ${modules})
 endforeach()
 list(FILTER sources EXCLUDE REGEX "/process/fair_clock/")  # a library of its own, for other people's programs
 list(FILTER sources EXCLUDE REGEX "/store/shared/")      # another, so that programs with the engine need no PostgreSQL
-list(FILTER sources EXCLUDE REGEX "/terminal/screens/")  # part of the library `screens`
+list(FILTER sources EXCLUDE REGEX "/screens/")  # part of the library `screens`
 
 # A language's subfolder decides the library: init/ is part of `setup`, adapters/ and formats/ of `formats`, and the rest of `harness`.
 role_sources(language_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/languages)
@@ -47,7 +47,7 @@ target_compile_definitions(harness PUBLIC SWARMPERF_VERSION="${PROJECT_VERSION}"
 set(read_by_most)
 if(SWARMPERF_UNITY OR NOT with_tests)
   set(read_by_most <nlohmann/json.hpp> <fmt/format.h> <algorithm> <chrono> <filesystem> <fstream> <functional> <map> <random> <sstream>
-                   <harness/common_templates.h>)
+                   <harness/support/common_templates.h>)
   target_precompile_headers(harness PRIVATE ${read_by_most})
 endif()
 set_source_files_properties(common_templates.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -144,7 +144,7 @@ elseif(NOT SWARMPERF_STATIC)
 endif()
 
 # What people look at: screens of the terminal, and the page of the report.
-role_sources(screen_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/terminal/screens)
+role_sources(screen_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/text/screens)
 role_sources(page_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/report)
 add_library(screens STATIC ${screen_sources} ${page_sources})
 target_link_libraries(screens PUBLIC harness)
@@ -330,7 +330,7 @@ add_executable(scripted_times e2e/scripted_times/main.cpp)
 target_compile_options(scripted_times PRIVATE -fno-sanitize=all)
 target_link_options(scripted_times PRIVATE -static -fno-sanitize=all)  # it starts in a fraction of the time
 # Of the files that read them alone, for the same reason as above.
-set_source_files_properties(impact/reachability.test.cpp impact/binary/trapped_copy.test.cpp impact/binary/symbols.test.cpp
+set_source_files_properties(impact/reachability.test.cpp binary/trapped_copy.test.cpp binary/symbols.test.cpp
                             process/conformance.test.cpp process/shared_core.test.cpp process/fair_clock/clock.test.cpp
                             formats/adapters/adapters.test.cpp formats/adapters/adapter_requests.test.cpp PROPERTIES
   COMPILE_DEFINITIONS "SWARMPERF_BINARIES=\"${CMAKE_BINARY_DIR}\";SWARMPERF_SOURCES=\"${CMAKE_SOURCE_DIR}\"")

@@ -29,7 +29,7 @@ END_TO_END, OTHER_PYTHON = "python end-to-end", "python"
 NO_TIME = "no time was left; scripts/test runs all"  # as harness/e2e/conftest.py says it
 SECONDS_OF_CHANGED = 75  # to begin end-to-end tests; what was begun ends within two minutes
 TRIED_AGAIN_MAX = 5  # failed tests of a runner: more of them are no chance
-MEASURES = "[ MEASURES ]"  # harness/measuring.test.h prints this
+MEASURES = "[ MEASURES ]"  # harness/support/measuring.test.h prints this
 SECONDS_MAX = 3000  # for one runner, or the modules, on a slow machine; what hangs must not hang the pipeline
 # They take longest, so they begin first: otherwise one core waits for the last of them.
 LONGEST = ["packaging/test_install.py", "scripts/test_lint.py", "harness/e2e/test_unchanged.py", "harness/e2e/test_counts.py", "harness/e2e/test_gate.py",

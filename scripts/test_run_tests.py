@@ -84,7 +84,7 @@ def test_a_failed_one_that_does_not_measure_is_not_tried_again():
         <testcase name="ctest"><failure/><system-out>[ MEASURES ] real times</system-out></testcase></testsuite>""")
     assert (first.failed, first.measuring) == (["races", "pytest", "ctest"], ["pytest", "ctest"])
     assert run_tests.try_again(first, lambda: Outcome(3)) is first
-    assert run_tests.MEASURES in (run_tests.ROOT / "harness/measuring.test.h").read_text()
+    assert run_tests.MEASURES in (run_tests.ROOT / "harness/support/measuring.test.h").read_text()
 
 
 def test_a_second_try_that_runs_nothing_or_many_that_fail_stay_failed():

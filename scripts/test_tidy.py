@@ -33,16 +33,16 @@ def include(header: str) -> str:
 
 
 ANY = {path: HEAD for path in (
-    "harness/model.h", "harness/stats/a.h", "harness/process/a.h", "harness/store/a.h", "harness/bench/bench.h",
-    "harness/terminal/a.h", "harness/terminal/screens/a.h", "harness/languages/go/a.h", "harness/languages/go/init/a.h",
+    "harness/model/model.h", "harness/stats/a.h", "harness/process/a.h", "harness/store/a.h", "harness/bench/bench.h",
+    "harness/text/a.h", "harness/screens/a.h", "harness/languages/go/a.h", "harness/languages/go/init/a.h",
     "harness/gate/a.h", "harness/cli/a.h", "kernels/testing.h", "kernels/isa/a.h", "kernels/linear/a.h", "kernels/neural/a.h",
     "workloads/runtime/state/a.h", "workloads/runtime/agents/a.h", "workloads/daa/a.h")} | {"compat/headers.txt": "# old, new\nkernels/old.h kernels/isa/a.h\n"}
 
 LAYERS = [
     # path, header, allowed
     ("harness/stats/b.cpp", "harness/stats/a.h", True),
-    ("harness/stats/b.cpp", "harness/model.h", True),
-    ("harness/process/b.cpp", "harness/model.h", True),
+    ("harness/stats/b.cpp", "harness/model/model.h", True),
+    ("harness/process/b.cpp", "harness/model/model.h", True),
     ("harness/process/b.cpp", "harness/stats/a.h", False),
     ("harness/pairing/b.cpp", "harness/process/a.h", True),
     ("harness/pairing/b.cpp", "harness/store/a.h", False),
@@ -51,15 +51,15 @@ LAYERS = [
     ("harness/cli/b.cpp", "harness/gate/a.h", False),
     ("harness/gate/b.cpp", "harness/cli/a.h", False),
     ("harness/cli/b.cpp", "kernels/isa/a.h", False),
-    ("harness/compare/b.cpp", "harness/terminal/a.h", True),
-    ("harness/compare/b.cpp", "harness/terminal/screens/a.h", False),
-    ("harness/terminal/b.cpp", "harness/terminal/screens/a.h", False),
+    ("harness/compare/b.cpp", "harness/text/a.h", True),
+    ("harness/compare/b.cpp", "harness/screens/a.h", False),
+    ("harness/text/b.cpp", "harness/screens/a.h", False),
     ("harness/compare/b.cpp", "harness/languages/go/a.h", False),
     ("harness/languages/go/adapters/b.cpp", "harness/languages/go/a.h", True),
     ("harness/languages/go/b.cpp", "harness/languages/go/init/a.h", False),
     ("harness/languages/rust/adapters/b.cpp", "harness/languages/go/a.h", False),
     ("harness/other.h", "harness/stats/a.h", False),
-    ("harness/other.h", "harness/model.h", True),
+    ("harness/other.h", "harness/model/model.h", True),
     ("kernels/b.h", "kernels/isa/a.h", True),
     ("kernels/b.h", "kernels/linear/a.h", False),
     ("kernels/isa/b.cpp", "kernels/linear/a.h", False),
@@ -69,7 +69,7 @@ LAYERS = [
     ("kernels/linear/b.cpp", "workloads/runtime/state/a.h", False),
     ("kernels/linear/b.cpp", "harness/bench/bench.h", False),
     ("kernels/linear/b.bench.cpp", "harness/bench/bench.h", True),
-    ("kernels/linear/b.bench.cpp", "harness/model.h", False),
+    ("kernels/linear/b.bench.cpp", "harness/model/model.h", False),
     ("kernels/linear/b.cpp", "kernels/old.h", False),
     ("workloads/daa/b.cpp", "kernels/neural/a.h", True),
     ("workloads/daa/b.cpp", "workloads/runtime/state/a.h", True),
@@ -98,10 +98,10 @@ def test_only_the_last_line_of_a_header_includes_its_earlier_names(tmp_path, pat
 
 
 def test_installed(tmp_path):
-    files = ANY | {"harness/model.h": include("harness/gate/a.h"), "packaging/headers.txt": "# all\nharness/model.h\nkernels/isa/a.h\nharness/lost.h\n"}
+    files = ANY | {"harness/model/model.h": include("harness/gate/a.h"), "packaging/headers.txt": "# all\nharness/model.h\nkernels/isa/a.h\nharness/lost.h\n"}
     lost, included = tidy.installed(tree(tmp_path, files))
     assert "harness/lost.h isn't there" in lost and "harness/gate/a.h isn't installed" in included
-    files |= {"harness/lost.h": HEAD, "harness/model.h": HEAD, "packaging/headers.txt": "harness/model.h\n"}
+    files |= {"harness/lost.h": HEAD, "harness/model/model.h": HEAD, "packaging/headers.txt": "harness/model/model.h\n"}
     assert "compat/headers.txt: kernels/isa/a.h isn't installed" in tidy.installed(tree(tmp_path, files))[0], "old paths lead there"
 
 
@@ -151,9 +151,9 @@ def test_languages(tmp_path, path, line, found):
 
 @pytest.mark.parametrize("path, line, found", [
     ("harness/gate/a.cpp", 'if (v.note.find("accepted") == 0) {', 1),
-    ("harness/terminal/screens/a.cpp", 'if (f.code == "W160") {', 1),
-    ("harness/terminal/screens/a.cpp", 'if (f.urgency == Urgency::withholds) {', 0),
-    ("harness/terminal/screens/a.cpp", 'if (!v.note.empty()) out += v.note;', 0),
+    ("harness/screens/a.cpp", 'if (f.code == "W160") {', 1),
+    ("harness/screens/a.cpp", 'if (f.urgency == Urgency::withholds) {', 0),
+    ("harness/screens/a.cpp", 'if (!v.note.empty()) out += v.note;', 0),
     ("harness/formats/a.cpp", 'if (launch.failure.starts_with("repeated")) {', 0)])
 def test_sentences(tmp_path, path, line, found):
     assert len(tidy.sentences(tree(tmp_path, {path: HEAD + line + "\n"}))) == found
@@ -162,7 +162,7 @@ def test_sentences(tmp_path, path, line, found):
 @pytest.mark.parametrize("path, line, found", [
     ("harness/compare/a.cpp", 'throw Error(Exit::usage, "give --budget");', 1),
     ("harness/compare/a.cpp", 'run("git log --format");', 0),
-    ("harness/terminal/screens/a.cpp", 'print("more time: --budget 10m");', 0)])
+    ("harness/screens/a.cpp", 'print("more time: --budget 10m");', 0)])
 def test_flags(tmp_path, path, line, found):
     options = {"harness/cli/common.cpp": HEAD + 'app.add_option("--budget", budget, "time");\n'}
     assert len(tidy.flags(tree(tmp_path, {**options, path: HEAD + line + "\n"}))) == found

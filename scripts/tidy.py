@@ -20,11 +20,11 @@ SOURCES = {".cpp", ".h", ".py", ".mjs", ".cmake", ".sql", ".sh"}
 
 # Who may include whom, inside the project; a folder may always include itself. The longest prefix counts.
 # In harness/, a subfolder with a row of its own isn't part of the folder above it.
-VOCABULARY = ["harness/changed_file.h", "harness/error.h", "harness/model.h", "harness/words.h", "harness/history.h", "harness/whole_file.h", "harness/hash_text.h",
-              "harness/inflate.h", "harness/lower_case.h", "harness/trimmed.h", "harness/measuring.test.h",
-              "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h",
-              "harness/languages/language.h", "harness/languages/platforms.h", "harness/languages/cpp/c_files.h",
-              "harness/languages/javascript/script_files.h", "harness/languages/built_by.h", "harness/languages/warm_up.h"]
+VOCABULARY = ["harness/model/changed_file.h", "harness/support/error.h", "harness/model/model.h", "harness/support/words.h", "harness/model/history.h", "harness/support/whole_file.h", "harness/support/hash_text.h",
+              "harness/support/inflate.h", "harness/support/lower_case.h", "harness/support/trimmed.h", "harness/support/measuring.test.h",
+              "harness/model/listener.h", "harness/model/outcome.h", "harness/model/notice.h", "harness/model/notices.h",
+              "harness/process/language.h", "harness/model/platforms.h", "harness/support/c_files.h",
+              "harness/support/script_files.h", "harness/process/built_by.h", "harness/model/warm_up.h"]
 KERNEL_TOOLS = ["kernels/buffers.h", "kernels/testing.h", "kernels/bad_input.test.h"]  # inputs of benchmarks and tests
 # The runtime is what users link: it includes kernels and itself, in this order.
 RUNTIME = {
@@ -42,69 +42,69 @@ RUNTIME = {
     "tuning": "",
     "js": "scheduler economy",
 }
-COMMANDS = ["harness/process/process.h", "harness/process/shell.h", "harness/process/started_program.h", "harness/process/temporary.h"]
-BUILDS = ["harness/versions/builds", "harness/versions/git", "harness/versions/layouts"]
+COMMANDS = ["harness/process/process.h", "harness/process/shell.h", "harness/process/started_program.h", "harness/support/temporary.h"]
+BUILDS = ["harness/builds", "harness/git", "harness/layouts"]
 SESSION = [*VOCABULARY, *BUILDS, "harness/config", "harness/gate", "harness/impact", "harness/pairing", "harness/process", "harness/stats",
-           "harness/store", "harness/terminal", "harness/versions"]  # for the commands that measure
-FORMATS = [*VOCABULARY, "harness/formats", "harness/process", "harness/terminal"]
-INIT = [*VOCABULARY, *BUILDS, "harness/process", "harness/terminal/build_display.h", "harness/terminal/file_writer.h"]
+           "harness/store", "harness/text", "harness/versions"]  # for the commands that measure
+FORMATS = [*VOCABULARY, "harness/formats", "harness/process", "harness/text"]
+INIT = [*VOCABULARY, *BUILDS, "harness/process", "harness/text/build_display.h", "harness/text/file_writer.h"]
 LANGUAGES = sorted(folder.name for folder in (ROOT / "harness/languages").iterdir() if folder.is_dir())
 MAY_INCLUDE = {
     "harness/bench": [],
     "harness/stats": VOCABULARY,
-    "harness/process": [*VOCABULARY, "harness/languages/cpp/google_benchmark.h", "harness/terminal/build_display.h",
-                        "harness/terminal/command_line.h"],  # a build's commands are shown while they run
-    "harness/config": [*VOCABULARY, "harness/process/suite.h", "harness/terminal/unicode_normalization.h"],  # what a suite is, and a name
-    "harness/impact/binary": [*VOCABULARY, "harness/languages/rust/rust_names.h"],
-    "harness/versions/git": [*VOCABULARY, *COMMANDS],
-    "harness/versions/layouts": [*VOCABULARY, *COMMANDS, "harness/config/config.h", "harness/impact/binary",
-                                 "harness/versions/builds/artefacts.h", "harness/versions/git/testing.h"],
-    "harness/versions/builds": [*VOCABULARY, *COMMANDS, "harness/config/config.h", "harness/impact/binary", "harness/languages/cpp/stale_objects.h",
-                                "harness/languages/cpp/libtool.h", "harness/languages/go/go_code.h", "harness/languages/go/go_clock.h",
-                                "harness/languages/javascript/npm_install.h", "harness/process/build_errors.h", "harness/process/file_lock.h",
+    "harness/process": [*VOCABULARY, "harness/process/google_benchmark.h", "harness/text/build_display.h",
+                        "harness/text/command_line.h"],  # a build's commands are shown while they run
+    "harness/config": [*VOCABULARY, "harness/process/suite.h", "harness/text/unicode_normalization.h"],  # what a suite is, and a name
+    "harness/binary": [*VOCABULARY, "harness/binary/rust_names.h"],
+    "harness/git": [*VOCABULARY, *COMMANDS],
+    "harness/layouts": [*VOCABULARY, *COMMANDS, "harness/config/config.h", "harness/binary",
+                                 "harness/git/artefacts.h", "harness/git/testing.h"],
+    "harness/builds": [*VOCABULARY, *COMMANDS, "harness/config/config.h", "harness/binary", "harness/builds/stale_objects.h",
+                                "harness/builds/libtool.h", "harness/languages/go/go_code.h", "harness/languages/go/go_clock.h",
+                                "harness/builds/npm_install.h", "harness/process/build_errors.h", "harness/process/file_lock.h",
                                 "harness/process/last_words.h", "harness/process/machine.h", "harness/process/machine_queue.h",
-                                "harness/process/opened_files.h", "harness/versions/git", "harness/versions/layouts"],
-    "harness/pairing": [*VOCABULARY, "harness/languages/cpp/benchmark_loop.h", "harness/languages/cpp/real_time_fallback.h", "harness/process",
-                        "harness/stats", "harness/versions/layouts/layouts.h"],  # a code layout is linked when it is launched
+                                "harness/process/opened_files.h", "harness/git", "harness/layouts"],
+    "harness/pairing": [*VOCABULARY, "harness/pairing/benchmark_loop.h", "harness/pairing/real_time_fallback.h", "harness/process",
+                        "harness/stats", "harness/layouts/layouts.h"],  # a code layout is linked when it is launched
     "harness/gate": [*VOCABULARY, "harness/stats", "harness/config/policy.h"],  # what the project decided
-    "harness/store": [*VOCABULARY, "harness/process/temporary.h", "harness/stats/summary.h"],
-    "harness/store/shared": [*VOCABULARY, "harness/store", "harness/terminal/utf8.h"],  # a server takes no other text
-    "harness/terminal": VOCABULARY,
-    "harness/formats": [*VOCABULARY, "harness/process", "harness/stats", "harness/store/fields.h", "harness/terminal"],  # our JSON has what is stored
+    "harness/store": [*VOCABULARY, "harness/support/temporary.h", "harness/stats/summary.h"],
+    "harness/store/shared": [*VOCABULARY, "harness/store", "harness/text/utf8.h"],  # a server takes no other text
+    "harness/text": VOCABULARY,
+    "harness/formats": [*VOCABULARY, "harness/process", "harness/stats", "harness/store/fields.h", "harness/text"],  # our JSON has what is stored
     "harness/versions": [*VOCABULARY, "harness/config", "harness/gate", "harness/languages/javascript/changed_npm_scripts.h",
                          "harness/languages/java/jmh_settings.h",
-                         "harness/languages/python/python_environments.h", "harness/languages/rust/cargo_runner.h", "harness/pairing",
-                         "harness/process", "harness/store", "harness/terminal/unicode_normalization.h", *BUILDS],
-    "harness/impact": [*VOCABULARY, "harness/config", "harness/gate", "harness/impact/binary", "harness/languages/go/go_code.h",
-                       "harness/languages/java/java_hash.h", "harness/languages/javascript/comment_lines.h",
-                       "harness/languages/javascript/wasm_host_modules.h", "harness/languages/rust/rust_names.h", "harness/pairing", "harness/process",
+                         "harness/versions/python_environments.h", "harness/languages/rust/cargo_runner.h", "harness/pairing",
+                         "harness/process", "harness/store", "harness/text/unicode_normalization.h", *BUILDS],
+    "harness/impact": [*VOCABULARY, "harness/config", "harness/gate", "harness/binary", "harness/languages/go/go_code.h",
+                       "harness/languages/java/java_hash.h", "harness/impact/comment_lines.h",
+                       "harness/impact/wasm_host_modules.h", "harness/binary/rust_names.h", "harness/pairing", "harness/process",
                        "harness/store", "harness/versions", *BUILDS],
     "harness/runs": [*VOCABULARY, "harness/config", "harness/formats", "harness/gate", "harness/process", "harness/stats", "harness/store",
-                     "harness/terminal", "harness/versions/git/commits.h"],
-    "harness/trend": [*VOCABULARY, "harness/config", "harness/runs", "harness/stats", "harness/store", "harness/terminal", "harness/versions/git"],
-    "harness/targets": [*VOCABULARY, "harness/config", "harness/stats", "harness/store", "harness/terminal"],  # targets are read as bench.toml is
-    "harness/compare": [*SESSION, "harness/languages/cpp/real_time_fallback.h", "harness/profile/cause_search.h", "harness/runs", "harness/trend"],
-    "harness/record": [*SESSION, "harness/compare/counting.h", "harness/compare/open_session.h", "harness/compare/calibration_forecast.h",
+                     "harness/text", "harness/git/commits.h"],
+    "harness/trend": [*VOCABULARY, "harness/config", "harness/runs", "harness/stats", "harness/store", "harness/text", "harness/git"],
+    "harness/targets": [*VOCABULARY, "harness/config", "harness/stats", "harness/store", "harness/text"],  # targets are read as bench.toml is
+    "harness/compare": [*SESSION, "harness/pairing/real_time_fallback.h", "harness/profile/cause_search.h", "harness/runs", "harness/trend"],
+    "harness/record": [*SESSION, "harness/compare/counting.h", "harness/runs/open_session.h", "harness/compare/calibration_forecast.h",
                        "harness/compare/comparison.h", "harness/compare/comparison_result.h", "harness/compare/edited_benchmarks.h",
                        "harness/runs", "harness/targets"],
     "harness/bisect": [*SESSION, "harness/compare/comparison.h", "harness/compare/comparison_result.h"],
-    "harness/profile": [*SESSION, "harness/compare/open_session.h", "harness/impact/binary", "harness/languages/javascript/script_profile.h",
-                        "harness/languages/python/python_profile.h"],
+    "harness/profile": [*SESSION, "harness/runs/open_session.h", "harness/binary", "harness/profile/script_profile.h",
+                        "harness/profile/python_profile.h"],
     # Another user of the engine, whose comparison it's handed.
     "harness/optimise": [*VOCABULARY, "harness/compare/comparison_result.h", "harness/compare/stopping_rule.h", "harness/config/loop_rules.h", "harness/gate",
-                         "harness/process/last_words.h", "harness/stats", "harness/store/journal.h", "harness/versions/git",
+                         "harness/process/last_words.h", "harness/stats", "harness/store/journal.h", "harness/git",
                          "harness/versions/benchmark_files.h", "harness/versions/request.h"],
     "harness/validate": [*VOCABULARY, "harness/compare/stopping_rule.h", "harness/compare/runner.h", "harness/compare/long_runs.h",
                          "harness/gate", "harness/optimise", "harness/stats"],
     "harness/validate/measured": [*VOCABULARY, "harness/compare", "harness/gate", "harness/pairing", "harness/process", "harness/stats",
                                   "harness/validate", "harness/versions"],
-    "harness/terminal/screens": [*VOCABULARY, "harness/bisect", "harness/compare", "harness/formats", "harness/gate", "harness/process/temporary.h",
+    "harness/screens": [*VOCABULARY, "harness/bisect", "harness/compare", "harness/formats", "harness/gate", "harness/support/temporary.h",
                                  "harness/profile", "harness/record", "harness/runs", "harness/stats", "harness/store/store.h", "harness/targets",
-                                 "harness/terminal", "harness/versions/git"],
+                                 "harness/text", "harness/git"],
     "harness/report": [*VOCABULARY, "harness/compare/control_session.h", "harness/compare/regression_tracker.h", "harness/compare/runner.h",
-                       "harness/config", "harness/gate/contrast.h", "harness/process/temporary.h", "harness/profile/profiling.h",
-                       "harness/profile/self_time.h", "harness/runs", "harness/stats", "harness/store", "harness/targets", "harness/terminal",
-                       "harness/terminal/screens", "harness/trend", "harness/versions/git/commit_names.h"],
+                       "harness/config", "harness/gate/contrast.h", "harness/support/temporary.h", "harness/profile/profiling.h",
+                       "harness/profile/self_time.h", "harness/runs", "harness/stats", "harness/store", "harness/targets", "harness/text",
+                       "harness/screens", "harness/trend", "harness/git/commit_names.h"],
     "harness/report/live": [*VOCABULARY, "harness/process/interrupt.h", "harness/store/liveness.h"],
     "harness/init": [*INIT, "harness/languages/cpp/init", "harness/languages/javascript/init", "harness/languages/python/init"],
     # The subfolders of a language have the rights of the folder whose work they do. Its other files are part of the engine.
@@ -114,25 +114,25 @@ MAY_INCLUDE = {
     "harness/languages": [*VOCABULARY, "harness/process/suite.h", "harness/process/shell.h", "harness/languages/java/gradle_task.h",
                           "harness/languages/rust/cargo_bench.h"],
     **{f"harness/languages/{language}": [*VOCABULARY, "harness/process"] for language in LANGUAGES},  # unless it has a row below
-    "harness/languages/cpp": [*VOCABULARY, "harness/pairing", "harness/process", "harness/stats", "harness/versions/builds/artefacts.h",
-                              "harness/versions/git/testing.h"],
-    "harness/languages/go": [*VOCABULARY, "harness/impact/binary", "harness/process"],
+    "harness/languages/cpp": [*VOCABULARY, "harness/pairing", "harness/process", "harness/stats", "harness/git/artefacts.h",
+                              "harness/git/testing.h"],
+    "harness/languages/go": [*VOCABULARY, "harness/binary", "harness/process"],
     "harness/languages/java": [*VOCABULARY, "harness/process", "harness/profile/stack_sampler.h"],
     "harness/languages/javascript": [*VOCABULARY, *COMMANDS, "harness/pairing/launcher.h", "harness/profile/self_time.h",
                                      "harness/profile/stack_sampler.h",
-                                     "harness/versions/git/testing.h", "harness/versions/version_pair.h"],
-    "harness/languages/python": [*VOCABULARY, *COMMANDS, "harness/config/toml_reader.h", "harness/languages/javascript/script_profile.h",
+                                     "harness/git/testing.h", "harness/versions/version_pair.h"],
+    "harness/languages/python": [*VOCABULARY, *COMMANDS, "harness/config/toml_reader.h", "harness/profile/script_profile.h",
                                  "harness/pairing/launcher.h", "harness/profile/sampler.h", "harness/profile/stack_sampler.h",
-                                 "harness/versions/file_footprints.h", "harness/versions/git/repository.h", "harness/versions/version_pair.h"],
-    "harness/languages/rust": [*VOCABULARY, "harness/config/toml_reader.h", "harness/impact/binary", *COMMANDS,
-                               "harness/versions/git/repository.h", "harness/versions/version_pair.h"],
+                                 "harness/versions/file_footprints.h", "harness/git/repository.h", "harness/versions/version_pair.h"],
+    "harness/languages/rust": [*VOCABULARY, "harness/config/toml_reader.h", "harness/binary", *COMMANDS,
+                               "harness/git/repository.h", "harness/versions/version_pair.h"],
     # A command parses, asks the engine and prints: what measures lies behind engine.h.
-    "harness/cli": [*VOCABULARY, "harness/engine.h", "harness/compare/comparison_result.h", "harness/compare/conclusion.h", "harness/compare/open_session.h",
+    "harness/cli": [*VOCABULARY, "harness/engine.h", "harness/compare/comparison_result.h", "harness/compare/conclusion.h", "harness/runs/open_session.h",
                     "harness/compare/recorded_pairs.h", "harness/compare/regression_tracker.h", "harness/compare/shards.h",
                     "harness/compare/stopped_comparison.h", "harness/config",
                     "harness/formats", "harness/gate/decide.h", "harness/init", "harness/optimise", "harness/pairing", "harness/process",
                     "harness/profile/sampler.h", "harness/report", "harness/report/live", "harness/runs", "harness/stats", "harness/store",
-                    "harness/store/shared", "harness/targets", "harness/terminal", "harness/terminal/screens", "harness/trend", "harness/validate",
+                    "harness/store/shared", "harness/targets", "harness/text", "harness/screens", "harness/trend", "harness/validate",
                     "harness/validate/measured", "harness/versions", *BUILDS],
     "harness": [*VOCABULARY, "harness/bisect", "harness/compare", "harness/pairing", "harness/profile", "harness/record", "harness/store",
                 "harness/versions"],  # engine.h joins them
@@ -165,7 +165,7 @@ DOORS = {
     r"zlib\.h": r"harness/inflate\.cpp|docs/examples/train_digits\.cpp",
     r"pugi": r"harness/formats/xml\.cpp",
     r"elfutils/": r"harness/profile/(call_stacks|source_frames)\.cpp",
-    r"utf8proc\.h": r"harness/terminal/(unicode_normalization|utf8)\.cpp",
+    r"utf8proc\.h": r"harness/text/(unicode_normalization|utf8)\.cpp",
     r"lz4\.h": r"workloads/runtime/state/compression\.cpp",
     r"httplib\.h": r"workloads/runtime/monitor/alerts/webhook\.(test\.)?cpp",
     r"asio(\.hpp|/)": r"workloads/(runtime/agents/net|peers/asio\.peer)\.cpp",
@@ -263,7 +263,7 @@ def layers(tree: Tree) -> list[str]:
         if owner in ("harness", "kernels"):
             allowed[0] = str(Path(path).parent) + "/" + Path(header).name
         if TEST.search(path) and within(path, "harness"):
-            allowed.append("harness/process/temporary.h")
+            allowed.append("harness/support/temporary.h")
         if not any(covers(place, header) for place in allowed):
             problems.append(f"{path}:{number}: {owner} may not include {header}")
     return problems
@@ -291,7 +291,7 @@ def languages(tree: Tree) -> list[str]:
 
 
 def sentences(tree: Tree) -> list[str]:
-    """Nobody searches in a sentence, or goes by its code, to decide something: each has a fact beside it (harness/outcome.h).
+    """Nobody searches in a sentence, or goes by its code, to decide something: each has a fact beside it (harness/model/outcome.h).
     Readers of files of other tools, and of earlier versions, have nothing else."""
     asked = re.compile(r"(?:\.|->)(note|text|reason|headline|grounds|why|failure)\.(find|rfind|starts_with|ends_with|contains|compare|substr)\("
                        r"|(?:\.|->)(note|headline|grounds) [=!]= |(?:\.|->)code(?: [=!]= \"|\.starts_with\()")
@@ -303,7 +303,7 @@ def sentences(tree: Tree) -> list[str]:
 
 
 def flags(tree: Tree) -> list[str]:
-    """The engine serves any program: it names no flag of the command line. An error says its Setting (harness/error.h)."""
+    """The engine serves any program: it names no flag of the command line. An error says its Setting (harness/support/error.h)."""
     engine = re.compile(r"harness/(bisect|compare|config|gate|impact|pairing|profile|record|runs|store|targets|trend|validate)/"
                         r"|harness/(versions|languages/\w+)/[^/]+$")
     commands = "".join(text for path, text in tree.text.items() if path.startswith("harness/cli/") and not TEST.search(path))

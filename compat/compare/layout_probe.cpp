@@ -6,11 +6,11 @@
 #include <algorithm>
 
 #include "harness/gate/notes.h"
-#include "harness/notices.h"
+#include "harness/layouts/layouts.h"
+#include "harness/model/notices.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/noise_source.h"
 #include "harness/stats/summary.h"
-#include "harness/versions/layouts/layouts.h"
 
 namespace harness {
 namespace {

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/terminal/benchmark_packages.h"
+#include "harness/text/benchmark_packages.h"
 
 namespace harness {
 

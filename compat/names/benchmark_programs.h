@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/init/benchmark_programs.h"
+#include "harness/discovery/benchmark_programs.h"
 
 namespace setup {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/terminal/bidi_control.h"
+#include "harness/text/bidi_control.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/impact/binary/call_targets.h"
+#include "harness/binary/call_targets.h"
 
 namespace harness {
 

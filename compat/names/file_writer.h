@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/terminal/file_writer.h"
+#include "harness/text/file_writer.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/init/found_suite.h"
+#include "harness/discovery/found_suite.h"
 
 namespace setup {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/terminal/screens/interim_results.h"
+#include "harness/screens/interim_results.h"
 
 namespace screens {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/versions/layouts/link_recorder.h"
+#include "harness/layouts/link_recorder.h"
 
 namespace harness {
 

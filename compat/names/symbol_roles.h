@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/impact/binary/symbol_roles.h"
+#include "harness/binary/symbol_roles.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/init/trial_build.h"
+#include "harness/discovery/trial_build.h"
 
 namespace setup {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/terminal/screens/verdict_screen.h"
+#include "harness/screens/verdict_screen.h"
 
 namespace screens {
 

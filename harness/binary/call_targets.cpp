@@ -1,8 +1,8 @@
-#include "harness/impact/binary/call_targets.h"
+#include "harness/binary/call_targets.h"
 
 #include <optional>
 
-#include "harness/impact/binary/instruction_set.h"
+#include "harness/binary/instruction_set.h"
 
 namespace harness {
 namespace {

@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "harness/impact/binary/elf_file.h"
+#include "harness/binary/elf_file.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/impact/binary/code_graph.h"
+#include "harness/binary/code_graph.h"
 
 #include <fmt/format.h>
 
@@ -8,10 +8,10 @@
 #include <set>
 #include <stdexcept>
 
-#include "harness/impact/binary/elf_file.h"
-#include "harness/impact/binary/hasher.h"
-#include "harness/impact/binary/instruction_set.h"
-#include "harness/impact/binary/wasm_object.h"
+#include "harness/binary/elf_file.h"
+#include "harness/binary/hasher.h"
+#include "harness/binary/instruction_set.h"
+#include "harness/binary/wasm_object.h"
 
 namespace harness {
 namespace {

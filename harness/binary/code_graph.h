@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/impact/binary/line_numbers.h"
+#include "harness/binary/line_numbers.h"
 
 namespace harness {
 

@@ -1,10 +1,10 @@
-#include "harness/impact/binary/code_record.h"
+#include "harness/binary/code_record.h"
 
 #include <filesystem>
 #include <fstream>
 #include <stdexcept>
 
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/impact/binary/code_graph.h"
+#include "harness/binary/code_graph.h"
 
 namespace harness {
 

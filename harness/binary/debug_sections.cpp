@@ -1,11 +1,11 @@
-#include "harness/impact/binary/debug_sections.h"
+#include "harness/binary/debug_sections.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "harness/hash_text.h"
-#include "harness/impact/binary/elf_file.h"
+#include "harness/binary/elf_file.h"
+#include "harness/support/hash_text.h"
 
 namespace harness {
 namespace {

@@ -1,6 +1,6 @@
-#include "harness/impact/binary/dynamic_symbols.h"
+#include "harness/binary/dynamic_symbols.h"
 
-#include "harness/impact/binary/elf_file.h"
+#include "harness/binary/elf_file.h"
 
 namespace harness {
 

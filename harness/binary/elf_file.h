@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 

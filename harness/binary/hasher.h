@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "harness/impact/binary/code_graph.h"
+#include "harness/binary/code_graph.h"
 
 namespace harness {
 

@@ -1,6 +1,6 @@
-#include "harness/impact/binary/instruction_set.h"
+#include "harness/binary/instruction_set.h"
 
-#include "harness/impact/binary/elf_file.h"
+#include "harness/binary/elf_file.h"
 
 namespace harness {
 namespace {

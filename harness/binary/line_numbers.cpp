@@ -1,4 +1,4 @@
-#include "harness/impact/binary/line_numbers.h"
+#include "harness/binary/line_numbers.h"
 
 #include <xxhash.h>
 
@@ -11,7 +11,7 @@
 #include <sstream>
 #include <system_error>
 
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -1,11 +1,11 @@
-#include "harness/impact/binary/line_numbers.h"
+#include "harness/binary/line_numbers.h"
 
 #include <gtest/gtest.h>
 
 #include <filesystem>
 #include <fstream>
 
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/languages/rust/rust_names.h"
+#include "harness/binary/rust_names.h"
 
 #include <algorithm>
 #include <cctype>

@@ -1,10 +1,10 @@
-#include "harness/languages/rust/rust_names.h"
+#include "harness/binary/rust_names.h"
 
 #include <gtest/gtest.h>
 
 #include <utility>
 
-#include "harness/impact/binary/symbols.h"
+#include "harness/binary/symbols.h"
 
 namespace harness {
 namespace {

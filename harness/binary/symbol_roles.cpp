@@ -1,4 +1,4 @@
-#include "harness/impact/binary/symbol_roles.h"
+#include "harness/binary/symbol_roles.h"
 
 #include <algorithm>
 #include <cctype>

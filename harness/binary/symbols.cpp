@@ -1,4 +1,4 @@
-#include "harness/impact/binary/symbols.h"
+#include "harness/binary/symbols.h"
 
 #include <cxxabi.h>
 
@@ -9,9 +9,9 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/impact/binary/elf_file.h"
-#include "harness/impact/binary/instruction_set.h"
-#include "harness/languages/rust/rust_names.h"
+#include "harness/binary/elf_file.h"
+#include "harness/binary/instruction_set.h"
+#include "harness/binary/rust_names.h"
 
 namespace harness {
 namespace {

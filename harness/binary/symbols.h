@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/impact/binary/elf_file.h"
+#include "harness/binary/elf_file.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/impact/binary/symbols.h"
+#include "harness/binary/symbols.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <fstream>
 #include <random>
 
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

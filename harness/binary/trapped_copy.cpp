@@ -1,4 +1,4 @@
-#include "harness/impact/binary/trapped_copy.h"
+#include "harness/binary/trapped_copy.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -6,9 +6,9 @@
 #include <optional>
 #include <string_view>
 
-#include "harness/impact/binary/instruction_set.h"
-#include "harness/impact/binary/symbols.h"
-#include "harness/whole_file.h"
+#include "harness/binary/instruction_set.h"
+#include "harness/binary/symbols.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 

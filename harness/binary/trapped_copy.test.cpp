@@ -1,10 +1,10 @@
-#include "harness/impact/binary/trapped_copy.h"
+#include "harness/binary/trapped_copy.h"
 
 #include <gtest/gtest.h>
 
 #include <cstdlib>
 
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "harness/impact/binary/code_graph.h"
-#include "harness/impact/binary/hasher.h"
-#include "harness/impact/binary/wasm_object.h"
+#include "harness/binary/code_graph.h"
+#include "harness/binary/hasher.h"
+#include "harness/binary/wasm_object.h"
 
 namespace harness {
 namespace {

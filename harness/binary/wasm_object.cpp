@@ -1,4 +1,4 @@
-#include "harness/impact/binary/wasm_object.h"
+#include "harness/binary/wasm_object.h"
 
 #include <algorithm>
 #include <stdexcept>

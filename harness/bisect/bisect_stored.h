@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/store/store.h"
 #include "harness/versions/version_pair.h"
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/error.h"
 #include "harness/gate/bisection.h"
-#include "harness/model.h"
-#include "harness/versions/git/commits.h"
+#include "harness/git/commits.h"
+#include "harness/model/model.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

@@ -8,16 +8,16 @@
 #include <span>
 
 #include "harness/bisect/limited_bisection.h"
-#include "harness/error.h"
+#include "harness/builds/build_time.h"
+#include "harness/builds/builder.h"
+#include "harness/git/git.h"
+#include "harness/git/line_history.h"
 #include "harness/process/interrupt.h"
 #include "harness/process/interrupt_scopes.h"
-#include "harness/process/temporary.h"
 #include "harness/store/store.h"
-#include "harness/terminal/cause_finding.h"
-#include "harness/versions/builds/build_time.h"
-#include "harness/versions/builds/builder.h"
-#include "harness/versions/git/git.h"
-#include "harness/versions/git/line_history.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
+#include "harness/text/cause_finding.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/versions/builds/build_cache.h"
+#include "harness/builds/build_cache.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -16,10 +16,10 @@
 #include <utility>
 #include <vector>
 
+#include "harness/builds/builder.h"
+#include "harness/builds/manifest.h"
+#include "harness/builds/sealed_tree.h"
 #include "harness/process/opened_files.h"
-#include "harness/versions/builds/builder.h"
-#include "harness/versions/builds/manifest.h"
-#include "harness/versions/builds/sealed_tree.h"
 
 namespace harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/versions/git/repository.h"
+#include "harness/git/repository.h"
 
 namespace harness {
 

@@ -5,10 +5,10 @@
 #include <functional>
 #include <string>
 
+#include "harness/builds/manifest.h"
+#include "harness/builds/toolchain.h"
 #include "harness/config/config.h"
-#include "harness/versions/builds/manifest.h"
-#include "harness/versions/builds/toolchain.h"
-#include "harness/versions/git/repository.h"
+#include "harness/git/repository.h"
 
 namespace harness {
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/versions/git/repository.h"
+#include "harness/git/repository.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/versions/builds/builder.h"
+#include "harness/builds/builder.h"
 
 #include <fmt/format.h>
 
@@ -6,16 +6,16 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "harness/hash_text.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/builds/build_cache.h"
-#include "harness/versions/builds/build_job.h"
-#include "harness/versions/builds/data_files.h"
-#include "harness/versions/builds/git_watch.h"
-#include "harness/versions/builds/sealed_tree.h"
-#include "harness/versions/git/commit_names.h"
-#include "harness/versions/layouts/layouts.h"
-#include "harness/whole_file.h"
+#include "harness/builds/build_cache.h"
+#include "harness/builds/build_job.h"
+#include "harness/builds/data_files.h"
+#include "harness/builds/git_watch.h"
+#include "harness/builds/sealed_tree.h"
+#include "harness/git/artefacts.h"
+#include "harness/git/commit_names.h"
+#include "harness/layouts/layouts.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -6,11 +6,11 @@
 #include <string>
 #include <utility>
 
+#include "harness/builds/toolchain.h"
 #include "harness/config/config.h"
-#include "harness/error.h"
-#include "harness/model.h"
-#include "harness/versions/builds/toolchain.h"
-#include "harness/versions/git/repository.h"
+#include "harness/git/repository.h"
+#include "harness/model/model.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

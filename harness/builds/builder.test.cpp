@@ -1,15 +1,15 @@
 // Tests that a commit's build depends neither on earlier builds in the same folder nor on committed programs.
-#include "harness/versions/builds/builder.h"
+#include "harness/builds/builder.h"
 
 #include <gmock/gmock.h>
 
-#include "harness/error.h"
-#include "harness/impact/binary/code_record.h"
+#include "harness/binary/code_record.h"
+#include "harness/builds/build_cache.h"
+#include "harness/builds/manifest.h"
+#include "harness/git/testing.h"
 #include "harness/process/file_lock.h"
-#include "harness/versions/builds/build_cache.h"
-#include "harness/versions/builds/manifest.h"
-#include "harness/versions/git/testing.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

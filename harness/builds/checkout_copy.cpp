@@ -1,4 +1,4 @@
-#include "harness/versions/builds/checkout_copy.h"
+#include "harness/builds/checkout_copy.h"
 
 #include <fcntl.h>
 #include <linux/fs.h>
@@ -13,9 +13,9 @@
 #include <set>
 #include <vector>
 
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/builds/committed_programs.h"
-#include "harness/versions/layouts/libraries.h"
+#include "harness/builds/committed_programs.h"
+#include "harness/git/artefacts.h"
+#include "harness/layouts/libraries.h"
 
 namespace harness {
 namespace {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "harness/versions/builds/manifest.h"
+#include "harness/builds/manifest.h"
 
 namespace harness {
 

@@ -1,11 +1,11 @@
-#include "harness/versions/builds/committed_programs.h"
+#include "harness/builds/committed_programs.h"
 
 #include <algorithm>
 #include <array>
 #include <fstream>
 #include <string_view>
 
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/versions/builds/artefacts.h"
+#include "harness/git/artefacts.h"
 
 namespace harness {
 

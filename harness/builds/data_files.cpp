@@ -1,14 +1,14 @@
-#include "harness/versions/builds/data_files.h"
+#include "harness/builds/data_files.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "harness/error.h"
-#include "harness/hash_text.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/builds/checkout_copy.h"
-#include "harness/versions/builds/sealed_tree.h"
+#include "harness/builds/checkout_copy.h"
+#include "harness/builds/sealed_tree.h"
+#include "harness/git/artefacts.h"
+#include "harness/support/error.h"
+#include "harness/support/hash_text.h"
 
 namespace harness {
 namespace {

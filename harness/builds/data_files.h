@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/versions/builds/manifest.h"
-#include "harness/versions/git/repository.h"
+#include "harness/builds/manifest.h"
+#include "harness/git/repository.h"
 
 namespace harness {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/versions/git/repository.h"
+#include "harness/git/repository.h"
 
 namespace harness {
 

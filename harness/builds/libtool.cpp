@@ -1,4 +1,4 @@
-#include "harness/languages/cpp/libtool.h"
+#include "harness/builds/libtool.h"
 
 #include <filesystem>
 #include <fstream>
@@ -6,9 +6,9 @@
 #include <sstream>
 #include <vector>
 
+#include "harness/git/artefacts.h"
 #include "harness/process/shell.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

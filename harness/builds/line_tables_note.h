@@ -7,10 +7,10 @@
 #include <fstream>
 #include <string>
 
-#include "harness/versions/builds/committed_programs.h"
-#include "harness/versions/builds/manifest.h"
-#include "harness/versions/layouts/line_tables.h"
-#include "harness/whole_file.h"
+#include "harness/builds/committed_programs.h"
+#include "harness/builds/manifest.h"
+#include "harness/layouts/line_tables.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/versions/builds/manifest.h"
+#include "harness/builds/manifest.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -10,7 +10,7 @@
 #include <memory>
 #include <system_error>
 
-#include "harness/hash_text.h"
+#include "harness/support/hash_text.h"
 
 namespace harness {
 namespace {

@@ -1,13 +1,13 @@
-#include "harness/languages/javascript/npm_install.h"
+#include "harness/builds/npm_install.h"
 
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "harness/hash_text.h"
 #include "harness/process/shell.h"
-#include "harness/whole_file.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

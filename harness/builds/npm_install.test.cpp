@@ -1,8 +1,8 @@
-#include "harness/languages/javascript/npm_install.h"
+#include "harness/builds/npm_install.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/versions/builds/relocatable_environments.h"
+#include "harness/builds/relocatable_environments.h"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/versions/builds/artefacts.h"
-#include "harness/whole_file.h"
+#include "harness/git/artefacts.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

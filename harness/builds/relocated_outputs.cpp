@@ -1,4 +1,4 @@
-#include "harness/versions/builds/relocated_outputs.h"
+#include "harness/builds/relocated_outputs.h"
 
 #include <algorithm>
 #include <cstring>
@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/impact/binary/debug_sections.h"
-#include "harness/versions/builds/committed_programs.h"
-#include "harness/whole_file.h"
+#include "harness/binary/debug_sections.h"
+#include "harness/builds/committed_programs.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/versions/builds/manifest.h"
+#include "harness/builds/manifest.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/versions/builds/relocated_outputs.h"
+#include "harness/builds/relocated_outputs.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/versions/builds/sealed_tree.h"
+#include "harness/builds/sealed_tree.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -7,9 +7,9 @@
 #include <set>
 #include <utility>
 
-#include "harness/impact/binary/code_record.h"
-#include "harness/versions/builds/checkout_copy.h"
-#include "harness/versions/layouts/layouts.h"
+#include "harness/binary/code_record.h"
+#include "harness/builds/checkout_copy.h"
+#include "harness/layouts/layouts.h"
 
 namespace harness {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/versions/builds/manifest.h"
+#include "harness/builds/manifest.h"
 
 namespace harness {
 

@@ -1,9 +1,9 @@
-#include "harness/languages/cpp/stale_objects.h"
+#include "harness/builds/stale_objects.h"
 
 #include <algorithm>
 
-#include "harness/hash_text.h"
-#include "harness/whole_file.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

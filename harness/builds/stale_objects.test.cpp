@@ -1,6 +1,6 @@
-#include "harness/languages/cpp/stale_objects.h"
+#include "harness/builds/stale_objects.h"
 
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
 
 namespace harness {
 namespace {

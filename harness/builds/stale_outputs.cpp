@@ -1,4 +1,4 @@
-#include "harness/versions/builds/stale_outputs.h"
+#include "harness/builds/stale_outputs.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -9,11 +9,11 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/hash_text.h"
-#include "harness/languages/javascript/script_files.h"
-#include "harness/lower_case.h"
-#include "harness/versions/git/file_kinds.h"
-#include "harness/whole_file.h"
+#include "harness/git/file_kinds.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/lower_case.h"
+#include "harness/support/script_files.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

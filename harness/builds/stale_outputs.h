@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "harness/versions/builds/manifest.h"
+#include "harness/builds/manifest.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/versions/builds/stale_program.h"
+#include "harness/builds/stale_program.h"
 
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -11,10 +11,10 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/versions/git/git.h"
-#include "harness/versions/layouts/linked_code.h"
-#include "harness/versions/layouts/ninja_folder.h"
-#include "harness/whole_file.h"
+#include "harness/git/git.h"
+#include "harness/layouts/linked_code.h"
+#include "harness/layouts/ninja_folder.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

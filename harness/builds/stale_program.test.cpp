@@ -1,10 +1,10 @@
-#include "harness/versions/builds/stale_program.h"
+#include "harness/builds/stale_program.h"
 
 #include <gtest/gtest.h>
 
 #include <chrono>
 
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
 
 namespace harness {
 namespace {

@@ -1,12 +1,12 @@
-#include "harness/versions/builds/toolchain.h"
+#include "harness/builds/toolchain.h"
 
 #include <algorithm>
 #include <cstdlib>
 #include <regex>
 #include <string_view>
 
+#include "harness/layouts/layout_flags.h"
 #include "harness/process/shell.h"
-#include "harness/versions/layouts/layout_flags.h"
 
 extern char** environ;
 

@@ -12,7 +12,7 @@ namespace harness {
 // flags and order.
 enum class Layout { shuffled, as_built };
 
-// These flags make a program that has only one layout steadier. versions/layouts/layout_flags.h has those that
+// These flags make a program that has only one layout steadier. layouts/layout_flags.h has those that
 // Layout::shuffled adds.
 inline constexpr const char* alignment_flags = "-falign-functions=64 -ffunction-sections -fdata-sections";
 

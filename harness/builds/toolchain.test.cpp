@@ -1,4 +1,4 @@
-#include "harness/versions/builds/toolchain.h"
+#include "harness/builds/toolchain.h"
 
 #include <gtest/gtest.h>
 

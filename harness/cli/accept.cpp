@@ -10,13 +10,13 @@
 #include "harness/cli/verb.h"
 #include "harness/config/acknowledgement_toml.h"
 #include "harness/config/config.h"
+#include "harness/git/git.h"
+#include "harness/screens/next_steps.h"
 #include "harness/store/store.h"
-#include "harness/terminal/file_writer.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/screens/next_steps.h"
-#include "harness/versions/git/git.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
+#include "harness/text/file_writer.h"
+#include "harness/text/json.h"
+#include "harness/text/printable_text.h"
 
 namespace cli::accept_verb {
 namespace {

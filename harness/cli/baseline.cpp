@@ -10,10 +10,10 @@
 #include "harness/config/config.h"
 #include "harness/process/machine.h"
 #include "harness/runs/blessed.h"
-#include "harness/terminal/file_writer.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/text.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
+#include "harness/text/file_writer.h"
+#include "harness/text/json.h"
+#include "harness/text/text.h"
 
 namespace cli::baseline_verb {
 namespace {

@@ -9,9 +9,9 @@
 #include "harness/compare/regression_tracker.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
-#include "harness/terminal/command_line.h"
-#include "harness/terminal/progress.h"
-#include "harness/terminal/screens/bisect_screen.h"
+#include "harness/screens/bisect_screen.h"
+#include "harness/text/command_line.h"
+#include "harness/text/progress.h"
 
 namespace cli::bisect_verb {
 namespace {

@@ -11,14 +11,14 @@
 #include "harness/cli/verb.h"
 #include "harness/config/filter.h"
 #include "harness/process/machine.h"
+#include "harness/screens/advice.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/store.h"
 #include "harness/targets/places.h"
 #include "harness/targets/scorecard.h"
 #include "harness/targets/target_tally.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/screens/advice.h"
-#include "harness/terminal/text.h"
+#include "harness/text/json.h"
+#include "harness/text/text.h"
 
 namespace cli::budget_verb {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "harness/cli/codes.h"
 #include "harness/cli/command_tree.h"
-#include "harness/terminal/command_line.h"
+#include "harness/text/command_line.h"
 
 namespace cli::completion_verb {
 namespace {

@@ -9,15 +9,15 @@
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
-#include "harness/process/temporary.h"
 #include "harness/store/liveness.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/shared/address.h"
 #include "harness/store/shared/transfer.h"
 #include "harness/store/shared/verify_copy.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/text.h"
+#include "harness/support/temporary.h"
+#include "harness/text/json.h"
+#include "harness/text/plural.h"
+#include "harness/text/text.h"
 
 namespace cli::db_verb {
 namespace {

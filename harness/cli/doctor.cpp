@@ -9,7 +9,6 @@
 
 #include "harness/cli/figures.h"
 #include "harness/cli/verb.h"
-#include "harness/compare/open_session.h"
 #include "harness/pairing/callgrind.h"
 #include "harness/pairing/process_launcher.h"
 #include "harness/process/cpu_quota.h"
@@ -18,9 +17,10 @@
 #include "harness/process/shared_core.h"
 #include "harness/process/shell.h"
 #include "harness/profile/sampler.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/progress.h"
-#include "harness/terminal/text.h"
+#include "harness/runs/open_session.h"
+#include "harness/text/json.h"
+#include "harness/text/progress.h"
+#include "harness/text/text.h"
 #include "harness/validate/measured/study.h"
 
 namespace cli::doctor_verb {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace cli {
 

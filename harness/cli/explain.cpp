@@ -7,7 +7,7 @@
 #include "harness/cli/codes.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
-#include "harness/terminal/json.h"
+#include "harness/text/json.h"
 
 namespace cli::explain_verb {
 namespace {

@@ -14,10 +14,10 @@
 #include "harness/store/exported_code_hashes.h"
 #include "harness/store/journal.h"
 #include "harness/store/store.h"
-#include "harness/terminal/command_line.h"
-#include "harness/terminal/file_writer.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
+#include "harness/text/command_line.h"
+#include "harness/text/file_writer.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
 #include "harness/versions/benchmark_selection.h"
 
 namespace cli::export_verb {

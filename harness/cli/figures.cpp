@@ -6,13 +6,13 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "harness/error.h"
 #include "harness/process/machine.h"
 #include "harness/process/process.h"
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
-#include "harness/terminal/file_writer.h"
-#include "harness/terminal/json.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
+#include "harness/text/file_writer.h"
+#include "harness/text/json.h"
 
 namespace cli {
 namespace {

@@ -10,11 +10,11 @@
 #include "harness/cli/shared_store.h"
 #include "harness/compare/shards.h"
 #include "harness/config/config.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/progress.h"
-#include "harness/terminal/screens/verdict_screen.h"
-#include "harness/versions/git/commits.h"
+#include "harness/git/commits.h"
+#include "harness/screens/verdict_screen.h"
+#include "harness/text/json.h"
+#include "harness/text/plural.h"
+#include "harness/text/progress.h"
 
 namespace cli::gate_verb {
 namespace {

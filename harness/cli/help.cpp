@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "harness/cli/command_tree.h"
-#include "harness/terminal/text.h"
+#include "harness/text/text.h"
 
 namespace cli {
 namespace {

@@ -10,27 +10,27 @@
 #include <set>
 #include <tuple>
 
+#include "harness/builds/stale_program.h"
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/hash_text.h"
-#include "harness/notices.h"
+#include "harness/git/commit_names.h"
+#include "harness/git/commits.h"
+#include "harness/git/git.h"
+#include "harness/model/notices.h"
 #include "harness/process/shell.h"
 #include "harness/runs/combine_runs.h"
 #include "harness/runs/conditions.h"
 #include "harness/runs/failed_runs.h"
 #include "harness/runs/known_names.h"
 #include "harness/store/bulk.h"
-#include "harness/terminal/benchmark_packages.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/text.h"
-#include "harness/versions/builds/stale_program.h"
-#include "harness/versions/git/commit_names.h"
-#include "harness/versions/git/commits.h"
-#include "harness/versions/git/git.h"
+#include "harness/support/hash_text.h"
+#include "harness/text/benchmark_packages.h"
+#include "harness/text/json.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/text.h"
 
 namespace cli::import_verb {
 namespace {

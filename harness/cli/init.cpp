@@ -10,28 +10,28 @@
 #include <utility>
 #include <vector>
 
+#include "harness/builds/builder.h"
+#include "harness/builds/committed_programs.h"
+#include "harness/builds/first_build.h"
 #include "harness/cli/init_check.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
-#include "harness/error.h"
+#include "harness/discovery/ecosystem.h"
+#include "harness/discovery/project_files.h"
+#include "harness/git/git.h"
 #include "harness/init/agent_skill.h"
-#include "harness/init/ecosystem.h"
 #include "harness/init/gitignore.h"
 #include "harness/init/gitlab_file.h"
-#include "harness/init/project_files.h"
 #include "harness/init/project_tests.h"
 #include "harness/init/recipe_text.h"
 #include "harness/init/releases.h"
 #include "harness/init/user_suite.h"
 #include "harness/init/workflow.h"
 #include "harness/process/started_program.h"
-#include "harness/terminal/file_writer.h"
-#include "harness/terminal/progress.h"
-#include "harness/versions/builds/builder.h"
-#include "harness/versions/builds/committed_programs.h"
-#include "harness/versions/builds/first_build.h"
-#include "harness/versions/git/git.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
+#include "harness/text/file_writer.h"
+#include "harness/text/progress.h"
 
 namespace cli::init_verb {
 namespace {

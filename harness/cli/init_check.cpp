@@ -9,12 +9,12 @@
 #include <set>
 #include <sstream>
 
+#include "harness/builds/committed_programs.h"
 #include "harness/config/config.h"
-#include "harness/languages/javascript/script_files.h"
-#include "harness/versions/builds/committed_programs.h"
+#include "harness/git/git.h"
+#include "harness/support/script_files.h"
 #include "harness/versions/commit_version.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/git/git.h"
 
 namespace cli {
 namespace {

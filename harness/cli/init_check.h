@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/listener.h"
+#include "harness/model/listener.h"
 
 namespace cli {
 

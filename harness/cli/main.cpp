@@ -23,8 +23,8 @@
 #include "harness/process/machine.h"
 #include "harness/store/busy_handler.h"
 #include "harness/store/shared/address.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/printable_text.h"
+#include "harness/text/json.h"
+#include "harness/text/printable_text.h"
 
 namespace cli {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "harness/cli/command_tree.h"
 #include "harness/cli/help.h"
-#include "harness/terminal/file_writer.h"
+#include "harness/text/file_writer.h"
 
 namespace cli::man_verb {
 namespace {

@@ -6,12 +6,12 @@
 #include "harness/compare/stopped_comparison.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/progress.h"
-#include "harness/terminal/screens/changed_files_text.h"
-#include "harness/terminal/screens/verdict_screen.h"
-#include "harness/terminal/screens/versions_screen.h"
+#include "harness/screens/changed_files_text.h"
+#include "harness/screens/verdict_screen.h"
+#include "harness/screens/versions_screen.h"
+#include "harness/text/json.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/progress.h"
 
 namespace cli {
 

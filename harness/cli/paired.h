@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/cli/verb.h"
-#include "harness/terminal/screens/screen_files.h"
+#include "harness/screens/screen_files.h"
 
 namespace cli {
 

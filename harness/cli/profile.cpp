@@ -7,8 +7,8 @@
 #include "harness/cli/paired.h"
 #include "harness/cli/shared_store.h"
 #include "harness/engine.h"
-#include "harness/terminal/progress.h"
-#include "harness/terminal/screens/profile_screen.h"
+#include "harness/screens/profile_screen.h"
+#include "harness/text/progress.h"
 
 namespace cli::profile_verb {
 namespace {

@@ -13,14 +13,14 @@
 #include "harness/compare/regression_tracker.h"
 #include "harness/config/config.h"
 #include "harness/config/filter.h"
+#include "harness/git/commits.h"
 #include "harness/process/machine.h"
 #include "harness/store/liveness.h"
 #include "harness/store/store.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/metric_direction.h"
-#include "harness/terminal/text.h"
+#include "harness/text/json.h"
+#include "harness/text/metric_direction.h"
+#include "harness/text/text.h"
 #include "harness/trend/summary_text.h"
-#include "harness/versions/git/commits.h"
 
 namespace cli::regressions_verb {
 namespace {

@@ -8,6 +8,7 @@
 #include "harness/cli/figures.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
+#include "harness/git/commit_names.h"
 #include "harness/report/facts.h"
 #include "harness/report/folder_index.h"
 #include "harness/report/html.h"
@@ -15,9 +16,8 @@
 #include "harness/store/commit_names.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/store.h"
-#include "harness/terminal/file_writer.h"
-#include "harness/terminal/json.h"
-#include "harness/versions/git/commit_names.h"
+#include "harness/text/file_writer.h"
+#include "harness/text/json.h"
 
 namespace cli::report_verb {
 namespace {

@@ -10,10 +10,10 @@
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/progress.h"
-#include "harness/terminal/screens/run_screen.h"
-#include "harness/terminal/screens/summary_table.h"
+#include "harness/screens/run_screen.h"
+#include "harness/screens/summary_table.h"
+#include "harness/text/json.h"
+#include "harness/text/progress.h"
 
 namespace cli::run_verb {
 namespace {

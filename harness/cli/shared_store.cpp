@@ -7,18 +7,18 @@
 #include <filesystem>
 #include <map>
 
+#include "harness/builds/builder.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
-#include "harness/error.h"
+#include "harness/git/commits.h"
 #include "harness/process/hidden_variables.h"
 #include "harness/process/interrupt.h"
 #include "harness/store/shared/address.h"
 #include "harness/store/shared/server.h"
 #include "harness/store/shared/transfer.h"
-#include "harness/terminal/command_line.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/versions/builds/builder.h"
-#include "harness/versions/git/commits.h"
+#include "harness/support/error.h"
+#include "harness/text/command_line.h"
+#include "harness/text/printable_text.h"
 
 namespace cli {
 namespace {

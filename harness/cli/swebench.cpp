@@ -10,10 +10,10 @@
 #include "harness/formats/swebench/evaluate.h"
 #include "harness/process/machine.h"
 #include "harness/stats/binomial.h"
-#include "harness/terminal/file_writer.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/progress.h"
-#include "harness/terminal/text.h"
+#include "harness/text/file_writer.h"
+#include "harness/text/json.h"
+#include "harness/text/progress.h"
+#include "harness/text/text.h"
 
 namespace cli::swebench_verb {
 namespace {

@@ -7,18 +7,18 @@
 #include <cmath>
 #include <set>
 
-#include "harness/languages/platforms.h"
+#include "harness/git/commits.h"
+#include "harness/model/platforms.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/command_line.h"
-#include "harness/terminal/metric_direction.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/command_line.h"
+#include "harness/text/metric_direction.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 #include "harness/trend/anchored_changes.h"
 #include "harness/trend/changed_functions.h"
-#include "harness/versions/git/commits.h"
 
 namespace cli {
 namespace {

@@ -11,10 +11,10 @@
 #include "harness/cli/try_text.h"
 #include "harness/cli/verb.h"
 #include "harness/process/machine.h"
-#include "harness/terminal/gain_text.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/text.h"
+#include "harness/text/gain_text.h"
+#include "harness/text/json.h"
+#include "harness/text/plural.h"
+#include "harness/text/text.h"
 
 namespace cli::tries_verb {
 namespace {

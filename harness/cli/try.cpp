@@ -8,13 +8,13 @@
 #include "harness/cli/try_text.h"
 #include "harness/cli/verb.h"
 #include "harness/engine.h"
+#include "harness/git/git.h"
 #include "harness/process/machine.h"
-#include "harness/terminal/gain_text.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/progress.h"
-#include "harness/terminal/text.h"
-#include "harness/versions/git/git.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
+#include "harness/text/gain_text.h"
+#include "harness/text/json.h"
+#include "harness/text/progress.h"
+#include "harness/text/text.h"
 
 namespace cli {
 

@@ -9,9 +9,9 @@
 
 #include "harness/cli/verb.h"
 #include "harness/process/machine.h"
-#include "harness/terminal/file_writer.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/progress.h"
+#include "harness/text/file_writer.h"
+#include "harness/text/json.h"
+#include "harness/text/progress.h"
 #include "harness/validate/false_alarms.h"
 #include "harness/validate/measured/real.h"
 #include "harness/validate/peers.h"

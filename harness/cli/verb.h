@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/cli/app.h"
-#include "harness/error.h"
+#include "harness/support/error.h"
 #include "harness/versions/request.h"
 
 namespace cli {

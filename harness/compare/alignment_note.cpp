@@ -6,10 +6,10 @@
 #include <array>
 #include <cstddef>
 
-#include "harness/notices.h"
+#include "harness/layouts/layouts.h"
+#include "harness/model/notices.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/stats/summary.h"
-#include "harness/versions/layouts/layouts.h"
 
 namespace harness {
 namespace {

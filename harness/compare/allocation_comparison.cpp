@@ -12,14 +12,14 @@
 
 #include "harness/compare/allocation_counts.h"
 #include "harness/compare/counting.h"
-#include "harness/error.h"
 #include "harness/gate/policy.h"
 #include "harness/impact/allocating_function.h"
-#include "harness/languages/platforms.h"
-#include "harness/notice.h"
+#include "harness/model/notice.h"
+#include "harness/model/platforms.h"
 #include "harness/pairing/counted.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/allocation_text.h"
+#include "harness/support/error.h"
+#include "harness/text/allocation_text.h"
 
 namespace harness {
 namespace {

@@ -11,11 +11,11 @@
 #include "harness/compare/control_session.h"
 #include "harness/compare/time_limit.h"
 #include "harness/compare/unmeasured_reasons.h"
-#include "harness/languages/cpp/real_time_fallback.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
-#include "harness/terminal/text.h"
+#include "harness/pairing/real_time_fallback.h"
+#include "harness/text/text.h"
 #include "harness/versions/benchmark_selection.h"
 
 namespace harness {

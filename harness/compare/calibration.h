@@ -7,8 +7,8 @@
 
 #include "harness/compare/diagnostics.h"
 #include "harness/compare/runner.h"
-#include "harness/error.h"
-#include "harness/terminal/cause_finding.h"
+#include "harness/support/error.h"
+#include "harness/text/cause_finding.h"
 #include "harness/versions/measurement_tools.h"
 
 namespace harness {

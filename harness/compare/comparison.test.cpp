@@ -13,7 +13,7 @@
 #include "harness/compare/shards.h"
 #include "harness/compare/testing.h"
 #include "harness/impact/testing.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -3,9 +3,9 @@
 
 #include <vector>
 
-#include "harness/changed_file.h"
-#include "harness/error.h"
-#include "harness/model.h"
+#include "harness/model/changed_file.h"
+#include "harness/model/model.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

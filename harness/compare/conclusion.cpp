@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/terminal/headline.h"
+#include "harness/text/headline.h"
 
 namespace harness {
 namespace {

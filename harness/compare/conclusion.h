@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/compare/comparison_result.h"
-#include "harness/compare/open_session.h"
+#include "harness/runs/open_session.h"
 
 namespace harness {
 

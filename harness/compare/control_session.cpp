@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 #include "harness/pairing/controls.h"
 
 namespace harness {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/compare/runner.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 
 namespace harness {
 namespace {

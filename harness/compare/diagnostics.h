@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

@@ -7,12 +7,12 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "harness/notice.h"
+#include "harness/git/file_kinds.h"
+#include "harness/model/notice.h"
 #include "harness/versions/benchmark_edits.h"
 #include "harness/versions/benchmark_files.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/git/file_kinds.h"
 #include "harness/versions/unlisted_suites.h"
 #include "harness/versions/version_isolation.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/compare/runner.h"
-#include "harness/listener.h"
+#include "harness/model/listener.h"
 
 namespace harness {
 

@@ -6,11 +6,11 @@
 #include <cmath>
 #include <vector>
 
-#include "harness/languages/cpp/real_time_fallback.h"
-#include "harness/languages/warm_up.h"
+#include "harness/model/warm_up.h"
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/pairing/groups.h"
+#include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/stats/summary.h"

@@ -25,7 +25,7 @@
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/compare/warm_up_check.h"
 #include "harness/gate/notes.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 #include "harness/pairing/deferred.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/server_turns.h"
@@ -34,9 +34,9 @@
 #include "harness/process/runtime_traits.h"
 #include "harness/profile/cause_search.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/headline.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/text.h"
+#include "harness/text/headline.h"
+#include "harness/text/plural.h"
+#include "harness/text/text.h"
 #include "harness/versions/benchmark_selection.h"
 
 namespace harness {

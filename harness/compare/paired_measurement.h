@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "harness/compare/calibration.h"
-#include "harness/compare/open_session.h"
 #include "harness/compare/time_limit.h"
+#include "harness/runs/open_session.h"
 #include "harness/versions/version_pair.h"
 
 namespace harness {

@@ -10,7 +10,7 @@
 #include "harness/compare/runner.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/settle.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 #include "harness/process/machine.h"
 #include "harness/stats/summary.h"
 

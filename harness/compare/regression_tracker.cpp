@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/error.h"
 #include "harness/store/liveness.h"
+#include "harness/support/error.h"
 #include "harness/trend/life.h"
 
 namespace harness {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/git/commits.h"
 #include "harness/store/store.h"
-#include "harness/versions/git/commits.h"
 
 namespace harness {
 

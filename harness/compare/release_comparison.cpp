@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
-#include "harness/notices.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
-#include "harness/versions/builds/builder.h"
+#include "harness/builds/builder.h"
+#include "harness/model/notices.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

@@ -7,8 +7,8 @@
 #include <set>
 #include <tuple>
 
-#include "harness/error.h"
 #include "harness/process/machine.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

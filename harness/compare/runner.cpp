@@ -18,11 +18,11 @@
 #include "harness/compare/progress_forecast.h"
 #include "harness/compare/time_budget.h"
 #include "harness/compare/unmeasured_reasons.h"
-#include "harness/error.h"
 #include "harness/gate/settle.h"
 #include "harness/gate/work_per_operation.h"
 #include "harness/pairing/groups.h"
 #include "harness/runs/work_normalisation.h"
+#include "harness/support/error.h"
 #include "harness/versions/benchmark_selection.h"
 
 namespace harness {

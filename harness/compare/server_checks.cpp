@@ -8,10 +8,10 @@
 #include <optional>
 #include <string>
 
-#include "harness/notice.h"
+#include "harness/model/notice.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/text.h"
+#include "harness/text/text.h"
 #include "harness/versions/benchmark_selection.h"
 
 namespace harness {

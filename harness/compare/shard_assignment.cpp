@@ -7,7 +7,7 @@
 #include <numeric>
 #include <tuple>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -7,14 +7,14 @@
 
 #include "harness/compare/comparison.h"
 #include "harness/compare/conclusion.h"
-#include "harness/compare/open_session.h"
 #include "harness/compare/release_comparison.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 #include "harness/pairing/shuffled_launcher.h"
+#include "harness/runs/open_session.h"
 #include "harness/runs/session_details.h"
-#include "harness/terminal/plural.h"
+#include "harness/text/plural.h"
 #include "harness/versions/preflight.h"
 
 namespace harness {

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/notice.h"
+#include "harness/model/notice.h"
 
 namespace harness {
 namespace {

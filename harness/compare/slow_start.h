@@ -4,7 +4,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/pairing/launcher.h"
 
 namespace harness {

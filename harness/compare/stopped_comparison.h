@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/compare/comparison_result.h"
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace gate {
 struct Evidence;

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "harness/impact/entered_functions.h"
-#include "harness/notice.h"
+#include "harness/model/notice.h"
 #include "harness/versions/benchmark_selection.h"
 
 namespace harness {

@@ -16,9 +16,9 @@
 #include <vector>
 
 #include "harness/compare/comparison.h"
-#include "harness/error.h"
 #include "harness/pairing/launcher.h"
-#include "harness/process/temporary.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 

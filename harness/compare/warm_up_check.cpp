@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/notice.h"
+#include "harness/model/notice.h"
 #include "harness/process/adapter.h"
 
 namespace harness {

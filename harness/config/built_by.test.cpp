@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/config/config.h"
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -10,10 +10,10 @@
 #include "harness/config/loop_rules.h"
 #include "harness/config/server_settings.h"
 #include "harness/config/toml_reader.h"
-#include "harness/error.h"
-#include "harness/languages/built_by.h"
-#include "harness/lower_case.h"
-#include "harness/whole_file.h"
+#include "harness/process/built_by.h"
+#include "harness/support/error.h"
+#include "harness/support/lower_case.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

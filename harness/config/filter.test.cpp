@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/config/policy.h"
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "harness/error.h"
-#include "harness/terminal/unicode_normalization.h"
+#include "harness/support/error.h"
+#include "harness/text/unicode_normalization.h"
 
 namespace harness {
 namespace {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "harness/config/config.h"
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

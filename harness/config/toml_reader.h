@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/config/config.h"
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

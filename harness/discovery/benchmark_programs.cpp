@@ -1,4 +1,4 @@
-#include "harness/init/benchmark_programs.h"
+#include "harness/discovery/benchmark_programs.h"
 
 #include <fmt/format.h>
 
@@ -9,14 +9,14 @@
 #include <set>
 #include <sstream>
 
-#include "harness/hash_text.h"
-#include "harness/init/project_files.h"
-#include "harness/init/trial_build.h"
-#include "harness/languages/language.h"
+#include "harness/discovery/project_files.h"
+#include "harness/discovery/trial_build.h"
+#include "harness/process/language.h"
 #include "harness/process/last_words.h"
 #include "harness/process/process.h"
 #include "harness/process/shell.h"
-#include "harness/whole_file.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/whole_file.h"
 
 namespace setup {
 namespace {

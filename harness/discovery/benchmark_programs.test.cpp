@@ -1,4 +1,4 @@
-#include "harness/init/benchmark_programs.h"
+#include "harness/discovery/benchmark_programs.h"
 
 #include <gtest/gtest.h>
 

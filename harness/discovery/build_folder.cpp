@@ -1,4 +1,4 @@
-#include "harness/init/build_folder.h"
+#include "harness/discovery/build_folder.h"
 
 #include <filesystem>
 #include <fstream>

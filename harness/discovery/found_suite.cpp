@@ -1,11 +1,11 @@
-#include "harness/init/found_suite.h"
+#include "harness/discovery/found_suite.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "harness/error.h"
-#include "harness/languages/built_by.h"
+#include "harness/process/built_by.h"
+#include "harness/support/error.h"
 
 namespace setup {
 

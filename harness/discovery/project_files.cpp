@@ -1,8 +1,8 @@
-#include "harness/init/project_files.h"
+#include "harness/discovery/project_files.h"
 
 #include <algorithm>
 
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
 
 namespace setup {
 namespace {

@@ -1,11 +1,11 @@
-#include "harness/init/recipe.h"
+#include "harness/discovery/recipe.h"
 
 #include <algorithm>
 #include <exception>
 #include <iterator>
 
-#include "harness/error.h"
-#include "harness/init/ecosystem.h"
+#include "harness/discovery/ecosystem.h"
+#include "harness/support/error.h"
 
 namespace setup {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/init/found_suite.h"
+#include "harness/discovery/found_suite.h"
 
 namespace setup {
 

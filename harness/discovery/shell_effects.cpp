@@ -1,4 +1,4 @@
-#include "harness/init/shell_effects.h"
+#include "harness/discovery/shell_effects.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/languages/cpp/c_files.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/git/git.h"
+#include "harness/git/artefacts.h"
+#include "harness/git/git.h"
+#include "harness/support/c_files.h"
 
 namespace setup {
 namespace {

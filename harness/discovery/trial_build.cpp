@@ -1,13 +1,13 @@
-#include "harness/init/trial_build.h"
+#include "harness/discovery/trial_build.h"
 
 #include <sstream>
 #include <utility>
 
 #include "harness/process/build_errors.h"
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
-#include "harness/terminal/build_display.h"
-#include "harness/whole_file.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
+#include "harness/text/build_display.h"
 
 namespace setup {
 

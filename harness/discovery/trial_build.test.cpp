@@ -1,10 +1,10 @@
-#include "harness/init/trial_build.h"
+#include "harness/discovery/trial_build.h"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace setup {
 namespace {

@@ -15,7 +15,7 @@ NO_VERDICT = 3, 4
 
 
 @pytest.mark.parametrize("name", [
-    pytest.param("cpp/option_default", marks=pytest.mark.weekly),  # covered by ForgetCachedOptions... in versions/builds/builder.test.cpp
+    pytest.param("cpp/option_default", marks=pytest.mark.weekly),  # covered by ForgetCachedOptions... in builds/builder.test.cpp
     pytest.param("cpp/stat_of_added_file", marks=pytest.mark.weekly),  # covered by the probe "exists" in test_unread.py
     "cpp/read_by_second_benchmark", "python/pytest_pythonpath"])
 def test_a_planted_slowdown_is_not_left_out_as_unchanged(name, tmp_path, quick_tool):

@@ -2,7 +2,7 @@
 // rows keep them as four benchmarks. They are really one benchmark, whose value is the median.
 #pragma once
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

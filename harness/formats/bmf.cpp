@@ -10,10 +10,10 @@
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
 #include "harness/formats/skipped_records.h"
-#include "harness/languages/platforms.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
+#include "harness/model/platforms.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/printable_text.h"
+#include "harness/text/printable_text.h"
 
 namespace harness::bmf_format {
 namespace {

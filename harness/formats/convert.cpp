@@ -10,10 +10,10 @@
 #include <span>
 
 #include "harness/formats/format.h"
-#include "harness/lower_case.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/rate.h"
-#include "harness/trimmed.h"
+#include "harness/support/lower_case.h"
+#include "harness/support/trimmed.h"
+#include "harness/text/rate.h"
 
 namespace harness {
 namespace {

@@ -14,9 +14,9 @@
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
 #include "harness/formats/launch_rows.h"
-#include "harness/lower_case.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 #include "harness/stats/summary.h"
+#include "harness/support/lower_case.h"
 
 namespace harness::csv_format {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "harness/formats/format.h"
 #include "harness/formats/limits.h"
-#include "harness/terminal/utf8.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {

@@ -14,7 +14,7 @@
 #include "harness/formats/limits.h"
 #include "harness/formats/text_decoding.h"
 #include "harness/formats/unsupported_exports.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 
 namespace harness {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -9,7 +9,7 @@
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
 #include "harness/formats/skipped_records.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 
 namespace harness::hyperfine_format {
 namespace {

@@ -7,10 +7,10 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/terminal/bidi_control.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
-#include "harness/terminal/utf8.h"
+#include "harness/text/bidi_control.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
+#include "harness/text/utf8.h"
 
 namespace harness::junit_format {
 namespace {

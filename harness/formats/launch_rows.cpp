@@ -15,11 +15,11 @@
 #include "harness/formats/convert.h"
 #include "harness/formats/decimals.h"
 #include "harness/formats/format.h"
-#include "harness/lower_case.h"
-#include "harness/notices.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/unicode_normalization.h"
-#include "harness/trimmed.h"
+#include "harness/model/notices.h"
+#include "harness/support/lower_case.h"
+#include "harness/support/trimmed.h"
+#include "harness/text/rate.h"
+#include "harness/text/unicode_normalization.h"
 
 namespace harness {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/formats/csv_table.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 
 namespace harness {
 

@@ -9,10 +9,10 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/terminal/cause_finding.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/cause_finding.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace harness::sarif_format {
 namespace {

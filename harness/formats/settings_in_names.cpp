@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 
 namespace harness {
 namespace {

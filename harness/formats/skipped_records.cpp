@@ -4,7 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/formats/format.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 
 namespace harness {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "harness/formats/format.h"
 #include "harness/formats/limits.h"
-#include "harness/inflate.h"
-#include "harness/terminal/utf8.h"
+#include "harness/support/inflate.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {

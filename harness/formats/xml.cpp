@@ -6,7 +6,7 @@
 #include <pugixml.hpp>
 
 #include "harness/formats/format.h"
-#include "harness/trimmed.h"
+#include "harness/support/trimmed.h"
 
 namespace harness {
 namespace {

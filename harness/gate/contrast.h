@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "harness/gate/judge.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/stats/contrast.h"
 
 namespace gate {

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/error.h"
 #include "harness/gate/contrast.h"
 #include "harness/gate/verdict.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
+#include "harness/support/error.h"
 
 namespace gate {
 

@@ -8,7 +8,7 @@
 #include <span>
 #include <string>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace gate {
 

@@ -6,7 +6,7 @@
 #include <cstddef>
 
 #include "harness/gate/policy.h"
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/multiple.h"
 #include "harness/stats/planning.h"

@@ -7,7 +7,7 @@
 
 #include "harness/config/policy.h"
 #include "harness/gate/verdict.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace gate {
 

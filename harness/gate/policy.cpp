@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "harness/languages/platforms.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
+#include "harness/model/platforms.h"
 #include "harness/stats/summary.h"
 
 namespace gate {

@@ -9,8 +9,8 @@
 
 #include "harness/gate/judge.h"
 #include "harness/gate/pairs_to_decide.h"
-#include "harness/notice.h"
-#include "harness/notices.h"
+#include "harness/model/notice.h"
+#include "harness/model/notices.h"
 #include "harness/stats/contrast.h"
 
 namespace gate {

@@ -8,7 +8,7 @@
 
 #include "harness/config/policy.h"
 #include "harness/gate/contrast.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace gate {
 

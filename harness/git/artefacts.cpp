@@ -1,8 +1,8 @@
-#include "harness/versions/builds/artefacts.h"
+#include "harness/git/artefacts.h"
 
 #include <glob.h>
 
-#include "harness/versions/builds/detached_copy.h"
+#include "harness/git/detached_copy.h"
 
 namespace harness {
 

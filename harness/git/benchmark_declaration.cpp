@@ -1,4 +1,4 @@
-#include "harness/versions/git/benchmark_declaration.h"
+#include "harness/git/benchmark_declaration.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -6,7 +6,7 @@
 #include <cctype>
 #include <vector>
 
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
 
 namespace harness {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/versions/git/benchmark_declaration.h"
+#include "harness/git/benchmark_declaration.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
 
 namespace harness {
 namespace {

@@ -1,11 +1,11 @@
-#include "harness/versions/git/changed_lines.h"
+#include "harness/git/changed_lines.h"
 
 #include <algorithm>
 #include <cstdlib>
 #include <set>
 #include <sstream>
 
-#include "harness/trimmed.h"
+#include "harness/support/trimmed.h"
 
 namespace harness {
 namespace {

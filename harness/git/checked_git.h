@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
 
 namespace harness {
 

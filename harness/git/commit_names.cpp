@@ -1,10 +1,10 @@
-#include "harness/versions/git/commit_names.h"
+#include "harness/git/commit_names.h"
 
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
 
 namespace harness {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/versions/git/commit_names.h"
+#include "harness/git/commit_names.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/versions/git/commits.h"
+#include "harness/git/commits.h"
 
 #include <fmt/format.h>
 
@@ -9,9 +9,9 @@
 #include <span>
 #include <sstream>
 
-#include "harness/error.h"
-#include "harness/model.h"
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
+#include "harness/model/model.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/versions/git/default_base.h"
+#include "harness/git/default_base.h"
 
 #include <fmt/format.h>
 
@@ -10,11 +10,11 @@
 #include <utility>
 #include <vector>
 
-#include "harness/error.h"
-#include "harness/model.h"
-#include "harness/process/temporary.h"
-#include "harness/versions/git/git.h"
-#include "harness/versions/git/sources.h"
+#include "harness/git/git.h"
+#include "harness/git/sources.h"
+#include "harness/model/model.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

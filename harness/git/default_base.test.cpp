@@ -1,11 +1,11 @@
-#include "harness/versions/git/default_base.h"
+#include "harness/git/default_base.h"
 
 #include <gtest/gtest.h>
 
 #include <cstdlib>
 
-#include "harness/error.h"
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -1,9 +1,9 @@
-#include "harness/versions/builds/detached_copy.h"
+#include "harness/git/detached_copy.h"
 
 #include <algorithm>
 #include <vector>
 
-#include "harness/versions/builds/artefacts.h"
+#include "harness/git/artefacts.h"
 
 namespace harness {
 namespace {

@@ -1,10 +1,10 @@
-#include "harness/versions/builds/detached_copy.h"
+#include "harness/git/detached_copy.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/git/testing.h"
-#include "harness/whole_file.h"
+#include "harness/git/artefacts.h"
+#include "harness/git/testing.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -1,9 +1,9 @@
-#include "harness/versions/git/edited_functions.h"
+#include "harness/git/edited_functions.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "harness/versions/git/source_functions.h"
+#include "harness/git/source_functions.h"
 
 namespace harness {
 namespace {

@@ -6,8 +6,8 @@
 #include <set>
 #include <string>
 
-#include "harness/languages/cpp/c_files.h"
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
+#include "harness/support/c_files.h"
 
 namespace harness {
 

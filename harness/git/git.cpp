@@ -1,4 +1,4 @@
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
 
 #include <fmt/format.h>
 

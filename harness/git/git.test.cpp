@@ -1,16 +1,16 @@
 // Tests that commits are found and checked out as in the user's clone, however git is configured.
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <cstdlib>
 
-#include "harness/error.h"
-#include "harness/versions/git/commits.h"
-#include "harness/versions/git/sources.h"
-#include "harness/versions/git/testing.h"
-#include "harness/whole_file.h"
+#include "harness/git/commits.h"
+#include "harness/git/sources.h"
+#include "harness/git/testing.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -1,12 +1,12 @@
-#include "harness/versions/git/git_folder.h"
+#include "harness/git/git_folder.h"
 
 #include <fmt/format.h>
 
 #include <cerrno>
 #include <fstream>
 
-#include "harness/versions/git/checked_git.h"
-#include "harness/whole_file.h"
+#include "harness/git/checked_git.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

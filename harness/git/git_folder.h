@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <string>
 
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
 
 namespace harness {
 

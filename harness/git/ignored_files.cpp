@@ -1,14 +1,14 @@
-#include "harness/versions/git/ignored_files.h"
+#include "harness/git/ignored_files.h"
 
 #include <filesystem>
 #include <fstream>
 #include <map>
 #include <utility>
 
-#include "harness/error.h"
-#include "harness/process/temporary.h"
-#include "harness/versions/git/checked_git.h"
-#include "harness/whole_file.h"
+#include "harness/git/checked_git.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

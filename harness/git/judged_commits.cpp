@@ -1,9 +1,9 @@
-#include "harness/versions/git/judged_commits.h"
+#include "harness/git/judged_commits.h"
 
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
 
 namespace harness {
 namespace {

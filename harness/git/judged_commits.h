@@ -5,7 +5,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "harness/versions/git/commit_names.h"
+#include "harness/git/commit_names.h"
 
 namespace harness {
 

@@ -1,8 +1,8 @@
-#include "harness/versions/git/judged_commits.h"
+#include "harness/git/judged_commits.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
 
 namespace harness {
 namespace {

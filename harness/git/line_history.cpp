@@ -1,10 +1,10 @@
-#include "harness/versions/git/line_history.h"
+#include "harness/git/line_history.h"
 
 #include <fmt/format.h>
 
 #include <sstream>
 
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
 
 namespace harness {
 namespace {

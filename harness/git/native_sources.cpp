@@ -1,4 +1,4 @@
-#include "harness/versions/git/native_sources.h"
+#include "harness/git/native_sources.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "harness/versions/git/repository.h"
+#include "harness/git/repository.h"
 
 #include <fmt/format.h>
 #include <xxhash.h>
@@ -10,15 +10,15 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/error.h"
-#include "harness/hash_text.h"
-#include "harness/model.h"
+#include "harness/git/checked_git.h"
+#include "harness/git/git_folder.h"
+#include "harness/git/native_sources.h"
+#include "harness/git/sources.h"
+#include "harness/model/model.h"
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
-#include "harness/versions/git/checked_git.h"
-#include "harness/versions/git/git_folder.h"
-#include "harness/versions/git/native_sources.h"
-#include "harness/versions/git/sources.h"
+#include "harness/support/error.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/versions/git/default_base.h"
-#include "harness/versions/git/git.h"
-#include "harness/versions/git/submodules.h"
+#include "harness/git/default_base.h"
+#include "harness/git/git.h"
+#include "harness/git/submodules.h"
 
 namespace harness {
 

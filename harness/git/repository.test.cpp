@@ -1,10 +1,10 @@
 // A repository may have any name, and files of any length; what stands in the way is said.
-#include "harness/versions/git/repository.h"
+#include "harness/git/repository.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/error.h"
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

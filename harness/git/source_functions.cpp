@@ -1,4 +1,4 @@
-#include "harness/versions/git/source_functions.h"
+#include "harness/git/source_functions.h"
 
 #include <algorithm>
 #include <array>

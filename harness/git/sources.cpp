@@ -1,10 +1,10 @@
-#include "harness/versions/git/sources.h"
+#include "harness/git/sources.h"
 
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 
-#include "harness/versions/git/git.h"
+#include "harness/git/git.h"
 
 namespace harness {
 namespace {

@@ -1,9 +1,9 @@
 // What counts as a change of a work tree, and what a picture of it holds.
-#include "harness/versions/git/sources.h"
+#include "harness/git/sources.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
 
 namespace harness {
 namespace {

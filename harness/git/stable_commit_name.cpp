@@ -1,10 +1,10 @@
-#include "harness/versions/git/stable_commit_name.h"
+#include "harness/git/stable_commit_name.h"
 
 #include <map>
 
-#include "harness/error.h"
-#include "harness/model.h"
-#include "harness/versions/git/commits.h"
+#include "harness/git/commits.h"
+#include "harness/model/model.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

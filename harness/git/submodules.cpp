@@ -1,4 +1,4 @@
-#include "harness/versions/git/submodules.h"
+#include "harness/git/submodules.h"
 
 #include <fmt/format.h>
 

@@ -7,9 +7,9 @@
 #include <fstream>
 #include <string>
 
+#include "harness/git/repository.h"
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
-#include "harness/versions/git/repository.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 

@@ -4,8 +4,8 @@
 #include <cmath>
 #include <map>
 
-#include "harness/impact/binary/symbols.h"
-#include "harness/languages/rust/rust_names.h"
+#include "harness/binary/rust_names.h"
+#include "harness/binary/symbols.h"
 
 namespace harness {
 namespace {

@@ -8,12 +8,12 @@
 #include <fstream>
 #include <set>
 
-#include "harness/impact/binary/call_targets.h"
-#include "harness/impact/binary/symbols.h"
-#include "harness/impact/binary/trapped_copy.h"
+#include "harness/binary/call_targets.h"
+#include "harness/binary/symbols.h"
+#include "harness/binary/trapped_copy.h"
 #include "harness/impact/reachability.h"
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

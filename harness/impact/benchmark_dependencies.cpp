@@ -5,16 +5,16 @@
 
 #include <algorithm>
 
-#include "harness/hash_text.h"
-#include "harness/impact/binary/code_record.h"
+#include "harness/binary/code_record.h"
+#include "harness/builds/committed_programs.h"
+#include "harness/builds/toolchain.h"
 #include "harness/impact/touched_files.h"
-#include "harness/languages/language.h"
+#include "harness/layouts/linked_code.h"
 #include "harness/process/adapter.h"
+#include "harness/process/language.h"
 #include "harness/process/started_program.h"
-#include "harness/versions/builds/committed_programs.h"
-#include "harness/versions/builds/toolchain.h"
+#include "harness/support/hash_text.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/layouts/linked_code.h"
 
 namespace harness {
 namespace {

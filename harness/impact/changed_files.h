@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/changed_file.h"
+#include "harness/model/changed_file.h"
 #include "harness/pairing/launcher.h"
 #include "harness/versions/version_pair.h"
 

@@ -4,9 +4,9 @@
 #include <map>
 #include <utility>
 
-#include "harness/impact/binary/hasher.h"
+#include "harness/binary/hasher.h"
+#include "harness/binary/rust_names.h"
 #include "harness/impact/process_spawners.h"
-#include "harness/languages/rust/rust_names.h"
 
 namespace harness {
 namespace {

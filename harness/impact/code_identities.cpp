@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "harness/config/config.h"
+#include "harness/git/git.h"
 #include "harness/store/code_history.h"
-#include "harness/versions/git/git.h"
 
 namespace harness {
 

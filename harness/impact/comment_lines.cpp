@@ -1,4 +1,4 @@
-#include "harness/languages/javascript/comment_lines.h"
+#include "harness/impact/comment_lines.h"
 
 #include <algorithm>
 #include <string_view>

@@ -1,5 +1,5 @@
 // Tests that text is only removed if it's certain to be a comment.
-#include "harness/languages/javascript/comment_lines.h"
+#include "harness/impact/comment_lines.h"
 
 #include <gtest/gtest.h>
 

@@ -15,9 +15,11 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/impact/binary/instruction_set.h"
-#include "harness/impact/binary/symbols.h"
-#include "harness/impact/binary/trapped_copy.h"
+#include "harness/binary/instruction_set.h"
+#include "harness/binary/symbols.h"
+#include "harness/binary/trapped_copy.h"
+#include "harness/git/file_kinds.h"
+#include "harness/git/source_functions.h"
 #include "harness/impact/executed_functions.h"
 #include "harness/pairing/pairs.h"
 #include "harness/process/breakpoint_tracer.h"
@@ -25,11 +27,9 @@
 #include "harness/process/machine_queue.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/started_program.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/git/file_kinds.h"
-#include "harness/versions/git/source_functions.h"
-#include "harness/whole_file.h"
 
 namespace harness {
 namespace {

@@ -5,9 +5,9 @@
 #include <sstream>
 #include <utility>
 
-#include "harness/hash_text.h"
-#include "harness/languages/javascript/comment_lines.h"
-#include "harness/whole_file.h"
+#include "harness/impact/comment_lines.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -6,7 +6,7 @@
 
 #include <fstream>
 
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

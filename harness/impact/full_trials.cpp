@@ -14,8 +14,8 @@
 #include "harness/impact/suspects.h"
 #include "harness/impact/trapped_arm.h"
 #include "harness/impact/trial_plan.h"
-#include "harness/languages/language.h"
 #include "harness/process/adapter.h"
+#include "harness/process/language.h"
 #include "harness/versions/file_footprints.h"
 
 namespace harness {

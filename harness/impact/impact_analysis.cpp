@@ -14,14 +14,14 @@
 #include <utility>
 #include <vector>
 
+#include "harness/git/file_kinds.h"
 #include "harness/impact/breakpoint_probe.h"
 #include "harness/impact/code_comparison.h"
 #include "harness/impact/full_trials.h"
 #include "harness/impact/suspects.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/git/file_kinds.h"
 #include "harness/versions/measurement_tools.h"
 
 namespace harness {

@@ -8,7 +8,7 @@
 #include <mutex>
 
 #include "harness/impact/testing.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

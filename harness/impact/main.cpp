@@ -7,7 +7,7 @@
 #include <string>
 
 #include "harness/impact/reachability.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace {
 

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "harness/impact/binary/symbol_roles.h"
-#include "harness/languages/rust/rust_names.h"
+#include "harness/binary/rust_names.h"
+#include "harness/binary/symbol_roles.h"
 
 namespace harness {
 namespace {

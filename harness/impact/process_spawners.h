@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "harness/impact/binary/code_graph.h"
+#include "harness/binary/code_graph.h"
 
 namespace harness {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/impact/binary/symbol_roles.h"
-#include "harness/impact/binary/symbols.h"
-#include "harness/languages/rust/rust_names.h"
+#include "harness/binary/rust_names.h"
+#include "harness/binary/symbol_roles.h"
+#include "harness/binary/symbols.h"
 
 namespace harness {
 namespace {

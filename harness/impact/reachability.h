@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/impact/binary/code_graph.h"
+#include "harness/binary/code_graph.h"
 
 namespace harness {
 

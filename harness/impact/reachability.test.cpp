@@ -9,8 +9,8 @@
 #include <set>
 #include <utility>
 
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -9,7 +9,7 @@
 #include <set>
 
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/impact/binary/code_record.h"
+#include "harness/binary/code_record.h"
 #include "harness/process/machine.h"
 #include "harness/versions/version_pair.h"
 

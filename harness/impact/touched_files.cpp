@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <vector>
 
-#include "harness/hash_text.h"
+#include "harness/support/hash_text.h"
 
 namespace harness {
 namespace {

@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "harness/versions/builds/manifest.h"
+#include "harness/builds/manifest.h"
 #include "harness/versions/file_footprints.h"
 
 namespace harness {

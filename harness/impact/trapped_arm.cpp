@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "harness/impact/binary/trapped_copy.h"
+#include "harness/binary/trapped_copy.h"
 #include "harness/process/started_program.h"
 
 namespace harness {

@@ -9,10 +9,10 @@
 #include <set>
 #include <string>
 
+#include "harness/git/source_functions.h"
 #include "harness/impact/entered_functions.h"
-#include "harness/languages/language.h"
-#include "harness/notice.h"
-#include "harness/versions/git/source_functions.h"
+#include "harness/model/notice.h"
+#include "harness/process/language.h"
 
 namespace harness {
 namespace {

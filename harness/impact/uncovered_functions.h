@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
+#include "harness/git/edited_functions.h"
 #include "harness/impact/impact_analysis.h"
-#include "harness/versions/git/edited_functions.h"
 #include "harness/versions/version_pair.h"
 
 namespace harness {

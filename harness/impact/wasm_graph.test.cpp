@@ -6,7 +6,7 @@
 #include <random>
 #include <set>
 
-#include "harness/impact/binary/wasm_object.h"
+#include "harness/binary/wasm_object.h"
 #include "harness/impact/reachability.h"
 
 namespace harness {

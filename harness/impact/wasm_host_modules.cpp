@@ -1,4 +1,4 @@
-#include "harness/languages/javascript/wasm_host_modules.h"
+#include "harness/impact/wasm_host_modules.h"
 
 #include <cctype>
 #include <filesystem>

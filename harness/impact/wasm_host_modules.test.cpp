@@ -1,5 +1,5 @@
 // Tests that the modules named by a host script or its imports count as loaded for every benchmark.
-#include "harness/languages/javascript/wasm_host_modules.h"
+#include "harness/impact/wasm_host_modules.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/error.h"
 #include "harness/process/process.h"
+#include "harness/support/error.h"
 
 namespace setup {
 namespace {

@@ -6,8 +6,8 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/trimmed.h"
-#include "harness/whole_file.h"
+#include "harness/support/trimmed.h"
+#include "harness/support/whole_file.h"
 
 namespace setup {
 namespace {

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace setup {
 namespace {

@@ -8,8 +8,8 @@
 #include <optional>
 #include <regex>
 
-#include "harness/init/project_files.h"
-#include "harness/init/trial_build.h"
+#include "harness/discovery/project_files.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/cmake_api.h"
 #include "harness/languages/cpp/init/cmake_options.h"
 #include "harness/languages/cpp/init/make_dry_run.h"
@@ -17,7 +17,7 @@
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/shell.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace setup {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/init/recipe.h"
+#include "harness/discovery/recipe.h"
 
 namespace setup {
 

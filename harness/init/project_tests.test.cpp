@@ -6,7 +6,7 @@
 #include <fstream>
 #include <map>
 
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace setup {
 namespace {

@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
 
 namespace setup {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <regex>
 
-#include "harness/error.h"
 #include "harness/process/shell.h"
+#include "harness/support/error.h"
 
 namespace setup {
 namespace {

@@ -1,15 +1,15 @@
-#include "harness/init/shell_effects.h"
+#include "harness/discovery/shell_effects.h"
 
 #include <gtest/gtest.h>
 
 #include <filesystem>
 #include <fstream>
 
-#include "harness/init/ecosystem.h"
+#include "harness/discovery/ecosystem.h"
 #include "harness/init/project_tests.h"
 #include "harness/languages/cpp/init/make_dry_run.h"
 #include "harness/languages/cpp/init/make_targets.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace setup {
 namespace {

@@ -10,22 +10,22 @@
 #include <set>
 #include <stdexcept>
 
-#include "harness/error.h"
-#include "harness/init/benchmark_programs.h"
-#include "harness/init/build_folder.h"
+#include "harness/builds/committed_programs.h"
+#include "harness/discovery/benchmark_programs.h"
+#include "harness/discovery/build_folder.h"
+#include "harness/discovery/project_files.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/init/command_name.h"
-#include "harness/init/project_files.h"
-#include "harness/init/trial_build.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
-#include "harness/languages/language.h"
 #include "harness/languages/python/init/python_dependencies.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/adapter.h"
+#include "harness/process/language.h"
 #include "harness/process/last_words.h"
 #include "harness/process/printed_numbers.h"
 #include "harness/process/process.h"
-#include "harness/versions/builds/committed_programs.h"
+#include "harness/support/error.h"
 
 namespace setup {
 namespace {

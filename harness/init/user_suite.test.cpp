@@ -7,11 +7,11 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/error.h"
 #include "harness/init/command_name.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace setup {
 namespace {

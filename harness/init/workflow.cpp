@@ -7,10 +7,10 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "harness/error.h"
+#include "harness/git/git.h"
 #include "harness/init/gitlab_file.h"
-#include "harness/versions/git/git.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 
 namespace setup {
 namespace {

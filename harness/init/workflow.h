@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "harness/init/recipe.h"
+#include "harness/discovery/recipe.h"
 #include "harness/init/releases.h"
 
 namespace setup {

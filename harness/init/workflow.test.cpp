@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace setup {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
 
 #include <algorithm>
 

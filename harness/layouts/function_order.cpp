@@ -1,4 +1,4 @@
-#include "harness/versions/layouts/function_order.h"
+#include "harness/layouts/function_order.h"
 
 #include <fmt/format.h>
 
@@ -10,10 +10,10 @@
 #include <set>
 #include <utility>
 
-#include "harness/error.h"
-#include "harness/hash_text.h"
-#include "harness/impact/binary/elf_file.h"
-#include "harness/versions/layouts/layouts.h"
+#include "harness/binary/elf_file.h"
+#include "harness/layouts/layouts.h"
+#include "harness/support/error.h"
+#include "harness/support/hash_text.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/versions/layouts/layouts.h"
+#include "harness/layouts/layouts.h"
 
 #include <fmt/format.h>
 
@@ -7,16 +7,16 @@
 #include <fstream>
 #include <regex>
 
-#include "harness/error.h"
+#include "harness/layouts/function_order.h"
+#include "harness/layouts/libraries.h"
+#include "harness/layouts/linked_code.h"
+#include "harness/layouts/ninja_folder.h"
+#include "harness/layouts/pack_link.h"
 #include "harness/process/process.h"
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
-#include "harness/versions/layouts/function_order.h"
-#include "harness/versions/layouts/libraries.h"
-#include "harness/versions/layouts/linked_code.h"
-#include "harness/versions/layouts/ninja_folder.h"
-#include "harness/versions/layouts/pack_link.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

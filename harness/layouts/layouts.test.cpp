@@ -1,12 +1,12 @@
-#include "harness/versions/layouts/layouts.h"
+#include "harness/layouts/layouts.h"
 
 #include <gtest/gtest.h>
 
 #include <set>
 
-#include "harness/versions/git/testing.h"
-#include "harness/versions/layouts/function_order.h"
-#include "harness/versions/layouts/libraries.h"
+#include "harness/git/testing.h"
+#include "harness/layouts/function_order.h"
+#include "harness/layouts/libraries.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/versions/layouts/libraries.h"
+#include "harness/layouts/libraries.h"
 
 #include <elf.h>
 #include <fmt/format.h>
@@ -8,10 +8,10 @@
 #include <fstream>
 #include <vector>
 
-#include "harness/error.h"
-#include "harness/impact/binary/elf_file.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/layouts/linked_code.h"
+#include "harness/binary/elf_file.h"
+#include "harness/git/artefacts.h"
+#include "harness/layouts/linked_code.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

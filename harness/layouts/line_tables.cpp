@@ -1,11 +1,11 @@
-#include "harness/versions/layouts/line_tables.h"
+#include "harness/layouts/line_tables.h"
 
 #include <algorithm>
 #include <regex>
 #include <string_view>
 
 #include "harness/config/config.h"
-#include "harness/versions/layouts/layout_flags.h"
+#include "harness/layouts/layout_flags.h"
 
 namespace harness {
 

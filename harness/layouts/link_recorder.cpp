@@ -1,4 +1,4 @@
-#include "harness/versions/layouts/link_recorder.h"
+#include "harness/layouts/link_recorder.h"
 
 #include <algorithm>
 #include <fstream>
@@ -7,13 +7,13 @@
 #include <sstream>
 
 #include "harness/config/config.h"
-#include "harness/languages/language.h"
+#include "harness/layouts/layout_flags.h"
+#include "harness/layouts/layouts.h"
+#include "harness/layouts/linked_code.h"
+#include "harness/layouts/pack_link.h"
+#include "harness/process/language.h"
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
-#include "harness/versions/layouts/layout_flags.h"
-#include "harness/versions/layouts/layouts.h"
-#include "harness/versions/layouts/linked_code.h"
-#include "harness/versions/layouts/pack_link.h"
 
 namespace harness {
 namespace {

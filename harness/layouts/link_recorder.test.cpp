@@ -1,12 +1,12 @@
-#include "harness/versions/layouts/link_recorder.h"
+#include "harness/layouts/link_recorder.h"
 
 #include <gtest/gtest.h>
 
 #include "harness/config/config.h"
-#include "harness/versions/git/testing.h"
-#include "harness/versions/layouts/layout_flags.h"
-#include "harness/versions/layouts/layouts.h"
-#include "harness/whole_file.h"
+#include "harness/git/testing.h"
+#include "harness/layouts/layout_flags.h"
+#include "harness/layouts/layouts.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

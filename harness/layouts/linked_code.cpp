@@ -1,4 +1,4 @@
-#include "harness/versions/layouts/linked_code.h"
+#include "harness/layouts/linked_code.h"
 
 #include <fmt/format.h>
 
@@ -10,16 +10,16 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/hash_text.h"
-#include "harness/impact/binary/debug_sections.h"
-#include "harness/impact/binary/dynamic_symbols.h"
-#include "harness/impact/binary/elf_file.h"
+#include "harness/binary/debug_sections.h"
+#include "harness/binary/dynamic_symbols.h"
+#include "harness/binary/elf_file.h"
+#include "harness/git/artefacts.h"
+#include "harness/layouts/ninja_folder.h"
+#include "harness/layouts/tar_reader.h"
 #include "harness/process/process.h"
 #include "harness/process/shell.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/layouts/ninja_folder.h"
-#include "harness/versions/layouts/tar_reader.h"
-#include "harness/whole_file.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/impact/binary/code_record.h"
+#include "harness/binary/code_record.h"
 
 namespace harness {
 

@@ -1,12 +1,12 @@
-#include "harness/versions/layouts/linked_code.h"
+#include "harness/layouts/linked_code.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "harness/versions/git/testing.h"
-#include "harness/versions/layouts/layouts.h"
-#include "harness/versions/layouts/link_recorder.h"
+#include "harness/git/testing.h"
+#include "harness/layouts/layouts.h"
+#include "harness/layouts/link_recorder.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/versions/layouts/tar_reader.h"
+#include "harness/layouts/tar_reader.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,9 +1,9 @@
-#include "harness/versions/layouts/tar_reader.h"
+#include "harness/layouts/tar_reader.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/versions/git/testing.h"
-#include "harness/whole_file.h"
+#include "harness/git/testing.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

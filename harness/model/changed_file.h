@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/words.h"
+#include "harness/support/words.h"
 
 namespace harness {
 

@@ -1,5 +1,5 @@
 // The terms of docs/data-model.md as plain structs. process/ produces them, store/ keeps them, stats/ and gate/ judge
-// them, and terminal/ prints them. Times are in seconds per operation, sizes in bytes, shares of 1; *_ns are
+// them, and text/ prints them. Times are in seconds per operation, sizes in bytes, shares of 1; *_ns are
 // nanoseconds.
 #pragma once
 
@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/outcome.h"
-#include "harness/words.h"
+#include "harness/model/outcome.h"
+#include "harness/support/words.h"
 
 namespace harness {
 
@@ -216,7 +216,7 @@ inline Word<Shown> shown_as(const Verdict& verdict) {
   return verdict.accepted.empty() ? Word<Shown>(verdict.verdict.text()) : Word<Shown>(Shown::acknowledged);
 }
 
-// A warning: a code and values, from which harness/notice.h writes the text.
+// A warning: a code and values, from which harness/model/notice.h writes the text.
 struct Finding {
   std::string code;     // swarmperf explain CODE
   std::string subject;  // benchmark, lane or ""

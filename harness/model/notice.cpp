@@ -1,4 +1,4 @@
-#include "harness/notice.h"
+#include "harness/model/notice.h"
 
 #include <nlohmann/json.hpp>
 

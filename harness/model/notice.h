@@ -16,7 +16,7 @@
 #include <utility>
 #include <variant>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // The messages of findings, by code. docs/findings.md explains the codes at length.
 #pragma once
 
-#include "harness/notice.h"
+#include "harness/model/notice.h"
 
 namespace harness::notices {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/words.h"
+#include "harness/support/words.h"
 
 namespace harness {
 

@@ -8,10 +8,10 @@
 #include <random>
 #include <set>
 
-#include "harness/error.h"
+#include "harness/git/testing.h"
 #include "harness/optimise/referee.h"
-#include "harness/versions/git/testing.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 
 namespace referee {
 namespace {

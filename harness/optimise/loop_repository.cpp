@@ -9,11 +9,11 @@
 #include <sstream>
 #include <utility>
 
-#include "harness/error.h"
-#include "harness/model.h"
-#include "harness/versions/git/checked_git.h"
-#include "harness/versions/git/sources.h"
-#include "harness/versions/git/submodules.h"
+#include "harness/git/checked_git.h"
+#include "harness/git/sources.h"
+#include "harness/git/submodules.h"
+#include "harness/model/model.h"
+#include "harness/support/error.h"
 
 namespace referee {
 namespace {

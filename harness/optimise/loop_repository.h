@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/versions/git/git.h"
-#include "harness/versions/git/ignored_files.h"
+#include "harness/git/git.h"
+#include "harness/git/ignored_files.h"
 
 namespace referee {
 

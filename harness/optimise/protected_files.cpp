@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <set>
 
+#include "harness/git/checked_git.h"
 #include "harness/versions/benchmark_files.h"
-#include "harness/versions/git/checked_git.h"
 
 namespace referee {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
 
 namespace referee {
 namespace {

@@ -10,11 +10,11 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "harness/error.h"
+#include "harness/git/checked_git.h"
 #include "harness/optimise/false_discovery.h"
 #include "harness/optimise/protected_files.h"
 #include "harness/process/last_words.h"
-#include "harness/versions/git/checked_git.h"
+#include "harness/support/error.h"
 
 namespace referee {
 

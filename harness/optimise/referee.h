@@ -11,7 +11,7 @@
 #include "harness/compare/comparison_result.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/config/loop_rules.h"
-#include "harness/listener.h"
+#include "harness/model/listener.h"
 #include "harness/optimise/gain_detection.h"
 #include "harness/optimise/loop_repository.h"
 #include "harness/store/journal.h"

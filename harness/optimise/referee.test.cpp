@@ -7,8 +7,8 @@
 
 #include <cmath>
 
-#include "harness/error.h"
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
+#include "harness/support/error.h"
 
 namespace referee {
 namespace {

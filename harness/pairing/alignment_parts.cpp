@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "harness/languages/language.h"
+#include "harness/layouts/layouts.h"
 #include "harness/pairing/groups.h"
+#include "harness/process/language.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/stats/summary.h"
-#include "harness/versions/layouts/layouts.h"
 
 namespace harness {
 namespace {

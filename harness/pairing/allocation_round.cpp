@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "harness/pairing/exclusive_runs.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

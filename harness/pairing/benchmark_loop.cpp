@@ -1,4 +1,4 @@
-#include "harness/languages/cpp/benchmark_loop.h"
+#include "harness/pairing/benchmark_loop.h"
 
 #include <stdexcept>
 

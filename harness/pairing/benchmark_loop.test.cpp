@@ -1,5 +1,5 @@
 // What starts a loop, and what stops its clock.
-#include "harness/languages/cpp/benchmark_loop.h"
+#include "harness/pairing/benchmark_loop.h"
 
 #include <gtest/gtest.h>
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/error.h"
 #include "harness/process/machine.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

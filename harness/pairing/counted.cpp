@@ -11,8 +11,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "harness/languages/cpp/benchmark_loop.h"
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
+#include "harness/pairing/benchmark_loop.h"
 #include "harness/pairing/exclusive_runs.h"
 
 namespace harness {

@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/languages/language.h"
 #include "harness/pairing/server_turns.h"
+#include "harness/process/language.h"
 
 namespace harness {
 namespace {

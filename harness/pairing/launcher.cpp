@@ -10,14 +10,13 @@
 #include <future>
 #include <utility>
 
-#include "harness/error.h"
-#include "harness/languages/cpp/real_time_fallback.h"
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/pairs.h"
+#include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/pairing/short_slices.h"
 #include "harness/process/background_load.h"
@@ -26,6 +25,7 @@
 #include "harness/process/runtime_traits.h"
 #include "harness/process/shared_core.h"
 #include "harness/stats/summary.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/pairing/counts.h"
 #include "harness/process/file_lock.h"
 #include "harness/process/no_sharing_reason.h"

@@ -5,9 +5,9 @@
 #include <fstream>
 #include <set>
 
-#include "harness/error.h"
+#include "harness/layouts/layouts.h"
 #include "harness/process/started_program.h"
-#include "harness/versions/layouts/layouts.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

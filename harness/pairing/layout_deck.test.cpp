@@ -6,7 +6,7 @@
 #include <fstream>
 #include <set>
 
-#include "harness/versions/layouts/layouts.h"
+#include "harness/layouts/layouts.h"
 
 namespace harness {
 namespace {

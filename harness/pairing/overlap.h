@@ -2,7 +2,7 @@
 // machine: an idle sibling, a warmer cache. That share is recorded, and those batches do not count.
 #pragma once
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

@@ -9,8 +9,8 @@
 
 #include "harness/pairing/process_launcher.h"
 #include "harness/pairing/shuffled_launcher.h"
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

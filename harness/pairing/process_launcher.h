@@ -9,10 +9,10 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/error.h"
 #include "harness/pairing/launcher.h"
 #include "harness/process/machine.h"
 #include "harness/process/machine_queue.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/languages/cpp/real_time_fallback.h"
+#include "harness/pairing/real_time_fallback.h"
 
 #include <algorithm>
 

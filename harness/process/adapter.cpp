@@ -10,13 +10,13 @@
 #include <set>
 #include <sstream>
 
-#include "harness/error.h"
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
 #include "harness/process/last_words.h"
 #include "harness/process/private_folders.h"
 #include "harness/process/shared_core.h"
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/process/process.h"
 #include "harness/process/suite.h"
 

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/process/process.h"
 #include "harness/process/suite.h"
 

@@ -12,7 +12,7 @@
 #include <sstream>
 
 #include "harness/process/preloaded.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

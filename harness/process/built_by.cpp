@@ -1,12 +1,12 @@
-#include "harness/languages/built_by.h"
+#include "harness/process/built_by.h"
 
 #include <algorithm>
 #include <filesystem>
 
-#include "harness/error.h"
 #include "harness/languages/java/gradle_task.h"
 #include "harness/languages/rust/cargo_bench.h"
 #include "harness/process/shell.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

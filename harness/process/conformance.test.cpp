@@ -8,8 +8,8 @@
 #include <map>
 #include <regex>
 
-#include "harness/error.h"
 #include "harness/process/suite.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

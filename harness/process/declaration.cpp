@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
-#include "harness/languages/cpp/google_benchmark.h"
+#include "harness/process/google_benchmark.h"
 
 namespace harness {
 namespace {

@@ -1,6 +1,6 @@
-#include "harness/languages/cpp/google_benchmark.h"
+#include "harness/process/google_benchmark.h"
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 bool names_several_threads(std::string_view name, std::string_view key) {

@@ -1,4 +1,4 @@
-#include "harness/languages/cpp/google_benchmark.h"
+#include "harness/process/google_benchmark.h"
 
 #include <gtest/gtest.h>
 

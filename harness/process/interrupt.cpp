@@ -8,8 +8,8 @@
 #include <csignal>
 #include <limits>
 
-#include "harness/error.h"
 #include "harness/process/interrupt_scopes.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

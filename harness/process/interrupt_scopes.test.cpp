@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/error.h"
 #include "harness/process/shell.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

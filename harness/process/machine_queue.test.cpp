@@ -13,7 +13,7 @@
 #include <set>
 #include <thread>
 
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -8,7 +8,7 @@
 #include <cstring>
 #include <string>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

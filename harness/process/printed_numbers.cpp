@@ -11,11 +11,11 @@
 #include <regex>
 #include <stdexcept>
 
-#include "harness/error.h"
 #include "harness/process/last_words.h"
 #include "harness/process/samples.h"
 #include "harness/process/terminal_text.h"
-#include "harness/trimmed.h"
+#include "harness/support/error.h"
+#include "harness/support/trimmed.h"
 
 namespace harness {
 namespace {

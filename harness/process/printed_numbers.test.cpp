@@ -4,8 +4,8 @@
 
 #include <fstream>
 
-#include "harness/error.h"
-#include "harness/process/temporary.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

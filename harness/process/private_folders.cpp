@@ -9,7 +9,7 @@
 
 #include "harness/process/last_words.h"
 #include "harness/process/started_program.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -22,7 +22,6 @@
 #include <memory>
 #include <sstream>
 
-#include "harness/error.h"
 #include "harness/process/background_process.h"
 #include "harness/process/busybox.h"
 #include "harness/process/file_descriptor.h"
@@ -31,6 +30,7 @@
 #include "harness/process/launch/report.h"
 #include "harness/process/machine.h"
 #include "harness/process/pipe.h"
+#include "harness/support/error.h"
 
 extern char** environ;
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "harness/process/hidden_variables.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

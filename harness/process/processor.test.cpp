@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -4,8 +4,8 @@
 #include <sstream>
 #include <string_view>
 
-#include "harness/lower_case.h"
 #include "harness/process/last_words.h"
+#include "harness/support/lower_case.h"
 
 namespace harness {
 

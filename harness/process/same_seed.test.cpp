@@ -10,7 +10,7 @@
 #include <fstream>
 
 #include "harness/process/suite.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

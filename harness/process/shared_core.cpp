@@ -9,7 +9,7 @@
 #include "harness/process/fair_clock/self_check.h"
 #include "harness/process/fair_clock/summary.h"
 #include "harness/process/preloaded.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -7,10 +7,10 @@
 #include <fstream>
 #include <tuple>
 
-#include "harness/measuring.test.h"
 #include "harness/process/fair_clock/summary.h"
 #include "harness/process/machine.h"
-#include "harness/process/temporary.h"
+#include "harness/support/measuring.test.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

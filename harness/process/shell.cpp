@@ -13,7 +13,7 @@
 #include "harness/process/build_errors.h"
 #include "harness/process/machine.h"
 #include "harness/process/machine_queue.h"
-#include "harness/terminal/build_display.h"
+#include "harness/text/build_display.h"
 
 namespace harness {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "harness/process/process.h"
-#include "harness/terminal/command_line.h"
+#include "harness/text/command_line.h"
 
 namespace harness {
 

@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "harness/process/temporary.h"
-#include "harness/terminal/build_display.h"
+#include "harness/support/temporary.h"
+#include "harness/text/build_display.h"
 
 namespace harness {
 namespace {

@@ -10,12 +10,11 @@
 #include <set>
 #include <sstream>
 
-#include "harness/error.h"
-#include "harness/languages/cpp/google_benchmark.h"
 #include "harness/process/adapter.h"
 #include "harness/process/declaration.h"
 #include "harness/process/duplicate_names.h"
 #include "harness/process/freed_memory.h"
+#include "harness/process/google_benchmark.h"
 #include "harness/process/heap_offset.h"
 #include "harness/process/last_words.h"
 #include "harness/process/printed_numbers.h"
@@ -27,7 +26,8 @@
 #include "harness/process/server/server_suite.h"
 #include "harness/process/shared_core.h"
 #include "harness/process/started_program.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

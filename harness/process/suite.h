@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/process/process.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 

@@ -13,22 +13,22 @@
 #include <set>
 #include <utility>
 
-#include "harness/error.h"
-#include "harness/impact/binary/debug_sections.h"
-#include "harness/impact/binary/elf_file.h"
-#include "harness/languages/language.h"
-#include "harness/languages/platforms.h"
+#include "harness/binary/debug_sections.h"
+#include "harness/binary/elf_file.h"
+#include "harness/builds/builder.h"
+#include "harness/git/line_history.h"
+#include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
+#include "harness/process/language.h"
 #include "harness/process/started_program.h"
 #include "harness/profile/extra_time.h"
 #include "harness/profile/native_stack_sampler.h"
 #include "harness/profile/project_sources.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/utf8.h"
-#include "harness/trimmed.h"
-#include "harness/versions/builds/builder.h"
+#include "harness/support/error.h"
+#include "harness/support/trimmed.h"
+#include "harness/text/utf8.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/git/line_history.h"
 
 namespace harness {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/pairing/pairs.h"
-#include "harness/terminal/cause_finding.h"
+#include "harness/text/cause_finding.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/version_pair.h"
 

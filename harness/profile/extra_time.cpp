@@ -9,7 +9,7 @@
 #include <set>
 #include <tuple>
 
-#include "harness/terminal/short_names.h"
+#include "harness/text/short_names.h"
 
 namespace harness {
 namespace {

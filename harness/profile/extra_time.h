@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "harness/git/changed_lines.h"
 #include "harness/profile/stack_sampler.h"
-#include "harness/terminal/cause_finding.h"
-#include "harness/versions/git/changed_lines.h"
+#include "harness/text/cause_finding.h"
 
 namespace harness {
 

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

@@ -8,12 +8,12 @@
 #include <set>
 #include <string_view>
 
+#include "harness/git/source_functions.h"
 #include "harness/profile/self_time.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/short_names.h"
-#include "harness/versions/git/source_functions.h"
+#include "harness/text/quantity.h"
+#include "harness/text/short_names.h"
 
 namespace harness {
 namespace {

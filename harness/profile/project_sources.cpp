@@ -5,8 +5,8 @@
 #include <fstream>
 #include <utility>
 
-#include "harness/languages/language.h"
-#include "harness/whole_file.h"
+#include "harness/process/language.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -24,11 +24,11 @@
 #include <utility>
 #include <vector>
 
-#include "harness/error.h"
 #include "harness/process/file_descriptor.h"
 #include "harness/process/machine.h"
 #include "harness/process/opened_files.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 
 #ifndef sigev_notify_thread_id  // glibc only has this name since 2.41
 #define sigev_notify_thread_id _sigev_un._tid

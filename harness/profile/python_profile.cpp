@@ -1,4 +1,4 @@
-#include "harness/languages/python/python_profile.h"
+#include "harness/profile/python_profile.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,7 +10,7 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -5,10 +5,10 @@
 #include <optional>
 #include <string>
 
-#include "harness/languages/javascript/script_profile.h"
 #include "harness/pairing/launcher.h"
-#include "harness/process/temporary.h"
 #include "harness/profile/sampler.h"
+#include "harness/profile/script_profile.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/languages/python/python_profile.h"
+#include "harness/profile/python_profile.h"
 
 #include <gtest/gtest.h>
 

@@ -17,9 +17,9 @@
 #include <numeric>
 #include <set>
 
-#include "harness/error.h"
 #include "harness/process/machine.h"
 #include "harness/profile/ptrace_sampler.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

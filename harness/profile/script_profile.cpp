@@ -1,9 +1,9 @@
-#include "harness/languages/javascript/script_profile.h"
+#include "harness/profile/script_profile.h"
 
 #include <sstream>
 
 #include "harness/profile/stack_sampler.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "harness/pairing/launcher.h"
-#include "harness/process/temporary.h"
 #include "harness/profile/self_time.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 

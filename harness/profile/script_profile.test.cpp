@@ -1,4 +1,4 @@
-#include "harness/languages/javascript/script_profile.h"
+#include "harness/profile/script_profile.h"
 
 #include <gtest/gtest.h>
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/impact/binary/call_targets.h"
-#include "harness/impact/binary/symbols.h"
+#include "harness/binary/call_targets.h"
+#include "harness/binary/symbols.h"
 #include "harness/profile/sampler.h"
 
 namespace harness {

@@ -11,7 +11,7 @@
 #include <map>
 #include <optional>
 
-#include "harness/impact/binary/symbols.h"
+#include "harness/binary/symbols.h"
 
 namespace harness {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/pairing/launcher.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 

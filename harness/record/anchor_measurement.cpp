@@ -12,13 +12,13 @@
 
 #include "harness/compare/comparison.h"
 #include "harness/compare/edited_benchmarks.h"
-#include "harness/compare/open_session.h"
+#include "harness/git/git.h"
 #include "harness/runs/anchored_history.h"
+#include "harness/runs/open_session.h"
 #include "harness/runs/same_machine.h"
 #include "harness/store/code_history.h"
 #include "harness/versions/benchmark_edits.h"
 #include "harness/versions/commit_version.h"
-#include "harness/versions/git/git.h"
 #include "harness/versions/version_isolation.h"
 
 namespace harness {

@@ -16,7 +16,7 @@
 #include "harness/record/anchor_measurement.h"
 #include "harness/record/backfill_stored.h"
 #include "harness/record/shared_code.h"
-#include "harness/terminal/plural.h"
+#include "harness/text/plural.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/commit_version.h"
 #include "harness/versions/preflight.h"

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "harness/compare/comparison_result.h"
+#include "harness/git/commits.h"
 #include "harness/runs/summary.h"
-#include "harness/versions/git/commits.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/request.h"
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/open_session.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/record/solo_timing.h"
+#include "harness/runs/open_session.h"
 #include "harness/store/store.h"
 
 namespace harness {

@@ -8,11 +8,11 @@
 #include <set>
 
 #include "harness/compare/comparison.h"
+#include "harness/git/artefacts.h"
+#include "harness/layouts/linked_code.h"
 #include "harness/process/started_program.h"
 #include "harness/store/anchor_history.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/layouts/linked_code.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

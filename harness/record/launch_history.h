@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/record/timed_task.h"
 
 namespace harness {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/notice.h"
+#include "harness/model/notice.h"
 #include "harness/targets/skipped_benchmarks.h"
 
 namespace harness {

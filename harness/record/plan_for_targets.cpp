@@ -7,7 +7,7 @@
 #include <iterator>
 #include <set>
 
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/targets/gaps.h"
 #include "harness/targets/target_tally.h"
 #include "harness/versions/target_suites.h"

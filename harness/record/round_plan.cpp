@@ -8,7 +8,7 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/versions/target_suites.h"
 

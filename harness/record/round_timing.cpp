@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/parallel_for_each.h"
@@ -20,8 +20,8 @@
 #include "harness/stats/summary.h"
 #include "harness/targets/session_values.h"
 #include "harness/targets/undecided_places.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/text.h"
+#include "harness/text/plural.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/open_session.h"
-#include "harness/process/temporary.h"
+#include "harness/runs/open_session.h"
+#include "harness/support/temporary.h"
 #include "harness/targets/scorecard.h"
 
 namespace harness {

@@ -9,8 +9,8 @@
 #include <fstream>
 #include <set>
 
-#include "harness/error.h"
-#include "harness/process/temporary.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

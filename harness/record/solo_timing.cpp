@@ -26,8 +26,8 @@
 #include "harness/record/launch_rules.h"
 #include "harness/record/shared_code.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/text.h"
+#include "harness/text/plural.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

@@ -9,8 +9,8 @@
 #include <map>
 #include <mutex>
 
-#include "harness/compare/open_session.h"
-#include "harness/process/temporary.h"
+#include "harness/runs/open_session.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

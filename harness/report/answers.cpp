@@ -8,9 +8,9 @@
 #include "harness/config/policy.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/plan.h"
+#include "harness/screens/advice.h"
 #include "harness/targets/target_tally.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/screens/advice.h"
+#include "harness/text/printable_text.h"
 
 namespace page {
 namespace {

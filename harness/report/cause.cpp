@@ -4,8 +4,8 @@
 #include <cmath>
 
 #include "harness/report/json_helpers.h"
-#include "harness/terminal/allocation_text.h"
-#include "harness/terminal/printable_text.h"
+#include "harness/text/allocation_text.h"
+#include "harness/text/printable_text.h"
 
 namespace page {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "harness/report/report_data.h"
-#include "harness/terminal/cause_finding.h"
+#include "harness/text/cause_finding.h"
 
 namespace page {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
 
 namespace page {
 namespace {

@@ -4,11 +4,11 @@
 #include <map>
 #include <utility>
 
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/targets/places.h"
 #include "harness/targets/scorecard.h"
-#include "harness/terminal/metric_direction.h"
-#include "harness/terminal/quantity.h"
+#include "harness/text/metric_direction.h"
+#include "harness/text/quantity.h"
 
 namespace page {
 namespace {

@@ -10,15 +10,15 @@
 #include "harness/report/fixed_point.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/pairs.h"
+#include "harness/screens/next_steps.h"
 #include "harness/stats/contrast.h"
-#include "harness/terminal/command_line.h"
-#include "harness/terminal/effect_text.h"
-#include "harness/terminal/metric_direction.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/screens/next_steps.h"
-#include "harness/terminal/text.h"
+#include "harness/text/command_line.h"
+#include "harness/text/effect_text.h"
+#include "harness/text/metric_direction.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace page {
 namespace {

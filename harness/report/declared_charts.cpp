@@ -7,13 +7,13 @@
 #include <map>
 #include <tuple>
 
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/report/chart_axis.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/plan.h"
 #include "harness/targets/places.h"
 #include "harness/targets/target.h"
-#include "harness/terminal/printable_text.h"
+#include "harness/text/printable_text.h"
 
 namespace page {
 namespace {

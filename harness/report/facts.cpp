@@ -17,12 +17,12 @@
 #include "harness/runs/session_details.h"
 #include "harness/stats/contrast.h"
 #include "harness/store/liveness.h"
-#include "harness/terminal/command_line.h"
-#include "harness/terminal/headline.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/command_line.h"
+#include "harness/text/headline.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace page {
 namespace {

@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "harness/terminal/quantity.h"
+#include "harness/text/quantity.h"
 
 namespace page {
 

@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <map>
 
-#include "harness/hash_text.h"
 #include "harness/report/plain_summary.h"
 #include "harness/report/typeset.h"
+#include "harness/support/hash_text.h"
 
 namespace page {
 namespace {

@@ -6,10 +6,10 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "harness/hash_text.h"
 #include "harness/runs/across_machines.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
+#include "harness/support/hash_text.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
 
 namespace page {
 

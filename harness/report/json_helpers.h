@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/history.h"
+#include "harness/model/history.h"
 #include "harness/report/report_data.h"
 
 namespace page {

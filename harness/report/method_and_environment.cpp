@@ -11,9 +11,9 @@
 #include "harness/report/sections.h"
 #include "harness/runs/summary.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
 
 namespace page {
 namespace {

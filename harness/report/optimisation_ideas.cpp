@@ -7,9 +7,9 @@
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/store/journal.h"
-#include "harness/terminal/gain_text.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
+#include "harness/text/gain_text.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
 
 namespace page {
 namespace {

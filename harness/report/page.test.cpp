@@ -6,15 +6,15 @@
 #include <filesystem>
 #include <limits>
 
-#include "harness/error.h"
-#include "harness/process/temporary.h"
 #include "harness/report/facts.h"
 #include "harness/report/fixed_point.h"
 #include "harness/report/folder_index.h"
 #include "harness/report/html.h"
 #include "harness/report/plain_summary.h"
 #include "harness/report/typeset.h"
-#include "harness/terminal/file_writer.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
+#include "harness/text/file_writer.h"
 
 namespace page {
 namespace {

@@ -6,10 +6,10 @@
 #include "harness/compare/runner.h"
 #include "harness/report/json_helpers.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/metric_direction.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
+#include "harness/text/metric_direction.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
 
 namespace page {
 namespace {

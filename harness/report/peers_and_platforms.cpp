@@ -8,12 +8,12 @@
 #include <tuple>
 
 #include "harness/compare/control_session.h"
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/runs/summary.h"
 #include "harness/stats/rank_sum.h"
-#include "harness/terminal/printable_text.h"
+#include "harness/text/printable_text.h"
 
 namespace page {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/terminal/markdown.h"
+#include "harness/text/markdown.h"
 
 namespace page {
 namespace {

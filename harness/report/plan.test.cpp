@@ -4,11 +4,11 @@
 
 #include <filesystem>
 
-#include "harness/process/temporary.h"
 #include "harness/report/chart_axis.h"
 #include "harness/report/facts.h"
 #include "harness/report/plain_summary.h"
-#include "harness/terminal/file_writer.h"
+#include "harness/support/temporary.h"
+#include "harness/text/file_writer.h"
 
 namespace page {
 namespace {

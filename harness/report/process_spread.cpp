@@ -5,7 +5,7 @@
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/runs/summary.h"
-#include "harness/terminal/quantity.h"
+#include "harness/text/quantity.h"
 
 namespace page {
 

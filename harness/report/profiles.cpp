@@ -16,9 +16,9 @@
 #include "harness/report/sections.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/build_label.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
+#include "harness/text/build_label.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
 
 namespace page {
 namespace {

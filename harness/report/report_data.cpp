@@ -6,7 +6,7 @@
 #include <tuple>
 
 #include "harness/config/policy.h"
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace page {
 namespace {

@@ -12,7 +12,7 @@
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/runs/summary.h"
-#include "harness/terminal/printable_text.h"
+#include "harness/text/printable_text.h"
 
 namespace page {
 namespace {

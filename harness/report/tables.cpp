@@ -16,12 +16,12 @@
 #include "harness/runs/kept_build_changes.h"
 #include "harness/runs/summary.h"
 #include "harness/stats/contrast.h"
-#include "harness/terminal/metric_direction.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/metric_direction.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 #include "harness/trend/by_machine.h"
 
 namespace page {

@@ -4,16 +4,16 @@
 #include <algorithm>
 #include <optional>
 
-#include "harness/error.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/plan.h"
 #include "harness/report/sections.h"
+#include "harness/screens/advice.h"
+#include "harness/support/error.h"
 #include "harness/targets/places.h"
 #include "harness/targets/scorecard.h"
 #include "harness/targets/target.h"
 #include "harness/targets/target_tally.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/screens/advice.h"
+#include "harness/text/printable_text.h"
 
 namespace page {
 namespace {

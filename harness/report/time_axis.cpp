@@ -7,8 +7,8 @@
 #include <tuple>
 
 #include "harness/report/json_helpers.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
 
 namespace page {
 

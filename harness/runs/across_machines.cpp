@@ -4,10 +4,10 @@
 #include <map>
 #include <set>
 
+#include "harness/git/commits.h"
 #include "harness/process/machine.h"
 #include "harness/runs/compare_runs.h"
 #include "harness/runs/same_machine.h"
-#include "harness/versions/git/commits.h"
 
 namespace harness {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "harness/config/filter.h"
 #include "harness/gate/contrast.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/runs/stored_run.h"
 #include "harness/store/store.h"
 

@@ -13,7 +13,7 @@
 #include "harness/config/config.h"
 #include "harness/config/toml_reader.h"
 #include "harness/runs/summary.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/runs/stored_run.h"
 #include "harness/store/store.h"
 

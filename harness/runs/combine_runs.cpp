@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/error.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 #include "harness/runs/conditions.h"
 #include "harness/runs/known_names.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

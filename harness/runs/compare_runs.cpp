@@ -10,8 +10,8 @@
 
 #include "harness/gate/peak_memory.h"
 #include "harness/gate/verdict.h"
-#include "harness/languages/platforms.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
+#include "harness/model/platforms.h"
 #include "harness/runs/conditions.h"
 #include "harness/runs/failed_runs.h"
 #include "harness/runs/known_names.h"
@@ -20,9 +20,9 @@
 #include "harness/stats/contrast.h"
 #include "harness/stats/rank_sum.h"
 #include "harness/stats/small_sample_intervals.h"
-#include "harness/terminal/metric_direction.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/metric_direction.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

@@ -7,10 +7,10 @@
 
 #include <fstream>
 
-#include "harness/process/temporary.h"
 #include "harness/runs/combine_runs.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/support/temporary.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

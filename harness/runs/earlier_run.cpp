@@ -9,7 +9,7 @@
 #include <tuple>
 
 #include "harness/runs/same_machine.h"
-#include "harness/terminal/plural.h"
+#include "harness/text/plural.h"
 
 namespace harness {
 namespace {

@@ -8,7 +8,7 @@
 #include <set>
 
 #include "harness/store/anchor_history.h"
-#include "harness/terminal/plural.h"
+#include "harness/text/plural.h"
 
 namespace harness {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/terminal/unicode_normalization.h"
+#include "harness/text/unicode_normalization.h"
 
 namespace harness {
 namespace {

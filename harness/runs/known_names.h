@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/model.h"
-#include "harness/terminal/benchmark_packages.h"
+#include "harness/model/model.h"
+#include "harness/text/benchmark_packages.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/compare/open_session.h"
+#include "harness/runs/open_session.h"
 
 #include <fmt/format.h>
 #include <unistd.h>

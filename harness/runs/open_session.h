@@ -6,7 +6,7 @@
 #include <random>
 #include <string>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/store/store.h"
 
 namespace harness {

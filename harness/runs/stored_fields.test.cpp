@@ -4,10 +4,10 @@
 #include <fstream>
 
 #include "harness/formats/format.h"
-#include "harness/process/temporary.h"
 #include "harness/store/bulk.h"
 #include "harness/store/connection.h"
 #include "harness/store/maintenance.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "harness/error.h"
 #include "harness/formats/format.h"
+#include "harness/git/commits.h"
 #include "harness/process/machine.h"
 #include "harness/runs/blessed.h"
 #include "harness/runs/failed_runs.h"
 #include "harness/runs/same_machine.h"
-#include "harness/versions/git/commits.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

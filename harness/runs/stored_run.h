@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/store/store.h"
-#include "harness/terminal/benchmark_packages.h"
+#include "harness/text/benchmark_packages.h"
 
 namespace harness {
 

@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

@@ -6,7 +6,7 @@
 #include <cmath>
 #include <string_view>
 
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 
 namespace harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "harness/gate/work_per_operation.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

@@ -1,11 +1,11 @@
-#include "harness/terminal/screens/advice.h"
+#include "harness/screens/advice.h"
 
 #include <fmt/format.h>
 
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/targets/places.h"
-#include "harness/terminal/command_line.h"
-#include "harness/terminal/text.h"
+#include "harness/text/command_line.h"
+#include "harness/text/text.h"
 
 namespace screens {
 namespace {

@@ -1,20 +1,20 @@
-#include "harness/terminal/screens/bisect_screen.h"
+#include "harness/screens/bisect_screen.h"
 
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 
 #include "harness/gate/unsure.h"
-#include "harness/languages/platforms.h"
-#include "harness/terminal/command_line.h"
-#include "harness/terminal/effect_text.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
-#include "harness/versions/git/stable_commit_name.h"
+#include "harness/git/stable_commit_name.h"
+#include "harness/model/platforms.h"
+#include "harness/text/command_line.h"
+#include "harness/text/effect_text.h"
+#include "harness/text/json.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace screens {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/terminal/screens/changed_files_text.h"
+#include "harness/screens/changed_files_text.h"
 
 #include <fmt/format.h>
 
-#include "harness/terminal/printable_text.h"
+#include "harness/text/printable_text.h"
 
 namespace screens {
 namespace {

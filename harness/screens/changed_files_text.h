@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/changed_file.h"
+#include "harness/model/changed_file.h"
 
 namespace screens {
 

@@ -1,4 +1,4 @@
-#include "harness/terminal/screens/interim_results.h"
+#include "harness/screens/interim_results.h"
 
 #include <algorithm>
 #include <map>
@@ -8,9 +8,9 @@
 #include "harness/gate/rule.h"
 #include "harness/gate/verdict.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace screens {
 namespace {

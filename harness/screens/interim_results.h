@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/gate/contrast.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace screens {
 

@@ -1,4 +1,4 @@
-#include "harness/terminal/screens/machines_table.h"
+#include "harness/screens/machines_table.h"
 
 #include <fmt/format.h>
 
@@ -8,10 +8,10 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "harness/terminal/metric_direction.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/metric_direction.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace screens {
 namespace {

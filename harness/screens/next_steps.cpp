@@ -1,4 +1,4 @@
-#include "harness/terminal/screens/next_steps.h"
+#include "harness/screens/next_steps.h"
 
 #include <fmt/format.h>
 
@@ -6,11 +6,11 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "harness/languages/platforms.h"
+#include "harness/git/stable_commit_name.h"
+#include "harness/model/platforms.h"
 #include "harness/runs/session_details.h"
-#include "harness/terminal/cause_finding.h"
-#include "harness/terminal/command_line.h"
-#include "harness/versions/git/stable_commit_name.h"
+#include "harness/text/cause_finding.h"
+#include "harness/text/command_line.h"
 
 namespace screens {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/terminal/screens/profile_screen.h"
+#include "harness/screens/profile_screen.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,13 +12,13 @@
 #include "harness/profile/self_time.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
-#include "harness/terminal/build_label.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/short_names.h"
-#include "harness/terminal/text.h"
+#include "harness/text/build_label.h"
+#include "harness/text/json.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/short_names.h"
+#include "harness/text/text.h"
 
 namespace screens {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/terminal/screens/run_screen.h"
+#include "harness/screens/run_screen.h"
 
 #include <fmt/format.h>
 
@@ -7,19 +7,19 @@
 #include <set>
 #include <span>
 
+#include "harness/screens/advice.h"
+#include "harness/screens/summary_table.h"
 #include "harness/targets/budget.h"
 #include "harness/targets/skipped_benchmarks.h"
 #include "harness/targets/target.h"
 #include "harness/targets/target_tally.h"
-#include "harness/terminal/command_line.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/screens/advice.h"
-#include "harness/terminal/screens/summary_table.h"
-#include "harness/terminal/text.h"
+#include "harness/text/command_line.h"
+#include "harness/text/json.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace screens {
 namespace {

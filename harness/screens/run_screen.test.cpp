@@ -1,4 +1,4 @@
-#include "harness/terminal/screens/run_screen.h"
+#include "harness/screens/run_screen.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -6,9 +6,9 @@
 
 #include <filesystem>
 
-#include "harness/process/temporary.h"
 #include "harness/store/store.h"
-#include "harness/terminal/file_writer.h"
+#include "harness/support/temporary.h"
+#include "harness/text/file_writer.h"
 
 namespace screens {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/terminal/screens/screen_files.h"
+#include "harness/screens/screen_files.h"
 
 #include <fmt/format.h>
 
@@ -6,10 +6,10 @@
 
 #include "harness/compare/conclusion.h"
 #include "harness/formats/format.h"
-#include "harness/terminal/annotations.h"
-#include "harness/terminal/file_writer.h"
-#include "harness/terminal/headline.h"
-#include "harness/terminal/screens/verdict_screen.h"
+#include "harness/screens/verdict_screen.h"
+#include "harness/text/annotations.h"
+#include "harness/text/file_writer.h"
+#include "harness/text/headline.h"
 
 namespace screens {
 namespace {

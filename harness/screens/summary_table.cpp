@@ -1,9 +1,9 @@
-#include "harness/terminal/screens/summary_table.h"
+#include "harness/screens/summary_table.h"
 
 #include <fmt/format.h>
 
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/text.h"
 
 namespace screens {
 

@@ -1,4 +1,4 @@
-#include "harness/terminal/screens/verdict_screen.h"
+#include "harness/screens/verdict_screen.h"
 
 #include <fmt/format.h>
 
@@ -15,20 +15,20 @@
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
 #include "harness/runs/session_details.h"
-#include "harness/terminal/allocation_text.h"
-#include "harness/terminal/build_label.h"
-#include "harness/terminal/cause_finding.h"
-#include "harness/terminal/effect_text.h"
-#include "harness/terminal/headline.h"
-#include "harness/terminal/json.h"
-#include "harness/terminal/log_detection.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/screens/next_steps.h"
-#include "harness/terminal/text.h"
-#include "harness/terminal/verdict_groups.h"
+#include "harness/screens/next_steps.h"
+#include "harness/text/allocation_text.h"
+#include "harness/text/build_label.h"
+#include "harness/text/cause_finding.h"
+#include "harness/text/effect_text.h"
+#include "harness/text/headline.h"
+#include "harness/text/json.h"
+#include "harness/text/log_detection.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
+#include "harness/text/verdict_groups.h"
 
 namespace screens {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/compare/comparison_result.h"
-#include "harness/terminal/markdown.h"
+#include "harness/text/markdown.h"
 
 namespace screens {
 

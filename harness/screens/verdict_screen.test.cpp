@@ -1,5 +1,5 @@
 // Tests that many rows with the same reason, and notes that differ only in their numbers, are folded into one line.
-#include "harness/terminal/screens/verdict_screen.h"
+#include "harness/screens/verdict_screen.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -7,10 +7,10 @@
 
 #include <cstdlib>
 
-#include "harness/notices.h"
-#include "harness/terminal/headline.h"
-#include "harness/terminal/log_detection.h"
-#include "harness/terminal/screens/versions_screen.h"
+#include "harness/model/notices.h"
+#include "harness/screens/versions_screen.h"
+#include "harness/text/headline.h"
+#include "harness/text/log_detection.h"
 
 namespace screens {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/terminal/screens/versions_screen.h"
+#include "harness/screens/versions_screen.h"
 
 #include <fmt/format.h>
 
@@ -6,11 +6,11 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "harness/terminal/json.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/screens/verdict_screen.h"
-#include "harness/terminal/screens/versions_table.h"
-#include "harness/terminal/text.h"
+#include "harness/screens/verdict_screen.h"
+#include "harness/screens/versions_table.h"
+#include "harness/text/json.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/text.h"
 
 namespace screens {
 

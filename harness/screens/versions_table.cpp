@@ -1,10 +1,10 @@
-#include "harness/terminal/screens/versions_table.h"
+#include "harness/screens/versions_table.h"
 
 #include <cmath>
 
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace screens {
 

@@ -8,7 +8,7 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace screens {
 

@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace stats {
 

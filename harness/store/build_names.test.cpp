@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/process/temporary.h"
 #include "harness/store/bulk.h"
 #include "harness/store/store.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

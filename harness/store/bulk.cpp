@@ -2,11 +2,11 @@
 
 #include <unordered_map>
 
-#include "harness/error.h"
 #include "harness/store/connection.h"
 #include "harness/store/exported_code_hashes.h"
 #include "harness/store/ids.h"
 #include "harness/store/sqlite_write.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

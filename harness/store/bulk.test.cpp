@@ -2,10 +2,10 @@
 
 #include <gtest/gtest.h>
 
-#include "harness/error.h"
-#include "harness/process/temporary.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/store.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -4,10 +4,10 @@
 #include <cmath>
 #include <filesystem>
 
-#include "harness/error.h"
 #include "harness/store/connection.h"
 #include "harness/store/liveness.h"
 #include "harness/store/maintenance.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

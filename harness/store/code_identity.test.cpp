@@ -3,11 +3,11 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "harness/process/temporary.h"
 #include "harness/store/code_history.h"
 #include "harness/store/liveness.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/store.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

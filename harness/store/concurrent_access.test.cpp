@@ -5,10 +5,10 @@
 
 #include <filesystem>
 
-#include "harness/process/temporary.h"
 #include "harness/store/connection.h"
 #include "harness/store/liveness.h"
-#include "harness/whole_file.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

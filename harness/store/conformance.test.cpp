@@ -7,10 +7,10 @@
 #include <functional>
 #include <map>
 
-#include "harness/error.h"
-#include "harness/process/temporary.h"
 #include "harness/store/liveness.h"
 #include "harness/store/store.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -8,9 +8,9 @@
 #include <cstring>
 #include <filesystem>
 
-#include "harness/error.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/schema.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

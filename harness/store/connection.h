@@ -11,7 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/store/busy_handler.h"
 #include "harness/store/fields.h"
 #include "harness/store/store.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <type_traits>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

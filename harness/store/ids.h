@@ -7,8 +7,8 @@
 #include <string>
 #include <unordered_map>
 
-#include "harness/error.h"
 #include "harness/store/connection.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/store/store.h"
-#include "harness/words.h"
+#include "harness/support/words.h"
 
 namespace harness {
 

@@ -3,9 +3,9 @@
 #include <SQLiteCpp/SQLiteCpp.h>
 #include <gtest/gtest.h>
 
-#include "harness/process/temporary.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/store.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

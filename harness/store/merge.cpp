@@ -4,11 +4,11 @@
 
 #include <filesystem>
 
-#include "harness/error.h"
 #include "harness/store/connection.h"
 #include "harness/store/ids.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/readable_file.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

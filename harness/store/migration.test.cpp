@@ -7,12 +7,12 @@
 #include <csignal>
 #include <filesystem>
 
-#include "harness/error.h"
-#include "harness/process/temporary.h"
 #include "harness/store/journal.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/schema.h"
 #include "harness/store/store.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -9,10 +9,10 @@
 #include <thread>
 #include <tuple>
 
-#include "harness/error.h"
 #include "harness/stats/summary.h"
 #include "harness/store/connection.h"
 #include "harness/store/maintenance.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <limits>
 
-#include "harness/process/temporary.h"
 #include "harness/store/bulk.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/store.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

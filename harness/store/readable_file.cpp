@@ -10,10 +10,10 @@
 #include <fstream>
 #include <map>
 
-#include "harness/error.h"
-#include "harness/process/temporary.h"
 #include "harness/store/connection.h"
 #include "harness/store/schema.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

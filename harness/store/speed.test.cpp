@@ -8,9 +8,9 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "harness/process/temporary.h"
 #include "harness/store/liveness.h"
 #include "harness/store/store.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -8,8 +8,7 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/error.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/store/connection.h"
 #include "harness/store/ids.h"
 #include "harness/store/liveness.h"
@@ -17,6 +16,7 @@
 #include "harness/store/sqlite_read.h"
 #include "harness/store/sqlite_write.h"
 #include "harness/store/store.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <limits>
 
-#include "harness/error.h"
 #include "harness/store/build_names.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

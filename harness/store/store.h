@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/store/history.h"
 
 namespace harness {

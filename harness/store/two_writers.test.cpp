@@ -6,10 +6,10 @@
 #include <limits>
 #include <thread>
 
-#include "harness/process/temporary.h"
 #include "harness/store/bulk.h"
 #include "harness/store/connection.h"
 #include "harness/store/maintenance.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/common_templates.h"
+#include "harness/support/common_templates.h"
 
 SWARMPERF_REGEX_TEMPLATES(template)
 SWARMPERF_JSON_TEMPLATES(template)

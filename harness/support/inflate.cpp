@@ -1,4 +1,4 @@
-#include "harness/inflate.h"
+#include "harness/support/inflate.h"
 
 #include <zlib.h>
 

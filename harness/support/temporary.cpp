@@ -1,4 +1,4 @@
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -14,7 +14,7 @@
 #include <map>
 #include <mutex>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 #include <gtest/gtest.h>
 #include <sys/wait.h>

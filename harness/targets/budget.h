@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history.h"
+#include "harness/model/history.h"
 
 namespace budget {
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "harness/config/toml_reader.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace budget {
 namespace {

@@ -9,7 +9,7 @@
 #include <set>
 #include <tuple>
 
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
@@ -17,10 +17,10 @@
 #include "harness/targets/places.h"
 #include "harness/targets/target.h"
 #include "harness/targets/undecided_places.h"
-#include "harness/terminal/command_line.h"
-#include "harness/terminal/metric_direction.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/text.h"
+#include "harness/text/command_line.h"
+#include "harness/text/metric_direction.h"
+#include "harness/text/quantity.h"
+#include "harness/text/text.h"
 
 namespace budget {
 namespace {

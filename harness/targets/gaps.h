@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history.h"
+#include "harness/model/history.h"
 #include "harness/targets/places.h"
 
 namespace budget {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 #include "harness/targets/budget.h"
 
 namespace budget {

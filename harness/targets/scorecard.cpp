@@ -8,13 +8,13 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/config/config.h"
-#include "harness/error.h"
 #include "harness/stats/binomial.h"
 #include "harness/store/liveness.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 #include "harness/targets/score.h"
 #include "harness/targets/session_values.h"
 #include "harness/targets/skipped_benchmarks.h"
-#include "harness/whole_file.h"
 
 namespace budget {
 namespace {

@@ -9,7 +9,7 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/targets/budget.h"
 
 namespace budget {

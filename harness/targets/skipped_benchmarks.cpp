@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "harness/notice.h"
+#include "harness/model/notice.h"
 
 namespace budget {
 namespace {

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/history.h"
-#include "harness/model.h"
+#include "harness/model/history.h"
+#include "harness/model/model.h"
 
 namespace budget {
 

@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <map>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 #include "harness/targets/budget.h"
 
 namespace budget {

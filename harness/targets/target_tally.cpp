@@ -7,7 +7,7 @@
 
 #include "harness/targets/places.h"
 #include "harness/targets/score.h"
-#include "harness/terminal/plural.h"
+#include "harness/text/plural.h"
 
 namespace budget {
 

@@ -1,4 +1,4 @@
-#include "harness/terminal/allocation_text.h"
+#include "harness/text/allocation_text.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "harness/terminal/quantity.h"
+#include "harness/text/quantity.h"
 
 namespace harness {
 namespace {

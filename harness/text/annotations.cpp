@@ -1,15 +1,15 @@
-#include "harness/terminal/annotations.h"
+#include "harness/text/annotations.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>
 
-#include "harness/terminal/bidi_control.h"
-#include "harness/terminal/cause_finding.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
-#include "harness/terminal/utf8.h"
+#include "harness/text/bidi_control.h"
+#include "harness/text/cause_finding.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/terminal/markdown.h"
+#include "harness/text/markdown.h"
 
 namespace harness {
 

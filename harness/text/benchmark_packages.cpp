@@ -1,4 +1,4 @@
-#include "harness/terminal/benchmark_packages.h"
+#include "harness/text/benchmark_packages.h"
 
 #include <nlohmann/json.hpp>
 

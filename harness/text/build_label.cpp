@@ -1,6 +1,6 @@
-#include "harness/terminal/build_label.h"
+#include "harness/text/build_label.h"
 
-#include "harness/terminal/printable_text.h"
+#include "harness/text/printable_text.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/terminal/cause_finding.h"
+#include "harness/text/cause_finding.h"
 
 #include <fmt/format.h>
 

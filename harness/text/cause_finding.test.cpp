@@ -1,11 +1,11 @@
-#include "harness/terminal/cause_finding.h"
+#include "harness/text/cause_finding.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/terminal/annotations.h"
-#include "harness/terminal/markdown.h"
-#include "harness/terminal/short_names.h"
+#include "harness/text/annotations.h"
+#include "harness/text/markdown.h"
+#include "harness/text/short_names.h"
 
 namespace harness {
 namespace {

@@ -1,11 +1,11 @@
-#include "harness/terminal/command_line.h"
+#include "harness/text/command_line.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/utf8.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/terminal/command_line.h"
+#include "harness/text/command_line.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <memory>
 
-#include "harness/terminal/printable_text.h"
+#include "harness/text/printable_text.h"
 
 namespace harness {
 namespace {

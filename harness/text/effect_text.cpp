@@ -1,4 +1,4 @@
-#include "harness/terminal/effect_text.h"
+#include "harness/text/effect_text.h"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <limits>
 #include <optional>
 
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

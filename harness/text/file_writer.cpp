@@ -1,4 +1,4 @@
-#include "harness/terminal/file_writer.h"
+#include "harness/text/file_writer.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

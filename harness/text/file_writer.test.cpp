@@ -1,4 +1,4 @@
-#include "harness/terminal/file_writer.h"
+#include "harness/text/file_writer.h"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>
@@ -8,9 +8,9 @@
 #include <fstream>
 #include <future>
 
-#include "harness/error.h"
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

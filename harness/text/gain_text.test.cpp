@@ -1,4 +1,4 @@
-#include "harness/terminal/gain_text.h"
+#include "harness/text/gain_text.h"
 
 #include <gtest/gtest.h>
 

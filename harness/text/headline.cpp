@@ -1,4 +1,4 @@
-#include "harness/terminal/headline.h"
+#include "harness/text/headline.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,10 +9,10 @@
 #include <set>
 #include <vector>
 
-#include "harness/languages/warm_up.h"
-#include "harness/terminal/effect_text.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/utf8.h"
+#include "harness/model/warm_up.h"
+#include "harness/text/effect_text.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/terminal/json.h"
+#include "harness/text/json.h"
 
 #include <cmath>
 
-#include "harness/terminal/text.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

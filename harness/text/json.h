@@ -5,8 +5,8 @@
 #include <span>
 #include <string>
 
-#include "harness/error.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/terminal/markdown.h"
+#include "harness/text/markdown.h"
 
 #include <fmt/format.h>
 
@@ -7,15 +7,15 @@
 #include <optional>
 #include <set>
 
-#include "harness/terminal/allocation_text.h"
-#include "harness/terminal/bidi_control.h"
-#include "harness/terminal/cause_finding.h"
-#include "harness/terminal/effect_text.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
-#include "harness/terminal/utf8.h"
-#include "harness/terminal/verdict_groups.h"
+#include "harness/text/allocation_text.h"
+#include "harness/text/bidi_control.h"
+#include "harness/text/cause_finding.h"
+#include "harness/text/effect_text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
+#include "harness/text/utf8.h"
+#include "harness/text/verdict_groups.h"
 
 namespace harness {
 namespace {

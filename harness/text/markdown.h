@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

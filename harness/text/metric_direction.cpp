@@ -1,9 +1,9 @@
-#include "harness/terminal/metric_direction.h"
+#include "harness/text/metric_direction.h"
 
 #include <algorithm>
 #include <array>
 
-#include "harness/terminal/rate.h"
+#include "harness/text/rate.h"
 
 namespace harness {
 namespace {

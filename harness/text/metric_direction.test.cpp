@@ -1,4 +1,4 @@
-#include "harness/terminal/metric_direction.h"
+#include "harness/text/metric_direction.h"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
-#include "harness/terminal/printable_text.h"
+#include "harness/text/printable_text.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "harness/terminal/bidi_control.h"
-#include "harness/terminal/text.h"
-#include "harness/terminal/utf8.h"
+#include "harness/text/bidi_control.h"
+#include "harness/text/text.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {

@@ -1,9 +1,9 @@
-#include "harness/terminal/printable_text.h"
+#include "harness/text/printable_text.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/terminal/text.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

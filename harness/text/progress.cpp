@@ -1,4 +1,4 @@
-#include "harness/terminal/progress.h"
+#include "harness/text/progress.h"
 
 #include <fmt/format.h>
 #include <sys/ioctl.h>
@@ -8,9 +8,9 @@
 #include <cmath>
 #include <cstdio>
 
-#include "harness/terminal/build_display.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/text.h"
+#include "harness/text/build_display.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

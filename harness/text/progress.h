@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/listener.h"
+#include "harness/model/listener.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/terminal/progress.h"
+#include "harness/text/progress.h"
 
 #include <gtest/gtest.h>
 

@@ -5,12 +5,12 @@
 #include <regex>
 #include <sstream>
 
-#include "harness/terminal/annotations.h"
-#include "harness/terminal/effect_text.h"
-#include "harness/terminal/headline.h"
-#include "harness/terminal/markdown.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/annotations.h"
+#include "harness/text/effect_text.h"
+#include "harness/text/headline.h"
+#include "harness/text/markdown.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

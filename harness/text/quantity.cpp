@@ -1,4 +1,4 @@
-#include "harness/terminal/quantity.h"
+#include "harness/text/quantity.h"
 
 #include <fmt/format.h>
 
@@ -6,8 +6,8 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

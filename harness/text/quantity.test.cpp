@@ -1,10 +1,10 @@
-#include "harness/terminal/quantity.h"
+#include "harness/text/quantity.h"
 
 #include <gtest/gtest.h>
 
 #include <limits>
 
-#include "harness/terminal/text.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

@@ -1,9 +1,9 @@
-#include "harness/terminal/rate.h"
+#include "harness/text/rate.h"
 
 #include <map>
 #include <set>
 
-#include "harness/lower_case.h"
+#include "harness/support/lower_case.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/terminal/short_names.h"
+#include "harness/text/short_names.h"
 
 #include <algorithm>
 #include <cctype>

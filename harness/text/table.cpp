@@ -6,8 +6,8 @@
 #include <cstdlib>
 #include <numeric>
 
-#include "harness/terminal/log_detection.h"
-#include "harness/terminal/text.h"
+#include "harness/text/log_detection.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {

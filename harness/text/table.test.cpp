@@ -4,8 +4,8 @@
 #include <random>
 #include <sstream>
 
-#include "harness/terminal/text.h"
-#include "harness/terminal/utf8.h"
+#include "harness/text/text.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {

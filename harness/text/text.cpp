@@ -1,4 +1,4 @@
-#include "harness/terminal/text.h"
+#include "harness/text/text.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -6,10 +6,10 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "harness/terminal/printable_text.h"
-#include "harness/terminal/quantity.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/utf8.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/terminal/unicode_normalization.h"
+#include "harness/text/unicode_normalization.h"
 
 #include <utf8proc.h>
 

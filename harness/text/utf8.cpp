@@ -1,4 +1,4 @@
-#include "harness/terminal/utf8.h"
+#include "harness/text/utf8.h"
 
 #include <utf8proc.h>
 

@@ -1,4 +1,4 @@
-#include "harness/terminal/verdict_groups.h"
+#include "harness/text/verdict_groups.h"
 
 #include <algorithm>
 #include <cctype>

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/runs/anchored_history.h"
-#include "harness/terminal/cause_finding.h"
+#include "harness/text/cause_finding.h"
 #include "harness/trend/changes.h"
 #include "harness/trend/current_changes.h"
 

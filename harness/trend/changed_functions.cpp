@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "harness/versions/git/edited_functions.h"
-#include "harness/versions/git/git.h"
-#include "harness/versions/git/native_sources.h"
+#include "harness/git/edited_functions.h"
+#include "harness/git/git.h"
+#include "harness/git/native_sources.h"
 
 namespace trend {
 namespace {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/versions/git/testing.h"
+#include "harness/git/testing.h"
 
 namespace trend {
 namespace {

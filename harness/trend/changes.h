@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/history.h"
+#include "harness/model/history.h"
 
 namespace trend {
 

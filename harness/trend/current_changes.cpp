@@ -7,7 +7,7 @@
 #include <set>
 
 #include "harness/runs/across_machines.h"
-#include "harness/terminal/metric_direction.h"
+#include "harness/text/metric_direction.h"
 
 namespace trend {
 namespace {

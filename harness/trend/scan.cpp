@@ -6,20 +6,20 @@
 #include <set>
 
 #include "harness/config/policy.h"
-#include "harness/notices.h"
+#include "harness/git/commits.h"
+#include "harness/model/notices.h"
 #include "harness/runs/same_machine.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/summary.h"
 #include "harness/store/code_history.h"
 #include "harness/store/liveness.h"
-#include "harness/terminal/metric_direction.h"
-#include "harness/terminal/rate.h"
-#include "harness/terminal/text.h"
+#include "harness/text/metric_direction.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 #include "harness/trend/anchored_changes.h"
 #include "harness/trend/known_noise.h"
 #include "harness/trend/located.h"
 #include "harness/trend/sensitivity.h"
-#include "harness/versions/git/commits.h"
 
 namespace trend {
 namespace {

@@ -6,9 +6,9 @@
 #include <filesystem>
 #include <functional>
 
-#include "harness/process/temporary.h"
 #include "harness/store/bulk.h"
-#include "harness/terminal/metric_direction.h"
+#include "harness/support/temporary.h"
+#include "harness/text/metric_direction.h"
 #include "harness/trend/current_changes.h"
 
 namespace trend {

@@ -7,10 +7,10 @@
 #include <ctime>
 #include <set>
 
+#include "harness/git/commits.h"
 #include "harness/store/commit_names.h"
-#include "harness/terminal/plural.h"
-#include "harness/terminal/printable_text.h"
-#include "harness/versions/git/commits.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
 
 namespace trend {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/git/commit_names.h"
 #include "harness/trend/current_changes.h"
-#include "harness/versions/git/commit_names.h"
 
 namespace trend {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/history.h"
+#include "harness/model/history.h"
 #include "harness/validate/study.h"
 
 namespace validate {

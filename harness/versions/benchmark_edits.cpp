@@ -10,10 +10,10 @@
 #include <regex>
 #include <sstream>
 
+#include "harness/git/git.h"
+#include "harness/support/whole_file.h"
 #include "harness/versions/benchmark_files.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/git/git.h"
-#include "harness/whole_file.h"
 
 namespace harness {
 namespace {

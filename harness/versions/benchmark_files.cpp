@@ -6,7 +6,7 @@
 #include <cctype>
 #include <utility>
 
-#include "harness/versions/git/checked_git.h"
+#include "harness/git/checked_git.h"
 
 namespace harness {
 namespace {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/config/loop_rules.h"
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
 #include "harness/versions/command_files.h"
 
 namespace harness {

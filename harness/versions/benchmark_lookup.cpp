@@ -7,7 +7,7 @@
 
 #include "harness/config/config.h"
 #include "harness/config/filter.h"
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

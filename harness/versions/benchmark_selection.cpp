@@ -8,9 +8,9 @@
 #include <set>
 
 #include "harness/config/config.h"
-#include "harness/error.h"
-#include "harness/notices.h"
-#include "harness/terminal/unicode_normalization.h"
+#include "harness/model/notices.h"
+#include "harness/support/error.h"
+#include "harness/text/unicode_normalization.h"
 
 namespace harness {
 namespace {

@@ -7,10 +7,10 @@
 
 #include "harness/config/filter.h"
 #include "harness/config/policy.h"
-#include "harness/error.h"
 #include "harness/gate/verdict.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/pairing/launcher.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "harness/builds/data_files.h"
 #include "harness/process/started_program.h"
-#include "harness/versions/builds/data_files.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/target_suites.h"
 

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "harness/builds/builder.h"
 #include "harness/config/config.h"
-#include "harness/error.h"
+#include "harness/git/repository.h"
 #include "harness/pairing/launcher.h"
-#include "harness/versions/builds/builder.h"
-#include "harness/versions/git/repository.h"
+#include "harness/support/error.h"
 #include "harness/versions/version_pair.h"
 
 namespace harness {

@@ -12,11 +12,12 @@
 #include <optional>
 #include <string_view>
 
-#include "harness/hash_text.h"
-#include "harness/languages/language.h"
+#include "harness/git/artefacts.h"
+#include "harness/git/file_kinds.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/process/adapter.h"
+#include "harness/process/language.h"
 #include "harness/process/machine.h"
 #include "harness/process/machine_queue.h"
 #include "harness/process/opened_files.h"
@@ -24,10 +25,9 @@
 #include "harness/process/server/server_suite.h"
 #include "harness/process/shared_core.h"
 #include "harness/process/started_program.h"
-#include "harness/process/temporary.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/git/file_kinds.h"
-#include "harness/whole_file.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

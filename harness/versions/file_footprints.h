@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/listener.h"
+#include "harness/builds/manifest.h"
+#include "harness/model/listener.h"
 #include "harness/pairing/launcher.h"
-#include "harness/versions/builds/manifest.h"
 
 namespace harness {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/notice.h"
+#include "harness/model/notice.h"
 #include "harness/process/private_folders.h"
 #include "harness/process/shell.h"
 #include "harness/versions/file_footprints.h"

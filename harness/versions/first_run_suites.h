@@ -2,7 +2,7 @@
 // both cold and warm runs, so both are compared.
 #pragma once
 
-#include "harness/listener.h"
+#include "harness/model/listener.h"
 #include "harness/versions/version_pair.h"
 
 namespace harness {

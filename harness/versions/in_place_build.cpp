@@ -6,16 +6,16 @@
 #include <set>
 #include <sstream>
 
-#include "harness/hash_text.h"
-#include "harness/notices.h"
+#include "harness/builds/stale_program.h"
+#include "harness/git/artefacts.h"
+#include "harness/git/commit_names.h"
+#include "harness/git/commits.h"
+#include "harness/git/git.h"
+#include "harness/git/sources.h"
+#include "harness/model/notices.h"
 #include "harness/process/started_program.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/builds/stale_program.h"
-#include "harness/versions/git/commit_names.h"
-#include "harness/versions/git/commits.h"
-#include "harness/versions/git/git.h"
-#include "harness/versions/git/sources.h"
-#include "harness/whole_file.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 

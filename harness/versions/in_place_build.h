@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/process/suite.h"
 #include "harness/store/store.h"
 

@@ -6,9 +6,9 @@
 #include <filesystem>
 
 #include "harness/config/config.h"
-#include "harness/error.h"
 #include "harness/process/process.h"
 #include "harness/process/started_program.h"
+#include "harness/support/error.h"
 #include "harness/versions/in_place_build.h"
 #include "harness/versions/target_suites.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/process/suite.h"
 #include "harness/versions/request.h"
 

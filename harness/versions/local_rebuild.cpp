@@ -8,12 +8,12 @@
 
 #include "harness/config/config.h"
 #include "harness/config/toml_reader.h"
-#include "harness/error.h"
-#include "harness/languages/built_by.h"
 #include "harness/process/build_errors.h"
+#include "harness/process/built_by.h"
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

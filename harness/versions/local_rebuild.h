@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "harness/listener.h"
+#include "harness/model/listener.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // The services that every measurement needs: a store for its results, a launcher, and a listener for its progress.
 #pragma once
 
-#include "harness/listener.h"
+#include "harness/model/listener.h"
 #include "harness/pairing/launcher.h"
 #include "harness/store/store.h"
 

@@ -8,12 +8,12 @@
 #include <set>
 #include <string>
 
-#include "harness/error.h"
+#include "harness/git/artefacts.h"
+#include "harness/git/git.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 #include "harness/versions/benchmark_files.h"
-#include "harness/versions/builds/artefacts.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/git/git.h"
-#include "harness/whole_file.h"
 
 namespace harness {
 namespace {

@@ -6,8 +6,8 @@
 #include <regex>
 #include <utility>
 
-#include "harness/error.h"
 #include "harness/process/started_program.h"
+#include "harness/support/error.h"
 #include "harness/versions/target_suites.h"
 
 namespace harness {

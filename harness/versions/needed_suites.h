@@ -6,8 +6,8 @@
 #include <set>
 #include <string>
 
+#include "harness/builds/builder.h"
 #include "harness/config/config.h"
-#include "harness/versions/builds/builder.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/request.h"
 

@@ -5,9 +5,9 @@
 
 #include <memory>
 
-#include "harness/error.h"
-#include "harness/process/temporary.h"
 #include "harness/store/store.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 #include "harness/versions/benchmark_lookup.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/local_build.h"

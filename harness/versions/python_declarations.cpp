@@ -1,4 +1,4 @@
-#include "harness/languages/python/python_declarations.h"
+#include "harness/versions/python_declarations.h"
 
 #include <algorithm>
 #include <regex>
@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/config/toml_reader.h"
-#include "harness/error.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/languages/python/python_environments.h"
+#include "harness/versions/python_environments.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,11 +10,11 @@
 #include <set>
 #include <sstream>
 
-#include "harness/error.h"
-#include "harness/languages/python/python_declarations.h"
-#include "harness/languages/python/python_installer.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/whole_file.h"
+#include "harness/versions/python_declarations.h"
+#include "harness/versions/python_installer.h"
 
 namespace harness {
 namespace {

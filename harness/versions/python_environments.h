@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
-#include "harness/listener.h"
-#include "harness/versions/git/repository.h"
+#include "harness/git/repository.h"
+#include "harness/model/listener.h"
 #include "harness/versions/version_pair.h"
 
 namespace harness {

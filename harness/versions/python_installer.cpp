@@ -1,4 +1,4 @@
-#include "harness/languages/python/python_installer.h"
+#include "harness/versions/python_installer.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,7 +10,7 @@
 
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

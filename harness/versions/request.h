@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "harness/builds/toolchain.h"
 #include "harness/config/filter.h"
 #include "harness/config/policy.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/process/suite.h"
-#include "harness/versions/builds/toolchain.h"
 
 namespace harness {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 #include "harness/versions/benchmark_lookup.h"
 
 namespace harness {

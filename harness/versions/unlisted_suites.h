@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/measurement_tools.h"
 

@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <regex>
 
-#include "harness/languages/language.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
+#include "harness/process/language.h"
 
 namespace harness {
 namespace {

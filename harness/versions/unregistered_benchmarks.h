@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/versions/benchmark_selection.h"
 
 namespace harness {

@@ -17,16 +17,16 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/builds/build_cache.h"
+#include "harness/git/artefacts.h"
+#include "harness/git/file_kinds.h"
 #include "harness/languages/java/jmh_settings.h"
-#include "harness/languages/javascript/script_files.h"
-#include "harness/languages/python/python_environments.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/process/opened_files.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/versions/builds/build_cache.h"
+#include "harness/support/script_files.h"
+#include "harness/support/whole_file.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/git/file_kinds.h"
-#include "harness/whole_file.h"
+#include "harness/versions/python_environments.h"
 
 namespace harness {
 

@@ -5,10 +5,10 @@
 
 #include <span>
 
-#include "harness/error.h"
+#include "harness/git/repository.h"
 #include "harness/pairing/launcher.h"
+#include "harness/support/error.h"
 #include "harness/versions/benchmark_selection.h"
-#include "harness/versions/git/repository.h"
 #include "harness/versions/version_pair.h"
 
 namespace harness {

@@ -13,12 +13,12 @@
 
 #include "harness/gate/policy.h"
 #include "harness/languages/javascript/changed_npm_scripts.h"
-#include "harness/languages/language.h"
-#include "harness/languages/python/python_environments.h"
 #include "harness/languages/rust/cargo_runner.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
+#include "harness/process/language.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/started_program.h"
+#include "harness/support/whole_file.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/commit_version.h"
 #include "harness/versions/first_run_suites.h"
@@ -26,9 +26,9 @@
 #include "harness/versions/local_build.h"
 #include "harness/versions/needed_suites.h"
 #include "harness/versions/preflight.h"
+#include "harness/versions/python_environments.h"
 #include "harness/versions/unregistered_benchmarks.h"
 #include "harness/versions/version_isolation.h"
-#include "harness/whole_file.h"
 
 namespace harness {
 namespace {

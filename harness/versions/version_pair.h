@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "harness/config/config.h"
-#include "harness/model.h"
-#include "harness/versions/git/edited_functions.h"
-#include "harness/versions/git/judged_commits.h"
+#include "harness/git/edited_functions.h"
+#include "harness/git/judged_commits.h"
+#include "harness/model/model.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/request.h"
 

@@ -7,7 +7,7 @@
 
 #include "harness/process/adapter.h"
 #include "harness/process/suite.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

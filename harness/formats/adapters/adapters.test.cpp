@@ -7,13 +7,13 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/error.h"
 #include "harness/process/adapter.h"
 #include "harness/process/fair_clock/clock_readings.h"
 #include "harness/process/machine.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/process/suite.h"
-#include "harness/process/temporary.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

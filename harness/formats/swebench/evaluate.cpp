@@ -9,10 +9,10 @@
 #include <set>
 #include <sstream>
 
-#include "harness/error.h"
 #include "harness/formats/swebench/test_log.h"
 #include "harness/process/process.h"
-#include "harness/process/temporary.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 
 namespace harness::swebench {
 namespace {

@@ -5,10 +5,10 @@
 #include <set>
 #include <sstream>
 
-#include "harness/error.h"
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 
 namespace harness::swebench {
 namespace {

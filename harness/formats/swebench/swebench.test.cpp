@@ -5,7 +5,7 @@
 
 #include "harness/formats/swebench/report.h"
 #include "harness/formats/swebench/test_log.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness::swebench {
 namespace {

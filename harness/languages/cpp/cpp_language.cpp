@@ -1,8 +1,8 @@
 // Describes C and C++, and their benchmarking tools.
 #include <iterator>
 
-#include "harness/languages/cpp/c_files.h"
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
+#include "harness/support/c_files.h"
 
 namespace harness {
 

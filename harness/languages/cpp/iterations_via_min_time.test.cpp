@@ -4,7 +4,7 @@
 #include <fstream>
 
 #include "harness/process/suite.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "harness/languages/go/overlay/sources.h"
 #include "harness/process/process.h"
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

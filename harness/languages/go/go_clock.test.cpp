@@ -11,8 +11,8 @@
 #include "harness/process/fair_clock/summary.h"
 #include "harness/process/machine.h"
 #include "harness/process/process.h"
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -7,13 +7,13 @@
 #include <regex>
 #include <set>
 
-#include "harness/hash_text.h"
-#include "harness/impact/binary/hasher.h"
-#include "harness/impact/binary/symbol_roles.h"
-#include "harness/impact/binary/symbols.h"
+#include "harness/binary/hasher.h"
+#include "harness/binary/symbol_roles.h"
+#include "harness/binary/symbols.h"
 #include "harness/languages/go/go_symbols.h"
 #include "harness/process/shell.h"
-#include "harness/whole_file.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

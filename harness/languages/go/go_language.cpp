@@ -1,5 +1,5 @@
 // Describes Go and `go test`.
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
 
 namespace harness {
 namespace {

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <cctype>
 
-#include "harness/error.h"
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
 #include "harness/process/shell.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

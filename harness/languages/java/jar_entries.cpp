@@ -2,7 +2,7 @@
 
 #include <stdexcept>
 
-#include "harness/inflate.h"
+#include "harness/support/inflate.h"
 
 namespace harness {
 namespace {

@@ -5,9 +5,9 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "harness/hash_text.h"
 #include "harness/languages/java/jar_entries.h"
-#include "harness/lower_case.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/lower_case.h"
 
 namespace harness {
 namespace {

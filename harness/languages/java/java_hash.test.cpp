@@ -7,8 +7,8 @@
 #include <set>
 
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -3,8 +3,8 @@
 
 #include "harness/languages/java/java_hash.h"
 #include "harness/languages/java/java_profile.h"
-#include "harness/languages/language.h"
-#include "harness/whole_file.h"
+#include "harness/process/language.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -8,10 +8,10 @@
 #include <fstream>
 #include <sstream>
 
-#include "harness/error.h"
 #include "harness/process/started_program.h"
-#include "harness/trimmed.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/trimmed.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -6,8 +6,8 @@
 #include <regex>
 #include <sstream>
 
-#include "harness/error.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

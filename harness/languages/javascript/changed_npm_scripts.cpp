@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/error.h"
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
 #include "harness/process/started_program.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -1,7 +1,7 @@
 // Describes JavaScript and TypeScript, and their benchmarking tools.
-#include "harness/languages/javascript/script_files.h"
-#include "harness/languages/javascript/script_profile.h"
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
+#include "harness/profile/script_profile.h"
+#include "harness/support/script_files.h"
 
 namespace harness {
 namespace {

@@ -1,7 +1,7 @@
 // Describes Python and its benchmarking tools.
 #include <memory>
 
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
 #include "harness/profile/stack_sampler.h"
 
 namespace harness {

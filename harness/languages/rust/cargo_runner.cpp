@@ -9,8 +9,8 @@
 #include <string>
 
 #include "harness/config/toml_reader.h"
-#include "harness/error.h"
 #include "harness/process/started_program.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -2,7 +2,7 @@
 // directly bypasses the runner, so it would miss a change to the runner.
 #pragma once
 
-#include "harness/versions/git/repository.h"
+#include "harness/git/repository.h"
 #include "harness/versions/version_pair.h"
 
 namespace harness {

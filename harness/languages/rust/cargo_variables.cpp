@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "harness/config/toml_reader.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -1,5 +1,5 @@
 // Describes Rust and its benchmarking tools.
-#include "harness/languages/language.h"
+#include "harness/process/language.h"
 
 namespace harness {
 namespace {

@@ -7,13 +7,13 @@
 #include <fstream>
 #include <sstream>
 
-#include "harness/measuring.test.h"
 #include "harness/process/fair_clock/clock_readings.h"
 #include "harness/process/fair_clock/self_check.h"
 #include "harness/process/machine.h"
 #include "harness/process/process.h"
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/measuring.test.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -13,7 +13,7 @@
 #include <sstream>
 #include <string>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -11,8 +11,8 @@
 #include "harness/process/last_words.h"
 #include "harness/process/private_folders.h"
 #include "harness/process/server/load_tools.h"
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/model.h"
+#include "harness/model/model.h"
 #include "harness/process/background_process.h"
 #include "harness/process/server/ports.h"
 #include "harness/process/server/process_tree.h"

@@ -11,12 +11,12 @@
 #include <future>
 #include <thread>
 
-#include "harness/error.h"
-#include "harness/languages/platforms.h"
+#include "harness/model/platforms.h"
 #include "harness/process/private_folders.h"
 #include "harness/process/server/load_tools.h"
-#include "harness/process/temporary.h"
-#include "harness/whole_file.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

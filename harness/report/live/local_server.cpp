@@ -12,9 +12,9 @@
 #include <cstring>
 #include <list>
 
-#include "harness/error.h"
-#include "harness/lower_case.h"
 #include "harness/process/interrupt.h"
+#include "harness/support/error.h"
+#include "harness/support/lower_case.h"
 
 namespace live {
 namespace {

@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "harness/store/liveness.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace live {
 

@@ -6,9 +6,9 @@
 #include <filesystem>
 #include <regex>
 
-#include "harness/error.h"
-#include "harness/hash_text.h"
-#include "harness/lower_case.h"
+#include "harness/support/error.h"
+#include "harness/support/hash_text.h"
+#include "harness/support/lower_case.h"
 
 namespace harness {
 namespace {

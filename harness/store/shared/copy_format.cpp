@@ -7,8 +7,8 @@
 #include <iterator>
 #include <vector>
 
-#include "harness/error.h"
-#include "harness/terminal/utf8.h"
+#include "harness/support/error.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {

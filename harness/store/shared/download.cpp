@@ -6,7 +6,6 @@
 #include <map>
 #include <set>
 
-#include "harness/error.h"
 #include "harness/store/ids.h"
 #include "harness/store/shared/copy_format.h"
 #include "harness/store/shared/id_map.h"
@@ -14,6 +13,7 @@
 #include "harness/store/shared/store_on_server.h"
 #include "harness/store/shared/transfer.h"
 #include "harness/store/shared/upload_state.h"
+#include "harness/support/error.h"
 
 namespace harness {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/hash_text.h"
 #include "harness/store/shared/copy_format.h"
+#include "harness/support/hash_text.h"
 
 namespace harness {
 namespace {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/error.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

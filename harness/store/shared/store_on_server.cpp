@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "harness/error.h"
 #include "harness/store/schema.h"
+#include "harness/support/error.h"
 
 namespace harness {
 

@@ -4,8 +4,8 @@
 
 #include <filesystem>
 
-#include "harness/process/temporary.h"
 #include "harness/store/bulk.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

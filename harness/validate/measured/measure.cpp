@@ -4,11 +4,11 @@
 #include <cmath>
 #include <memory>
 
-#include "harness/error.h"
 #include "harness/gate/judge.h"
 #include "harness/pairing/controls.h"
 #include "harness/pairing/pairs.h"
 #include "harness/stats/summary.h"
+#include "harness/support/error.h"
 #include "harness/validate/measured/study.h"
 
 namespace study {

@@ -4,11 +4,11 @@
 #include <chrono>
 #include <memory>
 
-#include "harness/error.h"
 #include "harness/pairing/controls.h"
 #include "harness/pairing/deferred.h"
 #include "harness/process/process.h"
 #include "harness/process/started_program.h"
+#include "harness/support/error.h"
 #include "harness/validate/measured/study.h"
 
 namespace study {

@@ -7,8 +7,8 @@
 
 #include "harness/compare/long_runs.h"
 #include "harness/compare/runner.h"
-#include "harness/error.h"
 #include "harness/pairing/controls.h"
+#include "harness/support/error.h"
 #include "harness/validate/measured/study.h"
 #include "harness/validate/peers.h"
 

@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <limits>
 
-#include "harness/compare/open_session.h"
-#include "harness/error.h"
 #include "harness/pairing/process_launcher.h"
-#include "harness/process/temporary.h"
+#include "harness/runs/open_session.h"
+#include "harness/support/error.h"
+#include "harness/support/temporary.h"
 #include "harness/validate/measured/eaters.h"
 #include "harness/versions/in_place_build.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/listener.h"
+#include "harness/model/listener.h"
 #include "harness/validate/measured/render.h"
 
 namespace study {

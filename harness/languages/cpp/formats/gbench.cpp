@@ -10,9 +10,9 @@
 #include "harness/formats/json_records.h"
 #include "harness/formats/repeated_names.h"
 #include "harness/formats/skipped_records.h"
-#include "harness/languages/cpp/google_benchmark.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 #include "harness/process/gbench_json.h"
+#include "harness/process/google_benchmark.h"
 #include "harness/process/samples.h"
 
 namespace harness::gbench_format {

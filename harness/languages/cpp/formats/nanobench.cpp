@@ -14,7 +14,7 @@
 #include "harness/formats/repeated_names.h"
 #include "harness/formats/skipped_records.h"
 #include "harness/process/terminal_text.h"
-#include "harness/trimmed.h"
+#include "harness/support/trimmed.h"
 
 namespace harness::nanobench_format {
 namespace {

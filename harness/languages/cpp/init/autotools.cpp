@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <regex>
 
-#include "harness/init/benchmark_programs.h"
-#include "harness/init/ecosystem.h"
-#include "harness/init/project_files.h"
-#include "harness/init/trial_build.h"
+#include "harness/discovery/benchmark_programs.h"
+#include "harness/discovery/ecosystem.h"
+#include "harness/discovery/project_files.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/make_dry_run.h"
 #include "harness/languages/cpp/init/make_targets.h"
 #include "harness/process/shell.h"

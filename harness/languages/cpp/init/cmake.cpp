@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "harness/init/build_folder.h"
-#include "harness/init/ecosystem.h"
-#include "harness/init/trial_build.h"
+#include "harness/discovery/build_folder.h"
+#include "harness/discovery/ecosystem.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/cmake_benchmarks.h"
 #include "harness/languages/cpp/init/cmake_suites.h"
 #include "harness/process/shell.h"

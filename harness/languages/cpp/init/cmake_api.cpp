@@ -9,11 +9,11 @@
 #include <sstream>
 #include <string_view>
 
-#include "harness/init/trial_build.h"
+#include "harness/discovery/trial_build.h"
+#include "harness/git/artefacts.h"
 #include "harness/process/shell.h"
-#include "harness/terminal/file_writer.h"
-#include "harness/versions/builds/artefacts.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
+#include "harness/text/file_writer.h"
 
 namespace setup {
 namespace {

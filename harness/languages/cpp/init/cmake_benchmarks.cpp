@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "harness/process/suite.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace setup {
 namespace {

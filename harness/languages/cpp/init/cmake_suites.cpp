@@ -12,11 +12,11 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/init/benchmark_programs.h"
-#include "harness/init/trial_build.h"
+#include "harness/discovery/benchmark_programs.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/cmake_options.h"
 #include "harness/process/shell.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace setup {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/init/ecosystem.h"
+#include "harness/discovery/ecosystem.h"
 #include "harness/languages/cpp/init/cmake_api.h"
 
 namespace setup {

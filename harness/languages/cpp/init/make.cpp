@@ -5,15 +5,15 @@
 #include <filesystem>
 #include <optional>
 
-#include "harness/init/benchmark_programs.h"
-#include "harness/init/ecosystem.h"
-#include "harness/init/project_files.h"
-#include "harness/init/trial_build.h"
-#include "harness/languages/cpp/c_files.h"
+#include "harness/discovery/benchmark_programs.h"
+#include "harness/discovery/ecosystem.h"
+#include "harness/discovery/project_files.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/make_dry_run.h"
 #include "harness/languages/cpp/init/make_targets.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/shell.h"
+#include "harness/support/c_files.h"
 
 namespace setup::make_ecosystem {
 namespace {

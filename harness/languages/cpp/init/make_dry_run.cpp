@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "harness/init/shell_effects.h"
-#include "harness/init/trial_build.h"
+#include "harness/discovery/shell_effects.h"
+#include "harness/discovery/trial_build.h"
 
 namespace setup {
 namespace {

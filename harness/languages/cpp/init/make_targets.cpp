@@ -5,7 +5,7 @@
 #include <set>
 #include <sstream>
 
-#include "harness/init/benchmark_programs.h"
+#include "harness/discovery/benchmark_programs.h"
 #include "harness/languages/cpp/init/make_dry_run.h"
 
 namespace setup {

@@ -6,10 +6,10 @@
 #include <nlohmann/json.hpp>
 #include <regex>
 
-#include "harness/init/benchmark_programs.h"
-#include "harness/init/build_folder.h"
-#include "harness/init/ecosystem.h"
-#include "harness/init/trial_build.h"
+#include "harness/discovery/benchmark_programs.h"
+#include "harness/discovery/build_folder.h"
+#include "harness/discovery/ecosystem.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/process/shell.h"
 
 namespace setup::meson_ecosystem {

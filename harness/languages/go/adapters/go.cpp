@@ -20,7 +20,7 @@
 #include "harness/process/last_words.h"
 #include "harness/process/machine.h"
 #include "harness/process/runtime_traits.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness::go_suite {
 namespace {

@@ -13,8 +13,8 @@
 #include "harness/formats/settings_in_names.h"
 #include "harness/formats/skipped_records.h"
 #include "harness/languages/go/formats/go_lines.h"
-#include "harness/terminal/benchmark_packages.h"
-#include "harness/terminal/rate.h"
+#include "harness/text/benchmark_packages.h"
+#include "harness/text/rate.h"
 
 namespace harness::go_text_format {
 namespace {

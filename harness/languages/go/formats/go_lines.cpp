@@ -8,7 +8,7 @@
 
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
-#include "harness/notices.h"
+#include "harness/model/notices.h"
 
 namespace harness {
 namespace {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "harness/formats/settings_in_names.h"
-#include "harness/model.h"
+#include "harness/model/model.h"
 
 namespace harness {
 

@@ -5,7 +5,7 @@
 
 #include "harness/process/allocation_counter.h"
 #include "harness/process/shell.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

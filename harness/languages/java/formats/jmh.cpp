@@ -10,8 +10,8 @@
 #include "harness/formats/json_records.h"
 #include "harness/formats/settings_in_names.h"
 #include "harness/formats/skipped_records.h"
-#include "harness/notices.h"
-#include "harness/terminal/rate.h"
+#include "harness/model/notices.h"
+#include "harness/text/rate.h"
 
 namespace harness::jmh_format {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "harness/init/recipe.h"
+#include "harness/discovery/recipe.h"
 
 namespace setup {
 

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/init/ecosystem.h"
-#include "harness/process/temporary.h"
+#include "harness/discovery/ecosystem.h"
+#include "harness/support/temporary.h"
 
 namespace setup {
 namespace {

@@ -14,7 +14,7 @@
 #include "harness/languages/javascript/adapters/node_options.h"
 #include "harness/languages/javascript/hooks/sources.h"
 #include "harness/process/started_program.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {

@@ -10,7 +10,7 @@
 #include "harness/languages/javascript/adapters/node_options.h"
 #include "harness/process/last_words.h"
 #include "harness/process/started_program.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness::vitest_suite {
 namespace {

@@ -7,7 +7,7 @@
 #include "harness/process/adapter.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/private_folders.h"
-#include "harness/process/temporary.h"
+#include "harness/support/temporary.h"
 
 namespace setup {
 namespace {

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "harness/init/found_suite.h"
+#include "harness/discovery/found_suite.h"
 
 namespace setup {
 

@@ -8,9 +8,9 @@
 #include <regex>
 #include <set>
 
-#include "harness/init/ecosystem.h"
-#include "harness/init/project_files.h"
-#include "harness/init/trial_build.h"
+#include "harness/discovery/ecosystem.h"
+#include "harness/discovery/project_files.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/languages/javascript/init/needless_build.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_scripts.h"

@@ -8,13 +8,13 @@
 #include <nlohmann/json.hpp>
 #include <regex>
 
-#include "harness/init/project_files.h"
-#include "harness/init/shell_effects.h"
-#include "harness/init/trial_build.h"
+#include "harness/discovery/project_files.h"
+#include "harness/discovery/shell_effects.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/languages/javascript/init/npm_workspace.h"
 #include "harness/languages/javascript/init/package_manager.h"
 #include "harness/process/shell.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace setup {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/init/ecosystem.h"
+#include "harness/discovery/ecosystem.h"
 #include "harness/languages/javascript/init/package_manager.h"
 
 namespace setup {

@@ -6,13 +6,13 @@
 #include <optional>
 #include <regex>
 
-#include "harness/init/project_files.h"
+#include "harness/discovery/project_files.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_workspace.h"
-#include "harness/languages/javascript/script_files.h"
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
-#include "harness/whole_file.h"
+#include "harness/support/script_files.h"
+#include "harness/support/whole_file.h"
 
 namespace setup {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/init/found_suite.h"
+#include "harness/discovery/found_suite.h"
 
 namespace setup {
 

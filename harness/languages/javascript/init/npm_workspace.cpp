@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "harness/init/project_files.h"
+#include "harness/discovery/project_files.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/process/shell.h"
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "harness/init/ecosystem.h"
+#include "harness/discovery/ecosystem.h"
 
 namespace setup {
 

@@ -8,7 +8,7 @@
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/process/build_errors.h"
 #include "harness/process/shell.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace setup {
 namespace {

@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "harness/init/recipe.h"
+#include "harness/discovery/recipe.h"
 
 namespace setup {
 

@@ -12,7 +12,7 @@
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
 #include "harness/process/started_program.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness::asv_suite {
 namespace {

@@ -15,7 +15,7 @@
 #include "harness/languages/python/adapters/python_allocations.h"
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness::pytest_suite {
 namespace {

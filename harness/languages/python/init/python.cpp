@@ -9,12 +9,12 @@
 #include <set>
 #include <utility>
 
-#include "harness/init/ecosystem.h"
-#include "harness/init/project_files.h"
+#include "harness/discovery/ecosystem.h"
+#include "harness/discovery/project_files.h"
 #include "harness/languages/python/init/python_dependencies.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/shell.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace setup::python_ecosystem {
 namespace {

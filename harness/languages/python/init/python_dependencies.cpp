@@ -12,11 +12,11 @@
 #include <sstream>
 
 #include "harness/config/toml_reader.h"
+#include "harness/git/git.h"
 #include "harness/languages/python/init/python_package.h"
-#include "harness/languages/python/python_installer.h"
 #include "harness/process/shell.h"
-#include "harness/versions/git/git.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
+#include "harness/versions/python_installer.h"
 
 namespace setup {
 namespace {

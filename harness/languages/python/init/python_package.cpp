@@ -8,14 +8,14 @@
 #include <set>
 #include <sstream>
 
-#include "harness/init/project_files.h"
-#include "harness/init/trial_build.h"
+#include "harness/discovery/project_files.h"
+#include "harness/discovery/trial_build.h"
+#include "harness/git/git.h"
 #include "harness/languages/python/init/python_dependencies.h"
-#include "harness/languages/python/python_installer.h"
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
-#include "harness/versions/git/git.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
+#include "harness/versions/python_installer.h"
 
 namespace setup {
 namespace {

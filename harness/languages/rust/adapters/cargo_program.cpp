@@ -4,7 +4,7 @@
 #include <cctype>
 
 #include "harness/languages/rust/cargo_variables.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {

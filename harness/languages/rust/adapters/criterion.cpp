@@ -18,7 +18,7 @@
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_log.h"
 #include "harness/process/last_words.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace harness::criterion_suite {
 namespace {

@@ -14,9 +14,9 @@
 #include "harness/formats/json_records.h"
 #include "harness/formats/means.h"
 #include "harness/formats/skipped_records.h"
-#include "harness/notices.h"
-#include "harness/terminal/text.h"
-#include "harness/whole_file.h"
+#include "harness/model/notices.h"
+#include "harness/support/whole_file.h"
+#include "harness/text/text.h"
 
 namespace harness::criterion_format {
 namespace {

@@ -9,12 +9,12 @@
 #include <regex>
 #include <set>
 
-#include "harness/init/ecosystem.h"
-#include "harness/init/project_files.h"
-#include "harness/init/trial_build.h"
+#include "harness/discovery/ecosystem.h"
+#include "harness/discovery/project_files.h"
+#include "harness/discovery/trial_build.h"
 #include "harness/languages/rust/cargo_bench.h"
 #include "harness/process/shell.h"
-#include "harness/whole_file.h"
+#include "harness/support/whole_file.h"
 
 namespace setup::cargo_ecosystem {
 namespace {
