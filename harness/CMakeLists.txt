@@ -7,8 +7,8 @@ find_package(SQLiteCpp REQUIRED)
 find_package(Threads REQUIRED)
 include(${PROJECT_SOURCE_DIR}/packaging/static/replace.cmake)
 
-set(modules config stats process versions impact pairing profile gate store terminal compare record bisect runs trend targets optimise
-            validate)
+set(modules support model stats text process store binary config git gate layouts builds pairing runs targets trend versions impact profile
+            compare bisect optimise record validate)
 set(sources)
 foreach(module ${modules})
   role_sources(found lib ${CMAKE_CURRENT_SOURCE_DIR}/${module})
@@ -16,7 +16,6 @@ foreach(module ${modules})
 endforeach()
 list(FILTER sources EXCLUDE REGEX "/process/fair_clock/")  # a library of its own, for other people's programs
 list(FILTER sources EXCLUDE REGEX "/store/shared/")      # another, so that programs with the engine need no PostgreSQL
-list(FILTER sources EXCLUDE REGEX "/screens/")  # part of the library `screens`
 
 # A language's subfolder decides the library: init/ is part of `setup`, adapters/ and formats/ of `formats`, and the rest of `harness`.
 role_sources(language_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/languages)
@@ -32,9 +31,9 @@ foreach(source ${language_sources})
   endif()
 endforeach()
 # Only programs for an earlier version call these, so the linker leaves them out of swarmperf.
-file(GLOB compat_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/compat/compare/*.cpp)
+file(GLOB compat_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/compat/harness/*.cpp)
 set_source_files_properties(${compat_sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-add_library(harness STATIC ${compat_sources} common_templates.cpp engine.cpp inflate.cpp notice.cpp ${sources})
+add_library(harness STATIC ${compat_sources} engine.cpp ${sources})
 target_link_libraries(harness PUBLIC nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp sqlite3 tomlplusplus::tomlplusplus
                                      xxhash Threads::Threads PRIVATE dw elf utf8proc z)
 if(SWARMPERF_STATIC)
@@ -50,7 +49,7 @@ if(SWARMPERF_UNITY OR NOT with_tests)
                    <harness/support/common_templates.h>)
   target_precompile_headers(harness PRIVATE ${read_by_most})
 endif()
-set_source_files_properties(common_templates.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(support/common_templates.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # store/schema/*.sql are the one place where the schema is written; the executable carries their texts, in order.
 file(GLOB schema_files CONFIGURE_DEPENDS store/schema/*.sql)
@@ -115,7 +114,8 @@ endif()
 cmake_language(DEFER CALL unity formats)
 # So do the kinds of projects that `init` knows.
 role_sources(setup_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/init)
-add_library(setup OBJECT ${setup_sources} ${language_setup})
+role_sources(discovery_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/discovery)
+add_library(setup OBJECT ${setup_sources} ${discovery_sources} ${language_setup})
 target_link_libraries(setup PUBLIC harness)
 target_compile_options(setup PRIVATE $<$<CONFIG:Release>:-O1>)  # it waits for builds
 if(read_by_most)
@@ -144,7 +144,7 @@ elseif(NOT SWARMPERF_STATIC)
 endif()
 
 # What people look at: screens of the terminal, and the page of the report.
-role_sources(screen_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/text/screens)
+role_sources(screen_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/screens)
 role_sources(page_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/report)
 add_library(screens STATIC ${screen_sources} ${page_sources})
 target_link_libraries(screens PUBLIC harness)

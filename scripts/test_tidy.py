@@ -34,7 +34,7 @@ def include(header: str) -> str:
 
 ANY = {path: HEAD for path in (
     "harness/model/model.h", "harness/stats/a.h", "harness/process/a.h", "harness/store/a.h", "harness/bench/bench.h",
-    "harness/text/a.h", "harness/screens/a.h", "harness/languages/go/a.h", "harness/languages/go/init/a.h",
+    "harness/text/a.h", "harness/screens/a.h", "harness/languages/go/a.h",
     "harness/gate/a.h", "harness/cli/a.h", "kernels/testing.h", "kernels/isa/a.h", "kernels/linear/a.h", "kernels/neural/a.h",
     "workloads/runtime/state/a.h", "workloads/runtime/agents/a.h", "workloads/daa/a.h")} | {"compat/headers.txt": "# old, new\nkernels/old.h kernels/isa/a.h\n"}
 
@@ -43,12 +43,12 @@ LAYERS = [
     ("harness/stats/b.cpp", "harness/stats/a.h", True),
     ("harness/stats/b.cpp", "harness/model/model.h", True),
     ("harness/process/b.cpp", "harness/model/model.h", True),
-    ("harness/process/b.cpp", "harness/stats/a.h", False),
+    ("harness/stats/b.cpp", "harness/process/a.h", False),
     ("harness/pairing/b.cpp", "harness/process/a.h", True),
-    ("harness/pairing/b.cpp", "harness/store/a.h", False),
+    ("harness/process/b.cpp", "harness/store/a.h", False),
     ("harness/gate/b.cpp", "harness/stats/a.h", True),
     ("harness/cli/b.cpp", "harness/stats/a.h", True),
-    ("harness/cli/b.cpp", "harness/gate/a.h", False),
+    ("harness/unlisted/b.cpp", "harness/gate/a.h", False),
     ("harness/gate/b.cpp", "harness/cli/a.h", False),
     ("harness/cli/b.cpp", "kernels/isa/a.h", False),
     ("harness/compare/b.cpp", "harness/text/a.h", True),
@@ -56,9 +56,7 @@ LAYERS = [
     ("harness/text/b.cpp", "harness/screens/a.h", False),
     ("harness/compare/b.cpp", "harness/languages/go/a.h", False),
     ("harness/languages/go/adapters/b.cpp", "harness/languages/go/a.h", True),
-    ("harness/languages/go/b.cpp", "harness/languages/go/init/a.h", False),
-    ("harness/languages/rust/adapters/b.cpp", "harness/languages/go/a.h", False),
-    ("harness/other.h", "harness/stats/a.h", False),
+    ("harness/other.h", "harness/cli/a.h", False),
     ("harness/other.h", "harness/model/model.h", True),
     ("kernels/b.h", "kernels/isa/a.h", True),
     ("kernels/b.h", "kernels/linear/a.h", False),

@@ -18,13 +18,24 @@ ROOT = Path(__file__).resolve().parent.parent
 LINES_MAX = 600
 SOURCES = {".cpp", ".h", ".py", ".mjs", ".cmake", ".sql", ".sh"}
 
-# Who may include whom, inside the project; a folder may always include itself. The longest prefix counts.
-# In harness/, a subfolder with a row of its own isn't part of the folder above it.
-VOCABULARY = ["harness/model/changed_file.h", "harness/support/error.h", "harness/model/model.h", "harness/support/words.h", "harness/model/history.h", "harness/support/whole_file.h", "harness/support/hash_text.h",
-              "harness/support/inflate.h", "harness/support/lower_case.h", "harness/support/trimmed.h", "harness/support/measuring.test.h",
-              "harness/model/listener.h", "harness/model/outcome.h", "harness/model/notice.h", "harness/model/notices.h",
-              "harness/process/language.h", "harness/model/platforms.h", "harness/support/c_files.h",
-              "harness/support/script_files.h", "harness/process/built_by.h", "harness/model/warm_up.h"]
+# The folders of harness/, from the bottom up. Code includes its own folder and lower layers. "." has only engine.h.
+HARNESS_LAYERS = [
+    "support",
+    "model",
+    "stats text",
+    "process store",
+    "binary config git",
+    "formats gate layouts",
+    "builds pairing runs",
+    "discovery targets trend versions",
+    "impact",
+    "profile",
+    "compare",
+    "bisect optimise record",
+    ". languages screens validate",
+    "init report",
+    "cli",
+]
 KERNEL_TOOLS = ["kernels/buffers.h", "kernels/testing.h", "kernels/bad_input.test.h"]  # inputs of benchmarks and tests
 # The runtime is what users link: it includes kernels and itself, in this order.
 RUNTIME = {
@@ -42,100 +53,9 @@ RUNTIME = {
     "tuning": "",
     "js": "scheduler economy",
 }
-COMMANDS = ["harness/process/process.h", "harness/process/shell.h", "harness/process/started_program.h", "harness/support/temporary.h"]
-BUILDS = ["harness/builds", "harness/git", "harness/layouts"]
-SESSION = [*VOCABULARY, *BUILDS, "harness/config", "harness/gate", "harness/impact", "harness/pairing", "harness/process", "harness/stats",
-           "harness/store", "harness/text", "harness/versions"]  # for the commands that measure
-FORMATS = [*VOCABULARY, "harness/formats", "harness/process", "harness/text"]
-INIT = [*VOCABULARY, *BUILDS, "harness/process", "harness/text/build_display.h", "harness/text/file_writer.h"]
-LANGUAGES = sorted(folder.name for folder in (ROOT / "harness/languages").iterdir() if folder.is_dir())
+# Who may include whom outside the harness; a folder may always include itself. The longest prefix counts.
 MAY_INCLUDE = {
-    "harness/bench": [],
-    "harness/stats": VOCABULARY,
-    "harness/process": [*VOCABULARY, "harness/process/google_benchmark.h", "harness/text/build_display.h",
-                        "harness/text/command_line.h"],  # a build's commands are shown while they run
-    "harness/config": [*VOCABULARY, "harness/process/suite.h", "harness/text/unicode_normalization.h"],  # what a suite is, and a name
-    "harness/binary": [*VOCABULARY, "harness/binary/rust_names.h"],
-    "harness/git": [*VOCABULARY, *COMMANDS],
-    "harness/layouts": [*VOCABULARY, *COMMANDS, "harness/config/config.h", "harness/binary",
-                                 "harness/git/artefacts.h", "harness/git/testing.h"],
-    "harness/builds": [*VOCABULARY, *COMMANDS, "harness/config/config.h", "harness/binary", "harness/builds/stale_objects.h",
-                                "harness/builds/libtool.h", "harness/languages/go/go_code.h", "harness/languages/go/go_clock.h",
-                                "harness/builds/npm_install.h", "harness/process/build_errors.h", "harness/process/file_lock.h",
-                                "harness/process/last_words.h", "harness/process/machine.h", "harness/process/machine_queue.h",
-                                "harness/process/opened_files.h", "harness/git", "harness/layouts"],
-    "harness/pairing": [*VOCABULARY, "harness/pairing/benchmark_loop.h", "harness/pairing/real_time_fallback.h", "harness/process",
-                        "harness/stats", "harness/layouts/layouts.h"],  # a code layout is linked when it is launched
-    "harness/gate": [*VOCABULARY, "harness/stats", "harness/config/policy.h"],  # what the project decided
-    "harness/store": [*VOCABULARY, "harness/support/temporary.h", "harness/stats/summary.h"],
-    "harness/store/shared": [*VOCABULARY, "harness/store", "harness/text/utf8.h"],  # a server takes no other text
-    "harness/text": VOCABULARY,
-    "harness/formats": [*VOCABULARY, "harness/process", "harness/stats", "harness/store/fields.h", "harness/text"],  # our JSON has what is stored
-    "harness/versions": [*VOCABULARY, "harness/config", "harness/gate", "harness/languages/javascript/changed_npm_scripts.h",
-                         "harness/languages/java/jmh_settings.h",
-                         "harness/versions/python_environments.h", "harness/languages/rust/cargo_runner.h", "harness/pairing",
-                         "harness/process", "harness/store", "harness/text/unicode_normalization.h", *BUILDS],
-    "harness/impact": [*VOCABULARY, "harness/config", "harness/gate", "harness/binary", "harness/languages/go/go_code.h",
-                       "harness/languages/java/java_hash.h", "harness/impact/comment_lines.h",
-                       "harness/impact/wasm_host_modules.h", "harness/binary/rust_names.h", "harness/pairing", "harness/process",
-                       "harness/store", "harness/versions", *BUILDS],
-    "harness/runs": [*VOCABULARY, "harness/config", "harness/formats", "harness/gate", "harness/process", "harness/stats", "harness/store",
-                     "harness/text", "harness/git/commits.h"],
-    "harness/trend": [*VOCABULARY, "harness/config", "harness/runs", "harness/stats", "harness/store", "harness/text", "harness/git"],
-    "harness/targets": [*VOCABULARY, "harness/config", "harness/stats", "harness/store", "harness/text"],  # targets are read as bench.toml is
-    "harness/compare": [*SESSION, "harness/pairing/real_time_fallback.h", "harness/profile/cause_search.h", "harness/runs", "harness/trend"],
-    "harness/record": [*SESSION, "harness/compare/counting.h", "harness/runs/open_session.h", "harness/compare/calibration_forecast.h",
-                       "harness/compare/comparison.h", "harness/compare/comparison_result.h", "harness/compare/edited_benchmarks.h",
-                       "harness/runs", "harness/targets"],
-    "harness/bisect": [*SESSION, "harness/compare/comparison.h", "harness/compare/comparison_result.h"],
-    "harness/profile": [*SESSION, "harness/runs/open_session.h", "harness/binary", "harness/profile/script_profile.h",
-                        "harness/profile/python_profile.h"],
-    # Another user of the engine, whose comparison it's handed.
-    "harness/optimise": [*VOCABULARY, "harness/compare/comparison_result.h", "harness/compare/stopping_rule.h", "harness/config/loop_rules.h", "harness/gate",
-                         "harness/process/last_words.h", "harness/stats", "harness/store/journal.h", "harness/git",
-                         "harness/versions/benchmark_files.h", "harness/versions/request.h"],
-    "harness/validate": [*VOCABULARY, "harness/compare/stopping_rule.h", "harness/compare/runner.h", "harness/compare/long_runs.h",
-                         "harness/gate", "harness/optimise", "harness/stats"],
-    "harness/validate/measured": [*VOCABULARY, "harness/compare", "harness/gate", "harness/pairing", "harness/process", "harness/stats",
-                                  "harness/validate", "harness/versions"],
-    "harness/screens": [*VOCABULARY, "harness/bisect", "harness/compare", "harness/formats", "harness/gate", "harness/support/temporary.h",
-                                 "harness/profile", "harness/record", "harness/runs", "harness/stats", "harness/store/store.h", "harness/targets",
-                                 "harness/text", "harness/git"],
-    "harness/report": [*VOCABULARY, "harness/compare/control_session.h", "harness/compare/regression_tracker.h", "harness/compare/runner.h",
-                       "harness/config", "harness/gate/contrast.h", "harness/support/temporary.h", "harness/profile/profiling.h",
-                       "harness/profile/self_time.h", "harness/runs", "harness/stats", "harness/store", "harness/targets", "harness/text",
-                       "harness/screens", "harness/trend", "harness/git/commit_names.h"],
-    "harness/report/live": [*VOCABULARY, "harness/process/interrupt.h", "harness/store/liveness.h"],
-    "harness/init": [*INIT, "harness/languages/cpp/init", "harness/languages/javascript/init", "harness/languages/python/init"],
-    # The subfolders of a language have the rights of the folder whose work they do. Its other files are part of the engine.
-    **{f"harness/languages/{language}/{kind}": [*rights, *more, f"harness/languages/{language}"] for language in LANGUAGES
-       for kind, rights, more in [("adapters", FORMATS, [f"harness/languages/{language}/formats"]), ("formats", FORMATS, []),
-                                  ("init", INIT, ["harness/init", "harness/languages/python/init/python_package.h", "harness/config/toml_reader.h"])]},
-    "harness/languages": [*VOCABULARY, "harness/process/suite.h", "harness/process/shell.h", "harness/languages/java/gradle_task.h",
-                          "harness/languages/rust/cargo_bench.h"],
-    **{f"harness/languages/{language}": [*VOCABULARY, "harness/process"] for language in LANGUAGES},  # unless it has a row below
-    "harness/languages/cpp": [*VOCABULARY, "harness/pairing", "harness/process", "harness/stats", "harness/git/artefacts.h",
-                              "harness/git/testing.h"],
-    "harness/languages/go": [*VOCABULARY, "harness/binary", "harness/process"],
-    "harness/languages/java": [*VOCABULARY, "harness/process", "harness/profile/stack_sampler.h"],
-    "harness/languages/javascript": [*VOCABULARY, *COMMANDS, "harness/pairing/launcher.h", "harness/profile/self_time.h",
-                                     "harness/profile/stack_sampler.h",
-                                     "harness/git/testing.h", "harness/versions/version_pair.h"],
-    "harness/languages/python": [*VOCABULARY, *COMMANDS, "harness/config/toml_reader.h", "harness/profile/script_profile.h",
-                                 "harness/pairing/launcher.h", "harness/profile/sampler.h", "harness/profile/stack_sampler.h",
-                                 "harness/versions/file_footprints.h", "harness/git/repository.h", "harness/versions/version_pair.h"],
-    "harness/languages/rust": [*VOCABULARY, "harness/config/toml_reader.h", "harness/binary", *COMMANDS,
-                               "harness/git/repository.h", "harness/versions/version_pair.h"],
-    # A command parses, asks the engine and prints: what measures lies behind engine.h.
-    "harness/cli": [*VOCABULARY, "harness/engine.h", "harness/compare/comparison_result.h", "harness/compare/conclusion.h", "harness/runs/open_session.h",
-                    "harness/compare/recorded_pairs.h", "harness/compare/regression_tracker.h", "harness/compare/shards.h",
-                    "harness/compare/stopped_comparison.h", "harness/config",
-                    "harness/formats", "harness/gate/decide.h", "harness/init", "harness/optimise", "harness/pairing", "harness/process",
-                    "harness/profile/sampler.h", "harness/report", "harness/report/live", "harness/runs", "harness/stats", "harness/store",
-                    "harness/store/shared", "harness/targets", "harness/text", "harness/screens", "harness/trend", "harness/validate",
-                    "harness/validate/measured", "harness/versions", *BUILDS],
-    "harness": [*VOCABULARY, "harness/bisect", "harness/compare", "harness/pairing", "harness/profile", "harness/record", "harness/store",
-                "harness/versions"],  # engine.h joins them
+    "harness/bench": [],  # Suites link it, so it's no part of the engine.
     "kernels": ["kernels/isa"],
     "kernels/isa": KERNEL_TOOLS,
     "kernels/linear": [*KERNEL_TOOLS, "kernels/isa"],
@@ -162,7 +82,7 @@ DOORS = {
     r"gtest/|gmock/": r".*\.test\.cpp|.*/testing\.h",
     r"CLI/": r"harness/cli/(app\.cpp|command_tree\.h)",
     r"toml\+\+/|toml\.h": r"harness/config/toml_reader\.h|packaging/static/tomlplusplus\.cpp",
-    r"zlib\.h": r"harness/inflate\.cpp|docs/examples/train_digits\.cpp",
+    r"zlib\.h": r"harness/support/inflate\.cpp|docs/examples/train_digits\.cpp",
     r"pugi": r"harness/formats/xml\.cpp",
     r"elfutils/": r"harness/profile/(call_stacks|source_frames)\.cpp",
     r"utf8proc\.h": r"harness/text/(unicode_normalization|utf8)\.cpp",
@@ -178,7 +98,7 @@ DOORS = {
 }
 
 # What nothing but tests names, and is there for them or to be run by hand.
-FOR_TESTS_OR_BY_HAND = re.compile(r"(kernels|harness/(versions/git|compare|impact)|workloads/runtime(/llm)?)/testing\.h"
+FOR_TESTS_OR_BY_HAND = re.compile(r"(kernels|harness/(git|compare|impact)|workloads/runtime(/llm)?)/testing\.h"
                                   r"|harness/e2e/(history_store|json_page|manual_project)\.py|harness/process/example_suite\.py"
                                   r"|workloads/runtime/js/fixture/package\.mjs|workloads/wasm/page_times\.mjs"
                                   r"|reports/demo\.py|ci/studies/(dead_branches|drift_bound|trend_few|trend_kinds)\.py"
@@ -236,9 +156,17 @@ def row_of(path: str) -> str | None:
     return max((place for place in MAY_INCLUDE if within(path, place)), key=len, default=None)
 
 
-def covers(place: str, header: str) -> bool:
-    """Returns whether the right to include from `place` extends to the header."""
-    return within(header, place) and (not within(header, "harness") or row_of(header) == row_of(place))
+def may_include(path: str, header: str) -> bool:
+    if within(header, "harness/bench"):
+        return within(path, "harness/bench") or bool(MAY_INCLUDE_BENCH.search(path)) or not path.startswith(("harness/", "kernels/", "workloads/"))
+    if (owner := row_of(path)) is not None:
+        own = f"kernels/{Path(header).name}" if owner == "kernels" else owner  # without its subfolders
+        return any(within(header, place) for place in [own, *MAY_INCLUDE[owner]])
+    if not within(path, "harness"):
+        return True
+    layer = {folder: height for height, folders in enumerate(HARNESS_LAYERS) for folder in folders.split()}
+    user, used = (file.split("/")[1] if file.count("/") > 1 else "." for file in (path, header))
+    return within(header, "harness") and user in layer and used in layer and (user == used or layer[user] > layer[used])
 
 
 def layers(tree: Tree) -> list[str]:
@@ -253,19 +181,8 @@ def layers(tree: Tree) -> list[str]:
                 problems.append(f"{path}:{number}: only the header whose earlier names are in {header} includes it, in its last line")
         elif within(header, "compat") and not within(path, "compat"):
             problems.append(f"{path}:{number}: {header} is there for older programs; include what took its place")
-        if header.split("/")[0] not in ("harness", "kernels", "workloads") or header not in tree.text:
-            continue
-        owner = row_of(path)
-        if owner is None:
-            continue
-        allowed = [owner, *MAY_INCLUDE[owner]] + (["harness/bench"] if MAY_INCLUDE_BENCH.search(path) else [])
-        # The folder that has the others inside owns only the files that lie in it directly.
-        if owner in ("harness", "kernels"):
-            allowed[0] = str(Path(path).parent) + "/" + Path(header).name
-        if TEST.search(path) and within(path, "harness"):
-            allowed.append("harness/support/temporary.h")
-        if not any(covers(place, header) for place in allowed):
-            problems.append(f"{path}:{number}: {owner} may not include {header}")
+        if header.split("/")[0] in ("harness", "kernels", "workloads") and header in tree.text and not may_include(path, header):
+            problems.append(f"{path}:{number}: {Path(path).parent} may not include {header}")
     return problems
 
 
@@ -286,7 +203,8 @@ def languages(tree: Tree) -> list[str]:
                        r'|(?:[=!]= |starts_with\()"(?:native|jvm|(?:native|node|chromium)/\w*)"')
     return [f"{path}:{number}: {match[0]} belongs in harness/languages/; ask language.h or platforms.h"
             for path, text in tree.sources(".cpp", ".h").items()
-            if within(path, "harness") and not within(path, "harness/languages") and not TEST.search(path) and not path.endswith("/testing.h")
+            if within(path, "harness") and not within(path, "harness/languages") and not TEST.search(path)
+            and not path.endswith(("/testing.h", "model/platforms.h", "model/warm_up.h"))
             for number, line in enumerate(text.splitlines(), 1) if (match := named.search(line.split("//")[0]))]
 
 
@@ -304,7 +222,7 @@ def sentences(tree: Tree) -> list[str]:
 
 def flags(tree: Tree) -> list[str]:
     """The engine serves any program: it names no flag of the command line. An error says its Setting (harness/support/error.h)."""
-    engine = re.compile(r"harness/(bisect|compare|config|gate|impact|pairing|profile|record|runs|store|targets|trend|validate)/"
+    engine = re.compile(r"harness/(binary|bisect|compare|config|gate|impact|pairing|profile|record|runs|store|targets|trend|validate)/"
                         r"|harness/(versions|languages/\w+)/[^/]+$")
     commands = "".join(text for path, text in tree.text.items() if path.startswith("harness/cli/") and not TEST.search(path))
     names = set(re.findall(r'add_(?:option|flag)\(\s*"(--[a-z-]+)', commands))

@@ -1,3 +1,4 @@
+// Compares instruction counts for settle_by_counts().
 #include "harness/pairing/same_work.h"
 
 #include <algorithm>

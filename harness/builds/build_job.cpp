@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "harness/builds/build_cache.h"
+#include "harness/builds/build_extension.h"
 #include "harness/builds/build_time.h"
 #include "harness/builds/build_watchdog.h"
 #include "harness/builds/builder.h"
@@ -32,14 +33,13 @@
 #include "harness/git/artefacts.h"
 #include "harness/git/commit_names.h"
 #include "harness/git/file_kinds.h"
-#include "harness/languages/go/go_clock.h"
-#include "harness/languages/go/go_code.h"
 #include "harness/layouts/layouts.h"
 #include "harness/layouts/line_tables.h"
 #include "harness/layouts/link_recorder.h"
 #include "harness/layouts/linked_code.h"
 #include "harness/process/build_errors.h"
 #include "harness/process/file_lock.h"
+#include "harness/process/language.h"
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
 #include "harness/support/error.h"
@@ -55,7 +55,14 @@ constexpr double build_limit_s = 3600;
 // Part of a build's key: an older swarmperf used other flags, and neither make nor cargo would notice that.
 constexpr const char* watched_links = "links are watched, and scripts add our flags, also for Rust and Go";
 
-bool has_go(const Config& config) { return std::ranges::any_of(config.suites, is_go_suite); }
+std::vector<const BuildExtension*> build_extensions(const Config& config) {
+  std::vector<const BuildExtension*> found;
+  for (const SuiteSpec& suite : config.suites) {
+    const BuildExtension* const extension = language_of(suite.kind).build_extension;
+    if (extension != nullptr && std::ranges::count(found, extension) == 0) found.push_back(extension);
+  }
+  return found;
+}
 
 // Says what went wrong. If nothing did, the text is empty.
 struct BuildProblem {
@@ -124,7 +131,7 @@ struct Job {
     std::map<std::string, std::string> all = variables;
     align_unless_relinked(all, config);
     if (may_measure_file_sizes(config) || builds_webassembly(command)) remove_line_tables(all);
-    if (const std::string flags = has_go(config) ? go_flags(source.folder) : ""; !flags.empty()) all["GOFLAGS"] = flags;
+    for (const BuildExtension* extension : build_extensions(config)) extension->add_variables(source.folder, all);
     if (!go_macro.empty()) {
       const auto append = [&](const char* name, const std::string& flag) {
         const char* const inherited = std::getenv(name);
@@ -221,7 +228,7 @@ struct Job {
 
   // Go's cache ignores headers outside of a package's own folder, but it heeds flags. This macro has a hash of them.
   std::string macro_for_go() const {
-    if (!has_go(config)) return "";
+    if (std::ranges::none_of(build_extensions(config), &BuildExtension::overlooks_c_headers)) return "";
     std::string sources;
     bool has_assembly = false;
     for (const std::string& file : tracked_files()) {
@@ -388,17 +395,19 @@ struct Job {
   // Records what code the programs run, so that comparisons measure only what a change can reach. It needs the files of
   // keep_links(): make and cargo leave nothing else that shows it.
   void record_code(const Place& kept, const Manifest& manifest) const {
-    GoListing go;
-    if (has_go(config)) go = list_go_code(source.root, source.folder, config.build.commands, all_variables());
+    std::map<const BuildExtension*, BuildExtension::CodeReader> readers;
+    for (const BuildExtension* extension : build_extensions(config))
+      readers[extension] = extension->code_reader(source.root, source.folder, config.build.commands, all_variables());
     for (const std::string& executable : executables(kept)) {
       const std::string built = (source.folder / executable).lexically_normal(),
                         inputs = link_inputs_of(kept.folder / executable, Linker::lld);
       CodeRecord record =
           links && fs::exists(inputs) ? code_in(inputs, built, source.root) : code_of(built, source.root);
-      const bool is_go = std::any_of(config.suites.begin(), config.suites.end(), [&](const SuiteSpec& suite) {
-        return is_go_suite(suite) && program_path(suite.command) == executable;
+      const auto suite = std::ranges::find_if(config.suites, [&](const SuiteSpec& one) {
+        return readers[language_of(one.kind).build_extension] && program_path(one.command) == executable;
       });
-      if (is_go && !go.text.empty()) record = go_code_of(kept.folder / executable, go);
+      if (suite != config.suites.end())
+        record = readers[language_of(suite->kind).build_extension](kept.folder / executable);
       write_code(record, kept.folder / executable);
     }
     // Scripts load modules of WebAssembly.
@@ -531,7 +540,7 @@ std::string build_identity(const Repository& repository, const BuildOrder& order
   // Builds that an older version kept have only one layout.
   if (watches_links(order.layout, recipe)) identity += watched_links;
   identity += line_tables_note(config);
-  if (has_go(config)) identity += go_additions();  // another version of swarmperf may have added other code
+  for (const BuildExtension* extension : build_extensions(config)) identity += extension->added_code();
   return identity;
 }
 

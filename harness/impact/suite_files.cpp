@@ -15,7 +15,6 @@
 #include "harness/git/git.h"
 #include "harness/impact/comment_lines.h"
 #include "harness/impact/wasm_host_modules.h"
-#include "harness/languages/java/java_hash.h"
 #include "harness/layouts/layouts.h"
 #include "harness/process/language.h"
 #include "harness/process/started_program.h"
@@ -311,8 +310,6 @@ const std::string& SuiteFiles::hash_for(SuiteKind kind, const std::string& file)
   if (is_new) found->second = language.hash(file, whole_file(folder_ + "/" + file).value_or(""));
   return found->second;
 }
-
-const std::string& SuiteFiles::hash_for_java(const std::string& file) { return hash_for(java_suite_kind, file); }
 
 bool SuiteFiles::is_own_script(const std::string& file) {
   return is_node_source(file) && file.find("node_modules/") == std::string::npos;

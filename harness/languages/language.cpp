@@ -1,3 +1,4 @@
+// Lists the languages. The engine reaches their code only through these descriptions.
 #include "harness/process/language.h"
 
 #include <algorithm>

@@ -9,38 +9,9 @@
 #include <vector>
 
 #include "harness/binary/elf_file.h"
-#include "harness/git/artefacts.h"
-#include "harness/layouts/linked_code.h"
 #include "harness/support/error.h"
 
 namespace harness {
-namespace {
-
-namespace fs = std::filesystem;
-
-// Executables and shared libraries, wherever they lie below `folder`.
-std::vector<std::string> programs_in(const std::string& folder) {
-  std::vector<std::string> found;
-  for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder)) {
-    char head[SELFMAG] = {};
-    if (entry.is_regular_file() && !entry.is_symlink() && std::ifstream(entry.path()).read(head, SELFMAG) &&
-        std::memcmp(head, ELFMAG, SELFMAG) == 0) {
-      found.push_back(entry.path());
-    }
-  }
-  return found;
-}
-
-// What a program loads from below `folder`, as paths from there.
-std::vector<std::string> loaded_from(const std::string& folder, const std::string& program) {
-  std::vector<std::string> found;
-  for (const fs::path& path : loaded_by(program)) {
-    if (lies_in(folder, path)) found.push_back(path.lexically_relative(folder));
-  }
-  return found;
-}
-
-}  // namespace
 
 RunPath run_path_of(const std::string& program) {
   const std::string bytes = bytes_of(program);
@@ -78,26 +49,6 @@ void redirect_libraries(const std::string& program, const std::string& from, con
       text.replace(at, from.size(), to);
       file.seekp(std::streamoff(names.sh_offset + at)).write(to.data(), std::streamsize(to.size()));
     }
-  }
-}
-
-void keep_libraries(const std::string& source, const std::string& kept, const std::string& final) {
-  if (source == final) return;
-  for (const std::string& program : programs_in(kept)) {
-    const fs::path built = fs::path(source) / fs::path(program).lexically_relative(kept);
-    for (const std::string& library : loaded_from(source, built)) {
-      const fs::path to = fs::path(kept) / library;
-      fs::create_directories(to.parent_path());
-      fs::copy_file(fs::path(source) / library, to, fs::copy_options::skip_existing);
-    }
-  }
-  for (const std::string& program : programs_in(kept)) {  // with the libraries
-    redirect_libraries(program, source, final);
-    const std::vector<std::string> left = loaded_from(source, program);
-    if (left.empty()) continue;
-    throw Error(Exit::build, fmt::format("{} loads {} from the source folder, so both versions would use the same "
-                                         "library; link it statically, or with the run path $ORIGIN",
-                                         fs::path(program).lexically_relative(kept).string(), left[0]));
   }
 }
 

@@ -334,16 +334,6 @@ double longer_than_calibration_s(const Task& task, double measured_s) {
   return std::min(measured_s, task.min_time_s * double(task.batches));
 }
 
-Task with_brief_launches(Task task) {
-  task.measured_s /= double(std::exchange(task.parts, 1));
-  if (task.base_arm->suite.kind != SuiteKind::benchmark || task.prepared_s > 0) return task;
-  const std::int64_t min_batches = task.base_arm->listing.fixed_iterations ? min_batches_per_launch : 1;
-  if (task.batches <= min_batches) return task;
-  task.measured_s *= double(min_batches) / double(task.batches);
-  task.batches = min_batches;
-  return task;
-}
-
 Launch calibrate_head(Task task, const Effort& effort, Launcher& launcher, Random& random) {
   task.base = task.head;
   task.base_arm = task.head_arm;

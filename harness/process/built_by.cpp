@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "harness/languages/java/gradle_task.h"
-#include "harness/languages/rust/cargo_bench.h"
+#include "harness/process/language.h"
 #include "harness/process/shell.h"
 #include "harness/support/error.h"
 
@@ -18,14 +17,10 @@ SuiteCommands expand_built_by(SuiteKind kind, const BuiltBy& built_by) {
   const std::vector<std::string> words = split_arguments(built_by.command);
   const auto separator = std::ranges::find(words, "--");
   const std::vector<std::string> tool_words(words.begin(), separator);
-  SuiteCommands commands;
-  if (kind == SuiteKind::criterion || kind == SuiteKind::divan) {
-    commands = cargo_bench_commands(tool_words, folder, built_by.suite);
-  } else if (kind == SuiteKind::jmh) {
-    commands = gradle_task_commands(tool_words, folder);
-  } else {
+  const auto expand = language_of(kind).built_by;
+  if (expand == nullptr)
     throw Error(Exit::usage, "built_by works only with the kinds criterion, divan and jmh; use build and command");
-  }
+  SuiteCommands commands = expand(tool_words, folder, built_by.suite);
   if (folder != ".") commands.start.insert(0, "env -C " + harness::quoted(folder.string()) + " ");
   for (auto word = separator; word != words.end(); ++word) {
     if (word != separator) commands.start += " " + harness::quoted(*word);

@@ -8,11 +8,16 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/process/built_by.h"
 #include "harness/process/suite.h"
 
 namespace harness {
 
+class BuildExtension;
+class Repository;
 class StackSampler;
+struct Checkout;
+struct VersionPair;
 
 // The files that an optimisation loop mustn't change if one of the project's suites uses a given tool.
 struct ToolFiles {
@@ -42,6 +47,9 @@ struct BenchmarkTool {
   std::string_view built_ending = {};  // A file with this ending in the command has to be built first.
 
   ToolFiles files = {};
+
+  // The package that a Python environment needs for this tool, and the arguments with which Python starts it.
+  std::string_view python_package = {}, python_arguments = {};
 };
 
 // The syntax of a benchmark declaration, which is used to search a diff for new benchmarks.
@@ -82,6 +90,18 @@ struct Language {
   std::unique_ptr<StackSampler> (*make_stack_sampler)() = nullptr;
   // A source file whose path contains one of these strings belongs to a library, and not to the project.
   std::vector<std::string_view> library_paths = {};
+
+  // Expands `built_by`. `words` start the build tool in `folder`; if they don't suit it, this throws Error(usage).
+  SuiteCommands (*built_by)(const std::vector<std::string>& words, const std::string& folder,
+                            const std::string& suite) = nullptr;
+  const BuildExtension* build_extension = nullptr;
+
+  // swarmperf starts a suite without its build tool, so it would miss a change to how that tool starts it. These
+  // functions apply such a change to the suites, or throw Error(no_verdict).
+  void (*check_commits)(VersionPair& sides, Repository& repository, const Checkout& base,
+                        const Checkout& head) = nullptr;
+  void (*check_changed_file)(const SuiteSpec& suite, const std::string& file, const std::filesystem::path& base,
+                             const std::filesystem::path& head) = nullptr;
 
   bool is_source_or_header(const std::filesystem::path& file) const;
 };

@@ -494,11 +494,6 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
   return run;
 }
 
-std::vector<std::string> files_opened_by(const Command& command, double limit_s,
-                                         const std::vector<std::string>& folders) {
-  return watched_run(command, limit_s, folders).files;
-}
-
 bool can_trace_files() {
   static const bool is_possible = [] {
     Command command;

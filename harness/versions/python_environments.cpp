@@ -10,6 +10,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/process/language.h"
 #include "harness/support/error.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/file_footprints.h"
@@ -81,10 +82,9 @@ std::string path_of_file_url(const std::string& url) {
 }  // namespace
 
 bool suite_runs_python(const SuiteSpec& suite) {
-  return suite.kind == SuiteKind::pytest || suite.kind == SuiteKind::asv ||
-         std::ranges::any_of(suite.command, [](const fs::path& word) {
-           return word.filename().string().starts_with("python") || word.extension() == ".py";
-         });
+  return !tool_of(suite.kind).python_package.empty() || std::ranges::any_of(suite.command, [](const fs::path& word) {
+    return word.filename().string().starts_with("python") || word.extension() == ".py";
+  });
 }
 
 void compare_python_packages(VersionPair& sides, Repository& repository, const Checkout&, const Checkout&,
@@ -124,9 +124,10 @@ void ask_for_own_environment(const SuiteSpec& suite, const Version& version, con
   if (why.starts_with("environment.yml")) installer = {"conda"};
   PythonInstall install;
   if (fs::exists(folder / "requirements.txt")) install.requirements_files = {"requirements.txt"};
-  if (suite.kind == SuiteKind::asv) install.tools = {"asv"};
-  if (suite.kind == SuiteKind::pytest)
-    install.tools = {std::ranges::count(suite.command, "--codspeed") > 0 ? "pytest-codspeed" : "pytest-benchmark"};
+  const BenchmarkTool& tool = tool_of(suite.kind);
+  if (!tool.python_package.empty())
+    install.tools = {
+        std::string(std::ranges::count(suite.command, "--codspeed") > 0 ? "pytest-codspeed" : tool.python_package)};
   std::string lines;
   for (const std::string& command : python_install_commands(installer, folder, install))
     lines += fmt::format("    {},\n", nlohmann::json(command).dump());
@@ -135,8 +136,7 @@ void ask_for_own_environment(const SuiteSpec& suite, const Version& version, con
                           "To let each install its own, add this to bench.toml:\n\n"
                           "  [build]\n  commands = [\n{}  ]\n\n"
                           "and start the suite with {}{}. Merge that first, because the old version needs it, too",
-                          suite.name, why, lines, installed_python(installer),
-                          suite.kind == SuiteKind::pytest ? " -m pytest" : ""));
+                          suite.name, why, lines, installed_python(installer), tool.python_arguments));
 }
 
 std::map<std::string, fs::path> files_installed_from_paths(const fs::path& site_packages) {

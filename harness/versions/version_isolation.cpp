@@ -20,8 +20,8 @@
 #include "harness/builds/build_cache.h"
 #include "harness/git/artefacts.h"
 #include "harness/git/file_kinds.h"
-#include "harness/languages/java/jmh_settings.h"
 #include "harness/pairing/parallel_for_each.h"
+#include "harness/process/language.h"
 #include "harness/process/opened_files.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"
@@ -446,8 +446,10 @@ std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& r
   const Version &base = *commits.front().version, &head = *commits.back().version;
   const std::set<std::string> differing = differing_tracked_files(base, head);
   for (const SuiteSpec& suite : head.suites) {
+    const auto check = language_of(suite.kind).check_changed_file;
+    if (check == nullptr) continue;
     for (const std::string& file : differing)
-      refuse_changed_jmh_settings(suite, file, base.footprints->folders().root, head.footprints->folders().root);
+      check(suite, file, base.footprints->folders().root, head.footprints->folders().root);
   }
   if (!can_trace_files()) {
     refuse_untraced_python(commits);

@@ -12,8 +12,6 @@
 #include <utility>
 
 #include "harness/gate/policy.h"
-#include "harness/languages/javascript/changed_npm_scripts.h"
-#include "harness/languages/rust/cargo_runner.h"
 #include "harness/model/notices.h"
 #include "harness/process/language.h"
 #include "harness/process/opened_files.h"
@@ -270,8 +268,9 @@ VersionPair from_refs(const Request& request, Tools& tools) {
                         [&](const std::vector<std::string>& words) { return repository.sources_with(head, words); });
     sides.added_benchmarks = added_benchmarks(repository.additions(base, head, benchmark_source_pathspecs()));
     for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
-    refuse_changed_cargo_runner(sides.head, repository, base_to_build, head);
-    follow_changed_npm_scripts(sides.base, sides.head);
+    for (const Language& language : all_languages()) {
+      if (language.check_commits != nullptr) language.check_commits(sides, repository, base_to_build, head);
+    }
     const BuiltCommit commits[] = {{&sides.base, &base_to_build}, {&sides.head, &head}};
     const std::string installed =
         ensure_isolation(commits, repository, selection_of(request, sides), request.measuring, tools.launcher,

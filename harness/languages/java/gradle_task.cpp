@@ -43,7 +43,8 @@ bool is_gradle_task_name(const std::string& word) {
 
 }  // namespace
 
-SuiteCommands gradle_task_commands(const std::vector<std::string>& words, const std::string& folder) {
+SuiteCommands gradle_task_commands(const std::vector<std::string>& words, const std::string& folder,
+                                   const std::string& /*suite*/) {
   const std::vector<std::string> gradle_words(words.begin(), words.end() - (words.empty() ? 0 : 1));
   if (!(names_program(gradle_words, "gradle") || names_program(gradle_words, "gradlew")) ||
       !is_gradle_task_name(words.back())) {

@@ -12,6 +12,7 @@ namespace harness {
 // `words` is a command that starts Gradle and ends with a task of the project in `folder`. The task must either build a
 // self-contained jar, such as jmhJar, or compile a source set, such as testClasses. Throws Error(usage) for any other
 // command. The result's `start` is relative to `folder`.
-SuiteCommands gradle_task_commands(const std::vector<std::string>& words, const std::string& folder);
+SuiteCommands gradle_task_commands(const std::vector<std::string>& words, const std::string& folder,
+                                   const std::string& /*suite*/);
 
 }  // namespace harness

@@ -5,11 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/process/suite.h"
-
 namespace harness {
-
-inline constexpr SuiteKind java_suite_kind = SuiteKind::jmh;
 
 // Returns the hash of a file on a class path. The hash ignores the line numbers in classes, the timestamps and order of
 // the files in a jar, the jar's copy of pom.xml, and manifest attributes that the virtual machine doesn't act on. Other

@@ -1,8 +1,10 @@
 // Describes Java, the other JVM languages, and JMH.
 #include <algorithm>
 
+#include "harness/languages/java/gradle_task.h"
 #include "harness/languages/java/java_hash.h"
 #include "harness/languages/java/java_profile.h"
+#include "harness/languages/java/jmh_settings.h"
 #include "harness/process/language.h"
 #include "harness/support/whole_file.h"
 
@@ -30,7 +32,9 @@ Language describe_java() {
           .hashed_endings = {".jar", ".class", ".MF"},
           .hash = [](const std::string& file, const std::string& bytes) { return java_hash(file, bytes); },
           .make_stack_sampler = make_java_stack_sampler,
-          .library_paths = {"java/lang/", "java/util/", "java/io/", "java/nio/", "jdk/internal/", "org/openjdk/jmh/"}};
+          .library_paths = {"java/lang/", "java/util/", "java/io/", "java/nio/", "jdk/internal/", "org/openjdk/jmh/"},
+          .built_by = gradle_task_commands,
+          .check_changed_file = refuse_changed_jmh_settings};
 }
 
 }  // namespace harness

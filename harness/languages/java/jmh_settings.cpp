@@ -32,7 +32,7 @@ std::string jmh_settings_in(const std::filesystem::path& script) {
 
 void refuse_changed_jmh_settings(const SuiteSpec& suite, const std::string& file, const std::filesystem::path& base,
                                  const std::filesystem::path& head) {
-  if (suite.kind != SuiteKind::jmh || !(file.ends_with(".gradle") || file.ends_with(".gradle.kts"))) return;
+  if (!(file.ends_with(".gradle") || file.ends_with(".gradle.kts"))) return;
   if (jmh_settings_in(base / file) == jmh_settings_in(head / file)) return;
   throw Error(Exit::no_verdict,
               fmt::format("this change alters the block jmh {{ }} in {}, but suite {} starts JMH without Gradle; move "

@@ -9,7 +9,7 @@
 
 namespace harness {
 
-// Throws Error(no_verdict) if the suite runs JMH, and `file` is a Gradle script whose settings for JMH differ between
+// Throws Error(no_verdict) if `file` is a Gradle script whose settings for JMH differ between
 // the two folders. Settings that only say how long to measure don't count.
 void refuse_changed_jmh_settings(const SuiteSpec& suite, const std::string& file, const std::filesystem::path& base,
                                  const std::filesystem::path& head);

@@ -91,7 +91,8 @@ void use_npm_script(SuiteSpec& suite, const NpmRun& run, const std::string& name
 
 }  // namespace
 
-void follow_changed_npm_scripts(Version& base, Version& head) {
+void follow_changed_npm_scripts(VersionPair& sides, Repository&, const Checkout&, const Checkout&) {
+  Version &base = sides.base, &head = sides.head;
   for (SuiteSpec& head_suite : head.suites) {
     const auto base_suite = std::ranges::find(base.suites, head_suite.name, &SuiteSpec::name);
     if (base_suite == base.suites.end() || base_suite->command != head_suite.command) continue;

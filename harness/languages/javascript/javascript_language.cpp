@@ -1,4 +1,5 @@
 // Describes JavaScript and TypeScript, and their benchmarking tools.
+#include "harness/languages/javascript/changed_npm_scripts.h"
 #include "harness/process/language.h"
 #include "harness/profile/script_profile.h"
 #include "harness/support/script_files.h"
@@ -31,7 +32,8 @@ Language describe_javascript() {
           .needs_npm_package = true,
           .self_profiling_platform = "node",
           .make_stack_sampler = make_script_stack_sampler,
-          .library_paths = {"/node_modules/"}};
+          .library_paths = {"/node_modules/"},
+          .check_commits = follow_changed_npm_scripts};
 }
 
 }  // namespace harness

@@ -48,8 +48,9 @@ std::string runners_in(const std::string& settings, const std::string& file) {
 
 }  // namespace
 
-void refuse_changed_cargo_runner(const Version& version, Repository& repository, const Checkout& base,
+void refuse_changed_cargo_runner(VersionPair& sides, Repository& repository, const Checkout& base,
                                  const Checkout& head) {
+  const Version& version = sides.head;
   const auto suite = std::ranges::find_if(version.suites, [](const SuiteSpec& one) {
     return (one.kind == SuiteKind::criterion || one.kind == SuiteKind::divan) && program_path(one.command) != "cargo";
   });

@@ -7,8 +7,8 @@
 
 namespace harness {
 
-// Throws Error(no_verdict) if the two commits name different runners, and the version has such a suite.
-void refuse_changed_cargo_runner(const Version& version, Repository& repository, const Checkout& base,
+// Throws Error(no_verdict) if the two commits name different runners, and the new version has such a suite.
+void refuse_changed_cargo_runner(VersionPair& sides, Repository& repository, const Checkout& base,
                                  const Checkout& head);
 
 }  // namespace harness

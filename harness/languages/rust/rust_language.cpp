@@ -1,4 +1,6 @@
 // Describes Rust and its benchmarking tools.
+#include "harness/languages/rust/cargo_bench.h"
+#include "harness/languages/rust/cargo_runner.h"
 #include "harness/process/language.h"
 
 namespace harness {
@@ -22,7 +24,9 @@ Language describe_rust() {
           .declaration = {.words = {"bench_"}, .name = R"re(\bbench_(?:function|with_input)\(\s*"([^"]+)")re"},
           .settings_folder = ".cargo",
           .settings_files = {"config.toml", "config"},  // for their [env] table (cargo_variables.h)
-          .library_paths = {"/rustc/", "/rust/deps/", "/rustlib/", "/registry/src/", "/git/checkouts/"}};
+          .library_paths = {"/rustc/", "/rust/deps/", "/rustlib/", "/registry/src/", "/git/checkouts/"},
+          .built_by = cargo_bench_commands,
+          .check_commits = refuse_changed_cargo_runner};
 }
 
 }  // namespace harness
