@@ -308,7 +308,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const ComparisonOpt
   std::optional<double> budget_s = policy.budget_s;
   times.keep_results_at_signal([&] {
     const std::vector<Finding> reasons = impact.leave_out_unentered(
-        tasks, context.tools, context.random, TimeLimit::for_entering_s(budget_s), max_cores, measure_suspects);
+        tasks, context.tools, context.random, TimeLimit::for_impact_trials_s(budget_s), max_cores, measure_suspects);
     if (times.has_stopped()) return;
     collected.diagnostics.add(reasons);
     budget_s = TimeLimit::after_entering_s(budget_s, seconds_since(context.tools.launcher, probes_start));

@@ -343,7 +343,7 @@ PairedResults TimeComparison::finish(std::vector<Task> tasks, const TimeLimit& l
   const BackgroundLoad load_since_calibration;
   keep_results_at_signal([&] {
     calibrate_in_portions(tasks, false);
-    if (!has_stopped()) calibrate(tasks, limit.for_trials_s(), limit.left_s(), false);
+    if (!has_stopped()) calibrate(tasks, limit.for_calibration_s(), limit.left_s(), false);
   });
   for (const Task& task : tasks) results_.uncalibrated.push_back(unmeasured(task, not_in_time()));
   if (context_.request.resume) {
@@ -391,7 +391,7 @@ PairedResults TimeComparison::finish(std::vector<Task> tasks, const TimeLimit& l
 
 PairedResults measure_peak_memory(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {
   Tools& tools = context.tools;
-  PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
+  PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_calibration_s(), tools, context.random);
   std::vector<PairedTask*> programs;
   for (BenchmarkState& state : results.states) programs.push_back(&state.measured);
   const Deadline end = after(tools.launcher, limit.left_s());

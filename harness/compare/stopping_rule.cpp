@@ -103,7 +103,7 @@ void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& r
 PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
                               const TimeLimit& limit) {
   Tools& tools = context.tools;
-  PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
+  PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_calibration_s(), tools, context.random);
   plan_runs(results.states, limit.left_s());
   LaunchBuffer buffer(tools.store);
   const PairEvent on_progress = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {

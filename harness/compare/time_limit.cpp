@@ -10,7 +10,7 @@ double TimeLimit::left_s() const {
   return set_s_ ? std::max(0.0, *set_s_ - seconds_since(launcher_, start_)) : default_s;
 }
 
-double TimeLimit::for_entering_s(std::optional<double> set_s) {
+double TimeLimit::for_impact_trials_s(std::optional<double> set_s) {
   constexpr double min_s = 15;
   return set_s ? std::max(*set_s / 2, min_s) : std::numeric_limits<double>::infinity();
 }
@@ -21,7 +21,7 @@ std::optional<double> TimeLimit::after_entering_s(std::optional<double> set_s, d
   return std::max(*set_s - std::floor(spent_s), *set_s / 2);
 }
 
-double TimeLimit::for_trials_s() const {
+double TimeLimit::for_calibration_s() const {
   return set_s_ ? trying_share * left_s() : std::numeric_limits<double>::infinity();
 }
 

@@ -29,7 +29,7 @@ class TimeLimit {
 
   // Returns the time for the probes that find out which benchmarks call a changed function. They get half of the limit,
   // but at least 15 s even if the limit is tiny, because measuring a benchmark takes much longer than probing it.
-  static double for_entering_s(std::optional<double> set_s);
+  static double for_impact_trials_s(std::optional<double> set_s);
   // Returns the part of the limit that's left after those probes.
   static std::optional<double> after_entering_s(std::optional<double> set_s, double spent_s);
 
@@ -40,9 +40,13 @@ class TimeLimit {
   // Returns the rest of an explicit limit, or else the whole default.
   double left_s() const;
   // Returns the seconds from now that calibration may take.
-  double for_trials_s() const;
+  double for_calibration_s() const;
   // Takes the expected durations of the first look at all benchmarks, and of confirming all of them.
   TimeForPairs for_pairs(double first_look_s, double confirmations_s) const;
+
+  // The earlier names.
+  static double for_entering_s(std::optional<double> set_s) { return for_impact_trials_s(set_s); }
+  double for_trials_s() const { return for_calibration_s(); }
 
  private:
   const std::optional<double> set_s_;

@@ -29,9 +29,9 @@ TEST(TimeLimit, GivesAPlanWhatItNeeds) {
 }
 
 TEST(TimeLimit, GivesTrialsHalfTheLimitButAtLeast15Seconds) {
-  EXPECT_EQ(TimeLimit::for_entering_s(10), 15);
-  EXPECT_EQ(TimeLimit::for_entering_s(600), 300);
-  EXPECT_EQ(TimeLimit::for_entering_s({}), std::numeric_limits<double>::infinity());
+  EXPECT_EQ(TimeLimit::for_impact_trials_s(10), 15);
+  EXPECT_EQ(TimeLimit::for_impact_trials_s(600), 300);
+  EXPECT_EQ(TimeLimit::for_impact_trials_s({}), std::numeric_limits<double>::infinity());
 }
 
 TEST(TimeLimit, IncludesTheTrialsButKeepsHalfForMeasuring) {
@@ -45,7 +45,7 @@ TEST(TimeLimit, KeepsAnExplicitLimit) {
   ScriptedLauncher launcher;
   launcher.benchmarks = {{"a", [](std::size_t) { return std::pair(1.0, 1.0); }}};
   const TimeLimit limit(100, launcher);
-  EXPECT_EQ(limit.for_trials_s(), 40);
+  EXPECT_EQ(limit.for_calibration_s(), 40);
   launcher.pass(30);
   EXPECT_EQ(usual_and_longest(limit.for_pairs(1000, 1000)), std::tuple(70, 70));
   launcher.pass(80);

@@ -383,7 +383,7 @@ NoSharingReason check_core_sharing(std::span<const Task* const> tasks, bool is_h
   launches = prepared.finish_each(outcome);
   // Without the preloaded clock, a script that starts the program would look like a program with helpers.
   const bool is_unknown = tasks[0]->compares_clocks && !loads_shared_core_clock(command);
-  return is_unknown ? NoSharingReason::other_clock : turns_for(prepared.command());
+  return is_unknown ? NoSharingReason::other_clock : no_sharing_reason(prepared.command());
 }
 
 }  // namespace

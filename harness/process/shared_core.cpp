@@ -83,7 +83,7 @@ std::int64_t elapsed_without_waiting_ns(const Command& command, const Outcome& o
   return std::int64_t(std::max(double(outcome.elapsed_ns) - waited_ns, ran_ns));
 }
 
-NoSharingReason turns_for(const Command& command) {
+NoSharingReason no_sharing_reason(const Command& command) {
   const auto program_report = read_report_lines(command, fair_clock::waiting_variable, 3);
   if (!program_report.empty()) {
     // The waits of the program's other threads and child processes wouldn't be counted.
@@ -153,8 +153,8 @@ RunWithClock run_with_clock(const Command& command, const Limits& limits) {
     const TemporaryFolder folder;
     Command with_clock = command;
     load_shared_core_clock(with_clock, folder.path);
-    RunWithClock listed = {run(with_clock, limits), turns_for(with_clock) != NoSharingReason::not_loaded};
-    if (turns_for(with_clock) == NoSharingReason::nothing)
+    RunWithClock listed = {run(with_clock, limits), no_sharing_reason(with_clock) != NoSharingReason::not_loaded};
+    if (no_sharing_reason(with_clock) == NoSharingReason::nothing)
       listed.single_threaded = read_report_lines(with_clock, fair_clock::summary_variable, 3, ".measured").size();
     const bool has_succeeded = listed.outcome.failure.empty() && listed.outcome.exit == 0;
     if (has_succeeded || listed.outcome.took_too_long) return listed;

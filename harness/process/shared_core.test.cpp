@@ -37,7 +37,7 @@ TEST(SharedCore, RequiresASingleThreadThatReadsTheFairClock) {
     const TemporaryFolder folder;
     load_shared_core_clock(command, folder.path);
     run(command, {});
-    EXPECT_EQ(int(turns_for(command)), int(c.why)) << c.command[0] << " " << c.command.back();
+    EXPECT_EQ(int(no_sharing_reason(command)), int(c.why)) << c.command[0] << " " << c.command.back();
   }
 }
 
@@ -52,7 +52,7 @@ TEST(SharedCore, UsesTheThreadThatTheToolNames) {
     const TemporaryFolder folder;
     load_shared_core_clock(command, folder.path);
     run(command, {});
-    return turns_for(command);
+    return no_sharing_reason(command);
   };
   EXPECT_EQ(why({"org.x.Sort.run-"}), NoSharingReason::nothing);
   EXPECT_EQ(why({"org.x.S..rker-1"}), NoSharingReason::nothing);
@@ -66,7 +66,7 @@ TEST(SharedCore, IsDisabledIfAnyBenchmarkWaitsForOtherThreads) {
   const std::string summary = command.added.at(fair_clock::summary_variable);
   std::ofstream(summary) << "2000 0 0\n";
   std::ofstream(summary + ".measured") << "1000 0 0\n10 990 990\n";
-  EXPECT_EQ(turns_for(command), NoSharingReason::several_threads);
+  EXPECT_EQ(no_sharing_reason(command), NoSharingReason::several_threads);
 }
 
 TEST(SharedCore, IsDisabledIfTheUserPreloadsALibrary) {
@@ -83,7 +83,7 @@ TEST(SharedCore, IsDisabledForJavaBefore17) {
   load_shared_core_clock(command, folder.path);
   command.added["LD_PRELOAD"] += ":" + binaries + "/libjvm.so";
   run(command, {});
-  EXPECT_EQ(int(turns_for(command)), int(NoSharingReason::other_clock));
+  EXPECT_EQ(int(no_sharing_reason(command)), int(NoSharingReason::other_clock));
 }
 
 TEST(SharedCore, SubtractsTheWaitTimeOfASingleThreadedProgram) {
@@ -104,7 +104,7 @@ TEST(SharedCore, SubtractsTheWaitTimeOfASingleThreadedProgram) {
       elapsed_ns += double(outcomes[i].elapsed_ns);
       own_ns += double(elapsed_without_waiting_ns(commands[i], outcomes[i]));
     }
-    const NoSharingReason why = turns_for(commands[0]);
+    const NoSharingReason why = no_sharing_reason(commands[0]);
     for (std::size_t i = 0; i < at_once; ++i) std::filesystem::remove_all(folder.path + std::to_string(i));
     return std::tuple(elapsed_ns, own_ns, why);
   };

@@ -396,7 +396,7 @@ std::vector<Launch> PreparedLaunch::finish_each(const Outcome& outcome) const {
     if (request_.is_plain) {
       keep_means(launch);
       launch.used_several_threads =
-          loads_shared_core_clock(command_) && turns_for(command_) == NoSharingReason::several_threads;
+          loads_shared_core_clock(command_) && no_sharing_reason(command_) == NoSharingReason::several_threads;
     }
     add_collision(outcome, launch);
     if (!launch.failure.empty()) refuse_full_disk(b.name + ": " + launch.failure);

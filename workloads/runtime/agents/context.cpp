@@ -99,13 +99,13 @@ Message Answer::await_resume() const {
 }
 
 // A local agent only ends in response to messages, but a remote one can end at any time, so run() must wait for it.
-bool ExitWait::holds() const {
+bool ExitWait::keeps_system_running() const {
   return within != forever || swarm::Coordinator::place_of(question->to) >= self.core().places();
 }
 
 void ExitWait::await_suspend(std::coroutine_handle<> frame) {
   own();
-  suspend(frame, holds(), true);
+  suspend(frame, keeps_system_running(), true);
   begin();
 }
 

@@ -67,7 +67,8 @@ class [[nodiscard]] FirstOf {
   bool await_suspend(std::coroutine_handle<> frame) {
     return std::apply(
         [&](auto&... awaitables) {
-          if (!detail::suspend_for_any(self(), frame, tickets_, within_, (awaitables.holds() || ...))) return false;
+          if (!detail::suspend_for_any(self(), frame, tickets_, within_, (awaitables.keeps_system_running() || ...)))
+            return false;
           (awaitables.begin(), ...);
           return true;
         },

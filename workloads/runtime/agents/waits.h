@@ -21,13 +21,14 @@ struct Wait {
   // Returns false, because the result can only arrive after this turn.
   bool await_ready() const noexcept { return false; }
   // Registers the wait, and sets the alarm.
-  void await_suspend(std::coroutine_handle<> frame) const { suspend(frame, holds()); }
+  void await_suspend(std::coroutine_handle<> frame) const { suspend(frame, keeps_system_running()); }
   // Returns null after a timeout.
   std::unique_ptr<TicketMessage> await_resume() const;
 
   // The steps of await_suspend() are separate functions, so that first_of() can combine several awaitables.
   inline void suspend(std::coroutine_handle<> frame, bool holds, bool is_cancellable = false) const;
-  bool holds() const { return ticket != any_message || within != forever; }  // Whether System::run() must keep running.
+  bool keeps_system_running() const { return ticket != any_message || within != forever; }
+  bool holds() const { return keeps_system_running(); }  // the earlier name
   void begin() const {}
 
   Context& self;
@@ -41,7 +42,7 @@ struct Interruptible : Wait {
   // Returns true if the code is already cancelled.
   bool await_ready() const noexcept;
   // Registers a cancellable wait.
-  void await_suspend(std::coroutine_handle<> frame) const { suspend(frame, holds(), true); }
+  void await_suspend(std::coroutine_handle<> frame) const { suspend(frame, keeps_system_running(), true); }
 };
 
 // A Wait that throws Cancelled if it's cancelled.
@@ -101,7 +102,8 @@ struct ExitWait : Answer {
   // Returns whether the agent has ended.
   bool await_resume() const { return Answer::await_resume().missing() == Missing::gone; }
   // Returns whether System::run() must keep running.
-  bool holds() const;
+  bool keeps_system_running() const;
+  bool holds() const { return keeps_system_running(); }  // the earlier name
 };
 
 // The awaitable of Context::sleep().

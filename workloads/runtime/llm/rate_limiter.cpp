@@ -10,51 +10,51 @@ constexpr std::uint64_t minute_ns = 60'000'000'000;
 }  // namespace
 
 RateLimiter::Turn::Turn(RateLimiter& limiter, Address agent, std::uint64_t tokens)
-    : turns_(limiter), agent_(agent), tokens_(tokens) {
+    : limiter_(limiter), agent_(agent), tokens_(tokens) {
   const std::lock_guard lock(limiter.mutex_);
   limiter.waiting_.push_back(this);
 }
 
 RateLimiter::Turn::~Turn() {
-  const std::lock_guard lock(turns_.mutex_);
-  if (has_come_) {
-    --turns_.under_way_;
-    turns_.under_way_tokens_ -= tokens_;
-    turns_.spent_.push_back({now_ns(), tokens_});
-    turns_.spent_tokens_ += tokens_;
+  const std::lock_guard lock(limiter_.mutex_);
+  if (is_admitted_) {
+    --limiter_.under_way_;
+    limiter_.under_way_tokens_ -= tokens_;
+    limiter_.spent_.push_back({now_ns(), tokens_});
+    limiter_.spent_tokens_ += tokens_;
   } else {
-    turns_.waiting_.remove(this);
+    limiter_.waiting_.remove(this);
   }
-  turns_.wake_first();
+  limiter_.wake_first();
 }
 
 std::optional<Duration> RateLimiter::Turn::wait(std::uint64_t ticket) {
-  const std::lock_guard lock(turns_.mutex_);
-  if (has_come_) return std::nullopt;
+  const std::lock_guard lock(limiter_.mutex_);
+  if (is_admitted_) return std::nullopt;
   ticket_ = ticket;
-  if (turns_.waiting_.front() != this || turns_.under_way_ >= turns_.calls_) return forever;
+  if (limiter_.waiting_.front() != this || limiter_.under_way_ >= limiter_.calls_) return forever;
   const std::uint64_t now = now_ns();
-  while (!turns_.spent_.empty() && turns_.spent_.front().at_ns + minute_ns <= now) {
-    turns_.spent_tokens_ -= turns_.spent_.front().tokens;
-    turns_.spent_.pop_front();
+  while (!limiter_.spent_.empty() && limiter_.spent_.front().at_ns + minute_ns <= now) {
+    limiter_.spent_tokens_ -= limiter_.spent_.front().tokens;
+    limiter_.spent_.pop_front();
   }
-  const std::uint64_t used_tokens = turns_.spent_tokens_ + turns_.under_way_tokens_;
+  const std::uint64_t used_tokens = limiter_.spent_tokens_ + limiter_.under_way_tokens_;
   // A request that exceeds the limit by itself is sent when there are no others.
-  if (turns_.tokens_per_minute_ > 0 && used_tokens > 0 && used_tokens + tokens_ > turns_.tokens_per_minute_) {
-    if (turns_.spent_.empty()) return forever;
-    return Duration(turns_.spent_.front().at_ns + minute_ns - now);
+  if (limiter_.tokens_per_minute_ > 0 && used_tokens > 0 && used_tokens + tokens_ > limiter_.tokens_per_minute_) {
+    if (limiter_.spent_.empty()) return forever;
+    return Duration(limiter_.spent_.front().at_ns + minute_ns - now);
   }
-  has_come_ = true;
-  turns_.waiting_.pop_front();
-  ++turns_.under_way_;
-  turns_.under_way_tokens_ += tokens_;
-  turns_.wake_first();  // There may be room for another request.
+  is_admitted_ = true;
+  limiter_.waiting_.pop_front();
+  ++limiter_.under_way_;
+  limiter_.under_way_tokens_ += tokens_;
+  limiter_.wake_first();  // There may be room for another request.
   return std::nullopt;
 }
 
 void RateLimiter::Turn::count(std::uint64_t tokens) {
-  const std::lock_guard lock(turns_.mutex_);
-  turns_.under_way_tokens_ += tokens - tokens_;
+  const std::lock_guard lock(limiter_.mutex_);
+  limiter_.under_way_tokens_ += tokens - tokens_;
   tokens_ = tokens;
 }
 

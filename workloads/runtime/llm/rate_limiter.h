@@ -30,10 +30,10 @@ class RateLimiter {
 
    private:
     friend class RateLimiter;
-    RateLimiter& turns_;
+    RateLimiter& limiter_;
     const Address agent_;
     std::uint64_t tokens_, ticket_ = 0;
-    bool has_come_ = false;
+    bool is_admitted_ = false;
   };
 
  private:

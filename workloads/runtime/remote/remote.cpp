@@ -9,7 +9,7 @@ namespace workloads::agents {
 const std::string& checked_name(const std::string& name) {
   const auto is_allowed = [](unsigned char c) { return std::isalnum(c) || c == '-' || c == '_' || c == '/'; };
   if (name.empty() || name.size() > 200 || !std::all_of(name.begin(), name.end(), is_allowed))
-    throw RemoteError("'" + name + "' is no name; use 1 to 200 letters, digits and -_/");
+    throw RemoteError("'" + name + "' isn't a valid name; use 1 to 200 letters, digits and -_/");
   return name;
 }
 
