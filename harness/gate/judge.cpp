@@ -120,6 +120,13 @@ std::size_t pairs_to_decide(const ObservedInterval& seen, std::size_t have, doub
   return needed <= looks.back().pairs ? needed : 0;
 }
 
+Call call_of(double lo, double estimate, double hi, double tolerance) {
+  if (lo > -tolerance && hi < tolerance) return Call::same;
+  if (lo > 0 && estimate >= tolerance) return Call::suspect;
+  if (hi < 0 && estimate <= -tolerance) return Call::faster;
+  return Call::open;
+}
+
 Judgement judge(std::span<const double> differences, double tolerance, bool final, double slack,
                 const Measure& measure) {
   Judgement j;
@@ -140,13 +147,9 @@ Judgement judge(std::span<const double> differences, double tolerance, bool fina
   const double half_width = 0.5 * (j.hi - j.lo);
   j.detectable = stats::detectable_change(half_width, j.error);
   const bool unchanged = j.lo == 0 && j.hi == 0;  // of counts that are 0 the tolerance is 0 as well
-  if (unchanged || (j.lo > -tolerance && j.hi < tolerance)) {
-    j.call = Call::same;
-  } else if (j.lo > 0 && j.estimate >= tolerance) {
-    j.call = Call::suspect;
-  } else if (j.hi < 0 && j.estimate <= -tolerance) {
-    j.call = Call::faster;
-  } else if (std::max(tolerance, std::abs(j.estimate)) < hopeless_ratio * j.spread) {
+  j.call = unchanged ? Call::same : call_of(j.lo, j.estimate, j.hi, tolerance);
+  if (j.call != Call::open) return j;
+  if (std::max(tolerance, std::abs(j.estimate)) < hopeless_ratio * j.spread) {
     j.call = Call::unsure;
     j.note = hopeless_note(j.spread, measure);
   } else if (final || look == &looks.back()) {

@@ -32,6 +32,9 @@ enum class Call {
   unsure,   // the looks are used up, or could never decide
 };
 
+// Returns what an interval shows, or `open` if it decides nothing.
+Call call_of(double lo, double estimate, double hi, double tolerance);
+
 struct Judgement {
   Call call = Call::open;
   double lo = 0, estimate = 0, hi = 0;

@@ -85,9 +85,10 @@ ComparedSeries compare_series_summaries(const SeriesSummary& base, const SeriesS
     if (ratio && std::abs(*x) > -log_of_zero / 4) *x = std::copysign(std::numeric_limits<double>::infinity(), *x);
   }
   const double limit = stats::tolerance_on_scale(tolerance.share, base.series.kind, base.median);
-  if (row.change.lo > -limit && row.change.hi < limit) row.verdict = VerdictKind::same;
-  if (row.change.lo > 0 && row.change.estimate >= limit) row.verdict = VerdictKind::slower;
-  if (row.change.hi < 0 && row.change.estimate <= -limit) row.verdict = VerdictKind::faster;
+  const gate::Call call = gate::call_of(row.change.lo, row.change.estimate, row.change.hi, limit);
+  if (call == gate::Call::same) row.verdict = VerdictKind::same;
+  if (call == gate::Call::suspect) row.verdict = VerdictKind::slower;
+  if (call == gate::Call::faster) row.verdict = VerdictKind::faster;
   return row;
 }
 
