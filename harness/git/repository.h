@@ -1,5 +1,5 @@
 // A git repository seen from outside: the user's work tree, index and .git are only read. A commit is checked out in
-// the cache, with the filters and remotes of the user's clone, and gets a .git folder of its own (git_folder.h).
+// the cache, with the filters and remotes of the user's clone, and gets a .git folder of its own.
 #pragma once
 
 #include <cstdint>

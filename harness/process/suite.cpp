@@ -9,6 +9,7 @@
 #include <numeric>
 #include <set>
 #include <sstream>
+#include <string>
 
 #include "harness/process/adapter.h"
 #include "harness/process/declaration.h"
@@ -18,8 +19,8 @@
 #include "harness/process/heap_offset.h"
 #include "harness/process/last_words.h"
 #include "harness/process/printed_numbers.h"
-#include "harness/process/printed_warnings.h"
 #include "harness/process/private_folders.h"
+#include "harness/process/process.h"
 #include "harness/process/resource_collision.h"
 #include "harness/process/same_seed.h"
 #include "harness/process/samples.h"
@@ -31,6 +32,25 @@
 
 namespace harness {
 namespace {
+
+// Picks the warnings out of what a process printed.
+
+// Returns the first few distinct warnings, one per line, without their leading file name and line number. pytest prints
+// warnings on stdout, so stdout is searched, too.
+std::string printed_warnings(const Outcome& outcome) {
+  constexpr std::size_t max_bytes = 4000;
+  std::string warnings;
+  for (const std::string* text : {&outcome.errors, &outcome.output}) {
+    std::istringstream lines(*text);
+    for (std::string line; warnings.size() < max_bytes && std::getline(lines, line);) {
+      const std::size_t keyword_at = std::min({line.find("arning:"), line.find("WARN"), line.find("warn:")});
+      if (keyword_at == std::string::npos) continue;
+      const std::string warning = without_escapes(line.substr(line.rfind(' ', keyword_at) + 1)) + "\n";
+      if (warnings.find(warning) == std::string::npos) warnings += warning;
+    }
+  }
+  return warnings;
+}
 
 constexpr std::int64_t max_result_bytes = 64 << 20;
 constexpr std::size_t longest_name = 10'000;

@@ -3,19 +3,23 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
+#include <cstddef>
+#include <cstdint>
 #include <limits>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "harness/model/platforms.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/record/launch_rules.h"
-#include "harness/record/round_job.h"
 #include "harness/record/round_plan.h"
 #include "harness/stats/summary.h"
 #include "harness/targets/session_values.h"
@@ -25,6 +29,133 @@
 
 namespace harness {
 namespace {
+
+// Launches the processes of one job of a round.
+
+struct JobLaunch {
+  std::size_t task;  // a position in the list of tasks
+  Launch launch;
+  bool is_calibration = false;  // only measured how long an operation takes; its values don't count
+};
+
+constexpr double job_batch_s = 0.005;
+constexpr double first_batch_s = 0.01;  // the only batch of a benchmark's first launch
+constexpr std::int64_t batches_in_shared_process = 5, batches_in_own_process = 6;
+constexpr double self_sufficient_operation_s = 0.5;  // an operation this long needn't be repeated
+
+// The suite finds the number of iterations itself, because the number differs between the benchmarks of a process.
+Task for_shared_process(Task task, const RoundJob& job) {
+  task.batches = job.is_brief ? 1 : batches_in_shared_process;
+  task.min_time_s = job.is_brief ? first_batch_s : job_batch_s;
+  return task;
+}
+
+Task for_own_process(const RoundTask& t) {
+  Task task = t.task;
+  task.batches = 1;
+  task.min_time_s = first_batch_s;
+  if (t.operation_s == 0) return task;
+  task.min_time_s = job_batch_s;
+  if (task.base_arm->listing.fixed_iterations)
+    task.iterations = std::max<std::int64_t>(1, std::llround(job_batch_s / t.operation_s));
+  // Metrics may add up over the batches, so a benchmark with metrics gets as many batches as in any other run.
+  const double long_s = task.base.metrics.empty() ? 0.1 : self_sufficient_operation_s;
+  const std::int64_t batches_that_fit =
+      std::llround(job_batch_s * double(batches_in_own_process) / std::max(job_batch_s, t.operation_s));
+  task.batches = t.operation_s >= long_s ? 1 : std::max<std::int64_t>(3, batches_that_fit);
+  return task;
+}
+
+JobLaunch launch_in_own_process(std::size_t position, const RoundTask& t, Launcher& launcher, Random& random) {
+  JobLaunch result{position, launcher.alone(for_own_process(t), 0, random, {})};
+  const Launch& launch = result.launch;
+  result.is_calibration = t.operation_s == 0 && launch.failure.empty() && !can_count_as_launch(launch) &&
+                          launch.samples.front().values.back() < self_sufficient_operation_s;
+  return result;
+}
+
+std::vector<const Task*> addresses_of_tasks(const std::vector<Task>& tasks) {
+  std::vector<const Task*> addresses;
+  addresses.reserve(tasks.size());
+  for (const Task& task : tasks) addresses.push_back(&task);
+  return addresses;
+}
+
+// If one benchmark fails, its suite exits with an error, but the other benchmarks' values are still valid.
+void keep_values_of_other_benchmarks(std::vector<Launch>& process_launches) {
+  const auto has_own_failure = [](const Launch& launch) { return launch.samples.empty() && !launch.skipped; };
+  if (process_launches[0].exit <= 0 || std::ranges::none_of(process_launches, has_own_failure)) return;
+  for (Launch& launch : process_launches) {
+    if (launch.samples.empty()) continue;
+    launch.failure.clear();
+    launch.exit = 0;
+  }
+}
+
+std::vector<JobLaunch> launch_in_one_process(const RoundJob& job, std::span<const RoundTask> tasks, Launcher& launcher,
+                                             Random& random) {
+  std::vector<Task> group;
+  group.reserve(job.first.size());
+  for (const std::size_t i : job.first) group.push_back(for_shared_process(tasks[i].task, job));
+  std::vector<Launch> launches = launcher.alone_together(addresses_of_tasks(group), random);
+  keep_values_of_other_benchmarks(launches);
+  std::vector<JobLaunch> results;
+  for (std::size_t i = 0; i < group.size(); ++i) {
+    const auto has_same_name = [&](const Task& other) { return other.base.name == group[i].base.name; };
+    if (std::ranges::count_if(group, has_same_name) > 1) launches[i].pairing = Pairing::alternate;
+    results.push_back({job.first[i], std::move(launches[i])});
+  }
+  return results;
+}
+
+std::vector<JobLaunch> launch_in_lockstep(const RoundJob& job, std::span<const RoundTask> tasks, Launcher& launcher,
+                                          Random& random) {
+  std::vector<Task> group;
+  for (std::size_t i = 0; i < job.first.size(); ++i) {
+    Task& task = group.emplace_back(for_shared_process(tasks[job.first[i]].task, job));
+    task.head = tasks[job.second[i]].task.base;
+    task.head_arm = tasks[job.second[i]].task.base_arm;
+    task.pairing = Pairing::lockstep;
+  }
+  std::array<std::vector<Launch>, 2> sides;
+  for (std::array<Launch, 2>& pair : launcher.pair_together(addresses_of_tasks(group), random, {})) {
+    sides[0].push_back(std::move(pair[0]));
+    sides[1].push_back(std::move(pair[1]));
+  }
+  std::vector<JobLaunch> results;
+  for (const std::size_t side : {0U, 1U}) {
+    keep_values_of_other_benchmarks(sides[side]);
+    for (std::size_t i = 0; i < group.size(); ++i) {
+      sides[side][i].side = Side::solo;
+      sides[side][i].pairing = Pairing::lockstep;
+      results.push_back({(side == 0 ? job.first : job.second)[i], std::move(sides[side][i])});
+    }
+  }
+  return results;
+}
+
+// Returns a launch for each task of the job. Their side is `solo`, and the halves of a ratio have a pairing. If a
+// shared process fails, its benchmarks are launched again one by one, because one crash makes all of them fail.
+std::vector<JobLaunch> run_job(const RoundJob& job, std::span<const RoundTask> tasks, Launcher& launcher,
+                               Random& random) {
+  std::vector<JobLaunch> results;
+  if (job.method == JobMethod::own_processes) {
+    std::vector<std::size_t> order = job.first;
+    std::shuffle(order.begin(), order.end(), random);
+    for (const std::size_t i : order) {
+      results.push_back(launch_in_own_process(i, tasks[i], launcher, random));
+      if (order.size() > 1) results.back().launch.pairing = Pairing::alternate;
+    }
+    return results;
+  }
+  results = job.method == JobMethod::lockstep ? launch_in_lockstep(job, tasks, launcher, random)
+                                              : launch_in_one_process(job, tasks, launcher, random);
+  for (JobLaunch& result : results) {
+    if (results.size() > 1 && !result.launch.failure.empty() && !result.launch.skipped)
+      result = launch_in_own_process(result.task, tasks[result.task], launcher, random);
+  }
+  return results;
+}
 
 constexpr std::int64_t usual_rounds = 3;  // a comparison with an earlier run needs this many launches
 constexpr std::int64_t chart_rounds = 6;  // for the quick ratios of a chart; the fewest that give an exact interval
