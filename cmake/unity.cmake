@@ -1,5 +1,5 @@
 # Compilers spend most of their time on what sources have in common: headers, and the templates that they use. With
-# SWARMPERF_UNITY they get up to 17 sources at once, which takes a third of the time. A source that you edit leaves its batch:
+# SWARMPERF_UNITY they get up to 36 sources at once, which takes a third of the time. A source that you edit leaves its batch:
 # from then on, a change compiles this file alone.
 #
 # Sources of a batch share their unnamed namespaces. So two of them are in different batches if both declare the same name
@@ -87,9 +87,11 @@ function(unity target)
     target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
   endif()
   target_compile_options(${target} PRIVATE -Wno-shadow)  # by a variable, of what another source's header has
+  # g++ spends a tenth of its time collecting garbage, mostly while its heap is still small.
+  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=600000>)
   get_target_property(sources ${target} SOURCES)
   list(LENGTH sources count)
-  math(EXPR batches "(${count} + 29) / 30 * 2")
+  math(EXPR batches "(${count} + 63) / 64 * 2")
   if(batches_of_${target})
     set(batches ${batches_of_${target}})
   endif()
@@ -137,7 +139,7 @@ function(unity target)
       if(size EQUAL 0)
         set(defines_${batch} "${defines}")
       endif()
-      if(size LESS 17 AND NOT sees_this AND NOT is_seen AND "${defines}" STREQUAL "${defines_${batch}}")
+      if(size LESS 36 AND NOT sees_this AND NOT is_seen AND "${defines}" STREQUAL "${defines_${batch}}")
         list(APPEND files_${batch} ${path})
         list(APPEND names_${batch} ${names})
         list(APPEND words_${batch} ${words})

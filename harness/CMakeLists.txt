@@ -46,7 +46,7 @@ target_compile_definitions(harness PUBLIC SWARMPERF_VERSION="${PROJECT_VERSION}"
 set(read_by_most)
 if(SWARMPERF_UNITY OR NOT with_tests)
   set(read_by_most <nlohmann/json.hpp> <fmt/format.h> <algorithm> <chrono> <filesystem> <fstream> <functional> <map> <random> <sstream>
-                   <harness/support/common_templates.h>)
+                   <fmt/ranges.h> <set> <span> <thread> <harness/process/suite.h> <harness/support/common_templates.h>)
   target_precompile_headers(harness PRIVATE ${read_by_most})
 endif()
 set_source_files_properties(support/common_templates.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -153,10 +153,12 @@ cmake_language(DEFER CALL unity screens)
 role_sources(commands lib ${CMAKE_CURRENT_SOURCE_DIR}/cli)
 add_executable(swarmperf cli/main.cpp ${commands})
 target_link_libraries(swarmperf PRIVATE screens setup formats harness shared_store CLI11::CLI11)
-# Both only join what the library does, and most of their files read one large header.
+# Both only join what the library does.
 foreach(target screens swarmperf)
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
-  target_precompile_headers(${target} PRIVATE <nlohmann/json.hpp> ${read_by_most})
+  if(read_by_most)
+    target_precompile_headers(${target} REUSE_FROM harness)
+  endif()
 endforeach()
 
 # Where `init` lets a CI get swarmperf from: the releases that this build becomes one of, or else the clone's origin.
@@ -274,6 +276,7 @@ endif()
 
 find_package(benchmark REQUIRED)
 role_tests(harness_tests ${CMAKE_CURRENT_SOURCE_DIR} screens setup formats harness shared_store swarmperf_bench)
+target_precompile_headers(harness_tests PRIVATE ${read_by_most})
 cmake_language(DEFER CALL unity harness_tests)
 
 # What the tests of impact/ compare: two sources, compiled with one edit at a time, as refs are built.
