@@ -66,7 +66,7 @@ def test_an_edited_source_is_compiled_alone(tmp_path):
 
 
 def test_a_source_that_moves_to_another_target_is_compiled(tmp_path):
-    names = [f"part_{i}.cpp" for i in range(40)]
+    names = [f"part_{i}.cpp" for i in range(80)]
     for name in names:
         (tmp_path / name).write_text(f"int {name[:-4]}() {{ return 1; }}\n")
     build = tmp_path / "build/release"
