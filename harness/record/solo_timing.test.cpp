@@ -15,11 +15,11 @@
 namespace harness {
 namespace {
 
-struct Answer {
+struct TestAnswer {
   double seconds, by_others = 0;  // `by_others`: the fraction of the core that other programs took
 };
 // Returns the time of a launch, given its number and whether another core measures meanwhile.
-using Times = std::function<Answer(std::size_t number, bool is_concurrent)>;
+using Times = std::function<TestAnswer(std::size_t number, bool is_concurrent)>;
 
 struct Script {
   std::map<std::string, Times> benchmarks;
@@ -39,7 +39,7 @@ class Core : public Launcher {
     const std::size_t number = is_calibration ? 0 : script_.launches[task.base.name]++;
     script_.concurrent_launches[task.base.name] += !is_calibration && is_concurrent_;
     script_.batches[task.base.name] = task.batches;
-    Answer answer = script_.benchmarks.at(task.base.name)(number, is_concurrent_);
+    TestAnswer answer = script_.benchmarks.at(task.base.name)(number, is_concurrent_);
     if (is_calibration) answer.seconds *= script_.calibration_factor;
     Launch launch;
     launch.round = round;
@@ -117,10 +117,10 @@ class TimedAlone : public testing::Test {
   Listener* active_listener_ = &listener_;
 };
 
-Answer scattered(std::size_t number) { return {1 + 0.1 * double(number % 3)}; }
+TestAnswer scattered(std::size_t number) { return {1 + 0.1 * double(number % 3)}; }
 
 TEST_F(TimedAlone, ThreeLaunchesSufficeIfTheyAgree) {
-  script_.benchmarks["steady"] = [](std::size_t number, bool) { return Answer{1 + 0.001 * double(number)}; };
+  script_.benchmarks["steady"] = [](std::size_t number, bool) { return TestAnswer{1 + 0.001 * double(number)}; };
   script_.benchmarks["wild"] = [](std::size_t number, bool) { return scattered(number); };
   time();
   EXPECT_EQ(script_.launches["steady"], 2u) << "and the trial";
@@ -132,8 +132,8 @@ TEST_F(TimedAlone, EstimateIncludesFullStartupForTheLastBenchmark) {
   arm_.listing.takes_several = true;
   arm_.listing.start_s = 4;
   for (int i = 0; i < 9; ++i)
-    script_.benchmarks["steady" + std::to_string(i)] = [](std::size_t, bool) { return Answer{0.001}; };
-  script_.benchmarks["wild"] = [](std::size_t number, bool) { return Answer{0.001 * scattered(number).seconds}; };
+    script_.benchmarks["steady" + std::to_string(i)] = [](std::size_t, bool) { return TestAnswer{0.001}; };
+  script_.benchmarks["wild"] = [](std::size_t number, bool) { return TestAnswer{0.001 * scattered(number).seconds}; };
   struct : Listener {
     void show(double, double left, const std::string& now) override {
       if (!now.starts_with("trying")) left_s.push_back(left);
@@ -147,7 +147,7 @@ TEST_F(TimedAlone, EstimateIncludesFullStartupForTheLastBenchmark) {
 }
 
 TEST_F(TimedAlone, CalibrationCountsIfALaunchAgreesWithIt) {
-  script_.benchmarks["a"] = [](std::size_t, bool) { return Answer{1}; };
+  script_.benchmarks["a"] = [](std::size_t, bool) { return TestAnswer{1}; };
   const auto trials = [&] {
     const std::vector<Launch> launches = store_->launches(session_.id());
     return std::ranges::count_if(launches, [](const Launch& launch) { return launch.round < 0; });
@@ -164,7 +164,7 @@ TEST_F(TimedAlone, CalibrationCountsIfALaunchAgreesWithIt) {
 
 TEST_F(TimedAlone, TargetOnlyBenchmarksAreRefinedOnDemand) {
   for (const char* name : {"far", "near"}) {
-    script_.benchmarks[name] = [](std::size_t number, bool) { return Answer{1 + 0.01 * double(number)}; };
+    script_.benchmarks[name] = [](std::size_t number, bool) { return TestAnswer{1 + 0.01 * double(number)}; };
   }
   std::size_t queries = 0;
   still_unclear_ = [&] {
@@ -178,7 +178,7 @@ TEST_F(TimedAlone, TargetOnlyBenchmarksAreRefinedOnDemand) {
 }
 
 TEST_F(TimedAlone, LongBatchesAreTimedOnceIfARoughAnswerSuffices) {
-  script_.benchmarks["long"] = [](std::size_t, bool) { return Answer{8}; };
+  script_.benchmarks["long"] = [](std::size_t, bool) { return TestAnswer{8}; };
   time(0, "own", rough);
   EXPECT_EQ(script_.batches["long"], 1);
   time();
@@ -186,14 +186,14 @@ TEST_F(TimedAlone, LongBatchesAreTimedOnceIfARoughAnswerSuffices) {
 }
 
 TEST_F(TimedAlone, ARequestedNumberOfLaunchesIsKept) {
-  script_.benchmarks["steady"] = [](std::size_t, bool) { return Answer{1}; };
+  script_.benchmarks["steady"] = [](std::size_t, bool) { return TestAnswer{1}; };
   time(5);
   EXPECT_EQ(stored(), std::pair(std::size_t(5), std::size_t(0)));
 }
 
 TEST_F(TimedAlone, ABenchmarkSlowedByANeighbourIsMeasuredAlone) {
-  script_.benchmarks["memory"] = [](std::size_t, bool is_concurrent) { return Answer{is_concurrent ? 1.3 : 1}; };
-  script_.benchmarks["other"] = [](std::size_t, bool) { return Answer{1}; };
+  script_.benchmarks["memory"] = [](std::size_t, bool is_concurrent) { return TestAnswer{is_concurrent ? 1.3 : 1}; };
+  script_.benchmarks["other"] = [](std::size_t, bool) { return TestAnswer{1}; };
   time();
   EXPECT_EQ(script_.concurrent_launches["memory"], 1u) << "once is enough to see it";
   for (const Launch& launch : store_->launches(session_.id())) {
@@ -203,7 +203,7 @@ TEST_F(TimedAlone, ABenchmarkSlowedByANeighbourIsMeasuredAlone) {
 }
 
 TEST_F(TimedAlone, DisturbedLaunchesAreRepeated) {
-  script_.benchmarks["a"] = [](std::size_t number, bool) { return number == 0 ? Answer{2, 0.5} : Answer{1}; };
+  script_.benchmarks["a"] = [](std::size_t number, bool) { return number == 0 ? TestAnswer{2, 0.5} : TestAnswer{1}; };
   clock_ = wall_clock;
   time();
   EXPECT_TRUE(store_->findings(session_.id()).empty());
@@ -212,7 +212,7 @@ TEST_F(TimedAlone, DisturbedLaunchesAreRepeated) {
 
 TEST_F(TimedAlone, PersistentDisturbanceIsKeptAndReported) {
   clock_ = wall_clock;
-  for (const char* name : {"a", "b"}) script_.benchmarks[name] = [](std::size_t, bool) { return Answer{2, 0.5}; };
+  for (const char* name : {"a", "b"}) script_.benchmarks[name] = [](std::size_t, bool) { return TestAnswer{2, 0.5}; };
   time();
   const std::vector<Finding> findings = store_->findings(session_.id());
   ASSERT_EQ(findings.size(), 1u);
@@ -224,14 +224,14 @@ TEST_F(TimedAlone, PersistentDisturbanceIsKeptAndReported) {
 }
 
 TEST_F(TimedAlone, CpuTimeIgnoresOtherPrograms) {
-  script_.benchmarks["a"] = [](std::size_t, bool) { return Answer{1, 0.5}; };
+  script_.benchmarks["a"] = [](std::size_t, bool) { return TestAnswer{1, 0.5}; };
   time();
   EXPECT_EQ(stored(), std::pair(std::size_t(3), std::size_t(0)));
 }
 
 TEST_F(TimedAlone, AnUnchangedReferenceIsOnlyCalibrated) {
   double seconds = 1;
-  script_.benchmarks["naive"] = [&](std::size_t, bool) { return Answer{seconds}; };
+  script_.benchmarks["naive"] = [&](std::size_t, bool) { return TestAnswer{seconds}; };
   time(0, "naive");
   EXPECT_EQ(script_.launches["naive"], 2u);
   session_.done();
