@@ -133,11 +133,11 @@ TEST(BenchToml, IsReadAsPeopleTypeIt) {
   EXPECT_THAT(complaint(server + "kind = 'sever'\n"), testing::HasSubstr("not 'sever'"));
 }
 
-const std::string whole =
+const std::string complete_entry =
     "[[acknowledged]]\nbenchmarks = 'agents/*'\nreason = 'safer'\nowner = 'ann'\nlimit = '+12%'\nuntil = 2026-12-31\n";
 
 TEST(Acknowledged, ReadsAll) {
-  const auto read = parse_acknowledgements(whole, "a.toml");
+  const auto read = parse_acknowledgements(complete_entry, "a.toml");
   ASSERT_EQ(read.size(), 1u);
   EXPECT_EQ(read[0].owner, "ann");
   EXPECT_DOUBLE_EQ(read[0].limit, 0.12);
@@ -160,7 +160,7 @@ TEST(Acknowledged, RefusesWhatIsMissingOrMisspelt) {
       {"[[acknowledged]]", "[[acknowleged]]", "did you mean 'acknowledged'?"},
   };
   for (const auto& c : cases) {
-    std::string text = whole;
+    std::string text = complete_entry;
     text.replace(text.find(c.from), std::string(c.from).size(), c.to);
     EXPECT_THAT(complaint(text, true), testing::HasSubstr(c.part)) << text;
   }
