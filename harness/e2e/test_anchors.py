@@ -63,6 +63,14 @@ def test_a_commit_with_the_same_code_takes_the_value_of_the_previous_point(proje
     assert chart(project)["lines"][0]["values"][-2:] == [0, 0]
 
 
+def test_commits_before_the_first_change_have_the_level_of_the_anchor(project):
+    commits = row(project, [1000, 1000, 1000, 1000, 1020])
+    assert project.call("backfill", f"{commits[0]}..HEAD", "--processes", "3").code == 0
+    with sqlite3.connect(project.db) as store:  # The machine was busy during the first run.
+        store.execute("UPDATE sample SET data = ? WHERE launch IN (SELECT id FROM launch WHERE session = 1)", (struct.pack("<d", 1.5e-6),))
+    assert chart(project)["lines"][0]["values"][1:-1] == [0, 0]
+
+
 def test_a_revert_returns_to_the_level_of_its_anchor(project):
     _, culprit = days(project, [1000, 1100])
     project.git("revert", "--no-edit", "HEAD")

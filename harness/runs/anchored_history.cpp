@@ -60,6 +60,14 @@ class Levels {
         entry.ratio = {&comparison, &ratio->second};
       }
     }
+    // Unchanged code is never compared. It has the level of the first anchor, or a single level if it never changed.
+    bool is_unchanged = commits.size() > 1;
+    for (std::size_t i = commits.size(); i-- > 1;) {
+      is_unchanged = is_unchanged && has_previous_code(i);
+      if (has_previous_code(i) && entries_[i].is_base && entries_[i].ratio.value == nullptr)
+        entries_[i - 1].is_base = true;
+    }
+    if (is_unchanged && std::ranges::any_of(entries_, &Entry::was_compared)) entries_[0].is_base = has_ratios_ = true;
   }
 
   bool has_ratios() const { return has_ratios_; }
@@ -79,6 +87,10 @@ class Levels {
     std::optional<Level> level;
   };
 
+  bool has_previous_code(std::size_t position) const {
+    return position > 0 && !commits_[position].code.empty() && commits_[position].code == commits_[position - 1].code;
+  }
+
   std::optional<Level> compute(std::size_t position) {
     const Entry& entry = entries_[position];
     // If pairs with the previous commit refute a jump, the jump came from noise or from another machine.
@@ -88,8 +100,7 @@ class Levels {
       if (const auto& base = of(positions_.at(comparison->base)))
         return Level{base->value + ratio->change, {ratio->change - ratio->lo, ratio->hi - ratio->change}};
     }
-    const std::string& code = commits_[position].code;
-    if (position > 0 && !code.empty() && code == commits_[position - 1].code) {
+    if (has_previous_code(position)) {
       if (const auto& previous = of(position - 1))
         return Level{previous->value, {previous->point.below, previous->point.above}};
     }
