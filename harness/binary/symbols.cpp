@@ -80,7 +80,9 @@ void Symbols::read_functions(const std::string& file) {
       for (const Elf64_Sym& symbol : bytes.table<Elf64_Sym>(section.sh_offset, section.sh_size / sizeof(Elf64_Sym))) {
         if (!is_code(symbol, sections)) continue;
         std::string name = bytes.text(names + symbol.st_name);
-        if (!is_mapping_symbol(name)) functions_.push_back({symbol.st_value, symbol.st_size, std::move(name)});
+        const Elf64_Shdr& code = sections[symbol.st_shndx];
+        if (!is_mapping_symbol(name))
+          functions_.push_back({symbol.st_value, symbol.st_size, code.sh_addr + code.sh_size, std::move(name)});
       }
     }
     if (!functions_.empty()) break;
@@ -101,8 +103,8 @@ std::string Symbols::at(std::uint64_t offset) const {
                                        [](std::uint64_t a, const Function& f) { return a < f.start; });
     if (next == functions_.begin()) return "";
     const Function& found = *std::prev(next);
-    // Assembly functions may have no size. They extend to the next symbol.
-    return found.size == 0 || address - found.start < found.size ? found.name : "";
+    // Assembly functions may have no size. They extend to the next symbol of their section.
+    return address < (found.size == 0 ? found.section_end : found.start + found.size) ? found.name : "";
   }
   return "";
 }

@@ -32,7 +32,7 @@ class Symbols {
 
  private:
   struct Function {
-    std::uint64_t start, size;
+    std::uint64_t start, size, section_end;
     std::string name;
   };
   Symbols() = default;

@@ -42,6 +42,16 @@ std::size_t offset_of_main(const Symbols& symbols, std::size_t size) {
   return 0;
 }
 
+TEST(Symbols, WithoutASizeEndWithTheirSection) {
+  // The jumps into shared libraries follow one of these two, which are only a few instructions long.
+  const Symbols symbols(executable);
+  std::size_t bytes = 0;
+  for (std::size_t offset = fs::file_size(executable); offset-- > 0;)
+    bytes += symbols.at(offset) == "_init" || symbols.at(offset) == "_fini";
+  EXPECT_GT(bytes, 0u);
+  EXPECT_LT(bytes, 100u);
+}
+
 TEST(Symbols, OfAnExecutableAreFoundByTheirPlaceInTheFile) {
   const Symbols symbols(executable);
   const std::size_t size = fs::file_size(executable);
