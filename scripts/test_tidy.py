@@ -96,7 +96,7 @@ def test_only_the_last_line_of_a_header_includes_its_earlier_names(tmp_path, pat
 
 
 def test_installed(tmp_path):
-    files = ANY | {"harness/model/model.h": include("harness/gate/a.h"), "packaging/headers.txt": "# all\nharness/model.h\nkernels/isa/a.h\nharness/lost.h\n"}
+    files = ANY | {"harness/model/model.h": include("harness/gate/a.h"), "packaging/headers.txt": "# all\nharness/model/model.h\nkernels/isa/a.h\nharness/lost.h\n"}
     lost, included = tidy.installed(tree(tmp_path, files))
     assert "harness/lost.h isn't there" in lost and "harness/gate/a.h isn't installed" in included
     files |= {"harness/lost.h": HEAD, "harness/model/model.h": HEAD, "packaging/headers.txt": "harness/model/model.h\n"}
