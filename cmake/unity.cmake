@@ -8,7 +8,7 @@
 option(SWARMPERF_UNITY "Compile several sources at once, except those that are being edited" OFF)
 
 # words_of_file(<names> <words> <file>): what its unnamed namespace declares, and what the file uses outside of comments and
-# texts. `name=` is a declaration, `name(` a call, and `name` any other use. A variable only conflicts with declarations,
+# texts. `name=` is a declaration, `name(` a call, and `name` any other use. A variable only conflicts with declarations and calls,
 # because those who use its name have one of their own. Declarations begin in the first column, as clang-format has it.
 function(words_of_file names words file)
   file(READ ${file} text)
@@ -38,12 +38,10 @@ function(words_of_file names words file)
       string(REGEX REPLACE " (final|:) .*" "" line "${line}")
       if(line MATCHES "([A-Za-z_0-9]+) *(\\(?)$")
         set(name ${CMAKE_MATCH_1})
-        list(APPEND declared ${name}=)
+        list(APPEND declared ${name}= ${name}\()
         list(APPEND all ${name}=)
-        if(CMAKE_MATCH_2)
-          list(APPEND declared ${name}\()
-        elseif(line MATCHES "^\n(struct|class|enum|union) ")
-          list(APPEND declared ${name} ${name}\()
+        if(NOT CMAKE_MATCH_2 AND line MATCHES "^\n(struct|class|enum|union) ")
+          list(APPEND declared ${name})
         endif()
       endif()
     endforeach()
