@@ -70,7 +70,7 @@ TEST(LoadOutput, HasTheRequestsAndErrorsOfEachTool) {
 
 TEST(LoadOutput, IsStillCheckedForErrorsIfAPatternCountsTheRequests) {
   const LoadReport report =
-      read_load_output(std::string(1'000'000, 'x') + "\nsent 7\nNon-2xx responses: 1\n", R"(sent (\d+))");
+      read_load_output(std::string(1'000'000, 'x').append("\nsent 7\nNon-2xx responses: 1\n"), R"(sent (\d+))");
   EXPECT_EQ(report.requests, 7);
   EXPECT_EQ(report.errors, "Non-2xx responses: 1");
 }
