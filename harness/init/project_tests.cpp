@@ -15,9 +15,11 @@
 #include "harness/languages/cpp/init/make_dry_run.h"
 #include "harness/languages/cpp/init/make_targets.h"
 #include "harness/languages/javascript/init/npm_package.h"
+#include "harness/languages/python/init/python_dependencies.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/shell.h"
 #include "harness/support/whole_file.h"
+#include "harness/versions/python_installer.h"
 
 namespace setup {
 namespace {
@@ -81,14 +83,27 @@ OwnTests ctest_tests(std::vector<std::string> cmake_arguments) {
 }
 
 OwnTests pytest_tests(const ProjectFileList& files, bool have_benchmarks) {
-  const PythonSetup python_setup = candidate_python_setups(files).front();
-  const auto has_module = [](const std::string& name) { return shell("python3 -c 'import " + name + "'").exit == 0; };
+  // A project with a lock file keeps its packages out of the user's Python, so its tests run where its benchmarks do.
+  std::string python = fmt::format("{}/bin/python", python_environment_folder);
+  const auto has_module = [&](const std::string& name) {
+    return shell(python + " -c 'import " + name + "'").exit == 0;
+  };
+  std::vector<PythonSetup> own_setups;
+  if (python_lock_tool() != "pip" && has_module("pytest")) {
+    std::vector<std::string> tools;
+    for (const std::string plugin : {"benchmark", "codspeed"}) {
+      if (has_module("pytest_" + plugin)) tools.push_back("pytest-" + plugin);
+    }
+    tools.emplace_back("pytest");
+    own_setups = own_environment_setups(files, tools);
+  }
+  if (own_setups.empty()) python = "python3";
+  const PythonSetup python_setup = own_setups.empty() ? candidate_python_setups(files).front() : own_setups.front();
   OwnTests tests = {python_setup.commands};
-  tests.commands.push_back((python_setup.path == "." ? "" : fmt::format("env PYTHONPATH={} ", python_setup.path)) +
-                           "python3 -m pytest");
+  tests.commands.push_back((python_setup.path == "." ? "" : python_setup.env_prefix()) + python + " -m pytest");
   if (!has_module("pytest")) {
     tests.problem = "pytest is not installed: python3 -m pip install pytest";
-  } else if (!python_setup.commands.empty()) {
+  } else if (own_setups.empty() && !python_setup.commands.empty()) {
     tests.problem = "the package has to be compiled first";
   } else if (have_benchmarks && has_module("pytest_benchmark")) {
     tests.commands.back() += " --benchmark-disable";  // each benchmark runs once, as a test
