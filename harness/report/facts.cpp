@@ -196,17 +196,6 @@ json index_entry_of(const ReportData& report) {
           {"machine", s.machine.machine_class}};
 }
 
-// Nothing is proven while a session runs, but a benchmark looks changed if its whole interval is beyond the tolerance.
-std::vector<Verdict> provisional_verdicts(std::vector<Verdict> verdicts) {
-  for (Verdict& v : verdicts) {
-    if (v.verdict != VerdictKind::unsure || !v.lo || !v.hi) continue;
-    const double tolerance = stats::tolerance_on_scale(v.tolerance, v.series.kind, v.base_median.value_or(0));
-    if (*v.lo > tolerance) v.verdict = VerdictKind::slower;
-    if (*v.hi < -tolerance) v.verdict = VerdictKind::faster;
-  }
-  return verdicts;
-}
-
 // Returns a sentence such as "The change edits `spelling`."
 std::string edits_text(const Session& s) {
   const std::vector<std::string> names = parse_session_details(s).edited_functions;
@@ -228,11 +217,10 @@ json no_facts(const std::string& headline, const std::string& why) {
 
 json facts_so_far(Store& store, const Session& session, const std::vector<Verdict>& interim,
                   const std::vector<Verdict>& confirmations) {
-  const std::vector<Verdict> verdicts = provisional_verdicts(interim);
   ReportData report{.store = &store,
                     .sessions = store.sessions(),
                     .measured = {session, store.launches(session.id)},
-                    .verdicts = verdicts};
+                    .verdicts = interim};
   report.find_platforms();
   json page = common_facts(report.is_comparison() ? "comparison" : "run", {.is_served = true});
   page["kicker"] = {visible(compared_versions_text(session)), trend::day_text(session.started_ns)};
@@ -248,14 +236,14 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
                                        number_of(std::size_t(v.pairs), "pair"));
       }
     }
-    const bool is_changed = std::any_of(verdicts.begin(), verdicts.end(), [](const Verdict& v) {
+    const bool is_changed = std::any_of(interim.begin(), interim.end(), [](const Verdict& v) {
       return v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster;
     });
     append_headline(page,
-                    verdicts.empty() ? "Nothing is compared yet"
-                    : is_changed     ? "So far: " + summary(verdicts)
-                                     : "Nothing looks slower so far",
-                    tone_of(Result::none, verdicts));
+                    interim.empty() ? "Nothing is compared yet"
+                    : is_changed    ? "So far: " + summary(interim)
+                                    : "Nothing looks slower so far",
+                    tone_of(Result::none, interim));
     if (!confirmations.empty()) append_headline(page, "; checking again");
     add_supporting_sentence(page, edits_text(session));
     if (is_changed && confirmations.empty())

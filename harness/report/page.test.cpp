@@ -268,7 +268,7 @@ TEST_F(Page, ShowsProvisionalSlowdownsDuringASession) {
   }
   Verdict v;
   v.series.benchmark = name_;
-  v.verdict = VerdictKind::unsure;
+  v.verdict = VerdictKind::slower;
   v.tolerance = 0.05;
   v.change = std::log(1.46), v.lo = std::log(1.4), v.hi = std::log(1.5);
   v.series.lane = "node";
@@ -276,9 +276,9 @@ TEST_F(Page, ShowsProvisionalSlowdownsDuringASession) {
   EXPECT_EQ(page["title"], "So far: BM_Parse is 46 % slower");
   EXPECT_EQ(page["grounds"][0], "The change edits `parse`.");
   EXPECT_EQ(page["results"][0]["about"], "node") << "it's measured natively, too";
-  v.lo = std::log(1.01);
+  v.verdict = VerdictKind::unsure;
   EXPECT_EQ(facts_so_far(*store_, store_->sessions()[0], {v}, {})["title"], "Nothing looks slower so far")
-      << "it may be within the tolerance";
+      << "the page has no rule of its own";
 }
 
 TEST_F(Page, MergesEphemeralHostsIntoOneLine) {
