@@ -2,6 +2,7 @@
 #include <elf.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -12,6 +13,8 @@
 #include "harness/layouts/libraries.h"
 #include "harness/layouts/linked_code.h"
 #include "harness/pairing/launcher.h"
+#include "harness/pairing/pairs.h"
+#include "harness/pairing/time_left.h"
 #include "harness/process/opened_files.h"
 #include "harness/support/error.h"
 
@@ -78,6 +81,28 @@ Task with_brief_launches(Task task) {
   task.measured_s *= double(min_batches) / double(task.batches);
   task.batches = min_batches;
   return task;
+}
+
+OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& event, const Launcher* launcher,
+                         Deadline end) {
+  if (!event) return {};
+  return [tasks, &event, launcher, end](PairedTask& current, std::span<const Launch> pair) {
+    rescale_planned_costs(tasks);
+    double done_s = 0;
+    std::vector<RemainingWork> rest;
+    for (const PairedTask* task : tasks) {
+      const std::size_t done_pairs = task->pairs.size(), total = std::max(task->wanted, task->expected);
+      done_s += task->pair_s * double(done_pairs);
+      if (task->failure.empty() && done_pairs < total)
+        rest.push_back(remaining_work(*task, double(total - done_pairs)));
+    }
+    double left_s = time_left(rest, true);
+    if (launcher != nullptr) {
+      const double launch_s = current.pair_s * double(current.together * current.cores);  // runs to its end
+      left_s = std::min(left_s, std::max(seconds_until(*launcher, end), launch_s));
+    }
+    event(current, pair, done_s / (done_s + left_s + 1e-9), left_s);
+  };
 }
 
 const std::string& SuiteFiles::hash_for_java(const std::string& file) { return hash_for(SuiteKind::jmh, file); }

@@ -395,11 +395,13 @@ PairedResults measure_peak_memory(std::vector<Task> tasks, const ComparisonConte
   std::vector<PairedTask*> programs;
   for (BenchmarkState& state : results.states) programs.push_back(&state.measured);
   const Deadline end = after(tools.launcher, limit.left_s());
-  const PairEvent on_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
+  const Deadline start = tools.launcher.now();
+  take_pairs(programs, tools.launcher, context.random, end, [&](PairedTask& task, std::span<const Launch> pair) {
     tools.store.add(context.session.id(), pair);
-    tools.listener.show(done, left_s, task.name());
-  };
-  take_pairs(programs, tools.launcher, context.random, end, progress_callback(programs, on_pair, &tools.launcher, end));
+    const double spent_s = seconds_since(tools.launcher, start);
+    const double left_s = std::min(estimated_duration_s(results.states, 0), std::max(0.0, limit.left_s()));
+    tools.listener.show(spent_s / (spent_s + left_s + 1e-9), left_s, task.name());
+  });
   return results;
 }
 

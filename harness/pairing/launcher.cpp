@@ -2,12 +2,16 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sched.h>
 #include <sys/ioctl.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cmath>
 #include <future>
+#include <thread>
 #include <utility>
 
 #include "harness/model/platforms.h"
@@ -18,7 +22,6 @@
 #include "harness/pairing/pairs.h"
 #include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
-#include "harness/pairing/short_slices.h"
 #include "harness/process/background_load.h"
 #include "harness/process/machine.h"
 #include "harness/process/pipe.h"
@@ -29,6 +32,30 @@
 
 namespace harness {
 namespace {
+
+// Two processes only share their noise if they change places more often than the core's speed changes, but the kernel
+// lets each run for milliseconds. A thread that keeps waking up on their core makes the scheduler choose again each
+// time. That needs no privilege, and if a scheduler ignores it, pairs are only noisier.
+
+// Processes on the core change places every quarter of a millisecond while this object lives.
+class ShortSlices {
+ public:
+  explicit ShortSlices(int core);
+
+ private:
+  std::jthread sleeper_;
+};
+
+ShortSlices::ShortSlices(int core)
+    : sleeper_([core](const std::stop_token& stop) {
+        constexpr std::chrono::microseconds slice(250);
+        cpu_set_t cores;
+        CPU_ZERO(&cores);
+        CPU_SET(std::size_t(core), &cores);
+        if (sched_setaffinity(0, sizeof cores, &cores) != 0) return;
+        prctl(PR_SET_TIMERSLACK, 1);
+        while (!stop.stop_requested()) std::this_thread::sleep_for(slice);
+      }) {}
 
 constexpr double calibration_time_s = 0.01;
 constexpr std::int64_t min_batches_per_launch = 3;

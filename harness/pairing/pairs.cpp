@@ -319,28 +319,6 @@ void rescale_planned_costs(std::span<PairedTask* const> tasks) {
   }
 }
 
-OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& event, const Launcher* launcher,
-                         Deadline end) {
-  if (!event) return {};
-  return [tasks, &event, launcher, end](PairedTask& current, std::span<const Launch> pair) {
-    rescale_planned_costs(tasks);
-    double done_s = 0;
-    std::vector<RemainingWork> rest;
-    for (const PairedTask* task : tasks) {
-      const std::size_t done_pairs = task->pairs.size(), total = std::max(task->wanted, task->expected);
-      done_s += task->pair_s * double(done_pairs);
-      if (task->failure.empty() && done_pairs < total)
-        rest.push_back(remaining_work(*task, double(total - done_pairs)));
-    }
-    double left_s = time_left(rest, true);
-    if (launcher != nullptr) {
-      const double launch_s = current.pair_s * double(current.together * current.cores);  // runs to its end
-      left_s = std::min(left_s, std::max(seconds_until(*launcher, end), launch_s));
-    }
-    event(current, pair, done_s / (done_s + left_s + 1e-9), left_s);
-  };
-}
-
 const Sample& primary_sample(const Launch& launch) {
   const auto found =
       std::find_if(launch.samples.begin(), launch.samples.end(), [](const Sample& s) { return s.series.primary; });
