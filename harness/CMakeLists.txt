@@ -335,7 +335,8 @@ target_link_options(scripted_times PRIVATE -static -fno-sanitize=all)  # it star
 # Of the files that read them alone, for the same reason as above.
 set_source_files_properties(impact/reachability.test.cpp binary/trapped_copy.test.cpp binary/symbols.test.cpp
                             process/conformance.test.cpp process/shared_core.test.cpp process/fair_clock/clock.test.cpp
-                            formats/adapters/adapters.test.cpp formats/adapters/adapter_requests.test.cpp PROPERTIES
+                            formats/adapters/adapters.test.cpp formats/adapters/adapter_requests.test.cpp
+                            screens/golden.test.cpp PROPERTIES
   COMPILE_DEFINITIONS "SWARMPERF_BINARIES=\"${CMAKE_BINARY_DIR}\";SWARMPERF_SOURCES=\"${CMAKE_SOURCE_DIR}\"")
 add_dependencies(harness_tests stranger odd_names habits odd_suite swarmperf-control clock_probe
                  waits_first old_versions cannot_wait libjvm)

@@ -149,19 +149,13 @@ std::string unchanged_text(const std::vector<Verdict>& verdicts) {
   return text + "\n\n";
 }
 
-// Lists the benchmarks that run unchanged code, one per line, because names may contain commas and spaces. The list is
-// capped so that it doesn't bury the measured rows. If all benchmarks run unchanged code, their count is enough.
+// Lists the benchmarks that run unchanged code, one per line, because names may contain commas and spaces.
 std::string unchanged_benchmark_list(const std::vector<Verdict>& verdicts) {
-  constexpr std::size_t max_listed = 10;
   std::string names;
-  std::size_t count = 0;
   for (const Verdict& v : verdicts) {
-    if (runs_unchanged_code(v) && ++count <= max_listed) names += "    " + visible_name(v.series.benchmark) + "\n";
+    if (runs_unchanged_code(v)) names += "    " + visible_name(v.series.benchmark) + "\n";
   }
-  if (count == 0 || (count > 1 && count == verdicts.size())) return "";
-  if (count > max_listed) names += fmt::format("    and {} more\n", count - max_listed);
-  return fmt::format("{}  {} unchanged code:\n{}\n", verdict_word(Shown::same),
-                     count == 1 ? "this one runs" : "these run", names);
+  return names.empty() ? "" : fmt::format("{}  because of unchanged code:\n{}\n", verdict_word(Shown::same), names);
 }
 
 // Returns the findings that aren't shown elsewhere. Coverage notes appear right below the answer, and allocation
@@ -193,10 +187,11 @@ class FoldedRows {
     if (counts_.empty()) return "";
     std::string out;
     for (const auto& [word, occurrences] : counts_) {
-      out += fmt::format("{}  {} benchmarks{}\n", verdict_word(word), occurrences,
-                         word == Shown::unsure ? ", which need more time" : ", within their tolerance");
+      out += fmt::format("{}  {} benchmarks{} ({} shows them)\n", verdict_word(word), occurrences,
+                         word == Shown::unsure ? ", which need more time" : ", within their tolerance",
+                         is_stored ? "swarmperf report" : "--json");
     }
-    return out + (is_stored ? "See every value: swarmperf report\n\n" : "--json shows every value\n\n");
+    return out + "\n";
   }
 
  private:
@@ -216,21 +211,20 @@ class FoldedRows {
 // Shows the function, line and commit of each slowdown whose cause is known. A cause that several benchmarks share is
 // printed once.
 std::string causes_text(const std::vector<Finding>& findings) {
-  std::string out;
-  std::map<std::string, std::string> benchmark_by_location;
+  const auto place_of = [](const Cause& cause) { return visible(cause.function + ", " + location_text(cause)); };
+  std::vector<Cause> causes;
+  std::map<std::string, std::size_t> count_by_place;
   for (const Finding& finding : findings) {
     const std::optional<Cause> cause = cause_in(finding);
-    if (!cause || cause->function.empty()) continue;
-    const std::string name = visible_name(cause->benchmark);
-    const std::string location = visible(cause->function + ", " + location_text(*cause));
-    const auto [first, is_new] = benchmark_by_location.try_emplace(location, name);
-    if (!is_new) {
-      out += fmt::format("Cause of {}: the same as of {}\n\n", name, first->second);
-      continue;
-    }
-    out += fmt::format("Cause of {}:\n    {} {}\n", name, share_text(*cause), location);
-    if (!cause->line_text.empty()) out += "        " + visible(cause->line_text) + "\n";
-    if (cause->commit) out += "    " + visible(commit_text(*cause)) + "\n";
+    if (cause && !cause->function.empty() && ++count_by_place[place_of(*cause)] == 1) causes.push_back(*cause);
+  }
+  std::string out;
+  for (const Cause& cause : causes) {
+    const std::size_t others = count_by_place[place_of(cause)] - 1;
+    out += fmt::format("Cause of {}{}:\n    {} {}\n", visible_name(cause.benchmark),
+                       others == 0 ? "" : fmt::format(" and {} more", others), share_text(cause), place_of(cause));
+    if (!cause.line_text.empty()) out += "        " + visible(cause.line_text) + "\n";
+    if (cause.commit) out += "    " + visible(commit_text(cause)) + "\n";
     out += "\n";
   }
   return out;
@@ -315,9 +309,10 @@ std::string as_text(const ComparisonResult& result, bool all_notes) {
                   {""}},
                  rows) +
            "\n";
-  out += causes_text(result.findings) + folded.text(result.session.id != 0) + unchanged_benchmark_list(verdicts);
+  out += folded.text(result.session.id != 0) + (all_notes ? unchanged_benchmark_list(verdicts) : "") +
+         causes_text(result.findings);
   std::string coverage_text;
-  const bool shows_background = all_notes || is_any_unsure(verdicts);
+  const bool shows_background = all_notes || result.exits.front() == Exit::no_verdict;
   for (const Finding& f : other_findings(result)) {
     if (!shows_background && is_background_note(f)) continue;
     if (const std::optional<Cause> cause = cause_in(f); !cause || cause->function.empty()) out += finding_line(f);

@@ -18,8 +18,8 @@ std::vector<harness::Exit> exits_of(const harness::ComparisonResult& compared);
 // others.
 std::vector<harness::Finding> merge_similar_findings(const std::vector<harness::Finding>& findings);
 
-// Notes that only explain how long the comparison took are left out, unless `all_notes` is set or a benchmark is
-// unsure.
+// Unless `all_notes` is set, unchanged benchmarks are only counted, and notes that explain how long the comparison took
+// only appear if it has no verdict.
 std::string as_text(const harness::ComparisonResult& compared, bool all_notes = false);
 nlohmann::json json_of(const harness::ComparisonResult& compared);
 std::string as_json(const harness::ComparisonResult& compared);

@@ -37,7 +37,7 @@ std::string text_with(VerdictKind verdict, const std::string& note, int benchmar
   return as_text(compared);
 }
 
-TEST(VerdictScreen, PrintsBackgroundNotesOnlyIfAskedOrUnsure) {
+TEST(VerdictScreen, PrintsBackgroundNotesOnlyIfAskedOrWithoutAVerdict) {
   ComparisonResult compared = passed_gate();
   compared.findings = {notices::takes_turns("BM_Sum", "it has threads"), notices::no_self_check("")};
   EXPECT_THAT(as_text(compared), Not(HasSubstr("N060")));
@@ -45,6 +45,8 @@ TEST(VerdictScreen, PrintsBackgroundNotesOnlyIfAskedOrUnsure) {
   EXPECT_THAT(as_text(compared, true), HasSubstr("N060"));
   EXPECT_THAT(as_json(compared), HasSubstr("N060"));
   compared.verdicts.emplace_back().verdict = VerdictKind::unsure;
+  EXPECT_THAT(as_text(compared), Not(HasSubstr("N060")));
+  compared.exits = {Exit::no_verdict};
   EXPECT_THAT(as_text(compared), HasSubstr("N060"));
 }
 
@@ -87,25 +89,6 @@ TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {
     EXPECT_EQ(text.find("same  40 benchmarks, within") == std::string::npos, has_rows) << text;
     EXPECT_EQ(text.find("unsure  40 benchmarks, which need more time") == std::string::npos, has_rows) << text;
   }
-}
-
-TEST(VerdictScreen, ListsOnlyTheFirstFewUnchangedBenchmarks) {
-  ComparisonResult compared = passed_gate();
-  for (int i = 0; i < 40; ++i) {
-    Verdict& v = compared.verdicts.emplace_back();
-    v.series.benchmark = fmt::format("b{:02}", i);
-    v.verdict = VerdictKind::same;
-    v.unmeasured = Unmeasured::unchanged_code;
-  }
-  EXPECT_THAT(as_text(compared), Not(HasSubstr("b00"))) << "the number says enough if it's all of them";
-  for (const VerdictKind kind : {VerdictKind::missing, VerdictKind::added}) {
-    Verdict& v = compared.verdicts.emplace_back();
-    v.series.benchmark = text_of(kind);
-    v.verdict = kind;
-  }
-  EXPECT_THAT(as_text(compared), HasSubstr("    b08\n    b09\n    and 30 more\n"));
-  EXPECT_THAT(as_text(compared),
-              HasSubstr("40 of 42 benchmarks run unchanged code; none was measured, 1 is missing, 1 is new"));
 }
 
 TEST(VerdictScreen, MergesNotesThatApplyToManyBenchmarks) {
