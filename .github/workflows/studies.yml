@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        study: [unchanged, planted, moved, doubling]
+        study: [moved, doubling]
     steps:
       - name: install git
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
@@ -45,7 +45,7 @@ jobs:
           - {name: six_projects, command: "six_projects.py --sources https://github.com"}
           - {name: planted_causes, command: "planted/causes.py --sources https://github.com"}
           - {name: costs, command: generated/costs.py}
-          - {name: gate_time, command: generated/gate_time.py}
+          - {name: verdicts, command: generated/verdicts.py --runs 5}
           - {name: kept_builds, command: "kept_builds.py --sources https://github.com"}
           - name: plain_sizes
             command: plain_sizes.py --sources https://github.com --commits b9fd30b c6faf07 6921e4f d261d27 811835f 421cf02 7411357

@@ -114,11 +114,14 @@ def set_up(options: argparse.Namespace, project: Project, work: Path) -> Reposit
     return repository
 
 
-def first_launch_s(database: Path) -> float | None:
-    """Returns when the first pair began, in seconds since the epoch."""
+def stored_facts(database: Path, started_s: float) -> Run:
+    """Reads the gate's results from its database, which leaves its output free for the screen that users see."""
     with contextlib.closing(sqlite3.connect(database)) as store:
-        (started_ns,) = store.execute("SELECT min(started_ns) FROM launch WHERE side != 'solo'").fetchone()
-    return None if started_ns is None else float(started_ns) * 1e-9
+        (first_ns,) = store.execute("SELECT min(started_ns) FROM launch WHERE side != 'solo'").fetchone()
+        results = store.execute("SELECT verdict, pairs FROM verdict WHERE session = 1").fetchall()
+        causes = [json.loads(facts) for (facts,) in store.execute("SELECT facts FROM finding WHERE code = 'N070'")]
+    return {"first_pair_s": first_ns and round(first_ns * 1e-9 - started_s, 1), "results": len(results), "measured": sum(pairs > 0 for _, pairs in results),
+            "unsure": sum(verdict == "unsure" for verdict, _ in results), "causes": [{key: c[key] for key in ("file", "function", "line")} for c in causes]}
 
 
 def timed_gate(options: argparse.Namespace, repository: Repository, branch: str) -> Run:
@@ -126,21 +129,18 @@ def timed_gate(options: argparse.Namespace, repository: Repository, branch: str)
     for trials in list((repository.work / "cache").glob("*/*/*.traces")):
         shutil.rmtree(trials)
     command = [*options.around.split(), "timeout", "--preserve-status", "--signal", "INT", str(options.give_up), str(study.TOOL),
-               "gate", "--base", "main", "--head", branch, "--json", *options.gate.split()]
+               "gate", "--base", "main", "--head", branch, *options.gate.split()]
     with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile("w+") as output:
         database, started_s = Path(folder) / "results.db", time.time()
         with subprocess.Popen(command, cwd=repository.folder, env=os.environ | repository.environment | {"SWARMPERF_DB": str(database)},
                               stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.PIPE, text=True, errors="replace") as gate:
             log = [(round(time.time() - started_s, 1), line.rstrip()) for line in gate.stderr or ()]
         seconds = round(time.time() - started_s, 1)
-        first_s = first_launch_s(database) if database.exists() else None
+        facts = stored_facts(database, started_s)
         output.seek(0)
         printed = output.read()
-    results = json.loads(printed).get("results", []) if printed.startswith("{") else []
     failure_s = next((at for at, line in log if FAILURE_LINE.search(line)), seconds if gate.returncode == 1 else None)
-    return {"code": gate.returncode, "seconds": seconds, "first_pair_s": first_s and round(first_s - started_s, 1), "failure_s": failure_s,
-            "results": len(results), "measured": sum(bool(row["pairs"]) for row in results), "unsure": sum(row["verdict"] == "unsure" for row in results),
-            "causes": [row["cause"] for row in results if row["cause"]], "log": [f"{at} s  {line}" for at, line in log]}
+    return {"code": gate.returncode, "seconds": seconds, "failure_s": failure_s, **facts, "screen": printed, "log": [f"{at} s  {line}" for at, line in log]}
 
 
 def names_cause(run: Run, repository: Repository, project: Project) -> bool:

@@ -1,5 +1,5 @@
 """Tests counting allocations without Valgrind. The counts are shown next to the time, and judged if they're a selected metric. The
-suites come from ci/studies/allocations.py, and make one extra allocation in each operation if EXTRA=1."""
+suites come from ci/studies/fixture/allocating, and make one extra allocation in each operation if EXTRA=1."""
 
 import shutil
 import subprocess

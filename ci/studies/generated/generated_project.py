@@ -1,4 +1,4 @@
-"""Small projects with generated benchmarks, for nine benchmark tools. Each has the branches `main` and `change`."""
+"""Small projects with generated benchmarks, for six benchmark tools. Each has the branches `main` and `change`."""
 from __future__ import annotations
 
 import argparse
@@ -6,7 +6,6 @@ import hashlib
 import json
 import shutil
 import sys
-import time
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Mapping
@@ -32,13 +31,12 @@ class Tool:
     run: str
     alone: str = ""  # This command measures only the benchmark NAME, for 2 s, and `mean` finds the mean in its output. RUN stands for `run`.
     mean: str = ""
-    only_first: str = ""  # For slow tools: arguments that select only the first benchmark. The total time is extrapolated from it.
     lock: str = "true"  # This command writes the lock file.
 
 
-def cmake(libraries: str, *more_sources: str) -> str:
+def cmake(libraries: str) -> str:
     return (f"cmake_minimum_required(VERSION 3.20)\nproject(shop CXX)\nfind_package({libraries.split('::')[0]} REQUIRED)\n"
-            f"add_executable(shop_bench bench.cpp shop.cpp {' '.join(more_sources)})\ntarget_link_libraries(shop_bench {libraries} pthread)\n")
+            f"add_executable(shop_bench bench.cpp shop.cpp)\ntarget_link_libraries(shop_bench {libraries} pthread)\n")
 
 
 def cargo(dependency: str) -> dict[str, str]:
@@ -54,7 +52,6 @@ IGNORED = "/build*\n/target\n/plain\nnode_modules\n__pycache__\n.pytest_cache\n.
 CMAKE_BUILD = "cmake -B build -G Ninja -DCMAKE_BUILD_TYPE=Release && cmake --build build"
 CARGO_BUILD, CARGO_RUN = "cargo bench --bench speed --no-run", "cargo bench --bench speed --"
 NPM_INSTALL = "npm install --prefer-offline --no-audit --no-fund"
-CATCH = "#define CATCH_CONFIG_ENABLE_BENCHMARKING\n#include <catch2/catch.hpp>\n"
 
 TOOLS = {
     "google": Tool(
@@ -62,9 +59,6 @@ TOOLS = {
         "unsigned NAME();\nstatic void BM_NAME(benchmark::State& state) { for (auto _ : state) benchmark::DoNotOptimize(NAME()); }\nBENCHMARK(BM_NAME);",
         "BENCHMARK_MAIN();", CMAKE_BUILD, "build/shop_bench", "RUN --benchmark_min_time=2 --benchmark_filter=NAME",
         r"BM_(?P<name>\w+) +(?P<number>[\d.]+) ns"),
-    "catch2": Tool(
-        sources.CPP, {"CMakeLists.txt": cmake("Catch2::Catch2", "main.cpp"), "main.cpp": "#define CATCH_CONFIG_MAIN\n" + CATCH}, "bench.cpp", CATCH,
-        'unsigned NAME();\nTEST_CASE("NAME", "[benchmark]") { BENCHMARK("all") { return NAME(); }; }', "", CMAKE_BUILD, "build/shop_bench"),
     "go": Tool(
         sources.GO, {"go.mod": "module example.org/shop\n\ngo 1.21\n"}, "shop_test.go", 'package shop\n\nimport "testing"\n\nvar sink uint32',
         "func Benchmark_NAME(b *testing.B) { for i := 0; i < b.N; i++ { sink += NAME() } }", "", "go test -vet off -c -o plain",
@@ -81,25 +75,17 @@ TOOLS = {
         "await bench.run();\nfor (const task of bench.tasks) console.log(`${task.name}: ${task.result.latency.mean} ms`);",
         NPM_INSTALL, "node bench/shop.js", "sed '/^bench.add/{/NAME/!d}' bench/shop.js > bench/alone.js && node bench/alone.js --longer",
         r"(?P<name>\w+): (?P<number>\S+) (?P<unit>ms)", lock=NPM_INSTALL),
-    "vitest": Tool(
-        sources.JAVASCRIPT, npm("vitest bench --run", vitest="3.2.4"), "bench/shop.bench.js",
-        "import { bench } from 'vitest';\nimport * as shop from '../src/index.js';", "bench('NAME', () => { globalThis.sink = shop.NAME(); });", "",
-        NPM_INSTALL, "node_modules/.bin/vitest bench --run", lock=NPM_INSTALL),
     "divan": Tool(
         sources.RUST, cargo('divan = { version = "=0.1.21", default-features = false }'), "benches/speed.rs", "fn main() { divan::main(); }",
         "#[divan::bench]\nfn NAME() -> u64 { shop::NAME() }", "", CARGO_BUILD, CARGO_RUN, "RUN --min-time 2 NAME",
         r"─ (?P<name>\w+) +(?:[\d.]+ \w+ +│ ){3}(?P<number>[\d.]+) (?P<unit>\w+)", lock="cargo generate-lockfile"),
-    "criterion": Tool(
-        sources.RUST, cargo('criterion = { version = "=0.5.1", default-features = false }'), "benches/speed.rs", "fn all(c: &mut criterion::Criterion) {",
-        '    c.bench_function("NAME", |b| b.iter(shop::NAME));', "}\ncriterion::criterion_group!(benches, all);\ncriterion::criterion_main!(benches);",
-        CARGO_BUILD, CARGO_RUN, only_first="NAME", lock="cargo generate-lockfile"),
     "jmh": Tool(
         sources.JAVA, {"pom.xml": POM}, "src/main/java/shop/ShopBenchmark.java", "package shop;\npublic class ShopBenchmark {",
         "  @org.openjdk.jmh.annotations.Benchmark public int NAME() throws Exception { return Shop.NAME(); }", "}",
         "mvn --batch-mode --quiet compile dependency:copy-dependencies",
         "java -Djmh.ignoreLock=true -cp 'target/classes:target/dependency/*' org.openjdk.jmh.Main",
         "RUN -bm avgt -tu ns -f 1 -wi 1 -w 1s -i 1 -r 2s NAME",
-        r"ShopBenchmark\.(?P<name>\w+) +avgt +(?P<number>[\d.]+) +ns/op", only_first="NAME"),
+        r"ShopBenchmark\.(?P<name>\w+) +avgt +(?P<number>[\d.]+) +ns/op"),
 }
 
 
@@ -114,11 +100,11 @@ def arguments(description: str | None, choices: Mapping[str, object]) -> argpars
 class Project(Repository):
     """`versions` maps each benchmark's name to its expressions before and after the change. No name may be a substring of another."""
 
-    def __init__(self, work: Path, tool: Tool, versions: Mapping[str, tuple[str, str]], changes_all_code: bool = False) -> None:
+    def __init__(self, work: Path, tool: Tool, versions: Mapping[str, tuple[str, str]]) -> None:
         self.tool, self.names = tool, list(versions)
         benchmarks = "\n".join([tool.head, *(tool.each.replace("NAME", name) for name in versions), tool.tail, ""])
         self.before = {".gitignore": IGNORED, **tool.files, tool.path: benchmarks, **tool.library.files({n: v[0] for n, v in versions.items()}, 1)}
-        self.after = tool.library.files({n: v[1] for n, v in versions.items()}, 2 if changes_all_code else 1)
+        self.after = tool.library.files({n: v[1] for n, v in versions.items()}, 1)
         # A project from an earlier run is only reused if it has the same files, and was completely set up.
         self.ready = work / f"ready_{hashlib.sha256(repr((self.before, self.after)).encode()).hexdigest()[:12]}"
         if not self.ready.exists():
@@ -141,22 +127,10 @@ class Project(Repository):
             self.shell(self.tool.build, self.fresh_clone(branch, f"plain_{branch}"))
         self.ready.touch()
 
-    def build_for_gate(self, options: argparse.Namespace) -> None:
-        """Gates one benchmark, so that swarmperf builds both versions. This is redone if the swarmperf binary changes, as its builds may differ."""
-        program = hashlib.sha256(study.TOOL.read_bytes()).hexdigest()
-        if self.ready.read_text() != program:
-            self.gate(options, "main", "change", "--all", "--filter", self.names[0], "--db", str(self.work / "first.db"))
-            self.ready.write_text(program)
-
     def plain_means(self, branch: str) -> dict[str, float]:
         """Runs each benchmark in a process of its own, because a heap grown by an earlier benchmark would hide its page faults."""
         commands = [self.tool.alone.replace("NAME", name).replace("RUN", self.tool.run) for name in self.names]
         return dict(times_in(self.shell(" && ".join(commands), self.work / f"plain_{branch}"), self.tool.mean))
-
-    def plain_seconds(self, branch: str) -> float:
-        started_s = time.monotonic()
-        self.shell(f"{self.tool.run} {self.tool.only_first.replace('NAME', self.names[0])}", self.work / f"plain_{branch}")
-        return (time.monotonic() - started_s) * (len(self.names) if self.tool.only_first else 1)
 
     def by_name(self, answer: dict) -> dict[str, dict]:
         """Returns the gate's result for each benchmark. Names are matched as substrings, because tools add prefixes and suffixes."""
