@@ -53,7 +53,7 @@ RUNTIME = {
     "tuning": "",
     "js": "scheduler economy",
 }
-# Who may include whom outside the harness; a folder may always include itself. The longest prefix counts.
+# This lists the allowed includes outside the harness; a folder may always include itself. The longest prefix counts.
 MAY_INCLUDE = {
     "harness/bench": [],  # Suites link it, so it's no part of the engine.
     "kernels": ["kernels/isa"],

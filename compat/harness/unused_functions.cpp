@@ -36,7 +36,7 @@ std::vector<std::string> programs_in(const std::string& folder) {
   return found;
 }
 
-// What a program loads from below `folder`, as paths from there.
+// Returns the relative paths of the libraries that a program loads from below `folder`.
 std::vector<std::string> loaded_from(const std::string& folder, const std::string& program) {
   std::vector<std::string> found;
   for (const fs::path& path : loaded_by(program)) {

@@ -69,6 +69,7 @@ def test_the_build_installs_the_lock_file_and_the_job_its_tool(theirs: Any, tool
     config = tomllib.loads(config_of(theirs.folder))
     assert config["build"]["commands"][-1].replace("'", "").endswith(command) and ".venv-bench/bin/python -m pytest" in config["suite"][0]["command"]
     assert f"pip install {tool} " in job and f'python-version: "3.{sys.version_info.minor}"' in job and "/tmp/python" not in job
+    assert config["try"]["checks"] == [*config["build"]["commands"], ".venv-bench/bin/python -m pytest --benchmark-disable"]
 
 
 @pytest.mark.usefixtures("with_python")

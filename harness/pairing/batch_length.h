@@ -11,7 +11,7 @@ bool has_plain_run(const Task& usual);
 // Returns the task as one unbroken run of about `seconds`, without any noise reduction.
 Task as_plain_run(Task usual, double seconds);
 
-// Like as_plain_run(), but for a run of milliseconds, in which both versions change places often (short_slices.h).
+// Like as_plain_run(), but for a run of milliseconds, in which both versions change places often (launcher.cpp).
 Task as_short_run(Task usual, double seconds);
 
 // Returns the length that as_plain_run() was given.

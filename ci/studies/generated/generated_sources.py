@@ -4,7 +4,6 @@ A benchmark is one expression that's the same in every language. It adds up call
 
     spin(n)               computes for about n nanoseconds
     rare(slot, every, n)  calls spin(n) once in `every` calls; each caller needs its own slot, from 0 to 7
-    mark(slot)            sets a process-wide flag, so that marked(slot) returns 1 instead of 0
     nap()                 sleeps for 0.3 ms
     in_thread(n)          waits for another thread to call spin(n)
     child()               starts a process and waits for it
@@ -41,8 +40,6 @@ __attribute__((noipa)) unsigned spin(unsigned n) {
   return s;
 }
 unsigned rare(int slot, unsigned every, unsigned n) { return ++counts[slot] % every ? 0 : spin(n); }
-unsigned mark(int slot) { return counts[slot] = 1; }
-unsigned marked(int slot) { return counts[slot]; }
 unsigned nap() { return usleep(300); }
 unsigned in_thread(unsigned n) {
   pthread_t thread;
@@ -91,8 +88,6 @@ func rare(slot int, every, n uint32) uint32 {
     if counts[slot]++; counts[slot]%every != 0 { return 0 }
     return spin(n)
 }
-func mark(slot int) uint32 { counts[slot] = 1; return 1 }
-func marked(slot int) uint32 { return counts[slot] }
 func nap() uint32 { time.Sleep(300 * time.Microsecond); return 0 }
 func in_thread(n uint32) uint32 {
     result := make(chan uint32)
@@ -133,13 +128,6 @@ def rare(slot, every, n):
     counts[slot] += 1
     return 0 if counts[slot] % every else spin(n)
 
-def mark(slot):
-    counts[slot] = 1
-    return 1
-
-def marked(slot):
-    return counts[slot]
-
 def nap():
     time.sleep(0.0003)
     return 0
@@ -174,8 +162,6 @@ function spin(n) {
   return s;
 }
 function rare(slot, every, n) { return ++counts[slot] % every ? 0 : spin(n); }
-function mark(slot) { return counts[slot] = 1; }
-function marked(slot) { return counts[slot]; }
 function nap() { return Atomics.wait(shared, 1, 0, 0.3).length; }
 function in_thread(n) {
   if (!worker) {
@@ -212,8 +198,6 @@ static KEPT: std::sync::Mutex<std::collections::VecDeque<Box<[u64; 8]>>> = std::
 #[inline(never)]
 fn spin(n: u64) -> u64 { (0..black_box(n) as u32).fold(START, |s: u32, i| s.wrapping_mul(31) ^ i).into() }
 fn rare(slot: usize, every: u64, n: u64) -> u64 { if (COUNTS[slot].fetch_add(1, Relaxed) + 1) % every != 0 { 0 } else { spin(n) } }
-fn mark(slot: usize) -> u64 { COUNTS[slot].store(1, Relaxed); 1 }
-fn marked(slot: usize) -> u64 { COUNTS[slot].load(Relaxed) }
 fn nap() -> u64 { std::thread::sleep(std::time::Duration::from_micros(300)); 0 }
 fn in_thread(n: u64) -> u64 { std::thread::spawn(move || spin(n)).join().unwrap() }
 fn child() -> u64 { std::process::Command::new("true").status().unwrap().success().into() }
@@ -242,8 +226,6 @@ class Shop {
     return s;
   }
   static int rare(int slot, int every, int n) { return ++counts[slot] % every != 0 ? 0 : spin(n); }
-  static int mark(int slot) { return counts[slot] = 1; }
-  static int marked(int slot) { return counts[slot]; }
   static int nap() { java.util.concurrent.locks.LockSupport.parkNanos(300_000); return 0; }
   static int in_thread(int n) throws Exception {
     Thread thread = new Thread(() -> sink = spin(n));
