@@ -22,7 +22,7 @@ struct ExitText {
 constexpr ExitText exit_texts[] = {
     {Exit::ok, "done; gate: nothing was shown to be slower, or somebody accepted it"},
     {Exit::regression,
-     "gate: a benchmark became slower, and a second measurement confirmed it; targets --check: a tier-1 target is "
+     "gate: a benchmark became slower; targets --check: a tier-1 target is "
      "missed; try: the idea was dropped"},
     {Exit::usage, "wrong option, argument or configuration"},
     {Exit::no_verdict,

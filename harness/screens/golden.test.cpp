@@ -7,6 +7,7 @@
 #include <regex>
 
 #include "harness/compare/conclusion.h"
+#include "harness/gate/unsure.h"
 #include "harness/model/notices.h"
 #include "harness/screens/bisect_screen.h"
 #include "harness/screens/interim_results.h"
@@ -39,7 +40,7 @@ class GoldenScreen : public ::testing::Test {
 
   static void expect_screen(const std::string& name, const std::function<std::string()>& draw) {
     ::testing::internal::CaptureStdout();
-    const std::string text = std::regex_replace(draw(), std::regex("\x1b\\[[0-9;]*m| " SWARMPERF_VERSION), "");
+    const std::string text = std::regex_replace(draw(), std::regex("\x1b\\[[0-9;]*m|- tool: .*\n"), "");
     ::testing::internal::GetCapturedStdout();
     const std::string file = SWARMPERF_SOURCES "/harness/screens/golden/" + name + ".txt";
     if (std::getenv("UPDATE_GOLDEN") != nullptr) write_file(file, text);
@@ -61,6 +62,8 @@ class GoldenScreen : public ::testing::Test {
     v.base_median = 2e-6, v.head_median = 2e-6 * ratio;
     v.change = std::log(ratio), v.lo = *v.change - half_width, v.hi = *v.change + half_width, v.error = 0.01;
     v.pairs = 8;
+    v.pairing = Pairing::twin;
+    v.withholds = kind == VerdictKind::unsure;
     if (kind == VerdictKind::slower) v.confirmed = true;
     return v;
   }
@@ -75,6 +78,8 @@ class GoldenScreen : public ::testing::Test {
     result.verdicts = std::move(verdicts);
     result.verdicts.push_back(unmeasured_row("BM_Unchanged", VerdictKind::same));
     result.findings = {notices::takes_turns("BM_Parse", "it has threads")};
+    result.doubts = gate::withheld_by(result.verdicts, false);
+    result.findings.insert(result.findings.end(), result.doubts.begin(), result.doubts.end());
     result.exits = {exit};
     result.session.conclusion = conclusion_of(result);
     return result;
