@@ -187,7 +187,6 @@ def test_a_faster_version_that_leaves_a_coroutine_unawaited_is_incomparable(proj
     assert result.code == 4 and rows["put"]["verdict"] == "incomparable" and "coroutine 'put' was never awaited" in rows["put"]["note"], result.out
 
 
-@pytest.mark.weekly  # This test starts pytest almost a hundred times. The two tests above cover the verdict and the finding.
 def test_a_function_that_became_a_coroutine_is_incomparable(project):
     pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
     commit(project, {"bench.toml": PYTEST, "shop.py": "def put():\n    return sum(range(9000))\n", "test_shop.py": TEST_PY})

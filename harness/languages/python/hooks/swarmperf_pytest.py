@@ -304,9 +304,12 @@ def pytest_runtest_protocol(item: Any, nextitem: Any) -> Iterator[None]:
 
 def pytest_sessionfinish(session: Any) -> None:
     recorder.report()
-    # Summaries and the last collections can take a quarter of a second, and nobody reads them.
+    # Summaries and the last collections can take a quarter of a second, and swarmperf only reads the warnings.
     if session.testsfailed == 0 and session.exitstatus == 0:
         session.config.option.no_summary = True
+        warnings = getattr(session.config.pluginmanager.get_plugin("terminalreporter"), "stats", {}).get("warnings", ())
+        for line in dict.fromkeys(warning.message.split("\n")[0] for warning in warnings):
+            os.write(1, f"\n{line}\n".encode(errors="replace"))
     if hasattr(gc, "freeze"):
         gc.freeze()
     if session.config.getoption("codspeed", False):
