@@ -97,7 +97,7 @@ def test_javascript(ci: Any, manager: str) -> None:
     add(ci, {"package.json": json.dumps(package), ".gitignore": "node_modules\nbuilt.js\n.yarn\n.pnp.*\n",
              "source.js": "export function work() { for (let i = 0; i < 1000; i++) globalThis.sink ^= i; }\n",
              "bench.js": 'import {Bench} from "tinybench";\nimport {work} from "./built.js";\nawait new Bench().add("work", work).run();\n'})
-    run(ci, f"{manager} install")
+    run(ci, f"YARN_ENABLE_IMMUTABLE_INSTALLS=false {manager} install")  # In CI, Yarn refuses to write a lock file.
     had_archives = (ci.folder / ".pnp.cjs").exists()
     if manager == "yarn":  # corepack would download Yarn from outside the registry, so the job uses the installed one.
         (ci.folder.parent / "programs/npm").symlink_to(shutil.which("true") or "")

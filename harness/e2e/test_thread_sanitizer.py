@@ -1,12 +1,13 @@
 """Runs the commands that use threads with a swarmperf that has the thread sanitizer."""
 import os
 import subprocess
+import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
-from conftest import ROOT
+from conftest import BENCH_TOML, ROOT
 from test_cause import SLOW_H, cause_of, commit_branch, refuse
 from test_servers import compare, site  # noqa: F401
 
@@ -37,6 +38,8 @@ def test_a_gate_that_finds_a_cause(project: Any, refused: list[str]) -> None:
 
 
 def test_a_run(project: Any) -> None:
+    for command in tomllib.loads(BENCH_TOML)["build"]["commands"]:
+        subprocess.run(command, shell=True, cwd=project.folder, check=True)
     assert len(project.call("run", "--launches", "2", "--json").json["results"]) == 2
 
 
