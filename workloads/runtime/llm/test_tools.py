@@ -1,5 +1,6 @@
 """Checks that agents with tools lose and repeat nothing when their process is killed and their context fills up, with a fake model and with
-llama.cpp's server. TOOL_STUDY="KILLS AGENTS STEPS" makes both studies larger, which may take an hour."""
+llama.cpp's server. TOOL_STUDY="KILLS AGENTS STEPS" makes both studies larger. The real server gets at most five agents and kills,
+because fifty can take an hour."""
 import os
 import re
 import subprocess
@@ -60,6 +61,7 @@ def test_a_wrong_url_fails_the_study():
 @pytest.mark.skipif(find_server() is None, reason="llama-server is neither on PATH nor in build/llama; scripts/setup installs it with micromamba")
 def test_killed_agents_resume_with_a_real_server():
     with served(context=1536) as url:
-        kills, steps, full = study(*LARGER or ("2", "3", "3"), url)
+        sizes = [str(min(int(count), 5)) for count in LARGER[:2]] + LARGER[2:]
+        kills, steps, full = study(*sizes or ("2", "3", "3"), url)
     assert kills > 0 and steps >= 3 * 3
     assert full > 0 or not LARGER  # The answers are random, so a short study may never fill a context.
