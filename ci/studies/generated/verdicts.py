@@ -23,7 +23,7 @@ VERDICTS = "slower", "faster", "same", "unsure"
 PROJECTS = {
     "google": {"CMakeLists.txt": cmake("benchmark::benchmark"), "bench.cpp": (FIXTURES / "work.cpp").read_text(),
                "shop.cpp": "const int REPEATS = 1;\nint repeats() { return REPEATS; }\n"},
-    "pytest": {"shop/__init__.py": (FIXTURES / "work.py").read_text(),
+    "pytest": {"shop/__init__.py": (FIXTURES / "ordinary_work.py").read_text(),
                "benchmarks/test_shop.py": "import pytest\nimport shop\n@pytest.mark.parametrize('name', shop.WORK)\n"
                                           "def test_work(benchmark, name):\n    benchmark(shop.run, name)\n"},
     "vitest": {**npm("vitest bench --run", vitest="3.2.4"), "src/work.js": (FIXTURES / "work.mjs").read_text(),
