@@ -47,7 +47,8 @@ PROJECTS = {
         "for (let planted = 0; planted < 5000; planted++) (globalThis as any).sink ^= planted;", "node_modules/.bin/vitest bench --run src",
         r"(?m)^ +· .*?  +[\d,.]+ +(?:[\d,.]+ +){2}(?P<number>[\d,.]+)", "npm install --prefer-offline --no-audit --no-fund --ignore-scripts"),
     "rust": Project(
-        "KokaKiwi/rust-hex", "5cb1fe8", "src/lib.rs", r"(?m)^ *(?:pub )?fn (?!test_)[^;{]*\{\n", "for planted in 0..300 { core::hint::black_box(planted); }",
+        "KokaKiwi/rust-hex", "5cb1fe8", "src/lib.rs", r"(?m)^ *(?:pub )?fn (?!test_)(?:[^;{]|; )*\{\n",
+        "for planted in 0..300 { core::hint::black_box(planted); }",
         "cargo bench --bench hex -- '/hex$' --warm-up-time 0.05 --measurement-time 0.1 --sample-size 10 --nresamples 2000 --noplot",
         r"time: +\[\S+ \S+ (?P<number>[\d.]+) (?P<unit>\w+) "),
     "java": Project(
