@@ -23,6 +23,9 @@ std::string event(const std::string& text, const std::string& finish = "null") {
   return R"(data: {"choices":[{"delta":{"content":")" + text + R"("},"finish_reason":)" + finish + "}]}\n\n";
 }
 
+// A busy client gets several pieces as one, so a server with `awaits_piece` waits until this count has grown.
+std::atomic<int> pieces_received{0};
+
 // A fake server whose behaviour is selected by keywords in the question, such as "slow".
 struct ModelServer {
   ModelServer() : listener(system) {
@@ -125,8 +128,10 @@ struct ModelServer {
     } else {
       answer += event("good ");
       if (request_contains("slow")) {
+        const int pieces_before = pieces_received;
         co_await client.write(self, std::move(answer), 10s);
         co_await self.sleep(20ms);
+        while (server->awaits_piece && pieces_received == pieces_before) co_await self.sleep(1ms);
         answer.clear();
       }
       answer += event("day", "\"stop\"") + usage + "data: [DONE]\n\n";
@@ -137,6 +142,7 @@ struct ModelServer {
 
   std::string url() const { return "http://127.0.0.1:" + std::to_string(listener.port()) + "/v1/"; }
   std::atomic<int> request_count{0}, concurrent{0}, max_concurrent{0}, disconnects{0};
+  std::atomic<bool> awaits_piece{false};
   std::mutex mutex;
   std::string last;
   System system;
@@ -156,7 +162,10 @@ Outcome ask_with_options(const ModelOptions& options, const std::string& questio
   const LanguageModel model(system, options);
   Outcome outcome;
   system.spawn([&](Context& self) -> Agent {
-    const LanguageModel::Hear on_text = [&](const std::string& piece) { outcome.pieces.push_back(piece); };
+    const LanguageModel::Hear on_text = [&](const std::string& piece) {
+      outcome.pieces.push_back(piece);
+      ++pieces_received;
+    };
     const Prompt prompt{.said = {{"user", question}}, .settings = R"({"temperature": 0})"};
     try {
       outcome.completion = co_await model.ask(self, prompt, timeout, is_streaming ? on_text : nullptr);
@@ -217,6 +226,7 @@ TEST(LanguageModels, UseTlsOnlyWithATrustedCertificate) {
 
 TEST(LanguageModels, StreamTheirAnswer) {
   ModelServer server;
+  server.awaits_piece = true;
   const Outcome outcome = ask(server, "a slow \"question\"", 10s, true, {.key = "secret", .name = "large"});
   EXPECT_EQ(outcome.problem, "");
   EXPECT_THAT(outcome.pieces, testing::ElementsAre("good ", "day"));
