@@ -103,8 +103,8 @@ class Project(Repository):
     def __init__(self, work: Path, tool: Tool, versions: Mapping[str, tuple[str, str]]) -> None:
         self.tool, self.names = tool, list(versions)
         benchmarks = "\n".join([tool.head, *(tool.each.replace("NAME", name) for name in versions), tool.tail, ""])
-        self.before = {".gitignore": IGNORED, **tool.files, tool.path: benchmarks, **tool.library.files({n: v[0] for n, v in versions.items()}, 1)}
-        self.after = tool.library.files({n: v[1] for n, v in versions.items()}, 1)
+        self.before = {".gitignore": IGNORED, **tool.files, tool.path: benchmarks, **tool.library.files({n: v[0] for n, v in versions.items()})}
+        self.after = tool.library.files({n: v[1] for n, v in versions.items()})
         # A project from an earlier run is only reused if it has the same files, and was completely set up.
         self.ready = work / f"ready_{hashlib.sha256(repr((self.before, self.after)).encode()).hexdigest()[:12]}"
         if not self.ready.exists():

@@ -19,13 +19,13 @@ from typing import Mapping
 @dataclass(frozen=True)
 class Library:
     path: str
-    helpers: str  # START is the first value of spin's sum. Changing it changes the code of every benchmark, but not the work.
+    helpers: str
     function: str  # NAME and BODY stand for a benchmark's name and expression.
     end: str = ""
 
-    def files(self, bodies: Mapping[str, str], start: int) -> dict[str, str]:
+    def files(self, bodies: Mapping[str, str]) -> dict[str, str]:
         functions = "".join(self.function.replace("NAME", name).replace("BODY", body) + "\n" for name, body in bodies.items())
-        return {self.path: self.helpers.replace("START", str(start)) + functions + self.end}
+        return {self.path: self.helpers + functions + self.end}
 
 
 CPP = Library("shop.cpp", """#include <spawn.h>
@@ -35,7 +35,7 @@ CPP = Library("shop.cpp", """#include <spawn.h>
 #include <pthread.h>
 static unsigned counts[8];
 __attribute__((noipa)) unsigned spin(unsigned n) {
-  unsigned s = START;
+  unsigned s = 1;
   for (unsigned i = 0; i < n; ++i) s = (s * 31) ^ i;
   return s;
 }
@@ -80,7 +80,7 @@ var next uint16
 
 //go:noinline
 func spin(n uint32) uint32 {
-    s := uint32(START)
+    s := uint32(1)
     for i := uint32(0); i < n; i++ { s = (s * 31) ^ i }
     return s
 }
@@ -119,7 +119,7 @@ counts = [0] * 8
 kept = collections.deque(maxlen=1 << 16)
 
 def spin(n):
-    s = START
+    s = 1
     for i in range(n // 30):
         s ^= i
     return s
@@ -157,7 +157,7 @@ import { Worker } from 'node:worker_threads';
 const counts = new Int32Array(8), kept = new Array(1 << 16).fill(null), shared = new Int32Array(new SharedArrayBuffer(8));
 let next = 0, worker, pages;
 function spin(n) {
-  let s = START;
+  let s = 1;
   for (let i = 0; i < n; i++) s = Math.imul(s, 31) ^ i;
   return s;
 }
@@ -196,7 +196,7 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 static COUNTS: [AtomicU64; 8] = [const { AtomicU64::new(0) }; 8];
 static KEPT: std::sync::Mutex<std::collections::VecDeque<Box<[u64; 8]>>> = std::sync::Mutex::new(std::collections::VecDeque::new());
 #[inline(never)]
-fn spin(n: u64) -> u64 { (0..black_box(n) as u32).fold(START, |s: u32, i| s.wrapping_mul(31) ^ i).into() }
+fn spin(n: u64) -> u64 { (0..black_box(n) as u32).fold(1, |s: u32, i| s.wrapping_mul(31) ^ i).into() }
 fn rare(slot: usize, every: u64, n: u64) -> u64 { if (COUNTS[slot].fetch_add(1, Relaxed) + 1) % every != 0 { 0 } else { spin(n) } }
 fn nap() -> u64 { std::thread::sleep(std::time::Duration::from_micros(300)); 0 }
 fn in_thread(n: u64) -> u64 { std::thread::spawn(move || spin(n)).join().unwrap() }
@@ -221,7 +221,7 @@ class Shop {
   static int sink;
   static sun.misc.Unsafe unsafe;
   static int spin(int n) {
-    int s = START;
+    int s = 1;
     for (int i = 0; i < n; i++) s = (s * 31) ^ i;
     return s;
   }
