@@ -54,6 +54,7 @@ TEST_F(AnswerFirst, PromisesNoFailureIfTheSlowdownIsAcceptedOrASelfCheckFailed) 
 }
 
 TEST_F(AnswerFirst, StopsThereIfAskedToFailFast) {
+  launcher_.interrupts_allocations = true;  // They aren't counted, either.
   const ComparisonResult result = run_gate({.kind = SessionKind::gate, .fail_fast = true});
   EXPECT_EQ(result.exits.front(), Exit::regression);
   EXPECT_EQ(launcher_.pairs, pairs_before_answer_);
@@ -93,6 +94,21 @@ TEST_F(AnswerFirst, ReportsWhatItKnowsAfterASignal) {
   const ComparisonResult resumed = run_gate({.kind = SessionKind::gate, .resume = true});
   EXPECT_EQ(verdict(resumed, "b7").verdict, "slower");
   EXPECT_EQ(store_->verdicts(resumed.session.id).size(), 20u);
+}
+
+TEST_F(AnswerFirst, KeepsItsVerdictsButNeverPassesIfASignalFollowsTheLastPair) {
+  launcher_.interrupts_allocations = true;
+  for (const bool is_slower : {true, false}) {
+    launcher_.benchmarks = {{"a", scattered(1e-3, is_slower ? 3 : 1)}};
+    try {
+      run_gate();
+      FAIL();
+    } catch (const InterruptedComparison& interrupted) {
+      EXPECT_EQ(interrupted.result.session.conclusion.exit, 130);
+      EXPECT_EQ(interrupted.result.session.conclusion.result, is_slower ? Result::slower : Result::stopped);
+      EXPECT_EQ(verdict(interrupted.result, "a").verdict, is_slower ? "slower" : "same");
+    }
+  }
 }
 
 TEST_F(AnswerFirst, FailsAFarSlowerBenchmarkEvenIfTimeRunsOut) {

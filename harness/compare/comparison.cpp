@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <functional>
 #include <iterator>
 #include <limits>
 #include <memory>
@@ -247,6 +248,16 @@ struct ComparisonEvidence {
   std::vector<std::string> steps = {};
   std::optional<Error> interruption = {};
   bool has_failed_fast = false;
+
+  // Runs a step that starts processes. A signal ends it, and skips later steps, but keeps the evidence so far.
+  void unless_interrupted(const std::function<void()>& step) {
+    try {
+      if (!interruption) step();
+    } catch (const Error& error) {
+      if (!error.is_interrupt()) throw;
+      interruption = error;
+    }
+  }
 };
 
 // The parts of the measurement that add_causes() needs.
@@ -260,7 +271,10 @@ struct MeasuredBenchmarks {
 
 ComparisonEvidence measure(const ComparisonContext& context, const ComparisonOptions& options, bool should_count,
                            SelectedBenchmarks& benchmarks, const StoppingRule* rule, MeasuredBenchmarks& measured) {
-  const auto& [request, sides, policy, tools, random, wanted, session] = context;
+  const Request& request = context.request;
+  const VersionPair& sides = context.sides;
+  const Policy& policy = context.policy;
+  Tools& tools = context.tools;
   const Shard& shard = options.shard;
   const bool timed = measures_time(policy.metrics), compares_memory = measures_memory(policy.metrics);
   std::vector<Task> tasks = std::move(benchmarks.matched.tasks);
@@ -332,7 +346,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const ComparisonOpt
   if (should_count) {
     const Effort effort;
     const double limit_s = (timed ? counting_share : 1) * budget_s.value_or(0);
-    counted = count_both({tools, session.id(), effort, random, limit_s, !tasks.empty()}, policy, sides,
+    counted = count_both({tools, context.session.id(), effort, context.random, limit_s, !tasks.empty()}, policy, sides,
                          request.measuring.lanes, benchmarks.selection);
   }
   const Deadline timing_start = tools.launcher.now();
@@ -362,40 +376,43 @@ ComparisonEvidence measure(const ComparisonContext& context, const ComparisonOpt
     if (!state.steps.empty())
       collected.steps.push_back(fmt::format("{}: {}", state.name(), fmt::join(state.steps, "; ")));
     collected.diagnostics.add(check_server(collected.evidence.back(), state.measured, policy));
-    if (paired.interruption) continue;  // No process can start any more.
-    collected.diagnostics.add(check_suspicious_speedup(collected.evidence.back(), state.measured.task,
-                                                       state.measured.pairs, sides, policy, tools.launcher));
+    collected.unless_interrupted([&] {
+      collected.diagnostics.add(check_suspicious_speedup(collected.evidence.back(), state.measured.task,
+                                                         state.measured.pairs, sides, policy, tools.launcher));
+    });
     if (const auto note = alignment_note(state, collected.evidence.back().changed_functions))
       collected.diagnostics.add(*note);
   }
   if (compares_memory) add(judge_memory(paired.states, policy));
   add(impact.evidence());
   add(std::move(counted.evidence));
-  if (paired.interruption) {
+  collected.unless_interrupted([&] {
+    const bool judges_allocations = std::ranges::count(policy.metrics, Metric::allocations) > 0;
+    if (rule == nullptr && (judges_allocations || !paired.has_failed_fast)) {
+      const AllocationInput input{paired.states, selected, seconds_since(tools.launcher, timing_start), limit.left_s()};
+      collected.diagnostics.add(compare_allocations(input, context, collected.evidence));
+    }
+    skip_empty_benchmarks(collected.evidence, selected, policy);
+    locate(collected.evidence, benchmarks.head_arms, sides.renames);
+    measured.measuring_s = seconds_since(tools.launcher, measuring_start);
+    collected.diagnostics.add(run_late_checks({sides, benchmarks.base_arms, benchmarks.head_arms, selected,
+                                               timed ? not_skipped : selected, collected.evidence, policy, max_cores},
+                                              tools));
+    const bool has_slowdown = std::ranges::any_of(collected.evidence, [&](const gate::Evidence& one) {
+      return gate::decide(one, context.policy, today()).verdict == VerdictKind::slower;
+    });
+    if (request.pair.empty() && shard.of == 1 && timed && rule == nullptr && !has_slowdown) {
+      const double limit_s = std::max(10.0, std::min(measured.measuring_s, limit.left_s()));
+      for (const Finding& note : find_untimed_functions(sides, impact, not_skipped, tools.launcher, limit_s))
+        collected.diagnostics.add(collected.coverage_notes.emplace_back(note));
+    }
+    if (request.pair.empty() && shard.of == 1)
+      collected.changed_files = account_for_changes(sides.base, sides.head, selected, not_skipped);
+  });
+  if (collected.interruption) {
     for (const Cause& cause : paired.causes) collected.diagnostics.add(finding_of(cause));
-    return collected;
   }
   measured.causes = std::move(paired.causes);
-  if (rule == nullptr) {
-    const AllocationInput input{paired.states, selected, seconds_since(tools.launcher, timing_start), limit.left_s()};
-    collected.diagnostics.add(compare_allocations(input, context, collected.evidence));
-  }
-  skip_empty_benchmarks(collected.evidence, selected, policy);
-  locate(collected.evidence, benchmarks.head_arms, sides.renames);
-  measured.measuring_s = seconds_since(tools.launcher, measuring_start);
-  collected.diagnostics.add(run_late_checks({sides, benchmarks.base_arms, benchmarks.head_arms, selected,
-                                             timed ? not_skipped : selected, collected.evidence, policy, max_cores},
-                                            tools));
-  const bool has_slowdown = std::ranges::any_of(collected.evidence, [&](const gate::Evidence& one) {
-    return gate::decide(one, context.policy, today()).verdict == VerdictKind::slower;
-  });
-  if (request.pair.empty() && shard.of == 1 && timed && rule == nullptr && !has_slowdown) {
-    const double limit_s = std::max(10.0, std::min(measured.measuring_s, limit.left_s()));
-    for (const Finding& note : find_untimed_functions(sides, impact, not_skipped, tools.launcher, limit_s))
-      collected.diagnostics.add(collected.coverage_notes.emplace_back(note));
-  }
-  if (request.pair.empty() && shard.of == 1)
-    collected.changed_files = account_for_changes(sides.base, sides.head, selected, not_skipped);
   for (BenchmarkState& state : paired.states) {
     if (!state.is_control && !state.measured.pairs.empty()) measured.tasks.push_back(std::move(state.measured));
   }

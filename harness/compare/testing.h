@@ -40,8 +40,9 @@ class ScriptedLauncher final : public Launcher {
   Times unchanged = [](std::size_t) { return std::pair(1e-6, 1e-6); };
   // Instructions per operation of base and head. If it's empty, the launcher can't count.
   std::map<std::string, std::array<double, 2>> instructions;
-  double planted = 1.1;          // the self-check's slowdown factor
-  std::size_t interrupt_at = 0;  // the pair that a signal interrupts; 0: none
+  double planted = 1.1;                 // the self-check's slowdown factor
+  std::size_t interrupt_at = 0;         // the pair that a signal interrupts; 0: none
+  bool interrupts_allocations = false;  // A signal arrives after the last pair.
   std::size_t pairs = 0, listed = 0;
   double takes_s = pair_s;
   std::map<std::string, double> longer;  // extra factor on a pair's duration that calibration misses
@@ -157,6 +158,11 @@ class ScriptedLauncher final : public Launcher {
       counted.back().counts.instructions = instructions.at(task.base.name)[side];
     }
     return counted;
+  }
+
+  bool count_allocations(AllocationRound&) override {
+    if (interrupts_allocations) throw Error(Exit::interrupted, "interrupted");
+    return false;
   }
 
   std::vector<Launcher*> untimed_places() override {
