@@ -50,6 +50,8 @@ if(SWARMPERF_UNITY OR NOT with_tests)
   target_precompile_headers(harness PRIVATE ${read_by_most})
 endif()
 set_source_files_properties(support/common_templates.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# The search for steps spends its time in loops that need vector instructions, which batches with -O1 don't get.
+set_source_files_properties(trend/levels.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS $<$<CONFIG:Release>:-O3>)
 
 # store/schema/*.sql are the one place where the schema is written; the executable carries their texts, in order.
 file(GLOB schema_files CONFIGURE_DEPENDS store/schema/*.sql)
