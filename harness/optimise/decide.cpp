@@ -19,7 +19,7 @@ using harness::VerdictKind;
 namespace {
 
 constexpr std::size_t total_pairs = 16;
-constexpr std::size_t usual_pairs = 12;  // typical for a kept idea, on any machine (docs/validation.md)
+constexpr std::size_t usual_pairs = 12;  // typical for a kept idea, on any machine
 
 // Returns the largest gain that the confidence interval allows.
 double highest_gain(const Verdict& v) {

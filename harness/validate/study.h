@@ -1,4 +1,4 @@
-// The simulation study: the tables of docs/validation.md as values. One seed makes all of it; a table's cells draw from
+// The simulation study: the tables of `validate` as values. One seed makes all of it; a table's cells draw from
 // seeds of their own, so that a longer table does not change the others.
 #pragma once
 
