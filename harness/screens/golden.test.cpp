@@ -136,6 +136,18 @@ TEST_F(GoldenScreen, FailingGate) {
   expect_screen("comment", [&] { return markdown(as_page(result), 60000); });
 }
 
+TEST_F(GoldenScreen, AFailingGateKeepsNotesThatDontChangeItsVerdictForExplain) {
+  ComparisonResult result =
+      gate_with(Exit::regression, {slower_, measured_row("BM_Lex", VerdictKind::unsure, 1.08, 0.1)});
+  result.exits.push_back(Exit::no_verdict);
+  result.findings.push_back({.code = "N131", .subject = "BM_Parse", .text = "a note"});
+  EXPECT_NE(as_text(result).find("BM_Lex"), std::string::npos);
+  for (const char* part : {"W160", "N131", "--budget"}) {
+    EXPECT_EQ(as_text(result).find(part), std::string::npos) << part;
+    EXPECT_NE(as_text(result, true).find(part), std::string::npos) << part;
+  }
+}
+
 TEST_F(GoldenScreen, GatesThatCantJudge) {
   const Verdict unsure = measured_row("BM_Parse", VerdictKind::unsure, 1.08, 0.1);
   expect_screen("gate_no_verdict", [&] { return as_text(gate_with(Exit::no_verdict, {unsure})); });

@@ -14,6 +14,7 @@
 #include "harness/compare/edited_benchmarks.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
+#include "harness/model/notices.h"
 #include "harness/runs/session_details.h"
 #include "harness/screens/next_steps.h"
 #include "harness/text/allocation_text.h"
@@ -230,10 +231,10 @@ std::string causes_text(const std::vector<Finding>& findings) {
   return out;
 }
 
-// Returns whether a finding only explains why the comparison took as long as it did, or why an optional count is
-// missing. A warning that limits what a pass proves must never be listed here.
+// Returns whether a finding only explains how the comparison measured, why it took as long as it did, or why an
+// optional count is missing. A warning that limits what a pass proves must never be listed here.
 bool is_background_note(const Finding& finding) {
-  static const std::set<std::string> codes = {"N050", "N060", "N081", "W125", "W193"};
+  static const std::set<std::string> codes = {"N050", "N060", "N081", "N131", "W125", "W193"};
   return finding.urgency == Urgency::note && codes.contains(finding.code);
 }
 
@@ -313,7 +314,11 @@ std::string as_text(const ComparisonResult& result, bool all_notes) {
          causes_text(result.findings);
   std::string coverage_text;
   const bool shows_background = all_notes || result.exits.front() == Exit::no_verdict;
+  // A slowdown decides the gate, whatever the unsure benchmarks would show. The table still lists them.
+  const bool is_decided =
+      !all_notes && result.session.kind == SessionKind::gate && result.exits.front() == Exit::regression;
   for (const Finding& f : other_findings(result)) {
+    if (is_decided && f.code == notices::undecided_gate.code) continue;
     if (!shows_background && is_background_note(f)) continue;
     if (const std::optional<Cause> cause = cause_in(f); !cause || cause->function.empty()) out += finding_line(f);
   }
@@ -331,7 +336,7 @@ std::string as_text(const ComparisonResult& result, bool all_notes) {
   // Results that were recorded elsewhere can't be measured for longer.
   const bool has_no_verdict =
       std::find(result.exits.begin(), result.exits.end(), Exit::no_verdict) != result.exits.end();
-  if (has_no_verdict && result.session.id != 0) out += hints_for_unsure(verdicts);
+  if (has_no_verdict && !is_decided && result.session.id != 0) out += hints_for_unsure(verdicts);
   return out;
 }
 
