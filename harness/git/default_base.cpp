@@ -132,7 +132,6 @@ std::optional<ForkPoint> newest_fork_point(const std::string& root, const std::v
                                            const std::string& head) {
   std::optional<ForkPoint> newest, fork_at_head;
   for (const std::string& branch : branches) {
-    if (git("rev-parse --verify --quiet " + quoted(branch), root).exit != 0) continue;
     const ShellResult base = git("merge-base HEAD " + quoted(branch), root);
     if (base.exit != 0) continue;
     if (base.output == head && branch.starts_with("refs/heads/")) {  // HEAD might not be pushed yet.

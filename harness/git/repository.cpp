@@ -198,8 +198,8 @@ Checkout Repository::resolve(const std::string& ref) {
                                                  : "list them: git branch -a, git tag"));
   }
   found.commit = commit.output;
-  found.tree = user_git("rev-parse " + found.commit + "^{tree}", "reading " + ref);
-  found.commit_time_s = std::stoll(user_git("show -s --format=%ct " + found.commit, "reading " + ref));
+  std::istringstream(user_git("show -s --format='%T %ct' " + found.commit, "reading " + ref)) >> found.tree >>
+      found.commit_time_s;
   found.submodules = submodules_of(root_, found.tree, clone_, objects_);
   return found;
 }

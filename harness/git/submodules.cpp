@@ -24,11 +24,12 @@ class SubmoduleFinder {
   // Adds what `tree` of `outer` names, and what is inside of it; `path` leads there from the root.
   void add(const std::string& tree, const Clone& outer, const std::string& path) {
     const Environment at = environment_of(outer);
-    const std::map<std::string, std::string> names = names_in(tree, at);
+    std::map<std::string, std::string> names;
     const std::string listing = "ls-tree -r -z " + tree + " | grep -z '^160000 '";  // MODE TYPE ID<tab>PATH
     for (const std::string& line : split_at_nul(git(listing, root_, at, 3600, Command::Keep::whole).output)) {
       const std::size_t tab = line.find('\t'), id = line.rfind(' ', tab) + 1;
       const std::string inside = line.substr(tab + 1), commit = line.substr(id, tab - id);
+      if (names.empty()) names = names_in(tree, at);
       const auto name = names.find(inside);
       const Clone clone = clone_with(commit, outer, path + inside, name == names.end() ? inside : name->second);
       found.push_back({path + inside, commit, clone});

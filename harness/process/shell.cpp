@@ -1,6 +1,7 @@
 #include "harness/process/shell.h"
 
 #include <algorithm>
+#include <cctype>
 #include <chrono>
 #include <condition_variable>
 #include <cstdlib>
@@ -8,6 +9,7 @@
 #include <fstream>
 #include <iterator>
 #include <mutex>
+#include <string_view>
 #include <thread>
 
 #include "harness/process/build_errors.h"
@@ -30,23 +32,30 @@ constexpr const char* of_one_repository[] = {"GIT_DIR",
                                              "GIT_SHALLOW_FILE",
                                              "GIT_GRAFT_FILE"};
 
-std::string without_repository(const std::string& line, const std::map<std::string, std::string>& added) {
-  std::string unset;
-  for (const char* name : of_one_repository) {
-    if (std::getenv(name) && !added.contains(name)) unset += std::string(" ") + name;
-  }
-  return unset.empty() ? line : "unset" + unset + "\n" + line;
-}
-
 Command command_for(const std::string& line, const std::string& folder, const std::map<std::string, std::string>& added,
                     Command::Keep kept) {
   Command command;
-  command.arguments = {"/bin/sh", "-c", without_repository(line, added)};
+  command.arguments = {"/bin/sh", "-c", line};
+  command.removed.assign(std::begin(of_one_repository), std::end(of_one_repository));
   command.folder = folder;
   command.added = added;
   command.output = kept;
   command.without_terminal = true;
   return command;
+}
+
+// Returns whether the shell would only split the line into words and remove its single quotes.
+bool has_only_literal_words(std::string_view line) {
+  constexpr std::string_view punctuation = " %+,-./:=@^_";
+  bool is_quoted = false;
+  for (const char c : line) {
+    if (c == '\'') {
+      is_quoted = !is_quoted;
+    } else if (!is_quoted && !std::isalnum(static_cast<unsigned char>(c)) && punctuation.find(c) == punctuation.npos) {
+      return false;
+    }
+  }
+  return !is_quoted;
 }
 
 ShellResult result_of(const Command& command, double limit_s) {
@@ -95,7 +104,15 @@ std::string last_line_of_log(const std::string& log) {
 
 ShellResult shell(const std::string& line, const std::string& folder, const std::map<std::string, std::string>& added,
                   double limit_s, Command::Keep kept) {
-  return result_of(command_for(line, folder, added, kept), limit_s);
+  Command command = command_for(line, folder, added, kept);
+  // A gate calls git dozens of times, and starting the shell takes a third of each call.
+  if (line.starts_with("exec ") && has_only_literal_words(line) && !added.contains("PATH")) {
+    const std::vector<std::string> words = split_arguments(line);
+    // If the program is missing, callers expect the shell's exit code.
+    if (words.size() > 1 && words[1].find('/') == std::string::npos && found_in_path(words[1]).starts_with('/'))
+      command.arguments.assign(words.begin() + 1, words.end());
+  }
+  return result_of(command, limit_s);
 }
 
 ShellResult shell_for_build(const std::string& line, const std::string& folder,

@@ -11,6 +11,19 @@
 namespace harness {
 namespace {
 
+TEST(Shell, GivesTheSameResultWithAndWithoutTheShell) {
+  for (const std::string words :
+       {"a  b", "'' 'a b'c", R"('$X\ "*')", "$X", R"('it'\''s')", "/de?", "~", "a #b", "a | cat", "'a"}) {
+    const std::string line = "exec printf '[%s]' " + words;
+    const ShellResult direct = shell(line, "/", {{"X", "x"}}), reference = shell(":; " + line, "/", {{"X", "x"}});
+    EXPECT_EQ(direct.output, reference.output) << words;
+    EXPECT_EQ(direct.exit, reference.exit) << words;
+  }
+  EXPECT_EQ(shell("exec no-such-program").exit, 127);
+  EXPECT_EQ(shell("exec /no/such/program").exit, 127);
+  EXPECT_EQ(shell("exec cat", "", {{"PATH", "/nowhere"}}).exit, 127);
+}
+
 TEST(Shell, ShowsTheLastLineOfABuildThatWaits) {
   const TemporaryFolder folder;
   std::string shown;
