@@ -34,10 +34,6 @@ constexpr Notice<std::size_t, std::string> allocations_unsupported{
     {"benchmarks", "why"},
     Urgency::urgent};
 
-bool has_metric(const Policy& policy, Metric metric) {
-  return std::count(policy.metrics.begin(), policy.metrics.end(), metric) > 0;
-}
-
 // Returns why the runtime's allocation counter can't be used for this task, or nothing if it can.
 std::optional<AllocationCount> why_not_launched(const Task& task, bool needs_verdict) {
   const auto unsupported = [](std::string why) {
@@ -70,7 +66,7 @@ void require_countable_benchmark(std::span<const Task> tasks) {
 }
 
 std::vector<AllocationState> allocation_states(std::span<const BenchmarkState> timed, const Policy& policy) {
-  const bool needs_verdicts = has_metric(policy, Metric::allocations);
+  const bool needs_verdicts = has_metric(policy.metrics, Metric::allocations);
   std::vector<const BenchmarkState*> runnable;
   for (const BenchmarkState& state : timed) {
     const bool is_comparable =
@@ -217,7 +213,7 @@ class AllocationVerdicts {
     const bool is_timed = measures_time(context_.policy.metrics);
     // If instructions are a metric, Valgrind has already counted.
     const bool may_start_valgrind =
-        !has_metric(context_.policy, Metric::instructions) && context_.tools.launcher.now() < end;
+        !has_metric(context_.policy.metrics, Metric::instructions) && context_.tools.launcher.now() < end;
     if (!state.failure) {
       gate::Evidence counted = allocation_evidence(state, context_.policy);
       if (!shows_more_allocations(counted)) {
@@ -279,7 +275,7 @@ class AllocationVerdicts {
 // have no verdict.
 AllocationPlan allocation_plan(const AllocationInput& input, const Policy& policy, const Launcher& launcher) {
   constexpr double first_pairs_fraction = 0.1, min_first_pairs_s = 2;
-  if (has_metric(policy, Metric::allocations)) {
+  if (has_metric(policy.metrics, Metric::allocations)) {
     const Deadline end = after(launcher, std::max(input.left_s, counting_share * input.timing_s));
     return {true, end, end};
   }
@@ -295,14 +291,14 @@ std::vector<Finding> compare_allocations(const AllocationInput& input, const Com
   Launcher& launcher = context.tools.launcher;
   PairedResults untimed;
   std::unique_ptr<const FileLock> claim;
-  if (has_metric(policy, Metric::allocations) && !measures_time(policy.metrics)) {
-    if (!has_metric(policy, Metric::instructions)) require_countable_benchmark(input.selected);
+  if (has_metric(policy.metrics, Metric::allocations) && !measures_time(policy.metrics)) {
+    if (!has_metric(policy.metrics, Metric::instructions)) require_countable_benchmark(input.selected);
     if (policy.metrics.size() == 1)  // no other step has claimed a core
       claim = launcher.claim_cores(1, [&](const std::string& line) { context.tools.listener.say(line); });
     untimed = calibrate_benchmarks({input.selected.begin(), input.selected.end()}, trying_share * input.left_s,
                                    context.tools, context.random);
     // Instruction counting has already reported the benchmarks that don't run.
-    if (!has_metric(policy, Metric::instructions))
+    if (!has_metric(policy.metrics, Metric::instructions))
       std::ranges::move(untimed.uncalibrated, std::back_inserter(evidence));
   }
   std::vector<AllocationState> states =

@@ -387,8 +387,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const ComparisonOpt
   add(impact.evidence());
   add(std::move(counted.evidence));
   collected.unless_interrupted([&] {
-    const bool judges_allocations = std::count(policy.metrics.begin(), policy.metrics.end(), Metric::allocations) > 0;
-    if (rule == nullptr && (judges_allocations || !paired.has_failed_fast)) {
+    if (rule == nullptr && (has_metric(policy.metrics, Metric::allocations) || !paired.has_failed_fast)) {
       const AllocationInput input{paired.states, selected, seconds_since(tools.launcher, timing_start), limit.left_s()};
       collected.diagnostics.add(compare_allocations(input, context, collected.evidence));
     }

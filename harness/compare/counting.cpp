@@ -209,7 +209,7 @@ bool counts_something(const Launcher& launcher, std::span<const Word<Metric>> me
 }
 
 bool counts_instructions(const Launcher& launcher, std::span<const Word<Metric>> metrics) {
-  return std::count(metrics.begin(), metrics.end(), Metric::instructions) > 0 && counts_something(launcher, metrics);
+  return has_metric(metrics, Metric::instructions) && counts_something(launcher, metrics);
 }
 
 std::optional<gate::Evidence> count_allocations_with_valgrind(const CountingContext& context, const Policy& policy,

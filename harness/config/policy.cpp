@@ -76,13 +76,13 @@ std::vector<Word<Metric>> parse_metrics(const std::vector<std::string>& metrics,
   return {metrics.begin(), metrics.end()};
 }
 
-bool measures_time(std::span<const Word<Metric>> metrics) {
-  return std::find(metrics.begin(), metrics.end(), Metric::time) != metrics.end();
+bool has_metric(std::span<const Word<Metric>> metrics, Metric metric) {
+  return std::find(metrics.begin(), metrics.end(), metric) != metrics.end();
 }
 
-bool measures_memory(std::span<const Word<Metric>> metrics) {
-  return std::find(metrics.begin(), metrics.end(), Metric::memory) != metrics.end();
-}
+bool measures_time(std::span<const Word<Metric>> metrics) { return has_metric(metrics, Metric::time); }
+
+bool measures_memory(std::span<const Word<Metric>> metrics) { return has_metric(metrics, Metric::memory); }
 
 std::string date_text(const Date& date) {
   return fmt::format("{:04}-{:02}-{:02}", int(date.year()), unsigned(date.month()), unsigned(date.day()));

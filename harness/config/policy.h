@@ -72,6 +72,7 @@ std::optional<std::string> old_name(const std::vector<Rename>& renames, const st
 std::string unknown_metric(const std::vector<std::string>& metrics);
 // Converts the list. Throws Error(usage) if unknown_metric() finds a mistake; the message calls the list `what`.
 std::vector<Word<Metric>> parse_metrics(const std::vector<std::string>& metrics, const std::string& what);
+bool has_metric(std::span<const Word<Metric>> metrics, Metric metric);
 bool measures_time(std::span<const Word<Metric>> metrics);
 // Whether to compare the memory of whole programs, which each of their launches reports.
 bool measures_memory(std::span<const Word<Metric>> metrics);
