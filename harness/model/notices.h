@@ -80,7 +80,7 @@ inline constexpr Notice<> no_self_check{"C503", "swarmperf-control is missing, s
 inline constexpr Notice<string> self_check_broke{"C504", "{}", {"why"}, Urgency::withholds};
 inline constexpr Notice<string, Count, Count> self_check_unfinished{
     "C505",
-    "{}: the self-check did not finish in time ({} of {} pairs), so this session is unchecked",
+    "{}: the self-check didn't finish ({} of {} pairs), so this session is unchecked",
     {"check", "pairs", "wanted"}};
 
 // --- what was compared ---
