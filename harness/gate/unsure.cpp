@@ -181,8 +181,10 @@ std::string told_together(std::span<const Verdict* const> same, Remedy remedy, s
 
 std::vector<harness::Finding> withheld_by(std::span<const Verdict> verdicts, bool strict, bool is_gate) {
   std::vector<harness::Finding> findings;
+  const bool has_slowdown =
+      std::ranges::any_of(verdicts, [](const Verdict& v) { return shown_as(v) == harness::Shown::slower; });
   const auto tell = [&](const std::string& subject, const std::string& text, Remedy remedy) {
-    const auto& notice = is_gate ? harness::notices::undecided_gate : harness::notices::undecided;
+    const auto& notice = is_gate && !has_slowdown ? harness::notices::undecided_gate : harness::notices::undecided;
     findings.push_back(notice(subject, std::string(harness::text_of(remedy)), text));
   };
   const bool are_skipped = std::all_of(verdicts.begin(), verdicts.end(),

@@ -194,6 +194,8 @@ TEST(Unsure, SaysWhyAndWhatWouldSettleIt) {
     EXPECT_THAT(findings[0].text, HasSubstr(c.said));
     const auto reported = withheld_by(std::vector{verdict("same"), c.v}, false, false);
     EXPECT_THAT(reported.at(0).text, testing::StartsWith("undecided: ")) << "ab passes and fails nothing";
+    EXPECT_EQ(withheld_by(std::vector{verdict("slower"), c.v}, false).at(0).text, reported[0].text)
+        << "this gate fails";
   }
 }
 
