@@ -1,5 +1,6 @@
 # One library of the engine, one executable of the command line, one of the tests.
 include(${PROJECT_SOURCE_DIR}/packaging/static/prefer.cmake)
+include(${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
 find_package(nlohmann_json REQUIRED)
 find_package(fmt REQUIRED)
 find_package(tomlplusplus REQUIRED)
@@ -56,46 +57,26 @@ set_source_files_properties(trend/levels.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSI
 # store/schema/*.sql are the one place where the schema is written; the executable carries their texts, in order.
 file(GLOB schema_files CONFIGURE_DEPENDS store/schema/*.sql)
 list(SORT schema_files COMPARE NATURAL)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${schema_files})
-set(schema_texts)
-foreach(schema_file ${schema_files})
-  file(READ ${schema_file} schema_text)
-  string(APPEND schema_texts "R\"sql(${schema_text})sql\",\n")
-endforeach()
-file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/schema.cpp CONTENT
-"#include \"harness/store/schema.h\"\nnamespace harness {\nnamespace {\nconst char* const texts[] = {\n@schema_texts@};\n}\nconst std::span<const char* const> schemas = texts;\n}\n" @ONLY)
-target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/schema.cpp)
+file_literals(texts "@text@," ${schema_files})
+embed(harness harness/store/schema.h harness "const char* const texts[] = {${texts}}; const std::span<const char* const> schemas = texts;")
 # It reads files of other tools, by `formats`, which programs with the engine don't link.
 set_source_files_properties(runs/stored_run.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 cmake_language(DEFER CALL unity harness)
 
 # So are the files that are added to Go's package "testing".
-set(go_texts)
-foreach(go_file own_time own_time_elsewhere own_order own_heap own_allocations)
-  set(go_path ${CMAKE_CURRENT_SOURCE_DIR}/languages/go/overlay/${go_file}.go)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${go_path})
-  file(READ ${go_path} go_text)
-  string(APPEND go_texts "{\"${go_file}.go\", R\"go(${go_text})go\"},\n")
-endforeach()
-file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp CONTENT
-"#include \"harness/languages/go/overlay/sources.h\"\nnamespace harness {\nconst std::array<std::pair<std::string, std::string_view>, 5> go_clock_sources = {{\n@go_texts@}};\n}\n" @ONLY)
-target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp)
+set(go_files own_time own_time_elsewhere own_order own_heap own_allocations)
+list(TRANSFORM go_files REPLACE ".+" "languages/go/overlay/\\0.go")
+file_literals(texts "{@name@, @text@}," ${go_files})
+embed(harness harness/languages/go/overlay/sources.h harness "decltype(go_clock_sources) go_clock_sources = {{${texts}}};")
 
 # And the modules that are loaded into suites of JavaScript and Python, as node_hook_sources and python_hook_sources.
 foreach(language node python)
   string(REPLACE node javascript hook_folder languages/${language}/hooks)
   file(GLOB hooks CONFIGURE_DEPENDS ${hook_folder}/*.mjs ${hook_folder}/swarmperf_*.py)
   list(FILTER hooks EXCLUDE REGEX "\\.test\\.mjs$")
-  set(hook_texts)
-  foreach(hook ${hooks})
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${hook})
-    get_filename_component(hook_name ${hook} NAME)
-    file(READ ${hook} hook_text)
-    string(APPEND hook_texts "{\"${hook_name}\", R\"hook(${hook_text})hook\"},\n")
-  endforeach()
-  file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/${language}_hook_sources.cpp CONTENT
-"#include \"harness/@hook_folder@/sources.h\"\nnamespace harness {\nnamespace {\nconstexpr std::pair<const char*, std::string_view> @language@_texts[] = {\n@hook_texts@};\n}\nconst std::span<const std::pair<const char*, std::string_view>> @language@_hook_sources = @language@_texts;\n}\n" @ONLY)
-  target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${language}_hook_sources.cpp)
+  file_literals(texts "{@name@, @text@}," ${hooks})
+  embed(harness harness/${hook_folder}/sources.h harness "constexpr std::pair<const char*, std::string_view> ${language}_texts[] = {${texts}};
+        decltype(${language}_hook_sources) ${language}_hook_sources = ${language}_texts;")
 endforeach()
 
 installed_library(harness harness)
@@ -175,53 +156,35 @@ target_sources(setup PRIVATE ${built_from_file})
 add_dependencies(setup built_from)
 
 # So are the jobs of ci/ that `init` writes.
-foreach(job pull_request gitlab sources/pull_request sources/gitlab)
-  set(job_file ${PROJECT_SOURCE_DIR}/ci/${job}.yml)
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${job_file})
-  string(REPLACE / _ name ${job})
-  file(READ ${job_file} job_text_of_${name})
+set(jobs pull_request gitlab sources/pull_request sources/gitlab)
+set(job_constants pull_request_workflow gitlab_job pull_request_sources gitlab_sources)
+set(job_code "")
+foreach(job constant IN ZIP_LISTS jobs job_constants)
+  file_literals(text @text@ ../ci/${job}.yml)
+  string(APPEND job_code "const char* const ${constant} = ${text};")
 endforeach()
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/ci/agents/SKILL.md)
-file(READ ${PROJECT_SOURCE_DIR}/ci/agents/SKILL.md skill_text)
-file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/agent_skill.cpp CONTENT
-"#include \"harness/init/agent_skill.h\"\nnamespace setup {\nconst char* const agent_skill = R\"md(@skill_text@)md\";\n}\n" @ONLY)
-file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/workflow.cpp CONTENT
-"#include \"harness/init/workflow.h\"\nnamespace setup {\nconst char* const pull_request_workflow = R\"yml(@job_text_of_pull_request@)yml\";\nconst char* const gitlab_job = R\"yml(@job_text_of_gitlab@)yml\";\nconst char* const pull_request_sources = R\"yml(@job_text_of_sources_pull_request@)yml\";\nconst char* const gitlab_sources = R\"yml(@job_text_of_sources_gitlab@)yml\";\n}\n" @ONLY)
-target_sources(setup PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/workflow.cpp ${CMAKE_CURRENT_BINARY_DIR}/agent_skill.cpp)
+embed(setup harness/init/workflow.h setup "${job_code}")
+file_literals(text @text@ ../ci/agents/SKILL.md)
+embed(setup harness/init/agent_skill.h setup "const char* const agent_skill = ${text};")
 
 # And docs/findings.md of what `explain` prints.
-set(findings_file ${PROJECT_SOURCE_DIR}/docs/findings.md)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${findings_file})
-file(READ ${findings_file} findings_text)
-file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/findings.cpp CONTENT
-"#include \"harness/cli/codes.h\"\nnamespace cli {\nconst char* const findings_page = R\"page(@findings_text@)page\";\n}\n" @ONLY)
-target_sources(swarmperf PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/findings.cpp)
+file_literals(text @text@ ../docs/findings.md)
+embed(swarmperf harness/cli/codes.h cli "const char* const findings_page = ${text};")
 
 # And the page of `watch`, with its script inside.
-set(live_files ${CMAKE_CURRENT_SOURCE_DIR}/report/live/page.html ${CMAKE_CURRENT_SOURCE_DIR}/report/live/page.mjs)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${live_files})
-file(READ ${CMAKE_CURRENT_SOURCE_DIR}/report/live/page.mjs page_script)
-file(READ ${CMAKE_CURRENT_SOURCE_DIR}/report/live/page.html page_text)
-string(CONFIGURE "${page_text}" page_text @ONLY)
-file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/page.cpp CONTENT
-"#include \"harness/report/live/page.h\"\nnamespace live {\nconst char* const page = R\"page(@page_text@)page\";\n}\n" @ONLY)
-target_sources(screens PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/page.cpp)
+read_tracked(page_script report/live/page.mjs)
+file_literals(text @text@ report/live/page.html)
+string(CONFIGURE "${text}" text @ONLY)
+embed(screens harness/report/live/page.h live "const char* const page = ${text};")
 
 # And that of the report, with all its styles and scripts.
 set(app ${CMAKE_CURRENT_SOURCE_DIR}/report/app)
 foreach(kind html css js)
   file(GLOB app_files CONFIGURE_DEPENDS ${app}/*.${kind})
   list(FILTER app_files EXCLUDE REGEX "\\.test\\.")
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${app_files})
-  set(app_${kind})
-  foreach(app_file ${app_files})
-    file(READ ${app_file} app_text)
-    string(APPEND app_${kind} "${app_text}\n")
-  endforeach()
+  file_literals(app_${kind} [[@text@ "\n"]] ${app_files})
 endforeach()
-file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/report_page.cpp CONTENT
-"#include \"harness/report/html.h\"\nnamespace page {\nconst Assets assets = {R\"asset(@app_html@)asset\", R\"asset(@app_css@)asset\", R\"asset(@app_js@)asset\"};\n}\n" @ONLY)
-target_sources(screens PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/report_page.cpp)
+embed(screens harness/report/html.h page "const Assets assets = {${app_html}, ${app_css}, ${app_js}};")
 cmake_language(DEFER CALL unity swarmperf)
 
 # What is measured is started by this, which stands beside whoever measures. It has no library, that of C included, and so
