@@ -199,7 +199,7 @@ Checkout Repository::resolve(const std::string& ref) {
   }
   found.commit = commit.output;
   std::istringstream(user_git("show -s --format='%T %ct' " + found.commit, "reading " + ref)) >> found.tree >>
-      found.commit_time_s;
+      found.commit_time_s.emplace();
   found.submodules = submodules_of(root_, found.tree, clone_, objects_);
   return found;
 }
