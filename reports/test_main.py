@@ -1,6 +1,7 @@
 """The old way to write a report still writes one, by the program; and figures are drawn of every kind of database."""
 import json
 import os
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -37,6 +38,8 @@ def test_it_writes_what_the_program_writes(store, tmp_path):
 @pytest.mark.parametrize("make, kinds", [(lambda path: demo.history(path, 3, 30, 6), {"history"}), (demo.gate, {"pairs", "runs", "growth", "peers", "history"})])
 def test_figures(tmp_path, make, kinds):
     make(tmp_path / "store.db")
+    with sqlite3.connect(tmp_path / "store.db") as store:  # Each figure takes half a second, and these only repeat others.
+        store.execute("DELETE FROM verdict WHERE verdict = 'same'")
     folder = tmp_path / "figures"
     done = subprocess.run([reports.program(), "report", "--db", tmp_path / "store.db", "--figures", folder, "--json"], capture_output=True, text=True)
     assert done.returncode == 0 and json.loads(done.stdout)["figures"] == str(folder), done.stderr

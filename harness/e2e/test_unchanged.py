@@ -26,6 +26,8 @@ artefacts = ["bench", "data.txt"]
 name = "main"
 command = "./bench"
 """
+# These benchmarks reach all their code at once. test_late_changes.py tests the default length.
+SHORT_TRIALS = 'long_run = "0.1s"\n'
 BENCH = """#include <benchmark/benchmark.h>
 int parse(int);
 int print(int);
@@ -45,7 +47,7 @@ int unused(int n) { return n + 1; }
 @pytest.fixture
 def linked(project):
     """Creates a project that Ninja builds."""
-    project.write(**{"build.ninja": NINJA, "bench.toml": TOML, "bench.cpp": BENCH, "parse.cpp": PARSE, "data.txt": "1",
+    project.write(**{"build.ninja": NINJA, "bench.toml": TOML + SHORT_TRIALS, "bench.cpp": BENCH, "parse.cpp": PARSE, "data.txt": "1",
                      ".gitignore": "bench\n*.o\n.ninja*\n"})
     project.commit("parse and print")
     project.shares_machine = True  # most tests only check which benchmarks are measured
@@ -245,7 +247,7 @@ BENCHMARK_MAIN();"""
 
 
 def test_another_suites_module_does_not_affect_native_benchmarks(linked):
-    linked.write(**{"bench.toml": TOML.replace('"data.txt"]', '"data.txt", "web"]') + """
+    linked.write(**{"bench.toml": TOML.replace('"data.txt"]', '"data.txt", "web"]') + SHORT_TRIALS + """
 [[suite]]
 name = "script"
 command = "sh web/suite.sh"
@@ -338,7 +340,7 @@ def test_a_go_program_is_compared_by_its_functions(project):
     tests = "package words\n\nimport \"testing\"\n" + "".join(
         f"\nfunc Benchmark{name}(b *testing.B) {{\n\tfor i := 0; i < b.N; i++ {{\n\t\tif {name}(i) == -1 {{\n\t\t\tFail(i)\n\t\t}}\n\t}}\n}}\n"
         for name in ("Count", "Sum"))
-    toml = TOML.replace("ninja bench", "go test -c -o bench .").replace(', "data.txt"', "").replace('command = "./bench"', 'command = "./bench"\nkind = "go"')
+    toml = TOML.replace("ninja bench", "go test -c -o bench .").replace(', "data.txt"', "") + 'kind = "go"\n' + SHORT_TRIALS
     project.git("rm", "-r", "--quiet", ".")  # Go would treat the C++ files as part of the package
     project.write(**{"go.mod": "module example.org/words\n\ngo 1.18\n", "words.go": words, "words_test.go": tests, "bench.toml": toml, ".gitignore": "bench\n"})
     project.commit("count and sum")

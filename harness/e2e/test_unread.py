@@ -5,7 +5,7 @@ import subprocess
 import sys
 
 import pytest
-from test_unchanged import BENCH, NINJA, PARSE, TOML, gate
+from test_unchanged import BENCH, NINJA, PARSE, SHORT_TRIALS, TOML, gate
 
 READING = """#include <dirent.h>
 #include <fstream>
@@ -38,7 +38,7 @@ def measured_after(project, files):
 
 def test_data_files_affect_the_benchmarks_that_open_or_list_them(project):
     (project.folder / "texts").mkdir()
-    project.write(**{"build.ninja": NINJA, "bench.toml": TOML.replace('"data.txt"', '"*.txt", "texts"'), "bench.cpp": BENCH + READING,
+    project.write(**{"build.ninja": NINJA, "bench.toml": TOML.replace('"data.txt"', '"*.txt", "texts"') + SHORT_TRIALS, "bench.cpp": BENCH + READING,
                      "parse.cpp": PARSE, "data.txt": "1", "notes.txt": "1", "texts/one": "1", ".gitignore": "bench\n*.o\n.ninja*\n"})
     project.commit("read and list")
     project.shares_machine = True
@@ -57,7 +57,7 @@ def test_python_benchmarks_are_measured_if_they_run_a_changed_function(project):
 name = "pytest"
 kind = "pytest"
 command = "{sys.executable} -m pytest test_words.py"
-"""})
+{SHORT_TRIALS}"""})
     project.commit("words")
     project.shares_machine = True
     words = WORDS.replace("return 1", "return 2")

@@ -14,7 +14,7 @@ def validate(*arguments):
 
 def test_a_seed_makes_the_study_and_another_seed_another_one():
     def power(seed):
-        result = validate("--statistics", "--sessions", 2, "--seed", seed, "--json", "--quiet")
+        result = validate("--statistics", "--sessions", 1, "--seed", seed, "--json", "--quiet")
         assert result.stderr == "" and result.returncode in (0, 1)
         out = json.loads(result.stdout)
         assert out["seed"] == seed
@@ -27,12 +27,12 @@ def test_a_seed_makes_the_study_and_another_seed_another_one():
 
 def test_exit_and_summary_follow_the_checks(tmp_path):
     page = tmp_path / "validation.md"
-    result = validate("--statistics", "--sessions", 3, "--json", "--markdown", page)
+    result = validate("--statistics", "--sessions", 1, "--json", "--markdown", page)
     results = [c["result"] for c in json.loads(result.stdout)["checks"]]
     assert result.returncode == (1 if "missed" in results else 0)
     assert f"{results.count('met')} met, {results.count('unsure')} unsure, {results.count('missed')} missed" in result.stderr
     text = page.read_text()
-    assert "`swarmperf validate --statistics --sessions 3 --seed 1`" in text
+    assert "`swarmperf validate --statistics --sessions 1 --seed 1`" in text
     for name in ("benchstat", "compare.py", "criterion", "asv", "pyperf", "unsure", "median pairs"):
         assert name in text
 

@@ -51,14 +51,14 @@ test("declares the benchmarks of the module and those around it", {skip}, async 
 // the times of so few operations say nothing anyway.
 const engines = [
   ["simd", ["--no-liftoff", "--single-threaded"]],
-  ["scalar", ["--no-liftoff"]],
+  ["scalar", ["--no-liftoff"], "^wasm/"],  // The next row runs the same module; only these benchmarks load others.
   ["scalar", ["--no-liftoff", "--no-enable-sse4-1"]],  // what a processor without SSE4.1 is to V8: no SIMD
   ["relaxed", ["--no-liftoff", ...relaxed]],
 ];
 describe("on every engine", {concurrency: availableParallelism()}, () => {
-  for (const [variant, flags] of engines) {
+  for (const [variant, flags, names = "-impl=naive"] of engines) {
     test(`all results are right on node/${variant} with ${flags.join(" ")}`, {skip: skip || (variant === "relaxed" && withoutRelaxed)}, async () => {
-      const filter = "--benchmark_filter=-impl=naive";
+      const filter = `--benchmark_filter=${names}`;
       const {json, declaration} = await suite(flags, `--variant=${variant}`, filter, "--iterations=1", "--batches=1");
       assert.equal(declaration.lane, `node/${variant}`);
       assert.deepEqual(json.benchmarks.filter((entry) => entry.error_occurred), []);
