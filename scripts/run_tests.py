@@ -267,6 +267,10 @@ def main() -> int:
         files = Path(scratch, "t")  # short, because a socket's path may have 107 characters
         files.mkdir()
         os.environ["TMPDIR"] = os.environ["TEST_TMPDIR"] = str(files)  # GoogleTest reads the second one
+        if not arguments.weekly:  # The other tests only use loopback.
+            os.environ["npm_config_offline"] = "true"
+            # Node parses all certificates at each start if this is set, which triples its start-up time.
+            os.environ.pop("NODE_EXTRA_CA_CERTS", None)
         tests = choose(SECONDS_OF_CHANGED) if arguments.changed else None
         if tests == []:
             print("nothing has changed since the main branch")
