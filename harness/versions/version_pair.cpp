@@ -24,6 +24,7 @@
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/benchmark_selection.h"
+#include "harness/versions/command_edits.h"
 #include "harness/versions/commit_version.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/in_place_build.h"
@@ -281,7 +282,8 @@ VersionPair from_refs(const Request& request, Tools& tools) {
   const std::set<std::string> unneeded =
       local_config ? needless_suites(*local_config, request.measuring, tools) : std::set<std::string>();
   const Config head_config = without(config_of(repository, head, local_config, head_lacks_config), unneeded);
-  const Config base_config = without(config_of(repository, base, head_config, base_lacks_config), unneeded);
+  Config base_config = without(config_of(repository, base, head_config, base_lacks_config), unneeded);
+  if (std::ranges::count(request.head_files, "bench.toml") > 0) take_commands(base_config, head_config);
   Policy head_policy = head_config.policy;
   head_policy.acknowledgements = acknowledgements_of(repository, head);
   sides.policy = base_config.policy;
