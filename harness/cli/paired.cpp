@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "harness/cli/shared_store.h"
-#include "harness/compare/stopped_comparison.h"
+#include "harness/compare/comparison.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
 #include "harness/screens/changed_files_text.h"

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/stopped_comparison.h"
 #include "harness/compare/testing.h"
 
 namespace harness {

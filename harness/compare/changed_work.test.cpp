@@ -26,5 +26,13 @@ TEST(SessionWithChangedWork, ScalesTimesToTheOldAmount) {
   EXPECT_THAT(evidence_of(state).remark, testing::HasSubstr("each operation now handles 20 items instead of 10 items"));
 }
 
+TEST(SessionWithChangedWork, KeepsTheTimesOfABenchmarkThatWasNotEdited) {
+  BenchmarkState state;
+  state.measured.task.has_equal_files = true;
+  for (int i = 0; i < 8; ++i) state.measured.pairs.push_back({launch(1e-6, 10), launch(2e-6, 20)});
+  const gate::Contrast contrast = contrast_of(state.measured);
+  EXPECT_NEAR(contrast.head[0] / contrast.base[0], 2, 1e-9);
+}
+
 }  // namespace
 }  // namespace harness

@@ -1,13 +1,32 @@
 #include "harness/compare/conclusion.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
+#include "harness/gate/unsure.h"
+#include "harness/gate/verdict.h"
+#include "harness/model/notices.h"
+#include "harness/model/uncompared.h"
 #include "harness/text/headline.h"
+#include "harness/text/quantity.h"
+#include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace harness {
 namespace {
 
 constexpr std::size_t max_grounds_bytes = 300;  // an error may be a compiler's whole output
+// If other programs use more than this fraction of the CPU time, a gate without a verdict mentions the load.
+constexpr double busy_machine_cpu_fraction = 0.25;
+
+constexpr Notice<std::string> shards_are_absent{
+    "P410",
+    "there's no result of part {}; measure it with --shard, merge its database, and join again",
+    {"parts"},
+    Urgency::withholds};
+constexpr Notice<std::string, std::string> only_runs_since_release{"P407", "{}: {}", {"benchmark", "why"}};
 
 bool any_shown_as(const std::vector<Verdict>& verdicts, Shown status) {
   return std::any_of(verdicts.begin(), verdicts.end(), [&](const Verdict& v) { return shown_as(v) == status; });
@@ -45,7 +64,8 @@ Result result_of(const ComparisonResult& comparison) {
     case Exit::benchmark:
       return Result::not_run;
     case Exit::incomparable:
-      return any_shown_as(verdicts, Shown::missing) || any_shown_as(verdicts, Shown::incomparable)
+      return any_shown_as(verdicts, Shown::missing) || any_shown_as(verdicts, Shown::incomparable) ||
+                     std::ranges::count(comparison.doubts, shards_are_absent.code, &Finding::code) > 0
                  ? Result::incomparable
                  : Result::release_lost;
     case Exit::no_verdict:
@@ -58,7 +78,125 @@ Result result_of(const ComparisonResult& comparison) {
   }
 }
 
+std::string change_of(const Verdict& v) {
+  if (v.change) return change_text(*v.change, v) + " " + interval_text(v);
+  return fmt::format("from {} to {}", with_unit(v.base_median.value_or(0), shown_unit(v.series)),
+                     with_unit(v.head_median.value_or(0), shown_unit(v.series)));
+}
+
+bool is_in_both(const Verdict& v) {
+  return v.verdict != VerdictKind::added && v.verdict != VerdictKind::missing && v.verdict != VerdictKind::incomparable;
+}
+
+ComparisonResult judge_alone(const MeasuredComparison& measured) {
+  ComparisonResult result = measured.result;
+  std::vector<Verdict>& verdicts = result.verdicts;
+  const bool is_trustworthy = !has_failed_self_check(result);
+  std::vector<Finding> blocking;
+  if (measured.is_unfinished) {
+    const auto fails = [](const Verdict& v) { return shown_as(v) == Shown::slower && v.confirmed.value_or(false); };
+    if (result.session.conclusion.self_check == SelfCheck::passed && std::ranges::any_of(verdicts, fails))
+      result.exits = {Exit::regression};
+  } else {
+    gate::fail_if_nothing_was_measured(verdicts);
+    if (is_trustworthy && !measured.has_failed_fast) {
+      const std::vector<bool> withholds = gate::withholding(verdicts, measured.is_strict);
+      for (std::size_t i = 0; i < verdicts.size(); ++i) verdicts[i].withholds = withholds[i];
+      blocking = gate::withheld_by(verdicts, measured.is_strict, result.session.kind == SessionKind::gate);
+      if (!blocking.empty() && measured.others_share >= busy_machine_cpu_fraction)
+        result.findings.push_back(notices::busy_machine("", 100 * measured.others_share));
+    }
+    result.exits = exits_for(verdicts, measured.is_strict, is_trustworthy);
+  }
+  if (!measured.absent_shards.empty() && measured.release.empty()) {
+    blocking.push_back(shards_are_absent("", fmt::format("{}", fmt::join(measured.absent_shards, ", "))));
+    add_exit(result.exits, Exit::incomparable);
+  }
+  for (const Finding& finding : blocking) {
+    if (std::ranges::count(result.findings, finding) == 0) result.findings.push_back(finding);
+    result.doubts.push_back(finding);
+  }
+  result.findings.insert(result.findings.end(), measured.causes.begin(), measured.causes.end());
+  if (measured.signal) result.exits.push_back(measured.signal->exit);
+  result.session.conclusion = conclusion_of(result);
+  return result;
+}
+
+// Takes the comparisons with one old version.
+const MeasuredComparison& deciding(std::span<const MeasuredComparison> comparisons) {
+  return *std::find_if_not(comparisons.begin(), comparisons.end() - 1, passes);
+}
+
 }  // namespace
+
+ComparisonResult conclude(std::span<const MeasuredComparison> comparisons) {
+  const auto release = std::ranges::find_if(
+      comparisons, [&](const MeasuredComparison& one) { return one.release != comparisons.front().release; });
+  ComparisonResult result = judge_alone(deciding({comparisons.begin(), release}));
+  if (release == comparisons.end()) return result;
+  const MeasuredComparison& since = deciding({release, comparisons.end()});
+  if (!since.result.verdicts.empty()) add_release_result(judge_alone(since), since.release, result);
+  if (const std::optional<Error>& problem = comparisons.back().problem)
+    add_release_error(since.release, *problem, result);
+  if (const std::optional<Error>& signal = comparisons.back().signal) add_exit(result.exits, signal->exit);
+  result.session.conclusion = conclusion_of(result);
+  return result;
+}
+
+bool passes(const MeasuredComparison& comparison) { return judge_alone(comparison).exits.front() == Exit::ok; }
+
+std::vector<Exit> exits_for(std::span<const Verdict> verdicts, bool is_strict, bool is_trustworthy) {
+  std::vector<Exit> exits = {Exit::ok};
+  if (!is_trustworthy || verdicts.empty() || !gate::withheld_by(verdicts, is_strict).empty())
+    add_exit(exits, Exit::no_verdict);
+  for (const Verdict& v : verdicts) {
+    const Shown word = shown_as(v);
+    if (word == Shown::failed) add_exit(exits, Exit::benchmark);
+    if (word == Shown::slower && is_trustworthy) add_exit(exits, Exit::regression);
+    if (word == Shown::missing || word == Shown::incomparable) add_exit(exits, Exit::incomparable);
+  }
+  return exits;
+}
+
+void add_exit(std::vector<Exit>& exits, Exit exit) {
+  if (std::ranges::count(exits, exit) > 0) return;
+  std::erase(exits, Exit::ok);
+  exits.push_back(exit);
+  // An error that prevented judging is worse than any verdict. A signal comes last, so that it doesn't hide one.
+  constexpr Exit mildest_first[] = {Exit::interrupted,  Exit::terminated, Exit::no_verdict,
+                                    Exit::incomparable, Exit::regression, Exit::benchmark};
+  std::ranges::stable_sort(exits, std::greater(), [&](Exit e) { return std::ranges::find(mildest_first, e); });
+}
+
+void add_release_result(ComparisonResult against_release, const std::string& release, ComparisonResult& result) {
+  for (const Verdict& v : against_release.verdicts) {
+    const auto& [benchmark, lane] = std::tie(v.series.benchmark, v.series.lane);
+    if (v.verdict == VerdictKind::failed)
+      result.findings.push_back(notices::not_run_in_release(release, benchmark, lane, v.note));
+    if (is_repaired(v)) result.findings.push_back(only_runs_since_release(release, benchmark, v.note));
+    if (v.verdict != VerdictKind::slower) continue;
+    result.findings.push_back(
+        v.accepted.empty()
+            ? notices::slower_than_release(benchmark, change_of(v), release, lane, v.pairs)
+            : notices::accepted_since_release(benchmark, change_of(v), release, lane, v.pairs, v.accepted.text()));
+  }
+  for (Finding f : against_release.doubts) {
+    f.text = "against " + release + ": " + f.text;
+    result.findings.push_back(std::move(f));
+  }
+  for (const Exit exit : against_release.exits) {
+    if (exit != Exit::ok && exit != Exit::incomparable) add_exit(result.exits, exit);
+  }
+  if (std::ranges::any_of(against_release.verdicts, is_in_both))
+    return result.since_release.push_back(std::move(against_release));
+  add_release_error(release, {Exit::incomparable, "none of its benchmarks can be compared with the new version's"},
+                    result);
+}
+
+void add_release_error(const std::string& release, const Error& error, ComparisonResult& result) {
+  result.findings.push_back(notices::release_lost(release, error.what()));
+  add_exit(result.exits, error.exit);
+}
 
 std::vector<Exit> command_exits(const ComparisonResult& comparison) {
   std::vector<Exit> exits = comparison.exits;

@@ -1,11 +1,38 @@
-// Derives the conclusion of a comparison, which the session stores and every screen shows.
+// The last step of a gate decides its exit code and its headline, which the session stores and every screen shows.
 #pragma once
+
+#include <optional>
+#include <span>
 
 #include "harness/compare/comparison_result.h"
 #include "harness/runs/open_session.h"
 
 namespace harness {
 
+// The facts about one comparison, whether it was just measured, or joined from stored shards.
+struct MeasuredComparison {
+  ComparisonResult result = {};  // It has no exit codes, and its conclusion only has the self-check.
+  std::vector<Finding> causes = {};
+  std::string release = {};  // base's name, if base is the last release
+  bool is_strict = false;
+  bool has_failed_fast = false;
+  double others_share = 0;                      // the fraction of CPU time that other programs used
+  std::vector<std::size_t> absent_shards = {};  // their numbers
+  std::optional<Error> problem = {};            // why the release couldn't be compared, or only by some shards
+  std::optional<Error> signal = {};
+  bool is_unfinished = false;  // The signal came before all was measured, and not just during the search for causes.
+};
+
+// Decides a gate from its comparisons, in the order of the plan. It reads and writes nothing else. If there are two
+// comparisons with one old version, the first that doesn't pass is the result, or else the last. The comparison with
+// the release adds its exit codes and findings to that with base.
+ComparisonResult conclude(std::span<const MeasuredComparison> comparisons);
+
+// Whether the comparison would pass on its own.
+bool passes(const MeasuredComparison& comparison);
+
+// Returns all exit codes that these verdicts cause, worst first. After a failed self-check, no slowdown is trusted.
+std::vector<Exit> exits_for(std::span<const Verdict> verdicts, bool is_strict, bool is_trustworthy);
 // Returns the command's exit codes, worst first. For `ab`, neither a slower nor an unsure benchmark is a failure.
 std::vector<Exit> command_exits(const ComparisonResult& comparison);
 
@@ -14,6 +41,14 @@ Conclusion conclusion_of(const ComparisonResult& comparison);
 // Returns the conclusion of a comparison that ended with an error.
 Conclusion conclusion_of(const Error& error);
 Result result_of(Exit error);
+
+// Adds an exit code, and keeps the worst one first.
+void add_exit(std::vector<Exit>& exits, Exit exit);
+// Adds the exit codes, and a finding for each benchmark that is slower than the release or withholds a verdict.
+// Releases lack new benchmarks, so those that only one version has aren't reported, unless there are no others.
+void add_release_result(ComparisonResult against_release, const std::string& release, ComparisonResult& result);
+// Records an error that prevented the comparison with the release (P408).
+void add_release_error(const std::string& release, const Error& error, ComparisonResult& result);
 
 // Stores a session for a gate that failed before its session was opened, so that `log` and the report agree with its
 // exit code. Usage errors aren't stored.

@@ -7,13 +7,14 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "harness/compare/comparison_plan.h"
 #include "harness/git/file_kinds.h"
 #include "harness/model/notice.h"
 #include "harness/versions/benchmark_edits.h"
 #include "harness/versions/benchmark_files.h"
-#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/command_edits.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/unlisted_suites.h"
+#include "harness/versions/listed_versions.h"
 #include "harness/versions/version_isolation.h"
 
 namespace harness {
@@ -22,48 +23,45 @@ namespace {
 constexpr Notice<std::string, std::string> benchmarks_are_edited{
     "W134", "this change edits the benchmark itself, in {}; {}", {"files", "judged"}, Urgency::urgent};
 
-// Both versions' benchmarks. The tasks point into the arms.
-struct ListedVersions {
-  std::vector<std::unique_ptr<Arm>> base_arms, head_arms;
-  MatchedBenchmarks matched;
-
-  ListedVersions(const Request& request, const VersionPair& sides, Launcher& launcher) {
-    std::vector<UnlistedSuite> unlisted_in_base, unlisted_in_head;
-    try {
-      base_arms = arms_of(launcher, sides.base.suites, request.measuring.lanes, &unlisted_in_base);
-      head_arms = arms_of(launcher, sides.head.suites, request.measuring.lanes, &unlisted_in_head);
-      matched = match_listed(base_arms, unlisted_in_base, head_arms, unlisted_in_head, selection_of(request, sides));
-    } catch (const Error& error) {
-      if (error.is_interrupt()) throw;  // The comparison reports other errors when it lists the suites.
-    }
+ListedVersions list_if_possible(const Request& request, const VersionPair& sides, Launcher& launcher) {
+  try {
+    return list_versions(request, sides, launcher);
+  } catch (const Error& error) {
+    if (error.is_interrupt()) throw;
+    return {};  // The comparison reports the error when it lists the suites.
   }
-};
+}
 
 void trace_edited(const Request& request, const VersionPair& sides, const std::vector<Task>& tasks, Tools& tools) {
   const std::size_t cores = tools.launcher.untimed_places().size();
   trace_briefly(sides, tasks, std::min(cores, request.measuring.cores.value_or(cores)), tools.listener);
 }
 
-// A trial shows which scripts and data a benchmark reads, but not what was compiled into it.
-bool may_use(const Task& task, const BenchmarkEdit& edit, const VersionPair& sides) {
-  if (is_compiled_source(edit.path)) return language_of(task.head_arm->suite.kind).is_linked;
+bool reads(const Task& task, const BenchmarkEdit& edit, const VersionPair& sides) {
   const Footprint& footprint = sides.head.footprints->of(*task.head_arm, task.head);
-  if (!footprint.blind_spot.empty()) return true;
   const std::filesystem::path file = std::filesystem::path(task.head_arm->suite.folder) / edit.path;
-  const bool is_built = is_source_code(file) && footprint.functions.empty();
-  return is_built ||
-         footprint.read.contains(file.lexically_normal().lexically_relative(sides.head.footprints->folders().root));
+  return footprint.read.contains(file.lexically_normal().lexically_relative(sides.head.footprints->folders().root));
 }
 
+// A trial shows which scripts and data a benchmark reads, but not what a build has made of them. So data that no
+// trial opens may be in any program that isn't a script, as with include_str!, go:embed or a jar.
 EditedBenchmarks edited_benchmarks(const std::vector<BenchmarkEdit>& edits, const std::vector<Task>& tasks,
                                    const VersionPair& sides) {
+  std::vector<std::string> all_names;
+  for (const Task& task : tasks) all_names.push_back(task.base.suite_name);
   EditedBenchmarks edited;
   for (const BenchmarkEdit& edit : edits) {
-    std::vector<std::string> names;
-    for (const Task& task : tasks) names.push_back(task.base.suite_name);
-    names = benchmarks_altered_by(edit, names);
+    const std::vector<std::string> names = benchmarks_altered_by(edit, all_names);
+    const bool is_compiled = is_compiled_source(edit.path);
+    const bool is_read = !is_compiled && std::ranges::any_of(tasks, [&](auto& t) { return reads(t, edit, sides); });
+    const auto may_use = [&](const Task& task) {
+      if (is_compiled) return language_of(task.head_arm->suite.kind).is_linked;
+      const Footprint& trial = sides.head.footprints->of(*task.head_arm, task.head);
+      const bool may_be_built_in = trial.functions.empty() && (is_source_code(edit.path) || !is_read);
+      return may_be_built_in || !trial.blind_spot.empty() || reads(task, edit, sides);
+    };
     for (const Task& task : tasks) {
-      if (std::ranges::count(names, task.base.suite_name) > 0 && may_use(task, edit, sides))
+      if (std::ranges::count(names, task.base.suite_name) > 0 && may_use(task))
         edited.files[task.base.name].insert(edit.path);
     }
   }
@@ -83,7 +81,7 @@ std::optional<VersionPair> with_same_files(const Request& request, const Version
   same->policy = sides.policy;
   same->findings = sides.findings;
   same->renames.clear();
-  const ListedVersions listed(request, *same, tools.launcher);
+  const ListedVersions listed = list_if_possible(request, *same, tools.launcher);
   trace_edited(request, *same, listed.matched.tasks, tools);
   for (const Task& task : tasks) {
     const auto found = std::ranges::find_if(listed.matched.tasks, [&](const Task& other) {
@@ -97,46 +95,45 @@ std::optional<VersionPair> with_same_files(const Request& request, const Version
 
 }  // namespace
 
-ComparisonResult compare_despite_edits(const Request& request, const VersionPair& sides, Tools& tools,
-                                       const ComparisonOptions& options, const CompareOnce& compare_once) {
-  const bool is_plain_request = request.head_files.empty() && request.pair.empty();
-  const std::vector<BenchmarkEdit> edits =
-      is_plain_request ? find_benchmark_edits(sides) : std::vector<BenchmarkEdit>();
-  if (std::ranges::none_of(edits, &BenchmarkEdit::alters_benchmarks)) return compare_once(request, sides, options, {});
-  const ListedVersions listed(request, sides, tools.launcher);
-  if (!std::ranges::all_of(edits, is_compiled_source, &BenchmarkEdit::path))
-    trace_edited(request, sides, listed.matched.tasks, tools);
-  EditedBenchmarks edited = edited_benchmarks(edits, listed.matched.tasks, sides);
-  const auto compare_as_committed = [&](const ComparisonOptions& with, const char* reason) {
-    edited.own_files_reason = reason;
-    return compare_once(request, sides, with, edited);
-  };
-  if (edited.files.empty() || request.kind != SessionKind::gate)
-    return compare_as_committed(options, "check that both do the same work");
-
-  Request same_request = request;
-  for (const BenchmarkEdit& edit : edits) same_request.head_files.push_back(edit.path);
-  const std::optional<VersionPair> same = with_same_files(same_request, sides, listed.matched.tasks, tools);
-  if (!same)
-    return compare_as_committed(
-        options, "the old code doesn't build or run with the new one, so check that both do the same work");
-  if (std::ranges::any_of(edits, &BenchmarkEdit::may_alter_code_under_test)) {
-    ComparisonOptions first = options;
-    bool was_final = false;
-    first.then = [&](ComparisonResult& result) {
-      was_final = result.exits.front() != Exit::ok || same->is_one_build;
-      if (was_final && options.then) options.then(result);
-    };
-    ComparisonResult result = compare_as_committed(first, "the edited lines may be code under test");
-    if (was_final) return result;
-    same_request.resume = false;
+std::vector<PlannedComparison> plan_comparisons(PlannedComparison as_committed, Tools& tools) {
+  const Request& request = as_committed.request;
+  const VersionPair& sides = as_committed.sides;
+  if (as_committed.problem || !request.head_files.empty() || !request.pair.empty()) return {as_committed};
+  std::vector<BenchmarkEdit> edits = find_benchmark_edits(sides);
+  const std::set<std::string> edited_suites = suites_with_edited_commands(sides);
+  if (edited_suites.empty() && std::ranges::none_of(edits, &BenchmarkEdit::alters_benchmarks)) return {as_committed};
+  const ListedVersions listed = list_if_possible(request, sides, tools.launcher);
+  const std::vector<Task>& tasks = listed.matched.tasks;
+  if (!std::ranges::all_of(edits, is_compiled_source, &BenchmarkEdit::path)) trace_edited(request, sides, tasks, tools);
+  EditedBenchmarks& edited = as_committed.edited = edited_benchmarks(edits, tasks, sides);
+  for (const Task& task : tasks) {
+    if (edited_suites.contains(task.head_arm->suite.name)) edited.files[task.base.name].insert("bench.toml");
   }
-  edited.own_files_reason.clear();
-  edited.unmatched = listed.matched.unmatched;
-  return compare_once(same_request, *same, options, edited);
+  // An argument may choose the algorithm as well as the size of the input.
+  if (!edited_suites.empty()) edits.push_back({.path = "bench.toml", .may_alter_code_under_test = true});
+  edited.own_files_reason = "check that both do the same work";
+  if (edited.files.empty() || request.kind != SessionKind::gate) return {as_committed};
+
+  PlannedComparison equal_files{request, {}, as_committed.release, {edited.files, "", listed.matched.unmatched}};
+  for (const BenchmarkEdit& edit : edits) equal_files.request.head_files.push_back(edit.path);
+  std::optional<VersionPair> same = with_same_files(equal_files.request, sides, tasks, tools);
+  edited.own_files_reason =
+      same ? "the edited lines may be code under test"
+           : "the old code doesn't build or run with the new one, so check that both do the same work";
+  if (!same) return {as_committed};
+  equal_files.sides = std::move(*same);
+  // If the edited lines may belong to the code under test, equal files could hide a slowdown.
+  if (std::ranges::none_of(edits, &BenchmarkEdit::may_alter_code_under_test)) return {equal_files};
+  if (equal_files.sides.is_one_build) return {as_committed};
+  return {as_committed, equal_files};
 }
 
-void keep_unmatched(MatchedBenchmarks& matched, const EditedBenchmarks& edited) {
+void apply_edits(MatchedBenchmarks& matched, const EditedBenchmarks& edited, const VersionPair& sides) {
+  for (Task& task : matched.tasks) {
+    const bool differs = !edited.own_files_reason.empty() && edited.files.contains(task.base.name);
+    // Only commits show which files differ, and `ab --pair` compares two different benchmarks.
+    task.has_equal_files = sides.head.footprints && task.base.suite_name == task.head.suite_name && !differs;
+  }
   if (!edited.unmatched) return;
   matched.unmatched = *edited.unmatched;
   std::erase_if(matched.tasks, [&](const Task& task) {

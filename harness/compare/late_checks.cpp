@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "harness/config/policy.h"
-#include "harness/gate/decide.h"
 #include "harness/gate/policy.h"
 #include "harness/impact/code_identities.h"
 #include "harness/model/model.h"
@@ -81,9 +80,9 @@ std::vector<Finding> find_slow_starts(std::span<const Task> tasks) {
 }
 
 bool has_failing_slowdown(std::span<const gate::Evidence> evidence, const Policy& policy) {
-  std::vector<Verdict> verdicts;
-  for (const gate::Evidence& one : evidence) verdicts.push_back(gate::decide(one, policy, today()));
-  return std::ranges::count(gate::exits(verdicts, false, true), Exit::regression) > 0;
+  return std::ranges::any_of(evidence, [&](const gate::Evidence& one) {
+    return shown_as(gate::decide(one, policy, today())) == Shown::slower;
+  });
 }
 
 void keep_traced_code(Store& store, const Version& version, std::span<const Task> tasks, Side side) {

@@ -7,8 +7,8 @@
 #include <map>
 #include <tuple>
 
+#include "harness/compare/conclusion.h"
 #include "harness/compare/runner.h"
-#include "harness/gate/decide.h"
 #include "harness/gate/settle.h"
 #include "harness/model/notices.h"
 #include "harness/process/machine.h"
@@ -156,7 +156,7 @@ ComparisonResult judge_recorded(const std::vector<Launch>& launches, const std::
     if (!is_paired || evidence.recheck || !gate::needs_confirmation(evidence.judged)) continue;
     result.findings.push_back(notices::unconfirmed(rounds->series.benchmark, result.verdicts.back().note));
   }
-  result.exits = gate::exits(result.verdicts, false, true);
+  result.exits = exits_for(result.verdicts, false, true);
   return result;
 }
 

@@ -359,8 +359,9 @@ gate::Evidence evidence_of(const BenchmarkState& state) {
         (remark.empty() ? "the old version failed once: " : "; the old version failed once: ") + each->base_failure;
     break;
   }
+  constexpr const char* unscaled = "it reports another amount of work, but wasn't edited, so its times aren't scaled";
   for (const Finding& finding : findings_of(changed_work_of(task)))
-    remark += (remark.empty() ? "" : "; ") + finding.text;
+    remark += (remark.empty() ? "" : "; ") + (task.task.has_equal_files ? unscaled : finding.text);
   return {.contrast = contrast_of(task),
           .judged = state.judged,
           .tolerance = state.tolerance.share,
@@ -378,7 +379,7 @@ std::size_t first_look_of(const Task& task) { return task.seen ? 1 : gate::looks
 
 gate::Contrast contrast_of(const PairedTask& task) {
   gate::Contrast values = primary_values(task);
-  const double growth = gate::growth(values.series, changed_work_of(task));
+  const double growth = task.task.has_equal_files ? 1 : gate::growth(values.series, changed_work_of(task));
   for (double& head : values.head) head /= growth;
   for (auto& [base, head] : values.compared) head /= growth;
   return values;

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "harness/compare/comparison_result.h"
+#include "harness/compare/conclusion.h"
 #include "harness/compare/shard_assignment.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/request.h"
@@ -14,6 +14,9 @@ namespace harness {
 
 // Measures one shard. Its verdicts are only input for join_shards(), which needs the verdicts of all shards.
 ComparisonResult measure_shard(const Request& request, const Shard& shard, Store& store, Listener& listener);
+
+// Returns the facts that a shard stores instead of a conclusion.
+ComparisonResult shard_result(std::span<const MeasuredComparison> measured, const Shard& shard);
 
 // Judges the newest results of all shards for `commit`; "" means the newest commit that was measured in shards.
 // `strict` forces a strict policy. Benchmarks that no shard reported are missing. Throws Error(incomparable) if there

@@ -36,6 +36,7 @@ class ScriptedLauncher final : public Launcher {
   std::set<std::string> skipped, unlisted;         // keys such as "a old": a benchmark or suite, and a version
   std::map<std::string, std::string> broken;       // the same keys, with failure messages
   std::set<std::string> absent;                    // the same keys, for missing benchmarks
+  std::map<std::string, double> base_factors;      // the same keys, for old versions whose times differ
   // The times of the self-check, "compute". In one of its two tasks, head is slowed on purpose.
   Times unchanged = [](std::size_t) { return std::pair(1e-6, 1e-6); };
   // Instructions per operation of base and head. If it's empty, the launcher can't count.
@@ -212,6 +213,8 @@ class ScriptedLauncher final : public Launcher {
   }
 
   std::array<Launch, 2> pair_of(const Task& task, std::int64_t round, double base_s, double head_s) const {
+    const auto factor = base_factors.find(task.base.name + " " + task.base_arm->suite.command.at(0));
+    if (factor != base_factors.end()) base_s *= factor->second;
     std::array<Launch, 2> launches = {launch(task, base_s), launch(task, head_s)};
     for (std::size_t side = 0; side < 2; ++side) {
       launches[side].side = side == 0 ? Side::base : Side::head;

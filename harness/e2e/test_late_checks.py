@@ -3,6 +3,7 @@
 import sys
 
 import pytest
+from conftest import Project
 from test_trials import GO, NO_VERDICT, commit, gate, needs_go, toml
 
 # The times are made up. The first trial goes to the quickest benchmark, which reads nothing.
@@ -35,6 +36,16 @@ def test_a_later_benchmark_that_reads_the_build_folder_gets_its_own(theirs, more
     result = gate(theirs, *more)
     assert result.code == 1 and result.verdicts()["BenchmarkRead"] == "slower", result.out + result.err
     assert "BenchmarkRead uses the build folder" in result.err and "begins again" in result.err
+
+
+@needs_go
+def test_a_shard_begins_again_too(theirs: Project) -> None:
+    commit(theirs, GO | {"shop_test.go": READING % 'built + "/size.txt"', "size.txt": "x"})
+    commit(theirs, {"size.txt": "xxxxx"})
+    shards = [gate(theirs, "--head", "HEAD", "--all", "--shard", shard) for shard in ("2/2", "1/2")]
+    assert [shard.code for shard in shards] == [0, 0] and "begins again" in shards[0].err, shards[0].err
+    joined = theirs.call("gate", "--join", "--json")
+    assert joined.code == 1 and joined.verdicts()["BenchmarkRead"] == "slower", joined.out
 
 
 @needs_go

@@ -1,4 +1,4 @@
-// From all verdicts of a session to its exit code.
+// Sums up the verdicts of a session.
 #pragma once
 
 #include <span>
@@ -12,8 +12,7 @@
 
 namespace gate {
 
-// All exit codes that hold, worst first (70 > 7 > 2 > 6 > 5 > 1 > 4 > 3 > 0). `strict` turns any unsure into 3.
-// Where a control failed the session is not `fit`: nothing that it calls slower can be believed, and it is 3, too.
+// The earlier name of harness::exits_for() in compare/conclusion.h.
 std::vector<harness::Exit> exits(std::span<const harness::Verdict> verdicts, bool strict, bool fit);
 
 // "slower", "faster" ... with how many, in the order in which people want to know.

@@ -11,6 +11,7 @@
 #include "harness/gate/pairs_to_decide.h"
 #include "harness/model/notice.h"
 #include "harness/model/notices.h"
+#include "harness/model/uncompared.h"
 #include "harness/stats/contrast.h"
 
 namespace gate {
@@ -50,6 +51,12 @@ bool is_below_a_nanosecond(const Verdict& v) {
 
 bool could_be_critical(const Verdict& v) { return !v.hi || (*v.hi >= critical_from(v) && !is_below_a_nanosecond(v)); }
 
+// Whether its whole interval is above the tolerance, and time ran out before new pairs could confirm or refute that.
+bool awaits_confirmation(const Verdict& v) {
+  return v.lacks_pairs && v.lo &&
+         *v.lo > stats::tolerance_on_scale(v.tolerance, v.series.kind, v.base_median.value_or(0));
+}
+
 std::string share_text(double on_scale, const Verdict& v) {
   const double base = v.base_median.value_or(0);
   if (!stats::has_shares(v.series.kind, base)) return fmt::format("{:.3g}", on_scale);
@@ -83,7 +90,7 @@ bool may_be_decided(const Verdict& v) {
 
 Remedy remedy_of(const Verdict& v) {
   // What was counted, and what a fresh session did not confirm, says so itself.
-  if (v.series.mode == harness::Mode::insn || v.confirmed.has_value()) return Remedy::as_noted;
+  if (v.series.mode == harness::Mode::insn || v.confirmed.has_value() || only_runs_in_head(v)) return Remedy::as_noted;
   // Before the first look nothing is known of its spread either.
   if (v.pairs < std::int64_t(looks.front().pairs)) return Remedy::more_time;
   if (!v.hi) return Remedy::as_noted;
@@ -140,7 +147,7 @@ std::vector<bool> withholding(std::span<const Verdict> verdicts, bool strict) {
   std::vector<bool> found;
   found.reserve(verdicts.size());
   for (const Verdict& v : verdicts) {
-    const bool is_open = may_be_slower(v) && (every || could_be_critical(v));
+    const bool is_open = may_be_slower(v) && (every || could_be_critical(v) || awaits_confirmation(v));
     found.push_back(v.verdict == harness::VerdictKind::unsure && (strict || is_open));
   }
   return found;

@@ -116,7 +116,7 @@ Unmeasured reason_of(const Obstacle& obstacle) {
     case VerdictKind::missing:
       return Unmeasured::only_in_base;
     case VerdictKind::added:
-      return Unmeasured::only_in_head;
+      return obstacle.reason == Unmeasured::none ? Unmeasured::only_in_head : obstacle.reason;
     case VerdictKind::incomparable:
       return Unmeasured::incomparable;
     case VerdictKind::skipped:

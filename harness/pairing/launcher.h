@@ -69,6 +69,9 @@ struct Task {
   // can't differ.
   bool compares_clocks = false;
   bool is_long = false;  // a plain run that lasts long enough to include rare costs
+  // The benchmark's own files are known to be equal in both versions. If it reports another number of bytes or items,
+  // the code under test has caused that, so its times aren't scaled.
+  bool has_equal_files = false;
 };
 
 using Random = std::mt19937_64;

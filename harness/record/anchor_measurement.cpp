@@ -19,7 +19,6 @@
 #include "harness/store/code_history.h"
 #include "harness/versions/benchmark_edits.h"
 #include "harness/versions/commit_version.h"
-#include "harness/versions/version_isolation.h"
 
 namespace harness {
 namespace {
@@ -190,19 +189,13 @@ class AnchorMeasurement {
     if (end_) request.measuring.time_limit_s = std::max(1.0, seconds_until(tools_.launcher, *end_));
     const std::size_t pairs = role == HistoryRole::point ? point_pairs : role == HistoryRole::link ? link_pairs : 0;
     const ComparisonOptions options{
-        .parent = points_[point].id, .history_role = text_of(role), .history_base = base, .fixed_pairs = pairs};
-    const auto attempt = [&] {
-      const VersionPair sides = prepare_versions(request, tools_);
-      edits_ = find_benchmark_edits(sides);
-      return compare(request, sides, tools_, options);
-    };
+        .parent = points_[point].id,
+        .history_role = text_of(role),
+        .history_base = base,
+        .fixed_pairs = pairs,
+        .on_built = [&](const VersionPair& sides) { edits_ = find_benchmark_edits(sides); }};
     try {
-      std::optional<ComparisonResult> result;
-      try {
-        result = attempt();
-      } catch (const NeedsIsolation&) {
-        result = attempt();
-      }
+      std::optional<ComparisonResult> result = build_and_compare(request, tools_, options);
       result->base.commit = base;
       result->head.commit = commit_of(point);
       remember(role, base, commit_of(point));

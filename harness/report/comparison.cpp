@@ -11,6 +11,7 @@
 #include "harness/compare/control_session.h"
 #include "harness/compare/runner.h"
 #include "harness/gate/contrast.h"
+#include "harness/model/uncompared.h"
 #include "harness/report/cause.h"
 #include "harness/report/fixed_point.h"
 #include "harness/report/json_helpers.h"
@@ -97,7 +98,14 @@ std::optional<gate::Contrast> StoredPairs::of(const Verdict& v) const {
   if (rounds == nullptr) return std::nullopt;
   PairedTask task;
   for (const auto& [number, pair] : *rounds) task.pairs.push_back({*pair[0], *pair[1]});
-  return contrast_of(task);
+  const gate::Contrast scaled = contrast_of(task);
+  task.task.has_equal_files = true;
+  const gate::Contrast measured = contrast_of(task);
+  // The verdict's median shows whether its times were scaled to the old amount of work.
+  const auto distance = [&](const gate::Contrast& c) {
+    return c.head.empty() ? 0 : std::abs(stats::median(c.head) - v.head_median.value_or(0));
+  };
+  return v.head_median && distance(measured) < distance(scaled) ? measured : scaled;
 }
 
 json StoredPairs::metrics(const Verdict& v) const {
@@ -171,7 +179,9 @@ json result_of(const Verdict& v, const ReportData& report) {
     return x ? value_text(*x, shown_unit(v.series)) : "";
   };
   json out = named(v.series, report);
-  out.update({{"word", shown == Shown::acknowledged ? "accepted" : text_of(shown)},
+  out.update({{"word", is_repaired(v)                 ? repaired_word
+                       : shown == Shown::acknowledged ? "accepted"
+                                                      : text_of(shown)},
               {"sign", sign.substr(0, sign.find(' '))},
               {"tone", tone_of(shown)},
               {"text", is_changed ? effect_text(v) : ""},

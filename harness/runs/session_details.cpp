@@ -20,6 +20,7 @@ SessionDetails parse_session_details(const Session& session) {
     details.tolerance = tolerance.get<double>();
   details.is_strict = member(stored, "strict") == true;
   details.shard = text(stored, "shard");
+  details.as_committed = text(stored, "as_committed");
   details.release = text(stored, "release");
   if (const nlohmann::json edited = member(stored, "edited"); edited.is_array()) {
     for (const nlohmann::json& name : edited) {

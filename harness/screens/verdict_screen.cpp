@@ -15,6 +15,7 @@
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
 #include "harness/model/notices.h"
+#include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
 #include "harness/screens/next_steps.h"
 #include "harness/text/allocation_text.h"
@@ -88,10 +89,10 @@ Direction direction(const Verdict& v) {
                                                         : Direction::none;
 }
 
-const char* conclusion(const std::vector<Exit>& exits) {
-  switch (exits.front()) {
+const char* conclusion(const ComparisonResult& result) {
+  switch (result.exits.front()) {
     case Exit::ok:
-      return "PASS";
+      return std::ranges::any_of(result.verdicts, only_runs_in_head) ? "NOT COMPARED" : "PASS";
     case Exit::regression:
       return "FAIL";
     case Exit::benchmark:
@@ -113,7 +114,7 @@ std::string answer_text(const ComparisonResult& result) {
   std::vector<Verdict> since_release;
   for (const ComparisonResult& since : result.since_release)
     since_release.insert(since_release.end(), since.verdicts.begin(), since.verdicts.end());
-  const std::string word = result.exits.front() == Exit::benchmark ? "FAIL" : conclusion(result.exits);
+  const std::string word = result.exits.front() == Exit::benchmark ? "FAIL" : conclusion(result);
   return coloured(fmt::format("{}  {}", word, reason(final_conclusion.result, result.verdicts, since_release)),
                   is_worse ? Direction::worse : Direction::none) +
          "\n";
@@ -144,7 +145,7 @@ std::string unchanged_text(const std::vector<Verdict>& verdicts) {
                                  : measured == 1 ? "1 was"
                                                  : fmt::format("{} were", measured));
   for (const Shown word : {Shown::missing, Shown::added}) {
-    const auto matching = count([&](const Verdict& v) { return shown_as(v) == word; });
+    const auto matching = count([&](const Verdict& v) { return shown_as(v) == word && !is_repaired(v); });
     if (matching > 0) text += fmt::format(", {} {} {}", matching, matching == 1 ? "is" : "are", text_of(word));
   }
   return text + "\n\n";
@@ -293,8 +294,9 @@ std::string as_text(const ComparisonResult& result, bool all_notes) {
       return x ? with_unit(*x, shown_unit(v.series)) : std::string("-");
     };
     const std::string impl = v.series.impl == own_impl ? "" : " (" + v.series.impl + ")";
-    rows.push_back({coloured(verdict_word(shown_as(v)), direction(v)), v.series.benchmark + impl + others_text(group),
-                    v.series.lane, value(v.base_median), value(v.head_median),
+    const std::string word = is_repaired(v) ? repaired_row_word : verdict_word(shown_as(v));
+    rows.push_back({coloured(word, direction(v)), v.series.benchmark + impl + others_text(group), v.series.lane,
+                    value(v.base_median), value(v.head_median),
                     v.change ? coloured(change_text(*v.change, v), direction(v)) : "-", interval_text(v), pairs_text(v),
                     v.note});
   }
@@ -330,8 +332,9 @@ std::string as_text(const ComparisonResult& result, bool all_notes) {
   out += answer_text(result) + coverage_text + totals_text(result);
   const std::vector<NextStep> steps = next_steps(result, verdicts, false);
   for (const NextStep& step : steps) out += step.title + ": " + step.command + "\n";
-  const bool has_new =
-      std::any_of(verdicts.begin(), verdicts.end(), [](const Verdict& v) { return v.verdict == VerdictKind::added; });
+  const bool has_new = std::any_of(verdicts.begin(), verdicts.end(), [](const Verdict& v) {
+    return v.unmeasured != Unmeasured::failed && v.verdict == VerdictKind::added;
+  });
   if (has_new && are_refs(result)) out += "to run new benchmarks on the old version, too: --head-files FOLDER\n";
   // Results that were recorded elsewhere can't be measured for longer.
   const bool has_no_verdict =
@@ -363,7 +366,7 @@ nlohmann::json json_of(const ComparisonResult& result) {
   std::size_t index = 0;
   for (const Verdict& v : worst_first(result.verdicts))
     out["results"][index++]["allocations"] = allocations_json(v, result.findings);
-  out["verdict"] = conclusion(result.exits);
+  out["verdict"] = conclusion(result);
   out["counts"] = gate::counts(result.verdicts);
   const std::vector<Exit> exits = exits_of(result);
   out["exit"] = int(exits.front());

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "harness/model/uncompared.h"
 #include "harness/text/bidi_control.h"
 #include "harness/text/cause_finding.h"
 #include "harness/text/rate.h"
@@ -47,6 +48,7 @@ std::string command(const char* kind, const std::string& place, const std::strin
 }
 
 const char* kind_of(const Verdict& v) {
+  if (is_repaired(v)) return "warning";
   switch (shown_as(v)) {
     case Shown::slower:
     case Shown::failed:
@@ -68,7 +70,9 @@ std::string annotation(const char* kind, const Verdict& v, const std::optional<C
   if (!v.note.empty()) text += (text.empty() ? "" : "; ") + v.note;
   if (cause) text += "; " + cause_text(*cause);
   const std::string source = cause && cause->line > 0 ? location_text(*cause) : v.source;
-  return command(kind, location(source), fmt::format("{}: {} ({})", shown_as(v), v.series.benchmark, v.series.lane),
+  return command(kind, location(source),
+                 fmt::format("{}: {} ({})", is_repaired(v) ? repaired_word : shown_as(v).text(), v.series.benchmark,
+                             v.series.lane),
                  text.empty() ? shown_as(v).text() : text);
 }
 

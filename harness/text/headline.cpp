@@ -9,6 +9,7 @@
 #include <set>
 #include <vector>
 
+#include "harness/model/uncompared.h"
 #include "harness/model/warm_up.h"
 #include "harness/text/effect_text.h"
 #include "harness/text/printable_text.h"
@@ -41,7 +42,8 @@ std::string benchmarks_are_text(std::size_t matching, std::size_t total) {
 // Counts the benchmarks that are shown with one of these verdicts.
 template <class... Words>
 std::size_t count_shown_as(std::span<const Verdict> verdicts, Words... words) {
-  return names_of(verdicts, [&](const Verdict& v) { return ((shown_as(v) == words) || ...); }).size();
+  return names_of(verdicts, [&](const Verdict& v) { return !is_repaired(v) && ((shown_as(v) == words) || ...); })
+      .size();
 }
 
 std::string min_to_max_text(std::set<double> values, const char* pattern) {
@@ -105,6 +107,8 @@ std::vector<std::string> verdict_count_texts(std::span<const Verdict> verdicts, 
     if (matching > 0 && word != without)
       counts.push_back(fmt::format("{} {}", matching, word == Shown::acknowledged ? "accepted" : text_of(word)));
   }
+  if (const Names repaired = names_of(verdicts, is_repaired); !repaired.empty())
+    counts.push_back(fmt::format("{} {}", repaired.size(), repaired_word));
   return counts;
 }
 
@@ -135,6 +139,15 @@ std::string coverage_suffix(std::span<const Verdict> verdicts) {
                      measured.size() == 1 ? "was" : "were", unchanged, unchanged == 1 ? "doesn't" : "don't");
 }
 
+// Returns a text such as "BM_Parse and 2 more only run in the new version", or "".
+std::string uncompared_text(std::span<const Verdict> verdicts) {
+  const auto first = std::ranges::find_if(verdicts, only_runs_in_head);
+  if (first == verdicts.end()) return "";
+  const std::size_t others = names_of(verdicts, only_runs_in_head).size() - 1;
+  return name_of(*first) + (others == 0 ? " only runs" : fmt::format(" and {} more only run", others)) +
+         " in the new version";
+}
+
 struct HeadlineParts {
   const char* outcome;
   std::string why;
@@ -151,6 +164,16 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
   const auto with_unconfirmed = [&](std::string text) {
     return text + (unconfirmed.empty() ? "" : "; " + unconfirmed);
   };
+  const bool is_pass = result == Result::passed || result == Result::accepted || result == Result::only_new;
+  const std::string uncompared = uncompared_text(verdicts);
+  if (!uncompared.empty() && (is_pass || result == Result::unsure)) {
+    std::vector<Verdict> rest(verdicts.begin(), verdicts.end());
+    std::erase_if(rest, only_runs_in_head);
+    const bool says_more = is_pass ? result != Result::only_new : std::ranges::any_of(rest, &Verdict::withholds);
+    const std::string more = says_more ? "; of the rest, " + headline_parts_of(result, rest, since_release).why : "";
+    if (is_pass || std::ranges::any_of(verdicts, &Verdict::withholds))
+      return {is_pass ? "Not compared" : no_verdict, uncompared + more};
+  }
   switch (result) {
     case Result::passed: {
       if (is_only_faster(verdicts)) return {passed, with_unconfirmed(faster_text(verdicts))};
@@ -183,6 +206,8 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
               fmt::format("{} of {} benchmarks did not run{}", broken, total, slower.empty() ? "" : ", " + slower)};
     }
     case Result::incomparable:
+      if (total > 0 && count_shown_as(verdicts, Shown::missing, Shown::incomparable) == 0)
+        return {failed, "a part of it did not report"};
       return {failed, total == 0 ? "the two versions cannot be compared"
                                  : fmt::format("{} of {} benchmarks cannot be compared",
                                                count_shown_as(verdicts, Shown::missing, Shown::incomparable), total)};
@@ -232,6 +257,7 @@ std::string summary(std::span<const Verdict> verdicts) {
     add(accepted + ", as accepted");
   add(largest_change_text(verdicts, Shown::faster));
   add(unconfirmed);
+  add(uncompared_text(verdicts));
   if (const std::size_t failed = count_shown_as(verdicts, Shown::failed); failed > 0)
     add(fmt::format("{} did not run", failed));
   const std::size_t unsure = count_shown_as(verdicts, Shown::unsure);

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "harness/model/uncompared.h"
 #include "harness/text/allocation_text.h"
 #include "harness/text/bidi_control.h"
 #include "harness/text/cause_finding.h"
@@ -100,7 +101,8 @@ bool is_changed(const Verdict& v) {
 }
 
 std::string row(const Verdict& v) {
-  return fmt::format("| {} | {} | {} | {} | {} | {} | {} | {} | {} |\n", verdict_word(shown_as(v), true), name_of(v),
+  return fmt::format("| {} | {} | {} | {} | {} | {} | {} | {} | {} |\n",
+                     is_repaired(v) ? repaired_row_word : verdict_word(shown_as(v), true), name_of(v),
                      code(v.series.lane), markdown_text(value_text(v.base_median, v), name_characters),
                      markdown_text(value_text(v.head_median, v), name_characters), change_of(v),
                      markdown_text(range_text(v), name_characters), pairs_text(v),
@@ -109,6 +111,8 @@ std::string row(const Verdict& v) {
 
 std::string obstacle_line(const VerdictGroup& group) {
   const Verdict& v = *group.first;
+  if (only_runs_in_head(v))
+    return fmt::format("- {}{}: {}\n", name_of(v), others_text(group), markdown_text(v.note, 3 * note_characters));
   return fmt::format("- {}{}: {}{}\n", name_of(v), others_text(group), shown_as(v).text(),
                      v.note.empty() ? "" : ". " + markdown_text(v.note, note_characters));
 }
@@ -207,7 +211,8 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
   ChangedTable shown;
   for (const Verdict& v : page.verdicts) {
     const Shown word = shown_as(v);
-    if (word == Shown::failed || word == Shown::missing || word == Shown::incomparable || word == Shown::skipped)
+    if (word == Shown::failed || word == Shown::missing || word == Shown::incomparable || word == Shown::skipped ||
+        only_runs_in_head(v))
       obstacles.push_back(v);
     lanes.insert(v.series.lane);
     if (is_changed(v)) changed.push_back(v);

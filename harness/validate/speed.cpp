@@ -1,7 +1,8 @@
 // How long judging takes, so that it never becomes the reason to measure less.
 #include <chrono>
 
-#include "harness/gate/decide.h"
+#include "harness/compare/conclusion.h"
+#include "harness/gate/verdict.h"
 #include "harness/validate/session.h"
 #include "harness/validate/study.h"
 
@@ -25,7 +26,7 @@ double judging_time_s(std::uint64_t seed) {
         gate::decide({.contrast = contrast, .judged = gate::judge(contrast, tolerance, true), .tolerance = tolerance},
                      {}, harness::today()));
   }
-  gate::exits(verdicts, false, true);
+  harness::exits_for(verdicts, false, true);
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
 }
 

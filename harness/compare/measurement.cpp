@@ -1,0 +1,499 @@
+#include "harness/compare/measurement.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <iterator>
+#include <limits>
+#include <nlohmann/json.hpp>
+
+#include "harness/compare/alignment_note.h"
+#include "harness/compare/allocation_comparison.h"
+#include "harness/compare/counting.h"
+#include "harness/compare/late_checks.h"
+#include "harness/compare/memory_comparison.h"
+#include "harness/compare/resume.h"
+#include "harness/compare/server_checks.h"
+#include "harness/compare/stopping_rule.h"
+#include "harness/compare/suspicious_speedups.h"
+#include "harness/gate/policy.h"
+#include "harness/impact/changed_files.h"
+#include "harness/impact/code_identities.h"
+#include "harness/impact/entered_functions.h"
+#include "harness/impact/impact_analysis.h"
+#include "harness/impact/uncovered_functions.h"
+#include "harness/model/notices.h"
+#include "harness/pairing/layout_deck.h"
+#include "harness/process/interrupt.h"
+#include "harness/process/interrupt_scopes.h"
+#include "harness/process/started_program.h"
+#include "harness/profile/cause_search.h"
+#include "harness/versions/file_footprints.h"
+#include "harness/versions/likely_renames.h"
+#include "harness/versions/listed_versions.h"
+#include "harness/versions/missing_data.h"
+#include "harness/versions/unregistered_benchmarks.h"
+
+namespace harness {
+namespace {
+
+// Applies the pairing that the user requested. Throws if any benchmark doesn't support it.
+void override_pairing(std::vector<Task>& tasks, Pairing pairing) {
+  for (Task& task : tasks) {
+    if (!can_pair(task, pairing)) {
+      throw Error(Exit::usage,
+                  fmt::format("{}: {} does not support this pairing; choose another, or leave the benchmark out; "
+                              "swarmperf list shows the pairings",
+                              text_of(pairing), task.base.name),
+                  Setting::pairing);
+    }
+    task.pairing = pairing;
+  }
+}
+
+constexpr Notice<std::size_t, std::string> several_may_be_renamed{
+    "P409",
+    "{} benchmarks may have new names: {}; if they're the same ones, add this to bench.toml, so that they're compared: "
+    "a [[rename]] with from and to for each",
+    {"benchmarks", "renames"}};
+
+// Returns one finding for each likely rename, or a single one if there are many.
+std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatched) {
+  constexpr std::size_t max_separate_findings = 2, max_listed = 10;
+  std::vector<std::string> removed, added;
+  for (const gate::Evidence& e : unmatched) {
+    const VerdictKind kind = e.obstacle ? e.obstacle->kind : VerdictKind::same;
+    if (kind == VerdictKind::missing) removed.push_back(e.contrast.series.benchmark);
+    if (kind == VerdictKind::added && e.obstacle->reason == Unmeasured::none)
+      added.push_back(e.contrast.series.benchmark);
+  }
+  const std::vector<Rename> renames = likely_renames(removed, added);
+  std::vector<Finding> findings;
+  std::string rename_list;
+  for (std::size_t i = 0; i < renames.size(); ++i) {
+    if (renames.size() <= max_separate_findings)
+      findings.push_back(notices::may_be_renamed("", renames[i].from, renames[i].to));
+    if (i < max_listed)
+      rename_list += fmt::format("{}{} is now {}", i == 0 ? "" : ", ", renames[i].from, renames[i].to);
+  }
+  if (renames.size() <= max_separate_findings) return findings;
+  if (renames.size() > max_listed) rename_list += fmt::format(" and {} more", renames.size() - max_listed);
+  return {several_may_be_renamed("", renames.size(), rename_list)};
+}
+
+// Lists the benchmarks of both sides, selects those that the request asks for, and adds the findings about them. Throws
+// Error(usage) if no benchmark matches, if one doesn't support the requested pairing, or if there's nothing to measure.
+ListedVersions select_benchmarks(const PlannedComparison& planned, const Policy& policy, Launcher& launcher) {
+  const VersionPair& sides = planned.sides;
+  ListedVersions listed;
+  try {
+    listed = list_versions(planned.request, sides, launcher);
+  } catch (const Error& error) {
+    if (!error.is_interrupt()) refuse_missing_data_of_listings(sides);  // That may be why nothing was listed.
+    throw;
+  }
+  std::vector<Task>& tasks = listed.matched.tasks;
+  if (planned.request.pairing) override_pairing(tasks, *planned.request.pairing);
+  Diagnostics notes;
+  if (measures_time(policy.metrics) && !sides.unlike_layouts.empty())  // counts don't depend on layout
+    notes.add(notices::layouts_differ("", sides.unlike_layouts));
+  notes.add(sides.findings);
+  notes.add(listed.matched.findings);
+  if (listed.unlisted_in_head.empty())
+    notes.add(find_unregistered_benchmarks(sides.added_benchmarks, listed.head_arms));
+  notes.add(competitor_findings(listed.base_arms));
+  notes.add(competitor_findings(listed.head_arms));
+  notes.add(duplicate_name_findings(tasks));
+  if (measures_memory(policy.metrics) && std::ranges::none_of(tasks, is_program)) {
+    const Finding finding = notices::no_program_to_weigh("");
+    if (std::ranges::all_of(policy.metrics, [](Metric metric) { return metric == Metric::memory; }))
+      throw Error(Exit::usage, finding.text, Setting::metrics);
+    notes.add(finding);
+  }
+  notes.add(rename_findings(listed.matched.unmatched));
+  listed.matched.findings = std::move(notes.findings);
+  refuse_missing_data(sides, listed.base_arms, listed.head_arms);
+  apply_edits(listed.matched, planned.edited, sides);
+  return listed;
+}
+
+// Returns the JSON details that every session of the comparison stores.
+std::string details_of(const PlannedComparison& planned, std::span<const MeasuredComparison> earlier,
+                       const Policy& policy, const ComparisonOptions& options, int core) {
+  const Request& request = planned.request;
+  nlohmann::json details = {{"tolerance", policy.tolerance},
+                            {"layout", planned.sides.layout},
+                            {"budget_s", policy.budget_s.value_or(TimeLimit::default_s)},
+                            {"core", core},
+                            {"strict", policy.strict},
+                            {"precision", request.precision ? fmt::format("{:g}%", 100 * *request.precision) : ""},
+                            {"pairing", request.pairing ? text_of(*request.pairing) : "auto"},
+                            {"judged", json_of(planned.sides.commits)}};
+  // The live view lists the edited functions as possible causes. A long list wouldn't help.
+  constexpr std::size_t max_edited_functions = 10;
+  if (const auto& edited = planned.sides.edited.names(); !edited.empty() && edited.size() <= max_edited_functions)
+    details["edited"] = edited;
+  if (options.shard.of > 1) details["shard"] = fmt::format("{}/{}", options.shard.number, options.shard.of);
+  if (!planned.release.empty()) details["release"] = planned.release;
+  if (options.shard.of > 1 && !earlier.empty() && earlier.back().release == planned.release)
+    details["as_committed"] = earlier.back().result.session.uuid;
+  if (!options.history_role.empty()) details["history"] = options.history_role;
+  if (!options.history_base.empty()) details["against"] = options.history_base;
+  return details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+// A resumed gate continues each comparison that it had begun. Older sessions belong to other attempts.
+std::unique_ptr<OpenSession> open_session(const NewSession& wanted, bool resumes,
+                                          std::span<const MeasuredComparison> earlier, Store& store) {
+  const auto was_begun = [&](const Session& s) {
+    return s.id > earlier.back().result.session.id && s.parent == wanted.parent &&
+           is_resumable(s, wanted.kind, *wanted.base, *wanted.head);
+  };
+  if (!resumes || (!earlier.empty() && std::ranges::none_of(store.sessions(), was_begun)))
+    return std::make_unique<OpenSession>(store, wanted);
+  return std::make_unique<OpenSession>(store, reopen_newest(store, wanted.kind, *wanted.base, *wanted.head));
+}
+
+// Go reports a benchmark that never loops, such as one whose list of inputs is empty, as a billion operations that took
+// almost no time. Work that is done only once looks alike, so a change that was found is still reported.
+void skip_empty_benchmarks(std::vector<gate::Evidence>& all, std::span<const Task> tasks, const Policy& policy) {
+  const auto is_empty = [](const Benchmark& benchmark) { return benchmark.about_s > 0 && benchmark.about_s < 1e-12; };
+  for (const Task& task : tasks) {
+    if (!is_empty(task.base) || !is_empty(task.head)) continue;
+    for (gate::Evidence& evidence : all) {
+      if (evidence.contrast.series.benchmark != task.base.name || evidence.obstacle) continue;
+      if (gate::decide(evidence, policy, today()).verdict != VerdictKind::same) continue;
+      evidence = unmeasured(task, {VerdictKind::skipped, "it's empty: its operations take no time in either version"});
+    }
+  }
+}
+
+// Replaces the advice for undecided benchmarks, because more time wouldn't have helped them.
+void mark_as_stopped(std::vector<Verdict>& verdicts, const char* when) {
+  for (Verdict& v : verdicts) {
+    if (v.verdict != VerdictKind::unsure && (v.verdict != VerdictKind::slower || v.confirmed.value_or(true))) continue;
+    v.note = fmt::format("not {}: the session stopped {}", v.pairs > 0 ? "confirmed" : "measured", when);
+  }
+}
+
+// The stages of one comparison. run() has their order.
+class Measurement {
+ public:
+  Measurement(const ComparisonContext& context, const ComparisonOptions& options, ListedVersions listed)
+      : context_(context), options_(options), listed_(std::move(listed)) {}
+
+  MeasuredComparison run(const PlannedComparison& planned, Deadline start) {
+    skip_unreachable();
+    leave_to_other_shards();
+    TimeComparison times(context_, tasks_.size());
+    times.keep_results_at_signal([&] { run_trials(times); });
+    if (!times.has_stopped()) note_uncovered_functions();
+    count_and_time(times);
+    collect_evidence();
+    unless_interrupted([&] {
+      count_allocations();
+      check_afterwards();
+    });
+    MeasuredComparison measured = judge_benchmarks(planned);
+    if (!measured.signal) search_causes(measured, options_.prepared_s + seconds_since(launcher_, start));
+    return measured;
+  }
+
+ private:
+  // Stores the code identities of both builds, and drops the benchmarks that can't reach any change.
+  void skip_unreachable() {
+    if (!request_.pair.empty()) return;
+    const bool is_recorded = options_.has_code_records || request_.base.kind == Source::Kind::ref;
+    BuildCode base = is_recorded ? BuildCode(sides_.base) : code_in_place(sides_.base);
+    BuildCode head = is_recorded ? BuildCode(sides_.head) : code_in_place(sides_.head);
+    if (!is_recorded) {  // Commits need trials for that, so run_late_checks() stores theirs.
+      keep_code(tools_.store, sides_.base.build, base, tasks_, Side::base);
+      keep_code(tools_.store, sides_.head.build, head, tasks_, Side::head);
+    } else if ((is_timed_ || compares_memory_) && !request_.all) {
+      notes_.add(impact_.leave_out(tasks_, {std::move(base), std::move(head)}));
+    }
+  }
+
+  // Shards are assigned before anything runs: a benchmark may run different functions on another machine, and all
+  // machines have to reach the same assignment.
+  void leave_to_other_shards() {
+    // If time isn't a metric, only whole programs need pairs, for their peak memory.
+    if (options_.rule == nullptr && !is_timed_)
+      std::erase_if(tasks_, [&](const Task& task) { return !compares_memory_ || !is_program(task); });
+    if (options_.shard.of == 1) return;
+    for (const Task& task : remove_other_shards(tasks_, options_.shard, tools_.store, sides_.head.build))
+      evidence_.push_back(unmeasured(task, {VerdictKind::missing, "the part that has it did not report"}));
+  }
+
+  // Drops the benchmarks whose trial runs no changed code. Meanwhile, it measures those that are known to run some.
+  void run_trials(TimeComparison& times) {
+    const auto measure_suspects = [&](std::vector<Task> suspects) {
+      if (options_.rule != nullptr || !is_timed_ || counts_ || !times.wants_suspects()) return true;
+      reset_versions();
+      const auto claim = claim_cores(suspects);
+      check_layouts(suspects);
+      if (!times.measure_suspects(std::move(suspects))) return false;
+      reset_versions();
+      return true;
+    };
+    const Deadline start = launcher_.now();
+    const std::vector<Finding> reasons = impact_.leave_out_unentered(
+        tasks_, tools_, context_.random, TimeLimit::for_impact_trials_s(budget_s_), max_cores_, measure_suspects);
+    if (times.has_stopped()) return;
+    notes_.add(reasons);
+    budget_s_ = TimeLimit::after_entering_s(budget_s_, seconds_since(launcher_, start));
+    reset_versions();
+    // If no benchmark runs changed code, there's no need to wait for other measurements.
+    if (counts_ || !tasks_.empty()) claim_ = claim_cores(tasks_);
+    check_layouts(tasks_);  // like building, not counted against the limit
+  }
+
+  // A benchmark that is new, or that a filter leaves out, may well run the functions that seem uncovered.
+  void note_uncovered_functions() {
+    const bool covers_all = is_whole_ && evidence_.empty() && request_.measuring.filter.patterns().empty();
+    if (is_timed_ && covers_all && !selected_.empty())
+      coverage_notes_ = find_uncovered_functions(sides_.edited, impact_, tasks_);
+    notes_.add(coverage_notes_);
+  }
+
+  void count_and_time(TimeComparison& times) {
+    const TimeLimit& limit = limit_.emplace(budget_s_, launcher_);
+    measuring_start_ = launcher_.now();
+    if (budget_s_) end_ = after(launcher_, *budget_s_);
+    if (counts_) {
+      const Effort effort;
+      const double limit_s = (is_timed_ ? counting_share : 1) * budget_s_.value_or(0);
+      counted_ = count_both({tools_, context_.session.id(), effort, context_.random, limit_s, !tasks_.empty()}, policy_,
+                            sides_, request_.measuring.lanes, listed_.selection);
+    }
+    timing_start_ = launcher_.now();
+    if (options_.rule != nullptr) {
+      paired_ = compare_by_rule(tasks_, context_, *options_.rule, limit);
+    } else if (is_timed_ && !tasks_.empty()) {  // without tasks, there's no need for a self-check
+      paired_ = times.finish(tasks_, limit);
+    } else if (compares_memory_) {
+      paired_ = measure_peak_memory(tasks_, context_, limit);
+    }
+    notes_.add(paired_.diagnostics);
+    notes_.add(counted_.findings);
+  }
+
+  void collect_evidence() {
+    const auto add = [&](std::vector<gate::Evidence> more) { std::ranges::move(more, std::back_inserter(evidence_)); };
+    add(std::move(paired_.uncalibrated));
+    for (const BenchmarkState& state : paired_.states) {
+      const PairedTask& measured = state.measured;
+      // If only memory is requested, it's judged below, unless the benchmark has no pairs.
+      if (state.is_control || (!is_timed_ && measured.failure.empty() && !measured.pairs.empty())) continue;
+      gate::Evidence& evidence = evidence_.emplace_back(evidence_of(state));
+      evidence.changed_functions = sides_.edited.likeliest_first(impact_.changed_functions(measured.task));
+      if (!state.steps.empty()) steps_.push_back(fmt::format("{}: {}", state.name(), fmt::join(state.steps, "; ")));
+      notes_.add(check_server(evidence, measured, policy_));
+      unless_interrupted([&] {
+        notes_.add(check_suspicious_speedup(evidence, measured.task, measured.pairs, sides_, policy_, launcher_));
+      });
+      if (const auto note = alignment_note(state, evidence.changed_functions)) notes_.add(*note);
+    }
+    if (compares_memory_) add(judge_memory(paired_.states, policy_));
+    add(impact_.evidence());
+    add(std::move(counted_.evidence));
+  }
+
+  void count_allocations() {
+    if (options_.rule != nullptr || (paired_.has_failed_fast && !has_metric(policy_.metrics, Metric::allocations)))
+      return;
+    const AllocationInput input{paired_.states, selected_, seconds_since(launcher_, timing_start_), limit_->left_s()};
+    notes_.add(compare_allocations(input, context_, evidence_));
+  }
+
+  // Checks that the results mean what they seem to, and finds out what they don't cover.
+  void check_afterwards() {
+    skip_empty_benchmarks(evidence_, selected_, policy_);
+    locate(evidence_, listed_.head_arms, sides_.renames);
+    measuring_s_ = seconds_since(launcher_, measuring_start_);
+    notes_.add(run_late_checks({sides_, listed_.base_arms, listed_.head_arms, selected_, is_timed_ ? tasks_ : selected_,
+                                evidence_, policy_, max_cores_},
+                               tools_));
+    check_repairs(evidence_, selected_, sides_);
+    if (!is_whole_) return;
+    const bool has_slowdown = std::ranges::any_of(evidence_, [&](const gate::Evidence& one) {
+      return gate::decide(one, policy_, today()).verdict == VerdictKind::slower;
+    });
+    if (is_timed_ && options_.rule == nullptr && !has_slowdown) {
+      const double limit_s = std::max(10.0, std::min(measuring_s_, limit_->left_s()));
+      for (const Finding& note : find_untimed_functions(sides_, impact_, tasks_, launcher_, limit_s))
+        notes_.add(coverage_notes_.emplace_back(note));
+    }
+    changed_files_ = account_for_changes(sides_.base, sides_.head, selected_, tasks_);
+  }
+
+  MeasuredComparison judge_benchmarks(const PlannedComparison& planned) {
+    std::vector<Verdict> verdicts;
+    for (const gate::Evidence& evidence : evidence_) verdicts.push_back(gate::decide(evidence, policy_, today()));
+    if (paired_.interruption) {
+      mark_as_stopped(verdicts, "at a signal");
+      for (const Cause& cause : paired_.causes) notes_.add(finding_of(cause));
+    } else if (paired_.has_failed_fast) {
+      mark_as_stopped(verdicts, "at the first slowdown");
+    }
+    notes_.add(mark_edited(verdicts, planned.edited));
+    notes_.add(gate::ended_acknowledgements(policy_, today()));
+    Session session = context_.session.record();
+    session.conclusion.self_check = paired_.self_check;
+    return {.result = {session,
+                       sides_.base.build,
+                       sides_.head.build,
+                       std::move(verdicts),
+                       notes_.findings,
+                       notes_.doubts,
+                       {},
+                       {},
+                       changed_files_,
+                       coverage_notes_,
+                       steps_},
+            .release = planned.release,
+            .is_strict = policy_.strict,
+            .has_failed_fast = paired_.has_failed_fast,
+            .others_share = paired_.others_share,
+            .signal = paired_.interruption,
+            .is_unfinished = paired_.interruption.has_value()};
+  }
+
+  // Finds the causes of the worst slowdowns. The comparison has taken `spent_s` so far.
+  void search_causes(MeasuredComparison& measured, double spent_s) {
+    const bool is_wanted = request_.find_causes && request_.pair.empty() && measured.release.empty();
+    if (!is_wanted || paired_.self_check == SelfCheck::failed) return;
+    std::erase_if(paired_.states, [](const BenchmarkState& s) { return s.is_control || s.measured.pairs.empty(); });
+    ComparisonResult found = measured.result;
+    found.findings.clear();
+    std::vector<Slowdown> slowdowns;
+    for (const Verdict& verdict : found.verdicts) {
+      if (!needs_cause(verdict)) continue;
+      const auto state = std::ranges::find_if(paired_.states, [&](const BenchmarkState& s) {
+        const Series& series = primary_sample(s.measured.pairs.back()[1]).series;
+        return s.measured.failure.empty() && series.lane == verdict.series.lane && series.impl == own_impl &&
+               (series.benchmark == verdict.series.benchmark || s.name() == verdict.series.benchmark);
+      });
+      if (state != paired_.states.end()) slowdowns.push_back({&verdict, &state->measured});
+    }
+    if (slowdowns.empty()) return;
+    const Deadline allowance_end = after(launcher_, cause_allowance_s(spent_s)), end = end_.value_or(allowance_end);
+    const double profiling_s = seconds_until(launcher_, std::min(allowance_end, end));
+    try {
+      const PatientInterrupts patient;  // Reading debug information can take seconds.
+      for (const Cause& cause : find_causes(slowdowns, sides_, tools_, profiling_s, paired_.causes))
+        found.findings.push_back(finding_of(cause));
+      claim_.reset();
+      // If the user set a time limit, the bisection may use all of the remaining time.
+      if (options_.find_commits)
+        options_.find_commits(found, measuring_s_ / double(paired_.states.size()), seconds_until(launcher_, end));
+      throw_if_interrupted();
+    } catch (const Error& error) {
+      if (!error.is_interrupt()) throw;
+      tools_.listener.remark("note: the search for the cause was interrupted, but the verdict was already known");
+      measured.signal = error;
+    }
+    measured.causes = std::move(found.findings);
+  }
+
+  // Runs a stage that starts processes. A signal ends it, and skips later stages, but keeps the evidence so far.
+  void unless_interrupted(const std::function<void()>& stage) {
+    try {
+      if (!paired_.interruption) stage();
+    } catch (const Error& error) {
+      if (!error.is_interrupt()) throw;
+      paired_.interruption = error;
+    }
+  }
+
+  // Multi-core benchmarks are measured alone, and counting needs only one core.
+  std::unique_ptr<const FileLock> claim_cores(std::span<const Task> tasks) {
+    const auto say = [&](const std::string& line) { tools_.listener.say(line); };
+    return launcher_.claim_cores(std::ranges::any_of(tasks, fits_one_core) ? max_cores_ : 1, say);
+  }
+
+  // Neither a trial nor a measurement may find what the other has left in a tree.
+  void reset_versions() {
+    refuse_missing_data(sides_, listed_.base_arms, listed_.head_arms);
+    for (const Version* side : {&sides_.base, &sides_.head}) {
+      if (side->footprints) side->footprints->restore();
+    }
+  }
+
+  // Links the first layouts of the programs that will be measured. If a program's relinked copies behave differently,
+  // the original build is measured.
+  void check_layouts(std::span<const Task> tasks) {
+    for (const auto* arms : {&listed_.base_arms, &listed_.head_arms}) {
+      for (const std::unique_ptr<Arm>& arm : *arms) {
+        const auto uses_it = [&](const Task& task) { return task.base_arm == arm.get() || task.head_arm == arm.get(); };
+        const std::string problem = std::ranges::any_of(tasks, uses_it) ? layouts_problem(*arm) : "";
+        if (problem.empty()) continue;
+        arm->suite.layouts.clear();
+        notes_.add(notices::unshuffled_because(program_path(arm->suite.command), problem));
+      }
+    }
+  }
+
+  const ComparisonContext& context_;
+  const ComparisonOptions& options_;
+  const ListedVersions listed_;
+  const Request& request_ = context_.request;
+  const VersionPair& sides_ = context_.sides;
+  const Policy& policy_ = context_.policy;
+  Tools& tools_ = context_.tools;
+  Launcher& launcher_ = tools_.launcher;
+  const bool is_timed_ = measures_time(policy_.metrics), compares_memory_ = measures_memory(policy_.metrics),
+             counts_ = has_metric(policy_.metrics, Metric::instructions);
+  const bool is_whole_ = request_.pair.empty() && options_.shard.of == 1;  // two versions, and all their benchmarks
+  const std::size_t max_cores_ = request_.measuring.cores.value_or(std::numeric_limits<std::size_t>::max());
+  const std::vector<Task>& selected_ = listed_.matched.tasks;
+  std::vector<Task> tasks_ = selected_;  // those that still need pairs
+  ImpactAnalysis impact_{policy_.tolerance};
+  std::unique_ptr<const FileLock> claim_;
+  std::optional<double> budget_s_ = policy_.budget_s;
+  std::optional<TimeLimit> limit_;
+  std::optional<Deadline> end_;  // when the user's time limit expires, if one was set
+  Deadline measuring_start_, timing_start_;
+  double measuring_s_ = 0;
+  CountResults counted_;
+  PairedResults paired_;
+  std::vector<gate::Evidence> evidence_ = listed_.matched.unmatched;
+  Diagnostics notes_{listed_.matched.findings};
+  std::vector<Finding> coverage_notes_;
+  std::vector<ChangedFile> changed_files_;
+  std::vector<std::string> steps_;
+};
+
+}  // namespace
+
+MeasuredComparison measure_comparison(const PlannedComparison& planned, std::span<const MeasuredComparison> earlier,
+                                      const ComparisonOptions& options, Tools& tools,
+                                      std::unique_ptr<OpenSession>& session) {
+  const Request& request = planned.request;
+  const Policy policy = in_force(planned.sides.policy, request);
+  NewSession wanted{request.kind, options.parent, planned.sides.base.build, planned.sides.head.build,
+                    request.measuring.seed.value_or(drawn_seed())};
+  for (const MeasuredComparison& gate : earlier) {
+    if (gate.release.empty() && !planned.release.empty()) wanted.parent = gate.result.session.id;
+  }
+  const Deadline start = tools.launcher.now();
+  ListedVersions listed;
+  try {
+    counts_instructions(tools.launcher, policy.metrics);  // It throws if this machine can't count them.
+    listed = select_benchmarks(planned, policy, tools.launcher);
+    wanted.details = details_of(planned, earlier, policy, options, tools.launcher.core());
+    session = open_session(wanted, request.resume, earlier, tools.store);
+  } catch (const Error& error) {
+    if (earlier.empty()) store_failed_gate(tools.store, wanted, error);
+    throw;
+  }
+  Random random(wanted.seed);
+  const StoppingRule fixed = rule_of_fixed_pairs(options.fixed_pairs, policy.tolerance);
+  ComparisonOptions with_rule = options;
+  if (options.fixed_pairs > 0) with_rule.rule = &fixed;
+  const ComparisonContext context{request, planned.sides, policy, tools, random, wanted, *session};
+  return Measurement(context, with_rule, std::move(listed)).run(planned, start);
+}
+
+}  // namespace harness

@@ -1,0 +1,25 @@
+// Describes a benchmark that both versions have, but that only the new one runs. If the change repaired it, its verdict
+// is `new`, and otherwise `unsure`. Either way nothing is known about its speed, so no screen says that it passed.
+#pragma once
+
+#include <string>
+
+#include "harness/model/model.h"
+
+namespace harness {
+
+inline bool only_runs_in_head(const Verdict& v) {
+  return (v.verdict == VerdictKind::added || v.verdict == VerdictKind::unsure) &&
+         (v.unmeasured == Unmeasured::failed || v.unmeasured == Unmeasured::skipped);
+}
+
+inline bool is_repaired(const Verdict& v) { return v.verdict == VerdictKind::added && only_runs_in_head(v); }
+
+// Screens show this word instead of "new".
+inline constexpr const char *repaired_word = "not compared", *repaired_row_word = "? not compared";
+
+inline std::string uncompared_note(const std::string& base_failure) {
+  return "not compared: only the new version runs; the old one: " + base_failure;
+}
+
+}  // namespace harness
