@@ -80,23 +80,20 @@ void find_declarations(ComparisonResult& result, const Launcher& launcher) {
   }
 }
 
-void store_result(const ComparisonResult& result, Store& store, OpenSession& session) {
-  store.add(session.id(), result.verdicts);
+void store_result(const ComparisonResult& result, Store& store) {
+  const Session& session = result.session;
+  store.add(session.id, result.verdicts);
   std::vector<Finding> findings = result.findings;
-  for (const Finding& stored : store.findings(session.id())) std::erase(findings, stored);  // before it was resumed
-  store.add(session.id(), findings);
-  if (result.session.kind == SessionKind::gate && result.session.conclusion.self_check != SelfCheck::failed)
-    update_regressions(store, session.record(), result.verdicts);
-  store.conclude(session.id(), result.session.conclusion);
-  session.done();
+  for (const Finding& stored : store.findings(session.id)) std::erase(findings, stored);  // before it was resumed
+  store.add(session.id, findings);
+  if (session.kind == SessionKind::gate && session.conclusion.self_check != SelfCheck::failed)
+    update_regressions(store, session, result.verdicts);
+  store.conclude(session.id, session.conclusion);
 }
 
-// Stores the error in the unfinished sessions. They stay partial, so that --resume finds all of them.
-void store_error(const Error& error, Store& store, std::span<const std::unique_ptr<OpenSession>> sessions) {
+void store_error(const Error& error, Store& store, const OpenSession* session) {
   try {
-    for (const std::unique_ptr<OpenSession>& session : sessions) {
-      if (session) store.conclude(session->id(), conclusion_of(error));
-    }
+    if (session != nullptr) store.conclude(session->id(), conclusion_of(error));
   } catch (const Error&) {
     // The original error is more useful than one from the store.
   }
@@ -105,32 +102,31 @@ void store_error(const Error& error, Store& store, std::span<const std::unique_p
 }  // namespace
 
 ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools, const ComparisonOptions& options) {
-  OpenSessions sessions;
+  const auto sum_up = [&](std::span<const MeasuredComparison> measured) {
+    return options.shard.of > 1 ? shard_result(measured, options.shard) : conclude(measured);
+  };
+  OpenSessions sessions;  // After an error they all stay partial, so that --resume finds them.
   try {
     const std::vector<MeasuredComparison> measured = measure_plan(plan, tools, options, sessions);
-    ComparisonResult result = options.shard.of > 1 ? shard_result(measured, options.shard) : conclude(measured);
+    ComparisonResult result = sum_up(measured);
     if (measured.back().is_unfinished) throw InterruptedComparison(*measured.back().signal, std::move(result));
     if (result.session.kind == SessionKind::gate) find_declarations(result, tools.launcher);
-    if (options.then) {
-      options.then(result);
-      if (options.shard.of == 1) result.session.conclusion = conclusion_of(result);
+    if (options.then) options.then(result);
+    if (options.then && options.shard.of == 1) result.session.conclusion = conclusion_of(result);
+    for (std::size_t i = 0; i < measured.size(); ++i) {
+      if (measured[i].problem) {
+        store_error(*measured[i].problem, tools.store, std::exchange(sessions[i], nullptr).get());
+      } else {
+        store_result(sessions[i]->id() == result.session.id ? result : sum_up({&measured[i], 1}), tools.store);
+      }
     }
     // The first session ends last, so that a gate that is killed meanwhile can be resumed, and no shard looks complete.
-    for (std::size_t i = measured.size(); i-- > 0;) {
-      const std::span<const MeasuredComparison> one(&measured[i], 1);
-      if (measured[i].problem) {
-        store_error(*measured[i].problem, tools.store, {&sessions[i], 1});
-      } else if (sessions[i]->id() == result.session.id) {
-        store_result(result, tools.store, *sessions[i]);
-      } else {
-        store_result(options.shard.of > 1 ? shard_result(one, options.shard) : conclude(one), tools.store,
-                     *sessions[i]);
-      }
-      sessions[i].reset();
+    for (; !sessions.empty(); sessions.pop_back()) {
+      if (sessions.back()) sessions.back()->done();
     }
     return result;
   } catch (const Error& error) {
-    store_error(error, tools.store, sessions);
+    for (const auto& session : sessions) store_error(error, tools.store, session.get());
     throw;
   }
 }

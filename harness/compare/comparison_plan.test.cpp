@@ -34,8 +34,15 @@ class RandomGate {
     const std::size_t edit = below(4);
     add_old_version("base", "", edit);
     if (below(2) == 0) return;
-    if (below(6) > 0) return add_old_version("release", "v1", edit);
-    plan.push_back({{}, {}, "v1", {}, Error(Exit::build, "it doesn't build")});
+    if (below(2) == 0) {  // Only the release has this benchmark.
+      launcher.benchmarks["gone"] = scattered(1e-3, 1);
+      launcher.absent.insert({"gone new", "gone base", "gone base with equal files"});
+    }
+    if (below(6) > 0) {
+      add_old_version("release", "v1", edit);
+    } else {
+      plan.push_back({{}, {}, "v1", {}, Error(Exit::build, "it doesn't build")});
+    }
   }
 
   std::size_t below(std::size_t end) { return random_() % end; }
@@ -83,25 +90,11 @@ class GatePaths : public Sessions {
  protected:
   static constexpr std::uint64_t gates = 60;
 
-  std::unique_ptr<Store> new_store() {
-    return open_sqlite(fmt::format("{}/{}.db", folder_.path, ++stores_), Access::write);
-  }
-
   ComparisonResult run(const RandomGate& gate, ScriptedLauncher& launcher, Store& store, const Shard& shard = {}) {
     Tools tools{store, launcher, listener_};
     std::vector<PlannedComparison> plan = gate.plan;
     for (PlannedComparison& comparison : plan) comparison.request.versions = shard.of;
     return run_plan(plan, tools, {.shard = shard});
-  }
-
-  // Leaves out the shard with the number `lost`.
-  ComparisonResult joined(const RandomGate& gate, std::size_t shards, std::size_t lost = 0) {
-    const auto store = new_store();
-    for (std::size_t number = 1; number <= shards; ++number) {
-      ScriptedLauncher launcher = gate.launcher;
-      if (number != lost) run(gate, launcher, *store, {number, shards});
-    }
-    return join_shards(*store, "", false);
   }
 
   static std::set<std::string> outcome_of(const ComparisonResult& result) {
@@ -116,8 +109,6 @@ class GatePaths : public Sessions {
     }
     return lines;
   }
-
-  int stores_ = 0;
 };
 
 TEST_F(GatePaths, AgreeWithAPlainGate) {
@@ -125,17 +116,21 @@ TEST_F(GatePaths, AgreeWithAPlainGate) {
   for (std::uint64_t seed = 1; seed <= gates; ++seed) {
     SCOPED_TRACE(fmt::format("seed {}", seed));
     RandomGate gate(seed);
+    const auto store = open_sqlite(":memory:", Access::write);
     ScriptedLauncher launcher = gate.launcher;
-    const ComparisonResult plain = run(gate, launcher, *new_store());
+    const ComparisonResult plain = run(gate, launcher, *store);
     ++results[plain.session.conclusion.result];
     EXPECT_FALSE(gate.has_slowdown && plain.exits.front() == Exit::ok);
 
-    const std::size_t shards = 2 + gate.below(2);
-    EXPECT_EQ(outcome_of(joined(gate, shards)), outcome_of(plain));
-    EXPECT_NE(joined(gate, shards, 1 + gate.below(shards)).exits.front(), Exit::ok) << "a shard is lost";
+    const std::size_t shards = 2 + gate.below(2), first = gate.below(shards);
+    for (std::size_t done = 0; done < shards; ++done) {
+      EXPECT_TRUE(done == 0 || join_shards(*store, "", false).exits.front() != Exit::ok) << "a shard is lost";
+      ScriptedLauncher machine = gate.launcher;
+      run(gate, machine, *store, {1 + (first + done) % shards, shards});
+    }
+    EXPECT_EQ(outcome_of(join_shards(*store, "", false)), outcome_of(plain));
 
     if (launcher.pairs == 0) continue;
-    const auto store = new_store();
     ScriptedLauncher interrupted = gate.launcher, resumed = gate.launcher;
     interrupted.interrupt_at = 1 + gate.below(launcher.pairs);
     try {

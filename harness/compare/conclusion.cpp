@@ -32,23 +32,16 @@ bool any_shown_as(const std::vector<Verdict>& verdicts, Shown status) {
   return std::any_of(verdicts.begin(), verdicts.end(), [&](const Verdict& v) { return shown_as(v) == status; });
 }
 
+bool is_signal(Exit exit) { return exit == Exit::interrupted || exit == Exit::terminated; }
 bool was_compared(const Verdict& v) { return v.verdict != VerdictKind::added && v.verdict != VerdictKind::skipped; }
-
-bool has_failed_self_check(const ComparisonResult& comparison) {
-  return comparison.session.conclusion.self_check == SelfCheck::failed;
-}
-bool has_withheld_verdict(const ComparisonResult& comparison) {
-  return std::any_of(comparison.verdicts.begin(), comparison.verdicts.end(),
-                     [](const Verdict& v) { return v.withholds; });
-}
 
 // Returns why there is no verdict. The cause may be in either comparison: against base, or against the release.
 Result why_no_verdict(const ComparisonResult& comparison) {
-  const auto holds_for_either = [&](auto holds) {
-    return holds(comparison) || std::any_of(comparison.since_release.begin(), comparison.since_release.end(), holds);
-  };
-  if (holds_for_either(has_failed_self_check)) return Result::unchecked;
-  return holds_for_either(has_withheld_verdict) ? Result::unsure : Result::unmeasured;
+  const Result release =
+      comparison.since_release.empty() ? Result::unmeasured : why_no_verdict(comparison.since_release[0]);
+  if (comparison.session.conclusion.self_check == SelfCheck::failed || release == Result::unchecked)
+    return Result::unchecked;
+  return std::ranges::any_of(comparison.verdicts, &Verdict::withholds) ? Result::unsure : release;
 }
 
 Result result_of(const ComparisonResult& comparison) {
@@ -70,11 +63,8 @@ Result result_of(const ComparisonResult& comparison) {
                  : Result::release_lost;
     case Exit::no_verdict:
       return why_no_verdict(comparison);
-    case Exit::interrupted:
-    case Exit::terminated:
-      return Result::stopped;
-    default:
-      return Result::release_lost;  // the comparison with base did finish
+    default:  // The comparison with base did finish, unless a signal came.
+      return is_signal(comparison.exits.front()) ? Result::stopped : Result::release_lost;
   }
 }
 
@@ -91,7 +81,7 @@ bool is_in_both(const Verdict& v) {
 ComparisonResult judge_alone(const MeasuredComparison& measured) {
   ComparisonResult result = measured.result;
   std::vector<Verdict>& verdicts = result.verdicts;
-  const bool is_trustworthy = !has_failed_self_check(result);
+  const bool is_trustworthy = result.session.conclusion.self_check != SelfCheck::failed;
   std::vector<Finding> blocking;
   if (measured.is_unfinished) {
     const auto fails = [](const Verdict& v) { return shown_as(v) == Shown::slower && v.confirmed.value_or(false); };
@@ -122,28 +112,27 @@ ComparisonResult judge_alone(const MeasuredComparison& measured) {
   return result;
 }
 
-// Takes the comparisons with one old version.
-const MeasuredComparison& deciding(std::span<const MeasuredComparison> comparisons) {
-  return *std::find_if_not(comparisons.begin(), comparisons.end() - 1, passes);
-}
-
 }  // namespace
 
 ComparisonResult conclude(std::span<const MeasuredComparison> comparisons) {
   const auto release = std::ranges::find_if(
       comparisons, [&](const MeasuredComparison& one) { return one.release != comparisons.front().release; });
-  ComparisonResult result = judge_alone(deciding({comparisons.begin(), release}));
+  ComparisonResult result = judge_alone(*std::find_if_not(comparisons.begin(), release - 1, passes));
   if (release == comparisons.end()) return result;
-  const MeasuredComparison& since = deciding({release, comparisons.end()});
+  const MeasuredComparison& since = *std::find_if_not(release, comparisons.end() - 1, passes);
   if (!since.result.verdicts.empty()) add_release_result(judge_alone(since), since.release, result);
-  if (const std::optional<Error>& problem = comparisons.back().problem)
-    add_release_error(since.release, *problem, result);
-  if (const std::optional<Error>& signal = comparisons.back().signal) add_exit(result.exits, signal->exit);
+  if (comparisons.back().problem) add_release_error(since.release, *comparisons.back().problem, result);
+  if (comparisons.back().signal) add_exit(result.exits, comparisons.back().signal->exit);
   result.session.conclusion = conclusion_of(result);
   return result;
 }
 
-bool passes(const MeasuredComparison& comparison) { return judge_alone(comparison).exits.front() == Exit::ok; }
+bool passes(const MeasuredComparison& comparison) {
+  const auto is_harmless = [&](Exit e) {
+    return e == Exit::ok || (e == Exit::incomparable && !comparison.release.empty());
+  };
+  return std::ranges::all_of(judge_alone(comparison).exits, is_harmless);
+}
 
 std::vector<Exit> exits_for(std::span<const Verdict> verdicts, bool is_strict, bool is_trustworthy) {
   std::vector<Exit> exits = {Exit::ok};
@@ -202,8 +191,7 @@ std::vector<Exit> command_exits(const ComparisonResult& comparison) {
   std::vector<Exit> exits = comparison.exits;
   // An interrupt after the verdict doesn't change the result, but the shell and scripts still need to see it in the
   // exit code.
-  std::stable_partition(exits.begin(), exits.end(),
-                        [](Exit exit) { return exit == Exit::interrupted || exit == Exit::terminated; });
+  std::stable_partition(exits.begin(), exits.end(), is_signal);
   if (comparison.session.kind != SessionKind::ab) return exits;
   std::erase_if(exits, [](Exit exit) { return exit == Exit::regression || exit == Exit::no_verdict; });
   if (exits.empty()) exits.push_back(Exit::ok);
@@ -212,9 +200,8 @@ std::vector<Exit> command_exits(const ComparisonResult& comparison) {
 
 Conclusion conclusion_of(const ComparisonResult& comparison) {
   const Result result = result_of(comparison);
-  std::vector<Verdict> since_release;
-  for (const ComparisonResult& since : comparison.since_release)
-    since_release.insert(since_release.end(), since.verdicts.begin(), since.verdicts.end());
+  std::span<const Verdict> since_release;
+  if (!comparison.since_release.empty()) since_release = comparison.since_release[0].verdicts;
   return {.result = result,
           .exit = int(command_exits(comparison).front()),
           .self_check = comparison.session.conclusion.self_check,
@@ -225,21 +212,11 @@ Conclusion conclusion_of(const ComparisonResult& comparison) {
 }
 
 Result result_of(Exit exit) {
-  switch (exit) {
-    case Exit::benchmark:
-      return Result::not_run;
-    case Exit::incomparable:
-      return Result::incomparable;
-    case Exit::no_verdict:
-      return Result::unmeasured;
-    case Exit::build:
-      return Result::unbuilt;
-    case Exit::interrupted:
-    case Exit::terminated:
-      return Result::stopped;
-    default:
-      return Result::error;
-  }
+  if (exit == Exit::benchmark) return Result::not_run;
+  if (exit == Exit::incomparable) return Result::incomparable;
+  if (exit == Exit::no_verdict) return Result::unmeasured;
+  if (exit == Exit::build) return Result::unbuilt;
+  return is_signal(exit) ? Result::stopped : Result::error;
 }
 
 Conclusion conclusion_of(const Error& error) {

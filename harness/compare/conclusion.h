@@ -28,7 +28,7 @@ struct MeasuredComparison {
 // the release adds its exit codes and findings to that with base.
 ComparisonResult conclude(std::span<const MeasuredComparison> comparisons);
 
-// Whether the comparison would pass on its own.
+// Whether the comparison lets the gate pass. Benchmarks that were removed since the release don't count.
 bool passes(const MeasuredComparison& comparison);
 
 // Returns all exit codes that these verdicts cause, worst first. After a failed self-check, no slowdown is trusted.

@@ -11,7 +11,6 @@
 #include <set>
 
 #include "harness/compare/unmeasured_reasons.h"
-#include "harness/gate/decide.h"
 #include "harness/gate/policy.h"
 #include "harness/model/notices.h"
 #include "harness/model/platforms.h"

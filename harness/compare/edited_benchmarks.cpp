@@ -106,6 +106,7 @@ std::vector<PlannedComparison> plan_comparisons(PlannedComparison as_committed, 
   const std::vector<Task>& tasks = listed.matched.tasks;
   if (!std::ranges::all_of(edits, is_compiled_source, &BenchmarkEdit::path)) trace_edited(request, sides, tasks, tools);
   EditedBenchmarks& edited = as_committed.edited = edited_benchmarks(edits, tasks, sides);
+  const auto edited_files = edited.files;
   for (const Task& task : tasks) {
     if (edited_suites.contains(task.head_arm->suite.name)) edited.files[task.base.name].insert("bench.toml");
   }
@@ -117,6 +118,11 @@ std::vector<PlannedComparison> plan_comparisons(PlannedComparison as_committed, 
   PlannedComparison equal_files{request, {}, as_committed.release, {edited.files, "", listed.matched.unmatched}};
   for (const BenchmarkEdit& edit : edits) equal_files.request.head_files.push_back(edit.path);
   std::optional<VersionPair> same = with_same_files(equal_files.request, sides, tasks, tools);
+  if (!same && !edited_suites.empty() && !edited_files.empty()) {  // The old code may still run the other edited files.
+    equal_files.request.head_files.pop_back();
+    equal_files.edited.files = edited_files;
+    same = with_same_files(equal_files.request, sides, tasks, tools);
+  }
   edited.own_files_reason =
       same ? "the edited lines may be code under test"
            : "the old code doesn't build or run with the new one, so check that both do the same work";

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "harness/config/policy.h"
-#include "harness/gate/policy.h"
 #include "harness/impact/code_identities.h"
 #include "harness/model/model.h"
 #include "harness/model/notice.h"

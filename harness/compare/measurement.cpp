@@ -38,20 +38,6 @@
 namespace harness {
 namespace {
 
-// Applies the pairing that the user requested. Throws if any benchmark doesn't support it.
-void override_pairing(std::vector<Task>& tasks, Pairing pairing) {
-  for (Task& task : tasks) {
-    if (!can_pair(task, pairing)) {
-      throw Error(Exit::usage,
-                  fmt::format("{}: {} does not support this pairing; choose another, or leave the benchmark out; "
-                              "swarmperf list shows the pairings",
-                              text_of(pairing), task.base.name),
-                  Setting::pairing);
-    }
-    task.pairing = pairing;
-  }
-}
-
 constexpr Notice<std::size_t, std::string> several_may_be_renamed{
     "P409",
     "{} benchmarks may have new names: {}; if they're the same ones, add this to bench.toml, so that they're compared: "
@@ -63,23 +49,20 @@ std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatche
   constexpr std::size_t max_separate_findings = 2, max_listed = 10;
   std::vector<std::string> removed, added;
   for (const gate::Evidence& e : unmatched) {
-    const VerdictKind kind = e.obstacle ? e.obstacle->kind : VerdictKind::same;
-    if (kind == VerdictKind::missing) removed.push_back(e.contrast.series.benchmark);
-    if (kind == VerdictKind::added && e.obstacle->reason == Unmeasured::none)
-      added.push_back(e.contrast.series.benchmark);
+    const std::string& name = e.contrast.series.benchmark;
+    if (e.obstacle->kind == VerdictKind::missing) removed.push_back(name);
+    if (e.obstacle->kind == VerdictKind::added && e.obstacle->reason == Unmeasured::none) added.push_back(name);
   }
   const std::vector<Rename> renames = likely_renames(removed, added);
   std::vector<Finding> findings;
-  std::string rename_list;
-  for (std::size_t i = 0; i < renames.size(); ++i) {
-    if (renames.size() <= max_separate_findings)
-      findings.push_back(notices::may_be_renamed("", renames[i].from, renames[i].to));
-    if (i < max_listed)
-      rename_list += fmt::format("{}{} is now {}", i == 0 ? "" : ", ", renames[i].from, renames[i].to);
+  std::vector<std::string> listed;
+  for (const Rename& rename : renames) {
+    findings.push_back(notices::may_be_renamed("", rename.from, rename.to));
+    if (listed.size() < max_listed) listed.push_back(rename.from + " is now " + rename.to);
   }
   if (renames.size() <= max_separate_findings) return findings;
-  if (renames.size() > max_listed) rename_list += fmt::format(" and {} more", renames.size() - max_listed);
-  return {several_may_be_renamed("", renames.size(), rename_list)};
+  const std::string more = renames.size() > max_listed ? fmt::format(" and {} more", renames.size() - max_listed) : "";
+  return {several_may_be_renamed("", renames.size(), fmt::format("{}{}", fmt::join(listed, ", "), more))};
 }
 
 // Lists the benchmarks of both sides, selects those that the request asks for, and adds the findings about them. Throws
@@ -94,7 +77,14 @@ ListedVersions select_benchmarks(const PlannedComparison& planned, const Policy&
     throw;
   }
   std::vector<Task>& tasks = listed.matched.tasks;
-  if (planned.request.pairing) override_pairing(tasks, *planned.request.pairing);
+  for (Task& task : tasks) {
+    task.pairing = planned.request.pairing.value_or(task.pairing);
+    if (!planned.request.pairing || can_pair(task, task.pairing)) continue;
+    const char* const advice = "choose another, or leave the benchmark out; swarmperf list shows the pairings";
+    throw Error(Exit::usage,
+                fmt::format("{}: {} does not support this pairing; {}", task.pairing, task.base.name, advice),
+                Setting::pairing);
+  }
   Diagnostics notes;
   if (measures_time(policy.metrics) && !sides.unlike_layouts.empty())  // counts don't depend on layout
     notes.add(notices::layouts_differ("", sides.unlike_layouts));
@@ -147,8 +137,8 @@ std::string details_of(const PlannedComparison& planned, std::span<const Measure
 std::unique_ptr<OpenSession> open_session(const NewSession& wanted, bool resumes,
                                           std::span<const MeasuredComparison> earlier, Store& store) {
   const auto was_begun = [&](const Session& s) {
-    return s.id > earlier.back().result.session.id && s.parent == wanted.parent &&
-           is_resumable(s, wanted.kind, *wanted.base, *wanted.head);
+    return s.id > earlier.back().result.session.id && s.parent == wanted.parent && s.state != SessionState::done &&
+           s.base && s.head && s.base->key == wanted.base->key && s.head->key == wanted.head->key;
   };
   if (!resumes || (!earlier.empty() && std::ranges::none_of(store.sessions(), was_begun)))
     return std::make_unique<OpenSession>(store, wanted);
@@ -253,8 +243,8 @@ class Measurement {
   void note_uncovered_functions() {
     const bool covers_all = is_whole_ && evidence_.empty() && request_.measuring.filter.patterns().empty();
     if (is_timed_ && covers_all && !selected_.empty())
-      coverage_notes_ = find_uncovered_functions(sides_.edited, impact_, tasks_);
-    notes_.add(coverage_notes_);
+      result_.coverage_notes = find_uncovered_functions(sides_.edited, impact_, tasks_);
+    notes_.add(result_.coverage_notes);
   }
 
   void count_and_time(TimeComparison& times) {
@@ -288,7 +278,8 @@ class Measurement {
       if (state.is_control || (!is_timed_ && measured.failure.empty() && !measured.pairs.empty())) continue;
       gate::Evidence& evidence = evidence_.emplace_back(evidence_of(state));
       evidence.changed_functions = sides_.edited.likeliest_first(impact_.changed_functions(measured.task));
-      if (!state.steps.empty()) steps_.push_back(fmt::format("{}: {}", state.name(), fmt::join(state.steps, "; ")));
+      if (!state.steps.empty())
+        result_.steps.push_back(fmt::format("{}: {}", state.name(), fmt::join(state.steps, "; ")));
       notes_.add(check_server(evidence, measured, policy_));
       unless_interrupted([&] {
         notes_.add(check_suspicious_speedup(evidence, measured.task, measured.pairs, sides_, policy_, launcher_));
@@ -323,13 +314,13 @@ class Measurement {
     if (is_timed_ && options_.rule == nullptr && !has_slowdown) {
       const double limit_s = std::max(10.0, std::min(measuring_s_, limit_->left_s()));
       for (const Finding& note : find_untimed_functions(sides_, impact_, tasks_, launcher_, limit_s))
-        notes_.add(coverage_notes_.emplace_back(note));
+        notes_.add(result_.coverage_notes.emplace_back(note));
     }
-    changed_files_ = account_for_changes(sides_.base, sides_.head, selected_, tasks_);
+    result_.changed_files = account_for_changes(sides_.base, sides_.head, selected_, tasks_);
   }
 
   MeasuredComparison judge_benchmarks(const PlannedComparison& planned) {
-    std::vector<Verdict> verdicts;
+    std::vector<Verdict>& verdicts = result_.verdicts;
     for (const gate::Evidence& evidence : evidence_) verdicts.push_back(gate::decide(evidence, policy_, today()));
     if (paired_.interruption) {
       mark_as_stopped(verdicts, "at a signal");
@@ -339,19 +330,10 @@ class Measurement {
     }
     notes_.add(mark_edited(verdicts, planned.edited));
     notes_.add(gate::ended_acknowledgements(policy_, today()));
-    Session session = context_.session.record();
-    session.conclusion.self_check = paired_.self_check;
-    return {.result = {session,
-                       sides_.base.build,
-                       sides_.head.build,
-                       std::move(verdicts),
-                       notes_.findings,
-                       notes_.doubts,
-                       {},
-                       {},
-                       changed_files_,
-                       coverage_notes_,
-                       steps_},
+    result_.session.conclusion.self_check = paired_.self_check;
+    result_.findings = notes_.findings;
+    result_.doubts = notes_.doubts;
+    return {.result = result_,
             .release = planned.release,
             .is_strict = policy_.strict,
             .has_failed_fast = paired_.has_failed_fast,
@@ -365,10 +347,9 @@ class Measurement {
     const bool is_wanted = request_.find_causes && request_.pair.empty() && measured.release.empty();
     if (!is_wanted || paired_.self_check == SelfCheck::failed) return;
     std::erase_if(paired_.states, [](const BenchmarkState& s) { return s.is_control || s.measured.pairs.empty(); });
-    ComparisonResult found = measured.result;
-    found.findings.clear();
+    result_.findings.clear();
     std::vector<Slowdown> slowdowns;
-    for (const Verdict& verdict : found.verdicts) {
+    for (const Verdict& verdict : result_.verdicts) {
       if (!needs_cause(verdict)) continue;
       const auto state = std::ranges::find_if(paired_.states, [&](const BenchmarkState& s) {
         const Series& series = primary_sample(s.measured.pairs.back()[1]).series;
@@ -383,18 +364,18 @@ class Measurement {
     try {
       const PatientInterrupts patient;  // Reading debug information can take seconds.
       for (const Cause& cause : find_causes(slowdowns, sides_, tools_, profiling_s, paired_.causes))
-        found.findings.push_back(finding_of(cause));
+        result_.findings.push_back(finding_of(cause));
       claim_.reset();
       // If the user set a time limit, the bisection may use all of the remaining time.
       if (options_.find_commits)
-        options_.find_commits(found, measuring_s_ / double(paired_.states.size()), seconds_until(launcher_, end));
+        options_.find_commits(result_, measuring_s_ / double(paired_.states.size()), seconds_until(launcher_, end));
       throw_if_interrupted();
     } catch (const Error& error) {
       if (!error.is_interrupt()) throw;
       tools_.listener.remark("note: the search for the cause was interrupted, but the verdict was already known");
       measured.signal = error;
     }
-    measured.causes = std::move(found.findings);
+    measured.causes = std::move(result_.findings);
   }
 
   // Runs a stage that starts processes. A signal ends it, and skips later stages, but keeps the evidence so far.
@@ -460,9 +441,7 @@ class Measurement {
   PairedResults paired_;
   std::vector<gate::Evidence> evidence_ = listed_.matched.unmatched;
   Diagnostics notes_{listed_.matched.findings};
-  std::vector<Finding> coverage_notes_;
-  std::vector<ChangedFile> changed_files_;
-  std::vector<std::string> steps_;
+  ComparisonResult result_{context_.session.record(), sides_.base.build, sides_.head.build, {}, {}, {}, {}};
 };
 
 }  // namespace

@@ -4,20 +4,6 @@
 #include "harness/model/notices.h"
 
 namespace harness {
-namespace {
-
-bool is_pattern(const std::string& name) { return name.find_first_of("*?[") != std::string::npos; }
-
-// Returns the ref to compare with, or "" if no tag matches the pattern yet. Throws Error(usage) if the ref isn't a
-// commit.
-std::string release_ref(const std::string& release_name, const Build& base, const std::string& store) {
-  Repository repository = repository_here(store);
-  if (is_pattern(release_name)) return repository.newest_tag(release_name, base.commit);
-  repository.resolve(release_name);
-  return release_name;
-}
-
-}  // namespace
 
 std::optional<Release> release_of(const Request& request, VersionPair& sides, Tools& tools) {
   const std::string release_name = request.release.empty() ? sides.policy.release : request.release;
@@ -26,7 +12,10 @@ std::optional<Release> release_of(const Request& request, VersionPair& sides, To
     sides.findings.push_back(notices::no_release_of_builds(release_name));
     return std::nullopt;
   }
-  const std::string ref = release_ref(release_name, sides.base.build, tools.store.path());
+  Repository repository = repository_here(tools.store.path());
+  const bool is_pattern = release_name.find_first_of("*?[") != std::string::npos;
+  if (!is_pattern) repository.resolve(release_name);  // It throws if the name isn't that of a commit.
+  const std::string ref = is_pattern ? repository.newest_tag(release_name, sides.base.build.commit) : release_name;
   if (ref.empty()) {
     sides.findings.push_back(notices::no_release_tag(release_name));
     return std::nullopt;

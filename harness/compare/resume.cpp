@@ -12,15 +12,12 @@
 
 namespace harness {
 
-bool is_resumable(const Session& s, SessionKind kind, const Build& base, const Build& head) {
-  return s.kind == kind && s.state != SessionState::done && s.base && s.head && s.base->key == base.key &&
-         s.head->key == head.key;
-}
-
 Session reopen_newest(Store& store, SessionKind kind, const Build& base, const Build& head) {
   const std::vector<Session> all = store.sessions();
-  const auto found =
-      std::find_if(all.rbegin(), all.rend(), [&](const Session& s) { return is_resumable(s, kind, base, head); });
+  const auto found = std::find_if(all.rbegin(), all.rend(), [&](const Session& s) {
+    return s.kind == kind && s.state != SessionState::done && s.base && s.head && s.base->key == base.key &&
+           s.head->key == head.key;
+  });
   if (found == all.rend()) {
     throw Error(Exit::usage,
                 fmt::format("there is no interrupted {} of {} against {} to continue; start a new one", text_of(kind),

@@ -8,10 +8,8 @@
 
 namespace harness {
 
-// Whether this is an unfinished session of this kind that compared these two builds.
-bool is_resumable(const Session& session, SessionKind kind, const Build& base, const Build& head);
-
-// Reopens the newest such session. Throws Error(usage) if there is none.
+// Reopens the newest unfinished session of this kind that compared these two builds. Throws Error(usage) if there is
+// none.
 Session reopen_newest(Store& store, SessionKind kind, const Build& base, const Build& head);
 
 // Restores each benchmark's stored pairs, and the iterations that they were measured with.

@@ -352,16 +352,15 @@ gate::Evidence evidence_of(const BenchmarkState& state) {
   const PairedTask& task = state.measured;
   if (!task.failure.empty() || task.pairs.empty()) return unmeasured(task.task, why_no_pairs(task));
   std::string remark = method_note(state);
-  if (!state.remark.empty()) remark += (remark.empty() ? "" : "; ") + state.remark;
+  const auto add = [&](const std::string& more) { remark += (remark.empty() || more.empty() ? "" : "; ") + more; };
+  add(state.remark);
   for (const PairedTask* each : {&task, &state.long_pairs, &state.fresh}) {
     if (!each->failure.empty() || each->base_failure.empty()) continue;
-    remark +=
-        (remark.empty() ? "the old version failed once: " : "; the old version failed once: ") + each->base_failure;
+    add("the old version failed once: " + each->base_failure);
     break;
   }
   constexpr const char* unscaled = "it reports another amount of work, but wasn't edited, so its times aren't scaled";
-  for (const Finding& finding : findings_of(changed_work_of(task)))
-    remark += (remark.empty() ? "" : "; ") + (task.task.has_equal_files ? unscaled : finding.text);
+  for (const Finding& work : findings_of(changed_work_of(task))) add(task.task.has_equal_files ? unscaled : work.text);
   return {.contrast = contrast_of(task),
           .judged = state.judged,
           .tolerance = state.tolerance.share,

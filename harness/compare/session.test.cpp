@@ -374,8 +374,10 @@ TEST_F(Sessions, KeepAStrictPolicyWhenShardsAreJoined) {
   launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.93 : 1)(pair); }}};
   VersionPair sides = sides_of("suite", "");
   sides.policy.strict = true;
+  sides.head.build.commit_time_s = 1;  // so that no shard uses the times of another
   Tools tools{*store_, launcher_, listener_};
-  harness::compare({.kind = SessionKind::gate}, sides, tools, {.shard = {1, 2}});
+  for (const std::size_t part : {1, 2})
+    harness::compare({.kind = SessionKind::gate}, sides, tools, {.shard = {part, 2}});
   EXPECT_EQ(join_shards(*store_, "", false).exits, std::vector{Exit::no_verdict});
 }
 

@@ -7,7 +7,6 @@
 #include <tuple>
 
 #include "harness/compare/comparison.h"
-#include "harness/compare/diagnostics.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/shuffled_launcher.h"
 #include "harness/runs/session_details.h"
@@ -19,33 +18,26 @@ namespace {
 
 using SeriesKey = std::tuple<std::string, std::string, std::string>;  // benchmark, lane, implementation
 
-// Returns the shard that a session measured, or nothing if it measured everything.
-std::optional<Shard> shard_of(const Session& session) {
-  if (session.kind != SessionKind::gate || session.parent) return std::nullopt;
-  const std::optional<std::string> shard = parse_session_details(session).shard;
-  if (!shard) return std::nullopt;
-  return parse_shard(*shard);
-}
-
 bool is_release_problem(const Finding& finding) { return finding.code == notices::release_lost.code; }
 
 bool is_same_shard_build(const Build& l, const Build& r) {
   return l.commit == r.commit && l.dirty == r.dirty && (!l.commit.empty() || l.key == r.key);
 }
 
-// Returns the newest session of each shard that compared the same versions.
+Shard shard_of(const Session& session) { return parse_shard(parse_session_details(session).shard.value_or("1/1")); }
+
+// Returns the last session of each shard of the newest gate. Shards belong together if they compared the same versions.
 std::map<std::size_t, Session> newest_shard_sessions(const std::vector<Session>& all, const std::string& commit) {
   std::map<std::size_t, Session> parts;
-  std::size_t shard_count = 0;
+  std::set<std::optional<std::string>> followed;
   for (auto s = all.rbegin(); s != all.rend(); ++s) {
-    if (s->state != SessionState::done || !s->base || !s->head || !s->head->commit.starts_with(commit)) continue;
-    const auto shard = shard_of(*s);
-    if (!shard) continue;
-    if (parts.empty()) shard_count = shard->of;
+    if (s->kind != SessionKind::gate || s->parent || s->state != SessionState::done || !s->base || !s->head) continue;
+    followed.insert(parse_session_details(*s).as_committed);
+    if (!s->head->commit.starts_with(commit) || shard_of(*s).of == 1 || followed.contains(s->uuid)) continue;
     const Session& first = parts.empty() ? *s : parts.begin()->second;
-    if (shard->of == shard_count && is_same_shard_build(*s->base, *first.base) &&
+    if (shard_of(*s).of == shard_of(first).of && is_same_shard_build(*s->base, *first.base) &&
         is_same_shard_build(*s->head, *first.head))
-      parts.emplace(shard->number, *s);
+      parts.emplace(shard_of(*s).number, *s);
   }
   return parts;
 }
@@ -56,12 +48,11 @@ std::vector<Verdict> merge_shard_verdicts(const std::vector<std::vector<Verdict>
   const auto series_key = [](const Verdict& v) { return SeriesKey{v.series.benchmark, v.series.lane, v.series.impl}; };
   std::set<SeriesKey> present;
   for (const auto& verdicts : parts) {
-    std::set<SeriesKey> own;
-    for (const Verdict& v : verdicts) own.insert(series_key(v));
-    for (const Verdict& v : verdicts) {
-      if (v.verdict == VerdictKind::missing) own.erase(series_key(v));
+    std::map<SeriesKey, bool> is_missing;
+    for (const Verdict& v : verdicts) is_missing[series_key(v)] |= v.verdict == VerdictKind::missing;
+    for (const auto& [key, lacks_it] : is_missing) {
+      if (!lacks_it) present.insert(key);
     }
-    present.merge(own);
   }
   std::vector<Verdict> merged;
   std::map<std::pair<SeriesKey, std::string>, std::size_t> index_of;
@@ -80,39 +71,32 @@ std::vector<Verdict> merge_shard_verdicts(const std::vector<std::vector<Verdict>
 }
 
 // Returns one comparison from its shards. A shard without benchmarks has no self-check.
-MeasuredComparison merged_shards(Store& store, const std::vector<Session>& parts, std::size_t shard_count) {
-  MeasuredComparison whole{.release = parse_session_details(parts.front()).release.value_or("")};
-  for (std::size_t number = 1; number <= shard_count; ++number) whole.absent_shards.push_back(number);
-  Diagnostics diagnostics;
+MeasuredComparison merged_shards(Store& store, const std::vector<Session>& parts) {
+  const Session& first = parts.front();
+  MeasuredComparison whole{.result = {first, *first.base, *first.head, {}, {}, {}, {}},
+                           .release = parse_session_details(first).release.value_or("")};
+  for (std::size_t number = 1; number <= shard_of(first).of; ++number) whole.absent_shards.push_back(number);
   std::vector<std::vector<Verdict>> verdicts;
-  SelfCheck worst = SelfCheck::none;
+  Word<SelfCheck>& worst = whole.result.session.conclusion.self_check;
   for (const Session& part : parts) {
-    const SessionDetails details = parse_session_details(part);
-    std::erase(whole.absent_shards, parse_shard(details.shard.value_or("1/1")).number);
-    whole.is_strict |= details.is_strict;
+    std::erase(whole.absent_shards, shard_of(part).number);
+    whole.is_strict |= parse_session_details(part).is_strict;
     verdicts.push_back(store.verdicts(part.id));
-    diagnostics.add(store.findings(part.id));
-    const SelfCheck check = part.conclusion.self_check;
+    for (const Finding& f : store.findings(part.id)) {
+      if (is_release_problem(f) || std::ranges::count(whole.result.findings, f) > 0) continue;
+      whole.result.findings.push_back(f);
+      if (f.urgency == Urgency::withholds) whole.result.doubts.push_back(f);
+    }
+    const Word<SelfCheck> check = part.conclusion.self_check;
     if (worst != SelfCheck::failed && (check == SelfCheck::failed || check > worst)) worst = check;
   }
-  std::erase_if(diagnostics.findings, is_release_problem);
-  for (const Finding& f : diagnostics.findings) {
-    if (f.urgency == Urgency::withholds) diagnostics.doubts.push_back(f);
-  }
-  whole.result = {parts.front(),
-                  *parts.front().base,
-                  *parts.front().head,
-                  merge_shard_verdicts(verdicts),
-                  diagnostics.findings,
-                  diagnostics.doubts,
-                  {}};
-  whole.result.session.conclusion = {.result = {}, .self_check = worst};
+  whole.result.verdicts = merge_shard_verdicts(verdicts);
   return whole;
 }
 
 // Adds the comparisons with one old version. `parts` has each shard's last one, which may name one before it.
 void add_comparisons(Store& store, const std::vector<Session>& all, const std::vector<Session>& parts,
-                     std::size_t shard_count, std::vector<MeasuredComparison>& comparisons) {
+                     std::vector<MeasuredComparison>& comparisons) {
   std::vector<Session> as_committed;
   bool has_two = false;
   for (const Session& part : parts) {
@@ -122,12 +106,12 @@ void add_comparisons(Store& store, const std::vector<Session>& all, const std::v
     has_two |= uuid.has_value();
   }
   if (as_committed.empty()) throw Error(Exit::incomparable, "no part of the gate has finished");
-  if (has_two) comparisons.push_back(merged_shards(store, as_committed, shard_count));
-  comparisons.push_back(merged_shards(store, parts, shard_count));
+  if (has_two) comparisons.push_back(merged_shards(store, as_committed));
+  comparisons.push_back(merged_shards(store, parts));
 }
 
 void add_release(Store& store, const std::vector<Session>& all, const std::vector<Session>& parts,
-                 std::size_t shard_count, std::vector<MeasuredComparison>& comparisons) {
+                 std::vector<MeasuredComparison>& comparisons) {
   std::vector<Session> against_release;
   std::optional<Finding> problem;
   for (const Session& part : parts) {
@@ -140,7 +124,7 @@ void add_release(Store& store, const std::vector<Session>& all, const std::vecto
     });
     if (last != all.rend()) against_release.push_back(*last);
   }
-  if (!against_release.empty()) add_comparisons(store, all, against_release, shard_count, comparisons);
+  if (!against_release.empty()) add_comparisons(store, all, against_release, comparisons);
   if (problem) {
     if (against_release.empty()) comparisons.push_back({.release = problem->subject});
     const nlohmann::json facts = nlohmann::json::parse(problem->facts, nullptr, false);
@@ -201,14 +185,13 @@ ComparisonResult join_shards(Store& store, const std::string& commit, bool stric
     throw Error(Exit::incomparable,
                 "no part of a gate was measured" + (commit.empty() ? "" : " for " + short_commit(commit)));
   }
-  const std::size_t shard_count = shard_of(parts.front())->of;
   std::vector<MeasuredComparison> comparisons;
-  add_comparisons(store, all, parts, shard_count, comparisons);
-  add_release(store, all, parts, shard_count, comparisons);
+  add_comparisons(store, all, parts, comparisons);
+  add_release(store, all, parts, comparisons);
   strict = strict || comparisons.front().is_strict;
   for (MeasuredComparison& comparison : comparisons) comparison.is_strict = strict;
   ComparisonResult result = conclude(comparisons);
-  store_joined(result, store, {}, {{"joined", shard_count}, {"strict", strict}});
+  store_joined(result, store, {}, {{"joined", shard_of(parts.front()).of}, {"strict", strict}});
   return result;
 }
 

@@ -61,15 +61,8 @@ StoppingRule rule_of_fixed_pairs(std::size_t pairs, double tolerance) {
   const auto estimate = [tolerance](std::span<const double> differences, std::size_t, bool) {
     constexpr double error = 0.025;
     const auto [lo, middle, hi] = stats::signed_rank_interval(differences, error);
-    const bool is_same = std::max(-lo, hi) <= std::log1p(tolerance);
-    return gate::Judgement{is_same ? gate::Call::same : gate::Call::unsure,
-                           lo,
-                           middle,
-                           hi,
-                           error,
-                           stats::robust_spread(differences),
-                           0,
-                           ""};
+    const gate::Call call = std::max(-lo, hi) <= std::log1p(tolerance) ? gate::Call::same : gate::Call::unsure;
+    return gate::Judgement{call, lo, middle, hi, error, stats::robust_spread(differences), 0, ""};
   };
   return {.judge = estimate, .fewest_pairs = pairs, .tolerance = tolerance};
 }

@@ -48,6 +48,13 @@ def test_a_smaller_input_in_bench_toml_hides_no_slowdown(theirs: Project, edit: 
     assert gate(theirs).code == 0, "a smaller input alone is no slowdown"
 
 
+def test_a_command_that_the_old_code_cannot_run_hides_no_edited_file(theirs: Project) -> None:
+    commit(theirs, {"bench/cost.sh": cost_script("40"), "cost.txt": "100", "bench.toml": toml("sh bench/cost.sh")})
+    commit(theirs, {"bench/cost.sh": cost_script("20"), "cost.txt": "200", "start.sh": "sh bench/cost.sh", "bench.toml": toml("sh start.sh")})
+    result = gate(theirs)
+    assert result.code == 1 and "edited in bench/cost.sh: both" in result.json["results"][0]["note"], result.out + result.err
+
+
 def test_an_input_that_is_built_into_the_program_hides_no_slowdown(theirs: Project) -> None:
     build = 'echo "echo METRIC cost=$(($(cat bench/rows.txt) * $(cat cost.txt)))" > program'
     commit(theirs, {"bench/rows.txt": "40", "cost.txt": "100", "bench.toml": toml("sh program", build=build)})

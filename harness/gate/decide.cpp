@@ -8,7 +8,7 @@
 
 namespace gate {
 
-using harness::Verdict;
+using harness::Shown, harness::Verdict;
 
 std::string counts(std::span<const Verdict> verdicts) {
   std::string text;
@@ -16,7 +16,6 @@ std::string counts(std::span<const Verdict> verdicts) {
     const auto n = std::ranges::count_if(verdicts, matches);
     if (n > 0) text += fmt::format("{}{} {}", text.empty() ? "" : ", ", n, word);
   };
-  using harness::Shown;
   for (const Shown word : {Shown::slower, Shown::failed, Shown::missing, Shown::incomparable, Shown::acknowledged,
                            Shown::faster, Shown::same, Shown::unsure, Shown::added, Shown::skipped}) {
     add(harness::text_of(word), [&](const Verdict& v) { return shown_as(v) == word && !is_repaired(v); });

@@ -126,35 +126,6 @@ std::string text_of(Remedy remedy, const Verdict& v, std::span<const Verdict* co
   }
 }
 
-}  // namespace
-
-bool may_be_slower(const Verdict& v) {
-  return !v.hi || *v.hi > stats::tolerance_on_scale(v.tolerance, v.series.kind, v.base_median.value_or(0));
-}
-
-bool more_time_helps(const Verdict& v) {
-  return v.verdict == harness::VerdictKind::unsure && (v.lacks_pairs || remedy_of(v) == Remedy::more_time);
-}
-
-double workable_tolerance(double spread) { return spread / hopeless_ratio; }
-
-double critical_from(const Verdict& v) {
-  return stats::tolerance_on_scale(2 * v.tolerance, v.series.kind, v.base_median.value_or(0));
-}
-
-std::vector<bool> withholding(std::span<const Verdict> verdicts, bool strict) {
-  const bool every = too_many_unsure(verdicts);
-  std::vector<bool> found;
-  found.reserve(verdicts.size());
-  for (const Verdict& v : verdicts) {
-    const bool is_open = may_be_slower(v) && (every || could_be_critical(v) || awaits_confirmation(v));
-    found.push_back(v.verdict == harness::VerdictKind::unsure && (strict || is_open));
-  }
-  return found;
-}
-
-namespace {
-
 std::string text_for_all(Remedy remedy, std::span<const Verdict* const> same) {
   switch (remedy) {
     case Remedy::more_time:
@@ -185,6 +156,31 @@ std::string told_together(std::span<const Verdict* const> same, Remedy remedy, s
 }
 
 }  // namespace
+
+bool may_be_slower(const Verdict& v) {
+  return !v.hi || *v.hi > stats::tolerance_on_scale(v.tolerance, v.series.kind, v.base_median.value_or(0));
+}
+
+bool more_time_helps(const Verdict& v) {
+  return v.verdict == harness::VerdictKind::unsure && (v.lacks_pairs || remedy_of(v) == Remedy::more_time);
+}
+
+double workable_tolerance(double spread) { return spread / hopeless_ratio; }
+
+double critical_from(const Verdict& v) {
+  return stats::tolerance_on_scale(2 * v.tolerance, v.series.kind, v.base_median.value_or(0));
+}
+
+std::vector<bool> withholding(std::span<const Verdict> verdicts, bool strict) {
+  const bool every = too_many_unsure(verdicts);
+  std::vector<bool> found;
+  found.reserve(verdicts.size());
+  for (const Verdict& v : verdicts) {
+    const bool is_open = may_be_slower(v) && (every || could_be_critical(v) || awaits_confirmation(v));
+    found.push_back(v.verdict == harness::VerdictKind::unsure && (strict || is_open));
+  }
+  return found;
+}
 
 std::vector<harness::Finding> withheld_by(std::span<const Verdict> verdicts, bool strict, bool is_gate) {
   std::vector<harness::Finding> findings;
