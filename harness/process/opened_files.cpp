@@ -43,6 +43,7 @@
 
 #include "harness/process/breakpoint_tracer.h"
 #include "harness/process/busybox.h"
+#include "harness/process/fair_clock/tracing.h"
 #include "harness/process/interrupt.h"
 
 namespace harness {
@@ -135,6 +136,12 @@ bool install_seccomp_filter() {
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
       BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, x32_call_bit, 0, 1),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
+      // The clock opens a file for most of its readings, and would spend the trial's time waiting for the tracer.
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_openat, 0, 4),
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, args[4])),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, fair_clock::untraced_open_mark, 0, 1),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
   };
   const auto stop_at = [&](long number) {
@@ -372,6 +379,7 @@ void exec_traced_command(const Command& command, int output) {
   if (!command.folder.empty() && chdir(command.folder.c_str()) != 0) _exit(127);
   for (const std::string& name : command.removed) unsetenv(name.c_str());
   for (const auto& [name, value] : command.added) setenv(name.c_str(), value.c_str(), 1);
+  setenv(fair_clock::tracer_variable, ("/proc/" + std::to_string(getppid()) + "/schedstat").c_str(), 1);
   // LeakSanitizer uses ptrace itself, and a process can have only one tracer.
   setenv("LSAN_OPTIONS", "detect_leaks=0", 1);
   // With io_uring, some versions of Node open files without making a system call for each file.

@@ -6,10 +6,12 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdlib>
 
 #include "harness/process/fair_clock/preempted.h"
 #include "harness/process/fair_clock/summary.h"
 #include "harness/process/fair_clock/system_call.h"
+#include "harness/process/fair_clock/tracing.h"
 
 namespace fair_clock {
 namespace {
@@ -47,23 +49,39 @@ thread_local ThreadClock thread_clock;  // zero-initialised
 std::int64_t process_behind_ns;  // the lag of the thread that waited most
 std::int64_t forward_offset_ns;  // how far all threads were set forward
 
-// Reads the second field of the thread's schedstat. The file isn't kept open, because a program may close descriptors
-// that it didn't open, and a forked child is a different thread.
-std::int64_t waited_so_far_ns() {
+char tracer_schedstat[64];  // The program may change its environment, so this is a copy.
+__attribute__((constructor)) void find_tracer() {
+  const char* const path = std::getenv(tracer_variable);
+  for (std::size_t i = 0; path != nullptr && path[i] != 0 && i + 1 < sizeof tracer_schedstat; ++i)
+    tracer_schedstat[i] = path[i];
+}
+
+struct Schedstat {
+  std::int64_t ran_ns = 0, waited_ns = 0;
+};
+
+// The file isn't kept open, because a program may close descriptors that it didn't open, and a forked child is a
+// different thread.
+Schedstat read_schedstat(const char* path) {
   using harness::address_of;
   using harness::system_call;
-  const long file = system_call(SYS_openat, AT_FDCWD, address_of("/proc/thread-self/schedstat"), O_RDONLY | O_CLOEXEC);
-  if (file < 0) return 0;
+  const long file = system_call(SYS_openat, AT_FDCWD, address_of(path), O_RDONLY | O_CLOEXEC, 0, untraced_open_mark);
+  if (file < 0) return {};
   char text[96];
   const long size = system_call(SYS_read, file, address_of(text), sizeof text - 1);
   system_call(SYS_close, file);
-  if (size <= 0) return 0;
+  if (size <= 0) return {};
   text[size] = 0;
   const char* at = text;
-  while (*at != 0 && *at != ' ') ++at;
-  std::int64_t waited_ns = 0;
-  for (at += *at == ' '; *at >= '0' && *at <= '9'; ++at) waited_ns = 10 * waited_ns + (*at - '0');
-  return waited_ns;
+  Schedstat times;
+  for (; *at >= '0' && *at <= '9'; ++at) times.ran_ns = 10 * times.ran_ns + (*at - '0');
+  for (at += *at == ' '; *at >= '0' && *at <= '9'; ++at) times.waited_ns = 10 * times.waited_ns + (*at - '0');
+  return times;
+}
+
+std::int64_t waited_so_far_ns() {
+  const Schedstat tracer = tracer_schedstat[0] != 0 ? read_schedstat(tracer_schedstat) : Schedstat();
+  return read_schedstat("/proc/thread-self/schedstat").waited_ns + tracer.ran_ns + tracer.waited_ns;
 }
 
 std::int64_t now_ns(clockid_t clock = CLOCK_MONOTONIC) {
