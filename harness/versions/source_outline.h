@@ -1,0 +1,37 @@
+// Splits a source file into imports and code, and finds its benchmarks and unit tests. It goes by the text and the
+// indentation of lines, which works for all languages, but is only an estimate.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace harness {
+
+using SourceLines = std::vector<std::string>;
+
+// Neither part has comments or empty lines. A directive that looks like a comment, such as //go:embed, is code.
+struct SourceOutline {
+  SourceLines imports = {};  // one entry for each statement, including criterion's lists of benchmarks
+  SourceLines code = {};
+};
+SourceOutline outline_of(const std::string& path, const std::string& text);
+
+// A statement at the top of a file or within another one, with its annotations and its body.
+struct SourceBlock {
+  std::size_t begin = 0, head = 0, end = 0;  // `head` is the first line after the annotations.
+};
+SourceBlock block_at(const SourceLines& lines, std::size_t begin);
+
+// Whether the line begins a benchmark in a way that ordinary code doesn't resemble.
+bool declares_benchmark(const std::string& line);
+// Also accepts calls such as add("name", ...), which JavaScript's tools use.
+bool begins_benchmark(const std::string& line);
+bool begins_test(const std::string& line);
+
+// Returns the first line of the outermost benchmark that contains this line, or "".
+std::string enclosing_benchmark(const SourceLines& lines, std::size_t at);
+
+bool contains_word(const std::string& text, const std::string& word);
+
+}  // namespace harness
