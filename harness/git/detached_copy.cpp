@@ -40,6 +40,9 @@ class DetachedCopier {
   };
 
   void add_folder(const fs::path& from, const fs::path& to) {
+    // The copy may lie in the folder that is copied, or a link may lead there.
+    std::error_code missing;
+    if (!folder_stack_.empty() && fs::equivalent(from, folder_stack_.front().to, missing)) return;
     fs::create_directories(to);
     folder_stack_.push_back({from, to});
     for (const fs::directory_entry& entry : fs::directory_iterator(from))

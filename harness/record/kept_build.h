@@ -9,8 +9,8 @@
 namespace harness {
 
 // Measures the benchmarks whose code differs from the build in `folder`, and stores that as a part of the run
-// (runs/kept_build_changes.h). Then it keeps the current build there. Throws Error(usage) if the folder has other
-// files.
+// (runs/kept_build_changes.h). If that comparison was complete, the current build replaces the old one. Throws
+// Error(usage) if the folder has other files.
 void compare_with_kept_build(const std::string& folder, const Session& run, const MeasurementOptions& measuring,
                              Tools& tools);
 
