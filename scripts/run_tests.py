@@ -20,7 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from affected import affected, changed_files, git, test_suites
+from affected import affected, changed_files, git, needed_builds, test_suites
 
 ROOT = Path(__file__).resolve().parent.parent
 SKIPPED_FOLDERS = {"build", "node_modules", ".git"}
@@ -202,15 +202,22 @@ def folder_of_files(memory: Path = MEMORY_FOLDER, bytes_min: int = MEMORY_BYTES_
         return None
 
 
-def choose(seconds: int) -> list[str]:
-    """The tests that the change can affect, of which no end-to-end test begins when `seconds` are over."""
+def choose() -> tuple[list[str], set[str], bool]:
+    """Returns the tests that the change can affect, the native targets that they need, and whether they need WebAssembly."""
     changed = changed_files(ROOT)
     texts = {path: (ROOT / path).read_text(errors="replace") for path in
              git(ROOT, "ls-files", "--cached", "--others", "--exclude-standard") if Path(path).suffix in SOURCES and (ROOT / path).is_file()}
     found = affected(texts, changed)
     print(f"== {len(changed)} changed files can affect {len(found)} files of tests", flush=True)
-    os.environ["TESTS_BEGIN_UNTIL"] = str(time.time() + seconds)
-    return found
+    return found, *needed_builds(texts, found)
+
+
+def build_targets(names: set[str]) -> bool:
+    """Builds those of the targets that this machine has the libraries for. Returns whether that succeeded."""
+    listed = subprocess.run(["ninja", "-C", "build/release", "-t", "targets", "all"], cwd=ROOT, capture_output=True, text=True)
+    targets = sorted(names & {line.split(":")[0] for line in listed.stdout.splitlines()})
+    print(f"== building {', '.join(targets) or 'nothing'}", flush=True)
+    return listed.returncode == 0 and (not targets or subprocess.run(["scripts/build", "release", *targets], cwd=ROOT).returncode == 0)
 
 
 def summary(outcomes: list[Outcome]) -> tuple[str, int]:
@@ -259,7 +266,7 @@ def main() -> int:
     parser.add_argument("--only", choices=["c++", "node", "python"], help="run one runner (default: all)")
     parser.add_argument("--build", default="build/release", help="folder with the C++ tests")
     parser.add_argument("--changed", action="store_true",
-                        help="run what the change since the main branch can affect, in less than two minutes")
+                        help="build and run the tests that the change since the main branch can affect; they take less than two minutes")
     parser.add_argument("--weekly", action="store_true", help="run the tests that are too slow for each push, and no others")
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory(dir=folder_of_files()) as scratch:
@@ -271,15 +278,20 @@ def main() -> int:
             os.environ["npm_config_offline"] = "true"
             # Node parses all certificates at each start if this is set, which triples its start-up time.
             os.environ.pop("NODE_EXTRA_CA_CERTS", None)
-        tests = choose(SECONDS_OF_CHANGED) if arguments.changed else None
-        if tests == []:
-            print("nothing has changed since the main branch")
-            return 0
+        tests, needs_modules = None, True
+        if arguments.changed:
+            tests, targets, needs_modules = choose()
+            if not tests:
+                print("nothing has changed since the main branch")
+                return 0
+            if not build_targets(targets):
+                return 1
+            os.environ["TESTS_BEGIN_UNTIL"] = str(time.time() + SECONDS_OF_CHANGED)
         shutil.rmtree(RESULTS, ignore_errors=True)  # A runner that crashes must not be judged by the file of an earlier run.
         RESULTS.mkdir(parents=True)
         chosen = {name: start for name, start in runners(arguments.build, Path(scratch), RESULTS, tests, arguments.weekly).items()
                   if arguments.only in (None, name.split()[0])}
-        outcomes = run_all(chosen, build_modules)
+        outcomes = run_all(chosen, build_modules if needs_modules else lambda: None)
     text, code = summary(outcomes)
     print(text, flush=True)
     return code

@@ -1,8 +1,10 @@
 """Tests that a change selects the tests that depend on it, and that a change to the build or the fixtures selects all
 tests."""
 import subprocess
+from pathlib import Path
 
-from affected import affected, changed_files, test_suites as suites_in
+import pytest
+from affected import TEST, Selection, affected, changed_files, git, needed_builds, test_suites as suites_in
 
 TREE = {
     "gate/judge.h": "#pragma once\n",
@@ -42,6 +44,39 @@ def test_an_empty_change_runs_nothing_and_a_build_change_runs_everything():
     everything = {path for path in TREE if "test" in path.rsplit("/", 1)[-1]} - {"harness/e2e/conftest.py"}
     for path in "CMakeLists.txt", "harness/e2e/conftest.py", "scripts/build":
         assert set(affected(TREE, [path])) == everything
+
+
+@pytest.fixture(scope="module")
+def sources() -> dict[str, str]:
+    root = Path(__file__).resolve().parent.parent
+    paths = [path for path in git(root, "ls-files") if path.endswith((".cpp", ".h", ".py", ".mjs")) and (root / path).is_file()]
+    if not paths:
+        pytest.skip("the sources aren't in git")
+    return {path: (root / path).read_text(errors="replace") for path in paths}
+
+
+def test_every_source_has_a_test_of_its_behaviour(sources: dict[str, str]) -> None:
+    selection = Selection(sources)
+    assert [path for path in sources if not TEST.search(path) and not selection.distances_to_tests(path).keys() - STYLE] == []
+
+
+@pytest.mark.parametrize("source, test", [
+    ("harness/languages/go/adapters/go.cpp", "harness/formats/adapters/adapters.test.cpp"),
+    ("harness/languages/go/adapters/go.cpp", "harness/e2e/test_trials.py"),
+    ("harness/store/prune.cpp", "harness/store/prune.test.cpp"),
+    ("ci/pull_request.yml", "harness/e2e/test_pull_request.py")])
+def test_a_file_without_a_header_reaches_its_tests(sources: dict[str, str], source: str, test: str) -> None:
+    assert test in affected(sources, [source])
+
+
+@pytest.mark.parametrize("test, targets, needs_modules", [
+    ("scripts/test_tidy.py", set(), False),
+    ("harness/gate/rule.test.cpp", {"harness_tests"}, False),
+    ("harness/e2e/test_gate.py", {"swarmperf", "scripted_times", "stranger"}, False),
+    ("workloads/scalability/test_soak.py", {"suite"}, False),
+    ("workloads/runtime/js/loader.test.mjs", set(), True)])
+def test_only_what_a_test_needs_is_built(sources: dict[str, str], test: str, targets: set[str], needs_modules: bool) -> None:
+    assert needed_builds(sources, [test]) == (targets, needs_modules)
 
 
 def test_suites_of_a_file():

@@ -26,9 +26,9 @@ def build(tmp_path):
     os.utime(tmp_path / "scripts/packages.txt", (1000, 1000))
     shutil.copy(SCRIPTS / "build", tmp_path / "scripts")
 
-    def call(target):
+    def call(*arguments):
         (tmp_path / "called").write_text("")
-        subprocess.run([tmp_path / "scripts/build", target], env=os.environ | {"PATH": f"{tmp_path}/bin:/usr/bin:/bin"}, check=True)
+        subprocess.run([tmp_path / "scripts/build", *arguments], env=os.environ | {"PATH": f"{tmp_path}/bin:/usr/bin:/bin"}, check=True)
         return (tmp_path / "called").read_text().splitlines()
     return call
 
@@ -43,6 +43,10 @@ def test_release_adds_the_tests_to_a_bench_build_and_keeps_them(build):
     assert build("release") == ["setup", "--preset release -DSWARMPERF_PARTS=all", "--build --preset release"]
     assert build("bench") == ["setup bench", NATIVE_BENCH, WASM]
     assert build("release") == ["setup", "--build --preset release"]
+
+
+def test_only_the_named_targets_are_built(build):
+    assert build("release", "swarmperf", "stranger")[-1] == "--build --preset release --target swarmperf stranger"
 
 
 def test_the_build_is_reconfigured_if_the_package_list_changed(build, tmp_path):
