@@ -37,6 +37,12 @@ fi
 # What the target got since is no work of this change.
 base=$(git merge-base "$base" HEAD || git rev-parse --verify --end-of-options "$base^{commit}")
 
+# The checkout only has the submodules of the new version.
+if git diff --raw --no-relative "$base" HEAD | grep '^:160000' > /dev/null; then
+  old=$(mktemp -d)
+  { git worktree add --quiet --detach "$old" "$base" && git -C "$old" submodule update --init --recursive; } || true
+fi
+
 set --
 said=$folder/comment.md
 if [ -n "${GITHUB_STEP_SUMMARY:-}" ]; then

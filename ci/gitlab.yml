@@ -27,6 +27,12 @@ performance:
       # Commits, not the branch: the pipeline of a fork has the fork for its origin, whose main may be old. The first is
       # there if the pipeline merged the request with its target.
       base=$(git merge-base "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" HEAD)
+      # The checkout only has the submodules of the new version.
+      if git diff --raw --no-relative "$base" HEAD | grep '^:160000' > /dev/null; then
+        old=$(mktemp -d)
+        git worktree add --quiet --detach "$old" "$base" || true
+        git -C "$old" submodule update --init --recursive || true
+      fi
       cd "$PROJECT"
       mkdir -p performance
       rm -f performance/comment.md performance/junit.xml performance/result.json # left by an earlier run

@@ -8,7 +8,7 @@ pages:
   resource_group: swarmperf # Two at once would each save a database without the other's commit.
   variables:
     SWARMPERF_DB: $CI_PROJECT_DIR/swarmperf.db
-    SWARMPERF_CACHE: $CI_PROJECT_DIR/.swarmperf-cache # It has the anchor's build.
+    SWARMPERF_CACHE: /tmp/swarmperf-cache-$CI_PROJECT_ID # It has the anchor's build.
   cache:
     key: swarmperf
     paths: [swarmperf.db, .swarmperf-cache/]
@@ -16,11 +16,16 @@ pages:
   script:
     - |
       git config --global --add safe.directory "$(pwd)"
+      # GitLab only keeps folders of the project, but a build there would also get the settings of this checkout.
+      if [ -d .swarmperf-cache ]; then rm -rf "$SWARMPERF_CACHE" && mv .swarmperf-cache "$SWARMPERF_CACHE"; fi
+      git submodule --quiet foreach --recursive 'git fetch --quiet --unshallow 2> /dev/null || true' # for older commits
       mkdir -p public
       cd "$PROJECT"
       first=$(git rev-list --first-parent --max-count=11 HEAD | tail -n 1)
       swarmperf backfill "$first..HEAD"
       swarmperf trend
       swarmperf report --repository "$CI_PROJECT_URL" --out "$CI_PROJECT_DIR/public/index.html"
+  after_script:
+    - if [ -d "$SWARMPERF_CACHE" ]; then mv "$SWARMPERF_CACHE" "$CI_PROJECT_DIR/.swarmperf-cache"; fi
   artifacts:
     paths: [public/]

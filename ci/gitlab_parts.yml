@@ -8,6 +8,12 @@ performance part:
     - |
       git config --global --add safe.directory "$(pwd)"
       base=$(git merge-base "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" HEAD)
+      # The checkout only has the submodules of the new version.
+      if git diff --raw --no-relative "$base" HEAD | grep '^:160000' > /dev/null; then
+        old=$(mktemp -d)
+        git worktree add --quiet --detach "$old" "$base" || true
+        git -C "$old" submodule update --init --recursive || true
+      fi
       cd "$PROJECT"
       mkdir -p performance
       swarmperf gate --base "$base" --head HEAD --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --db "performance/part-$CI_NODE_INDEX.db"

@@ -52,6 +52,7 @@ jobs:
           restore-keys: swarmperf- # the newest
       - name: measure this commit and those that were skipped, and look at the history
         run: |
+          git submodule --quiet foreach --recursive 'git fetch --quiet --unshallow 2> /dev/null || true' # for older commits
           first=$(git rev-list --first-parent --max-count=11 HEAD | tail -n 1)
           swarmperf backfill "$first..HEAD"
           swarmperf trend | tee -a "$GITHUB_STEP_SUMMARY"

@@ -56,6 +56,12 @@ jobs:
           rm -f performance/comment.md performance/annotations.txt performance/junit.xml performance/result.* performance/report.html
           # What the change was merged with. A run that is repeated keeps that merge, while the branch goes on.
           base=$(git merge-base "$TARGET" HEAD) || base=$TARGET
+          # The checkout only has the submodules of the new version.
+          if git diff --raw --no-relative "$base" HEAD | grep '^:160000' > /dev/null; then
+            old=$(mktemp -d)
+            git worktree add --quiet --detach "$old" "$base" || true
+            git -C "$old" -c "url.$GITHUB_SERVER_URL/.insteadOf=git@github.com:" submodule update --init --recursive || true
+          fi
           status=0
           swarmperf gate --base "$base" --head HEAD --json --markdown performance/comment.md \
             --annotations performance/annotations.txt --junit performance/junit.xml --sarif performance/result.sarif \

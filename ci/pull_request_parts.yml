@@ -56,6 +56,12 @@ jobs:
           SWARMPERF_DB: ${{ github.workspace }}/swarmperf.db
         run: |
           base=$(git merge-base "$TARGET" HEAD) || base=$TARGET
+          # The checkout only has the submodules of the new version.
+          if git diff --raw --no-relative "$base" HEAD | grep '^:160000' > /dev/null; then
+            old=$(mktemp -d)
+            git worktree add --quiet --detach "$old" "$base" || true
+            git -C "$old" -c "url.$GITHUB_SERVER_URL/.insteadOf=git@github.com:" submodule update --init --recursive || true
+          fi
           swarmperf gate --base "$base" --head HEAD --shard "$PART"
       - uses: actions/upload-artifact@v7
         with:
