@@ -14,17 +14,20 @@
 
 #include "harness/builds/build_cache.h"
 #include "harness/builds/build_extension.h"
+#include "harness/builds/build_identity.h"
 #include "harness/builds/build_time.h"
 #include "harness/builds/build_watchdog.h"
 #include "harness/builds/builder.h"
 #include "harness/builds/checkout_copy.h"
 #include "harness/builds/committed_programs.h"
 #include "harness/builds/data_files.h"
+#include "harness/builds/differing_code.h"
 #include "harness/builds/first_build.h"
 #include "harness/builds/git_watch.h"
 #include "harness/builds/libtool.h"
 #include "harness/builds/line_tables_note.h"
 #include "harness/builds/npm_install.h"
+#include "harness/builds/pip_cache.h"
 #include "harness/builds/relocatable_environments.h"
 #include "harness/builds/relocated_outputs.h"
 #include "harness/builds/sealed_tree.h"
@@ -33,6 +36,7 @@
 #include "harness/git/artefacts.h"
 #include "harness/git/commit_names.h"
 #include "harness/git/file_kinds.h"
+#include "harness/git/unfetched_submodules.h"
 #include "harness/layouts/layouts.h"
 #include "harness/layouts/line_tables.h"
 #include "harness/layouts/link_recorder.h"
@@ -52,17 +56,6 @@ namespace {
 
 namespace fs = std::filesystem;
 constexpr double build_limit_s = 3600;
-// Part of a build's key: an older swarmperf used other flags, and neither make nor cargo would notice that.
-constexpr const char* watched_links = "links are watched, and scripts add our flags, also for Rust and Go";
-
-std::vector<const BuildExtension*> build_extensions(const Config& config) {
-  std::vector<const BuildExtension*> found;
-  for (const SuiteSpec& suite : config.suites) {
-    const BuildExtension* const extension = language_of(suite.kind).build_extension;
-    if (extension != nullptr && std::ranges::count(found, extension) == 0) found.push_back(extension);
-  }
-  return found;
-}
 
 // Says what went wrong. If nothing did, the text is empty.
 struct BuildProblem {
@@ -72,12 +65,6 @@ struct BuildProblem {
 
 Place place_in(const std::string& root, const Repository& repository) {
   return {root, repository.inside().empty() ? fs::path(root) : fs::path(root) / repository.inside()};
-}
-
-std::string settings_text(const std::map<std::string, std::string>& variables, const Repository& repository) {
-  std::string text;
-  for (const auto& [name, value] : variables) text += name + "=" + value + "\n";
-  return text + repository.conversions();
 }
 
 std::string rules_file(const fs::path& source) { return source.string() + ".rules"; }
@@ -95,6 +82,7 @@ struct Job {
   Manifest previous = {};                  // lists the source folder after the last build, if that one succeeded
   std::string go_macro = {};               // It's known once the commit is checked out.
   Manifest data = {};                      // from find_data()
+  bool may_reuse_outputs = true;
 
   void check_out(bool afresh) const {
     if (afresh) {
@@ -141,6 +129,7 @@ struct Job {
       append("GOFLAGS", "-asmflags=./...=-D=" + go_macro);
     }
     if (links) links->add_to(all, command);
+    if (!command.empty()) all.merge(prepare_pip_cache(source.root.parent_path().parent_path() / "pip"));
     return all;
   }
 
@@ -326,8 +315,8 @@ struct Job {
   std::string hash_of_rules(const std::set<std::string>& tracked, const std::vector<fs::path>& committed) const {
     std::string commands;
     for (const std::string& command : config.build.commands) commands += command + '\n';
-    return hash_text((links ? watched_links : "") + commands + hash_make_rules({}, committed, source.root) +
-                     targets_of_links(tracked) + data_identity(data));
+    return hash_text((links ? watched_links : "") + toolchain() + commands +
+                     hash_make_rules({}, committed, source.root) + targets_of_links(tracked) + data_identity(data));
   }
 
   // A version with a folder of its own starts with the crates that were compiled in the common one. Returns whether
@@ -342,9 +331,9 @@ struct Job {
     const std::set<std::string> tracked = repository.files_of(checkout);
     const std::string note = rules_file(source.root);
     const std::vector<std::string>& commands = config.build.commands;
-    bool is_new = !fs::exists(source.root);
+    bool is_new = may_reuse_outputs && !fs::exists(source.root);
     // If files of an earlier ref are in the way, the build starts again from nothing.
-    for (bool afresh = is_new;; afresh = true) {
+    for (bool afresh = is_new || !may_reuse_outputs;; afresh = true) {
       if (!afresh) remove_earlier();
       check_out(afresh);
       std::vector<fs::path> committed;
@@ -363,7 +352,7 @@ struct Job {
       const auto [problem, unbuilt] = make(outdate(committed));
       if (problem.empty()) break;
       if (!afresh) continue;
-      const std::string empty = empty_submodules(checkout.submodules);
+      const std::string empty = explain_unfetched(repository.root(), checkout.commit, checkout.submodules);
       refuse_full_disk(problem);
       refuse_full_disk(problem, source.root.string(), "SWARMPERF_CACHE");
       throw FailedBuild(unbuilt, problem + (empty.empty() ? "" : "\n" + empty));
@@ -457,8 +446,15 @@ struct Job {
   }
 };
 
-bool watches_links(Layout layout, const BuildRecipe& recipe) {
-  return layout == Layout::shuffled && LinkRecorder::serves(recipe.commands);
+// The caller has to hold the repository's lock, because another build may be calling the scripts that this overwrites.
+Job begin_job(Repository& repository, const BuildOrder& order, const std::function<void(const std::string&)>& say) {
+  const Place source = place_in(source_folder_of(repository, order), repository);
+  Job job{repository, order.checkout, order.config, build_variables(order.layout), source.root.filename(), source, say};
+  job.data = order.data;
+  if (watches_links(order.layout, job.config.build)) job.links.emplace(source.root, job.config.build.commands);
+  job.previous = read_manifest(source.root).value_or(Manifest());
+  fs::remove(manifest_file(source.root));  // It's untrue as soon as the build begins.
+  return job;
 }
 
 class WorkTreeBuild final : public FirstBuild {
@@ -521,50 +517,17 @@ std::unique_ptr<FirstBuild> begin_first_build(Repository repository,
   return build->begin() ? std::move(build) : nullptr;
 }
 
-std::string build_identity(const Repository& repository, const BuildOrder& order) {
-  const Config& config = order.config;
-  const BuildRecipe& recipe = config.build;
-  std::string identity = order.checkout.tree + toolchain() + versions_for(recipe.commands) + repository.inside() +
-                         settings_text(build_variables(order.layout), repository) + data_identity(order.data);
-  for (const std::string& part : recipe.commands) identity += "\n" + part;
-  for (const std::string& part : recipe.artefacts) identity += "\n" + part;
-  identity += empty_submodules(order.checkout.submodules);
-  identity += "a sealed git checkout";  // Older versions of swarmperf kept less.
-  if (order.has_own_folder) identity += "in a folder of its own";
-  // The code and the links of these programs are recorded.
-  if (recipe.artefacts.empty()) {
-    std::set<std::string> programs;
-    for (const SuiteSpec& suite : config.suites) programs.insert(program_path(suite.command));
-    for (const std::string& program : programs) identity += "\n" + program;
-  }
-  // Builds that an older version kept have only one layout.
-  if (watches_links(order.layout, recipe)) identity += watched_links;
-  identity += line_tables_note(config);
-  for (const BuildExtension* extension : build_extensions(config)) identity += extension->added_code();
-  return identity;
-}
-
-// Build systems remember flags: each set of them has a checkout of its own, so that a cached build folder stays true.
-std::string source_folder_of(const Repository& repository, const BuildOrder& order) {
-  const std::string settings = settings_text(build_variables(order.layout), repository);
-  return repository.source_folder(order.has_own_folder ? order.key : hash_text(settings));
-}
-
 void build_and_keep(Repository& repository, const BuildOrder& order,
                     const std::function<void(const std::string&)>& say) {
   const FileLock alone(repository.lock_file(), "is building commits of this project", say);
   const Checkout& checkout = order.checkout;
   const std::string commit = short_commit(checkout.commit, checkout.dirty);
   say("building " + checkout.label + (checkout.label == commit ? "" : " (" + commit + ")"));
-  if (const std::string empty = empty_submodules(checkout.submodules); !empty.empty()) say("note: " + empty);
+  const std::string empty = explain_unfetched(repository.root(), checkout.commit, checkout.submodules);
+  if (!empty.empty()) say("note: " + empty);
   remove_build(repository, order.key);
-  const Place source = place_in(source_folder_of(repository, order), repository);
-  Job job{repository, checkout, order.config, build_variables(order.layout), source.root.filename(), source, say};
-  job.data = order.data;
-  // Not before this build has the lock: another one may be calling the scripts that this overwrites.
-  if (watches_links(order.layout, job.config.build)) job.links.emplace(source.root, job.config.build.commands);
-  job.previous = read_manifest(source.root).value_or(Manifest());
-  fs::remove(manifest_file(source.root));  // It's untrue as soon as the build begins.
+  Job job = begin_job(repository, order, say);
+  const Place& source = job.source;
   const auto start = std::chrono::steady_clock::now();
   job.build();
   // All builds use this name, so that a killed one leaves nothing behind for long.
@@ -586,6 +549,22 @@ void build_and_keep(Repository& repository, const BuildOrder& order,
   const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
   record_build_time(repository, elapsed.count());
   prune_builds(repository);
+}
+
+std::set<std::string> rebuild_and_compare(Repository& repository, const BuildOrder& order,
+                                          const std::function<void(const std::string&)>& say) {
+  const FileLock alone(repository.lock_file(), "is building commits of this project", say);
+  say("rebuilding " + order.checkout.label + " from scratch, to rule out the cache as the cause");
+  Job job = begin_job(repository, order, say);
+  job.previous.clear();
+  job.may_reuse_outputs = false;
+  fs::remove(job.source.root.string() + ".copy");  // The next copy mustn't take object files from the last one.
+  job.build();
+  const Manifest built = scan_checkout(job.source.root, job.tracked_files(), {});
+  write_manifest(built, job.source.root);
+  if (order.has_own_folder) seal_tree(job.source.root, job.source.root, built);
+  const std::string kept = repository.build_folder(order.key);
+  return differing_code(kept, read_manifest(kept).value_or(Manifest()), job.source.root, built);
 }
 
 }  // namespace harness

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 
 #include "harness/builds/manifest.h"
@@ -24,14 +25,13 @@ struct BuildOrder {
   std::string key = {};
 };
 
-// Returns a text with everything that the result depends on, except the history (git_watch.h).
-std::string build_identity(const Repository& repository, const BuildOrder& order);
-
-// Returns the folder in which the commands run.
-std::string source_folder_of(const Repository& repository, const BuildOrder& order);
-
 // Replaces the kept version with the order's key, which the caller has to claim first. Throws like build_ref().
 void build_and_keep(Repository& repository, const BuildOrder& order,
                     const std::function<void(const std::string&)>& say);
+
+// Builds the commit in an empty folder, and returns the files in which that differs from the kept version
+// (differing_code.h). Throws like build_ref().
+std::set<std::string> rebuild_and_compare(Repository& repository, const BuildOrder& order,
+                                          const std::function<void(const std::string&)>& say);
 
 }  // namespace harness

@@ -7,7 +7,9 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/builds/build_cache.h"
+#include "harness/builds/build_identity.h"
 #include "harness/builds/build_job.h"
+#include "harness/builds/cached_build.h"
 #include "harness/builds/data_files.h"
 #include "harness/builds/git_watch.h"
 #include "harness/builds/sealed_tree.h"
@@ -76,7 +78,9 @@ void in_cache(const Repository& repository, const Checkout& checkout, const std:
 void restore_or_build(Repository& repository, const BuildOrder& order, bool keeps_bytecode,
                       const std::function<void(const std::string&)>& say) {
   in_cache(repository, order.checkout, [&] {
-    if (!restore_kept(repository, order, keeps_bytecode)) build_and_keep(repository, order, say);
+    if (restore_kept(repository, order, keeps_bytecode)) return;
+    build_and_keep(repository, order, say);
+    CachedBuild::note_built(order.key);
   });
 }
 
@@ -129,6 +133,7 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
   built.restore = [repository, order, keeps_bytecode]() mutable {
     restore_or_build(repository, order, keeps_bytecode, [](const std::string&) {});
   };
+  built.cached = std::make_shared<CachedBuild>(repository, order);
   return built;
 }
 

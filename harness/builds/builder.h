@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -14,11 +15,14 @@
 
 namespace harness {
 
+class CachedBuild;
+
 struct Built {
   Build build;
   std::string folder;  // the folder of bench.toml in the version's own tree
   // Undoes all that benchmarks have written into that tree. This builds it again if there is no other way.
   std::function<void()> restore = [] {};
+  std::shared_ptr<CachedBuild> cached = {};
 };
 
 // A part of bench.toml that a build can't make. An older version of the project may not have it yet.

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <regex>
 #include <set>
 #include <string>
 #include <string_view>
@@ -113,6 +114,20 @@ bool may_affect_npm_packages(const fs::path& file) {
   return !is_document(file) && !is_written_by_init(file) && (is_hidden || !is_source);
 }
 
+// If pnpm finds its packages up to date, it skips the project's own install scripts, whose outputs are gone by then.
+// Only npm is known to run them every time.
+bool may_skip_install_scripts(const fs::path& root, const Manifest& now, const std::vector<std::string>& folders) {
+  const auto is_from_npm = [&](const std::string& folder) { return now.contains(folder + "/.package-lock.json"); };
+  if (std::ranges::any_of(folders, is_from_npm)) return false;
+  static const std::regex script(R"re("([\w:]*[iI]nstall|(pre|post)?prepare|prepublish)"\s*:)re");
+  return !folders.empty() && std::ranges::any_of(now, [&](const Manifest::value_type& file) {
+    if (!file.second.is_tracked) return false;
+    const fs::path name = fs::path(file.first).filename();
+    if (name == "package.json") return std::regex_search(whole_file(root / file.first).value_or(""), script);
+    return name == "binding.gyp" || name == "package.yaml" || name == "package.json5";
+  });
+}
+
 // A package manager trusts the packages that it finds, so they only stay if it would install the same again.
 void remove_stale_npm_packages(const fs::path& root, const Manifest& before, const Manifest& now,
                                const std::set<std::string>& differing) {
@@ -127,7 +142,7 @@ void remove_stale_npm_packages(const fs::path& root, const Manifest& before, con
     folders.push_back(path);
   }
   const auto is_modified = [&](const std::string& folder) { return !is_as_installed(folder, now); };
-  if (!is_stale && std::ranges::none_of(folders, is_modified)) return;
+  if (!is_stale && std::ranges::none_of(folders, is_modified) && !may_skip_install_scripts(root, now, folders)) return;
   for (auto at = now.rbegin(); at != now.rend(); ++at) {
     const auto& [path, entry] = *at;
     std::error_code not_empty;

@@ -70,10 +70,13 @@ std::map<std::string, std::string> build_variables(Layout layout) {
 
 const std::string& toolchain() {
   // Of the packages those that a build can read: compilers and their kin, headers and libraries for development. What a
-  // suite loads when it runs is the same for both sides.
+  // suite loads when it runs is the same for both sides. The processor counts, because a program that was compiled with
+  // -march=native may not even start on another one.
   static const std::string sum =
       shell(
           "{ ${CC:-cc} --version; ${CXX:-c++} --version; "
+          "grep -E '^(model name|flags|Features|CPU (implementer|part))' /proc/cpuinfo | sort -u; "
+          "${CC:-cc} -march=native -dM -E -x c /dev/null | sort; "
           "dpkg-query -W -f '${Section} ${Package} ${Architecture} ${Version}\\n' | "
           "grep -E '^([a-z-]+/)?(devel|libdevel|golang|haskell|java|ocaml|rust) ' || "
           "rpm -qa | grep -E -e "

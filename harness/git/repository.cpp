@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -155,7 +156,10 @@ Repository::Repository(const std::string& folder, const std::string& cache_folde
   }
   clone_.folder = user_git("rev-parse --absolute-git-dir", "looking for the clone");
   clone_.objects = (fs::path(root_) / user_git("rev-parse --git-path objects", "looking for objects")).string();
-  conversions_ = git("config --get-regexp '^(filter[.]|core[.](autocrlf|eol)$)'", root_).output;
+  conversions_ =
+      git("config --get-regexp '^(filter[.]|lfs[.]fetch(in|ex)clude$|core[.](autocrlf|eol)$)'", root_).output +
+      whole_file(common_folder(clone_) / "info/attributes").value_or("");
+  if (const char* const skips = std::getenv("GIT_LFS_SKIP_SMUDGE")) conversions_ += fmt::format("\nskips {}", skips);
   own_ = cache_folder + fmt::format("/{:016x}", XXH64(root_.data(), root_.size(), 0));
   std::error_code failed;
   fs::create_directories(build_folder(""), failed);
@@ -421,13 +425,26 @@ void Repository::fill(const std::string& folder, const std::string& index, const
   const auto filter_failed = [](const ShellResult& filled) {
     return filled.errors.find("external filter") != std::string::npos;
   };
-  if (filter_failed(check_out_all())) {
+  // Git only writes the files whose blobs differ, although other attributes may convert any file differently.
+  const bool has_other_attributes =
+      !is_new &&
+      git("diff-index --cached --quiet " + tree + " -- ':(top,glob)**/.gitattributes'", folder, environment).exit != 0;
+  if (filter_failed(check_out_all()) || has_other_attributes) {
     fs::remove(index);
     const ShellResult again = check_out_all();
     if (filter_failed(again)) {
       fs::remove(index);  // or the next checkout would take these files for right ones
       throw Error(Exit::build, fmt::format("{}: a git filter of this clone failed: {}", doing, git_reason(again)));
     }
+  }
+  // A filter's result may depend on other files of the commit, such as its own script. That of Git LFS doesn't.
+  if (conversions_.find("filter.") != std::string::npos) {
+    const std::vector<std::string> filtered =
+        split_at_nul(git("ls-files -z -- . ':(exclude,attr:!filter)' ':(exclude,attr:filter=lfs)'", folder, environment,
+                         limit_s, Command::Keep::whole)
+                         .output);
+    for (const std::string& file : filtered) fs::remove(fs::path(folder) / file);
+    if (!filtered.empty()) check_out_all();
   }
   const std::string files = git("ls-files -z", folder, environment, limit_s, Command::Keep::whole).output;
   // Otherwise git would write them again for the next commit.

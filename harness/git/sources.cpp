@@ -1,10 +1,15 @@
 #include "harness/git/sources.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <span>
 #include <sstream>
 
+#include "harness/git/checked_git.h"
 #include "harness/git/git.h"
+#include "harness/support/temporary.h"
+#include "harness/support/whole_file.h"
 
 namespace harness {
 namespace {
@@ -146,6 +151,27 @@ std::string builds_in(const std::string& root, const Environment& environment, c
 
 namespace {
 
+// Whether the entries of git's status only name files that are exactly as git would check them out. Git reports such a
+// file as modified if it was committed before .gitattributes asked for a conversion.
+bool are_as_checked_out(const std::string& root, std::span<const std::string> entries) {
+  std::vector<std::string> files;
+  for (const std::string& entry : entries) {
+    if (!entry.starts_with(" M ")) return false;
+    files.push_back(entry.substr(3));
+  }
+  const TemporaryFolder fresh;
+  if (git_with_paths("checkout-index -z --stdin --prefix=" + quoted(fresh.path + "/"), files, root).exit != 0)
+    return false;
+  return std::ranges::all_of(files, [&](const std::string& file) {
+    std::error_code missing;
+    const fs::path ours = fs::path(root) / file, theirs = fs::path(fresh.path) / file;
+    const fs::file_status status = fs::symlink_status(ours, missing);
+    const fs::perms other_bits = status.permissions() ^ fs::symlink_status(theirs, missing).permissions();
+    return fs::is_regular_file(status) && (other_bits & fs::perms::owner_exec) == fs::perms::none &&
+           whole_file(ours) == whole_file(theirs);
+  });
+}
+
 // git's status, with an entry for each source that differs from the commit.
 ShellResult changes(const std::string& folder, const std::string& store) {
   const std::string root = git("rev-parse --show-toplevel", folder).output;
@@ -154,7 +180,13 @@ ShellResult changes(const std::string& folder, const std::string& store) {
   for (const std::string& path : listed(root, {}, "--others -- ':(top,glob)**/bench.toml'"))
     paths += " " + quoted(":(top,exclude,literal)" + path);
   // Each untracked file: a folder that holds only what is left out would be told as a whole.
-  return git("status --porcelain -z --untracked-files=all -- " + paths, root, {}, 3600, Command::Keep::whole);
+  ShellResult status =
+      git("status --porcelain -z --no-renames --untracked-files=all -- " + paths, root, {}, 3600, Command::Keep::whole);
+  const std::vector<std::string> entries = split_at_nul(status.output);
+  // The first file usually settles it, and the others may be large.
+  if (!entries.empty() && are_as_checked_out(root, std::span(entries).first(1)) && are_as_checked_out(root, entries))
+    status.output.clear();
+  return status;
 }
 
 }  // namespace
@@ -162,6 +194,12 @@ ShellResult changes(const std::string& folder, const std::string& store) {
 bool is_changed(const std::string& folder, const std::string& store) {
   const ShellResult status = changes(folder, store);
   return status.exit != 0 || !status.output.empty();
+}
+
+std::vector<std::string> changed_sources(const std::string& folder, const std::string& store) {
+  std::vector<std::string> files = split_at_nul(changes(folder, store).output);
+  for (std::string& entry : files) entry.erase(0, 3);
+  return files;
 }
 
 std::vector<std::string> only_new_files(const std::string& folder, const std::string& store) {

@@ -65,8 +65,8 @@ class SubmoduleFinder {
     for (const fs::path& folder : {fs::path(root_) / path / ".git", kept[0] / name, kept[1] / name}) {
       if (const Clone clone = opened(folder, commit); !clone.objects.empty()) return clone;
     }
-    // Under another name: it was removed and added again.
-    for (const fs::path& modules : kept) {
+    // Under another name, if it was removed and added again, or in another work tree.
+    for (const fs::path& modules : {kept[0], kept[1], fs::path(root_) / common / "worktrees"}) {
       std::error_code none;
       for (auto at = fs::recursive_directory_iterator(modules, none); at != fs::recursive_directory_iterator();
            at.increment(none)) {

@@ -88,6 +88,7 @@ Version built_version(Repository& repository, const Checkout& checkout, const Co
   add_git_files(*manifest, repository, checkout);
   auto footprints = std::make_shared<Footprints>(std::move(folders), std::move(*manifest));
   footprints->restore = built.restore;
+  footprints->cached_build = built.cached;
   return {built.build, started_in(config.suites, built.folder), std::move(footprints)};
 }
 

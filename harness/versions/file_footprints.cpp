@@ -35,7 +35,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr double brief_trial_s = 0.01;
-constexpr double whole_program_limit_s = 10;  // Tracing a longer run would cost more than it can save.
+constexpr std::chrono::milliseconds file_clock_lag(10);  // Files get their time from a clock that ticks.
+constexpr double whole_program_limit_s = 10;             // Tracing a longer run would cost more than it can save.
 
 // Returns the suite's adapter if its tool, when given a time of zero, runs each benchmark of a file or of the whole
 // suite once. Otherwise returns nullptr.
@@ -208,19 +209,14 @@ std::string installed_packages_hash(const Footprint& footprint) {
 
 // This uses CBOR, because JSON text can't hold paths that aren't UTF-8.
 void store_footprint(const Footprint& footprint, const fs::path& file) {
-  const nlohmann::json stored = {{"benchmarks", footprint.benchmarks},
-                                 {"read", footprint.read},
-                                 {"loaded", footprint.loaded},
-                                 {"listed", footprint.listed},
-                                 {"probed", footprint.probed},
-                                 {"outside", footprint.outside},
-                                 {"functions", footprint.functions},
-                                 {"is_full", footprint.is_full},
-                                 {"missing", footprint.missing},
-                                 {"created", footprint.created},
-                                 {"skipped", footprint.skipped},
-                                 {"keeps_files", footprint.keeps_files},
-                                 {"packages", installed_packages_hash(footprint)}};
+  const nlohmann::json stored = {
+      {"benchmarks", footprint.benchmarks},   {"read", footprint.read},
+      {"loaded", footprint.loaded},           {"listed", footprint.listed},
+      {"probed", footprint.probed},           {"outside", footprint.outside},
+      {"functions", footprint.functions},     {"is_full", footprint.is_full},
+      {"missing", footprint.missing},         {"created", footprint.created},
+      {"rewritten", footprint.rewritten},     {"skipped", footprint.skipped},
+      {"keeps_files", footprint.keeps_files}, {"packages", installed_packages_hash(footprint)}};
   std::error_code ignored;
   fs::create_directories(file.parent_path(), ignored);
   std::ofstream stream(file, std::ios::binary);
@@ -230,7 +226,7 @@ void store_footprint(const Footprint& footprint, const fs::path& file) {
 std::optional<Footprint> load_footprint(const fs::path& file) {
   const auto stored = nlohmann::json::from_cbor(whole_file(file).value_or(""), true, false);
   // Another process may still be writing the file, or an older swarmperf may have written it.
-  if (!stored.is_object() || !stored.contains("missing")) return std::nullopt;
+  if (!stored.is_object() || !stored.contains("rewritten")) return std::nullopt;
   Footprint footprint;
   stored.at("benchmarks").get_to(footprint.benchmarks);
   stored.at("read").get_to(footprint.read);
@@ -239,6 +235,7 @@ std::optional<Footprint> load_footprint(const fs::path& file) {
   stored.at("probed").get_to(footprint.probed);
   stored.at("missing").get_to(footprint.missing);
   stored.at("created").get_to(footprint.created);
+  stored.at("rewritten").get_to(footprint.rewritten);
   stored.at("skipped").get_to(footprint.skipped);
   stored.at("outside").get_to(footprint.outside);
   stored.at("functions").get_to(footprint.functions);
@@ -259,6 +256,7 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     footprint.blind_spot = "this system doesn't allow ptrace, so the files that benchmarks read are unknown";
     return footprint;
   }
+  const fs::file_time_type began = fs::file_time_type::clock::now();
   const WatchedRun run = traced_run(arm, benchmarks, folders, calls, footprint);
   const auto classify = [&](const std::string& path, std::set<std::string>& destination) {
     for (const std::string& own_folder : {folders.root, folders.own_build}) {
@@ -285,6 +283,13 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     if (!fs::exists(path, ignored)) classify(path, footprint.missing);  // A rename may have made it.
   }
   for (const std::string& path : footprint.created) footprint.missing.erase(path);
+  for (const std::string& path : footprint.read) {
+    // The trace doesn't show writes to an open file, or the target of a rename.
+    std::error_code removed;
+    const fs::file_time_type written = fs::last_write_time(fs::path(folders.root) / path, removed);
+    if (!removed && written > began - file_clock_lag && written <= fs::file_time_type::clock::now())
+      footprint.rewritten.insert(path);
+  }
   if (const Language& language = language_of(arm.suite.kind); !language.settings_files.empty()) {
     fs::path folder = (arm.suite.folder / without_env_prefix(arm.suite.command).entered).lexically_normal();
     for (; lies_in(folders.root, folder / language.settings_folder); folder = folder.parent_path()) {

@@ -24,6 +24,7 @@ enum class TrialLength { brief, full };
 // Recording every call of a script's functions makes it several times slower, so full trials never do that.
 enum class RecordedCalls { all, first };
 
+class CachedBuild;
 struct CommitOrigin;  // version_isolation.cpp
 
 // Describes one process of a suite, with all its children. Relative paths start at the root of the version's tree.
@@ -41,6 +42,7 @@ struct Footprint {
   std::set<std::string> loaded = {};
   // The process looked for the `missing` paths in vain, and didn't make them itself.
   std::set<std::string> missing = {}, created = {};
+  std::set<std::string> rewritten = {};             // the files in `read` that the process also wrote, or replaced
   std::map<std::string, std::string> skipped = {};  // the suite's reasons, by benchmark; only known after a full trial
 };
 
@@ -68,6 +70,7 @@ class Footprints {
   std::shared_ptr<CommitOrigin> origin = {};
   // Undoes all that benchmarks have written into the version. It does nothing by default.
   std::function<void()> restore = [] {};
+  std::shared_ptr<CachedBuild> cached_build = {};  // for stale_builds.h
 
   // Returns the footprint from the benchmark's longest recorded trial. If it has none, a brief trial is run first. The
   // result lives as long as this object.

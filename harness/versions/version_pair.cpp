@@ -9,11 +9,14 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "harness/gate/policy.h"
+#include "harness/git/sources.h"
+#include "harness/git/unfetched_submodules.h"
 #include "harness/model/listener.h"
 #include "harness/model/notice.h"
 #include "harness/model/notices.h"
@@ -24,11 +27,13 @@
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/benchmark_selection.h"
+#include "harness/versions/cache_in_project.h"
 #include "harness/versions/commit_version.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/in_place_build.h"
 #include "harness/versions/local_build.h"
 #include "harness/versions/needed_suites.h"
+#include "harness/versions/pinned_runtimes.h"
 #include "harness/versions/preflight.h"
 #include "harness/versions/python_environments.h"
 #include "harness/versions/unregistered_benchmarks.h"
@@ -59,6 +64,17 @@ constexpr Notice<std::string, std::string> reads_own_earlier_output{
     {"file", "prepare"},
     Urgency::urgent};
 
+// Returns a tracked file that a trial both read and changed, as a formatter does, or "".
+std::string rewritten_input(const SuiteSpec& suite, Footprints& footprints) {
+  for (const Footprint* trial : footprints.all_of({suite, {}, {}})) {
+    for (const std::string& path : trial->rewritten) {
+      const auto found = footprints.manifest().find(path);
+      if (found != footprints.manifest().end() && found->second.is_tracked) return path;
+    }
+  }
+  return "";
+}
+
 // Returns a file that one run of the command writes into the tree and the next one reads, or "".
 std::string file_cached_in_tree(const SuiteSpec& suite, Footprints& footprints) {
   const auto is_bytecode = [](const std::string& path) { return path.find("__pycache__") != std::string::npos; };
@@ -78,14 +94,15 @@ std::string file_cached_in_tree(const SuiteSpec& suite, Footprints& footprints) 
   return "";
 }
 
-// Returns W128 for each command without `prepare` that reads a file which its earlier run wrote into the version's own
+// Returns W128 for each suite without `prepare` that reads a file which its earlier run wrote into the version's own
 // tree. Such a file can't be removed for a first run, because the ordinary runs have the same tree.
 std::vector<Finding> find_caches_in_tree(const Version& version) {
   std::vector<Finding> findings;
   const Manifest& built = version.footprints->manifest();
   for (const SuiteSpec& suite : version.suites) {
-    if (!is_unprepared_command(suite)) continue;
-    std::filesystem::path path = file_cached_in_tree(suite, *version.footprints);
+    if (!suite.prepare.empty()) continue;
+    std::filesystem::path path = rewritten_input(suite, *version.footprints);
+    if (path.empty() && is_unprepared_command(suite)) path = file_cached_in_tree(suite, *version.footprints);
     if (path.empty()) continue;
     while (path.has_parent_path() && !built.contains(path.parent_path())) path = path.parent_path();
     const std::string shown = (version.footprints->folders().root / path).lexically_relative(suite.folder);
@@ -263,14 +280,35 @@ Version built_without_new_suites(Repository& repository, const Checkout& base, C
   }
 }
 
-VersionPair from_refs(const Request& request, Tools& tools) {
+// Without a base, a branch that has nothing else to judge is compared with its last commit. The user may not know that
+// git sees changes there.
+void name_uncommitted_changes(const Repository& repository, Tools& tools) {
+  constexpr std::size_t max_named = 3;
+  const std::vector<std::string> files = changed_sources(repository.root(), tools.store.path());
+  if (files.empty()) return;
+  tools.listener.say(
+      fmt::format("judging uncommitted changes, not the last commit: {}{}",
+                  fmt::join(std::span(files).first(std::min(files.size(), max_named)), ", "),
+                  files.size() > max_named ? fmt::format(" and {} more", files.size() - max_named) : ""));
+}
+
+VersionPair from_refs(const Request& request, Repository repository, Tools& tools) {
   const auto say = [&](const std::string& line) { tools.listener.say(line); };
   const std::string project = find_project(".");
-  Repository repository = repository_here(tools.store.path());
   const Checkout head = repository.resolve(request.head.text);
   const DefaultBase chosen_base =
       request.base.text.empty() ? repository.default_base() : DefaultBase{request.base.text, ""};
   const Checkout base = repository.resolve(chosen_base.ref);
+  if (const std::string settings = changed_settings_above_cache(repository, base, head); !settings.empty()) {
+    Repository outside = with_cache_outside(repository, tools.store.path(), settings);
+    say(
+        fmt::format("note: the cache is inside your checkout, where both versions would find the same {}, so they're "
+                    "built in {}",
+                    settings, fs::path(outside.lock_file()).parent_path().parent_path().string()));
+    return from_refs(request, std::move(outside), tools);
+  }
+  if (request.base.text.empty() && head.dirty && base.commit == head.commit)
+    name_uncommitted_changes(repository, tools);
 
   VersionPair sides;
   std::optional<Config> local_config;
@@ -342,7 +380,11 @@ VersionPair from_refs(const Request& request, Tools& tools) {
   const bool is_checked_out = request.head.text.empty() || request.head.text == "HEAD";
   sides.commits = judged_commits(repository.root(), base.commit, head.commit, is_checked_out);
   if (!sides.is_one_build) {
+    // Other commands skip a commit that can't be built, and go on.
+    if (const std::string unfetched = explain_unfetched_changes(repository, base, head); !unfetched.empty())
+      throw Error(request.kind == SessionKind::gate ? Exit::no_verdict : Exit::build, unfetched);
     compare_python_packages(sides, repository, base_to_build, head, tools.listener);
+    refuse_ignored_runtime_pins(sides, repository.inside());
     sides.edited =
         EditedFunctions(repository.source_changes(base_to_build, head),
                         [&](const std::vector<std::string>& words) { return repository.sources_with(head, words); });
@@ -374,10 +416,10 @@ VersionPair from_refs(const Request& request, Tools& tools) {
 
 VersionPair from_isolated_refs(const Request& request, Tools& tools) {
   try {
-    return from_refs(request, tools);
+    return from_refs(request, repository_here(tools.store.path()), tools);
   } catch (const NeedsSeparateFolders& why) {
     tools.listener.say(std::string("note: ") + why.what());
-    return from_refs(request, tools);
+    return from_refs(request, repository_here(tools.store.path()), tools);
   }
 }
 
