@@ -27,6 +27,7 @@
 #include "harness/process/pipe.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/process/shared_core.h"
+#include "harness/process/timed_parts.h"
 #include "harness/stats/summary.h"
 #include "harness/support/error.h"
 
@@ -103,6 +104,7 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   request.same_seed = same_seed;
   request.is_head = is_head;
   request.is_plain = task.is_plain;
+  request.has_long_run = task.is_plain && !task.is_long && arm.suite.long_run_s > 0;
   request.compares_clocks = task.compares_clocks && task.is_plain;
   request.warms_up =
       std::ranges::any_of(tasks, needs_warm_up) && std::ranges::none_of(request.benchmarks, has_fixed_iterations);
@@ -446,6 +448,10 @@ CoreSharingCheck launch_each_alone(std::span<const Task* const> tasks, int core,
 
 namespace {
 
+TimeSpan span_of(const Outcome& process) {
+  return {1e-9 * double(process.started_ns), 1e-9 * double(process.started_ns + process.elapsed_ns)};
+}
+
 // The two processes of a pair, which measure one benchmark or several.
 class PairOfProcesses {
  public:
@@ -467,7 +473,8 @@ class PairOfProcesses {
         return harness::run(tapped_command(tap, launch.command()), launch.limits(), notifying_taps({tap}, then));
       };
       outcomes_.push_back(alone(prepare(head_first_), first_tap, meanwhile));
-      outcomes_.push_back(alone(prepare(!head_first_), second_tap, {}));
+      prepare(!head_first_).run_after(prepared(head_first_));
+      outcomes_.push_back(alone(prepared(!head_first_), second_tap, {}));
       return;
     }
     PreparedLaunch &first = prepare(head_first_), &second = prepare(!head_first_);
@@ -533,21 +540,18 @@ std::vector<std::array<Launch, 2>> launch_pair_together(std::span<const Task* co
   std::vector<std::array<Launch, 2>> pairs;
   for (std::size_t i = 0; i < tasks.size(); ++i)
     pair.label(pairs.emplace_back(std::array{std::move(base[i]), std::move(head[i])}));
-  if (pairs.size() == 1) {
-    share_time(pairs[0][0], pairs[0][1]);
-    return pairs;
-  }
-  // The timing of each benchmark within its process is unknown, so all of them get the overlap of the whole processes.
-  Launch whole_base, whole_head;
-  for (const auto& [whole, outcome] :
-       {std::pair(&whole_base, &pair.outcome(false)), {&whole_head, &pair.outcome(true)}}) {
-    whole->started_ns = outcome->started_ns;
-    whole->elapsed_ns = outcome->elapsed_ns;
-  }
-  share_time(whole_base, whole_head);
-  for (auto& [base_launch, head_launch] : pairs) {
-    base_launch.overlap = whole_base.overlap;
-    head_launch.overlap = whole_head.overlap;
+  const TimedParts base_parts = read_timed_parts(pair.prepared(false).report_folder()),
+                   head_parts = read_timed_parts(pair.prepared(true).report_folder());
+  for (std::size_t i = 0; i < tasks.size(); ++i) {
+    const auto base_part = base_parts.find(tasks[i]->base.suite_name),
+               head_part = head_parts.find(tasks[i]->head.suite_name);
+    if (base_part != base_parts.end() && head_part != head_parts.end()) {
+      record_overlap(pairs[i][0], base_part->second, pairs[i][1], head_part->second);
+    } else if (tasks.size() == 1) {
+      share_time(pairs[0][0], pairs[0][1]);
+    } else {  // The tool doesn't say when it timed each benchmark, so all get the overlap of the whole processes.
+      record_overlap(pairs[i][0], span_of(pair.outcome(false)), pairs[i][1], span_of(pair.outcome(true)));
+    }
   }
   return pairs;
 }

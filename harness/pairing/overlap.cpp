@@ -13,20 +13,16 @@ constexpr double least_overlap = 0.5;
 constexpr double most_steal = 0.1;
 constexpr double enough = 0.3;  // of the time that a version was to measure for
 
-struct Window {
-  double start_s, end_s;
-};
-
-double shared_s(const Window& of, const Window& with) {
+double shared_s(const TimeSpan& of, const TimeSpan& with) {
   return std::max(0.0, std::min(of.end_s, with.end_s) - std::max(of.start_s, with.start_s));
 }
 
-Window measured(const Launch& launch) { return {launch.batches.front().start_s, launch.batches.back().end_s}; }
-Window process(const Launch& launch) {
+TimeSpan measured(const Launch& launch) { return {launch.batches.front().start_s, launch.batches.back().end_s}; }
+TimeSpan process(const Launch& launch) {
   return {double(launch.started_ns) * 1e-9, double(launch.started_ns + launch.elapsed_ns) * 1e-9};
 }
 
-void drop_what_ran_alone(Launch& launch, const Window& other) {
+void drop_what_ran_alone(Launch& launch, const TimeSpan& other) {
   std::vector<bool> shared;
   for (const Launch::Batch& b : launch.batches) {
     shared.push_back(shared_s({b.start_s, b.end_s}, other) >= shared_batch * (b.end_s - b.start_s));
@@ -45,12 +41,16 @@ void drop_what_ran_alone(Launch& launch, const Window& other) {
 
 }  // namespace
 
-void share_time(Launch& a, Launch& b) {
-  const bool known = !a.batches.empty() && !b.batches.empty();
-  const Window of_a = known ? measured(a) : process(a), of_b = known ? measured(b) : process(b);
+void record_overlap(Launch& a, const TimeSpan& of_a, Launch& b, const TimeSpan& of_b) {
   const double both_s = shared_s(of_a, of_b);
   a.overlap = both_s / std::max(1e-9, of_a.end_s - of_a.start_s);
   b.overlap = both_s / std::max(1e-9, of_b.end_s - of_b.start_s);
+}
+
+void share_time(Launch& a, Launch& b) {
+  const bool known = !a.batches.empty() && !b.batches.empty();
+  const TimeSpan of_a = known ? measured(a) : process(a), of_b = known ? measured(b) : process(b);
+  record_overlap(a, of_a, b, of_b);
   if (!known) return;
   drop_what_ran_alone(a, of_b);
   drop_what_ran_alone(b, of_a);

@@ -3,8 +3,12 @@
 #pragma once
 
 #include "harness/model/model.h"
+#include "harness/process/timed_parts.h"
 
 namespace harness {
+
+// Writes into each launch which share of its span lies within the other's.
+void record_overlap(Launch& a, const TimeSpan& of_a, Launch& b, const TimeSpan& of_b);
 
 // Writes into both launches of a pair which share of its measured time the other arm measured too. Where the suites
 // say when each batch was measured, batches that ran mostly alone are dropped, unless none would be left: of an arm

@@ -2,6 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <fstream>
+
+#include "harness/support/temporary.h"
+
 namespace harness {
 namespace {
 
@@ -27,6 +31,20 @@ TEST(Overlap, OfEqualTwinsIsAllOfTheirTime) {
   EXPECT_DOUBLE_EQ(*a.overlap, 1);
   EXPECT_DOUBLE_EQ(*b.overlap, 1);
   EXPECT_EQ(a.samples[0].values.size(), 4u);
+}
+
+TEST(Overlap, IsThatOfTheTimedParts) {
+  const TemporaryFolder base, head;
+  std::ofstream(base.path + "/timed") << "1000000000 1030000000 a b\n1030e6 1060e6 late\n1060e6 1060.2e6 brief\n";
+  std::ofstream(head.path + "/timed") << "1001000000 1090000000 a b\n1090e6 1120e6 late\n1060.3e6 1060.5e6 brief\n";
+  const auto disturbance_of = [&](const std::string& name) {
+    Launch a = launch(1), b = launch(1);
+    record_overlap(a, read_timed_parts(base.path).at(name), b, read_timed_parts(head.path).at(name));
+    return disturbance(a, b);
+  };
+  EXPECT_EQ(disturbance_of("a b"), "");
+  EXPECT_EQ(disturbance_of("late"), "both versions overlapped for only 0 % of the time");
+  EXPECT_EQ(disturbance_of("brief"), "") << "neither part fills a time slice";
 }
 
 TEST(Overlap, WhatTheLongerArmMeasuredAloneIsDropped) {

@@ -31,6 +31,7 @@ struct AdapterRequest {
   std::span<const Benchmark> all = {};     // all benchmarks that the suite has listed
   // Asks for one unbroken run of `seconds` and a single value, its mean, without settings that could hide a cost.
   bool is_plain = false;
+  bool has_long_run = false;  // a longer plain run follows, so this one may quieten the runtime's background work
 };
 
 // The versions of a tool that are known to work (docs/formats.md). Error messages point out if a different version is

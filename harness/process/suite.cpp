@@ -328,7 +328,8 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
                                                               .is_head = request_.is_head,
                                                               .answer = folder_->path + "/answer",
                                                               .all = listing.benchmarks,
-                                                              .is_plain = request_.is_plain});
+                                                              .is_plain = request_.is_plain,
+                                                              .has_long_run = request_.has_long_run});
     command_.output = Command::Keep::whole;
     adapter_of(suite.kind).ask(*question_, command_);
     return;
@@ -367,6 +368,10 @@ void PreparedLaunch::run_beside(const PreparedLaunch& other) {
   if (folder_ && other.folder_) command_.added["SWARMPERF_BESIDE"] = other.folder_->path;
   if (request_.is_head && command_.added["TMPDIR"] == other.command_.added.at("TMPDIR"))
     command_.added["TMPDIR"] = second_temporary_folder(suite_);
+}
+
+void PreparedLaunch::run_after(const PreparedLaunch& other) {
+  if (other.folder_) command_.added["SWARMPERF_AFTER"] = other.folder_->path;
 }
 
 Limits PreparedLaunch::limits() const { return {suite_.limit_s, out_file_, max_result_bytes, {}, suite_.limit_from}; }

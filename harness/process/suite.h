@@ -158,6 +158,7 @@ struct LaunchRequest {
   bool is_plain = false;
   bool compares_clocks = false;  // loads the clock for a shared core even if the benchmark is judged by CPU time
   bool warms_up = false;         // asks Google Benchmark for a few calls before it chooses the number of iterations
+  bool has_long_run = false;     // this is a short plain run, and a long one will show what its settings hide
 };
 
 struct AdapterRequest;
@@ -176,6 +177,10 @@ class PreparedLaunch {
   void take_turns(int in, int out);
   // Tells suites that support it which launch runs at the same time. Each keeps measuring until the other is ready.
   void run_beside(const PreparedLaunch& other);
+  // Tells suites that support it which launch had its turn before this one, so that they do the same work.
+  void run_after(const PreparedLaunch& other);
+  // Returns the folder in which a tool's hook leaves its reports, or "".
+  std::string report_folder() const { return folder_ ? folder_->path : ""; }
   Limits limits() const;
   // Reads the samples. If there are none, Launch::failure says why.
   Launch finish(const Outcome& outcome) const;

@@ -1,7 +1,7 @@
 // Keeps both versions of a pair on the same benchmark. They share a core so that noise affects them alike. But each process
 // measures a benchmark until its times are steady, so the two would soon drift apart. Each benchmark therefore continues until
 // both are ready.
-import {existsSync, writeFileSync} from "node:fs";
+import {appendFileSync, existsSync, writeFileSync} from "node:fs";
 import {dirname, join} from "node:path";
 
 const maxWaitSeconds = 2;  // seconds; the other process may have started later, or have no such benchmark
@@ -36,4 +36,16 @@ export function startBeside(now) {
 export function waitForOther(now) {
   const isOtherBusy = startBeside(now), neverSet = new Int32Array(new SharedArrayBuffer(4));
   while (isOtherBusy()) Atomics.wait(neverSet, 0, 0, 0.25);
+}
+
+const timeOfDay = Date.now;  // A suite may replace it with a fake timer.
+let timedPart = null;
+
+export const beginTimedPart = () => void (timedPart = {begin: timeOfDay(), end: 0});
+export const endTimedPart = () => void (timedPart &&= {...timedPart, end: timeOfDay()});
+
+// Tells swarmperf when the last plain run was timed (process/timed_parts.h).
+export function reportTimedPart(name) {
+  if (otherFolder && timedPart?.end) appendFileSync(join(ownFolder, "timed"), `${timedPart.begin}e6 ${timedPart.end}e6 ${name}\n`);
+  timedPart = null;
 }

@@ -1,6 +1,6 @@
 // One unbroken run of a function, whose result is the mean of all calls. Unlike the median of batches, it includes costs
 // that come rarely, such as a flush or a garbage collection.
-import {waitForOther} from "./beside.mjs";
+import {beginTimedPart, endTimedPart, waitForOther} from "./beside.mjs";
 import {endWarmUp} from "./functions.mjs";
 
 const batchSeconds = 0.005;
@@ -37,6 +37,7 @@ export class PlainRun {
     if (!this.#isWarm && Math.max(this.#total, ended - this.#started) >= warmUpSeconds) {
       endWarmUp();
       waitForOther(this.#now);
+      beginTimedPart();
       this.#isWarm = true;
       this.#total = this.#calls = 0;
       this.#started = this.#now();
@@ -48,6 +49,7 @@ export class PlainRun {
   }
 
   result() {
+    endTimedPart();
     return {values: [Math.max(this.#total, 1e-9) / this.#calls], operations: this.#calls, steady: true};
   }
 }

@@ -1,6 +1,7 @@
 // Reads swarmperf's request, and writes the results as a line of JSON for each benchmark. The request's file is named in the
 // environment, since commands such as `npm run bench` pass on nothing else.
 import {appendFileSync, existsSync, readFileSync} from "node:fs";
+import {reportTimedPart} from "./beside.mjs";
 import {tellFunctions} from "./functions.mjs";
 
 const question = JSON.parse(readFileSync(process.env.SWARMPERF_QUESTION, "utf8"));
@@ -31,6 +32,7 @@ export function inAskedOrder(benchmarks, nameOfOne) {
 export function tell(name, result) {
   hasWrittenResult = true;
   tellFunctions(name);
+  reportTimedPart(name);
   appendFileSync(answer, JSON.stringify({name, ...result}) + "\n");
   remaining.delete(name);
   if (wanted.length > 0 && remaining.size === 0 && !globalThis.__vitest_worker__) process.exit(0);

@@ -17,7 +17,7 @@ from typing import Any, Dict, List, Tuple
 original_environment = dict(os.environ)  # the modules below remove their variables
 
 from swarmperf_allocations import JOB, Counter  # noqa: E402
-from swarmperf_beside import wait_for_other  # noqa: E402
+from swarmperf_beside import timed_part  # noqa: E402
 from swarmperf_functions import recorder  # noqa: E402
 from swarmperf_stacks import sampling_stacks  # noqa: E402
 from swarmperf_threads import descendants_of, let_threads_rest, threads_of, watching_threads  # noqa: E402
@@ -116,9 +116,8 @@ def measure(name: str) -> Dict[str, Any]:
     if benchmark.type == "time" and has_own_timer and JOB:
         count_allocations(benchmark, name)
     let_threads_rest()
-    wait_for_other()
     try:
-        with recorder.benchmark(name), watching_threads(), sampling_stacks():
+        with timed_part(name), recorder.benchmark(name), watching_threads(), sampling_stacks():
             result = benchmark.do_run()
     except SkipNotImplemented as error:
         return {"skipped": str(error) or "it skips itself"}

@@ -3,11 +3,15 @@
 They share a core so that whatever slows one down slows the other, too. But Python takes much longer to start than a
 benchmark is measured, so without waiting, one version would often be done before the other has begun.
 """
+import contextlib
 import os
 import select
-from typing import List
+from time import time as time_of_day  # A test may replace time.time.
+from typing import Iterator, List
 
 PATIENCE_S = 2  # the other version may have failed, or have no such benchmark
+OWN_FOLDER = os.path.dirname(os.path.abspath(__file__))
+timed_since = 0.0
 
 
 def open_pipe(folder: str) -> int:
@@ -23,12 +27,13 @@ def open_pipes() -> List[int]:
     """Returns this version's pipe and the other's, or an empty list if this version runs alone."""
     other = os.environ.pop("SWARMPERF_BESIDE", "")  # removed, so that the benchmark's child processes don't inherit it
     try:
-        return [open_pipe(os.path.dirname(os.path.abspath(__file__))), open_pipe(other)] if other else []
+        return [open_pipe(OWN_FOLDER), open_pipe(other)] if other else []
     except OSError:  # not every file system has pipes
         return []
 
 
 pipes = open_pipes()
+is_in_pair = bool(pipes)
 
 
 def wait_for_other(agrees: bool = False) -> bool:
@@ -48,3 +53,19 @@ def wait_for_other(agrees: bool = False) -> bool:
         os.write(pipe, b"x" * 4096)
     pipes.clear()
     return False
+
+
+def begin_together() -> None:
+    global timed_since
+    wait_for_other()
+    timed_since = time_of_day()
+
+
+@contextlib.contextmanager
+def timed_part(name: str) -> Iterator[None]:
+    """Tells swarmperf when the benchmark was timed (process/timed_parts.h). That's from the last begin_together() on."""
+    begin_together()
+    yield
+    if is_in_pair:
+        with open(os.path.join(OWN_FOLDER, "timed"), "a", encoding="utf-8", errors="replace") as file:
+            file.write(f"{1e9 * timed_since:.0f} {1e9 * time_of_day():.0f} {name}\n")

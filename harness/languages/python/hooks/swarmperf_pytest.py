@@ -14,7 +14,7 @@ from typing import Any, Callable, Dict, Generator, Iterator, List, Tuple
 import pytest
 from _pytest.runner import runtestprotocol
 from swarmperf_allocations import JOB, Counter
-from swarmperf_beside import wait_for_other
+from swarmperf_beside import timed_part, wait_for_other
 from swarmperf_functions import recorder
 from swarmperf_stacks import IS_SAMPLING, sampling_stacks
 from swarmperf_threads import let_threads_rest, watching_threads
@@ -49,8 +49,7 @@ def measuring() -> Iterator[None]:
             yield
         return
     let_threads_rest()
-    wait_for_other()
-    with watching_threads(), sampling_stacks():
+    with timed_part(current_test()), watching_threads(), sampling_stacks():
         yield
 
 

@@ -5,6 +5,7 @@ import sys
 import time
 from typing import Callable, Tuple
 
+from swarmperf_beside import begin_together
 from swarmperf_functions import recorder
 
 Timer = Callable[[], float]
@@ -37,6 +38,7 @@ def plain_run(seconds: float, time_calls: Callable[[int], float], fixed_calls: i
     """
     run_for(JIT_WARM_UP_S if HAS_JIT else 0, time_calls, fixed_calls)
     recorder.end_warm_up()
+    begin_together()  # The first call may take much longer in one version.
     return run_for(seconds, time_calls, fixed_calls)
 
 
