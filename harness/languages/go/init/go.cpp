@@ -10,6 +10,7 @@
 #include "harness/discovery/ecosystem.h"
 #include "harness/discovery/project_files.h"
 #include "harness/discovery/trial_build.h"
+#include "harness/languages/go/go_workspace.h"
 #include "harness/process/shell.h"
 #include "harness/support/error.h"
 #include "harness/support/whole_file.h"
@@ -85,12 +86,38 @@ std::string combined_command(const std::vector<Package*>& packages) {
   return "sh -c " + harness::quoted(script) + " sh";
 }
 
+// A clean checkout doesn't have a go.work that git ignores. This adds the command that creates it again, if it only
+// lists modules of the project. Returns false if the builds have to do without it.
+bool recreate_workspace(const fs::path& file, Recipe& recipe) {
+  const GoWorkspace workspace = read_go_workspace(file);
+  if (!workspace.affects_builds()) return false;
+  const fs::path relative = file.lexically_relative(fs::current_path());
+  const auto is_in_project = [&](const std::string& module) {
+    const std::string manifest = relative.parent_path() / module / "go.mod";
+    return fs::path(module).is_relative() &&
+           shell("git ls-files --error-unmatch " + harness::quoted(manifest)).exit == 0;
+  };
+  if (workspace.has_replacements || !std::ranges::all_of(workspace.modules, is_in_project)) {
+    append_new(recipe.remarks,
+               {fmt::format("git ignores {}, so the builds leave it out (GOWORK=off), and changes to the "
+                            "modules that it adds aren't judged",
+                            relative.string())});
+    return false;
+  }
+  std::string line = "test -e go.work || go work init";
+  for (const std::string& module : workspace.modules) line += " " + harness::quoted(module);
+  if (relative.has_parent_path())
+    line = fmt::format("(cd {} && {{ {}; }})", harness::quoted(relative.parent_path().string()), line);
+  append_new(recipe.commands, {line});
+  return true;
+}
+
 // Builds the benchmarks, and returns the error, or "". Go rejects a module that go.work doesn't list, unless GOWORK is
-// off. If git ignores go.work, a clean checkout doesn't have it.
-std::string build(Package& package) {
+// off.
+std::string build(Package& package, Recipe& recipe) {
   const std::string workspace = shell("go env GOWORK", package.folder).output;
-  if (!workspace.empty())
-    package.ignores_workspace = shell("git check-ignore --quiet " + harness::quoted(workspace)).exit == 0;
+  if (!workspace.empty() && shell("git check-ignore --quiet " + harness::quoted(workspace)).exit == 0)
+    package.ignores_workspace = !recreate_workspace(workspace, recipe);
   std::string error = run_and_get_error({build_command(package)});
   if (error.empty() || workspace.empty() || package.ignores_workspace) return error;
   package.ignores_workspace = true;
@@ -185,13 +212,13 @@ Recipe find(Search& search) {
   for (Package& package : packages) {
     search.say("building the benchmarks of " + (package.folder == "." ? "the module" : package.folder));
     package.suite = {package.folder == "." ? "go" : package.folder, command_of(package), "", SuiteKind::go};
-    std::string error = build(package);
+    std::string error = build(package, recipe);
     const std::string generate = generate_command(package.module);
     if (!generate.empty() && std::ranges::count(recipe.commands, generate) == 0 &&
         (!error.empty() || uses_ignored_sources(package.module))) {
       // The user's generated files stay as they are if the package builds with them.
       if (!error.empty()) search.say("running " + generate);
-      if (!error.empty() && run_and_get_error({generate}).empty()) error = build(package);
+      if (!error.empty() && run_and_get_error({generate}).empty()) error = build(package, recipe);
       if (error.empty()) recipe.commands.push_back(generate);
     }
     package.suite.build = {build_command(package)};
