@@ -1,0 +1,122 @@
+#include "harness/pairing/predecessors.h"
+
+#include <algorithm>
+#include <map>
+#include <mutex>
+#include <tuple>
+
+#include "harness/model/warm_up.h"
+
+namespace harness {
+namespace {
+
+constexpr double suspicious_ratio = 4, confirming_ratio = 3;
+constexpr double suspicious_ratio_with_jit = 100;  // A listing times code that isn't compiled yet.
+constexpr double empty_operation_s = 5e-9;         // A loop around one call takes no longer.
+constexpr double brief_run_s = 0.001, max_brief_suite_s = 3;
+constexpr std::size_t max_predecessors = 50;
+
+using Times = std::map<std::string, double>;  // of one operation, by the suite's name for the benchmark
+using SuiteKey = std::tuple<std::string, std::string, std::vector<std::string>>;
+
+// Trials and pairs ask about the same benchmarks, from several threads.
+struct PredecessorAnswers {
+  std::mutex mutex;
+  std::map<SuiteKey, Times> whole_suites;
+  std::map<std::pair<SuiteKey, std::string>, bool> needs;
+} predecessor_answers;
+
+SuiteKey key_of_suite(const Arm& arm) { return {arm.suite.name, arm.suite.folder, arm.suite.command}; }
+
+double operation_time_s(const Launch& launch) {
+  const bool has_time = launch.failure.empty() && !launch.samples.empty() &&
+                        launch.samples[0].series.kind == MetricKind::time && !launch.samples[0].values.empty();
+  return has_time ? launch.samples[0].values.back() : 0;
+}
+
+// Returns the nearest earlier benchmarks, followed by this one.
+std::vector<Benchmark> benchmarks_up_to(const Arm& arm, const Benchmark& benchmark, std::size_t most) {
+  const std::vector<Benchmark>& all = arm.listing.benchmarks;
+  const auto found = std::ranges::find(all, benchmark.suite_name, &Benchmark::suite_name);
+  if (found == all.end()) return {benchmark};
+  return {found - std::min(found - all.begin(), std::ptrdiff_t(most)), found + 1};
+}
+
+Times run_briefly(const Arm& arm, std::vector<Benchmark> benchmarks, double limit_s) {
+  LaunchRequest request;
+  request.benchmarks = benchmarks;
+  request.lane_arguments = arm.lane_arguments;
+  request.min_time_s = brief_run_s;
+  const PreparedLaunch prepared(arm.suite, arm.listing, std::move(request));
+  Limits limits = prepared.limits();
+  limits.seconds = limit_s;
+  const std::vector<Launch> launches = prepared.finish_each(run(prepared.command(), limits));
+  Times times;
+  for (std::size_t i = 0; i < launches.size(); ++i) times[benchmarks[i].suite_name] = operation_time_s(launches[i]);
+  return times;
+}
+
+// Some tools list their benchmarks without running them. Their suite is only run for a benchmark that looks empty.
+double time_in_whole_suite_s(const Arm& arm, const Benchmark& benchmark, double operation_s) {
+  if (benchmark.about_s > 0 || operation_s > empty_operation_s) return benchmark.about_s;
+  const auto [entry, is_new] = predecessor_answers.whole_suites.try_emplace(key_of_suite(arm));
+  if (is_new) entry->second = run_briefly(arm, arm.listing.benchmarks, max_brief_suite_s);
+  return entry->second[benchmark.suite_name];
+}
+
+}  // namespace
+
+bool needs_predecessors(const Arm& arm, const Benchmark& benchmark, double operation_s) {
+  const Listing& listing = arm.listing;
+  const bool can_run_together = listing.takes_several && !listing.measures_all && !is_whole_program(arm.suite.kind);
+  if (operation_s <= 0 || !can_run_together || listing.benchmarks.at(0).suite_name == benchmark.suite_name)
+    return false;
+  const std::lock_guard lock(predecessor_answers.mutex);
+  const double in_suite_s = time_in_whole_suite_s(arm, benchmark, operation_s);
+  const double ratio = warm_up_per_benchmark_s(listing.lane) > 0 ? suspicious_ratio_with_jit : suspicious_ratio;
+  if (ratio * operation_s > in_suite_s) return false;
+  const auto [entry, is_new] = predecessor_answers.needs.try_emplace({key_of_suite(arm), benchmark.suite_name}, false);
+  if (!is_new) return entry->second;
+  // A brief run may also be slower because it's cold, or includes a setup. Then it's just as slow alone.
+  const auto brief_s = [&](std::size_t predecessors) {
+    return run_briefly(arm, benchmarks_up_to(arm, benchmark, predecessors), arm.suite.limit_s)[benchmark.suite_name];
+  };
+  const double alone_s = brief_s(0);
+  return entry->second = alone_s > 0 && confirming_ratio * alone_s < in_suite_s &&
+                         confirming_ratio * alone_s < brief_s(max_predecessors);
+}
+
+bool needs_predecessors(const Arm& arm, const Benchmark& benchmark, const Launch& launch) {
+  return needs_predecessors(arm, benchmark, operation_time_s(launch));
+}
+
+bool is_known_to_need_predecessors(const Task& task) {
+  const std::lock_guard lock(predecessor_answers.mutex);
+  const auto is_known = [](const Arm* arm, const Benchmark& benchmark) {
+    if (arm == nullptr) return false;
+    const auto found = predecessor_answers.needs.find({key_of_suite(*arm), benchmark.suite_name});
+    return found != predecessor_answers.needs.end() && found->second;
+  };
+  return is_known(task.base_arm, task.base) || is_known(task.head_arm, task.head);
+}
+
+std::vector<Task> with_predecessors(const Task& task) {
+  // Two versions share the core, and the estimate is rough.
+  constexpr double runs_in_limit = 6;
+  const double fitting = task.base_arm->suite.limit_s / runs_in_limit / std::max(task.measured_s, brief_run_s);
+  const std::size_t most = std::clamp(std::size_t(fitting), std::size_t{1}, max_predecessors);
+  std::vector<Benchmark> earlier = benchmarks_up_to(*task.base_arm, task.base, most);
+  earlier.pop_back();
+  const std::vector<Benchmark>& in_head = task.head_arm->listing.benchmarks;
+  std::vector<Task> tasks;
+  for (const Benchmark& benchmark : earlier) {
+    const auto counterpart = std::ranges::find(in_head, benchmark.suite_name, &Benchmark::suite_name);
+    if (counterpart == in_head.end()) continue;
+    Task& predecessor = tasks.emplace_back(task);
+    predecessor.base.suite_name = predecessor.head.suite_name = benchmark.suite_name;
+  }
+  tasks.push_back(task);
+  return tasks;
+}
+
+}  // namespace harness
