@@ -58,6 +58,11 @@ TEST_P(FairClock, StopsWhileAThreadWaitsForItsProcessor) {
   EXPECT_GT(kernel_time, 1.5 * cpu_time) << "they did not share a core, so this test has seen nothing";
 }
 
+TEST_P(FairClock, NeverGoesBackwards) {
+  for (const auto& shortest : run_probes("readings", environment_))
+    EXPECT_THAT(shortest, testing::ElementsAre(testing::Ge(0)));
+}
+
 INSTANTIATE_TEST_SUITE_P(ByLibrary, FairClock, testing::Values("", "glibc.pthread.rseq=0"),
                          [](const auto& param_info) { return param_info.param.empty() ? "WithRseq" : "WithoutRseq"; });
 
