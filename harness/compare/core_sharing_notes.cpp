@@ -3,6 +3,7 @@
 #include <map>
 
 #include "harness/model/notices.h"
+#include "harness/process/runtime_traits.h"
 
 namespace harness {
 namespace {
@@ -29,19 +30,20 @@ const char* reason(NoSharingReason why) {
 }  // namespace
 
 std::vector<Finding> core_sharing_notes(std::span<const BenchmarkState> states) {
-  std::map<NoSharingReason, std::vector<std::string>> names;
+  std::map<std::string, std::vector<std::string>> names;  // by reason
   for (const BenchmarkState& state : states) {
     // The first collision may not happen until the pairs that confirm a change.
     const Task& task =
         state.fresh.task.turns_for == NoSharingReason::collision ? state.fresh.task : state.measured.task;
-    if (task.turns_for != NoSharingReason::nothing) names[task.turns_for].push_back(task.base.name);
+    std::string why = reason(task.turns_for);
+    if (why.empty() && !(task.base.twin && task.head.twin)) why = why_no_clock(task.base_arm->suite.kind);
+    if (!why.empty()) names[why].push_back(task.base.name);
   }
   std::vector<Finding> findings;
   findings.reserve(names.size());
   for (const auto& [why, benchmarks] : names) {
-    findings.push_back(benchmarks.size() == 1
-                           ? notices::takes_turns(benchmarks[0], reason(why))
-                           : notices::several_take_turns(benchmarks[0], benchmarks.size() - 1, reason(why)));
+    findings.push_back(benchmarks.size() == 1 ? notices::takes_turns(benchmarks[0], why)
+                                              : notices::several_take_turns(benchmarks[0], benchmarks.size() - 1, why));
   }
   return findings;
 }

@@ -231,6 +231,12 @@ def test_go_blames_the_loop_header_if_a_loop_gets_longer(sampled: Any) -> None:
     assert (cause["function"], cause["file"], cause["line"]) == ("table.Total", "t.go", 4)
 
 
+@needs("go")
+def test_go_test_gets_a_cause_although_it_deletes_its_program(sampled: Any) -> None:
+    toml = 'schema = 1\n[[suite]]\nname = "go"\nkind = "go"\ncommand = "go test ."\n'
+    assert gate_project(sampled, GO | {"bench.toml": toml}, "t.go", "1000", "9000")["function"] == "table.Total"
+
+
 @pytest.mark.weekly
 @needs("go")
 def test_a_longer_sleep_is_reported_as_waiting(sampled: Any) -> None:

@@ -44,4 +44,14 @@ void let_spread(SuiteKind kind, Command& command) {
   if (traits != nullptr && traits->let_spread) traits->let_spread(command);
 }
 
+void keep_program(SuiteKind kind, Command& command, const std::string& folder) {
+  const RuntimeTraits* traits = runtime_traits_of(kind);
+  if (traits != nullptr && traits->keep_program) traits->keep_program(command, folder);
+}
+
+std::string_view why_no_clock(SuiteKind kind) {
+  const RuntimeTraits* traits = runtime_traits_of(kind);
+  return traits == nullptr ? "" : traits->why_no_clock;
+}
+
 }  // namespace harness

@@ -23,6 +23,11 @@ struct RuntimeTraits {
   // The runtime's linker can't put functions at a chosen offset, so running a separate process for each offset would
   // shorten the batches for no benefit.
   bool has_random_alignment = false;
+  // For a command that builds its program, runs it and deletes it: makes it leave that program in `folder`, with debug
+  // information, so that a profile can be read.
+  std::function<void(Command&, const std::string& folder)> keep_program = {};
+  // Says why a suite lacks the clock for a shared core, if that clock is built into the program.
+  std::string_view why_no_clock = {};
 };
 
 // These look up the traits of a kind, and use the defaults if it registered none.
@@ -30,6 +35,8 @@ double least_repetition_s(SuiteKind kind);
 double first_share(SuiteKind kind);
 bool has_random_alignment(SuiteKind kind);
 void let_spread(SuiteKind kind, Command& command);
+void keep_program(SuiteKind kind, Command& command, const std::string& folder);
+std::string_view why_no_clock(SuiteKind kind);
 
 struct RuntimeTraitsRegistration {
   explicit RuntimeTraitsRegistration(RuntimeTraits traits);

@@ -242,7 +242,7 @@ class CauseSearch {
     const SuiteSpec& suite = task.head_arm->suite;
     const auto make_sampler = [&]() -> std::unique_ptr<StackSampler> {
       if (const auto make = language_of(suite.kind).make_stack_sampler) return make();
-      return std::make_unique<NativeStackSampler>(debug_files_, is_whole_program(suite.kind), uses_symbols_);
+      return std::make_unique<NativeStackSampler>(debug_files_, suite.kind, uses_symbols_);
     };
     const std::array<std::unique_ptr<StackSampler>, 2> samplers = {make_sampler(), make_sampler()};
     const std::vector<Launch> launches =

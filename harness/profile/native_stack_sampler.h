@@ -4,9 +4,9 @@
 #include <map>
 #include <string>
 
-#include "harness/profile/sampler.h"
 #include "harness/profile/source_frames.h"
 #include "harness/profile/stack_sampler.h"
+#include "harness/profile/suite_sampler.h"
 
 namespace harness {
 
@@ -18,10 +18,10 @@ inline constexpr const char* unknown_source_file = "?";
 
 class NativeStackSampler final : public StackSampler {
  public:
-  // If `is_all_timed` is set, the whole process is measured. Otherwise, the benchmark is assumed to run at the end of
-  // the process. With `uses_symbols`, the functions come from the symbol table, and have no file or line.
-  NativeStackSampler(SourceFramesByFile& files, bool is_all_timed, bool uses_symbols)
-      : files_(files), is_all_timed_(is_all_timed), uses_symbols_(uses_symbols) {}
+  // Unless a suite of this kind is measured as a whole, the benchmark is assumed to run at the end of the process. With
+  // `uses_symbols`, the functions come from the symbol table, and have no file or line.
+  NativeStackSampler(SourceFramesByFile& files, SuiteKind kind, bool uses_symbols)
+      : files_(files), is_all_timed_(is_whole_program(kind)), uses_symbols_(uses_symbols), sampler_(kind) {}
 
   Command instead_of(const Command& command) override { return sampler_.instead_of(command); }
   void started() override { sampler_.started(); }
@@ -30,7 +30,7 @@ class NativeStackSampler final : public StackSampler {
  private:
   SourceFramesByFile& files_;
   const bool is_all_timed_, uses_symbols_;
-  Sampler sampler_;
+  SuiteSampler sampler_;
 };
 
 // Returns the number of seconds between `from_s` and `until_s` during which all threads were blocked. Waiting for a

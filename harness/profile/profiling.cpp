@@ -17,6 +17,7 @@
 #include "harness/profile/python_profile.h"
 #include "harness/profile/script_profile.h"
 #include "harness/profile/self_time.h"
+#include "harness/profile/suite_sampler.h"
 #include "harness/runs/open_session.h"
 #include "harness/stats/summary.h"
 #include "harness/support/error.h"
@@ -176,7 +177,8 @@ class Profiling {
   }
 
   std::vector<Launch> sample_native(const Task& task, std::int64_t round) {
-    std::array<Sampler, 2> samplers;
+    const SuiteKind kind = task.base_arm->suite.kind;
+    std::array<SuiteSampler, 2> samplers = {SuiteSampler(kind), SuiteSampler(kind)};
     std::vector<Launch> launches = tools_.launcher.watched(task, round, random_, {&samplers[0], &samplers[1]});
     // Call take() even if a launch failed, because it removes the files that runtimes wrote to /tmp.
     std::array<Watched, 2> watched_by_side;

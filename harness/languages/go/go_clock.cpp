@@ -1,5 +1,6 @@
 #include "harness/languages/go/go_clock.h"
 
+#include <algorithm>
 #include <fstream>
 #include <map>
 #include <mutex>
@@ -17,16 +18,38 @@ namespace {
 // Newer versions of Go read the clock in the second file, in functions that the first file calls.
 constexpr const char* timing_files[] = {"benchmark.go", "testing_other.go"};
 
-constexpr std::pair<std::string_view, std::string_view> schedule_changes[] = {
-    // Go multiplies b.N by 100 until the next run can be the last, so the run before that may take nearly as long, and
-    // is thrown away. A twentieth of the final count is enough for the prediction.
-    {"n = min(n, 100*last)\n", "if n > 100*last { n = min(n/20, 100*last) }\n"},
-    // If the first call fills a short -benchtime because it initialises something, Go would report that call alone.
-    {"b.signal <- true\n\t}()\n",
-     "b.signal <- true\n\t}(); if b.N == 1 && b.benchTime.n == 0 && b.duration >= b.benchTime.d && "
-     "b.duration < 60*time.Millisecond { b.runN(1) }\n"},
-    {"func (b *B) run() {\n", "func (b *B) run() { defer b.ownCountAllocations(); defer ownBenchmarkEnded()\n"},
+// A change to benchmark.go. It keeps the line numbers.
+struct Patch {
+  std::string_view from, to;
+};
+
+constexpr Patch required_patches[] = {
+    {"\tb.ResetTimer()\n\tb.StartTimer()\n\tb.benchFunc(b)\n\tb.StopTimer()\n", "\tb.ownCall()\n\n\n\n"},
+    {"func (b *B) StartTimer() {\n", "func (b *B) StartTimer() { b.ownBeforeStartTimer()\n"},
+    {"func (b *B) ResetTimer() {\n", "func (b *B) ResetTimer() { b.ownBeforeResetTimer()\n"},
+    {"\td := b.benchTime.d\n", "\td := b.ownSearch()\n"},
+    {"func (b *B) run() {\n", "func (b *B) run() { defer b.ownCountAllocations(); defer b.ownBenchmarkEnded()\n"},
     {"var bs []InternalBenchmark\n", "benchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n"}};
+
+// The added files wouldn't compile without these private names, or would mean something else.
+constexpr std::string_view required_texts[] = {
+    "b.duration += ",  "b.timerOn = false", "b.benchTime.n > 0", "b.duration < d", "b.netAllocs += ",
+    "b.netBytes += ",  "b.importPath",      "b.failed",          "b.name",         "func (b *B) runN(n int) {",
+    "*matchBenchmarks"};
+
+// b.Loop asks this function whether to go on. `from` is the line in which that function raises its number of
+// iterations, and `to` is what we insert at its start. The first releases of Go 1.24 count in another way.
+constexpr std::string_view loop_function = "func (b *B) stopOrScaleBLoop() bool {";
+constexpr Patch loop_patches[] = {
+    {"b.loop.n = uint64(predictN(",
+     " if b.ownIsActive() { more := b.ownExtendLoop(); b.loop.n += uint64(more); return more > 0 }"},
+    {"b.N = predictN(goalns, prevIters, timeElapsed.Nanoseconds(), prevIters)\n\tb.loopN++",
+     " if b.ownIsActive() { more := b.ownExtendLoop(); if more > 0 { b.N += more; b.loopN++ }; return more > 0 }"}};
+
+bool occurs_once(std::string_view text, std::string_view part) {
+  const std::size_t first = text.find(part);
+  return first != text.npos && first == text.rfind(part);
+}
 
 std::string replace_every_occurrence(std::string text, std::string_view from, std::string_view to) {
   for (std::size_t at = text.find(from); at != text.npos; at = text.find(from, at + to.size()))
@@ -38,18 +61,19 @@ void write_file(const std::string& path, std::string_view text) { std::ofstream(
 
 // Writes the overlay's files and the list of them that the go tool reads. Returns the path of the list, or "".
 std::string write_overlay(const std::string& testing_folder, const std::string& folder) {
-  nlohmann::json replacements;
-  bool has_clock = false;
+  std::map<std::string, std::string> files(go_clock_sources.begin(), go_clock_sources.end());
+  std::string timing;
   for (const char* name : timing_files) {
-    const std::string source = whole_file(testing_folder + name).value_or(""), with_clock = with_own_time(source);
-    has_clock = has_clock || !with_clock.empty();
-    const std::string text = with_own_schedule(with_clock.empty() ? source : with_clock);
-    if (text == source) continue;
-    write_file(folder + "/" + name, text);
-    replacements[testing_folder + name] = folder + "/" + name;
+    const std::string with_clock = with_own_time(whole_file(testing_folder + name).value_or(""));
+    if (!with_clock.empty()) timing += files[name] = with_clock;
   }
-  if (!has_clock) return "";
-  for (const auto& [name, text] : go_clock_sources) {
+  // A start by one clock and an end by the other would give a wrong time.
+  if (timing.find("ownNow()") == timing.npos || timing.find("ownSince(") == timing.npos) return "";
+  std::string& schedule = files[timing_files[0]];
+  schedule = with_own_schedule(schedule.empty() ? whole_file(testing_folder + timing_files[0]).value_or("") : schedule);
+  if (schedule.find("b.ownCall()") == schedule.npos) return "";
+  nlohmann::json replacements;
+  for (const auto& [name, text] : files) {
     write_file(folder + "/" + name, text);
     replacements[testing_folder + name] = folder + "/" + name;
   }
@@ -66,13 +90,22 @@ std::string with_own_time(const std::string& source) {
 }
 
 std::string with_own_schedule(std::string source) {
-  for (const auto& [from, to] : schedule_changes) source = replace_every_occurrence(std::move(source), from, to);
+  const auto has = [&](std::string_view text) { return source.find(text) != source.npos; };
+  const auto fits = [&](const Patch& patch) { return occurs_once(source, patch.from); };
+  if (!std::ranges::all_of(required_patches, fits) || !std::ranges::all_of(required_texts, has)) return source;
+  if (has("func (b *B) Loop(")) {
+    const Patch* const patch = std::ranges::find_if(loop_patches, fits);
+    if (patch == std::end(loop_patches) || !occurs_once(source, loop_function)) return source;
+    source.insert(source.find(loop_function) + loop_function.size(), patch->to);
+  }
+  for (const auto& [from, to] : required_patches) source.replace(source.find(from), from.size(), to);
   return source;
 }
 
 std::string go_additions() {
   std::string all;
-  for (const auto& [from, to] : schedule_changes) all += to;
+  for (const Patch& patch : required_patches) all += patch.to;
+  for (const Patch& patch : loop_patches) all += patch.to;
   for (const auto& [name, text] : go_clock_sources) all += text;
   return all;
 }

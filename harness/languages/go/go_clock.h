@@ -18,9 +18,8 @@ std::string go_additions();
 // Rewrites a file of "testing" to use the new clock. Returns "" if the file doesn't read the clock.
 std::string with_own_time(const std::string& source);
 
-// Changes benchmark.go so that benchmarks run in the order of -test.bench, less time goes into finding b.N, a slow
-// first call isn't reported as the result, and the clock sums up each benchmark. Skips any change whose original text
-// isn't found.
+// Changes benchmark.go so that overlay/own_rounds.go chooses the number of iterations, and benchmarks run in the order
+// of -test.bench. Changes nothing unless all of the expected text is there.
 std::string with_own_schedule(std::string source);
 
 }  // namespace harness

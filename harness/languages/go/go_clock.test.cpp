@@ -11,6 +11,7 @@
 #include "harness/process/fair_clock/summary.h"
 #include "harness/process/machine.h"
 #include "harness/process/process.h"
+#include "harness/process/shell.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 
@@ -27,11 +28,23 @@ TEST(GoClock, ReplacesTheClockOfBenchmarks) {
   EXPECT_EQ(with_own_time(""), "");
 }
 
-TEST(GoClock, ChangesTheOrderAndTheSearchForN) {
-  EXPECT_EQ(with_own_schedule("\tn = min(n, 100*last)\n\tvar bs []InternalBenchmark\n"),
-            "\tif n > 100*last { n = min(n/20, 100*last) }\n"
-            "\tbenchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n");
-  EXPECT_EQ(with_own_schedule("n = min(n, 100*last+1)\n"), "n = min(n, 100*last+1)\n");
+// Returns "" if Go isn't installed.
+std::string installed_benchmark_source() {
+  const ShellResult root = shell("go env GOROOT");
+  return root.exit == 0 ? whole_file(root.output + "/src/testing/benchmark.go").value_or("") : "";
+}
+
+TEST(GoClock, PatchesAllOrNothing) {
+  const std::string source = installed_benchmark_source();
+  if (source.empty()) GTEST_SKIP() << "not installed: go";
+  const std::string patched = with_own_schedule(source);
+  EXPECT_NE(patched, source);
+  EXPECT_EQ(std::ranges::count(patched, '\n'), std::ranges::count(source, '\n'));
+  for (const char* name : {"benchFunc", "StartTimer", "timerOn", "benchTime", "stopOrScaleBLoop", "netAllocs"}) {
+    const std::string renamed = std::regex_replace(source, std::regex(name), "renamed");
+    if (renamed == source) continue;  // This Go has no b.Loop.
+    EXPECT_EQ(with_own_schedule(renamed), renamed) << name;
+  }
 }
 
 // Each operation computes for 30 ms of processor time, and then sleeps for 10 ms.
@@ -50,6 +63,24 @@ func used() time.Duration {
 }
 
 func BenchmarkEmpty(b *testing.B) {}
+
+// It fails if a timed part takes no time, or if reading the clock allocates.
+func BenchmarkStopped(b *testing.B) {
+	for i := 0; i < b.N; i++ {
+		b.StopTimer()
+		before := b.Elapsed()
+		if i%100 == 0 {
+			time.Sleep(10 * time.Microsecond)
+		}
+		b.StartTimer()
+		running := b.Elapsed()
+		b.StopTimer()
+		if running <= before || b.Elapsed() <= running {
+			b.Fatal("the clock went from", before, "to", running, "and", b.Elapsed())
+		}
+		b.StartTimer()
+	}
+}
 
 var isReady bool
 
@@ -86,7 +117,9 @@ TEST(GoClock, CountsSleepOnASharedCoreAndRunsInPatternOrder) {
   const Outcome built = run(command, limits);
   ASSERT_EQ(built.exit, 0) << built.errors;
   command.arguments = {"./bench", "-test.bench=^BenchmarkSleep$|^BenchmarkEmpty$", "-test.benchtime=4x"};
-  command.added = {{"GOMAXPROCS", "1"}, {fair_clock::summary_variable, folder.path + "/summary"}};
+  command.added = {{"GOMAXPROCS", "1"},
+                   {"SWARMPERF_ANSWER", folder.path + "/answer"},
+                   {fair_clock::summary_variable, folder.path + "/summary"}};
   command.cores = {allowed_cores().at(0)};
   for (const Outcome& outcome : run_all(std::vector(3, command), std::vector(3, limits))) {
     std::smatch found;
@@ -96,6 +129,9 @@ TEST(GoClock, CountsSleepOnASharedCoreAndRunsInPatternOrder) {
   }
   EXPECT_EQ(std::ranges::count(whole_file(folder.path + "/summary.measured").value_or(""), '\n'), 3 * 2)
       << "a line for each process and benchmark";
+  command.arguments = {"./bench", "-test.bench=Stopped", "-test.benchtime=2000x", "-test.benchmem"};
+  for (const Outcome& outcome : run_all(std::vector(3, command), std::vector(3, limits)))
+    EXPECT_TRUE(std::regex_search(outcome.output, std::regex(R"(2000\s+[\d.]+ ns/op.*\s0 allocs)"))) << outcome.output;
   command.arguments = {"./bench", "-test.bench=Lazy", "-test.benchtime=2ms"};
   const std::string lazy = run(command, limits).output;
   EXPECT_TRUE(std::regex_search(lazy, std::regex(R"(Lazy\s+\d\d)"))) << "the first call isn't the result: " << lazy;
@@ -104,12 +140,14 @@ TEST(GoClock, CountsSleepOnASharedCoreAndRunsInPatternOrder) {
 // If go.mod needs a newer Go than is installed, the go tool downloads that version as a module, whose files can't be
 // overlaid.
 TEST(GoClock, IsSkippedForADownloadedToolchain) {
+  const std::string source = installed_benchmark_source();
+  if (source.empty()) GTEST_SKIP() << "not installed: go";
   const TemporaryFolder folder;
   const std::string modules = folder.path + "/modules", installed = folder.path + "/go";
   const std::string fetched = modules + "/golang.org/toolchain@v0.0.1-go1.26.3.linux-amd64";
   for (const std::string& root : {installed, fetched}) {
     std::filesystem::create_directories(root + "/src/testing");
-    std::ofstream(root + "/src/testing/benchmark.go") << "b.start = time.Now()";
+    std::ofstream(root + "/src/testing/benchmark.go") << source << "// time.Now() and time.Since(start)\n";
   }
   std::ofstream(folder.path + "/go_tool")
       << "#!/bin/sh\nfor name; do [ $name = env ] || printenv THEIR_$name || echo; done\n";
@@ -125,6 +163,10 @@ TEST(GoClock, IsSkippedForADownloadedToolchain) {
   EXPECT_EQ(go_flags(folder.path), "") << "before 1.16, Go says no version there, and knows no -overlay";
   setenv("THEIR_GOVERSION", "go1.16", 1);
   EXPECT_NE(go_flags(folder.path).find("-overlay="), std::string::npos);
+  std::filesystem::copy(installed, folder.path + "/future", std::filesystem::copy_options::recursive);
+  std::ofstream(folder.path + "/future/src/testing/benchmark.go") << "b.start = time.Now(); time.Since(b.start)";
+  setenv("THEIR_GOROOT", (folder.path + "/future").c_str(), 1);
+  EXPECT_EQ(go_flags(folder.path), "") << "it has our clock's text, but not the rest";
   setenv("PATH", path.c_str(), 1);
 }
 

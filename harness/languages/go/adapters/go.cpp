@@ -1,10 +1,10 @@
 // The adapter for Go's testing package. The command is `go test ./parse`, or an executable from `go test -c`, which can
 // be kept with a build.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdlib>
-#include <filesystem>
 #include <fstream>
 #include <optional>
 #include <regex>
@@ -17,6 +17,7 @@
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_counter.h"
 #include "harness/process/cpu_quota.h"
+#include "harness/process/language.h"
 #include "harness/process/last_words.h"
 #include "harness/process/machine.h"
 #include "harness/process/runtime_traits.h"
@@ -28,7 +29,7 @@ namespace {
 // Code that allocates needs tens of milliseconds in each process until the garbage collector has settled. Two identical
 // versions differed by 20 % with repetitions of 20 ms, and by 4 % with 60 ms (Go 1.19).
 constexpr double min_repetition_s = 0.06;
-constexpr double overshoot = 1.2;  // Go aims at this multiple of -benchtime
+constexpr double overshoot = 1.2;  // Go and overlay/own_rounds.go aim at this multiple of -benchtime
 
 // Go matches each part between slashes separately. The importer prefixes the package if a name occurs in several
 // packages.
@@ -93,7 +94,7 @@ std::string all_processors() {
 
 // On a shared core, a garbage collector that assumes more cores only gets in the way of the measuring thread:
 // allocating took twice as long, and its times varied three times as much. Plain runs get one processor, too, because
-// with more, the clock mistakes most of a sleep for waiting (own_time.go).
+// with more, the clock mistakes most of a sleep for waiting (own_time_linux.go).
 std::string processors_of(const Command& command, bool shares_core) {
   const std::string given = configured_processors(command);
   return !given.empty() ? given : shares_core ? "1" : all_processors();
@@ -109,25 +110,64 @@ void set_processors(Command& command, const std::string& processors) {
 
 void use_all_processors(Command& command) { set_processors(command, processors_of(command, false)); }
 
+// Returns the value that the user gave an option such as "benchtime", in any of Go's spellings, or "". The option may
+// also be part of a longer argument, such as a shell's script or GOFLAGS=-count=2.
+std::string users_option(const Command& command, const std::string& name) {
+  const std::regex option(R"((?:^|[\s='"])--?(?:test\.)?)" + name + R"((?:=|\s+)['"]?(\d[^\s'"]*))");
+  const std::string line = fmt::format("{}", fmt::join(command.arguments, " "));
+  std::smatch found;
+  return std::regex_search(line, found, option) ? found[1].str() : "";
+}
+
+bool starts_go_tool(const Command& command) { return names_program(command.arguments, "go"); }
+
+// The collector and the scavenger work in the background, at moments that differ between the versions. Without that,
+// pairs have a quarter of the noise, but they hide the cost of write barriers, and of pages that are returned to the
+// kernel and fetched again. Later settings win, so the user's own come last.
+void quieten_collector(Command& command) {
+  const std::string ours = "gcstoptheworld=1,madvdontneed=0", assignment = "GODEBUG=";
+  const char* inherited = std::getenv("GODEBUG");
+  command.added["GODEBUG"] = inherited == nullptr ? ours : ours + "," + inherited;
+  for (std::string& argument : command.arguments) {
+    if (argument.starts_with(assignment)) argument.insert(assignment.size(), ours + ",");
+  }
+}
+
+// `go test` links without debug information unless it gets -o, and deletes the program unless it gets -work. Both
+// flags have to come before -args.
+void keep_test_program(Command& command, const std::string& folder) {
+  std::vector<std::string>& arguments = command.arguments;
+  const auto verb = std::ranges::find(arguments, "test");
+  if (!starts_go_tool(command) || verb == arguments.end()) return;
+  // -C has to be the first flag.
+  const std::ptrdiff_t skipped = verb[1] == "-C" ? 2 : verb[1].starts_with("-C=") ? 1 : 0;
+  arguments.insert(verb + 1 + skipped, {"-work", "-o=/dev/null"});
+  command.added["GOTMPDIR"] = folder;
+}
+
 void prepare_command(const AdapterRequest& request, Command& command) {
   const bool is_listing = request.benchmarks.empty();
   const std::string processors = processors_of(command, request.shares_core);
   const bool has_list = processors.find(',') != std::string::npos;
   const std::string pattern = is_listing ? "." : pattern_of_all(request.benchmarks, has_list);
+  const std::string users_time = users_option(command, "benchtime"), users_count = users_option(command, "count");
   command.arguments.push_back("-test.run=^$");
   command.arguments.push_back("-test.bench=" + pattern);
   if (is_listing) {
-    // A single iteration could take no time by our clock, and Go would then print the line without a result.
-    command.arguments.push_back("-test.benchtime=1ms");
+    // A benchmark may have data for only as many iterations as the user asks for.
+    if (!users_time.ends_with('x')) command.arguments.push_back("-test.benchtime=1ms");
+    if (!users_count.empty()) command.arguments.push_back("-test.count=1");
     add_option(command, "-test.v", "true");  // Go doesn't report skipped benchmarks otherwise.
   } else {
     const double run_s = request.seconds / (request.is_plain ? overshoot : double(request.repetitions));
-    add_option(command, "-test.benchtime", fmt::format("{:.0f}us", std::max(1.0, 1e6 * run_s)));
-    add_option(command, "-test.count", std::to_string(request.is_plain ? 1 : request.repetitions));
+    if (users_time.empty())
+      command.arguments.push_back(fmt::format("-test.benchtime={:.0f}us", std::max(1.0, 1e6 * run_s)));
+    if (users_count.empty())
+      command.arguments.push_back(fmt::format("-test.count={}", request.is_plain ? 1 : request.repetitions));
   }
+  if (request.has_long_run) quieten_collector(command);
   // The overlay only applies to builds. A prebuilt executable either has the clock already or doesn't get it.
-  const auto is_go = [](const std::string& word) { return std::filesystem::path(word).filename() == "go"; };
-  if (std::any_of(command.arguments.begin(), command.arguments.end(), is_go)) {
+  if (starts_go_tool(command)) {
     if (const std::string flags = go_flags(command.folder); !flags.empty()) command.added["GOFLAGS"] = flags;
   }
   command.added[answer_variable] = request.answer;
@@ -194,11 +234,19 @@ bool has_counting_hook(const SuiteSpec& suite, const Listing& listing) {
 std::string prepare_counting(const CountingJob& job, Command& command) {
   constexpr std::int64_t benchmem_factor = 10;
   const bool has_hook = has_counting_hook(job.suite, job.listing);
-  const std::int64_t iterations = has_hook || job.operations[0] == 1 ? 1 : benchmem_factor * job.operations[0];
+  Command original;
+  original.arguments = job.suite.command;
+  const std::string users_time = users_option(original, "benchtime");
+  const std::int64_t most = users_time.ends_with('x') ? std::atoll(users_time.c_str()) : INT64_MAX;
+  const std::int64_t iterations =
+      has_hook || job.operations[0] == 1 ? 1 : std::min(most, benchmem_factor * job.operations[0]);
   replace_option(command, "-test.benchtime", fmt::format("{}x", iterations));
   replace_option(command, "-test.count", "1");
   command.arguments.emplace_back("-test.benchmem");
-  if (has_hook) ask_hook_to_count(job, command);
+  CountingJob limited = job;  // The hook also runs twice as many operations.
+  for (std::int64_t& operations : limited.operations)
+    operations = std::max<std::int64_t>(1, std::min(operations, most / 2));
+  if (has_hook) ask_hook_to_count(limited, command);
   return "";
 }
 
@@ -232,7 +280,10 @@ ADAPTER({.kind = SuiteKind::go,
 RUNTIME_HABITS({.kind = SuiteKind::go,
                 .least_repetition_s = min_repetition_s,
                 .let_spread = use_all_processors,
-                .has_random_alignment = true});
+                .has_random_alignment = true,
+                .keep_program = keep_test_program,
+                .why_no_clock = "swarmperf couldn't add its clock to the package \"testing\", so Go uses its own; let "
+                                "swarmperf build the benchmarks, with an installed Go from 1.16 to 1.27"});
 
 }  // namespace
 }  // namespace harness::go_suite

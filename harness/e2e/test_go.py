@@ -1,0 +1,144 @@
+"""Go's benchmarks, in the forms that people write. Each reports a made-up time, so the tests don't depend on the machine, and notes how it was called."""
+
+import shutil
+import sqlite3
+import subprocess
+
+import pytest
+
+pytestmark = pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
+
+HEAD = """package shop
+
+import ("fmt"; "os"; "testing"; "time")
+
+var sink int
+var _ = time.Now
+
+func note(b *testing.B) {
+    b.ReportMetric(float64(1000*Cost()), "ns/op")
+    file, _ := os.OpenFile(os.Getenv("NOTES"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
+    fmt.Fprintln(file, os.Getpid(), b.Name(), b.N, "debug:"+os.Getenv("GODEBUG"))
+    file.Close()
+}
+
+func work() { for i := 0; i < 2000*Cost(); i++ { sink = sink*31 + i } }
+"""
+PLAIN = "func BenchmarkPlain(b *testing.B) { for i := 0; i < b.N; i++ { work() }; note(b) }\n"
+LOOP = """func BenchmarkLoop(b *testing.B) {
+    calls := 0
+    for b.Loop() { work(); calls++ }
+    if calls != b.N { b.Fatal(calls, "calls, but b.N is", b.N) }
+    note(b)
+}
+"""
+
+
+def has_loop():
+    return subprocess.run(["go", "doc", "testing.B.Loop"], capture_output=True).returncode == 0
+
+
+def library(cost):
+    return f"package shop\n\n//go:noinline\nfunc Cost() int {{ return {cost} }}\n"
+
+
+def commit(project, files):
+    for name, text in files.items():
+        (project.folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (project.folder / name).write_text(text)
+    project.commit("a state")
+
+
+def triple_the_cost(project, benchmarks, command="./shop.test", build="go test -c -o shop.test ."):
+    toml = f"schema = 1\n[build]\ncommands = ['{build}']\n[[suite]]\nname = 'go'\nkind = 'go'\ncommand = '{command}'\nlong_run = '0.1s'\n"
+    commit(project, {"go.mod": "module example.org/shop\n\ngo 1.21\n", ".gitignore": "/shop.test\n", "bench.toml": toml,
+                     "shop.go": library(1), "shop_test.go": HEAD + benchmarks})
+    commit(project, {"shop.go": library(3)})
+    project.shares_machine = True
+    project.environment["NOTES"] = str(project.folder.parent / "notes")
+
+
+def gate(project, *more):
+    return project.call("gate", "--base", "HEAD~1", "--layout", "as-built", "--json", *more)
+
+
+def notes(project):
+    return [line.split() for line in (project.folder.parent / "notes").read_text().splitlines()]
+
+
+def iterations_of_pairs(project):
+    with sqlite3.connect(project.db) as store:
+        return store.execute("SELECT min(iterations), max(iterations) FROM launch JOIN sample ON launch = launch.id JOIN series ON series = series.id "
+                             "WHERE side != 'solo' AND failure = '' AND metric = 'time' AND benchmark LIKE 'Benchmark%' "
+                             "GROUP BY session, series, round HAVING count(*) = 2").fetchall()
+
+
+def test_both_versions_run_the_same_iterations_and_a_loop_is_entered_once(theirs):
+    triple_the_cost(theirs, PLAIN + (LOOP if has_loop() else ""))
+    result = gate(theirs, "--all", "--pairing", "twin")
+    assert result.code == 1 and set(result.verdicts().values()) == {"slower"}, result.out + result.err
+    pairs = iterations_of_pairs(theirs)
+    assert pairs and all(fewest == most for fewest, most in pairs), pairs
+    processes = [process for process, name, *_ in notes(theirs) if name == "BenchmarkLoop"]
+    assert max(map(processes.count, processes), default=1) <= 4, "only counting its allocations calls it again"
+
+
+def test_only_short_pairs_get_the_quiet_collector_and_the_users_settings_win(theirs):
+    triple_the_cost(theirs, PLAIN)
+    theirs.environment["GODEBUG"] = "madvdontneed=1"
+    assert gate(theirs, "--all", "--pairing", "twin").code == 1
+    assert {setting for *_, setting in notes(theirs)} == {"debug:madvdontneed=1", "debug:gcstoptheworld=1,madvdontneed=0,madvdontneed=1"}
+
+
+def test_the_time_of_a_stopped_timer_limits_the_iterations(theirs):
+    triple_the_cost(theirs, "func BenchmarkStopped(b *testing.B) {\n"
+                            "    for i := 0; i < b.N; i++ { b.StopTimer(); time.Sleep(time.Millisecond); b.StartTimer(); sink++ }\n    note(b)\n}\n")
+    assert theirs.call("run").code == 0
+    assert 2 <= max(int(iterations) for _, _, iterations, _ in notes(theirs)) < 1000
+
+
+@pytest.mark.parametrize("command", ["go test . -benchtime=200x", "./shop.test -test.benchtime 200x"])
+def test_the_users_number_of_iterations_wins(theirs, command):
+    triple_the_cost(theirs, PLAIN, command)
+    assert theirs.call("run").code == 0
+    assert {iterations for _, _, iterations, _ in notes(theirs)} == {"1", "200"}
+
+
+def test_a_benchmark_runs_after_the_one_that_fills_its_data(theirs):
+    triple_the_cost(theirs, """func BenchmarkStore(b *testing.B) {
+    items := 0
+    b.Run("load", func(b *testing.B) { items = 1000; b.ReportMetric(5000, "ns/op") })
+    b.Run("digest", func(b *testing.B) {
+        total := 2
+        for i := 0; i < items; i++ { total += Cost() }
+        b.ReportMetric(float64(total), "ns/op")
+    })
+}
+""")
+    for more in ("--all",), ():
+        result = gate(theirs, *more)
+        assert result.verdicts() == {"BenchmarkStore/load": "same", "BenchmarkStore/digest": "slower"}, result.out + result.err
+
+
+def test_a_program_without_our_clock_takes_turns_and_says_why(theirs):
+    triple_the_cost(theirs, PLAIN, build="GOFLAGS= go test -c -o shop.test .")
+    result = gate(theirs, "--all")
+    reasons = [finding["text"] for finding in result.json["findings"] if finding["code"] == "N060"]
+    assert result.code == 1 and len(reasons) == 1 and 'the package "testing"' in reasons[0], result.out + result.err
+
+
+def test_an_ignored_workspace_is_created_again_or_named(theirs):
+    benchmark = 'package app\n\nimport ("testing"; "example.org/shop")\n\nfunc BenchmarkOrder(b *testing.B) { b.ReportMetric(float64(shop.Cost()), "ns/op") }\n'
+    commit(theirs, {"app/go.mod": "module example.org/app\n\ngo 1.21\n", "app/app_test.go": benchmark, "shop/shop.go": library(100),
+                    "shop/go.mod": "module example.org/shop\n\ngo 1.21\n", ".gitignore": "go.work\n", "go.work": "go 1.21\n\nuse ./app\nuse ./shop\n"})
+    theirs.shares_machine = True
+    assert theirs.call("init", "--no-ci").code == 0
+    theirs.commit("measure")
+    commit(theirs, {"shop/shop.go": library(300)})
+    result = gate(theirs)
+    assert result.code == 1 and "W129" not in result.steady_findings(), result.out + result.err
+
+    toml = "schema = 1\n[[suite]]\nname = 'go'\nkind = 'go'\ncommand = 'go test -C app .'\n"
+    commit(theirs, {"bench.toml": toml, "app/app_test.go": benchmark.replace('; "example.org/shop"', "").replace("shop.Cost()", "100")})
+    commit(theirs, {"shop/shop.go": library(900)})
+    assert "W129" in gate(theirs, "--budget", "1s").steady_findings()
