@@ -29,6 +29,7 @@ struct Options {
   Common common;
   std::vector<std::string> benchmarks;
   std::string reason, owner, limit, until, lane;
+  bool is_removal = false;
 };
 
 // Derives the limit from the newest comparison that judged the benchmark.
@@ -47,9 +48,12 @@ double measured_limit(const std::string& benchmark, const std::string& lane, Sto
     if (largest) return *largest;
     if (is_judged) break;
   }
-  throw Error(Exit::usage, fmt::format("{} is not slower in the newest comparison of this database; to accept a "
-                                       "slowdown that was measured elsewhere, give its size: --limit 12%",
-                                       benchmark));
+  throw Error(
+      Exit::usage,
+      fmt::format(
+          "{} is not slower in the newest comparison of this database; to accept a "
+          "slowdown that was measured elsewhere, give its size: --limit 12%; to accept its removal, add --removed",
+          benchmark));
 }
 
 // This is only a warning, because the benchmark may be new, or only measured elsewhere.
@@ -94,6 +98,7 @@ Date parse_date(const std::string& text) {
 
 Exit accept(const Options& o) {
   if (o.reason.empty()) throw Error(Exit::usage, "no reason was given: --reason 'bounds checks, issue 118'");
+  if (o.is_removal && !o.limit.empty()) throw Error(Exit::usage, "a removal has no --limit; leave out one of them");
   const std::string project = find_project(".");
   if (project.empty())
     throw Error(
@@ -102,6 +107,7 @@ Exit accept(const Options& o) {
         "create one: swarmperf init");
   Acknowledgement entry;
   entry.lane = o.lane;
+  entry.is_removal = o.is_removal;
   entry.reason = o.reason;
   entry.owner = o.owner.empty() ? default_owner() : o.owner;
   entry.until =
@@ -109,20 +115,24 @@ Exit accept(const Options& o) {
   const std::string path = project + "/" + acknowledgements_path;
   std::string text = whole_file(path).value_or("");
   if (!text.empty() && text.back() != '\n') text += '\n';
-  const std::unique_ptr<Store> store = o.limit.empty() ? open_sqlite(store_path(o.common), Access::read) : nullptr;
+  const std::unique_ptr<Store> store =
+      o.limit.empty() && !o.is_removal ? open_sqlite(store_path(o.common), Access::read) : nullptr;
   nlohmann::json entries_json = nlohmann::json::array();
   std::string summary;
   for (const std::string& benchmark : o.benchmarks) {
     entry.benchmarks = benchmark;
-    entry.limit = store ? measured_limit(benchmark, o.lane, *store) : parse_share(o.limit, "--limit");
+    if (!o.is_removal)
+      entry.limit = store ? measured_limit(benchmark, o.lane, *store) : parse_share(o.limit, "--limit");
     text += (text.empty() ? "" : "\n") + entry_text(entry);
     entries_json.push_back({{"benchmarks", benchmark},
                             {"lane", entry.lane},
                             {"reason", entry.reason},
                             {"owner", entry.owner},
                             {"limit", entry.limit},
+                            {"removed", entry.is_removal},
                             {"until", date_text(entry.until)}});
-    summary += fmt::format("{} may be up to {:g} % slower until {}; owner: {}\n", visible(benchmark), 100 * entry.limit,
+    summary += fmt::format("{} may be {} until {}; owner: {}\n", visible(benchmark),
+                           o.is_removal ? "removed" : fmt::format("up to {:g} % slower", 100 * entry.limit),
                            date_text(entry.until), visible(entry.owner));
   }
   // Validates the whole file, because an earlier mistake in it would fail the next gate.
@@ -151,6 +161,7 @@ VERB("accept", "Accept a slowdown that is intended", [](App app) {
   app.add_option(
       "--limit", options->limit,
       "largest slowdown that is accepted, such as 12% (default: what the last comparison found, and a little more)");
+  app.add_flag("--removed", options->is_removal, "accept that they are removed, instead of slower");
   app.add_option("--until", options->until,
                  "last day on which it is accepted, such as 2027-03-31 (default: in 90 days)");
   app.add_option("--lanes", options->lane, "only on this platform, such as native/* (default: all)");

@@ -7,6 +7,7 @@
 
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
+#include "harness/config/config.h"
 #include "harness/engine.h"
 #include "harness/process/machine.h"
 #include "harness/screens/summary_table.h"
@@ -45,6 +46,7 @@ void open_regressions(const Backfilled& filled, Store& store) {
   });
   if (patterns.empty()) return;
   trend::ScanResult scan = trend::scan_histories({.filter = Filter(patterns), .tolerance = tolerance}, store.history());
+  trend::accept_by_trailers(scan, find_project("."));
   trend::store(scan, store.history());
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "harness/cli/error_flags.h"
 #include "harness/cli/paired.h"
@@ -25,6 +26,15 @@ struct Parts {
   std::string shard;  // "2/5"
   bool join = false;
 };
+
+FailOn parse_fail_on(const std::string& text) {
+  std::vector<std::string> verdicts;
+  std::istringstream words(text);
+  for (std::string word; std::getline(words >> std::ws, word, ',');) verdicts.push_back(word);
+  if (const std::string wrong = unknown_verdict(verdicts); !wrong.empty())
+    throw Error(Exit::usage, "--fail-on: " + wrong);
+  return {verdicts.begin(), verdicts.end()};
+}
 
 // Succeeds whatever the part shows: that is judged by the other.
 Exit measure_part(const PairedOptions& options, const Parts& parts) {
@@ -70,7 +80,7 @@ Exit join_parts(const PairedOptions& options, const Parts& parts) {
   const auto store = open_store_for_writing(options.common);
   const ComparisonResult compared = [&] {
     try {
-      return join_shards(*store, commit, options.strict);
+      return join_shards(*store, commit, options.strict, options.fail_on);
     } catch (const Error& error) {
       if (error.exit != Exit::incomparable) throw;
       throw Error(error.exit, error.what() + std::string("; measure the first of two: swarmperf gate --shard 1/2"));
@@ -90,6 +100,10 @@ VERB("gate", "Fail if your change is slower (for CI)", [](App app) {
   app.add_option("--release", options->release,
                  "also compare with a release: a tag, or a pattern such as 'v*' for the newest; finds small slowdowns "
                  "that add up");
+  app.add_option_with(
+      "--fail-on", [options](const std::string& text) { options->fail_on = parse_fail_on(text); },
+      "verdicts that fail the gate, such as slower,failed; '' only reports (default: bench.toml of the base commit, or "
+      "also missing, incomparable and unsure)");
   app.add_flag("--strict", options->strict, "exit with 3 if any benchmark is unsure");
   app.add_flag("--fail-fast", options->fail_fast, "stop at the first confirmed slowdown, and only look for its cause");
   auto parts = std::make_shared<Parts>();

@@ -125,7 +125,8 @@ std::vector<OptionGroup> option_groups(const std::string& command) {
       {"Versions", {"head", "release", "pair", "head-files", "base-build", "head-build", "base-suite", "head-suite"}},
       {"What to measure", {"metrics", "tags", "platforms"}},
       {"How to measure",
-       {"timeout", "precision", "fail-fast", "strict", "no-cause", "resume", "cores", "pairing", "layout", "seed"}},
+       {"timeout", "precision", "fail-fast", "fail-on", "strict", "no-cause", "resume", "cores", "pairing", "layout",
+        "seed"}},
       {"Commands and servers", {"kind", "better", "prepare", "load", "ready", "pattern", "warm-up"}},
       {"Output", {"summary", "annotations", "junit", "sarif", "db", "quiet"}},
       {"Several machines", {"shard", "join"}}};

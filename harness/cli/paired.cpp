@@ -144,7 +144,8 @@ Request PairedOptions::request() const {
                   .head_files = head_files,
                   .pair = pair,
                   .find_causes = !no_cause,
-                  .fail_fast = fail_fast};
+                  .fail_fast = fail_fast,
+                  .fail_on = fail_on};
   request.measuring.cores = cores;
   if (!layout.empty()) request.layout = layout == as_built ? Layout::as_built : Layout::shuffled;
   if (!metrics.empty()) request.metrics = parse_metrics(metrics, "--metrics: ");

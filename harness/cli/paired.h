@@ -18,11 +18,12 @@ struct PairedOptions {
   std::string tolerance, precision;
   std::string layout;  // "": the default
   std::string pairing = "auto";
-  std::vector<std::string> tags;        // instead of those of the policy
-  std::vector<std::string> metrics;     // the same
-  std::string release;                  // a ref that head is judged against too; gate only
-  std::vector<std::string> head_files;  // that both versions take from the new one
-  std::optional<std::uint64_t> cores;   // to measure on at the same time
+  std::vector<std::string> tags;           // instead of those of the policy
+  std::vector<std::string> metrics;        // the same
+  std::string release;                     // a ref that head is judged against too; gate only
+  std::vector<std::string> head_files;     // that both versions take from the new one
+  std::optional<std::uint64_t> cores;      // to measure on at the same time
+  std::optional<harness::FailOn> fail_on;  // gate only
   bool all = false;
   bool explain = false;
   bool fail_fast = false;

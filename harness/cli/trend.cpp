@@ -350,6 +350,7 @@ Exit trend_verb(const Options& options) {
                     (command.empty() ? "" : "; measure earlier commits: " + command));
   }
   trend::find_rewritten(looked, project);
+  trend::accept_by_trailers(looked, project);
   // What was found is worth knowing also where it cannot be kept: in a copy that is read-only, or on a full disk.
   std::string not_stored;
   try {

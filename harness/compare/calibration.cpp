@@ -67,7 +67,12 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
     return 2 * (double(calibration.elapsed_ns) * 1e-9 + longer_than_calibration_s(task, task.measured_s)) /
            double(cores_of(task));
   };
-  const auto add_result = [&](const Task& task, const Launch& calibration, std::size_t group_size) {
+  const auto add_result = [&](Task task, Launch calibration, std::size_t group_size) {
+    // If the old version works at its second attempt, it's only flaky, and can still be compared.
+    const std::string failure = calibration.failure;
+    const bool has_hung = 1e-9 * double(calibration.elapsed_ns) > task.base_arm->suite.limit_s / 2;
+    if (!failure.empty() && !are_controls && !calibration.skipped && !has_hung)
+      calibration = calibrate(task, effort, tools.launcher, random);
     if (!calibration.failure.empty() && !are_controls)
       return results.uncalibrated.push_back(
           unmeasured(task, why_not_run(task, calibration, effort, tools.launcher, random)));
@@ -78,6 +83,7 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
     }
     results.states.push_back({.measured = {.task = task,
                                            .wanted = first_look_of(task),
+.base_failure = are_controls ? "" : failure,
                                            .pair_s = pair_s(task, calibration),
                                            .together = group_size,
                                            .cores = cores_of(task)},

@@ -5,12 +5,14 @@
 #include <algorithm>
 #include <iterator>
 
+#include "harness/compare/earlier_slowdowns.h"
 #include "harness/compare/measurement.h"
 #include "harness/compare/regression_tracker.h"
 #include "harness/compare/release_comparison.h"
 #include "harness/compare/shards.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/git/benchmark_declaration.h"
+#include "harness/versions/broken_base.h"
 #include "harness/versions/version_isolation.h"
 
 namespace harness {
@@ -19,9 +21,10 @@ namespace {
 using OpenSessions = std::vector<std::unique_ptr<OpenSession>>;  // one for each measured comparison; it may be null
 
 // Everything is built before anything is measured.
-std::vector<PlannedComparison> build_and_plan(const Request& request, Tools& tools, const ComparisonOptions& options) {
+std::vector<PlannedComparison> build_and_plan(const Request& asked, Tools& tools, const ComparisonOptions& options) {
   try {
-    VersionPair sides = prepare_versions(request, tools);
+    Request request = asked;
+    VersionPair sides = prepare_with_working_base(request, tools);
     if (options.on_built) options.on_built(sides);
     if (options.rule != nullptr) return {{request, std::move(sides)}};
     const std::optional<Release> release = release_of(request, sides, tools);
@@ -31,8 +34,15 @@ std::vector<PlannedComparison> build_and_plan(const Request& request, Tools& too
     std::ranges::move(plan_comparisons(since, tools), std::back_inserter(plan));
     return plan;
   } catch (const Error& error) {
-    store_failed_gate(tools.store, {.kind = request.kind, .parent = {}, .base = {}, .head = {}}, error);
-    throw;
+    const bool is_whole_gate = asked.kind == SessionKind::gate && options.shard.of == 1 && !error.is_interrupt();
+    const Policy policy = is_whole_gate ? policy_of_base(asked, tools) : Policy();
+    store_failed_gate(tools.store, {.kind = asked.kind, .parent = {}, .base = {}, .head = {}}, error, policy);
+    if (!only_reports(policy, error)) throw;
+    PlannedComparison failed{asked, {}, "", {}, error};
+    failed.sides.policy = policy;
+    failed.sides.base.build.label = asked.base.text;
+    failed.sides.head.build.label = asked.head.text;
+    return {failed};
   }
 }
 
@@ -50,6 +60,7 @@ std::vector<MeasuredComparison> measure_plan(std::span<const PlannedComparison> 
       if (next.problem) throw Error(*next.problem);
       if (is_release && !is_second) tools.listener.say("release  " + next.release);
       measured.push_back(measure_comparison(next, measured, options, tools, sessions.back()));
+      if (!measured.back().signal) accept_earlier_slowdowns(measured.back().result.verdicts, next.request, tools);
     } catch (const NeedsIsolation&) {
       throw;
     } catch (const Error& error) {
@@ -58,8 +69,14 @@ std::vector<MeasuredComparison> measure_plan(std::span<const PlannedComparison> 
         measured.back().is_unfinished = true;
         break;
       }
-      if (!is_release) throw;
-      measured.push_back({.release = next.release, .problem = error});  // The verdicts against base still count.
+      const Policy policy = in_force(next.sides.policy, next.request);
+      if (!is_release && (options.shard.of > 1 || !only_reports(policy, error))) throw;
+      if (!is_release) tools.listener.remark(error.what());
+      // If that's the release, the verdicts against base still count.
+      measured.push_back({.release = next.release, .policy = policy, .problem = error});
+      measured.back().result.session.kind = next.request.kind;
+      measured.back().result.base = next.sides.base.build;
+      measured.back().result.head = next.sides.head.build;
     }
   }
   return measured;

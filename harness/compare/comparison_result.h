@@ -20,6 +20,8 @@ struct ComparisonResult {
   std::vector<ChangedFile> changed_files = {};       // if two commits were compared; not stored
   std::vector<Finding> coverage_notes = {};          // the findings about what the verdict doesn't cover
   std::vector<std::string> steps = {};               // a line for each measured benchmark; not stored
+  std::vector<Exit> reported = {};  // the exit codes that `fail_on` has turned into a report, worst first
+  bool needs_fail_on = false;       // it only fails because bench.toml doesn't have the `fail_on` that `init` writes
 };
 
 }  // namespace harness

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 
+#include "harness/gate/policy.h"
 #include "harness/gate/unsure.h"
 #include "harness/gate/verdict.h"
+#include "harness/model/noisy.h"
 #include "harness/model/notices.h"
 #include "harness/model/uncompared.h"
 #include "harness/text/headline.h"
@@ -26,6 +28,8 @@ constexpr Notice<std::string> shards_are_absent{
     "there's no result of part {}; measure it with --shard, merge its database, and join again",
     {"parts"},
     Urgency::withholds};
+constexpr Notice<std::string> nothing_was_compared{"P418", "nothing was compared: {}", {"why"}, Urgency::urgent};
+constexpr Notice<std::string> noise_does_not_block{"W169", "{}", {"bound"}, Urgency::urgent};
 constexpr Notice<std::string, std::string> only_runs_since_release{"P407", "{}: {}", {"benchmark", "why"}};
 
 bool any_shown_as(const std::vector<Verdict>& verdicts, Shown status) {
@@ -46,7 +50,10 @@ Result why_no_verdict(const ComparisonResult& comparison) {
 
 Result result_of(const ComparisonResult& comparison) {
   const std::vector<Verdict>& verdicts = comparison.verdicts;
-  switch (comparison.exits.front()) {
+  const bool is_report = comparison.exits.front() == Exit::ok && !comparison.reported.empty();
+  const Exit worst = is_report ? comparison.reported.front() : comparison.exits.front();
+  if (is_report && verdicts.empty()) return harness::result_of(worst);
+  switch (worst) {
     case Exit::ok:
       if (any_shown_as(verdicts, Shown::acknowledged)) return Result::accepted;
       return any_shown_as(verdicts, Shown::added) && !std::any_of(verdicts.begin(), verdicts.end(), was_compared)
@@ -78,29 +85,96 @@ bool is_in_both(const Verdict& v) {
   return v.verdict != VerdictKind::added && v.verdict != VerdictKind::missing && v.verdict != VerdictKind::incomparable;
 }
 
+bool has_failed_self_check(const ComparisonResult& result) { return result.session.conclusion.self_check == SelfCheck::failed; }
+
+bool blocks_nothing(const Policy& policy) { return policy.fail_on && policy.fail_on->empty() && !policy.strict; }
+
+void add_exit_or_report(ComparisonResult& result, Exit exit, bool blocks) {
+  add_exit(blocks ? result.exits : result.reported, exit);
+}
+
+bool is_unjudged(const Verdict& v) { return v.verdict == VerdictKind::unsure && !is_too_noisy(v); }
+
+// Noise only withholds the verdict if the project wants that. Other reasons do unless the gate only reports.
+std::vector<bool> withholding(std::span<const Verdict> verdicts, const Policy& policy) {
+  std::vector<bool> withholds = gate::withholding(verdicts, policy.strict);
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+    const Verdict& v = verdicts[i];
+    if (const std::optional<FailOn> fail_on = gate::fail_on_of(policy, v.series))
+      withholds[i] =
+          (withholds[i] && gate::fails_on(policy, v.series, Shown::unsure)) || (is_unjudged(v) && !fail_on->empty());
+  }
+  return withholds;
+}
+
+void add_exits_of_verdicts(ComparisonResult& result, const Policy& policy, bool is_trustworthy) {
+  const std::vector<Verdict>& verdicts = result.verdicts;
+  result.exits = {Exit::ok};
+  if (!is_trustworthy || std::ranges::all_of(verdicts, [](auto& v) { return v.verdict == VerdictKind::skipped; }))
+    add_exit_or_report(result, Exit::no_verdict, !blocks_nothing(policy));
+  // A benchmark that goes while another comes may be the same one, and slower.
+  const bool is_removal_clear = std::ranges::any_of(verdicts, is_in_both) && !any_shown_as(verdicts, Shown::added);
+  const std::vector<bool> withholds = withholding(verdicts, policy);
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+    const Verdict& v = verdicts[i];
+    const Shown word = shown_as(v);
+    const bool has_list = gate::fail_on_of(policy, v.series).has_value();
+    // The author isn't to blame if the old version fails, too.
+    const bool fails_in_base = !v.base_failure.empty() || v.unmeasured == Unmeasured::failed_in_both;
+    const bool blocks =
+        gate::fails_on(policy, v.series, word == Shown::failed && fails_in_base ? Shown::incomparable : word);
+    if (withholds[i] || (has_list && is_unjudged(v))) add_exit_or_report(result, Exit::no_verdict, withholds[i]);
+    if (word == Shown::failed) add_exit_or_report(result, Exit::benchmark, blocks);
+    if (word == Shown::slower && is_trustworthy) add_exit_or_report(result, Exit::regression, blocks);
+    if (word == Shown::incomparable || (word == Shown::missing && (blocks || !is_removal_clear)))
+      add_exit_or_report(result, Exit::incomparable, blocks);
+  }
+}
+
+// Whether the verdicts would pass with the list that `init` writes.
+bool passes_with_usual_list(ComparisonResult result, Policy policy) {
+  policy.fail_on = {Shown::slower, Shown::failed};
+  add_exits_of_verdicts(result, policy, !has_failed_self_check(result));
+  return result.exits.front() == Exit::ok;
+}
+
 ComparisonResult judge_alone(const MeasuredComparison& measured) {
   ComparisonResult result = measured.result;
+  const Policy& policy = measured.policy;
   std::vector<Verdict>& verdicts = result.verdicts;
-  const bool is_trustworthy = result.session.conclusion.self_check != SelfCheck::failed;
+  const bool is_trustworthy = !has_failed_self_check(result), is_gate = result.session.kind == SessionKind::gate;
   std::vector<Finding> blocking;
-  if (measured.is_unfinished) {
-    const auto fails = [](const Verdict& v) { return shown_as(v) == Shown::slower && v.confirmed.value_or(false); };
+  if (measured.problem && verdicts.empty()) {
+    const std::string why = measured.problem->what();
+    result.findings.push_back(nothing_was_compared("", why.substr(0, why.find('\n'))));
+    result.exits = {Exit::ok};
+    add_exit_or_report(result, measured.problem->exit, !only_reports(policy, *measured.problem));
+  } else if (measured.is_unfinished) {
+    const auto fails = [&](const Verdict& v) {
+      return shown_as(v) == Shown::slower && v.confirmed.value_or(false) &&
+             gate::fails_on(policy, v.series, Shown::slower);
+    };
     if (result.session.conclusion.self_check == SelfCheck::passed && std::ranges::any_of(verdicts, fails))
       result.exits = {Exit::regression};
   } else {
     gate::fail_if_nothing_was_measured(verdicts);
     if (is_trustworthy && !measured.has_failed_fast) {
-      const std::vector<bool> withholds = gate::withholding(verdicts, measured.is_strict);
+      const std::vector<bool> withholds = withholding(verdicts, policy);
       for (std::size_t i = 0; i < verdicts.size(); ++i) verdicts[i].withholds = withholds[i];
-      blocking = gate::withheld_by(verdicts, measured.is_strict, result.session.kind == SessionKind::gate);
+      blocking = gate::advice_for_unsure(verdicts, withholds, is_gate);
       if (!blocking.empty() && measured.others_share >= busy_machine_cpu_fraction)
         result.findings.push_back(notices::busy_machine("", 100 * measured.others_share));
     }
-    result.exits = exits_for(verdicts, measured.is_strict, is_trustworthy);
+    add_exits_of_verdicts(result, policy, is_trustworthy);
+    const Exit worst = result.exits.front();
+    if (const std::string noise = noise_text(verdicts); worst == Exit::ok && policy.fail_on && !noise.empty())
+      result.findings.push_back(noise_does_not_block("", noise));
+    result.needs_fail_on = is_gate && !policy.fail_on && (worst == Exit::no_verdict || worst == Exit::incomparable) &&
+                           measured.absent_shards.empty() && passes_with_usual_list(result, policy);
   }
   if (!measured.absent_shards.empty() && measured.release.empty()) {
     blocking.push_back(shards_are_absent("", fmt::format("{}", fmt::join(measured.absent_shards, ", "))));
-    add_exit(result.exits, Exit::incomparable);
+    add_exit_or_report(result, Exit::incomparable, !blocks_nothing(policy));
   }
   for (const Finding& finding : blocking) {
     if (std::ranges::count(result.findings, finding) == 0) result.findings.push_back(finding);
@@ -112,16 +186,28 @@ ComparisonResult judge_alone(const MeasuredComparison& measured) {
   return result;
 }
 
+// Takes the comparisons with one old version.
+const MeasuredComparison& deciding(std::span<const MeasuredComparison> comparisons) {
+  const auto failed = std::ranges::find_if_not(comparisons, passes);
+  if (failed != comparisons.end()) return *failed;
+  return *std::find_if(comparisons.begin(), comparisons.end() - 1,
+                       [](const MeasuredComparison& one) { return any_shown_as(one.result.verdicts, Shown::slower); });
+}
+
 }  // namespace
 
 ComparisonResult conclude(std::span<const MeasuredComparison> comparisons) {
   const auto release = std::ranges::find_if(
       comparisons, [&](const MeasuredComparison& one) { return one.release != comparisons.front().release; });
-  ComparisonResult result = judge_alone(*std::find_if_not(comparisons.begin(), release - 1, passes));
+  ComparisonResult result = judge_alone(deciding({comparisons.begin(), release}));
   if (release == comparisons.end()) return result;
-  const MeasuredComparison& since = *std::find_if_not(release, comparisons.end() - 1, passes);
+  const MeasuredComparison& since = deciding({release, comparisons.end()});
   if (!since.result.verdicts.empty()) add_release_result(judge_alone(since), since.release, result);
-  if (comparisons.back().problem) add_release_error(since.release, *comparisons.back().problem, result);
+  const std::vector<Exit> exits = result.exits;
+  if (const std::optional<Error>& problem = comparisons.back().problem) {
+    add_release_error(since.release, *problem, result);
+    if (blocks_nothing(comparisons.front().policy)) add_exit(result.reported, problem->exit), result.exits = exits;
+  }
   if (comparisons.back().signal) add_exit(result.exits, comparisons.back().signal->exit);
   result.session.conclusion = conclusion_of(result);
   return result;
@@ -135,16 +221,18 @@ bool passes(const MeasuredComparison& comparison) {
 }
 
 std::vector<Exit> exits_for(std::span<const Verdict> verdicts, bool is_strict, bool is_trustworthy) {
-  std::vector<Exit> exits = {Exit::ok};
-  if (!is_trustworthy || verdicts.empty() || !gate::withheld_by(verdicts, is_strict).empty())
-    add_exit(exits, Exit::no_verdict);
-  for (const Verdict& v : verdicts) {
-    const Shown word = shown_as(v);
-    if (word == Shown::failed) add_exit(exits, Exit::benchmark);
-    if (word == Shown::slower && is_trustworthy) add_exit(exits, Exit::regression);
-    if (word == Shown::missing || word == Shown::incomparable) add_exit(exits, Exit::incomparable);
-  }
-  return exits;
+  ComparisonResult result;
+  result.verdicts = {verdicts.begin(), verdicts.end()};
+  add_exits_of_verdicts(result, {.strict = is_strict}, is_trustworthy);
+  return result.exits;
+}
+
+bool only_reports(const Policy& policy, const Error& error) {
+  if (!policy.fail_on) return false;
+  if (error.exit == Exit::incomparable && error.setting == Setting::old_version)
+    return std::ranges::count(*policy.fail_on, Word<Shown>(Shown::incomparable)) == 0;
+  constexpr Exit of_a_version[] = {Exit::no_verdict, Exit::incomparable, Exit::benchmark, Exit::build};
+  return blocks_nothing(policy) && std::ranges::count(of_a_version, error.exit) > 0;
 }
 
 void add_exit(std::vector<Exit>& exits, Exit exit) {
@@ -176,6 +264,9 @@ void add_release_result(ComparisonResult against_release, const std::string& rel
   for (const Exit exit : against_release.exits) {
     if (exit != Exit::ok && exit != Exit::incomparable) add_exit(result.exits, exit);
   }
+  for (const Exit exit : against_release.reported) {
+    if (exit != Exit::incomparable) add_exit(result.reported, exit);
+  }
   if (std::ranges::any_of(against_release.verdicts, is_in_both))
     return result.since_release.push_back(std::move(against_release));
   add_release_error(release, {Exit::incomparable, "none of its benchmarks can be compared with the new version's"},
@@ -202,12 +293,13 @@ Conclusion conclusion_of(const ComparisonResult& comparison) {
   const Result result = result_of(comparison);
   std::span<const Verdict> since_release;
   if (!comparison.since_release.empty()) since_release = comparison.since_release[0].verdicts;
+  const bool is_report = comparison.exits.front() == Exit::ok && !comparison.reported.empty();
   return {.result = result,
           .exit = int(command_exits(comparison).front()),
           .self_check = comparison.session.conclusion.self_check,
-          .headline = comparison.session.kind == SessionKind::gate
-                          ? headline(result, comparison.verdicts, since_release)
-                          : summary(comparison.verdicts),
+          .headline = comparison.session.kind != SessionKind::gate ? summary(comparison.verdicts)
+                      : is_report ? "Not blocking: " + reason(result, comparison.verdicts, since_release)
+                                  : headline(result, comparison.verdicts, since_release),
           .grounds = grounds(comparison.verdicts)};
 }
 
@@ -219,20 +311,20 @@ Result result_of(Exit exit) {
   return is_signal(exit) ? Result::stopped : Result::error;
 }
 
-Conclusion conclusion_of(const Error& error) {
+Conclusion conclusion_of(const Error& error, const Policy& policy) {
   std::string why = error.what();
   std::replace(why.begin(), why.end(), '\n', ' ');
   return {.result = result_of(error.exit),
-          .exit = int(error.exit),
+          .exit = only_reports(policy, error) ? 0 : int(error.exit),
           .headline = headline(result_of(error.exit), {}),
           .grounds = why.size() <= max_grounds_bytes ? why : why.substr(0, why.rfind(' ', max_grounds_bytes)) + " ..."};
 }
 
-void store_failed_gate(Store& store, const NewSession& gate, const Error& error) {
+void store_failed_gate(Store& store, const NewSession& gate, const Error& error, const Policy& policy) {
   if (gate.kind != SessionKind::gate || error.exit == Exit::usage || error.exit == Exit::store) return;
   try {
     OpenSession session(store, gate);
-    store.conclude(session.id(), conclusion_of(error));
+    store.conclude(session.id(), conclusion_of(error, policy));
     session.done();
   } catch (const Error&) {
     // The original error is more useful than one from the store.

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "harness/compare/comparison_result.h"
+#include "harness/config/policy.h"
 #include "harness/runs/open_session.h"
 
 namespace harness {
@@ -14,11 +15,11 @@ struct MeasuredComparison {
   ComparisonResult result = {};  // It has no exit codes, and its conclusion only has the self-check.
   std::vector<Finding> causes = {};
   std::string release = {};  // base's name, if base is the last release
-  bool is_strict = false;
+  Policy policy = {};
   bool has_failed_fast = false;
   double others_share = 0;                      // the fraction of CPU time that other programs used
   std::vector<std::size_t> absent_shards = {};  // their numbers
-  std::optional<Error> problem = {};            // why the release couldn't be compared, or only by some shards
+  std::optional<Error> problem = {};            // why the versions couldn't be compared, or only by some shards
   std::optional<Error> signal = {};
   bool is_unfinished = false;  // The signal came before all was measured, and not just during the search for causes.
 };
@@ -39,7 +40,9 @@ std::vector<Exit> command_exits(const ComparisonResult& comparison);
 // The self-check is taken from the session. The rest follows from the verdicts against base and the last release.
 Conclusion conclusion_of(const ComparisonResult& comparison);
 // Returns the conclusion of a comparison that ended with an error.
-Conclusion conclusion_of(const Error& error);
+Conclusion conclusion_of(const Error& error, const Policy& policy = {});
+// Whether a gate with this policy only reports the error, and exits with 0.
+bool only_reports(const Policy& policy, const Error& error);
 Result result_of(Exit error);
 
 // Adds an exit code, and keeps the worst one first.
@@ -52,7 +55,7 @@ void add_release_error(const std::string& release, const Error& error, Compariso
 
 // Stores a session for a gate that failed before its session was opened, so that `log` and the report agree with its
 // exit code. Usage errors aren't stored.
-void store_failed_gate(Store& store, const NewSession& gate, const Error& error);
+void store_failed_gate(Store& store, const NewSession& gate, const Error& error, const Policy& policy = {});
 
 }  // namespace harness
 

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/compare/comparison_plan.h"
+#include "harness/gate/policy.h"
 #include "harness/git/file_kinds.h"
 #include "harness/model/notice.h"
 #include "harness/versions/benchmark_edits.h"
@@ -68,6 +69,20 @@ EditedBenchmarks edited_benchmarks(const std::vector<BenchmarkEdit>& edits, cons
   return edited;
 }
 
+bool is_only_in_head(const gate::Evidence& row) {
+  return row.obstacle->kind == VerdictKind::added && row.obstacle->reason == Unmeasured::none;
+}
+
+// Returns whether a new name or version could hide a slowdown, because the row that shows it wouldn't fail the gate.
+bool may_hide_slowdown(const std::vector<gate::Evidence>& unmatched, const Policy& policy) {
+  return std::ranges::any_of(unmatched, [&](const gate::Evidence& row) {
+    const Series& series = row.contrast.series;
+    if (row.obstacle->kind == VerdictKind::incomparable) return !gate::fails_on(policy, series, Shown::incomparable);
+    return row.obstacle->kind == VerdictKind::missing && !gate::fails_on(policy, series, Shown::missing) &&
+           std::ranges::any_of(unmatched, is_only_in_head);
+  });
+}
+
 // Returns the versions with the new one's files on both sides, if the old one builds and runs all its benchmarks so.
 std::optional<VersionPair> with_same_files(const Request& request, const VersionPair& sides,
                                            const std::vector<Task>& tasks, Tools& tools) {
@@ -101,8 +116,11 @@ std::vector<PlannedComparison> plan_comparisons(PlannedComparison as_committed, 
   if (as_committed.problem || !request.head_files.empty() || !request.pair.empty()) return {as_committed};
   std::vector<BenchmarkEdit> edits = find_benchmark_edits(sides);
   const std::set<std::string> edited_suites = suites_with_edited_commands(sides);
-  if (edited_suites.empty() && std::ranges::none_of(edits, &BenchmarkEdit::alters_benchmarks)) return {as_committed};
+  if (edited_suites.empty() && edits.empty()) return {as_committed};
   const ListedVersions listed = list_if_possible(request, sides, tools.launcher);
+  const bool has_new_names = may_hide_slowdown(listed.matched.unmatched, in_force(sides.policy, request));
+  if (!has_new_names && edited_suites.empty() && std::ranges::none_of(edits, &BenchmarkEdit::alters_benchmarks))
+    return {as_committed};
   const std::vector<Task>& tasks = listed.matched.tasks;
   if (!std::ranges::all_of(edits, is_compiled_source, &BenchmarkEdit::path)) trace_edited(request, sides, tasks, tools);
   EditedBenchmarks& edited = as_committed.edited = edited_benchmarks(edits, tasks, sides);
@@ -113,9 +131,12 @@ std::vector<PlannedComparison> plan_comparisons(PlannedComparison as_committed, 
   // An argument may choose the algorithm as well as the size of the input.
   if (!edited_suites.empty()) edits.push_back({.path = "bench.toml", .may_alter_code_under_test = true});
   edited.own_files_reason = "check that both do the same work";
-  if (edited.files.empty() || request.kind != SessionKind::gate) return {as_committed};
+  if ((edited.files.empty() && !has_new_names) || request.kind != SessionKind::gate) return {as_committed};
 
   PlannedComparison equal_files{request, {}, as_committed.release, {edited.files, "", listed.matched.unmatched}};
+  std::erase_if(*equal_files.edited.unmatched, [&](const gate::Evidence& row) {  // These are measured then.
+    return has_new_names && (is_only_in_head(row) || row.obstacle->kind == VerdictKind::incomparable);
+  });
   for (const BenchmarkEdit& edit : edits) equal_files.request.head_files.push_back(edit.path);
   std::optional<VersionPair> same = with_same_files(equal_files.request, sides, tasks, tools);
   if (!same && !edited_suites.empty() && !edited_files.empty()) {  // The old code may still run the other edited files.
@@ -141,7 +162,15 @@ void apply_edits(MatchedBenchmarks& matched, const EditedBenchmarks& edited, con
     task.has_equal_files = sides.head.footprints && task.base.suite_name == task.head.suite_name && !differs;
   }
   if (!edited.unmatched) return;
-  matched.unmatched = *edited.unmatched;
+  const auto is_same_row = [](const gate::Evidence& a, const gate::Evidence& b) {
+    return a.contrast.series.benchmark == b.contrast.series.benchmark &&
+           a.contrast.series.lane == b.contrast.series.lane;
+  };
+  // A benchmark that even equal files don't let us compare keeps its row.
+  std::erase_if(matched.unmatched, [&](const gate::Evidence& row) {
+    return std::ranges::any_of(*edited.unmatched, [&](const gate::Evidence& other) { return is_same_row(row, other); });
+  });
+  matched.unmatched.insert(matched.unmatched.end(), edited.unmatched->begin(), edited.unmatched->end());
   std::erase_if(matched.tasks, [&](const Task& task) {
     return std::ranges::any_of(matched.unmatched, [&](const gate::Evidence& evidence) {
       const Series& series = evidence.contrast.series;

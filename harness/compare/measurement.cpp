@@ -17,6 +17,7 @@
 #include "harness/compare/server_checks.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/compare/suspicious_speedups.h"
+#include "harness/gate/added_noise.h"
 #include "harness/gate/policy.h"
 #include "harness/impact/changed_files.h"
 #include "harness/impact/code_identities.h"
@@ -29,6 +30,7 @@
 #include "harness/process/interrupt_scopes.h"
 #include "harness/process/started_program.h"
 #include "harness/profile/cause_search.h"
+#include "harness/runs/session_details.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/likely_renames.h"
 #include "harness/versions/listed_versions.h"
@@ -130,7 +132,7 @@ std::string details_of(const PlannedComparison& planned, std::span<const Measure
     details["as_committed"] = earlier.back().result.session.uuid;
   if (!options.history_role.empty()) details["history"] = options.history_role;
   if (!options.history_base.empty()) details["against"] = options.history_base;
-  return details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return with_blocking_details(details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace), policy);
 }
 
 // A resumed gate continues each comparison that it had begun. Older sessions belong to other attempts.
@@ -213,7 +215,8 @@ class Measurement {
       std::erase_if(tasks_, [&](const Task& task) { return !compares_memory_ || !is_program(task); });
     if (options_.shard.of == 1) return;
     for (const Task& task : remove_other_shards(tasks_, options_.shard, tools_.store, sides_.head.build))
-      evidence_.push_back(unmeasured(task, {VerdictKind::missing, "the part that has it did not report"}));
+      evidence_.push_back(
+          unmeasured(task, {VerdictKind::missing, "the part that has it did not report", Unmeasured::no_time}));
   }
 
   // Drops the benchmarks whose trial runs no changed code. Meanwhile, it measures those that are known to run some.
@@ -328,6 +331,7 @@ class Measurement {
     } else if (paired_.has_failed_fast) {
       mark_as_stopped(verdicts, "at the first slowdown");
     }
+    for (std::size_t i = 0; i < verdicts.size(); ++i) notes_.add(gate::added_noise(evidence_[i].contrast, verdicts[i]));
     notes_.add(mark_edited(verdicts, planned.edited));
     notes_.add(gate::ended_acknowledgements(policy_, today()));
     result_.session.conclusion.self_check = paired_.self_check;
@@ -335,7 +339,7 @@ class Measurement {
     result_.doubts = notes_.doubts;
     return {.result = result_,
             .release = planned.release,
-            .is_strict = policy_.strict,
+            .policy = policy_,
             .has_failed_fast = paired_.has_failed_fast,
             .others_share = paired_.others_share,
             .signal = paired_.interruption,
@@ -464,7 +468,7 @@ MeasuredComparison measure_comparison(const PlannedComparison& planned, std::spa
     wanted.details = details_of(planned, earlier, policy, options, tools.launcher.core());
     session = open_session(wanted, request.resume, earlier, tools.store);
   } catch (const Error& error) {
-    if (earlier.empty()) store_failed_gate(tools.store, wanted, error);
+    if (earlier.empty()) store_failed_gate(tools.store, wanted, error, policy);
     throw;
   }
   Random random(wanted.seed);

@@ -33,25 +33,34 @@ void judge_pairs(BenchmarkState& state, const SessionRule& rule, bool final) {
   state.tolerance = state.is_control ? gate::Tolerance(rule.policy.tolerance)
                                      : gate::tolerance_of(rule.policy, contrast.series, contrast.base);
   state.judged = gate::judge(contrast, state.tolerance, final);
+  gate::Judged& judged = state.judged;
+  if (state.has_late_looks && judged.differences.size() > gate::looks.back().pairs) {
+    judged.judgement = gate::judge_late(judged.differences, judged.tolerance, gate::slack(contrast),
+                                        {contrast.series.kind, stats::median(contrast.base)});
+  }
 }
 
 gate::Observations observations_of(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
   const Task& task = state.measured.task;
   const bool has_fresh_pairs = !state.fresh.pairs.empty();
-  return {.judged = judged,
-          .pairs = state.measured.pairs.size(),
-          .first_look = first_look_of(task),
-          .fresh = has_fresh_pairs ? gate::judge(contrast_of(state.fresh), state.tolerance, true).differences
-                                   : std::vector<double>(),
-          .long_runs = long_run_differences(state.long_pairs),
-          .has_short_runs = state.long_pairs.task.is_long,
-          .long_run_counts = task.is_plain,
-          .has_both_orders = !always_starts_first(state, 0) && !always_starts_first(state, 1),
-          .is_confirmable = !state.is_control && !rule.custom_test,
-          .may_stop_early = rule.precision <= 0 && !measures_memory(rule.policy.metrics),
-          .is_too_imprecise = !judged.differences.empty() && excess_width(state, judged, rule) > 1,
-          // A server has only a few turns in each pair, and noisy short runs get longer.
-          .may_get_quieter = is_server(task) || state.usual_task.has_value()};
+  return {
+      .judged = judged,
+      .pairs = state.measured.pairs.size(),
+      .first_look = first_look_of(task),
+      .fresh = has_fresh_pairs ? gate::judge(contrast_of(state.fresh), state.tolerance, true).differences
+                               : std::vector<double>(),
+      .long_runs = long_run_differences(state.long_pairs),
+      .has_short_runs = state.long_pairs.task.is_long,
+      .long_run_counts = task.is_plain,
+      .has_both_orders = !always_starts_first(state, 0) && !always_starts_first(state, 1),
+      .is_confirmable = !state.is_control && !rule.custom_test,
+      .may_stop_early = rule.precision <= 0 && !measures_memory(rule.policy.metrics),
+      .is_too_imprecise = !judged.differences.empty() && excess_width(state, judged, rule) > 1,
+      // A server has only a few turns in each pair, and noisy short runs get longer.
+      .may_get_quieter = is_server(task) || state.usual_task.has_value(),
+      .cheap_pairs = state.cheap_pairs,
+      .unsure_blocks = state.is_control || state.measured.pairs.empty() ||
+                       gate::fails_on(rule.policy, primary_sample(state.measured.pairs[0][1]).series, Shown::unsure)};
 }
 
 double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {

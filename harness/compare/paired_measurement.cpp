@@ -25,6 +25,7 @@
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/compare/warm_up_check.h"
 #include "harness/gate/notes.h"
+#include "harness/gate/policy.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/deferred.h"
 #include "harness/pairing/overlap.h"
@@ -198,7 +199,8 @@ std::string change_so_far(const PairedTask& task) {
 std::string failure_reason(const BenchmarkState& slower, std::span<const BenchmarkState> states, const Policy& policy) {
   const Verdict verdict = gate::decide(evidence_of(slower), policy, today());
   // A server's result is only final after check_server().
-  const bool fails = shown_as(verdict) == Shown::slower && !is_server(slower.measured.task);
+  const bool fails = shown_as(verdict) == Shown::slower && gate::fails_on(policy, verdict.series, Shown::slower) &&
+                     !is_server(slower.measured.task);
   return fails && judge_controls(states).empty() ? reason(Result::slower, std::span(&verdict, 1)) : "";
 }
 
@@ -260,7 +262,7 @@ void TimeComparison::measure(const SessionRun& run, const TimeForPairs& time, co
   };
   const auto found_slower = [&](const BenchmarkState& state) {
     const std::string why = failure_reason(state, results_.states, context_.policy);
-    if (why.empty()) return false;
+    if (why.empty() || !context_.request.broken_base.empty()) return false;  // Earlier commits may be the cause.
     const bool is_gate = context_.request.kind == SessionKind::gate;
     if (!std::exchange(has_said_failure_, true)) {
       tools.listener.say(fmt::format("slower  {}{}", why, is_gate ? ", so the gate will fail" : ""));
@@ -273,7 +275,8 @@ void TimeComparison::measure(const SessionRun& run, const TimeForPairs& time, co
                          .planned_s = time.planned_s,
                          .longest_s = time.longest_s,
                          .versions = context_.request.versions,
-                         .precision = context_.request.precision.value_or(0)};
+                         .precision = context_.request.precision.value_or(0),
+                         .is_gate = context_.request.kind == SessionKind::gate};
   Deferred final_flush;
   final_flush.set([&] { buffer.store(); });
   keep_results_at_signal([&] {

@@ -31,7 +31,7 @@ std::size_t likely_pairs_to_decide(const BenchmarkState& state, const gate::Obse
   const auto exceeds_tolerance = [&](double difference) { return std::abs(difference) >= tolerance; };
   if (seen.pairs < first && change_size < tolerance && std::ranges::any_of(judged.differences, exceeds_tolerance))
     next = gate::next_look(next);
-  return std::size_t(std::clamp(needed, double(next), double(gate::looks.back().pairs)));
+  return std::size_t(std::clamp(needed, double(next), double(std::max(next, gate::looks.back().pairs))));
 }
 
 }  // namespace

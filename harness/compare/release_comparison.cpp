@@ -2,6 +2,7 @@
 
 #include "harness/builds/builder.h"
 #include "harness/model/notices.h"
+#include "harness/versions/accepted_by_trailers.h"
 
 namespace harness {
 
@@ -24,6 +25,7 @@ std::optional<Release> release_of(const Request& request, VersionPair& sides, To
   Release release{request, {}, {}};
   release.request.base.text = ref;
   release.request.release.clear();
+  release.request.broken_base.clear();
   release.request.find_causes = false;
   release.request.measuring.seed.reset();
   try {
@@ -35,6 +37,8 @@ std::optional<Release> release_of(const Request& request, VersionPair& sides, To
   }
   if (release.sides.base.build.key == sides.base.build.key) return std::nullopt;
   release.sides.policy = sides.policy;
+  add_trailers(release.sides.policy, release.sides.base.build.commit, sides.head.build.commit);
+  release.sides.policy.adds_up_trailers = true;
   release.sides.findings.clear();  // already reported for base
   return release;
 }

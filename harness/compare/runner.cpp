@@ -111,6 +111,7 @@ class Runner {
   struct Reports {
     std::int64_t round = 0;  // numbers the next pair that counts
     bool has_long_pair = false, will_be_rechecked = false, is_slower = false;
+    std::optional<bool> may_confirm = {};
   };
 
   gate::Observations observe(const BenchmarkState& state, std::size_t suspects = 0) const {
@@ -127,6 +128,7 @@ class Runner {
   void take_looks(bool only_urgent = false) {
     while (true) {
       rescale_planned_costs(short_pairs_);
+      allot_cheap_pairs();
       std::vector<PairRequest> requests;
       for (BenchmarkState& state : states_) {
         const PairRequest request{&state, next_step_of(state)};
@@ -146,6 +148,34 @@ class Runner {
       if (!grant) return;
       take(grant->requests, grant->until, grant->is_urgent);
     }
+  }
+
+  // The undecided benchmarks share the time for cheap pairs.
+  void allot_cheap_pairs() {
+    const auto is_undecided = [](const BenchmarkState& state) {
+      const gate::Call call = state.judged.judgement.call;
+      return !state.is_control && !state.recheck && (call == gate::Call::open || call == gate::Call::unsure);
+    };
+    if (rule_.custom_test) return;
+    for (BenchmarkState& state : states_) {
+      if (is_measurable(state) && !state.recheck) judge_pairs(state, rule_, false);
+    }
+    const auto undecided = double(std::ranges::count_if(states_, is_undecided));
+    for (BenchmarkState& state : states_) {
+      const double pair_s = state.measured.pair_s;
+      const bool is_cheap = is_undecided(state) && pair_s > 0 && pair_s < gate::thresholds.cheap_pair_s;
+      state.cheap_pairs = is_cheap ? std::size_t(gate::thresholds.cheap_pairs_s / undecided / pair_s) : 0;
+    }
+  }
+
+  // A speed-up can't change a gate's result, so only the first ones are confirmed if that's expensive.
+  bool may_confirm(const BenchmarkState& state) {
+    if (!rule_.is_gate || rule_.policy.strict || state.judged.judgement.call != gate::Call::faster) return true;
+    std::optional<bool>& answer = reports_[&state].may_confirm;
+    if (answer) return *answer;
+    answer = faster_s_ < gate::thresholds.faster_confirmations_s;
+    faster_s_ += double(gate::clear_pairs(1)) * state.measured.pair_s;
+    return *answer;
   }
 
   // Asks the rule, and carries out the parts of its answer that need no pairs.
@@ -181,6 +211,8 @@ class Runner {
     }
     if (step.long_pairs > 0 && seen.long_runs.empty() && state.long_pairs.task.turns_for != NoSharingReason::collision)
       state.long_pairs = planned_long_pairs(state);
+    if (step.phase == gate::Phase::confirming && !may_confirm(state)) return {};
+    state.has_late_looks |= step.is_cheap;
     if (step.needs_quieter_pairs) make_pairs_quieter(state);
     if (step.fresh_pairs > 0) prepare_new_pairs(state);
     return step;
@@ -235,7 +267,8 @@ class Runner {
           gate::Step step = gate::next_step(observe(*suspects[i], suspects.size()));
           const std::size_t allowed = max_pairs[i] - std::min(max_pairs[i], suspects[i]->fresh.pairs.size());
           step.fresh_pairs = std::min(step.fresh_pairs, allowed);
-          if (step.fresh_pairs > 0 && is_measurable(*suspects[i])) requests.push_back({suspects[i], step});
+          if (step.fresh_pairs > 0 && is_measurable(*suspects[i]) && may_confirm(*suspects[i]))
+            requests.push_back({suspects[i], step});
         }
       } while (!requests.empty() && take(requests, end));
       finish_confirmations(suspects);
@@ -288,6 +321,9 @@ class Runner {
     for (const auto& [state, step] : requests) {
       for (const auto& [task, pairs] : PairRequest{state, step}.parts()) {
         task->wanted = task->pairs.size() + pairs;
+        task->tolerates_crashes = rule_.policy.fail_on.has_value() && !state->is_control;
+        for (const PairedTask* other : {&state->measured, &state->long_pairs})
+          task->crashes[0] = std::max<std::size_t>(task->crashes[0], !other->base_failure.empty());
         tasks.push_back(task);
         owners[task] = state;
       }
@@ -321,6 +357,7 @@ class Runner {
   std::map<const BenchmarkState*, Reports> reports_;
   std::size_t benchmarks_ = 0;  // without the self-checks
   std::size_t launches_ = 1;    // the pairs of processes that a round of these benchmarks needs
+  double faster_s_ = 0;         // the planned time for confirming speed-ups
   bool are_tests_over_ = false, has_stopped_ = false;
   TimeBudget budget_{launcher_, rule_};
   ProgressForecast forecast_{states_, launcher_, rule_, budget_};
@@ -356,7 +393,8 @@ gate::Evidence evidence_of(const BenchmarkState& state) {
   add(state.remark);
   for (const PairedTask* each : {&task, &state.long_pairs, &state.fresh}) {
     if (!each->failure.empty() || each->base_failure.empty()) continue;
-    add("the old version failed once: " + each->base_failure);
+    const bool is_once = each->crashes[0] + each->crashes[1] <= 1;
+    add((is_once ? "the old version failed once: " : "it fails now and then, also in the old version: ") + each->base_failure);
     break;
   }
   constexpr const char* unscaled = "it reports another amount of work, but wasn't edited, so its times aren't scaled";

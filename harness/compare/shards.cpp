@@ -80,7 +80,10 @@ MeasuredComparison merged_shards(Store& store, const std::vector<Session>& parts
   Word<SelfCheck>& worst = whole.result.session.conclusion.self_check;
   for (const Session& part : parts) {
     std::erase(whole.absent_shards, shard_of(part).number);
-    whole.is_strict |= parse_session_details(part).is_strict;
+    const SessionDetails details = parse_session_details(part);
+    const bool is_strict = whole.policy.strict || details.is_strict;
+    whole.policy = details.blocking;
+    whole.policy.strict = is_strict;
     verdicts.push_back(store.verdicts(part.id));
     for (const Finding& f : store.findings(part.id)) {
       if (is_release_problem(f) || std::ranges::count(whole.result.findings, f) > 0) continue;
@@ -168,6 +171,7 @@ ComparisonResult shard_result(std::span<const MeasuredComparison> measured, cons
   result.session.conclusion.headline = fmt::format("Part {} of {} was measured", shard.number, shard.of);
   for (Verdict& v : result.verdicts) {
     if (v.lacks_pairs && v.pairs > 0) v.unmeasured = Unmeasured::no_time;  // `lacks_pairs` has no column.
+    if (v.verdict == VerdictKind::failed && !v.base_failure.empty()) v.unmeasured = Unmeasured::failed_in_both;
   }
   result.findings.insert(result.findings.end(), last.causes.begin(), last.causes.end());
   if (const std::optional<Error>& problem = measured.back().problem) {
@@ -177,7 +181,8 @@ ComparisonResult shard_result(std::span<const MeasuredComparison> measured, cons
   return result;
 }
 
-ComparisonResult join_shards(Store& store, const std::string& commit, bool strict) {
+ComparisonResult join_shards(Store& store, const std::string& commit, bool strict,
+                             const std::optional<FailOn>& fail_on) {
   const std::vector<Session> all = store.sessions();
   std::vector<Session> parts;
   for (const auto& [number, part] : newest_shard_sessions(all, commit)) parts.push_back(part);
@@ -188,10 +193,12 @@ ComparisonResult join_shards(Store& store, const std::string& commit, bool stric
   std::vector<MeasuredComparison> comparisons;
   add_comparisons(store, all, parts, comparisons);
   add_release(store, all, parts, comparisons);
-  strict = strict || comparisons.front().is_strict;
-  for (MeasuredComparison& comparison : comparisons) comparison.is_strict = strict;
+  const Policy policy =
+      in_force(comparisons.front().policy, {.kind = SessionKind::gate, .strict = strict, .fail_on = fail_on});
+  for (MeasuredComparison& comparison : comparisons) comparison.policy = policy;
   ComparisonResult result = conclude(comparisons);
-  store_joined(result, store, {}, {{"joined", shard_of(parts.front()).of}, {"strict", strict}});
+  const nlohmann::json details = {{"joined", shard_of(parts.front()).of}, {"strict", policy.strict}};
+  store_joined(result, store, {}, nlohmann::json::parse(with_blocking_details(details.dump(), policy)));
   return result;
 }
 

@@ -21,6 +21,7 @@ ComparisonResult shard_result(std::span<const MeasuredComparison> measured, cons
 // Judges the newest results of all shards for `commit`; "" means the newest commit that was measured in shards.
 // `strict` forces a strict policy. Benchmarks that no shard reported are missing. Throws Error(incomparable) if there
 // is no shard.
-ComparisonResult join_shards(Store& store, const std::string& commit, bool strict);
+ComparisonResult join_shards(Store& store, const std::string& commit, bool strict,
+                             const std::optional<FailOn>& fail_on = {});
 
 }  // namespace harness

@@ -48,7 +48,7 @@ double cost_of_requests_s(const PairRequests& requests) {
 
 // Estimates how many more pairs will decide the benchmark. Returns infinity if even the last look wouldn't.
 double pairs_until_decided(const PairRequest& request) {
-  if (is_essential(request)) return double(main_pairs(request));
+  if (is_essential(request) || request.step.is_cheap) return double(main_pairs(request));
   const std::size_t pairs_done = request.state->measured.pairs.size();
   const gate::Judged& judged = request.state->judged;
   const gate::Judgement& j = judged.judgement;

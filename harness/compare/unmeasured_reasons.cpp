@@ -29,13 +29,8 @@ gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Ef
                            Random& random) {
   const Launch head_launch = calibrate_head(task, effort, launcher, random);
   const std::string base_failure = base_launch.skipped ? "" : base_launch.failure;
-  if (head_launch.failure.empty()) {
-    // A repair doesn't fail the gate. But if the old version works at its second attempt, nothing was repaired.
-    Task again = task;
-    const bool has_hung = 1e-9 * double(base_launch.elapsed_ns) > task.base_arm->suite.limit_s / 2;
-    const bool is_flaky = !has_hung && calibrate(again, effort, launcher, random).failure.empty();
-    return {is_flaky ? VerdictKind::unsure : VerdictKind::added,
-            uncompared_note(base_launch.failure) + (is_flaky ? "; it worked the next time, so measure it again" : ""),
+  if (head_launch.failure.empty()) {  // A repair doesn't fail the gate.
+    return {VerdictKind::added, uncompared_note(base_launch.failure),
             base_launch.skipped ? Unmeasured::skipped : Unmeasured::failed, base_failure};
   }
   const std::string common = common_failure(task, base_launch, head_launch);

@@ -22,15 +22,16 @@ std::string needed(TomlReader& reader, const char* key) {
 Acknowledgement read_one(TomlReader& reader) {
   Acknowledgement a;
   // All keys are known before any complaint, so that a misspelt one is called unknown, and its neighbour not missing.
-  for (const char* key : {"benchmarks", "lane", "reason", "owner", "limit", "until"}) reader.find(key);
+  for (const char* key : {"benchmarks", "lane", "reason", "owner", "limit", "until", "removed"}) reader.find(key);
   reader.refuse_unknown_keys();
   a.benchmarks = needed(reader, "benchmarks");
   a.lane = reader.text("lane", "");
   a.reason = needed(reader, "reason");
   a.owner = needed(reader, "owner");
   const auto limit = reader.parsed("limit", parse_share);
-  if (!limit) reader.fail_here("an [[acknowledged]] needs a limit, such as \"+12%\"");
-  a.limit = *limit;
+  a.is_removal = reader.flag("removed", false);
+  if (!limit && !a.is_removal) reader.fail_here("an [[acknowledged]] needs a limit, such as \"+12%\"");
+  a.limit = limit.value_or(0);
   a.until = read_date(reader, "until");
   return a;
 }

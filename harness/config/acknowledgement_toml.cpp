@@ -21,8 +21,10 @@ std::string quoted_toml(const std::string& text) {
 std::string entry_text(const Acknowledgement& accepted) {
   std::string text = "[[acknowledged]]\nbenchmarks = " + quoted_toml(accepted.benchmarks) + "\n";
   if (!accepted.lane.empty()) text += "lane = " + quoted_toml(accepted.lane) + "\n";
-  return text + fmt::format("reason = {}\nowner = {}\nlimit = \"+{:g}%\"\nuntil = {}\n", quoted_toml(accepted.reason),
-                            quoted_toml(accepted.owner), 100 * accepted.limit, date_text(accepted.until));
+  const std::string what =
+      accepted.is_removal ? "removed = true" : fmt::format("limit = \"+{:g}%\"", 100 * accepted.limit);
+  return text + fmt::format("reason = {}\nowner = {}\n{}\nuntil = {}\n", quoted_toml(accepted.reason),
+                            quoted_toml(accepted.owner), what, date_text(accepted.until));
 }
 
 }  // namespace harness

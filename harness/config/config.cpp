@@ -95,6 +95,14 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
   return suite;
 }
 
+std::optional<FailOn> read_fail_on(TomlReader& reader) {
+  const toml::node* const node = reader.find("fail_on");
+  if (node == nullptr) return std::nullopt;
+  const std::vector<std::string> verdicts = reader.texts("fail_on", {});
+  if (const std::string wrong = unknown_verdict(verdicts); !wrong.empty()) reader.fail(node->source(), wrong);
+  return FailOn(verdicts.begin(), verdicts.end());
+}
+
 void read_gate(TomlReader& reader, Policy& policy) {
   policy.tolerance = reader.unit("tolerance", policy.tolerance, parse_share);
   policy.is_tolerance_written = reader.find("tolerance") != nullptr;
@@ -103,6 +111,8 @@ void read_gate(TomlReader& reader, Policy& policy) {
   if (const std::string wrong = unknown_metric(metrics); !wrong.empty()) reader.fail_here(wrong);
   policy.metrics = {metrics.begin(), metrics.end()};
   policy.strict = reader.flag("strict", policy.strict);
+  policy.fail_on = read_fail_on(reader);
+  policy.accepts_trailers = reader.flag("accept_trailers", false);
   policy.budget_s = reader.parsed("budget", parse_seconds);
   policy.release = reader.text("release", policy.release);
   reader.refuse_unknown_keys();
@@ -115,10 +125,11 @@ Override read_override(TomlReader& reader) {
   o.tolerance = reader.parsed("tolerance", parse_share);
   o.critical = reader.parsed("critical", parse_share);
   o.minimum = reader.parsed("minimum", parse_minimum);
+  o.fail_on = read_fail_on(reader);
   reader.refuse_unknown_keys();
   if (o.benchmarks.empty()) reader.fail_here("an [[override]] needs benchmarks, such as \"core/*\"");
-  if (!o.tolerance && !o.critical && !o.minimum) {
-    reader.fail_here("an [[override]] needs a tolerance, a critical or a minimum");
+  if (!o.tolerance && !o.critical && !o.minimum && !o.fail_on) {
+    reader.fail_here("an [[override]] needs a tolerance, a critical or a minimum, or fail_on");
   }
   return o;
 }

@@ -61,6 +61,15 @@ std::optional<std::string> old_name(const std::vector<Rename>& renames, const st
   return std::nullopt;
 }
 
+std::string unknown_verdict(const std::vector<std::string>& verdicts) {
+  constexpr std::array known = {"slower", "failed", "missing", "incomparable", "unsure"};
+  for (const std::string& verdict : verdicts) {
+    if (std::ranges::count(known, verdict) == 0)
+      return fmt::format("'{}' is not a verdict that can fail a gate; choose from {}", verdict, fmt::join(known, ", "));
+  }
+  return "";
+}
+
 std::string unknown_metric(const std::vector<std::string>& metrics) {
   constexpr auto known = words_of(Metric{});
   if (metrics.empty()) return fmt::format("no metric was given; choose from {}", fmt::join(known, ", "));

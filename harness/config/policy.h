@@ -19,6 +19,11 @@ struct Minimum {
   bool operator==(const Minimum&) const = default;
 };
 
+// The verdicts that fail a gate. If the list is empty, the gate only reports.
+using FailOn = std::vector<Word<Shown>>;
+// Returns what's wrong with such a list, or "".
+std::string unknown_verdict(const std::vector<std::string>& verdicts);
+
 // Settings for the benchmarks whose whole name matches. Those that are missing come from earlier overrides or the
 // default.
 struct Override {
@@ -26,6 +31,7 @@ struct Override {
   std::optional<double> tolerance = {};
   std::optional<Minimum> minimum = {};
   std::optional<double> critical = {};  // slowdowns from here on are critical; default: twice the tolerance
+  std::optional<FailOn> fail_on = {};
   bool operator==(const Override&) const = default;
 };
 
@@ -37,6 +43,7 @@ struct Acknowledgement {
   std::string reason, owner;
   double limit = 0;  // share: 0.12 is +12 %
   Date until{};
+  bool is_removal = false;  // It accepts that the benchmarks are missing, instead of a slowdown.
   bool operator==(const Acknowledgement&) const = default;
 };
 
@@ -53,7 +60,11 @@ struct Policy {
   std::string release = {};              // also compare with this release: a ref, or a pattern of tags; "": none
   std::vector<Override> overrides = {};  // for each key, the last match counts
   std::vector<Acknowledgement> acknowledgements = {};  // of baselines/acknowledged.toml
-  bool is_tolerance_written = false;  // in bench.toml: then it also applies to exact numbers that suites print
+  bool is_tolerance_written = false;           // in bench.toml: then it also applies to exact numbers that suites print
+  std::optional<FailOn> fail_on = {};          // without it, every verdict that can fail a gate does
+  bool accepts_trailers = false;               // A commit message may accept the slowdown of its own change.
+  std::vector<Acknowledgement> trailers = {};  // those of the judged commits, oldest first; they don't expire
+  bool adds_up_trailers = false;               // Since a release, each trailer is that of another change.
   bool operator==(const Policy&) const = default;
 };
 

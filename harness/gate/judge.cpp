@@ -164,6 +164,21 @@ Judgement judge(std::span<const double> differences, double tolerance, bool fina
   return j;
 }
 
+Judgement judge_late(std::span<const double> differences, double tolerance, double slack, const Measure& measure) {
+  const auto interval = stats::signed_rank_interval(differences, late_look_error);
+  Judgement j;
+  j.lo = interval.lo - slack, j.estimate = interval.estimate, j.hi = interval.hi + slack, j.error = late_look_error;
+  j.spread = stats::robust_spread(differences);
+  j.detectable = stats::detectable_change(0.5 * (j.hi - j.lo), j.error);
+  j.call = call_of(j.lo, j.estimate, j.hi, tolerance);
+  if (j.call != Call::open) return j;
+  j.call = Call::unsure;
+  j.note = workable_tolerance(j.spread) > tolerance
+               ? hopeless_note(j.spread, measure)
+               : fmt::format("too close to the tolerance for {} pairs", differences.size());
+  return j;
+}
+
 double expected_pairs(double spread, double tolerance) {
   const double ratio = spread > 0 ? tolerance / spread : expected.back().tolerance_in_spreads;
   const auto above = std::find_if(expected.begin(), expected.end(),

@@ -21,6 +21,10 @@ struct Look {
 inline constexpr std::array<Look, 6> looks = {
     {{8, 0.0040}, {12, 0.0012}, {16, 0.0012}, {24, 0.0012}, {32, 0.0012}, {40, 0.0012}}};
 
+// A benchmark whose pairs are cheap goes on to these looks. Together they add 0.1 % to the error.
+inline constexpr std::array<std::size_t, 5> late_looks = {70, 120, 200, 350, 600};
+inline constexpr double late_look_error = 0.0002;
+
 // Where the tolerance, and the estimate too, are below this share of the spread, 40 pairs would not decide.
 inline constexpr double hopeless_ratio = 0.7;
 
@@ -55,6 +59,9 @@ struct Measure {
 // either end: what a coarse clock leaves open.
 Judgement judge(std::span<const double> differences, double tolerance, bool final, double slack = 0,
                 const Measure& measure = {});
+
+// Judges all differences of a benchmark that has gone on beyond the last of `looks`. The answer is never `open`.
+Judgement judge_late(std::span<const double> differences, double tolerance, double slack, const Measure& measure);
 
 // The mean of the pairs until an unchanged benchmark of that spread has its answer: few where the tolerance is wide,
 // and where it is so narrow that the rule soon gives up.

@@ -16,16 +16,21 @@ using namespace harness;
 
 std::string percent(double share) { return fmt::format("{:g} %", 100 * share); }
 
+std::string fail_on_text(const std::optional<FailOn>& verdicts) {
+  return verdicts ? fmt::format("[{}]", fmt::join(*verdicts, ", ")) : "the default";
+}
+
 std::string text_of(const Override& o) {
-  return fmt::format("override {}{}{}{}{}", o.benchmarks, o.lane.empty() ? "" : " in " + o.lane,
+  return fmt::format("override {}{}{}{}{}{}", o.benchmarks, o.lane.empty() ? "" : " in " + o.lane,
                      o.tolerance ? ", tolerance " + percent(*o.tolerance) : "",
                      o.critical ? ", critical " + percent(*o.critical) : "",
-                     o.minimum ? ", minimum " + minimum_text(*o.minimum) : "");
+                     o.minimum ? ", minimum " + minimum_text(*o.minimum) : "",
+                     o.fail_on ? ", fail_on " + fail_on_text(o.fail_on) : "");
 }
 
 std::string text_of(const Acknowledgement& a) {
-  return fmt::format("{}{} up to +{} until {} by {} ({})", a.benchmarks, a.lane.empty() ? "" : " in " + a.lane,
-                     percent(a.limit), date_text(a.until), a.owner, a.reason);
+  return fmt::format("{}{} {} until {} by {} ({})", a.benchmarks, a.lane.empty() ? "" : " in " + a.lane,
+                     a.is_removal ? "removed" : "up to +" + percent(a.limit), date_text(a.until), a.owner, a.reason);
 }
 
 template <class Rule>
@@ -54,9 +59,21 @@ Override in_force(const Policy& policy, const Series& series) {
     if (!fits(o.benchmarks, o.lane, series)) continue;
     if (o.tolerance) sum.tolerance = o.tolerance;
     if (o.critical) sum.critical = o.critical;
+    if (o.fail_on) sum.fail_on = o.fail_on;
     if (o.minimum && o.minimum->kind == series.kind) sum.minimum = o.minimum;
   }
   return sum;
+}
+
+std::optional<FailOn> fail_on_of(const Policy& policy, const Series& series) {
+  const std::optional<FailOn> own = in_force(policy, series).fail_on;
+  return own ? own : policy.fail_on;
+}
+
+bool fails_on(const Policy& policy, const Series& series, Shown verdict) {
+  const std::optional<FailOn> verdicts = fail_on_of(policy, series);
+  return !verdicts || (verdict == Shown::unsure && policy.strict) ||
+         std::ranges::count(*verdicts, Word<Shown>(verdict)) > 0;
 }
 
 std::string minimum_text(const Minimum& m) {
@@ -83,7 +100,7 @@ std::vector<Finding> apply_policy(const Policy& policy, Date today, std::span<Ve
 std::vector<Finding> ended_acknowledgements(const Policy& policy, Date today) {
   std::vector<Finding> findings;
   for (const Acknowledgement& a : policy.acknowledgements) {
-    if (today <= a.until) continue;
+    if (today <= a.until || a.is_removal) continue;
     findings.push_back(notices::acceptance_expired(a.benchmarks, a.owner, date_text(a.until), a.reason));
   }
   return findings;
@@ -103,6 +120,9 @@ std::vector<Finding> policy_edits(const Policy& base, const Policy& head) {
     edits.push_back(fmt::format("metrics {} become {}", texts(base), texts(head)));
   }
   if (base.strict != head.strict) edits.push_back(fmt::format("strict becomes {}", head.strict));
+  if (base.fail_on != head.fail_on) edits.push_back("fail_on becomes " + fail_on_text(head.fail_on));
+  if (base.accepts_trailers != head.accepts_trailers)
+    edits.push_back(fmt::format("accept_trailers becomes {}", head.accepts_trailers));
   if (base.budget_s != head.budget_s) {
     edits.push_back(fmt::format("time limit {} becomes {}", budget_text(base), budget_text(head)));
   }

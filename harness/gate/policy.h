@@ -33,4 +33,8 @@ std::vector<harness::Finding> apply_policy(const harness::Policy& policy, harnes
 // One finding per policy file that head edits; base's is in force, and head's counts after the merge.
 std::vector<harness::Finding> policy_edits(const harness::Policy& base, const harness::Policy& head);
 
+// Returns the verdicts that fail the gate for this benchmark, or nothing if bench.toml doesn't say.
+std::optional<harness::FailOn> fail_on_of(const harness::Policy& policy, const harness::Series& series);
+bool fails_on(const harness::Policy& policy, const harness::Series& series, harness::Shown verdict);
+
 }  // namespace gate

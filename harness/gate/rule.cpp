@@ -66,7 +66,9 @@ Step next_step(const Observations& seen) {
       if (check.disagreeing >= thresholds.min_disagreeing_long_pairs) return {Phase::switching_to_long};
     }
   }
-  if (pairs > 0) return {.phase = testing, .pairs = pairs, .needs_quieter_pairs = is_noisy(seen)};
+  if (pairs > 0)
+    return {
+        .phase = testing, .pairs = pairs, .needs_quieter_pairs = is_noisy(seen), .is_cheap = next_cheap_look(seen) > 0};
   if (!is_early || seen.pairs < thresholds.early_pairs) return confirmation_step(seen);
   if (early_confirmation(seen)) return {};
   return {.phase = Phase::confirming_early, .fresh_pairs = std::max<std::size_t>(missing_early_pairs(seen), 1)};
@@ -75,10 +77,29 @@ Step next_step(const Observations& seen) {
 std::size_t pairs_for_test(const Observations& seen) {
   if (seen.custom_pairs) return std::max(seen.pairs, *seen.custom_pairs);
   if (seen.pairs < seen.first_look) return seen.first_look;
-  const Call call = seen.judged.judgement.call;
-  const bool retries = call == Call::unsure && seen.may_get_quieter && seen.pairs < thresholds.pairs_before_giving_up;
-  const bool goes_on = call == Call::open || retries || seen.is_too_imprecise;
+  if (const std::size_t look = next_cheap_look(seen); look > 0) return look;
+  const Judgement& j = seen.judged.judgement;
+  const double tolerance = seen.judged.tolerance;
+  const bool is_bounded = !seen.unsure_blocks && j.hi < 2 * tolerance && j.estimate < tolerance / 2;
+  // If noise doesn't block, giving up passes the benchmark, so one that looks much slower goes on.
+  const bool may_pass_unseen = !seen.unsure_blocks && j.estimate >= 2 * tolerance;
+  const bool retries = may_pass_unseen || ((seen.may_get_quieter || !seen.unsure_blocks) &&
+                                           seen.pairs < thresholds.pairs_before_giving_up);
+  const bool is_undecided = j.call == Call::open || (j.call == Call::unsure && retries);
+  const bool goes_on = (is_undecided && !is_bounded) || seen.is_too_imprecise;
   return goes_on ? std::max(seen.pairs, next_look(seen.pairs)) : seen.pairs;
+}
+
+std::size_t next_cheap_look(const Observations& seen) {
+  const Judged& judged = seen.judged;
+  const bool is_undecided = judged.judgement.call == Call::open || judged.judgement.call == Call::unsure;
+  if (!is_undecided || judged.differences.size() < looks.front().pairs) return 0;
+  const auto late = std::ranges::upper_bound(late_looks, seen.pairs);
+  if (late == late_looks.end()) return 0;
+  const std::size_t look = seen.pairs < looks.back().pairs ? next_look(seen.pairs) : *late;
+  // An interval reaches about three and a half standard errors to each side.
+  const double last_half_width = 3.5 * judged.judgement.spread / std::sqrt(double(late_looks.back()));
+  return look <= seen.cheap_pairs && last_half_width < judged.tolerance ? look : 0;
 }
 
 // An early suspicion ends when a pair contradicts it, or when so many pairs agree that the exact test is just as quick.

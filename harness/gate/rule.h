@@ -47,6 +47,12 @@ struct Thresholds {
   double noisy_fraction = 0.24;
   // A few bad pairs can make a benchmark look hopeless, so it gets this many before the rule gives up.
   std::size_t pairs_before_giving_up = 24;
+
+  // Pairs are cheap if each takes less than `cheap_pair_s`, and all undecided benchmarks together less than
+  // `cheap_pairs_s`. Cheap pairs go on until they decide.
+  double cheap_pair_s = 0.1, cheap_pairs_s = 30;
+  // A gate spends about this long on confirming speed-ups, which can't change its result.
+  double faster_confirmations_s = 30;
 };
 inline constexpr Thresholds thresholds;
 
@@ -67,6 +73,8 @@ struct Observations {
   std::optional<std::size_t> custom_pairs = {};  // the total that a custom test wants, instead of the gate's looks
   std::size_t benchmarks = 1;                    // the session's benchmarks share the error rate
   std::size_t suspects = 0;                      // how many are confirmed together; 0 while tests are still running
+  std::size_t cheap_pairs = 0;                   // up to this total, its pairs cost next to nothing
+  bool unsure_blocks = true;                     // if not, a bound is enough
 };
 
 enum class Phase {
@@ -84,6 +92,7 @@ struct Step {
   Phase phase = Phase::done;
   std::size_t pairs = 0, long_pairs = 0, fresh_pairs = 0;  // how many more of each kind
   bool needs_quieter_pairs = false;                        // later pairs should have longer runs, or more processes
+  bool is_cheap = false;                                   // The pairs are worth it, however little they promise.
 };
 
 Step next_step(const Observations& seen);
@@ -92,6 +101,8 @@ Step next_step(const Observations& seen);
 
 // Returns the total number of pairs that the sequential test needs for its next decision.
 std::size_t pairs_for_test(const Observations& seen);
+// Returns the next look if the benchmark is undecided, and the pairs until then are cheap and may decide it; else 0.
+std::size_t next_cheap_look(const Observations& seen);
 // Whether the benchmark skips the sequential test, because all of its pairs show a large change.
 bool is_early_suspect(const Observations& seen);
 // Returns the number of pairs at the first look after `pairs`.

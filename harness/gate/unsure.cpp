@@ -183,6 +183,11 @@ std::vector<bool> withholding(std::span<const Verdict> verdicts, bool strict) {
 }
 
 std::vector<harness::Finding> withheld_by(std::span<const Verdict> verdicts, bool strict, bool is_gate) {
+  return advice_for_unsure(verdicts, withholding(verdicts, strict), is_gate);
+}
+
+std::vector<harness::Finding> advice_for_unsure(std::span<const Verdict> verdicts, const std::vector<bool>& withholds,
+                                                bool is_gate) {
   std::vector<harness::Finding> findings;
   const bool has_slowdown =
       std::ranges::any_of(verdicts, [](const Verdict& v) { return shown_as(v) == harness::Shown::slower; });
@@ -193,7 +198,6 @@ std::vector<harness::Finding> withheld_by(std::span<const Verdict> verdicts, boo
   const bool are_skipped = std::all_of(verdicts.begin(), verdicts.end(),
                                        [](const Verdict& v) { return v.verdict == harness::VerdictKind::skipped; });
   if (are_skipped && !verdicts.empty()) tell("", "both versions skip every benchmark", Remedy::as_noted);
-  const std::vector<bool> withholds = withholding(verdicts, strict);
   std::map<Remedy, std::vector<const Verdict*>> by_remedy;
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     if (withholds[i]) by_remedy[remedy_of(verdicts[i])].push_back(&verdicts[i]);

@@ -31,4 +31,8 @@ std::vector<bool> withholding(std::span<const harness::Verdict> verdicts, bool s
 // one.
 std::vector<harness::Finding> withheld_by(std::span<const harness::Verdict> verdicts, bool strict, bool is_gate = true);
 
+// The same for a choice of the unsure benchmarks.
+std::vector<harness::Finding> advice_for_unsure(std::span<const harness::Verdict> verdicts,
+                                                const std::vector<bool>& withholds, bool is_gate);
+
 }  // namespace gate

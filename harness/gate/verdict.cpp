@@ -90,17 +90,36 @@ void apply_critical_threshold(const Policy& policy, Verdict& v) {
   if (o.critical) v.severity = change_as_fraction(v) >= *o.critical ? Severity::critical : Severity::warning;
 }
 
-void acknowledge(const Policy& policy, Date today, Verdict& v) {
-  const Acknowledgement* last = nullptr;
-  for (const Acknowledgement& a : policy.acknowledgements) {
-    if (fits(a.benchmarks, a.lane, v.series) && today <= a.until) last = &a;
+// Since a release, the accepted slowdowns of several changes add up, and other changes still have their tolerance.
+std::optional<Acceptance> acceptance_by_trailers(const Policy& policy, const Verdict& v) {
+  std::optional<Acceptance> sum;
+  for (const Acknowledgement& a : policy.trailers) {
+    if (!fits(a.benchmarks, a.lane, v.series)) continue;
+    const double earlier = !policy.adds_up_trailers ? 0 : sum ? sum->limit : v.tolerance;
+    sum = {a.owner, "", a.limit + earlier * (1 + a.limit), a.reason};
   }
-  if (last == nullptr) return;
-  if (change_as_fraction(v) > last->limit) {
-    v.note = joined(fmt::format("more than the +{} that {} accepted", percent(last->limit), last->owner), v.note);
+  return sum;
+}
+
+std::optional<Acceptance> acceptance_by_file(const Policy& policy, Date today, const Series& series, bool is_removal) {
+  std::optional<Acceptance> last;
+  for (const Acknowledgement& a : policy.acknowledgements) {
+    if (a.is_removal == is_removal && fits(a.benchmarks, a.lane, series) && today <= a.until)
+      last = {a.owner, date_text(a.until), a.limit, a.reason};
+  }
+  return last;
+}
+
+void acknowledge(const Policy& policy, Date today, Verdict& v) {
+  std::optional<Acceptance> widest = acceptance_by_file(policy, today, v.series, false);
+  const std::optional<Acceptance> by_trailers = acceptance_by_trailers(policy, v);
+  if (by_trailers && (!widest || by_trailers->limit > widest->limit)) widest = by_trailers;
+  if (!widest) return;
+  if (change_as_fraction(v) > widest->limit) {
+    v.note = joined(fmt::format("more than the +{} that {} accepted", percent(widest->limit), widest->owner), v.note);
     return;
   }
-  v.accepted = {last->owner, date_text(last->until), last->limit, last->reason};
+  v.accepted = *widest;
   v.acknowledged = v.accepted.text();
   v.note = joined("accepted " + v.acknowledged, v.note);
 }
@@ -244,6 +263,11 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
   if (e.obstacle) {
     v = verdict_without_pairs(e.contrast.series, *e.obstacle);
     v.source = e.source;
+    const bool is_removed = v.verdict == VerdictKind::missing && e.obstacle->reason == Unmeasured::none;
+    if (const auto accepted = is_removed ? acceptance_by_file(policy, today, v.series, true) : std::nullopt) {
+      v.verdict = VerdictKind::skipped;
+      v.note = "removed, as accepted " + accepted->text();
+    }
     return v;
   }
   v = verdict_of(e.contrast, e.judged, e.tolerance);

@@ -67,6 +67,10 @@ std::vector<std::string> split_at_nul(const std::string& output) {
 }
 
 std::string git_reason(const ShellResult& result) {
+  if (result.errors.find("promisor remote") != std::string::npos) {
+    return "this is a partial clone, and the files that it lacks can't be fetched now; clone without --filter, or "
+           "fetch them while origin can be read: git fetch --refetch --no-filter origin";
+  }
   // The first "fatal:" line has the reason. Advice may follow it, and warnings may precede it.
   std::istringstream lines(result.errors);
   std::string reason, last;

@@ -280,6 +280,16 @@ std::optional<std::string> Repository::file_of(const Checkout& what, const std::
   return text.exit == 0 ? std::optional(text.output) : std::nullopt;
 }
 
+std::vector<std::pair<std::string, std::string>> Repository::moved_files(const Checkout& base, const Checkout& head) {
+  const std::vector<std::string> fields =
+      split_at_nul(git("diff-tree -r -z --name-status -M --diff-filter=R " + base.tree + " " + head.tree, root_,
+                       borrowing(clone_, objects_), limit_s, Command::Keep::whole)
+                       .output);
+  std::vector<std::pair<std::string, std::string>> moved;
+  for (std::size_t i = 0; i + 2 < fields.size(); i += 3) moved.emplace_back(fields[i + 1], fields[i + 2]);
+  return moved;
+}
+
 bool Repository::differ_in(const Checkout& base, const Checkout& head, const std::vector<std::string>& words) {
   const auto commits = [](const Checkout& checkout) {
     std::vector<std::string> found;

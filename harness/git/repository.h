@@ -45,6 +45,8 @@ class Repository {
   // `what` with these files and folders as `other` has them. Paths or patterns of git, from the
   // folder the repository was opened with.
   Checkout with_files_of(const Checkout& what, const Checkout& other, const std::vector<std::string>& paths);
+  // Returns `onto` with the changes from `before` to `after`. If both change the same lines, those of `after` win.
+  Checkout with_changes(const Checkout& onto, const Checkout& before, const Checkout& after);
   // The settings that change files when git checks them out, or "". `git lfs install` writes such settings for all
   // clones. Builds depend on them.
   const std::string& conversions() const { return conversions_; }
@@ -69,6 +71,8 @@ class Repository {
   std::string line_changes(const Checkout& base, const Checkout& head, double most_s);
   // Text of such sources that name one of these words, one after the other.
   std::string sources_with(const Checkout& what, const std::vector<std::string>& words);
+  // Returns the old and the new path of each file that git sees as moved, from the root.
+  std::vector<std::pair<std::string, std::string>> moved_files(const Checkout& base, const Checkout& head);
   // The paths of all files of a tree, from the root.
   std::set<std::string> files_of(const Checkout& what);
   // Whether a tree has the content of `file` at a path from the root; nothing where it has no such path.

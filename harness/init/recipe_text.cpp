@@ -137,6 +137,8 @@ schema = 1
 {}{}
 [gate]
 tolerance = "5%"  # a confirmed slowdown of this size or more fails the gate
+fail_on = ["slower", "failed"]  # [] only reports; "missing", "incomparable" and "unsure" can fail it, too
+accept_trailers = true  # a commit message may accept an intended slowdown
 {})",
                      build_text(recipe, data), suites_text(recipe), checks_text(recipe.tests));
 }

@@ -9,6 +9,7 @@
 #include "harness/pairing/common_failure.h"
 #include "harness/pairing/deferred.h"
 #include "harness/pairing/exclusive_runs.h"
+#include "harness/pairing/flaky.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/parallel_for_each.h"
@@ -109,6 +110,13 @@ void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) 
     for (Launch& launch : pair) set_aside(launch, Aside::repeated, why);
     return;
   }
+  if (task.tolerates_crashes && task.failure.empty() && failed_launch_of(pair) != nullptr &&
+      tolerate_crash(task, pair)) {
+    for (Launch& launch : pair) {
+      if (launch.failure.empty()) set_aside(launch, Aside::repeated, "the other version failed");
+    }
+    return;
+  }
   // The old version ran during calibration, and the change can't have made it flaky, so it may fail once.
   const bool only_base_crashed = pair[0].exit != 0 && !pair[0].failure.empty() && pair[1].failure.empty() &&
                                  1e-9 * double(pair[0].elapsed_ns) < task.task.base_arm->suite.limit_s / 2;
@@ -128,6 +136,10 @@ void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) 
     task.base_failure = failed->side == Side::base ? failed->failure : "";
     if (pair[0].pairing == Pairing::alternate && !task.may_have_collided)
       task.common_failure = common_failure(task.task, pair[0], pair[1]);
+    if (task.crashes[1] > task.crashes[0] + 1) {  // The old version may have crashed in this pair by chance.
+      task.failure = "head: " + task.head_failure;
+      task.base_failure = task.common_failure = "";
+    }
   }
   if (task.failure.empty() && !discard_if_disturbed(task, pair)) task.pairs.push_back(pair);
 }
@@ -156,7 +168,8 @@ void record_group_pairs(const Group& group, GroupPairs measured, std::size_t cor
 std::vector<Group> groups_of_round(std::span<PairedTask* const> tasks, std::size_t ahead, Random& random) {
   Group round;
   for (PairedTask* task : tasks) {
-    if (task->failure.empty() && task->pairs.size() + ahead < task->wanted) round.push_back(task);
+    const bool wants_pair = task->pairs.size() + ahead < task->wanted || (ahead == 0 && needs_pairs_for_blame(*task));
+    if (task->failure.empty() && wants_pair) round.push_back(task);
   }
   std::shuffle(round.begin(), round.end(), random);
   std::vector<Group> groups;
@@ -285,6 +298,7 @@ bool take_pairs(std::span<PairedTask* const> tasks, Launcher& launcher, Random& 
   Deferred pending_report;
   bool in_time = false;
   finishing(pending_report, [&] { in_time = take_rounds(tasks, launcher, random, deadline, on_pair, pending_report); });
+  for (PairedTask* task : tasks) blame_unexplained_crash(*task);
   return in_time;
 }
 

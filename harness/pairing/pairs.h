@@ -33,6 +33,9 @@ struct PairedTask {
   std::size_t cores = 1;                          // how many such pairs run at once
   double pace = 1;                                // actual duration divided by planned duration
   bool may_have_collided = false;                 // a version that worked before failed while other processes ran
+  bool tolerates_crashes = false;                 // see flaky.h; otherwise, only the old version may crash, once
+  std::array<std::size_t, 2> crashes = {};        // of base and head, if they're tolerated
+  std::string head_failure = {};                  // how head crashed last
 
   const std::string& name() const { return task.base.name; }
 };

@@ -187,6 +187,20 @@ std::string escaped(const std::string& name) {
 
 namespace {
 
+// A name may have the absolute path of an input file, and each version has another folder. The file may also lie above
+// the suite's folder, in the same version.
+std::string without_own_folder(std::string name, const std::string& folder) {
+  constexpr std::string_view versions = "/copies/";
+  const std::size_t marker = folder.find(versions);
+  const std::string root =
+      marker == folder.npos ? folder : folder.substr(0, folder.find('/', marker + versions.size()));
+  for (const std::string& own : {folder + "/", root + "/"}) {
+    if (!own.starts_with('/') || own.size() <= 2) continue;
+    for (std::size_t at = name.find(own); at != name.npos; at = name.find(own, at)) name.erase(at, own.size());
+  }
+  return name;
+}
+
 // Lists the benchmarks by the names that the suite itself gives them.
 Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
   Listing listing;
@@ -273,7 +287,7 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
 
 Listing list_suite(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
   Listing listing = own_listing(suite, lane_arguments);
-  for (Benchmark& b : listing.benchmarks) b.name.insert(0, suite.prefix);
+  for (Benchmark& b : listing.benchmarks) b.name = suite.prefix + without_own_folder(b.name, suite.folder);
   return listing;
 }
 

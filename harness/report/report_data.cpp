@@ -105,6 +105,7 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   }
   report.trends =
       trend::scan_histories({.reference = default_reference, .tolerance = Policy().tolerance}, store.history());
+  trend::accept_by_trailers(report.trends, options.project);
   report.commits = trend::commits_of(report.trends, store.path(), options.project);
   report.now_ns = session.ended_ns.value_or(session.started_ns);
   for (const SeriesHistory& h : report.trends.histories) {

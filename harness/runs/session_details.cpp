@@ -28,6 +28,24 @@ SessionDetails parse_session_details(const Session& session) {
     }
   }
 
+  const auto fail_on = [&](const nlohmann::json& object) -> std::optional<FailOn> {
+    const nlohmann::json words = member(object, "fail_on");
+    if (!words.is_array()) return std::nullopt;
+    FailOn verdicts;
+    for (const nlohmann::json& word : words) {
+      const auto verdict = word.is_string() ? Word<Shown>::find(word.get<std::string>()) : std::nullopt;
+      if (verdict) verdicts.push_back(*verdict);
+    }
+    return verdicts;
+  };
+  details.blocking.fail_on = fail_on(stored);
+  details.blocking.accepts_trailers = member(stored, "accept_trailers") == true;
+  for (const nlohmann::json& one : member(stored, "overrides")) {
+    details.blocking.overrides.push_back({.benchmarks = text(one, "benchmarks").value_or(""),
+                                          .lane = text(one, "lane").value_or(""),
+                                          .fail_on = fail_on(one)});
+  }
+
   const nlohmann::json judged = member(stored, "judged"), commit = member(judged, "commit");
   details.branch = text(judged, "branch").value_or("");
   if (const nlohmann::json count = member(judged, "commits"); count.is_number_unsigned())
@@ -35,6 +53,18 @@ SessionDetails parse_session_details(const Session& session) {
   details.commit_subject = text(commit, "subject").value_or("");
   details.commit_author = text(commit, "author").value_or("");
   return details;
+}
+
+std::string with_blocking_details(const std::string& details, const Policy& policy) {
+  const auto texts = [](const FailOn& verdicts) { return std::vector<std::string>(verdicts.begin(), verdicts.end()); };
+  nlohmann::json all = nlohmann::json::parse(details);
+  if (policy.fail_on) all["fail_on"] = texts(*policy.fail_on);
+  if (policy.accepts_trailers) all["accept_trailers"] = true;
+  for (const Override& one : policy.overrides) {
+    if (!one.fail_on) continue;
+    all["overrides"].push_back({{"benchmarks", one.benchmarks}, {"lane", one.lane}, {"fail_on", texts(*one.fail_on)}});
+  }
+  return all.dump();
 }
 
 }  // namespace harness

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/config/policy.h"
 #include "harness/model/model.h"
 
 namespace harness {
@@ -21,9 +22,13 @@ struct SessionDetails {
   std::string branch = {};                              // head's branch
   std::size_t commits = 0;                              // in head but not in base; 0 if that's unknown
   std::string commit_subject = {}, commit_author = {};  // set if there is exactly one commit
+  Policy blocking = {};                                 // only has fail_on, the overrides of that, and accepts_trailers
 };
 
 // A fact that is missing or malformed keeps its default, because older and imported sessions don't have them all.
 SessionDetails parse_session_details(const Session& session);
+
+// Returns the details with these parts of the policy added.
+std::string with_blocking_details(const std::string& details, const Policy& policy);
 
 }  // namespace harness

@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "harness/git/stable_commit_name.h"
+#include "harness/git/trailers.h"
 #include "harness/model/platforms.h"
 #include "harness/runs/session_details.h"
 #include "harness/text/cause_finding.h"
@@ -66,17 +67,41 @@ std::string common_prefix_pattern(const std::vector<std::string>& names) {
   return prefix + "*";
 }
 
-// Suggests `swarmperf accept`. The user has to fill in the reason.
-NextStep accept_step(const std::vector<const Verdict*>& slowdowns) {
+std::vector<std::string> names_or_pattern(const std::vector<const Verdict*>& verdicts) {
   std::vector<std::string> names;
-  double limit = 0;
-  for (const Verdict* v : slowdowns) {
+  for (const Verdict* v : verdicts) {
     if (std::find(names.begin(), names.end(), v->series.benchmark) == names.end()) names.push_back(v->series.benchmark);
-    limit = std::max(limit, limit_to_accept(*v).value_or(0));
   }
   if (names.size() > max_listed_names) names = {common_prefix_pattern(names)};
+  return names;
+}
+
+// Suggests a trailer if the project takes those, and otherwise `swarmperf accept`. The user has to fill in the reason.
+NextStep accept_step(const std::vector<const Verdict*>& slowdowns, bool accepts_trailers) {
+  const std::vector<std::string> names = names_or_pattern(slowdowns);
+  double limit = 0;
+  for (const Verdict* v : slowdowns) limit = std::max(limit, limit_to_accept(*v).value_or(0));
+  if (accepts_trailers && limit > 0) {
+    std::string line = "git commit --allow-empty -m 'Accept a slowdown'";
+    for (const std::string& name : names) line += " -m " + harness::quoted(trailer_text(name, limit, "WHY"));
+    return {"If intended", line};
+  }
   const std::string limit_option = limit > 0 ? fmt::format("--limit {:.0f}% ", 100 * limit) : "";
   return {"If intended", command_line("swarmperf accept", names, limit_option + "--reason 'WHY'")};
+}
+
+// The gate takes its rules from the base commit, so both remedies have to be merged first.
+void add_steps_for_blocked(const ComparisonResult& compared, std::vector<NextStep>& steps) {
+  if (compared.needs_fail_on)
+    steps.push_back(
+        {"To let this pass, first merge this line under [gate] in bench.toml", R"(fail_on = ["slower", "failed"])"});
+  std::vector<const Verdict*> removed;
+  for (const Verdict& v : compared.verdicts) {
+    if (v.verdict == VerdictKind::missing) removed.push_back(&v);
+  }
+  if (compared.exits.front() != Exit::incomparable || removed.empty() || !compared.doubts.empty()) return;
+  steps.push_back({"To allow the removal, first merge what this writes",
+                   command_line("swarmperf accept", names_or_pattern(removed), "--removed --reason 'WHY'")});
 }
 
 }  // namespace
@@ -113,7 +138,9 @@ std::vector<NextStep> next_steps(const ComparisonResult& compared, const std::ve
   for (const ComparisonResult& since : compared.since_release) {
     for (const Verdict* v : confirmed_slowdowns(since.verdicts)) all.push_back(v);
   }
-  if (!all.empty()) steps.push_back(accept_step(all));
+  const bool accepts_trailers = parse_session_details(compared.session).blocking.accepts_trailers;
+  if (!all.empty()) steps.push_back(accept_step(all, accepts_trailers));
+  add_steps_for_blocked(compared, steps);
   return steps;
 }
 

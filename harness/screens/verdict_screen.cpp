@@ -14,6 +14,7 @@
 #include "harness/compare/edited_benchmarks.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
+#include "harness/model/noisy.h"
 #include "harness/model/notices.h"
 #include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
@@ -92,6 +93,8 @@ Direction direction(const Verdict& v) {
 const char* conclusion(const ComparisonResult& result) {
   switch (result.exits.front()) {
     case Exit::ok:
+      if (!result.reported.empty())
+        return std::ranges::count(result.reported, Exit::regression) > 0 ? "SLOWER" : "NOT COMPARED";
       return std::ranges::any_of(result.verdicts, only_runs_in_head) ? "NOT COMPARED" : "PASS";
     case Exit::regression:
       return "FAIL";
@@ -287,9 +290,14 @@ std::string as_text(const ComparisonResult& result, bool all_notes) {
   out += unchanged_text(verdicts);
   std::vector<std::vector<std::string>> rows;
   const FoldedRows folded(verdicts);
+  // One warning sums up the noisy benchmarks that don't block, so many of them needn't have rows.
+  constexpr std::ptrdiff_t max_noisy_rows = 3;
+  const auto is_only_noisy = [](const Verdict& v) { return is_too_noisy(v) && v.lo.value_or(0) <= 0 && *v.hi >= 0; };
+  const bool folds_noise = !all_notes && std::ranges::count(result.findings, "W169", &Finding::code) > 0 &&
+                           std::ranges::count_if(verdicts, is_only_noisy) > max_noisy_rows;
   for (const VerdictGroup& group : grouped_by_cause(verdicts)) {
     const Verdict& v = *group.first;
-    if (runs_unchanged_code(v) || folded.includes(v)) continue;
+    if (runs_unchanged_code(v) || folded.includes(v) || (folds_noise && is_only_noisy(v))) continue;
     const auto value = [&](const std::optional<double>& x) {
       return x ? with_unit(*x, shown_unit(v.series)) : std::string("-");
     };
@@ -395,11 +403,13 @@ GatePage as_page(const ComparisonResult& result) {
   for (const NextStep& step : next_steps(result, page.verdicts, true)) page.next.push_back({step.title, step.command});
   const bool can_accept = result.session.conclusion.self_check != SelfCheck::failed;  // as in next_steps()
   if (!page.next.empty())
-    page.next_title = !can_accept            ? page.next.back().first
+    page.next_title = !can_accept || result.exits.front() == Exit::incomparable || result.needs_fail_on
+                          ? page.next.back().first
                       : page.next.size() > 2 ? "Find the commit, or accept the slowdown"
                                              : "Accept the slowdown";
   page.summary = fmt::format("{}{}; exit {}", gate::counts(page.verdicts), tolerance_text(page.verdicts),
                              exit_text(exits_of(result)));
+  page.blocks = result.exits.front() != Exit::ok;
   page.base = build_text(result.base);
   page.head = build_text(result.head);
   page.environment = {{"machine", result.session.machine.machine_class},

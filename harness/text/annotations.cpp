@@ -91,6 +91,7 @@ std::string annotations(const GatePage& page) {
     }
     for (const Verdict& v : page.verdicts) {
       const char* its = kind_of(v);
+      if (its != nullptr && its == std::string_view("error") && !page.blocks) its = "warning";
       if (its != nullptr && kind == its) lines.push_back(annotation(its, v, cause_for(v, page.findings)));
     }
     const std::size_t told = std::min(lines.size(), annotations_of_a_kind);

@@ -5,10 +5,12 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 #include <optional>
 #include <set>
 #include <vector>
 
+#include "harness/model/noisy.h"
 #include "harness/model/uncompared.h"
 #include "harness/model/warm_up.h"
 #include "harness/text/effect_text.h"
@@ -148,6 +150,31 @@ std::string uncompared_text(std::span<const Verdict> verdicts) {
          " in the new version";
 }
 
+// Returns "none is more than 14 % slower", or "" if one of these has no such bound, or all are within the tolerance.
+std::string bound_text(std::span<const Verdict> unsure) {
+  double bound = 0;
+  bool is_time = true, exceeds_tolerance = false;
+  for (const Verdict& v : unsure) {
+    if (!is_too_noisy(v) || !has_ratios(v.series.kind)) return "";
+    bound = std::max(bound, std::expm1(*v.hi));
+    is_time = is_time && v.series.kind == MetricKind::time;
+    exceeds_tolerance = exceeds_tolerance || std::expm1(*v.hi) > v.tolerance;
+  }
+  if (!exceeds_tolerance) return "";
+  return fmt::format("{} {:.0f} % {}", unsure.size() == 1 ? "it's at most" : "none is more than",
+                     std::ceil(100 * bound), is_time ? "slower" : "worse");
+}
+
+// Returns the parts of a passing headline that keep it from claiming too much, each after a semicolon.
+std::string caveats_text(std::span<const Verdict> verdicts) {
+  std::vector<Verdict> unsure;
+  std::ranges::copy_if(verdicts, std::back_inserter(unsure), [](auto& v) { return v.verdict == VerdictKind::unsure; });
+  const std::string bound = bound_text(unsure);
+  const std::size_t removed = count_shown_as(verdicts, Shown::missing);
+  return (bound.empty() ? "" : "; " + bound) +
+         (removed == 0 ? "" : fmt::format("; {} {} removed", removed, removed == 1 ? "was" : "were"));
+}
+
 struct HeadlineParts {
   const char* outcome;
   std::string why;
@@ -176,21 +203,26 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
   }
   switch (result) {
     case Result::passed: {
-      if (is_only_faster(verdicts)) return {passed, with_unconfirmed(faster_text(verdicts))};
+      if (is_only_faster(verdicts)) return {passed, with_unconfirmed(faster_text(verdicts)) + caveats_text(verdicts)};
       // An unsure benchmark may still be slower, so the headline must not rule that out.
       if (count_shown_as(verdicts, Shown::unsure) > 0)
         return {passed, (unconfirmed.empty() ? "no slowdown was found" : unconfirmed) + ", " +
-                            subject_for(Shown::unsure) + " unsure"};
-      const std::size_t run = names_of(verdicts, [](const Verdict& v) { return shown_as(v) != Shown::skipped; }).size();
-      const std::size_t skipped = total - run;
+                            subject_for(Shown::unsure) + " unsure" + caveats_text(verdicts)};
+      const std::size_t present = total - count_shown_as(verdicts, Shown::missing);
+      const std::size_t run = names_of(verdicts, [](const Verdict& v) {
+                                return shown_as(v) != Shown::skipped && shown_as(v) != Shown::missing;
+                              }).size();
+      const std::size_t skipped = present - std::min(present, run);
       return {
           passed,
           (run <= 1 ? "the benchmark is not slower" : fmt::format("none of {} benchmarks is slower", run)) +
               coverage_suffix(verdicts) +
-              (skipped == 0 ? "" : fmt::format("; {} more {} not measured", skipped, skipped == 1 ? "was" : "were"))};
+              (skipped == 0 ? "" : fmt::format("; {} more {} not measured", skipped, skipped == 1 ? "was" : "were")) +
+              caveats_text(verdicts)};
     }
     case Result::accepted:
-      return {passed, with_unconfirmed(largest_change_text(verdicts, Shown::acknowledged) + ", as accepted")};
+      return {passed, with_unconfirmed(largest_change_text(verdicts, Shown::acknowledged) + ", as accepted") +
+                          caveats_text(verdicts)};
     case Result::only_new:
       return {passed, subject_for(Shown::added) + " new, so there is nothing to compare with"};
     case Result::slower:
@@ -241,6 +273,19 @@ std::string headline(Result result, std::span<const Verdict> verdicts, std::span
 
 std::string reason(Result result, std::span<const Verdict> verdicts, std::span<const Verdict> since_release) {
   return headline_parts_of(result, verdicts, since_release).why;
+}
+
+std::string noise_text(std::span<const Verdict> verdicts) {
+  std::vector<Verdict> noisy;
+  std::ranges::copy_if(verdicts, std::back_inserter(noisy), [](const Verdict& v) {
+    return is_too_noisy(v) && has_ratios(v.series.kind) && std::expm1(*v.hi) > v.tolerance;
+  });
+  if (noisy.empty()) return "";
+  std::set<double> tolerances;
+  for (const Verdict& v : noisy) tolerances.insert(100 * v.tolerance);
+  return fmt::format("{} too noisy for {} %; {}",
+                     noisy.size() == 1 ? name_of(noisy[0]) + " is" : fmt::format("{} are", noisy.size()),
+                     min_to_max_text(tolerances, "{:.3g}"), bound_text(noisy));
 }
 
 std::string summary(std::span<const Verdict> verdicts) {

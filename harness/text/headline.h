@@ -21,4 +21,7 @@ std::string summary(std::span<const Verdict> verdicts);
 // Describes the evidence: "1 slower, 2 same. Measured side by side, then confirmed with 20 new pairs. Tolerance: 5 %."
 std::string grounds(std::span<const Verdict> verdicts);
 
+// Returns a text such as "26 are too noisy for 5 %; none is more than 14 % slower", or "" if none is.
+std::string noise_text(std::span<const Verdict> verdicts);
+
 }  // namespace harness

@@ -218,15 +218,19 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
     if (is_changed(v)) changed.push_back(v);
   }
   shown.has_lanes = lanes.size() > 1;
-  std::vector<Finding> urgent, others;
+  std::vector<Finding> first, urgent, others;
   for (const Finding& f : page.findings) {
-    if (!cause_in(f)) (f.urgency == Urgency::note ? others : urgent).push_back(f);
+    // A reviewer has to see what the author has accepted, and what only noise has left open.
+    const bool comes_first = f.code == "P419" || f.code == "W169";
+    if (!cause_in(f)) (comes_first ? first : f.urgency == Urgency::note ? others : urgent).push_back(f);
   }
   const std::string next = commands(page), end = details_end(page);
   const std::size_t limit = limit_bytes - std::min(limit_bytes, next.size() + end.size() + 3 * note_room_bytes);
 
   std::string text =
       fmt::format("{}\n### {}\n\n{}\n\n", markdown_marker, markdown_text(page.headline, note_characters), page.grounds);
+  add_lines(text, first, limit / 4, "findings", line);
+  if (!first.empty()) text += "\n";
   if (!changed.empty()) {
     text += ChangedTable::head();
     // Room is kept for findings: a change to the policy must not drown in rows.

@@ -30,6 +30,7 @@ struct GatePage {
   std::vector<std::pair<std::string, std::string>> next;  // "Find the commit", and the command
   std::vector<std::pair<std::string, std::string>> environment;
   std::string command;  // measures the same again; "" where no refs were compared
+  bool blocks = true;   // false if the gate exits with 0
 };
 
 // The verdict, what changed, and the first command that looks further. The other commands and all results are folded

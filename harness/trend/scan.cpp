@@ -5,14 +5,17 @@
 #include <map>
 #include <set>
 
+#include "harness/config/config.h"
 #include "harness/config/policy.h"
 #include "harness/git/commits.h"
+#include "harness/git/trailers.h"
 #include "harness/model/notices.h"
 #include "harness/runs/same_machine.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/summary.h"
 #include "harness/store/code_history.h"
 #include "harness/store/liveness.h"
+#include "harness/support/error.h"
 #include "harness/text/metric_direction.h"
 #include "harness/text/rate.h"
 #include "harness/text/text.h"
@@ -206,6 +209,31 @@ void find_rewritten(ScanResult& scan, const std::string& project) {
   if (!missing_commits.empty())
     scan.findings.push_back(notices::unknown_commits(short_commit(*missing_commits.begin()), missing_commits.size(),
                                                      blamed_commits.size()));
+}
+
+void accept_by_trailers(ScanResult& scan, const std::string& project) {
+  try {
+    const auto config = project.empty() ? std::nullopt : read_config(project, WithoutSuites::accepted);
+    if (!config || !config->policy.accepts_trailers) return;
+  } catch (const Error&) {
+    return;  // A mistake in bench.toml needn't hide the history.
+  }
+  for (Turn& t : scan.turns) {
+    Regression& opened = t.regression;
+    if (opened.id != 0 || opened.state != RegressionState::open) continue;
+    const auto history = std::ranges::find(scan.histories, opened.series, [](auto& h) { return h.stored.id; });
+    if (history == scan.histories.end() || !has_ratios(history->stored.series.kind)) continue;
+    for (const Trailer& trailer : trailers_between(project, opened.commit_before, opened.commit_after)) {
+      if (trailer.reason.empty() || !glob_matches(trailer.benchmarks, history->stored.series.benchmark) ||
+          std::expm1(opened.change) > trailer.limit)
+        continue;
+      t.event.state = opened.state = RegressionState::acknowledged;
+      t.event.note = opened.note = "accepted " + Acceptance{trailer.author, "", trailer.limit, trailer.reason}.text();
+    }
+    for (Regression& r : scan.regressions) {
+      if (r.id == 0 && r.series == opened.series && r.session == opened.session) r = opened;
+    }
+  }
 }
 
 void store(ScanResult& scan, History& history) {

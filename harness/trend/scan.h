@@ -37,6 +37,9 @@ ScanResult scan_histories(const ScanRequest& request, harness::History& history)
 // Adds a finding if blame ranges name commits that are missing from the repository containing `project`.
 void find_rewritten(ScanResult& scan, const std::string& project);
 
+// Marks each new regression as accepted if a commit of its range says so (git/trailers.h), and the project allows that.
+void accept_by_trailers(ScanResult& scan, const std::string& project);
+
 // Stores the changes, the regressions' new states and the time of the scan. Gives new regressions their ids.
 void store(ScanResult& scan, harness::History& history);
 

@@ -137,6 +137,7 @@ double Launches::value(bool is_head, double shock) {
   if (kind_.tail_share > 0 && std::bernoulli_distribution(kind_.tail_share)(random_)) {
     units += std::exponential_distribution<>(1 / kind_.tail_size)(random_);
   }
+  if (kind_.slow_share > 0 && std::bernoulli_distribution(kind_.slow_share)(random_)) units += kind_.slow_size;
   const double exact = typical * std::exp(scale_ * units + (is_head ? log_change_ : 0));
   if (kind_.grain == 0) return exact;
   const double tick = typical * kind_.grain * scale_;

@@ -26,6 +26,7 @@ struct NoiseKind {
   double grain = 0;                        // of the clock, which is read at a random phase
   double lost = 0;                         // share of pairs that something disturbs so much that they are repeated
   bool continuous = true;                  // false where ties are certain
+  double slow_share = 0, slow_size = 0;    // a launch has a second speed
 };
 
 // quiet, each disturbance alone, and all of them.

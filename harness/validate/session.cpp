@@ -140,7 +140,8 @@ std::vector<Outcome> simulate(std::span<const Benchmark> benchmarks, const Simul
                               std::uint64_t seed) {
   Simulation simulation(benchmarks, session.cores, seed);
   std::vector<BenchmarkState> subjects = simulation.subjects();
-  const Policy policy{.tolerance = session.tolerance};
+  Policy policy{.tolerance = session.tolerance};
+  if (!session.unsure_blocks) policy.fail_on = {Shown::slower, Shown::failed};
   Random random(seed + 1);
   run_session(subjects, simulation, random, {.policy = policy, .time_limit_s = session.time_limit_s},
               {.will_recheck = [&](std::span<BenchmarkState* const> suspects) {

@@ -35,6 +35,7 @@ struct SimulatedSession {
   std::size_t cores =
       1;  // that measure at once, each its own pair; with a time limit, chance says which pairs are the last
   std::size_t least_pairs = 0;  // taken of each benchmark after its session, for other tools' rules
+  bool unsure_blocks = true;
 };
 std::vector<Outcome> simulate(std::span<const Benchmark> benchmarks, const SimulatedSession& session,
                               std::uint64_t seed);

@@ -11,6 +11,7 @@
 #include "harness/model/notices.h"
 #include "harness/support/error.h"
 #include "harness/text/unicode_normalization.h"
+#include "harness/versions/moved_benchmarks.h"
 
 namespace harness {
 namespace {
@@ -140,6 +141,22 @@ void unify_accents(const BenchmarksByKey& base, BenchmarksByKey& head) {
     node.key() = key;
     node.mapped().second.name = name;
     head.insert(std::move(node));
+  }
+}
+
+// Gives head's benchmarks the names that they have in base, if only their file has moved.
+void follow_moved_files(const BenchmarksByKey& base, BenchmarksByKey& head, const std::vector<Rename>& moved_files) {
+  for (const auto& [key, entry] : base) {
+    const auto& [lane, name, impl] = key;
+    if (head.contains(key)) continue;
+    for (const std::string& moved : names_after_move(name, moved_files)) {
+      if (base.contains({lane, moved, impl}) || !head.contains({lane, moved, impl})) continue;
+      auto node = head.extract({lane, moved, impl});
+      node.key() = key;
+      node.mapped().second.name = name;
+      head.insert(std::move(node));
+      break;
+    }
   }
 }
 
@@ -350,6 +367,7 @@ MatchedBenchmarks match(const std::vector<std::unique_ptr<Arm>>& base, const std
     add_counterparts(head, base_benchmarks, selection.renames, head_benchmarks);
     undo_renames(base_benchmarks, head_benchmarks, selection.renames, matched.findings);
     unify_accents(base_benchmarks, head_benchmarks);
+    follow_moved_files(base_benchmarks, head_benchmarks, selection.moved_files);
   } else {
     pair_two_benchmarks(base_benchmarks, head_benchmarks, selection.pair);
   }

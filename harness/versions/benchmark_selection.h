@@ -22,7 +22,8 @@ struct Selection {
   bool on_demand = false;  // also select benchmarks tagged "on-demand" that no filter or tag asks for
   bool own_only = false;   // leave competitors out
   std::vector<Rename> renames;
-  std::string pair = {};  // "old,new": two benchmarks that match() compares, ignoring the other settings
+  std::string pair = {};                 // "old,new": two benchmarks that match() compares, ignoring the other settings
+  std::vector<Rename> moved_files = {};  // Their benchmarks are compared, although the file is part of their names.
 };
 
 // A suite that failed to list its benchmarks.

@@ -11,6 +11,13 @@ Policy in_force(const Policy& policy, const Request& request) {
   if (request.measuring.time_limit_s) effective.budget_s = request.measuring.time_limit_s;
   if (!request.metrics.empty()) effective.metrics = request.metrics;
   effective.strict = effective.strict || request.strict;
+  // Other commands answer a question, so they measure until they know, and nothing is excused.
+  const bool is_gate = request.kind == SessionKind::gate;
+  if (request.fail_on || !is_gate) {
+    effective.fail_on = is_gate ? request.fail_on : std::nullopt;
+    for (Override& override : effective.overrides) override.fail_on.reset();
+  }
+  if (!is_gate) effective.trailers.clear();
   return effective;
 }
 

@@ -53,10 +53,14 @@ struct Request {
   bool resume = false;                       // continue the most recent matching comparison that was interrupted
   bool own_only = false;                     // leave competitors out
   std::vector<std::string> head_files = {};  // paths that base takes from head, such as new benchmarks; for refs
-  std::size_t versions = 1;  // number of requests that compare with this base; they share the error rate
-  std::string pair = {};     // "old,new": compare these two benchmarks of base; head is the same build
-  bool find_causes = false;  // profile the worst confirmed slowdowns, and report their causes as findings
-  bool fail_fast = false;    // stop measuring at the first confirmed slowdown
+  std::size_t versions = 1;            // number of requests that compare with this base; they share the error rate
+  std::string pair = {};               // "old,new": compare these two benchmarks of base; head is the same build
+  bool find_causes = false;            // profile the worst confirmed slowdowns, and report their causes as findings
+  bool fail_fast = false;              // stop measuring at the first confirmed slowdown
+  std::optional<FailOn> fail_on = {};  // overrides the policy, and its overrides
+  // If the real base doesn't build, `base` is one of its ancestors, and this commit still provides the policy.
+  std::string broken_base = {};
+  bool skips_broken_commits = false;  // head is then `base` with only the changes since `broken_base`
 };
 
 // Returns the policy with the request's overrides applied. A requested tolerance replaces all others, even those that

@@ -26,6 +26,7 @@
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
+#include "harness/versions/accepted_by_trailers.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/cache_in_project.h"
 #include "harness/versions/command_edits.h"
@@ -296,10 +297,12 @@ void name_uncommitted_changes(const Repository& repository, Tools& tools) {
 VersionPair from_refs(const Request& request, Repository repository, Tools& tools) {
   const auto say = [&](const std::string& line) { tools.listener.say(line); };
   const std::string project = find_project(".");
-  const Checkout head = repository.resolve(request.head.text);
+  Checkout head = repository.resolve(request.head.text);
   const DefaultBase chosen_base =
       request.base.text.empty() ? repository.default_base() : DefaultBase{request.base.text, ""};
   const Checkout base = repository.resolve(chosen_base.ref);
+  const Checkout real_base = request.broken_base.empty() ? base : repository.resolve(request.broken_base);
+  if (request.skips_broken_commits) head = repository.with_changes(base, real_base, head);
   if (const std::string settings = changed_settings_above_cache(repository, base, head); !settings.empty()) {
     Repository outside = with_cache_outside(repository, tools.store.path(), settings);
     say(
@@ -324,9 +327,15 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
   if (std::ranges::count(request.head_files, "bench.toml") > 0) take_commands(base_config, head_config);
   Policy head_policy = head_config.policy;
   head_policy.acknowledgements = acknowledgements_of(repository, head);
-  sides.policy = base_config.policy;
-  sides.policy.acknowledgements = acknowledgements_of(repository, base);
+  bool is_absent = false;
+  sides.policy = request.broken_base.empty() ? base_config.policy
+                                             : config_of(repository, real_base, head_config, is_absent).policy;
+  sides.policy.acknowledgements = acknowledgements_of(repository, real_base);
   sides.findings = gate::policy_edits(sides.policy, head_policy);
+  if (request.kind == SessionKind::gate) {
+    for (Finding& trailer : add_trailers(sides.policy, real_base.commit, head.commit))
+      sides.findings.push_back(std::move(trailer));
+  }
   if (!chosen_base.remark.empty()) sides.findings.push_back(notices::part_of_branch("", chosen_base.remark));
   sides.renames = head_config.renames;
   if (base_lacks_config) {
@@ -376,7 +385,8 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
         Exit::incomparable,
         fmt::format("base {} has no bench.toml{}, and does not build with the one of {}{}\n{}", base.label,
                     has_file ? " that measures anything" : "", head_lacks_config ? "the work tree" : "this change",
-                    first_commit.empty() ? "" : "; the first commit that has one is " + first_commit, error.what()));
+                    first_commit.empty() ? "" : "; the first commit that has one is " + first_commit, error.what()),
+        Setting::old_version);
   }
   sides.is_one_build = sides.base.build.key == sides.head.build.key;
   const bool is_checked_out = request.head.text.empty() || request.head.text == "HEAD";
@@ -390,6 +400,7 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
     sides.edited =
         EditedFunctions(repository.source_changes(base_to_build, head),
                         [&](const std::vector<std::string>& words) { return repository.sources_with(head, words); });
+    for (auto& [from, to] : repository.moved_files(base_to_build, head)) sides.moved_files.push_back({from, to});
     sides.added_benchmarks = added_benchmarks(repository.additions(base, head, benchmark_source_pathspecs()));
     for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
     for (const Language& language : all_languages()) {
@@ -473,6 +484,20 @@ VersionPair prepare_versions(const Request& request, Tools& tools) {
   return sides;
 }
 
+Policy policy_of_base(const Request& request, Tools& tools) try {
+  if (request.base.kind != Source::Kind::ref) return in_force({}, request);
+  Repository repository = repository_here(tools.store.path());
+  const Checkout base =
+      repository.resolve(request.base.text.empty() ? repository.default_base().ref : request.base.text);
+  bool is_absent = false;
+  const Config head_config = config_of(repository, repository.resolve(request.head.text),
+                                       read_config(find_project("."), WithoutSuites::accepted), is_absent);
+  return in_force(config_of(repository, base, head_config, is_absent).policy, request);
+} catch (const Error& error) {
+  if (error.is_interrupt()) throw;
+  return in_force({}, request);
+}
+
 Selection selection_of(const Request& request, const VersionPair& sides) {
   Selection selection;
   selection.on_demand = !request.pair.empty();
@@ -485,6 +510,7 @@ Selection selection_of(const Request& request, const VersionPair& sides) {
   std::erase(selection.tags, "");  // An empty tag selects all benchmarks.
   selection.own_only = request.own_only;
   selection.renames = sides.renames;
+  selection.moved_files = sides.moved_files;
   return selection;
 }
 

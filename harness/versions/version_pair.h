@@ -37,10 +37,14 @@ struct VersionPair {
   JudgedCommits commits = {};
   EditedFunctions edited = {};
   std::map<std::string, std::vector<std::string>> added_benchmarks = {};  // by file (unregistered_benchmarks.h)
+  std::vector<Rename> moved_files = {};                                   // paths from the repository's root
 };
 
 // Throws Error(usage) if a side doesn't exist, and Error(build) if it doesn't build.
 VersionPair prepare_versions(const Request& request, Tools& tools);
+
+// Returns the policy in force without building anything, or the default one if it can't be read.
+Policy policy_of_base(const Request& request, Tools& tools);
 
 struct Selection;
 // Returns the benchmarks that the request and the policy ask for.

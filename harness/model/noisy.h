@@ -1,0 +1,18 @@
+// Tells a benchmark that's unsure because of noise from one that's unsure because we couldn't judge it. Only the first
+// has a bound, and only the second always blocks a merge.
+#pragma once
+
+#include <cmath>
+
+#include "harness/model/model.h"
+
+namespace harness {
+
+inline bool is_too_noisy(const Verdict& v) {
+  constexpr std::int64_t first_look = 8;
+  const double tolerance = has_ratios(v.series.kind) ? std::log1p(v.tolerance) : 0;
+  const bool awaits_confirmation = v.lacks_pairs && v.lo && *v.lo > tolerance;
+  return v.verdict == VerdictKind::unsure && v.pairs >= first_look && v.hi && !awaits_confirmation;
+}
+
+}  // namespace harness

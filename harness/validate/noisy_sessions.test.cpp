@@ -1,0 +1,52 @@
+// Simulates gates in which noise doesn't block. They must still fail for a slowdown, and only for that.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdio>
+
+#include "harness/model/noisy.h"
+#include "harness/validate/session.h"
+
+namespace validate {
+namespace {
+
+const NoiseKind two_speeds = {.name = "two speeds", .slow_share = 0.5, .slow_size = 10};
+
+// Returns the fraction of sessions that are red. Each has five benchmarks, and the change affects one of them.
+double red_fraction(const NoiseKind& kind, double spread, double change, std::uint64_t sessions) {
+  std::vector<Benchmark> benchmarks(5, Benchmark{&kind, scale_of(kind, spread), 0});
+  benchmarks[0].change = change;
+  std::size_t red = 0;
+  for (std::uint64_t seed = 1; seed <= sessions; ++seed) {
+    red += std::ranges::any_of(simulate(benchmarks, {.unsure_blocks = false}, seed), [](const Outcome& outcome) {
+      const harness::Verdict& v = outcome.verdict;
+      return v.verdict == harness::VerdictKind::slower ||
+             (v.verdict == harness::VerdictKind::unsure && !is_too_noisy(v));
+    });
+  }
+  return double(red) / double(sessions);
+}
+
+TEST(NoisySessions, AreOnlyRedForASlowdown) {
+  double false_alarms = 0;
+  for (const NoiseKind* kind : {&noise_kind("quiet"), &two_speeds}) {
+    for (const double spread : {0.03, 0.1, 0.2}) false_alarms += red_fraction(*kind, spread, 0, 40) / 6;
+    EXPECT_GE(red_fraction(*kind, 0.03, 0.1, 40), 0.95) << kind->name;
+    EXPECT_GE(red_fraction(*kind, 0.2, 0.3, 40), 0.95) << kind->name;
+  }
+  EXPECT_LT(false_alarms, 0.005);
+}
+
+// Prints the table of docs/validation.md.
+TEST(NoisySessions, DISABLED_Table) {
+  for (const NoiseKind* kind : {&noise_kind("quiet"), &noise_kind("all of them"), &two_speeds}) {
+    for (const double spread : {0.01, 0.03, 0.1, 0.2}) {
+      std::printf("%s, noise %g: equal %g, +10 %% %g, +30 %% %g\n", std::string(kind->name).c_str(), spread,
+                  red_fraction(*kind, spread, 0, 1000), red_fraction(*kind, spread, 0.1, 300),
+                  red_fraction(*kind, spread, 0.3, 300));
+    }
+  }
+}
+
+}  // namespace
+}  // namespace validate
