@@ -83,7 +83,7 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
     }
     results.states.push_back({.measured = {.task = task,
                                            .wanted = first_look_of(task),
-.base_failure = are_controls ? "" : failure,
+                                           .base_failure = are_controls ? "" : failure,
                                            .pair_s = pair_s(task, calibration),
                                            .together = group_size,
                                            .cores = cores_of(task)},

@@ -85,7 +85,9 @@ bool is_in_both(const Verdict& v) {
   return v.verdict != VerdictKind::added && v.verdict != VerdictKind::missing && v.verdict != VerdictKind::incomparable;
 }
 
-bool has_failed_self_check(const ComparisonResult& result) { return result.session.conclusion.self_check == SelfCheck::failed; }
+bool has_failed_self_check(const ComparisonResult& result) {
+  return result.session.conclusion.self_check == SelfCheck::failed;
+}
 
 bool blocks_nothing(const Policy& policy) { return policy.fail_on && policy.fail_on->empty() && !policy.strict; }
 

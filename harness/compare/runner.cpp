@@ -394,7 +394,8 @@ gate::Evidence evidence_of(const BenchmarkState& state) {
   for (const PairedTask* each : {&task, &state.long_pairs, &state.fresh}) {
     if (!each->failure.empty() || each->base_failure.empty()) continue;
     const bool is_once = each->crashes[0] + each->crashes[1] <= 1;
-    add((is_once ? "the old version failed once: " : "it fails now and then, also in the old version: ") + each->base_failure);
+    add((is_once ? "the old version failed once: " : "it fails now and then, also in the old version: ") +
+        each->base_failure);
     break;
   }
   constexpr const char* unscaled = "it reports another amount of work, but wasn't edited, so its times aren't scaled";

@@ -16,6 +16,7 @@
 #include "harness/git/file_kinds.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
+#include "harness/pairing/predecessors.h"
 #include "harness/process/adapter.h"
 #include "harness/process/language.h"
 #include "harness/process/machine.h"
@@ -46,10 +47,19 @@ const Adapter* adapter_with_parts(const SuiteSpec& suite) {
   return adapter.part_of ? &adapter : nullptr;
 }
 
+void note_operation_time(const std::string& name, const Sample& sample, Footprint& footprint) {
+  if (sample.series.kind == MetricKind::time && !sample.values.empty())
+    footprint.operation_s.try_emplace(name, sample.values.back());
+}
+
 // Checks the results, because the tools behind these adapters exit with 0 even if a benchmark throws.
-bool has_all_results(const Adapter& adapter, const std::string& result_file, std::set<std::string> names) {
+bool has_all_results(const Adapter& adapter, const std::string& result_file, Footprint& footprint) {
+  std::set<std::string> names = footprint.benchmarks;
   try {
-    for (const Sample& sample : adapter.read({.answer = result_file}, {})) names.erase(sample.series.benchmark);
+    for (const Sample& sample : adapter.read({.answer = result_file}, {})) {
+      names.erase(sample.series.benchmark);
+      if (footprint.is_full) note_operation_time(sample.series.benchmark, sample, footprint);
+    }
   } catch (const std::runtime_error&) {
     return false;
   }
@@ -64,6 +74,7 @@ bool ran_or_skipped_all(const PreparedLaunch& prepared, const std::vector<Benchm
   const std::vector<Launch> launches = prepared.finish_each(outcome);
   for (std::size_t i = 0; i < launches.size(); ++i) {
     if (launches[i].skipped) footprint.skipped[benchmarks[i].suite_name] = launches[i].failure;
+    if (!launches[i].samples.empty()) note_operation_time(benchmarks[i].suite_name, launches[i].samples[0], footprint);
   }
   return std::ranges::all_of(launches, [](const Launch& launch) { return launch.failure.empty() || launch.skipped; });
 }
@@ -129,7 +140,7 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     command.output = Command::Keep::nothing;
   }
   WatchedRun run = watched_run(command, limit_s, watched);
-  if (adapter != nullptr && !has_all_results(*adapter, result_file, footprint.benchmarks)) run.has_succeeded = false;
+  if (adapter != nullptr && !has_all_results(*adapter, result_file, footprint)) run.has_succeeded = false;
   if (run.has_succeeded && is_long_run && prepared)
     run.has_succeeded = ran_or_skipped_all(*prepared, benchmarks, run, footprint);
   footprint.functions = whole_file(functions).value_or("");
@@ -425,8 +436,16 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
   if (length == TrialLength::full) spread_over_cores(runs, cores);
   const auto trace = [&](std::size_t run, std::size_t /*core*/) {
     const TraceRequest& request = runs[run];
-    return trace_benchmarks(request.trapped != nullptr ? *request.trapped : *request.arm, request.benchmarks,
-                            request.footprints->folders_, length, RecordedCalls::first);
+    Footprint footprint =
+        trace_benchmarks(request.trapped != nullptr ? *request.trapped : *request.arm, request.benchmarks,
+                         request.footprints->folders_, length, RecordedCalls::first);
+    // A benchmark that did next to nothing without the earlier ones proves nothing.
+    for (const Benchmark& benchmark : request.benchmarks) {
+      if (!needs_predecessors(*request.arm, benchmark, footprint.operation_s[benchmark.suite_name])) continue;
+      footprint.blind_spot = benchmark.name + " does other work after the earlier benchmarks of its suite";
+      footprint.has_failed |= request.trapped != nullptr;
+    }
+    return footprint;
   };
   const auto record_result = [&](const TraceRequest& request, Footprint footprint) {
     if (!footprint.has_failed && !footprint.has_timed_out) {

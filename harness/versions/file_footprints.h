@@ -44,6 +44,7 @@ struct Footprint {
   std::set<std::string> missing = {}, created = {};
   std::set<std::string> rewritten = {};             // the files in `read` that the process also wrote, or replaced
   std::map<std::string, std::string> skipped = {};  // the suite's reasons, by benchmark; only known after a full trial
+  std::map<std::string, double> operation_s = {};   // by benchmark, in a full trial; not stored
 };
 
 // The folders of a version. Only `root` is required.
