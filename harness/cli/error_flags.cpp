@@ -7,8 +7,12 @@ std::string with_flag(const harness::Error& error) {
   std::string text = error.what();
   switch (error.setting) {
     case Setting::none:
-    case Setting::old_version:
       return text;
+    case Setting::old_version:
+      if (error.exit != harness::Exit::incomparable) return text;
+      return text +
+             "\nTo let a gate pass without a base, add --fail-on slower,failed, or merge this line under [gate] in "
+             "bench.toml: fail_on = [\"slower\", \"failed\"]";
     case Setting::base:
       return text + "; give --base REF";
     case Setting::builds:

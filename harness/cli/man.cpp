@@ -20,7 +20,7 @@ struct ExitText {
 };
 // docs/commands.md has them from here (scripts/reference.py).
 constexpr ExitText exit_texts[] = {
-    {Exit::ok, "done; gate: nothing was shown to be slower, or somebody accepted it"},
+    {Exit::ok, "done; gate: nothing was shown to be slower, somebody accepted it, or fail_on only reports it"},
     {Exit::regression,
      "gate: a benchmark became slower; targets --check: a tier-1 target is "
      "missed; try: the idea was dropped"},

@@ -10,6 +10,7 @@
 #include "harness/gate/verdict.h"
 #include "harness/model/noisy.h"
 #include "harness/model/notices.h"
+#include "harness/model/review_notices.h"
 #include "harness/model/uncompared.h"
 #include "harness/text/headline.h"
 #include "harness/text/quantity.h"
@@ -29,7 +30,6 @@ constexpr Notice<std::string> shards_are_absent{
     {"parts"},
     Urgency::withholds};
 constexpr Notice<std::string> nothing_was_compared{"P418", "nothing was compared: {}", {"why"}, Urgency::urgent};
-constexpr Notice<std::string> noise_does_not_block{"W169", "{}", {"bound"}, Urgency::urgent};
 constexpr Notice<std::string, std::string> only_runs_since_release{"P407", "{}: {}", {"benchmark", "why"}};
 
 bool any_shown_as(const std::vector<Verdict>& verdicts, Shown status) {
@@ -170,7 +170,7 @@ ComparisonResult judge_alone(const MeasuredComparison& measured) {
     add_exits_of_verdicts(result, policy, is_trustworthy);
     const Exit worst = result.exits.front();
     if (const std::string noise = noise_text(verdicts); worst == Exit::ok && policy.fail_on && !noise.empty())
-      result.findings.push_back(noise_does_not_block("", noise));
+      result.findings.push_back(notices::noise_does_not_block("", noise));
     result.needs_fail_on = is_gate && !policy.fail_on && (worst == Exit::no_verdict || worst == Exit::incomparable) &&
                            measured.absent_shards.empty() && passes_with_usual_list(result, policy);
   }

@@ -43,9 +43,9 @@ def test_an_old_version_that_lacks_a_built_file_gives_no_verdict(theirs: Project
     assert result.json["headline"] == "No verdict: cost only runs in the new version"
 
 
-def test_an_old_version_that_fails_only_once_was_not_repaired(theirs: Project, tmp_path: Path) -> None:
+def test_an_old_version_that_fails_only_once_is_still_compared(theirs: Project, tmp_path: Path) -> None:
     once = f"grep -q '^TracerPid:.0$' /proc/$$/status && mkdir '{tmp_path}/failed' && exit 1\n"
     commit(theirs, {"cost.sh": once + "echo METRIC cost=100", "bench.toml": toml("sh cost.sh")})
     commit(theirs, {"cost.sh": "echo METRIC cost=300"})
     result = gate(theirs)
-    assert result.code == NO_VERDICT and "it worked the next time" in result.json["results"][0]["note"], result.out + result.err
+    assert result.code == 1 and "the old version failed once" in result.json["results"][0]["note"], result.out + result.err

@@ -16,7 +16,7 @@ constexpr double empty_operation_s = 5e-9;         // A loop around one call tak
 constexpr double brief_run_s = 0.001, max_brief_suite_s = 3;
 constexpr std::size_t max_predecessors = 50;
 
-using Times = std::map<std::string, double>;  // of one operation, by the suite's name for the benchmark
+using Times = std::map<std::string, double>;  // one operation's seconds, by the suite's name for the benchmark
 using SuiteKey = std::tuple<std::string, std::string, std::vector<std::string>>;
 
 // Trials and pairs ask about the same benchmarks, from several threads.

@@ -16,6 +16,7 @@
 #include "harness/gate/unsure.h"
 #include "harness/model/noisy.h"
 #include "harness/model/notices.h"
+#include "harness/model/review_notices.h"
 #include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
 #include "harness/screens/next_steps.h"
@@ -293,8 +294,9 @@ std::string as_text(const ComparisonResult& result, bool all_notes) {
   // One warning sums up the noisy benchmarks that don't block, so many of them needn't have rows.
   constexpr std::ptrdiff_t max_noisy_rows = 3;
   const auto is_only_noisy = [](const Verdict& v) { return is_too_noisy(v) && v.lo.value_or(0) <= 0 && *v.hi >= 0; };
-  const bool folds_noise = !all_notes && std::ranges::count(result.findings, "W169", &Finding::code) > 0 &&
-                           std::ranges::count_if(verdicts, is_only_noisy) > max_noisy_rows;
+  const bool folds_noise =
+      !all_notes && std::ranges::count(result.findings, notices::noise_does_not_block.code, &Finding::code) > 0 &&
+      std::ranges::count_if(verdicts, is_only_noisy) > max_noisy_rows;
   for (const VerdictGroup& group : grouped_by_cause(verdicts)) {
     const Verdict& v = *group.first;
     if (runs_unchanged_code(v) || folded.includes(v) || (folds_noise && is_only_noisy(v))) continue;

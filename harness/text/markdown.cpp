@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "harness/model/review_notices.h"
 #include "harness/model/uncompared.h"
 #include "harness/text/allocation_text.h"
 #include "harness/text/bidi_control.h"
@@ -220,8 +221,7 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
   shown.has_lanes = lanes.size() > 1;
   std::vector<Finding> first, urgent, others;
   for (const Finding& f : page.findings) {
-    // A reviewer has to see what the author has accepted, and what only noise has left open.
-    const bool comes_first = f.code == "P419" || f.code == "W169";
+    const bool comes_first = f.code == notices::trailer_accepts.code || f.code == notices::noise_does_not_block.code;
     if (!cause_in(f)) (comes_first ? first : f.urgency == Urgency::note ? others : urgent).push_back(f);
   }
   const std::string next = commands(page), end = details_end(page);

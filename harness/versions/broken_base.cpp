@@ -50,10 +50,7 @@ VersionPair prepare_with_working_base(Request& request, Tools& tools) {
       if (error.setting != Setting::old_version) throw;
     }
   }
-  throw Error(Exit::incomparable,
-              fmt::format("neither base {} nor its last ancestors build\n{}\nTo let a repair pass, add --fail-on "
-                          "slower,failed, or this line under [gate] in bench.toml: fail_on = [\"slower\", \"failed\"]",
-                          base, failure),
+  throw Error(Exit::incomparable, fmt::format("neither base {} nor its last ancestors build\n{}", base, failure),
               Setting::old_version);
 }
 

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t max_searched_length = 400;  // std::regex recurses for every character.
 
-std::string joined_lines(const SourceLines& lines, std::size_t begin = 0, std::size_t end = std::string::npos) {
+std::string joined_lines(const OutlinedLines& lines, std::size_t begin = 0, std::size_t end = std::string::npos) {
   std::string text;
   for (std::size_t i = begin; i < std::min(end, lines.size()); ++i) text += lines[i] + '\n';
   return text;
@@ -38,7 +38,7 @@ bool runs_at_startup(const std::string& text) {
 }
 
 // Removes the blocks that `is_chosen` accepts, and returns their text.
-std::string erase_blocks(SourceLines& lines, const std::function<bool(const SourceBlock&)>& is_chosen) {
+std::string erase_blocks(OutlinedLines& lines, const std::function<bool(const SourceBlock&)>& is_chosen) {
   std::string erased;
   for (std::size_t at = 0; at < lines.size();) {
     const SourceBlock block = block_at(lines, at);
@@ -55,7 +55,7 @@ std::string erase_blocks(SourceLines& lines, const std::function<bool(const Sour
 // Removes the unit tests whose edits can't affect a benchmark, and returns their text. In Go, Rust and Java, that's all
 // of them. Elsewhere, a test may be a benchmark by way of a fixture, so it only goes if the change deletes it. Added
 // tests stay, because they explain the helpers that come with them.
-std::string erase_unit_tests(SourceLines& lines, bool is_old_version, const std::string& other_text) {
+std::string erase_unit_tests(OutlinedLines& lines, bool is_old_version, const std::string& other_text) {
   static const std::regex never_timed(R"((\*testing\.[TF]\)|#\[test\]|@Test\b))");
   static const std::regex signature(R"(^\s*(.*(?:def|func|fn|mod) \w+|[^{]*))");
   return erase_blocks(lines, [&](const SourceBlock& block) {
@@ -69,7 +69,7 @@ std::string erase_unit_tests(SourceLines& lines, bool is_old_version, const std:
 }
 
 // Removes the plain functions that only `tests` called, if the new version has dropped them, too.
-void erase_helpers_of(const std::string& tests, SourceLines& lines, const std::string& new_text) {
+void erase_helpers_of(const std::string& tests, OutlinedLines& lines, const std::string& new_text) {
   static const std::regex function(R"(^(?:func|def|fn|function) (\w+))");
   erase_blocks(lines, [&](const SourceBlock& block) {
     const std::string name = captured_name(lines[block.begin], function);
@@ -80,17 +80,17 @@ void erase_helpers_of(const std::string& tests, SourceLines& lines, const std::s
 }
 
 // A path is one word, so that a longer path isn't mistaken for an addition.
-SourceLines words_of_import(std::string statement) {
+OutlinedLines words_of_import(std::string statement) {
   std::ranges::replace_if(
       statement, [](char c) { return std::string_view("(){},;").find(c) != std::string_view::npos; }, ' ');
-  SourceLines words;
+  OutlinedLines words;
   std::istringstream stream(statement);
   for (std::string word; stream >> word;) words.push_back(word);
   return words;
 }
 
 // Whether `longer` only adds names to `shorter`. "SMALL as DATA" doesn't add to "DATA": it replaces it.
-bool extends_import(const SourceLines& longer, const SourceLines& shorter) {
+bool extends_import(const OutlinedLines& longer, const OutlinedLines& shorter) {
   auto next = shorter.begin();
   bool follows_added_as = false;
   for (const std::string& word : longer) {
@@ -102,21 +102,21 @@ bool extends_import(const SourceLines& longer, const SourceLines& shorter) {
   return next == shorter.end();
 }
 
-bool has_all_imports(const SourceLines& all, const SourceLines& wanted) {
+bool has_all_imports(const OutlinedLines& all, const OutlinedLines& wanted) {
   return std::ranges::all_of(wanted, [&](const std::string& statement) {
-    const SourceLines words = words_of_import(statement);
+    const OutlinedLines words = words_of_import(statement);
     return std::ranges::any_of(all,
                                [&](const std::string& other) { return extends_import(words_of_import(other), words); });
   });
 }
 
 // Go imports a package by the name _ only for its side effects.
-std::ptrdiff_t count_blank_imports(const SourceLines& imports) {
+std::ptrdiff_t count_blank_imports(const OutlinedLines& imports) {
   return std::ranges::count(words_of_import(joined_lines(imports)), "_");
 }
 
 // Whether the line defines a number, such as the size of an input, that only benchmarks use.
-bool is_constant_of_benchmarks(const SourceLines& lines, std::size_t at) {
+bool is_constant_of_benchmarks(const OutlinedLines& lines, std::size_t at) {
   static const std::regex definition(R"(^[^(=]*?(\w+)(\s*:[^=]+)?\s*=\s*[\[{(]?\d)");
   const std::string name = at < lines.size() ? captured_name(lines[at], definition) : "";
   if (name.empty()) return false;
@@ -131,10 +131,10 @@ bool is_constant_of_benchmarks(const SourceLines& lines, std::size_t at) {
 
 struct Hunk {
   std::size_t first = 0;  // the first removed line, from 0, or else the line after which lines are added
-  SourceLines removed = {}, added = {};
+  OutlinedLines removed = {}, added = {};
 };
 
-std::vector<Hunk> hunks_between(const SourceLines& before, const SourceLines& after) {
+std::vector<Hunk> hunks_between(const OutlinedLines& before, const OutlinedLines& after) {
   if (before == after) return {};
   const TemporaryFolder folder;
   std::ofstream(folder.path + "/old") << joined_lines(before);
@@ -156,13 +156,13 @@ std::vector<Hunk> hunks_between(const SourceLines& before, const SourceLines& af
 }
 
 // Returns the first line of the existing benchmark into which a hunk inserts its lines, or "".
-std::string benchmark_around_insertion(SourceLines lines, const Hunk& hunk) {
+std::string benchmark_around_insertion(OutlinedLines lines, const Hunk& hunk) {
   lines.resize(std::min(hunk.first + 1, lines.size()));
   lines.push_back(hunk.added[0].substr(0, hunk.added[0].find_first_not_of(" \t")) + "statement");
   return enclosing_benchmark(lines, lines.size() - 1);
 }
 
-bool only_adds_benchmarks_or_tests(const Hunk& hunk, const SourceLines& lines) {
+bool only_adds_benchmarks_or_tests(const Hunk& hunk, const OutlinedLines& lines) {
   static const std::regex assignment(R"(^(\w+)\s*[-+*/]?=)");
   const auto affects_others = [&](const std::string& line) {
     const std::string name = captured_name(line, assignment);

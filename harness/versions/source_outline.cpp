@@ -24,13 +24,13 @@ bool is_annotation_line(const std::string& line) {
          !line.ends_with(';');
 }
 
-SourceLines lines_with_code(const std::string& path, const std::string& text) {
+OutlinedLines lines_with_code(const std::string& path, const std::string& text) {
   static const std::set<std::string> scripts = {".R",  ".awk", ".bash", ".jl", ".jq",
                                                 ".pl", ".py",  ".pyx",  ".rb", ".sh"};
   static const std::regex directive(R"(^\s*(#!|//(go:|line |export |#| *\+build|/ *<)))");
   const bool is_script = scripts.contains(std::filesystem::path(path).extension());
   const bool has_code_in_comments = text.find("import \"C\"") != std::string::npos;
-  SourceLines lines;
+  OutlinedLines lines;
   std::istringstream stream(text);
   bool is_in_comment = false;
   for (std::string line; std::getline(stream, line);) {
@@ -51,7 +51,7 @@ SourceLines lines_with_code(const std::string& path, const std::string& text) {
 
 SourceOutline outline_of(const std::string& path, const std::string& text) {
   static const std::regex import(R"(^\s*(#\s*include\b|import\s|from \S+ import|use \w|criterion_group!))");
-  const SourceLines lines = lines_with_code(path, text);
+  const OutlinedLines lines = lines_with_code(path, text);
   SourceOutline outline;
   for (std::size_t at = 0; at < lines.size();) {
     if (!line_matches(lines[at], import)) {
@@ -71,7 +71,7 @@ SourceOutline outline_of(const std::string& path, const std::string& text) {
   return outline;
 }
 
-SourceBlock block_at(const SourceLines& lines, std::size_t begin) {
+SourceBlock block_at(const OutlinedLines& lines, std::size_t begin) {
   SourceBlock block{begin, begin, 0};
   while (block.head + 1 < lines.size() && is_annotation_line(lines[block.head])) ++block.head;
   const std::size_t depth = indentation_of(lines[block.head]);
@@ -102,7 +102,7 @@ bool begins_test(const std::string& line) {
   return line_matches(line, pattern);
 }
 
-std::string enclosing_benchmark(const SourceLines& lines, std::size_t at) {
+std::string enclosing_benchmark(const OutlinedLines& lines, std::size_t at) {
   while (at + 1 < lines.size() && is_annotation_line(lines[at])) ++at;
   std::string outermost;
   std::size_t depth = std::string::npos;

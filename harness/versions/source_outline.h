@@ -8,12 +8,12 @@
 
 namespace harness {
 
-using SourceLines = std::vector<std::string>;
+using OutlinedLines = std::vector<std::string>;
 
 // Neither part has comments or empty lines. A directive that looks like a comment, such as //go:embed, is code.
 struct SourceOutline {
-  SourceLines imports = {};  // one entry for each statement, including criterion's lists of benchmarks
-  SourceLines code = {};
+  OutlinedLines imports = {};  // one entry for each statement, including criterion's lists of benchmarks
+  OutlinedLines code = {};
 };
 SourceOutline outline_of(const std::string& path, const std::string& text);
 
@@ -21,7 +21,7 @@ SourceOutline outline_of(const std::string& path, const std::string& text);
 struct SourceBlock {
   std::size_t begin = 0, head = 0, end = 0;  // `head` is the first line after the annotations.
 };
-SourceBlock block_at(const SourceLines& lines, std::size_t begin);
+SourceBlock block_at(const OutlinedLines& lines, std::size_t begin);
 
 // Whether the line begins a benchmark in a way that ordinary code doesn't resemble.
 bool declares_benchmark(const std::string& line);
@@ -30,7 +30,7 @@ bool begins_benchmark(const std::string& line);
 bool begins_test(const std::string& line);
 
 // Returns the first line of the outermost benchmark that contains this line, or "".
-std::string enclosing_benchmark(const SourceLines& lines, std::size_t at);
+std::string enclosing_benchmark(const OutlinedLines& lines, std::size_t at);
 
 bool contains_word(const std::string& text, const std::string& word);
 
