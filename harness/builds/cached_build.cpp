@@ -38,8 +38,7 @@ bool CachedBuild::may_be_stale(const Manifest& other) const {
     const auto& [path, entry] = file;
     const auto twin = other.find(path);
     return !entry.is_tracked && entry.type == ManifestEntry::Type::file && entry.changed_ns < process_start.count() &&
-           twin != other.end() && twin->second.hash != entry.hash &&
-           (path.ends_with(".o") || path.ends_with(".rlib") || !is_intermediate_output(path, entry));
+           twin != other.end() && twin->second.hash != entry.hash && !is_bookkeeping(path, entry);
   });
 }
 

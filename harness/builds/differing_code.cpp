@@ -10,6 +10,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
+bool is_object_or_archive(const std::string& path) {
+  return path.ends_with(".o") || path.ends_with(".a") || path.ends_with(".rlib");
+}
+
 // An archive, such as a jar, has the time of its build.
 bool is_equal_for_its_language(const std::string& path, const fs::path& first_root, const fs::path& second_root) {
   return std::ranges::any_of(all_languages(), [&](const Language& language) {
@@ -22,13 +26,14 @@ bool is_equal_for_its_language(const std::string& path, const fs::path& first_ro
 
 }  // namespace
 
-bool is_intermediate_output(const std::string& path, const ManifestEntry& entry) {
-  static const std::set<std::string> endings = {".a", ".d", ".gch", ".log", ".o", ".pch", ".rlib", ".rmeta"};
+bool is_bookkeeping(const std::string& path, const ManifestEntry& entry) {
+  static const std::set<std::string> endings = {".d", ".gch", ".log", ".pch", ".rmeta"};
   static const std::set<std::string> names = {".fingerprint", ".gradle",       ".modules.yaml", ".ninja_deps",
                                               ".ninja_log",   "CMakeFiles",    "__pycache__",   ".rustc_info.json",
                                               "incremental",  "meson-info",    "meson-logs",    "meson-private",
                                               "maven-status", "maven-archiver"};
   if (entry.type == ManifestEntry::Type::folder) return true;
+  if (is_object_or_archive(path) && path.find("incremental/") == std::string::npos) return false;
   const fs::path file = path;
   return !entry.is_tracked &&
          (endings.contains(file.extension()) || std::any_of(file.begin(), file.end(), [](const fs::path& part) {
@@ -40,7 +45,9 @@ std::set<std::string> differing_code(const fs::path& first_root, const Manifest&
                                      const Manifest& second) {
   std::set<std::string> paths = differing_paths(first, second);
   std::erase_if(paths, [&](const std::string& path) {
-    return is_intermediate_output(path, (first.contains(path) ? first : second).at(path)) ||
+    // An incremental build may still have the objects of other commits.
+    if (is_object_or_archive(path) && !second.contains(path)) return true;
+    return is_bookkeeping(path, (first.contains(path) ? first : second).at(path)) ||
            is_equal_for_its_language(path, first_root, second_root);
   });
   return paths;

@@ -9,10 +9,10 @@
 
 namespace harness {
 
-// Whether only build tools read this output, or it only affects a benchmark through another output.
-bool is_intermediate_output(const std::string& path, const ManifestEntry& entry);
+// Whether only build tools read this output, such as a log or a list of dependencies.
+bool is_bookkeeping(const std::string& path, const ManifestEntry& entry);
 
-// Returns the files that differ between two builds, apart from intermediate outputs.
+// Returns the files that differ between two builds, apart from bookkeeping. The second build has to be a clean one.
 std::set<std::string> differing_code(const std::filesystem::path& first_root, const Manifest& first,
                                      const std::filesystem::path& second_root, const Manifest& second);
 

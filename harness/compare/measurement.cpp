@@ -33,6 +33,7 @@
 #include "harness/versions/likely_renames.h"
 #include "harness/versions/listed_versions.h"
 #include "harness/versions/missing_data.h"
+#include "harness/versions/stale_builds.h"
 #include "harness/versions/unregistered_benchmarks.h"
 
 namespace harness {
@@ -312,14 +313,15 @@ class Measurement {
     skip_empty_benchmarks(evidence_, selected_, policy_);
     locate(evidence_, listed_.head_arms, sides_.renames);
     measuring_s_ = seconds_since(launcher_, measuring_start_);
+    const std::vector<Verdict> verdicts = decide_each();
+    if (request_.kind == SessionKind::gate || !options_.history_role.empty())
+      rule_out_stale_builds(sides_, verdicts, tools_.listener);
     notes_.add(run_late_checks({sides_, listed_.base_arms, listed_.head_arms, selected_, is_timed_ ? tasks_ : selected_,
                                 evidence_, policy_, max_cores_},
                                tools_));
     check_repairs(evidence_, selected_, sides_);
     if (!is_whole_) return;
-    const bool has_slowdown = std::ranges::any_of(evidence_, [&](const gate::Evidence& one) {
-      return gate::decide(one, policy_, today()).verdict == VerdictKind::slower;
-    });
+    const bool has_slowdown = std::ranges::any_of(verdicts, [](auto& v) { return v.verdict == VerdictKind::slower; });
     if (is_timed_ && options_.rule == nullptr && !has_slowdown) {
       const double limit_s = std::max(10.0, std::min(measuring_s_, limit_->left_s()));
       for (const Finding& note : find_untimed_functions(sides_, impact_, tasks_, launcher_, limit_s))
@@ -328,9 +330,14 @@ class Measurement {
     changed_files_ = account_for_changes(sides_.base, sides_.head, selected_, tasks_);
   }
 
-  MeasuredComparison judge_benchmarks(const PlannedComparison& planned) {
+  std::vector<Verdict> decide_each() const {
     std::vector<Verdict> verdicts;
     for (const gate::Evidence& evidence : evidence_) verdicts.push_back(gate::decide(evidence, policy_, today()));
+    return verdicts;
+  }
+
+  MeasuredComparison judge_benchmarks(const PlannedComparison& planned) {
+    std::vector<Verdict> verdicts = decide_each();
     if (paired_.interruption) {
       mark_as_stopped(verdicts, "at a signal");
       for (const Cause& cause : paired_.causes) notes_.add(finding_of(cause));

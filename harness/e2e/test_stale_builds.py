@@ -59,4 +59,4 @@ def test_a_history_does_not_blame_a_commit_for_an_upgraded_generator(project: An
             result = project.call("backfill", f"{first}..HEAD")
             assert result.code == 0, result.err
     assert "out of date" in result.err and "slower" not in result.out
-    assert project.call("regressions", "--json").json["regressions"] == []
+    assert project.call("regressions", "--json").json["results"] == []

@@ -15,7 +15,7 @@ namespace {
 bool shows_difference(const Verdict& verdict) {
   if (verdict.verdict == VerdictKind::slower || verdict.verdict == VerdictKind::faster) return true;
   if (verdict.unmeasured == Unmeasured::failed_in_both) return false;
-  if (verdict.verdict == VerdictKind::failed || !verdict.base_failure.empty()) return true;
+  if (verdict.verdict == VerdictKind::failed || verdict.unmeasured == Unmeasured::failed) return true;
   // The points of a history are never confirmed, so a step there is only unsure.
   return verdict.verdict == VerdictKind::unsure && verdict.lo.value_or(0) * verdict.hi.value_or(0) > 0 &&
          std::abs(verdict.change.value_or(0)) > verdict.tolerance / 2;
