@@ -554,7 +554,7 @@ void build_and_keep(Repository& repository, const BuildOrder& order,
 std::set<std::string> rebuild_and_compare(Repository& repository, const BuildOrder& order,
                                           const std::function<void(const std::string&)>& say) {
   const FileLock alone(repository.lock_file(), "is building commits of this project", say);
-  say("rebuilding " + order.checkout.label + " from scratch, to rule out the cache as the cause");
+  say("checking the cached build of " + order.checkout.label + " against a clean one, to rule out the cache");
   Job job = begin_job(repository, order, say);
   job.previous.clear();
   job.may_reuse_outputs = false;

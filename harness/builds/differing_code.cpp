@@ -27,17 +27,19 @@ bool is_equal_for_its_language(const std::string& path, const fs::path& first_ro
 }  // namespace
 
 bool is_bookkeeping(const std::string& path, const ManifestEntry& entry) {
-  static const std::set<std::string> endings = {".d", ".gch", ".log", ".pch", ".rmeta"};
-  static const std::set<std::string> names = {".fingerprint", ".gradle",       ".modules.yaml", ".ninja_deps",
-                                              ".ninja_log",   "CMakeFiles",    "__pycache__",   ".rustc_info.json",
-                                              "incremental",  "meson-info",    "meson-logs",    "meson-private",
-                                              "maven-status", "maven-archiver"};
+  static const std::set<std::string> endings = {".cmake", ".d",   ".gch",   ".log",
+                                                ".ninja", ".pch", ".rmeta", ".tsbuildinfo"};
+  static const std::set<std::string> names = {".fingerprint", ".gradle",          ".modules.yaml",    ".ninja_deps",
+                                              ".ninja_log",   ".rustc_info.json", "CMakeCache.txt",   "CMakeFiles",
+                                              "__pycache__",  "incremental",      "install-state.gz", "maven-archiver",
+                                              "maven-status", "meson-info",       "meson-logs",       "meson-private"};
   if (entry.type == ManifestEntry::Type::folder) return true;
   if (is_object_or_archive(path) && path.find("incremental/") == std::string::npos) return false;
   const fs::path file = path;
   return !entry.is_tracked &&
          (endings.contains(file.extension()) || std::any_of(file.begin(), file.end(), [](const fs::path& part) {
-            return names.contains(part) || part.extension() == ".dist-info";
+            return names.contains(part) || part.extension() == ".dist-info" ||
+                   part.string().starts_with(".pnpm-workspace-state");
           }));
 }
 

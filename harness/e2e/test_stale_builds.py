@@ -5,7 +5,7 @@ import pytest
 import scripted
 from test_complete_versions import commit, gate, install, metric_project
 
-REBUILDING = "from scratch"
+REBUILDING = "against a clean one"
 
 
 @pytest.mark.parametrize("upgraded", [300, 30], ids=["slower", "faster"])

@@ -122,7 +122,7 @@ std::string why_unsettled(const ComparisonResult& result) {
   if (result.session.conclusion.self_check == SelfCheck::failed) return "the machine was too disturbed";
   for (const Verdict& verdict : result.verdicts) {
     if (verdict.unmeasured == Unmeasured::no_time || verdict.lacks_pairs)
-      return fmt::format("time ran out before {} was compared (allow more with --budget)", verdict.series.benchmark);
+      return fmt::format("time ran out before {} was compared", verdict.series.benchmark);
     if (verdict.verdict == VerdictKind::failed && verdict.base_failure.empty())
       return verdict.series.benchmark + " failed";
   }

@@ -14,7 +14,7 @@
 #include "harness/support/whole_file.h"
 #include "harness/versions/benchmark_files.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/placeholder_files.h"
+#include "harness/versions/pointer_files.h"
 
 namespace harness {
 namespace {
@@ -177,11 +177,11 @@ void refuse_missing_data(const VersionPair& sides, const std::vector<std::unique
   if (!has_trials(sides)) return;
   const LocalFiles local(*sides.head.footprints);
   for (const auto& [version, arms] : {std::pair(&sides.head, &head_arms), std::pair(&sides.base, &base_arms)}) {
-    const PlaceholderFiles placeholders(*version->footprints);
+    const PointerFiles pointers(*version->footprints);
     for (const std::unique_ptr<Arm>& arm : *arms) {
       for (const Footprint* footprint : version->footprints->all_of(*arm)) {
         refuse_if_missed(*footprint, version->footprints->folders().root, arm->suite, local);
-        placeholders.refuse_if_read(*footprint, arm->suite.name);
+        pointers.refuse_if_read(*footprint, arm->suite.name);
       }
     }
   }
@@ -191,13 +191,13 @@ void refuse_missing_data_of_listings(const VersionPair& sides) {
   if (!has_trials(sides)) return;
   const Footprints& head = *sides.head.footprints;
   const LocalFiles local(head);
-  const PlaceholderFiles placeholders(head);
-  if (!local.may_have_data() && placeholders.empty()) return;
+  const PointerFiles pointers(head);
+  if (!local.may_have_data() && pointers.empty()) return;
   for (const SuiteSpec& suite : sides.head.suites) {
     if (is_whole_program(suite.kind) || suite.kind == SuiteKind::server) continue;  // bench.toml lists these.
     const Footprint listing = head.of_listing(suite);
     refuse_if_missed(listing, head.folders().root, suite, local);
-    placeholders.refuse_if_read(listing, suite.name);
+    pointers.refuse_if_read(listing, suite.name);
   }
 }
 

@@ -1,5 +1,5 @@
-// What the clock and the tracer of trials (opened_files.cpp) agree on, so that a traced benchmark does as much work as
-// an untraced one.
+// The clock and the tracer of trials (opened_files.cpp) share these constants, so that a traced benchmark does as much
+// work as an untraced one.
 #pragma once
 
 namespace fair_clock {
