@@ -122,7 +122,7 @@ ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools,
   const auto sum_up = [&](std::span<const MeasuredComparison> measured) {
     return options.shard.of > 1 ? shard_result(measured, options.shard) : conclude(measured);
   };
-  OpenSessions sessions;  // After an error they all stay partial, so that --resume finds them.
+  OpenSessions sessions;  // After an error they all stay partial, so that the gate can be resumed.
   try {
     const std::vector<MeasuredComparison> measured = measure_plan(plan, tools, options, sessions);
     ComparisonResult result = sum_up(measured);

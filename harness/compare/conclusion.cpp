@@ -26,7 +26,7 @@ constexpr double busy_machine_cpu_fraction = 0.25;
 
 constexpr Notice<std::string> shards_are_absent{
     "P410",
-    "there's no result of part {}; measure it with --shard, merge its database, and join again",
+    "there's no result of part {}; measure it, merge its database, and join again",
     {"parts"},
     Urgency::withholds};
 constexpr Notice<std::string> nothing_was_compared{"P418", "nothing was compared: {}", {"why"}, Urgency::urgent};

@@ -158,7 +158,7 @@ std::vector<PlannedComparison> plan_comparisons(PlannedComparison as_committed, 
 void apply_edits(MatchedBenchmarks& matched, const EditedBenchmarks& edited, const VersionPair& sides) {
   for (Task& task : matched.tasks) {
     const bool differs = !edited.own_files_reason.empty() && edited.files.contains(task.base.name);
-    // Only commits show which files differ, and `ab --pair` compares two different benchmarks.
+    // Only commits show which files differ, and a request may compare two different benchmarks.
     task.has_equal_files = sides.head.footprints && task.base.suite_name == task.head.suite_name && !differs;
   }
   if (!edited.unmatched) return;

@@ -5,7 +5,7 @@ import pytest
 import scripted
 from test_complete_versions import commit, gate, install, metric_project
 
-REBUILDING = "from scratch"
+REBUILDING = "against a clean one"
 
 
 @pytest.mark.parametrize("upgraded", [300, 30], ids=["slower", "faster"])
@@ -59,4 +59,4 @@ def test_a_history_does_not_blame_a_commit_for_an_upgraded_generator(project: An
             result = project.call("backfill", f"{first}..HEAD")
             assert result.code == 0, result.err
     assert "out of date" in result.err and "slower" not in result.out
-    assert project.call("regressions", "--json").json["regressions"] == []
+    assert project.call("regressions", "--json").json["results"] == []
