@@ -33,6 +33,8 @@ std::vector<PlannedComparison> build_and_plan(const Request& asked, Tools& tools
     const PlannedComparison since{release->request, release->sides, release->request.base.text, {}, release->problem};
     std::ranges::move(plan_comparisons(since, tools), std::back_inserter(plan));
     return plan;
+  } catch (const NeedsIsolation&) {
+    throw;
   } catch (const Error& error) {
     const bool is_whole_gate = asked.kind == SessionKind::gate && options.shard.of == 1 && !error.is_interrupt();
     const Policy policy = is_whole_gate ? policy_of_base(asked, tools) : Policy();

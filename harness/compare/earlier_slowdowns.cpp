@@ -11,7 +11,7 @@ void accept_earlier_slowdowns(std::span<Verdict> verdicts, const Request& reques
   for (const Verdict& v : verdicts) {
     if (shown_as(v) == Shown::slower) patterns.push_back("is:" + v.series.benchmark);
   }
-  if (request.broken_base.empty() || patterns.empty()) return;
+  if (request.broken_base.empty() || request.skips_broken_commits || patterns.empty()) return;
   Request alone = request;
   alone.kind = SessionKind::ab;
   alone.measuring.filter = Filter(patterns);

@@ -32,6 +32,7 @@ def test_a_broken_base_is_replaced_and_only_the_change_is_blamed(theirs, between
 
 
 def test_without_an_ancestor_that_builds_nothing_is_compared(theirs):
+    theirs.git("checkout", "-q", "--orphan", "broken")
     commit(theirs, {"cost.sh": "if", "bench.toml": BUILT})
     commit(theirs, {"cost.sh": program(100)})
     result = gate(theirs)

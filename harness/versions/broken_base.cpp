@@ -38,12 +38,12 @@ VersionPair prepare_with_working_base(Request& request, Tools& tools) {
   const std::string base = short_commit(request.broken_base);
   for (int steps = 1; steps <= max_ancestors; ++steps) {
     Request earlier = request;
-    earlier.base.text = named_commit(".", fmt::format("{}~{}", request.broken_base, steps)).id;
+    earlier.base.text = short_commit(named_commit(".", fmt::format("{}~{}", request.broken_base, steps)).id);
     if (earlier.base.text.empty()) break;
-    tools.listener.say(fmt::format("note: base {} doesn't build; trying {}", base, short_commit(earlier.base.text)));
+    tools.listener.say(fmt::format("note: base {} doesn't build; trying {}", base, earlier.base.text));
     try {
       VersionPair sides = prepare_versions(earlier, tools);
-      sides.findings.push_back(base_was_replaced("", base, short_commit(earlier.base.text)));
+      sides.findings.push_back(base_was_replaced("", base, earlier.base.text));
       request = earlier;
       return sides;
     } catch (const Error& error) {
