@@ -2,9 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <iterator>
-
 #include "harness/compare/measurement.h"
 #include "harness/compare/regression_tracker.h"
 #include "harness/compare/release_comparison.h"
@@ -28,7 +25,7 @@ std::vector<PlannedComparison> build_and_plan(const Request& request, Tools& too
     std::vector<PlannedComparison> plan = plan_comparisons({request, std::move(sides)}, tools);
     if (!release) return plan;
     const PlannedComparison since{release->request, release->sides, release->request.base.text, {}, release->problem};
-    std::ranges::move(plan_comparisons(since, tools), std::back_inserter(plan));
+    for (PlannedComparison& comparison : plan_comparisons(since, tools)) plan.push_back(std::move(comparison));
     return plan;
   } catch (const Error& error) {
     store_failed_gate(tools.store, {.kind = request.kind, .parent = {}, .base = {}, .head = {}}, error);
@@ -105,7 +102,7 @@ ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools,
   const auto sum_up = [&](std::span<const MeasuredComparison> measured) {
     return options.shard.of > 1 ? shard_result(measured, options.shard) : conclude(measured);
   };
-  OpenSessions sessions;  // After an error they all stay partial, so that --resume finds them.
+  OpenSessions sessions;  // After an error they all stay partial, so that the gate can be resumed.
   try {
     const std::vector<MeasuredComparison> measured = measure_plan(plan, tools, options, sessions);
     ComparisonResult result = sum_up(measured);
@@ -115,7 +112,8 @@ ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools,
     if (options.then && options.shard.of == 1) result.session.conclusion = conclusion_of(result);
     for (std::size_t i = 0; i < measured.size(); ++i) {
       if (measured[i].problem) {
-        store_error(*measured[i].problem, tools.store, std::exchange(sessions[i], nullptr).get());
+        store_error(*measured[i].problem, tools.store, sessions[i].get());
+        sessions[i].reset();
       } else {
         store_result(sessions[i]->id() == result.session.id ? result : sum_up({&measured[i], 1}), tools.store);
       }

@@ -71,7 +71,7 @@ class RandomGate {
       version->suites = {{.name = "suite", .command = {name}, .long_run_s = 0}};
     }
     for (const auto& [name, times] : launcher.benchmarks) {
-      const std::string old = name + " " + key, now = name + " new";
+      const std::string old = fmt::format("{} {}", name, key), now = name + " new";
       const std::size_t fate = below(30);
       if (fate == 0) launcher.broken[old] = "it crashed";
       if (fate == 1) launcher.skipped.insert(old);
@@ -182,7 +182,7 @@ TEST_F(GatePaths, GiveNoVerdictIfTimeRunsOutBeforeASlowdownIsConfirmed) {
   }
   EXPECT_EQ(conclude({&measured, 1}).exits, std::vector{Exit::no_verdict});
 
-  for (const std::size_t number : {1, 2}) {
+  for (std::size_t number = 1; number <= 2; ++number) {
     const VersionPair sides = sides_of("suite", "");
     OpenSession shard(
         *store_,

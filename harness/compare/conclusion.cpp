@@ -23,7 +23,7 @@ constexpr double busy_machine_cpu_fraction = 0.25;
 
 constexpr Notice<std::string> shards_are_absent{
     "P410",
-    "there's no result of part {}; measure it with --shard, merge its database, and join again",
+    "there's no result of part {}; measure it, merge its database, and join again",
     {"parts"},
     Urgency::withholds};
 constexpr Notice<std::string, std::string> only_runs_since_release{"P407", "{}: {}", {"benchmark", "why"}};

@@ -48,6 +48,7 @@ bool reads(const Task& task, const BenchmarkEdit& edit, const VersionPair& sides
 EditedBenchmarks edited_benchmarks(const std::vector<BenchmarkEdit>& edits, const std::vector<Task>& tasks,
                                    const VersionPair& sides) {
   std::vector<std::string> all_names;
+  all_names.reserve(tasks.size());
   for (const Task& task : tasks) all_names.push_back(task.base.suite_name);
   EditedBenchmarks edited;
   for (const BenchmarkEdit& edit : edits) {
@@ -137,7 +138,7 @@ std::vector<PlannedComparison> plan_comparisons(PlannedComparison as_committed, 
 void apply_edits(MatchedBenchmarks& matched, const EditedBenchmarks& edited, const VersionPair& sides) {
   for (Task& task : matched.tasks) {
     const bool differs = !edited.own_files_reason.empty() && edited.files.contains(task.base.name);
-    // Only commits show which files differ, and `ab --pair` compares two different benchmarks.
+    // Only commits show which files differ, and a request may compare two different benchmarks.
     task.has_equal_files = sides.head.footprints && task.base.suite_name == task.head.suite_name && !differs;
   }
   if (!edited.unmatched) return;

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "harness/compare/comparison.h"
 #include "harness/model/notices.h"

@@ -52,8 +52,8 @@ void doubt_repair(gate::Obstacle& obstacle, const VersionPair& sides, const Foot
   obstacle.kind = VerdictKind::unsure;
   obstacle.why += fmt::format(
       "; it lacks {}, so swarmperf may have left it incomplete. Make sure that [build] in bench.toml creates that in "
-      "every build, and that the clone has both versions' submodules; if this change is the repair, add --filter "
-      "'!NAME'",
+      "every build, and that the clone has both versions' submodules; if this change is the repair, leave the "
+      "benchmark out",
       path);
 }
 
