@@ -107,7 +107,8 @@ ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools,
     const std::vector<MeasuredComparison> measured = measure_plan(plan, tools, options, sessions);
     ComparisonResult result = sum_up(measured);
     if (measured.back().is_unfinished) throw InterruptedComparison(*measured.back().signal, std::move(result));
-    if (result.session.kind == SessionKind::gate) find_declarations(result, tools.launcher);
+    // After a signal, git can't be started.
+    if (result.session.kind == SessionKind::gate && !measured.back().signal) find_declarations(result, tools.launcher);
     if (options.then) options.then(result);
     if (options.then && options.shard.of == 1) result.session.conclusion = conclusion_of(result);
     for (std::size_t i = 0; i < measured.size(); ++i) {
