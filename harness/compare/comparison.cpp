@@ -2,9 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <iterator>
-
 #include "harness/compare/earlier_slowdowns.h"
 #include "harness/compare/measurement.h"
 #include "harness/compare/regression_tracker.h"
@@ -31,7 +28,7 @@ std::vector<PlannedComparison> build_and_plan(const Request& asked, Tools& tools
     std::vector<PlannedComparison> plan = plan_comparisons({request, std::move(sides)}, tools);
     if (!release) return plan;
     const PlannedComparison since{release->request, release->sides, release->request.base.text, {}, release->problem};
-    std::ranges::move(plan_comparisons(since, tools), std::back_inserter(plan));
+    for (PlannedComparison& comparison : plan_comparisons(since, tools)) plan.push_back(std::move(comparison));
     return plan;
   } catch (const NeedsIsolation&) {
     throw;
@@ -129,12 +126,14 @@ ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools,
     const std::vector<MeasuredComparison> measured = measure_plan(plan, tools, options, sessions);
     ComparisonResult result = sum_up(measured);
     if (measured.back().is_unfinished) throw InterruptedComparison(*measured.back().signal, std::move(result));
-    if (result.session.kind == SessionKind::gate) find_declarations(result, tools.launcher);
+    // After a signal, git can't be started.
+    if (result.session.kind == SessionKind::gate && !measured.back().signal) find_declarations(result, tools.launcher);
     if (options.then) options.then(result);
     if (options.then && options.shard.of == 1) result.session.conclusion = conclusion_of(result);
     for (std::size_t i = 0; i < measured.size(); ++i) {
       if (measured[i].problem) {
-        store_error(*measured[i].problem, tools.store, std::exchange(sessions[i], nullptr).get());
+        store_error(*measured[i].problem, tools.store, sessions[i].get());
+        sessions[i].reset();
       } else {
         store_result(sessions[i]->id() == result.session.id ? result : sum_up({&measured[i], 1}), tools.store);
       }

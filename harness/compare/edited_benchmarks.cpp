@@ -49,6 +49,7 @@ bool reads(const Task& task, const BenchmarkEdit& edit, const VersionPair& sides
 EditedBenchmarks edited_benchmarks(const std::vector<BenchmarkEdit>& edits, const std::vector<Task>& tasks,
                                    const VersionPair& sides) {
   std::vector<std::string> all_names;
+  all_names.reserve(tasks.size());
   for (const Task& task : tasks) all_names.push_back(task.base.suite_name);
   EditedBenchmarks edited;
   for (const BenchmarkEdit& edit : edits) {
