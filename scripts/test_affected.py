@@ -4,7 +4,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from affected import TEST, Selection, affected, changed_files, git, needed_builds, test_suites as suites_in
+from affected import DependencyGraph, Selection, affected, changed_files, distances_from, git, needed_builds, test_suites as suites_in
 
 TREE = {
     "gate/judge.h": "#pragma once\n",
@@ -56,8 +56,10 @@ def sources() -> dict[str, str]:
 
 
 def test_every_source_has_a_test_of_its_behaviour(sources: dict[str, str]) -> None:
-    selection = Selection(sources)
-    assert [path for path in sources if not TEST.search(path) and not selection.distances_to_tests(path).keys() - STYLE] == []
+    selection, graph = Selection(sources), DependencyGraph(sources)
+    # One search from all tests at once is much quicker than one from each source.
+    reached = distances_from("", {path: graph.dependencies_of(path) for path in sources} | {"": {*selection.tests} - {*STYLE}})
+    assert [path for path in sources.keys() - reached.keys() - {*STYLE} if not selection.distances_to_tests(path).keys() - STYLE] == []
 
 
 @pytest.mark.parametrize("source, test", [

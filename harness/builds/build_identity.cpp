@@ -27,7 +27,7 @@ std::vector<const BuildExtension*> build_extensions(const Config& config) {
 
 std::string settings_text(const std::map<std::string, std::string>& variables, const Repository& repository) {
   std::string text;
-  for (const auto& [name, value] : variables) text += name + "=" + value + "\n";
+  for (const auto& [name, value] : variables) text.append(name).append("=").append(value).append("\n");
   return text + repository.conversions();
 }
 

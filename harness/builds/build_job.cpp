@@ -355,7 +355,7 @@ struct Job {
       const std::string empty = explain_unfetched(repository.root(), checkout.commit, checkout.submodules);
       refuse_full_disk(problem);
       refuse_full_disk(problem, source.root.string(), "SWARMPERF_CACHE");
-      throw FailedBuild(unbuilt, problem + (empty.empty() ? "" : "\n" + empty));
+      throw FailedBuild(unbuilt, empty.empty() ? problem : fmt::format("{}\n{}", problem, empty));
     }
     if (commands.empty()) return;
     const auto [copy, original] = copied(tracked);

@@ -38,9 +38,9 @@ TEST(TracedClock, StopsWhileTheTracerWaitsForACrowdedCore) {
     CPU_ZERO(&cores);
     CPU_SET(std::size_t(measuring_core()), &cores);
     sched_setaffinity(0, sizeof cores, &cores);
-    std::vector<std::jthread> busy;
-    for (int i = 0; i < 3; ++i) {
-      busy.emplace_back([](const std::stop_token& stop) {
+    std::vector<std::jthread> busy(3);
+    for (std::jthread& thread : busy) {
+      thread = std::jthread([](const std::stop_token& stop) {
         while (!stop.stop_requested()) continue;
       });
     }

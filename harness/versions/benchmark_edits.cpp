@@ -63,8 +63,8 @@ std::vector<BenchmarkEdit> find_benchmark_edits(const VersionPair& sides) {
       edit.alters_benchmarks = is_included && !is_named_like_benchmark(fs::path(edit.path).parent_path());
       edit.may_alter_code_under_test = edit.alters_benchmarks;
     } else if (is_source_code(path) && has_file(after, path)) {
-      edit = classify_source_edit(edit.path, whole_file(old_root + "/" + path).value_or(""),
-                                  whole_file(new_root + "/" + path).value_or(""));
+      edit = classify_source_edit(edit.path, whole_file(fs::path(old_root) / path).value_or(""),
+                                  whole_file(fs::path(new_root) / path).value_or(""));
       if (!edit.alters_benchmarks) continue;
     } else {
       edit.alters_benchmarks = edit.may_alter_code_under_test = true;

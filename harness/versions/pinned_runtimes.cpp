@@ -79,7 +79,8 @@ std::string runtime_in_use(const Version& version, const PinnedRuntime& runtime)
   std::string command = runtime.version_command;
   for (const auto& [path, entry] : version.footprints->manifest()) {
     if (entry.is_tracked || !path.ends_with("/bin/" + program)) continue;
-    command = harness::quoted(version.footprints->folders().root + "/" + path) + command.substr(program.size());
+    command = harness::quoted((fs::path(version.footprints->folders().root) / path).string()) +
+              command.substr(program.size());
     break;
   }
   return shell(command + " 2>&1", version.suites[0].folder).output;
