@@ -34,7 +34,7 @@ struct PairedTask {
   double pace = 1;                                // actual duration divided by planned duration
   bool may_have_collided = false;                 // a version that worked before failed while other processes ran
   bool tolerates_crashes = false;                 // see flaky.h; otherwise, only the old version may crash, once
-  std::array<std::size_t, 2> crashes = {};        // of base and head, if they're tolerated
+  std::array<std::size_t, 2> crashes = {};        // tolerated crashes of base and head
   std::string head_failure = {};                  // how head crashed last
 
   const std::string& name() const { return task.base.name; }
