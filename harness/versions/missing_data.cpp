@@ -100,9 +100,9 @@ class TrialCode {
       : scripts_(fmt::format("\"{}\"", fmt::join(suite.command, "\" \""))) {
     for (const std::string& file : footprint.read) {
       if (belongs_to_tool(file)) continue;
-      if (footprint.loaded.contains(file)) programs_ += whole_file(root + "/" + file).value_or("");
+      if (footprint.loaded.contains(file)) programs_ += whole_file(fs::path(root) / file).value_or("");
       if (!is_source_code(file)) continue;
-      scripts_ += whole_file(root + "/" + file).value_or("");
+      scripts_ += whole_file(fs::path(root) / file).value_or("");
       source_folders_.insert(fs::path(file).parent_path());
     }
     std::ranges::replace_if(
