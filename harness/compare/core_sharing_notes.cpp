@@ -36,7 +36,8 @@ std::vector<Finding> core_sharing_notes(std::span<const BenchmarkState> states) 
     const Task& task =
         state.fresh.task.turns_for == NoSharingReason::collision ? state.fresh.task : state.measured.task;
     std::string why = reason(task.turns_for);
-    if (why.empty() && !(task.base.twin && task.head.twin)) why = why_no_clock(task.base_arm->suite.kind);
+    if (why.empty() && task.base_arm != nullptr && !(task.base.twin && task.head.twin))
+      why = why_no_clock(task.base_arm->suite.kind);
     if (!why.empty()) names[why].push_back(task.base.name);
   }
   std::vector<Finding> findings;

@@ -99,7 +99,8 @@ void add_steps_for_blocked(const ComparisonResult& compared, std::vector<NextSte
   for (const Verdict& v : compared.verdicts) {
     if (v.verdict == VerdictKind::missing) removed.push_back(&v);
   }
-  if (compared.exits.front() != Exit::incomparable || removed.empty() || !compared.doubts.empty()) return;
+  const bool is_incomparable = !compared.exits.empty() && compared.exits.front() == Exit::incomparable;
+  if (!is_incomparable || removed.empty() || !compared.doubts.empty()) return;
   steps.push_back({"To allow the removal, first merge what this writes",
                    command_line("swarmperf accept", names_or_pattern(removed), "--removed --reason 'WHY'")});
 }
