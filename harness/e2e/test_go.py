@@ -5,6 +5,7 @@ import sqlite3
 import subprocess
 
 import pytest
+from conftest import TOOL
 
 pytestmark = pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
 
@@ -58,6 +59,15 @@ def triple_the_cost(project, benchmarks, command="./shop.test", build="go test -
     project.environment["NOTES"] = str(project.folder.parent / "notes")
 
 
+@pytest.fixture
+def with_clock(theirs, tmp_path):
+    """A project whose swarmperf has the clock for a shared core."""
+    folder = shutil.copytree(theirs.tool.parent, tmp_path / "tool", symlinks=True)
+    shutil.copy(TOOL.parent / "swarmperf-clock.so", folder)
+    theirs.tool = folder / "swarmperf"
+    return theirs
+
+
 def gate(project, *more):
     return project.call("gate", "--base", "HEAD~1", "--layout", "as-built", "--json", *more)
 
@@ -73,26 +83,27 @@ def iterations_of_pairs(project):
                              "GROUP BY session, series, round HAVING count(*) = 2").fetchall()
 
 
-def test_both_versions_run_the_same_iterations_and_a_loop_is_entered_once(theirs):
-    triple_the_cost(theirs, PLAIN + (LOOP if has_loop() else ""))
-    result = gate(theirs, "--all", "--pairing", "twin")
+def test_both_versions_run_the_same_iterations_and_a_loop_is_entered_once(with_clock):
+    triple_the_cost(with_clock, PLAIN + (LOOP if has_loop() else ""))
+    result = gate(with_clock, "--all", "--pairing", "twin")
     assert result.code == 1 and set(result.verdicts().values()) == {"slower"}, result.out + result.err
-    pairs = iterations_of_pairs(theirs)
+    pairs = iterations_of_pairs(with_clock)
     assert pairs and all(fewest == most for fewest, most in pairs), pairs
-    processes = [process for process, name, *_ in notes(theirs) if name == "BenchmarkLoop"]
+    processes = [process for process, name, *_ in notes(with_clock) if name == "BenchmarkLoop"]
     assert max(map(processes.count, processes), default=1) <= 4, "only counting its allocations calls it again"
 
 
-def test_only_short_pairs_get_the_quiet_collector_and_the_users_settings_win(theirs):
-    triple_the_cost(theirs, PLAIN)
-    theirs.environment["GODEBUG"] = "madvdontneed=1"
-    assert gate(theirs, "--all", "--pairing", "twin").code == 1
-    assert {setting for *_, setting in notes(theirs)} == {"debug:madvdontneed=1", "debug:gcstoptheworld=1,madvdontneed=0,madvdontneed=1"}
+def test_only_short_pairs_get_the_quiet_collector_and_the_users_settings_win(with_clock):
+    triple_the_cost(with_clock, PLAIN)
+    with_clock.environment["GODEBUG"] = "madvdontneed=1"
+    assert gate(with_clock, "--all", "--pairing", "twin").code == 1
+    assert {setting for *_, setting in notes(with_clock)} == {"debug:madvdontneed=1", "debug:gcstoptheworld=1,madvdontneed=0,madvdontneed=1"}
 
 
 def test_the_time_of_a_stopped_timer_limits_the_iterations(theirs):
     triple_the_cost(theirs, "func BenchmarkStopped(b *testing.B) {\n"
-                            "    for i := 0; i < b.N; i++ { b.StopTimer(); time.Sleep(time.Millisecond); b.StartTimer(); sink++ }\n    note(b)\n}\n")
+                            "    for i := 0; i < b.N; i++ { b.StopTimer(); time.Sleep(time.Millisecond); b.StartTimer(); sink++ }\n    note(b)\n}\n",
+                    "go test .")
     assert theirs.call("run").code == 0
     assert 2 <= max(int(iterations) for _, _, iterations, _ in notes(theirs)) < 1000
 
@@ -100,6 +111,7 @@ def test_the_time_of_a_stopped_timer_limits_the_iterations(theirs):
 @pytest.mark.parametrize("command", ["go test . -benchtime=200x", "./shop.test -test.benchtime 200x"])
 def test_the_users_number_of_iterations_wins(theirs, command):
     triple_the_cost(theirs, PLAIN, command)
+    subprocess.run(["go", "test", "-c", "-o", "shop.test", "."], cwd=theirs.folder, check=True)
     assert theirs.call("run").code == 0
     assert {iterations for _, _, iterations, _ in notes(theirs)} == {"1", "200"}
 
