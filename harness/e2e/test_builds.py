@@ -93,7 +93,7 @@ def test_suites_may_share_an_executable_and_patterns_may_overlap(project):
 def test_what_an_earlier_ref_left_is_not_measured(project):
     commit(project, 1000, "mkdir -p out && cp suite.sh times.txt declaration.json out/", '"out/*", ', "sh out/suite.sh", **{".gitignore": "out/\n"})
     commit(project, 1100, "true", '"out/*", ', "sh out/suite.sh")
-    result = project.call("gate", "--base", "HEAD", "--head", "HEAD~1")
+    result = project.call("ab", "--base", "HEAD", "--head", "HEAD~1")
     assert result.code == 6 and "the build commands succeeded, but out/* is missing" in result.err
 
 
