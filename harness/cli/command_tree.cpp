@@ -30,7 +30,7 @@ std::string value_name_of(const std::string& long_name) {
       {"FOLDER", " base-build head-build "},
       {"I/N", " shard "},
       {"KIND", " kind "},
-      {"LIST", " better metrics platforms tags "},
+      {"LIST", " better fail-on metrics platforms tags "},
       {"N", " cores nights pairs points port processes regression seed sessions tier "},
       {"OLD,NEW", " pair "},
       {"PATH", " head-files out output "},

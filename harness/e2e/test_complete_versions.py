@@ -149,7 +149,9 @@ def build_wheel(folder, config_settings=None, metadata_directory=None):
 
 
 def test_pip_builds_a_local_package_for_each_version(theirs: Any, tmp_path: pathlib.Path) -> None:
-    pytest.importorskip("pip", reason="not installed: pip")
+    # Importing pip here would break setuptools for the later tests of this process.
+    if subprocess.run([sys.executable, "-m", "pip", "--version"], capture_output=True).returncode != 0:
+        pytest.skip("not installed: pip")
     theirs.environment.pop("PIP_NO_CACHE_DIR", None)
     theirs.environment |= {"PIP_CACHE_DIR": str(tmp_path / "pip"), "PIP_DISABLE_PIP_VERSION_CHECK": "1"}
     pip = f'{sys.executable} -m pip install --no-index --no-build-isolation --target out "shop-core @ file://$PWD/shop-core"'

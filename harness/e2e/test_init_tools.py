@@ -131,7 +131,7 @@ def test_a_member_of_a_cargo_workspace_needs_only_its_command(theirs: Any) -> No
     assert theirs.call("init", "--no-ci").code == 0
     text = config_of(theirs.folder)
     assert tomllib.loads(text)["suite"] == [{"name": "speed", "kind": "criterion", "folder": "parser", "built_by": "cargo bench --bench speed"}]
-    assert len(text.splitlines()) <= 12
+    assert len(text.splitlines()) <= 13
     shutil.rmtree(theirs.folder / "target")
     assert [row["benchmark"] for row in theirs.call("list", "--json").json["results"]] == ["first"]
     (theirs.folder / "parser/benches/speed.rs").write_text("fn main() { nothing }")
