@@ -43,7 +43,7 @@ Checkout Repository::with_changes(const Checkout& onto, const Checkout& before, 
         std::ofstream(file, std::ios::binary) << run_git("cat-file blob " + entries[i].blob) << '\n';
         files[i] = harness::quoted(file);
       }
-      // That fails for binary files, which then come from `after`.
+      // Git cannot merge binary files, so we take them from `after`.
       if (git(fmt::format("merge-file --theirs {} {} {}", files[1], files[0], files[2]), root_).exit == 0)
         merged.blob = run_git("hash-object -w --no-filters " + files[1]);
     }
