@@ -15,10 +15,10 @@ TEST(CoreSharingNotes, ReportEachReasonOnce) {
   const std::vector<Finding> found = core_sharing_notes(states);
   ASSERT_EQ(found.size(), 2u);
   EXPECT_EQ(found[0].code, "N060");
-  EXPECT_EQ(found[0].subject, "b");
-  EXPECT_THAT(found[0].text, testing::HasSubstr("here and in 2 more"));
-  EXPECT_EQ(found[1].subject, "d");
-  EXPECT_THAT(found[1].text, testing::HasSubstr("self-check"));
+  using testing::AllOf, testing::Field, testing::HasSubstr;
+  EXPECT_THAT(found, testing::UnorderedElementsAre(
+                         AllOf(Field(&Finding::subject, "b"), Field(&Finding::text, HasSubstr("here and in 2 more"))),
+                         AllOf(Field(&Finding::subject, "d"), Field(&Finding::text, HasSubstr("self-check")))));
 }
 
 }  // namespace
