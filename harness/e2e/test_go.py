@@ -1,5 +1,6 @@
 """Go's benchmarks, in the forms that people write. Each reports a made-up time, so the tests don't depend on the machine, and notes how it was called."""
 
+import os
 import shutil
 import sqlite3
 import subprocess
@@ -154,3 +155,27 @@ def test_an_ignored_workspace_is_created_again_or_named(theirs):
     commit(theirs, {"bench.toml": toml, "app/app_test.go": benchmark.replace('; "example.org/shop"', "").replace("shop.Cost()", "100")})
     commit(theirs, {"shop/shop.go": library(900)})
     assert "W129" in gate(theirs, "--budget", "1s").steady_findings()
+
+
+@pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="needs two cores")
+def test_garbage_and_a_parallel_setup_do_not_make_a_benchmark_take_turns(with_clock):
+    triple_the_cost(with_clock, """
+var kept [4096]*[64]int
+func spread(calls int) {
+    done := make(chan bool)
+    for g := 0; g < 2; g++ { go func() { for i := 0; i < calls; i++ { work() }; done <- true }() }
+    <-done; <-done
+}
+func BenchmarkGarbage(b *testing.B) {
+    spread(500)
+    b.ResetTimer()
+    for i := 0; i < b.N; i++ { kept[i%len(kept)] = new([64]int) }
+    note(b)
+}
+func BenchmarkParallel(b *testing.B) { spread(b.N); note(b) }
+""")
+    assert gate(with_clock, "--all", "--no-cause").code == 1
+    with sqlite3.connect(with_clock.db) as store:
+        pairings = set(store.execute("SELECT benchmark, pairing FROM launch JOIN sample ON launch = launch.id JOIN series ON series = series.id "
+                                     "WHERE side != 'solo' AND benchmark LIKE 'Benchmark%' AND mode = 'time'"))
+    assert pairings == {("BenchmarkGarbage", "twin"), ("BenchmarkParallel", "alternate")}

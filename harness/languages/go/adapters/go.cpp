@@ -108,7 +108,10 @@ void set_processors(Command& command, const std::string& processors) {
   std::ofstream(command.added[answer_variable]) << "gomaxprocs: " << processors << "\n";
 }
 
-void use_all_processors(Command& command) { set_processors(command, processors_of(command, false)); }
+void prepare_thread_check(Command& command) {
+  set_processors(command, processors_of(command, false));
+  command.added["SWARMPERF_THREAD_CHECK"] = "1";  // overlay/own_thread_check.go
+}
 
 // Returns the value that the user gave an option such as "benchtime", in any of Go's spellings, or "". The option may
 // also be part of a longer argument, such as a shell's script or GOFLAGS=-count=2.
@@ -279,7 +282,7 @@ ADAPTER({.kind = SuiteKind::go,
          .skipped = skipped_benchmarks});
 RUNTIME_HABITS({.kind = SuiteKind::go,
                 .least_repetition_s = min_repetition_s,
-                .let_spread = use_all_processors,
+                .let_spread = prepare_thread_check,
                 .has_random_alignment = true,
                 .keep_program = keep_test_program,
                 .why_no_clock = "swarmperf couldn't add its clock to the package \"testing\", so Go uses its own; let "

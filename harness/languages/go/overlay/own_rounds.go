@@ -124,6 +124,7 @@ func (b *B) ownCall() {
 	if r.b != b {
 		*r = ownRoundState{b: b}
 	}
+	defer ownStayOnThread()()
 	r.begin(b.N)
 	start := ownNow()
 	b.StartTimer()

@@ -27,7 +27,7 @@ const (
 // ownThreadTime holds how long a thread ran and waited, in nanoseconds.
 type ownThreadTime struct{ id, ran, waited int64 }
 
-// ownActivity holds the numbers of fair_clock/summary.h, except that `ran` includes `byOthers`.
+// ownActivity holds the numbers of fair_clock/summary.h for the timed parts, except that `ran` includes `byOthers`.
 type ownActivity struct{ ran, slept, byOthers int64 }
 
 type ownClock struct {
@@ -221,7 +221,9 @@ func ownNow() time.Time {
 	defer own.Unlock()
 	busy := int64(0)
 	if own.hasCounters {
+		timed := own.activity
 		busy = own.update()
+		own.activity = timed // Neither a setup nor the collection before each round makes a benchmark parallel.
 	}
 	return own.advance(int64(time.Since(ownStart)), busy)
 }
@@ -248,14 +250,14 @@ func ownLastStop() (byOwnClock, byKernel time.Time) {
 // ownUntimed stops the clock while `wait` runs.
 func ownUntimed(wait func()) {
 	ownNow()
-	activity := own.activity
+	timed := own.activity
 	wait()
 	own.Lock()
 	defer own.Unlock()
 	if own.hasCounters {
 		own.update()
 	}
-	own.activity, own.readAt = activity, int64(time.Since(ownStart))
+	own.activity, own.readAt = timed, int64(time.Since(ownStart))
 }
 
 // ownWriteThreadSummary appends a line for one benchmark. A summary of the whole process could hide a single one that uses threads.
