@@ -103,6 +103,7 @@ func (r *ownRoundState) begin(n int) {
 func (r *ownRoundState) endSetup() {
 	if r.setups < ownMaxSetups {
 		r.setups++
+		ownFinishCollection()
 		r.meet(r.setups, 0, 0)
 		r.began = time.Now()
 	}

@@ -18,6 +18,13 @@ func init() {
 	}
 }
 
+// ownFinishCollection keeps a collection that a large setup has begun from running during the timed part.
+func ownFinishCollection() {
+	if ownBallast != nil {
+		runtime.GC()
+	}
+}
+
 // ownStayOnThread stops the scheduler from spreading a single goroutine's time over several threads. Its result ends that.
 func ownStayOnThread() func() {
 	if ownBallast == nil {
