@@ -57,18 +57,29 @@ __attribute__((noinline)) static unsigned NAME_step(unsigned x) { for (int i = 0
 static double run(double n) { unsigned x = 1; for (double i = 0; i < n; ++i) x = NAME_step(x); return x; }
 static Benchmark it(DECLARED("NAME", "NAME.cpp"), run);
 """
+pytestmark = pytest.mark.skipif(not (CLANG and LINKER and HOST.exists()), reason="needs clang++, wasm-ld and the release build")
 
 
-@pytest.mark.skipif(not (CLANG and LINKER and HOST.exists()), reason="needs clang++, wasm-ld and the release build")
-def test_only_benchmarks_that_reach_the_change_in_a_module_are_measured(project):
+def commit_edit(project, old, new):
     shutil.copytree(HOST / "node", project.folder / "node")
     shutil.copy(HOST / "suite.mjs", project.folder)
     sources = {f"{name}.cpp": SOURCE.replace("NAME", name) for name in ("first", "second")}
     project.write(**{"build.ninja": NINJA, "bench.toml": TOML, "benchmark.h": HEADER, "host.cpp": HOST_SOURCE, ".gitignore": "*.o\n*.wasm\n.ninja*\n"},
                   **sources)
     project.commit("two benchmarks")
-    project.write(**{"first.cpp": sources["first.cpp"].replace("* 31", "* 31 * x")})
+    project.write(**{"first.cpp": sources["first.cpp"].replace(old, new)})
     project.commit("one of them changes")
+
+
+def test_a_slowdown_in_a_module_gets_its_function(project):
+    commit_edit(project, "i < 300", "i < 3000")
+    result = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--filter", "first", "--json")
+    (row,) = result.json["results"]
+    assert row["verdict"] == "slower" and (row["cause"]["function"] == "first_step" or row["cause"]["reason"] == "no time"), row
+
+
+def test_only_benchmarks_that_reach_the_change_in_a_module_are_measured(project):
+    commit_edit(project, "* 31", "* 31 * x")
     result = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--budget", "5s", "--json")
     rows = {row["benchmark"]: row for row in result.json["results"]}
     assert rows["second"]["reason"] == "unchanged code", result.json

@@ -154,10 +154,8 @@ class CauseSearch {
 
   bool can_sample(const Task& task, Cause& cause) {
     uses_symbols_ = false;
-    if (is_webassembly(cause.lane)) {
-      cause.missing = NoCause::webassembly;
-      return false;
-    }
+    if (is_browser_platform(cause.lane)) cause.missing = NoCause::webassembly;
+    if (is_webassembly(cause.lane)) return !is_browser_platform(cause.lane);
     if (language_of(task.head_arm->suite.kind).make_stack_sampler != nullptr) return true;
     for (const Arm* arm : {task.head_arm, task.base_arm}) {
       // A program from PATH, such as a shell or a build tool, may start the real program.
@@ -241,6 +239,7 @@ class CauseSearch {
   bool profile_one_round(const Task& task, std::int64_t round, ComparedProfiles& profiles) {
     const SuiteSpec& suite = task.head_arm->suite;
     const auto make_sampler = [&]() -> std::unique_ptr<StackSampler> {
+      if (is_webassembly(task.head_arm->listing.lane)) return std::make_unique<HookStackSampler>();
       if (const auto make = language_of(suite.kind).make_stack_sampler) return make();
       return std::make_unique<NativeStackSampler>(debug_files_, suite.kind, uses_symbols_);
     };
@@ -267,6 +266,7 @@ class CauseSearch {
   void add_round(StackProfile round_profile, std::int64_t round, bool is_head, ComparedProfiles& profiles) {
     for (StackSample& sample : round_profile.samples) {
       for (SourceFrame& frame : sample.frames) {
+        if (frame.file == webassembly_file) continue;
         const std::string& path = sources_[is_head].path_of(frame.file);
         frame.file = is_head ? path : changes_.new_path(path);
       }
@@ -290,7 +290,7 @@ class CauseSearch {
       // faster, missing line tables are the more likely explanation.
       constexpr double min_ratio_for_idle_base = 5;
       if (profile == &profiles.base && !profile->samples.empty() && profiles.ratio >= min_ratio_for_idle_base) continue;
-      cause.missing = NoCause::no_samples;
+      cause.missing = is_webassembly(cause.lane) ? NoCause::webassembly : NoCause::no_samples;
       return true;
     }
     return false;

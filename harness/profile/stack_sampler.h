@@ -18,6 +18,9 @@ struct SourceFrame {
   int line = 0;           // 0 if unknown
 };
 
+// Stands for the file of a function in a WebAssembly module, because V8 only knows the function's name.
+inline constexpr const char* webassembly_file = "WebAssembly";
+
 // Identical samples may share an entry.
 struct StackSample {
   std::vector<SourceFrame> frames = {};  // innermost first

@@ -29,7 +29,7 @@ std::string no_cause_text(const Cause& cause) {
     case NoCause::no_samples:
       return because("no sample fell into the project's own code" + (cause.detail.empty() ? "" : ": " + cause.detail));
     case NoCause::webassembly:
-      return because("WebAssembly can't be profiled");
+      return because("WebAssembly is only profiled under Node, and if the module keeps its function names");
     default:
       return because("the profile failed: " + cause.detail);
   }

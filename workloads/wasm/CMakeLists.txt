@@ -39,8 +39,12 @@ function(wasm_module name library)
   set_target_properties(${name} PROPERTIES SUFFIX .wasm)
   target_link_libraries(${name} PRIVATE ${library})
   target_link_options(${name} PRIVATE ${wasm_link} ${ARGN})
+  set(keep_names)
+  if("--profiling-funcs" IN_LIST ARGN)
+    set(keep_names --debuginfo)
+  endif()
   add_custom_command(TARGET ${name} POST_BUILD VERBATIM
-                     COMMAND ${wasm_opt} $<TARGET_FILE:${name}> -o $<TARGET_FILE:${name}>)
+                     COMMAND ${wasm_opt} ${keep_names} $<TARGET_FILE:${name}> -o $<TARGET_FILE:${name}>)
 endfunction()
 
 # wasm_modules(<name> <library> <link options...>): <build>/<name>.wasm, <name>_scalar.wasm, <name>_relaxed.wasm
@@ -62,7 +66,8 @@ role_sources(workload_benches bench ${CMAKE_SOURCE_DIR}/workloads)
 add_library(suite_parts OBJECT ${CMAKE_SOURCE_DIR}/workloads/wasm_main.cpp
             ${CMAKE_SOURCE_DIR}/harness/bench/wasm_host.cpp ${kernel_benches} ${workload_benches})
 target_link_libraries(suite_parts PUBLIC swarmperf_bench swarmperf_workloads swarmperf_kernels)
-wasm_modules(suite suite_parts -sINITIAL_MEMORY=32MB)
+# The suite keeps its function names, so that a slowdown gets its cause.
+wasm_modules(suite suite_parts -sINITIAL_MEMORY=32MB --profiling-funcs)
 
 # What a program that uses the runtime in JavaScript loads: one module per x.wasm.cpp. An x.plain.wasm.cpp calls no kernels,
 # so one variant of it is all; the kernels of an x.unfused.wasm.cpp multiply and add nothing. The target `modules` builds them.

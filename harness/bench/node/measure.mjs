@@ -10,6 +10,7 @@
 // timed. Each may return a promise, where there is only an asynchronous way.
 import {startClock} from "./clock.mjs";
 import {firstLine} from "./failure.mjs";
+import {isProfiling, startProfile} from "./profile.mjs";
 import {SteadyDetector} from "./tiers.mjs";
 import {tokenOf} from "./token.mjs";
 
@@ -18,6 +19,7 @@ class WrongResult extends Error {}
 const chunkNs = 5e6;          // one batch of the warm-up; long enough for the clock
 const longNs = 100e6;         // an operation that needs no warm-up beyond its first run, which was checked
 const iterationsMax = 1e9;
+const overshoot = 1.4;        // Google Benchmark aims at this multiple of the requested time, and swarmperf relies on that
 
 // The clock that all processes of a machine share: the harness compares these times with the other arm's.
 const monotonicSeconds = () => Number(process.hrtime.bigint()) * 1e-9;
@@ -51,19 +53,22 @@ async function timeBatch(work, n, clock, batch = 0) {
   return {...times, elapsedNs: times.realNs, ...own};
 }
 
-// Returns how many operations fill `targetNs`, by growing batches that nobody records. The last one has that many.
+// Returns how many operations fill `targetNs`, by growing batches, and the times of the last one, which has that many.
 async function fill(work, targetNs, clock) {
   for (let n = 1;;) {
-    const {elapsedNs} = await timeBatch(work, n, clock);
+    const times = await timeBatch(work, n, clock);
     await turnEventLoop();
-    if (elapsedNs >= targetNs || n >= iterationsMax) return n;
-    const needed = Math.ceil(1.2 * n * targetNs / Math.max(elapsedNs, 1));
-    n = Math.min(iterationsMax, Math.max(n + 1, Math.min(needed, 10 * n)));
+    // On a busy machine, the wall clock would end a trial after too few operations.
+    const spentNs = clock !== "wall" && times.cpuNs > 0 && targetNs >= longNs ? times.cpuNs : times.elapsedNs;
+    if (spentNs >= targetNs || n >= iterationsMax) return {n, times};
+    const needed = Math.ceil(overshoot * n * targetNs / Math.max(spentNs, 1));
+    // A batch of a tenth of the time predicts the last one well enough.
+    n = Math.min(iterationsMax, Math.max(n + 1, spentNs > 0.1 * targetNs ? needed : Math.min(needed, 10 * n)));
   }
 }
 
 async function warmUp(work, tier, clock) {
-  const n = await fill(work, chunkNs, clock);
+  const {n} = await fill(work, chunkNs, clock);
   if (tier !== "dynamic") return;
   const steady = new SteadyDetector();
   for (;;) {
@@ -73,7 +78,7 @@ async function warmUp(work, tier, clock) {
   }
 }
 
-// Checks the first result, warms up, and returns the number of operations in a batch.
+// Checks the first result, warms up, and returns the number `n` of operations in a batch, with the `times` of one that has run.
 async function prepare(work, benchmark, options, tier) {
   const {clock} = benchmark.declaration;
   const first = await timeBatch(work, 1, clock);
@@ -81,13 +86,13 @@ async function prepare(work, benchmark, options, tier) {
   await work.settle?.();
   const targetNs = options.minTimeSeconds * 1e9;
   const isWarm = first.elapsedNs >= longNs && (!benchmark.script || benchmark.freshProcess);
-  if (isWarm) return options.iterations || Math.ceil(targetNs / first.elapsedNs);
+  if (isWarm) return {n: options.iterations || Math.ceil(overshoot * targetNs / first.elapsedNs)};
   // Flags that leave WebAssembly one tier leave JavaScript all of its own. With one tier, filling a batch is warm-up enough.
   const ownTier = benchmark.script ? "dynamic" : tier;
   if (!benchmark.freshProcess && (ownTier === "dynamic" || options.iterations > 0)) await warmUp(work, ownTier, clock);
   if (!options.iterations) return fill(work, targetNs, clock);
   await timeBatch(work, options.iterations, clock);
-  return options.iterations;
+  return {n: options.iterations};
 }
 
 // In lockstep, all work waits for its turn, because a browser's wall clock would count what the other process does.
@@ -127,17 +132,20 @@ export async function measure(benchmark, index, options, tier) {
   let work;
   try {
     const token = tokenOf(options.lockstep);
-    const n = await inTurn(token, async () => {
+    const {n, times: filled} = await inTurn(token, async () => {
       work = await benchmark.make();
       return prepare(work, benchmark, options, tier);
     });
 
+    // A long batch warms itself up, so the one that filled the time needn't be repeated.
+    const firstBatch = options.minTimeSeconds * 1e9 >= longNs && !isProfiling ? filled : undefined;
     const entries = [];
+    const stopProfile = await startProfile();
     for (let batch = 0; batch < options.batches; ++batch) {
       let batch_start_s, batch_end_s;
       const {realNs, cpuNs} = await inTurn(token, async () => {
         batch_start_s = monotonicSeconds();
-        const times = await timeBatch(work, n, clock, batch);
+        const times = (batch === 0 && firstBatch) || await timeBatch(work, n, clock, batch);
         batch_end_s = monotonicSeconds();
         return times;
       });
@@ -147,6 +155,7 @@ export async function measure(benchmark, index, options, tier) {
         ...(options.iterations > 0 ? {batch_start_s, batch_end_s} : {}),
       });
     }
+    stopProfile();
     await inTurn(token, async () => {
       await check(work);
       Object.assign(entries.at(-1), await metrics(work));

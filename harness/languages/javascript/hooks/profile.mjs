@@ -147,12 +147,14 @@ function writeStacks(session, {nodes}) {
     const isNested = () => outer?.scriptId === own.scriptId && outer.lineNumber <= own.lineNumber && own.lineNumber < endOfBody(linesOf(outer), outer);
     return own.functionName || (isNested() ? nameOf(caller) : "an anonymous function");
   };
-  const frameAt = (node, line) => [nameOf(node), ...locations.ofLine(node.callFrame, line, linesOf(node.callFrame)[line - 1] ?? "")];
+  const isWasm = (frame) => frame.url.startsWith("wasm:");
+  const frameAt = (node, line) => (isWasm(node.callFrame) ? [node.callFrame.functionName, node.callFrame.url, 0] :
+    [nameOf(node), ...locations.ofLine(node.callFrame, line, linesOf(node.callFrame)[line - 1] ?? "")]);
   for (const node of nodes) {
     if (!node.hitCount) continue;
     const callers = [];
     for (let callee = node, at = parents.get(node.id); at && !isFramework(at.callFrame); callee = at, at = parents.get(at.id)) {
-      if (isScript(at.callFrame)) callers.push(frameAt(at, lineOfCall(linesOf(at.callFrame), at.callFrame, callee.callFrame)));
+      if (isScript(at.callFrame)) callers.push(frameAt(at, isWasm(at.callFrame) ? 0 : lineOfCall(linesOf(at.callFrame), at.callFrame, callee.callFrame)));
     }
     const known = node.positionTicks ?? [], others = node.hitCount - known.reduce((sum, {ticks}) => sum + ticks, 0);
     for (const {line, ticks} of others > 0 ? [...known, {line: 0, ticks: others}] : known) {

@@ -1,0 +1,50 @@
+// Samples the batches with V8's profiler if swarmperf looks for the cause of a slowdown (harness/profile/stack_sampler.h).
+import {appendFileSync} from "node:fs";
+import {fileURLToPath} from "node:url";
+
+/** @typedef {import("node:inspector").Profiler.ProfileNode} ProfileNode */
+
+const file = process.env.SWARMPERF_STACKS ?? "";
+const intervalMicroseconds = 500;
+const hostFolder = new URL(".", import.meta.url).href;
+
+export const isProfiling = file !== "";
+
+/**
+ * Returns the function, file and line of a node, or nothing if it belongs to the engine or to this host.
+ * @param {ProfileNode} node
+ * @returns {[string, string, number][]}
+ */
+function frameOf({callFrame: {functionName, url}}) {
+  if (url.startsWith("wasm:")) return [[functionName, url, 0]];
+  return url.startsWith("file:") && !url.startsWith(hostFolder) ? [[functionName || "an anonymous function", fileURLToPath(url), 0]] : [];
+}
+
+/** @param {ProfileNode[]} nodes */
+function writeStacks(nodes) {
+  const parents = new Map(nodes.flatMap((node) => (node.children ?? []).map((child) => [child, node])));
+  let lines = "";
+  for (const node of nodes) {
+    if (!node.hitCount) continue;
+    const frames = frameOf(node);
+    for (let caller = parents.get(node.id); caller; caller = parents.get(caller.id)) frames.push(...frameOf(caller));
+    lines += JSON.stringify({seconds: node.hitCount * intervalMicroseconds / 1e6, count: node.hitCount, frames}) + "\n";
+  }
+  appendFileSync(file, lines);
+}
+
+/** Returns a function that stops the profiler. */
+export async function startProfile() {
+  if (!isProfiling) return () => {};
+  const session = new (await import("node:inspector")).Session();
+  session.connect();
+  session.post("Profiler.enable");
+  session.post("Profiler.setSamplingInterval", {interval: intervalMicroseconds});
+  session.post("Profiler.start");
+  return () => {
+    session.post("Profiler.stop", (error, result) => {
+      if (!error) writeStacks(result.profile.nodes);
+    });
+    session.disconnect();
+  };
+}
