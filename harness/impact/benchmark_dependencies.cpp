@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <iterator>
 
 #include "harness/binary/code_record.h"
 #include "harness/builds/committed_programs.h"
@@ -44,7 +45,9 @@ std::string code_hash_to_hex(const CodeHash& hash) { return fmt::format("{:016x}
 }  // namespace
 
 BuildCode::BuildCode(const Version& version, const InPlaceBuild& in_place)
-    : files_(version, in_place), footprints_(version.footprints), root_(in_place.root) {}
+    : files_(version, in_place), footprints_(version.footprints), root_(in_place.root) {
+  if (footprints_) stamps_ = CommitStamps(footprints_->manifest(), footprints_->folders().root);
+}
 
 BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark) {
   static const Footprint no_trial;
@@ -72,9 +75,22 @@ bool BuildCode::has_same_file(const BuildCode& other, const std::string& path) c
   return ours.contains(path) && theirs.contains(path) && ours.at(path).hash == theirs.at(path).hash;
 }
 
+std::string BuildCode::first_other_entry(const BuildCode& other, const std::string& folder) const {
+  const std::set<std::string> ours = names_in(footprints_->manifest(), folder, stamps_),
+                              theirs = names_in(other.footprints_->manifest(), folder, other.stamps_);
+  std::vector<std::string> different;
+  std::ranges::set_symmetric_difference(ours, theirs, std::back_inserter(different));
+  return different.empty() ? folder : different[0].substr(1);
+}
+
 const ExecutedFunctions& BuildCode::functions_of(const Footprint& footprint) {
   const auto [found, is_new] = functions_.try_emplace(&footprint);
-  if (is_new) found->second = parse_executed_functions(footprint.functions);
+  if (!is_new) return found->second;
+  found->second = parse_executed_functions(footprint.functions);
+  // Such a module is compared as a whole, without its version.
+  std::erase_if(found->second.code, [&](const auto& function) {
+    return stamps_.hash_of(function.first.substr(0, function.first.rfind(' '))).has_value();
+  });
   return found->second;
 }
 
@@ -93,17 +109,31 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
     listed.insert(other.listed.begin(), other.listed.end());
     touched.merge(touched_files(other, manifest, start_folder));
   }
+  for (const Footprint* trial : {&footprint, &other}) {
+    touched.merge(stamps_.own_paths(trial->read));
+    touched.merge(stamps_.own_paths(trial->probed));
+    listed.merge(stamps_.own_paths(trial->listed));
+  }
   for (const std::string& folder : listed) {
     if (!folder.empty() && !manifest.contains(folder)) continue;  // The benchmark created it.
+    const std::string name = stamps_.without_version(folder);
+    std::string names;
+    for (const std::string& entry : names_in(manifest, folder, stamps_)) names += entry + '\0';
     code.inputs.push_back(
-        {fmt::format("{}/ has other files, and the benchmark lists it", folder.empty() ? "." : folder),
-         hash_of_names(manifest, folder)});
+        {.doubt = fmt::format("{}/ has other files, and the benchmark lists it", name.empty() ? "." : name),
+         .hash = hash_text(names),
+         .listed_folder = name});
   }
   // The program is compared by its code, and its libraries by their hashes from build time. The command may start the
   // program via a symlink.
   const std::string program_target = is_native ? target_in(files_.folder(), program_file) : "";
   std::vector<std::string> scripts;
   for (const std::string& file : touched) {
+    if (const std::optional<std::string> hash = stamps_.hash_of(file)) {
+      const std::string name = stamps_.without_version(file);
+      code.inputs.push_back({name + " differs, and the benchmark uses it", *hash, false, name});
+      continue;
+    }
     const ManifestEntry& entry = manifest.at(file);
     const bool is_file = entry.type == ManifestEntry::Type::file;
     const bool is_code = is_file && is_machine_code(files_.folder() + "/" + file);

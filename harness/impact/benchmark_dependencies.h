@@ -8,9 +8,11 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "harness/impact/commit_stamps.h"
 #include "harness/impact/reachability.h"
 #include "harness/impact/script_dependencies.h"
 #include "harness/impact/suite_files.h"
@@ -25,9 +27,10 @@ struct CodeInput {
   // the message to show if this input differs; "" for code, whose changed functions are shown instead
   std::string doubt;
   std::string hash;
-  bool is_in_program = false;  // The input is ignored if the whole executable is identical.
-  std::string file = {};       // the file that the benchmark touches, if it's known
-  std::string text = {};       // hash of the whole file, if `hash` leaves its comments out
+  bool is_in_program = false;                     // The input is ignored if the whole executable is identical.
+  std::string file = {};                          // the file that the benchmark touches, if it's known
+  std::string text = {};                          // hash of the whole file, if `hash` leaves its comments out
+  std::optional<std::string> listed_folder = {};  // set if the input is the list of names in this folder
 };
 
 struct ReachedCode {
@@ -61,6 +64,8 @@ class BuildCode {
   std::string identity(const Arm& arm, const Benchmark& benchmark);
   // Whether both builds are of commits, and their files at this path are identical.
   bool has_same_file(const BuildCode& other, const std::string& path) const;
+  // Returns a path in the folder that only one of two commits has, or that has another type in each.
+  std::string first_other_entry(const BuildCode& other, const std::string& folder) const;
 
  private:
   struct Program {
@@ -81,7 +86,8 @@ class BuildCode {
   void add_reached(const std::string& file, std::vector<std::uint32_t> beginnings, BenchmarkCode& code);
 
   SuiteFiles files_;
-  std::shared_ptr<Footprints> footprints_;              // null for an in-place build, which relies on its list of files
+  std::shared_ptr<Footprints> footprints_;  // null for an in-place build, which relies on its list of files
+  CommitStamps stamps_;
   std::map<const void*, ExecutedFunctions> functions_;  // by footprint
   ScriptDependencies read_;
   std::string root_;  // only set for an in-place build, whose object files still exist

@@ -73,7 +73,14 @@ CodeImpact CodeComparison::of(const Task& task, const std::set<std::string>& unr
     return {.is_unchanged = true, .commented = commented, .missing_trial = missing_trial(!commented.empty())};
   CodeImpact impact;
   for (const CodeInput& input : differing) {
-    if (impact.doubt.empty()) impact.doubt = input.doubt;
+    if (impact.doubt.empty() && !input.doubt.empty()) {
+      impact.doubt = input.doubt;
+      impact.doubtful_file = input.file;
+      if (input.listed_folder) {
+        impact.doubtful_file = base_.first_other_entry(head_, *input.listed_folder);
+        impact.doubt = impact.doubtful_file + " is only in one version, and the benchmark lists its folder";
+      }
+    }
     if (!input.file.empty()) impact.may_read.insert(input.file);
   }
   if (!impact.doubt.empty()) return impact;
@@ -139,13 +146,18 @@ const ExecutedFunctions& CodeComparison::old_functions(const Arm& arm) {
   return all;
 }
 
-std::vector<std::string> CodeComparison::reachable_functions(const Task& task) {
-  const Footprint* const trial = trials_of(task)[1];
-  const Footprint no_trial, &files = trial != nullptr ? *trial : no_trial;
+std::vector<std::string> CodeComparison::reachable_functions(const Task& task, bool only_changed) {
+  const auto [old_trial, new_trial] = trials_of(task);
+  const Footprint no_trial, &files = new_trial != nullptr ? *new_trial : old_trial != nullptr ? *old_trial : no_trial;
+  std::vector<ReachedCode> before;
+  if (only_changed) before = base_.of(*task.base_arm, task.base, files, files).reached;
   const Reachability nothing(CodeGraph{});
   std::vector<std::string> names;
-  for (const ReachedCode& code : head_.of(*task.head_arm, task.head, files, files).reached)
-    std::ranges::move(code.reach->changed_since(nothing, code.reach->everything()), std::back_inserter(names));
+  for (const ReachedCode& code : head_.of(*task.head_arm, task.head, files, files).reached) {
+    const auto old = std::ranges::find(before, code.program, &ReachedCode::program);
+    std::ranges::move(code.reach->changed_since(old != before.end() ? *old->reach : nothing, code.reach->everything()),
+                      std::back_inserter(names));
+  }
   return names;
 }
 

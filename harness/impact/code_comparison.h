@@ -32,6 +32,7 @@ struct CodeImpact {
   std::set<std::string> may_read = {};              // changed files that the benchmark touches
   MissingTrial missing_trial = MissingTrial::none;  // `is_unchanged` only holds if this trial agrees.
   bool runs_change_earlier = false;  // A script's changed function ran in the same process, before the benchmark began.
+  std::string doubtful_file = {};    // the file that `doubt` is about, if any
 
   bool is_proven_unchanged() const { return is_unchanged && missing_trial == MissingTrial::none; }
 };
@@ -56,7 +57,7 @@ class CodeComparison {
   // (lib/index.js)", and whether a trial has run each. Both versions must have footprints.
   std::map<std::string, bool> changed_script_functions(const Task& task);
   // Returns the demangled names of all functions that the task's programs can run in the new version.
-  std::vector<std::string> reachable_functions(const Task& task);
+  std::vector<std::string> reachable_functions(const Task& task, bool only_changed = false);
   // Whether the task has only had a trial in the new version, and that ran functions whose old text is unknown.
   bool lacks_old_functions(const Task& task);
 

@@ -154,11 +154,13 @@ class FullTrials {
   }
 
   void announce() const {
+    std::set<std::string> names;
+    for (const TrialCandidate& candidate : candidates_) names.insert(candidate.task->base.name);
     tools_.listener.say(
-        candidates_.size() == 1
+        names.size() == 1
             ? fmt::format("trial  running {} once, to see whether it uses changed code", candidates_[0].task->base.name)
             : fmt::format("trial  running up to {} benchmarks once, to see which of them use changed code",
-                          candidates_.size()));
+                          names.size()));
   }
 
   Footprints::TraceRequest request_for(const TrialPlan::Batch& batch, Side side) const {
@@ -242,12 +244,18 @@ std::pair<const Listing*, std::string> key_of(const Task& task) {
   return {&task.head_arm->listing, task.head.suite_name};
 }
 
-Finding may_be_unchanged(std::size_t benchmarks, const std::string& why) {
-  return (benchmarks == 1 ? notices::one_may_be_unchanged : notices::some_may_be_unchanged)("", benchmarks, why);
+using Doubt = std::pair<std::string, std::string>;  // the reason, and the file that it's about, if any
+
+Finding may_be_unchanged(std::size_t benchmarks, const Doubt& doubt) {
+  const auto& [why, file] = doubt;
+  Finding note =
+      (benchmarks == 1 ? notices::one_may_be_unchanged : notices::some_may_be_unchanged)("", benchmarks, why);
+  if (!file.empty()) note.facts = facts_json({{"benchmarks", std::int64_t(benchmarks)}, {"why", why}, {"file", file}});
+  return note;
 }
 
 // Says why benchmarks are measured although they may be unchanged, and why others are skipped although files changed.
-std::vector<Finding> impact_findings(const std::map<std::string, std::size_t>& counts_by_doubt,
+std::vector<Finding> impact_findings(const std::map<Doubt, std::size_t>& counts_by_doubt,
                                      const std::set<std::string>& commented) {
   std::vector<Finding> findings;
   findings.reserve(counts_by_doubt.size() + 1);
@@ -347,13 +355,13 @@ std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& task
     (may_be_spared(tasks[i], impact) ? candidates : measured).push_back({&tasks[i], &impact, suspicion[i]});
   }
   constexpr const char* no_time = "time ran out before a trial could show it";
-  std::map<std::string, std::size_t> counts_by_doubt;
+  std::map<Doubt, std::size_t> counts_by_doubt;
   bool had_time = true;
   if (const auto [base, head] = code_->footprints(); !candidates.empty() && base != nullptr && head != nullptr) {
     had_time = run_full_trials(candidates, measured, *code_, tools, limit_s, max_cores, measure_suspects);
   } else if (!candidates.empty()) {
     if (const std::size_t untried = probe_existing_builds(candidates, tools, random, limit_s, max_cores); untried > 0)
-      counts_by_doubt[no_time] = untried;
+      counts_by_doubt[{no_time, ""}] = untried;
   }
   candidates.insert(candidates.end(), measured.begin(), measured.end());
   std::ranges::sort(candidates, {}, &TrialCandidate::task);
@@ -368,7 +376,7 @@ std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& task
     }
     if (impact.is_unchanged || (outcome == TrialOutcome::untried && !had_time && may_be_spared(tasks[i], impact)))
       impact.doubt = had_time ? "more trials weren't worth the wait" : no_time;
-    if (!impact.doubt.empty()) ++counts_by_doubt[impact.doubt];
+    if (!impact.doubt.empty()) ++counts_by_doubt[{impact.doubt, impact.doubtful_file}];
     const bool enters_change =
         outcome == TrialOutcome::hit_trap || (!impact.changed.empty() && !impact.altered && impact.may_read.empty());
     remaining.emplace_back(suspicion[i] + (enters_change ? 1 : 0), tasks[i]);
@@ -392,10 +400,10 @@ std::map<std::string, bool> ImpactAnalysis::changed_script_functions(std::span<c
   return changed;
 }
 
-std::vector<std::string> ImpactAnalysis::reachable_functions() const {
+std::vector<std::string> ImpactAnalysis::reachable_functions(bool only_changed) const {
   std::vector<std::string> all;
   for (const auto& [arm, task] : one_task_of_)
-    std::ranges::move(code_->reachable_functions(task), std::back_inserter(all));
+    std::ranges::move(code_->reachable_functions(task, only_changed), std::back_inserter(all));
   return all;
 }
 

@@ -38,7 +38,7 @@ class ImpactAnalysis {
   // Whether changed_functions() are the only reason to measure the task.
   bool knows_cause(const Task& task) const;
   // Returns the functions that the suites' programs can run, and those of them whose machine code changed.
-  std::vector<std::string> reachable_functions() const;
+  std::vector<std::string> reachable_functions(bool only_changed = false) const;
   std::vector<std::string> changed_functions() const;
   // For JavaScript and Python, returns the changed functions of loaded modules, and whether a trial has run each. The
   // result is empty if they're unknown for any of the `measured` tasks.

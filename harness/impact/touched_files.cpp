@@ -52,10 +52,11 @@ std::set<std::string> touched_files(const Footprint& footprint, const Manifest& 
   return files;
 }
 
-std::string hash_of_names(const Manifest& manifest, const std::string& folder) {
-  std::string names;
-  for (const std::string& path : entries_of(manifest, folder)) names += char(manifest.at(path).type) + path + '\0';
-  return hash_text(names);
+std::set<std::string> names_in(const Manifest& manifest, const std::string& folder, const CommitStamps& stamps) {
+  std::set<std::string> names;
+  for (const std::string& path : entries_of(manifest, folder))
+    names.insert(char(manifest.at(path).type) + stamps.without_version(path));
+  return names;
 }
 
 std::string hash_of_all(const Manifest& manifest) {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "harness/builds/manifest.h"
+#include "harness/impact/commit_stamps.h"
 #include "harness/versions/file_footprints.h"
 
 namespace harness {
@@ -13,8 +14,8 @@ namespace harness {
 // listed their folder. `start` is the path from the root to the folder in which the suite starts.
 std::set<std::string> touched_files(const Footprint& footprint, const Manifest& manifest, const std::string& start);
 
-// Returns a hash of the names in a folder; "" is the root.
-std::string hash_of_names(const Manifest& manifest, const std::string& folder);
+// Returns the paths in a folder, each after a letter for its type; "" is the root.
+std::set<std::string> names_in(const Manifest& manifest, const std::string& folder, const CommitStamps& stamps);
 
 std::string hash_of_all(const Manifest& manifest);
 

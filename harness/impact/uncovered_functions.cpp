@@ -18,9 +18,12 @@ namespace harness {
 namespace {
 
 constexpr Notice<std::size_t, std::size_t, std::string> some_functions_are_uncovered{
-    "N052", "no benchmark runs {} of the {} changed functions: {}", {"unrun", "changed", "functions"}};
+    "N052", "no benchmark runs {} of the {} changed functions: {}", {"unrun", "changed", "functions"}},
+    some_functions_are_ungated{
+        "N052", "no gated benchmark runs {} of the {} changed functions: {}", {"unrun", "changed", "functions"}};
 constexpr Notice<std::string> one_function_is_uncovered{
-    "N052", "no benchmark runs the changed function {}", {"functions"}};
+    "N052", "no benchmark runs the changed function {}", {"functions"}},
+    one_function_is_ungated{"N052", "no gated benchmark runs the changed function {}", {"functions"}};
 constexpr Notice<std::string> functions_are_untimed{
     "N054", "changed code that runs before the timing, but not during it, isn't covered: {}", {"functions"}};
 
@@ -31,10 +34,12 @@ std::string first_function_names(std::vector<std::string> names) {
   return fmt::format("{}{}", fmt::join(names, ", "), others);
 }
 
-std::vector<Finding> uncovered_findings(const std::vector<std::string>& uncovered, std::size_t changed) {
+std::vector<Finding> uncovered_findings(const std::vector<std::string>& uncovered, std::size_t changed,
+                                        bool has_ungated) {
   if (uncovered.empty()) return {};
-  if (changed == 1) return {one_function_is_uncovered("", uncovered[0])};
-  return {some_functions_are_uncovered("", uncovered.size(), changed, first_function_names(uncovered))};
+  if (changed == 1) return {(has_ungated ? one_function_is_ungated : one_function_is_uncovered)("", uncovered[0])};
+  return {(has_ungated ? some_functions_are_ungated : some_functions_are_uncovered)("", uncovered.size(), changed,
+                                                                                    first_function_names(uncovered))};
 }
 
 // Returns the plain names of the edited functions that are among `symbols`, or may have been inlined into them.
@@ -69,7 +74,7 @@ std::optional<TimedFunctions> timed_edits(const Task& task, const std::vector<st
 }  // namespace
 
 std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, const ImpactAnalysis& analysis,
-                                              std::span<const Task> measured) {
+                                              std::span<const Task> measured, bool has_ungated) {
   const std::vector<std::string>& all = edited.names();
   std::vector<std::string> uncovered;
   if (all.empty()) {
@@ -77,7 +82,7 @@ std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, con
     for (const auto& [name, has_run] : changed) {
       if (!has_run) uncovered.push_back(name);
     }
-    return uncovered_findings(uncovered, changed.size());
+    return uncovered_findings(uncovered, changed.size(), has_ungated);
   }
   std::set<std::string> reached;
   for (const Task& task : measured) {
@@ -92,10 +97,10 @@ std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, con
   if (uncovered.empty()) return {};
   // No trial watches a function whose machine code is equal, so benchmarks may well run it.
   const std::set<std::string> reachable = edited_among(analysis.reachable_functions(), edited),
-                              watched = edited_among(analysis.changed_functions(), edited);
+                              different = edited_among(analysis.reachable_functions(true), edited);
   std::erase_if(uncovered,
-                [&](const std::string& name) { return reachable.contains(name) && !watched.contains(name); });
-  return uncovered_findings(uncovered, all.size());
+                [&](const std::string& name) { return reachable.contains(name) && !different.contains(name); });
+  return uncovered_findings(uncovered, all.size(), has_ungated);
 }
 
 std::vector<Finding> find_untimed_functions(const VersionPair& sides, const ImpactAnalysis& analysis,

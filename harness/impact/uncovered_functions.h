@@ -11,8 +11,9 @@
 namespace harness {
 
 // Returns N052, or nothing if there are no such functions, or if the code of a `measured` benchmark is unknown.
+// `has_ungated` means that other benchmarks exist, which may run them.
 std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, const ImpactAnalysis& analysis,
-                                              std::span<const Task> measured);
+                                              std::span<const Task> measured, bool has_ungated = false);
 
 // Returns N054 for the edited functions that only run before the timing, as in a setup or behind a cache. It runs the
 // `measured` benchmarks again until each function was seen during a timing, and gives up after about `limit_s`.

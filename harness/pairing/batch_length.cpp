@@ -41,7 +41,7 @@ Task as_plain_run(Task usual, double seconds) {
       task.iterations = operations;
     }
   } else if (task.base_arm->suite.kind == SuiteKind::benchmark) {
-    task.min_time_s /= last_run_factor;
+    task.min_time_s = min_time_for(task.base_arm->suite, seconds);
     task.measured_s *= search_factor;
   }
   return task;
@@ -60,6 +60,10 @@ Task as_short_run(Task usual, double seconds) {
     task.min_time_s = std::min(task.min_time_s, step_s / safe_fraction);
   }
   return task;
+}
+
+double min_time_for(const SuiteSpec& suite, double seconds) {
+  return suite.kind == SuiteKind::benchmark ? seconds / last_run_factor : seconds;
 }
 
 double long_run_s(const Task& plain) {

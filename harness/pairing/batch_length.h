@@ -17,4 +17,7 @@ Task as_short_run(Task usual, double seconds);
 // Returns the length that as_plain_run() was given.
 double long_run_s(const Task& plain);
 
+// Returns the time to ask a suite for, so that a run in which it chooses its own iterations takes `seconds`.
+double min_time_for(const SuiteSpec& suite, double seconds);
+
 }  // namespace harness

@@ -14,6 +14,8 @@
 
 #include "harness/git/artefacts.h"
 #include "harness/git/file_kinds.h"
+#include "harness/model/platforms.h"
+#include "harness/pairing/batch_length.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/predecessors.h"
@@ -27,6 +29,7 @@
 #include "harness/process/shared_core.h"
 #include "harness/process/started_program.h"
 #include "harness/support/hash_text.h"
+#include "harness/support/script_files.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 
@@ -122,7 +125,7 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     LaunchRequest request;
     request.benchmarks = benchmarks;
     request.lane_arguments = arm.lane_arguments;
-    request.min_time_s = is_long_run ? arm.suite.long_run_s : brief_trial_s;
+    request.min_time_s = is_long_run ? min_time_for(arm.suite, arm.suite.long_run_s) : brief_trial_s;
     request.is_plain = is_long_run;
     command = prepared.emplace(arm.suite, arm.listing, std::move(request)).command();
   }
@@ -148,6 +151,25 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   return run;
 }
 
+// An engine takes as long to start as a trial to run. The benchmarks of a WebAssembly module can share it, because each
+// gets an instance of its own. Those in JavaScript can't, and they open different files.
+std::vector<std::vector<Benchmark>> group_by_module(const Arm& arm, const std::vector<Benchmark>& benchmarks) {
+  constexpr double runs_in_limit = 6;
+  const double max_size = std::min(16.0, arm.suite.limit_s / runs_in_limit / std::max(arm.suite.long_run_s, 0.1));
+  std::vector<std::vector<Benchmark>> groups, in_module;
+  for (const Benchmark& benchmark : benchmarks) {
+    const std::string file = benchmark.source.substr(0, benchmark.source.rfind(':'));
+    if (file.empty() || is_javascript_file(file)) {
+      groups.push_back({benchmark});
+      continue;
+    }
+    if (in_module.empty() || double(in_module.back().size()) >= max_size) in_module.emplace_back();
+    in_module.back().push_back(benchmark);
+  }
+  groups.insert(groups.begin(), in_module.begin(), in_module.end());
+  return groups;
+}
+
 // Splits benchmarks into the groups that share a process.
 std::vector<std::vector<Benchmark>> group_by_process(const Arm& arm, const std::vector<Benchmark>& benchmarks,
                                                      TrialLength length) {
@@ -158,6 +180,7 @@ std::vector<std::vector<Benchmark>> group_by_process(const Arm& arm, const std::
     for (auto& [name, part] : parts) groups.push_back(std::move(part));
     return groups;
   }
+  if (is_webassembly(arm.listing.lane)) return group_by_module(arm, benchmarks);
   std::vector<Task> tasks(benchmarks.size());
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     tasks[i].base = benchmarks[i];

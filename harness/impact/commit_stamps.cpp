@@ -1,0 +1,110 @@
+#include "harness/impact/commit_stamps.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <regex>
+#include <sstream>
+#include <vector>
+
+#include "harness/support/hash_text.h"
+#include "harness/support/whole_file.h"
+
+namespace harness {
+namespace {
+
+constexpr std::string_view metadata_ending = ".dist-info";
+constexpr std::uint64_t max_version_module_bytes = 4096;
+
+bool quotes(const std::string& text, const std::string& version) {
+  return text.find('"' + version + '"') != std::string::npos || text.find('\'' + version + '\'') != std::string::npos;
+}
+
+// Returns the part of a path before the version of its dist-info folder, or "" if it isn't in such a folder.
+std::string prefix_of(const std::string& path) {
+  const std::size_t end = path.find(metadata_ending), dash = path.rfind('-', end);
+  return end == std::string::npos || dash == std::string::npos ? "" : path.substr(0, dash + 1);
+}
+
+// Hashes the lines of a file that `is_stamp` rejects.
+template <class Predicate>
+std::string hash_of_other_lines(const std::string& text, Predicate is_stamp) {
+  std::istringstream lines(text);
+  std::string rest;
+  for (std::string line; std::getline(lines, line);) {
+    if (!is_stamp(line)) rest += line + '\n';
+  }
+  return hash_text(rest);
+}
+
+// Matches `__version__ = version = '1.1'`, and likewise a tuple or the commit's ID, but nothing that calls a function.
+bool assigns_version(const std::string& line) {
+  static const std::regex assignment(
+      R"re((\w*(version|commit)\w*(: [\w |]+)? = )+(None|['"][\w.+!-]*['"]|\([\w.+!, '"-]*\)))re", std::regex::icase);
+  return std::regex_match(line, assignment);
+}
+
+}  // namespace
+
+CommitStamps::CommitStamps(const Manifest& manifest, const std::string& root) {
+  const auto text_of = [&](const std::string& path) { return whole_file(root + "/" + path).value_or(""); };
+  std::vector<std::string> folders, projects, version_modules;
+  for (const auto& [path, entry] : manifest) {
+    const std::string name = path.substr(path.rfind('/') + 1);
+    if (entry.is_tracked) {
+      if (name == "pyproject.toml" || name == "setup.py") projects.push_back(path);
+    } else if (name == "direct_url.json" && text_of(path).find("\"dir_info\"") != std::string::npos) {
+      folders.push_back(std::filesystem::path(path).parent_path());  // The package was installed from its sources.
+    } else if (name.ends_with(".py") && name.find("version") != std::string::npos &&
+               entry.bytes <= max_version_module_bytes) {
+      version_modules.push_back(path);
+    }
+  }
+  for (const std::string& folder : folders) {
+    const std::string prefix = prefix_of(folder);
+    if (prefix.empty() || !folder.ends_with(metadata_ending)) continue;
+    const std::string version = folder.substr(prefix.size(), folder.size() - prefix.size() - metadata_ending.size());
+    // A version that somebody wrote down is an edit like any other.
+    if (std::ranges::any_of(projects, [&](const std::string& file) { return quotes(text_of(file), version); }))
+      continue;
+    prefixes_.insert(prefix);
+    for (auto at = manifest.lower_bound(folder); at != manifest.end() && at->first.starts_with(folder); ++at) {
+      const std::string& path = at->first;
+      paths_[without_version(path)] = path;
+      if (path.ends_with("/RECORD")) {
+        // Only the paths count, because the files themselves are compared.
+        static const std::regex version_and_hashes(R"(-[^/\n-]*\.dist-info/|,[^\n]*)");
+        hashes_[path] = hash_text(std::regex_replace(text_of(path), version_and_hashes, " "));
+      } else if (path.ends_with("/METADATA")) {
+        hashes_[path] =
+            hash_of_other_lines(text_of(path), [&](const auto& line) { return line == "Version: " + version; });
+      } else {
+        hashes_[path] = at->second.hash;
+      }
+    }
+    for (const std::string& path : version_modules) {
+      if (const std::string text = text_of(path); quotes(text, version))
+        hashes_[path] = hash_of_other_lines(text, assigns_version);
+    }
+  }
+}
+
+std::string CommitStamps::without_version(const std::string& path) const {
+  const std::string prefix = prefix_of(path);
+  return prefixes_.contains(prefix) ? prefix + "*" + path.substr(path.find(metadata_ending)) : path;
+}
+
+std::set<std::string> CommitStamps::own_paths(const std::set<std::string>& paths) const {
+  std::set<std::string> own;
+  if (paths_.empty()) return own;
+  for (const std::string& path : paths) {
+    if (const auto found = paths_.find(without_version(path)); found != paths_.end()) own.insert(found->second);
+  }
+  return own;
+}
+
+std::optional<std::string> CommitStamps::hash_of(const std::string& path) const {
+  const auto found = hashes_.find(path);
+  return found == hashes_.end() ? std::nullopt : std::optional(found->second);
+}
+
+}  // namespace harness
