@@ -17,6 +17,7 @@
 #include "harness/compare/server_checks.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/compare/suspicious_speedups.h"
+#include "harness/compare/ungated_benchmarks.h"
 #include "harness/gate/added_noise.h"
 #include "harness/gate/policy.h"
 #include "harness/impact/changed_files.h"
@@ -247,7 +248,7 @@ class Measurement {
   void note_uncovered_functions() {
     const bool covers_all = is_whole_ && evidence_.empty() && request_.measuring.filter.patterns().empty();
     if (is_timed_ && covers_all && !selected_.empty())
-      result_.coverage_notes = find_uncovered_functions(sides_.edited, impact_, tasks_);
+      result_.coverage_notes = find_uncovered_functions(sides_.edited, impact_, tasks_, ungated_.has_value());
     notes_.add(result_.coverage_notes);
   }
 
@@ -314,8 +315,9 @@ class Measurement {
                                 evidence_, policy_, max_cores_},
                                tools_));
     check_repairs(evidence_, selected_, sides_);
-    if (!is_whole_) return;
     const bool has_slowdown = std::ranges::any_of(verdicts, [](auto& v) { return v.verdict == VerdictKind::slower; });
+    if (ungated_ && !has_slowdown) notes_.add(result_.coverage_notes.emplace_back(*ungated_));
+    if (!is_whole_) return;
     if (is_timed_ && options_.rule == nullptr && !has_slowdown) {
       const double limit_s = std::max(10.0, std::min(measuring_s_, limit_->left_s()));
       for (const Finding& note : find_untimed_functions(sides_, impact_, tasks_, launcher_, limit_s))
@@ -440,6 +442,7 @@ class Measurement {
   const bool is_whole_ = request_.pair.empty() && options_.shard.of == 1;  // two versions, and all their benchmarks
   const std::size_t max_cores_ = request_.measuring.cores.value_or(std::numeric_limits<std::size_t>::max());
   const std::vector<Task>& selected_ = listed_.matched.tasks;
+  const std::optional<Finding> ungated_ = find_ungated_benchmarks(listed_, request_);
   std::vector<Task> tasks_ = selected_;  // those that still need pairs
   ImpactAnalysis impact_{policy_.tolerance};
   std::unique_ptr<const FileLock> claim_;

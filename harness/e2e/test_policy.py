@@ -161,3 +161,13 @@ def test_an_acknowledgement_that_has_expired_leaves_the_regression_open(project)
         known = project.call("regressions", "--all", "--json").json["results"]
         assert [r["state"] for r in known if r["commit_before"] == base] == [state]
         assert state == "open" or "ann" in known[-1]["events"][-1]["note"]
+
+
+def test_a_tag_can_leave_benchmarks_out_and_the_pass_says_so(project):
+    rules, tags = '[gate]\ntags = ["!two-cores"]\n', {"threads": "two-cores", "work": "other"}
+    for time in 1000, 2000:
+        write(project.folder, {"work": 1000, "threads": time}, rules, tags)
+        project.commit("a state")
+    result = project.call("gate", "--base", "HEAD~1")
+    assert result.code == 0 and "1 benchmark isn't gated (gate.tags)" in result.out, result.out
+    assert "times.txt differs" in result.out, "the screen names the file that caused the measurement"

@@ -6,6 +6,7 @@
 #include <cctype>
 #include <iterator>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
 #include <utility>
@@ -137,17 +138,25 @@ std::string totals_text(const ComparisonResult& result) {
 
 // Returns "58 of 60 benchmarks run unchanged code; 2 were measured", or "" if none runs unchanged code.
 std::string unchanged_text(const std::vector<Verdict>& verdicts) {
-  const auto unchanged =
-      std::count_if(verdicts.begin(), verdicts.end(), [](const Verdict& v) { return runs_unchanged_code(v); });
+  // As in the headline, a benchmark counts once, even if it runs on several platforms.
+  const auto count = [&](const auto& matches) {
+    std::set<std::string> names;
+    for (const Verdict& v : verdicts) {
+      if (matches(v)) names.insert(v.series.benchmark);
+    }
+    return names.size();
+  };
+  const auto was_measured = [](const Verdict& v) { return !runs_unchanged_code(v) && (v.pairs > 0 || v.change); };
+  const std::size_t measured = count(was_measured), total = count([](const Verdict&) { return true; }),
+                    unchanged =
+                        count([&](const Verdict&v) { return runs_unchanged_code(v) || was_measured(v); }) - measured;
   if (unchanged == 0) return "";
-  if (verdicts.size() == 1) return "the benchmark runs unchanged code, so it wasn't measured\n\n";
-  const auto count = [&](const auto& matches) { return std::count_if(verdicts.begin(), verdicts.end(), matches); };
-  const auto measured = count([](const Verdict& v) { return !runs_unchanged_code(v) && (v.pairs > 0 || v.change); });
-  std::string text = fmt::format("{} of {} benchmarks run{} unchanged code; {} measured", unchanged, verdicts.size(),
-                                 unchanged == 1 ? "s" : "",
-                                 measured == 0   ? "none was"
-                                 : measured == 1 ? "1 was"
-                                                 : fmt::format("{} were", measured));
+  if (total == 1) return "the benchmark runs unchanged code, so it wasn't measured\n\n";
+  std::string text =
+      fmt::format("{} of {} benchmarks run{} unchanged code; {} measured", unchanged, total, unchanged == 1 ? "s" : "",
+                  measured == 0   ? "none was"
+                  : measured == 1 ? "1 was"
+                                  : fmt::format("{} were", measured));
   for (const Shown word : {Shown::missing, Shown::added}) {
     const auto matching = count([&](const Verdict& v) { return shown_as(v) == word && !is_repaired(v); });
     if (matching > 0) text += fmt::format(", {} {} {}", matching, matching == 1 ? "is" : "are", text_of(word));
@@ -178,8 +187,11 @@ std::vector<Finding> other_findings(const ComparisonResult& result) {
 class FoldedRows {
  public:
   explicit FoldedRows(const std::vector<Verdict>& verdicts) {
+    std::set<std::string> names;
     for (const Verdict& v : verdicts) {
-      if (is_foldable(v)) ++counts_[shown_as(v)];
+      if (!is_foldable(v)) continue;
+      ++counts_[shown_as(v)];
+      if (!names.insert(v.series.benchmark).second) noun_ = "results";
     }
     std::erase_if(counts_, [](const auto& entry) { return entry.second <= max_rows(entry.first); });
   }
@@ -193,7 +205,7 @@ class FoldedRows {
     if (counts_.empty()) return "";
     std::string out;
     for (const auto& [word, occurrences] : counts_) {
-      out += fmt::format("{}  {} benchmarks{} ({} shows them)\n", verdict_word(word), occurrences,
+      out += fmt::format("{}  {} {}{} ({} shows them)\n", verdict_word(word), occurrences, noun_,
                          word == Shown::unsure ? ", which need more time" : ", within their tolerance",
                          is_stored ? "swarmperf report" : "--json");
     }
@@ -212,6 +224,7 @@ class FoldedRows {
   }
 
   std::map<Shown, std::size_t> counts_;
+  const char* noun_ = "benchmarks";  // A benchmark has several results if it runs on several platforms.
 };
 
 // Shows the function, line and commit of each slowdown whose cause is known. A cause that several benchmarks share is
@@ -240,7 +253,9 @@ std::string causes_text(const std::vector<Finding>& findings) {
 // optional count is missing. A warning that limits what a pass proves must never be listed here.
 bool is_background_note(const Finding& finding) {
   static const std::set<std::string> codes = {"N050", "N060", "N081", "N131", "W125", "W193"};
-  return finding.urgency == Urgency::note && codes.contains(finding.code);
+  // If a file causes a measurement, its name tells the author what to look at.
+  const bool names_file = nlohmann::json::parse(finding.facts, nullptr, false).contains("file");
+  return finding.urgency == Urgency::note && codes.contains(finding.code) && !names_file;
 }
 
 bool is_any_unsure(const std::vector<Verdict>& verdicts) {

@@ -43,10 +43,10 @@ std::string suggested_benchmark(const Filter& filter, const std::vector<std::str
     throw Error(Exit::usage, fmt::format("none of {} benchmarks matches; {}", names.size(), advice),
                 selection.filter.comma() ? Setting::several_filters : Setting::filter);
   }
-  throw Error(
-      Exit::usage,
-      fmt::format("none of {} benchmarks has the tag {}; select some by name, or set tags under [gate] in bench.toml",
-                  names.size(), fmt::join(selection.tags, ", ")));
+  throw Error(Exit::usage,
+              fmt::format("none of {} benchmarks {} {}; select some by name, or set tags under [gate] in bench.toml",
+                          names.size(), selection.tags[0].starts_with('!') ? "is left by the tags" : "has the tag",
+                          fmt::join(selection.tags, ", ")));
 }
 
 using BenchmarkKey = std::tuple<std::string, std::string, std::string>;  // lane, name, impl
@@ -318,12 +318,18 @@ void refuse_unmatched(const std::vector<std::unique_ptr<Arm>>& arms, const Filte
 bool selected(const Arm& arm, const Benchmark& b, const Selection& selection) {
   if (selection.own_only && b.impl != own_impl) return false;
   if (!selection.filter.matches(b.name)) return false;
-  const bool has_tag = std::any_of(b.tags.begin(), b.tags.end(), [&](const std::string& tag) {
-    return std::count(selection.tags.begin(), selection.tags.end(), tag) > 0;
-  });
+  const auto is_tagged = [&](const std::string& tag) {
+    return std::ranges::count(b.tags, tag) > 0 || (tag == "competitor" && b.impl != own_impl);
+  };
+  bool needs_tag = false, has_tag = false;
+  for (const std::string& tag : selection.tags) {
+    if (tag.starts_with('!') && is_tagged(tag.substr(1))) return false;
+    needs_tag = needs_tag || !tag.starts_with('!');
+    has_tag = has_tag || is_tagged(tag);
+  }
   const bool asked_for = selection.on_demand || selection.filter.asks_for(b.name) || has_tag;
-  if (!asked_for && std::count(b.tags.begin(), b.tags.end(), "on-demand") > 0) return false;
-  return has_tag || selection.tags.empty() || (!arm.listing.declared && b.tags.empty());
+  if (!asked_for && is_tagged("on-demand")) return false;
+  return has_tag || !needs_tag || (!arm.listing.declared && b.tags.empty());
 }
 
 std::vector<Task> tasks_of(const std::vector<std::unique_ptr<Arm>>& arms, const Selection& selection) {

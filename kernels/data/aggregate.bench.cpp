@@ -59,7 +59,7 @@ const auto own = [](auto... x) { kernels::trimmed_mean(x...); };
 ROBUST_BENCH(median, 9)
 ROBUST_BENCH(trimmed_mean, 4)
 
-BENCH({.name = "daa/median/small", .params = grid("agents", {20}), .tags = {"gate"}, .make = [](const Params& p) {
+BENCH({.name = "daa/median/small", .params = grid("agents", {20}), .make = [](const Params& p) {
          return robust_case(p, 16384, 9, own);
        }});
 
@@ -155,7 +155,7 @@ BENCH({.name = "daa/vote_count", .params = voters, .make = [](const Params& p) {
 BENCH({.name = "daa/vote_count", .params = voters, .impl = "naive", .make = [](const Params& p) {
          return count_case(p, naive_count);
        }});
-BENCH({.name = "daa/stake_tally", .params = voters, .tags = {"gate"}, .make = [](const Params& p) {
+BENCH({.name = "daa/stake_tally", .params = voters, .make = [](const Params& p) {
          return tally_case(p, [](auto... x) { return kernels::stake_tally(x...); });
        }});
 BENCH({.name = "daa/stake_tally", .params = voters, .impl = "naive", .make = [](const Params& p) {

@@ -41,7 +41,7 @@ std::unique_ptr<Work> shares_case(const Params& p, Shares take) {
       });
 }
 
-BENCH({.name = "daa/rate_shares", .params = grid("accounts", {4096}), .tags = {"gate"}, .make = [](const Params& p) {
+BENCH({.name = "daa/rate_shares", .params = grid("accounts", {4096}), .make = [](const Params& p) {
          return shares_case(p, [](auto... x) { return kernels::rate_shares(x...); });
        }});
 BENCH({.name = "daa/rate_shares", .params = grid("accounts", {4096}), .impl = "naive", .make = [](const Params& p) {

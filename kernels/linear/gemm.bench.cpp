@@ -18,8 +18,7 @@ void naive(Square& s) { kernels::naive::gemm(s.a.data(), s.b.data(), s.c.data(),
 auto own_case(const Params& p) { return cases::gemm_case(p, own); }
 auto naive_case(const Params& p) { return cases::gemm_case(p, naive); }
 
-BENCH({.name = "core/gemm/f32", .params = grid("n", {64, 256}), .tags = {"gate"}, .make = own_case});
-BENCH({.name = "core/gemm/f32", .params = grid("n", {65, 127, 128, 512, 509, 1000, 1024}), .make = own_case});
+BENCH({.name = "core/gemm/f32", .params = grid("n", {64, 65, 127, 128, 256, 512, 509, 1000, 1024}), .make = own_case});
 BENCH({.name = "core/gemm/f32", .params = grid("n", {64, 256, 1000}), .impl = "naive", .make = naive_case});
 
 BENCH({.name = "core/gemm_prepacked/f32", .params = grid("n", {64, 256, 1000}), .make = [](const Params& p) {
@@ -76,13 +75,19 @@ BENCH(
     {.name = "core/gemm/f32", .params = grid("n", {2000, 2039, 2048, 4000}), .tags = {"no-warm-up"}, .make = own_case});
 // One product takes half a minute and 1.2 GB.
 BENCH({.name = "core/gemm/f32", .params = grid("n", {10000}), .tags = {"on-demand", "no-warm-up"}, .make = own_case});
+std::unique_ptr<Work> team_case(const Params& p) {
+  auto team = std::make_shared<kernels::Team>(std::size_t(p["threads"]));
+  return cases::gemm_case(p, [team](Square& s) { kernels::gemm(product(s), *team); });
+}
 BENCH({.name = "core/gemm_threads/f32",
-       .params = cases::gemm_thread_sizes(),
+       .params = cases::gemm_thread_sizes({1}),
        .clock = Clock::wall,
-       .make = [](const Params& p) {
-         auto team = std::make_shared<kernels::Team>(std::size_t(p["threads"]));
-         return cases::gemm_case(p, [team](Square& s) { kernels::gemm(product(s), *team); });
-       }});
+       .make = team_case});
+BENCH({.name = "core/gemm_threads/f32",
+       .params = cases::gemm_thread_sizes({2}),
+       .tags = {"two-cores"},
+       .clock = Clock::wall,
+       .make = team_case});
 // What two threads are set against: none but the caller, on the same clock.
 BENCH({.name = "core/gemm_threads/f32",
        .params = grid("n", {1000}) * grid("threads", {2}),

@@ -11,8 +11,8 @@ namespace cases {
 inline std::vector<bench::Params> gemm_sizes() {
   return bench::grid("n", {64, 65, 127, 128, 256, 509, 512, 1000, 1024, 2000});
 }
-inline std::vector<bench::Params> gemm_thread_sizes() {
-  return bench::grid("n", {512, 1000, 2000}) * bench::grid("threads", {1, 2});
+inline std::vector<bench::Params> gemm_thread_sizes(const std::vector<std::int64_t>& threads = {1, 2}) {
+  return bench::grid("n", {512, 1000, 2000}) * bench::grid("threads", threads);
 }
 
 struct Square {

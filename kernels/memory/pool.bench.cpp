@@ -175,7 +175,7 @@ const std::vector<Metric> of_pool = {
     {.name = "live_share", .unit = "1", .better = Better::more, .kind = Kind::share, .exact = true},
     {.name = "trimmed_live_share", .unit = "1", .better = Better::more, .kind = Kind::share, .exact = true}};
 
-BENCH({.name = "memory/pool/mixed", .version = 2, .tags = {"gate"}, .metrics = of_pool, .make = [](const Params&) {
+BENCH({.name = "memory/pool/mixed", .version = 2, .metrics = of_pool, .make = [](const Params&) {
          return pool_case<0>(mixed());
        }});
 BENCH({.name = "memory/pool/mixed", .version = 2, .metrics = {in_use}, .impl = "malloc", .make = [](const Params&) {
@@ -187,7 +187,7 @@ BENCH({.name = "memory/pool/collected",
        .params = grid("percent", {75, 85}),
        .metrics = of_pool,
        .make = [](const Params& p) { return p["percent"] == 75 ? pool_case<75>(mixed()) : pool_case<85>(mixed()); }});
-BENCH({.name = "memory/pool/small", .version = 2, .tags = {"gate"}, .metrics = of_pool, .make = [](const Params&) {
+BENCH({.name = "memory/pool/small", .version = 2, .metrics = of_pool, .make = [](const Params&) {
          return pool_case<0>(small());
        }});
 BENCH({.name = "memory/pool/small", .version = 2, .metrics = {in_use}, .impl = "malloc", .make = [](const Params&) {

@@ -1,5 +1,4 @@
-// relu, sigmoid and tanh of many values. The gate takes 2048: input and output fit a first-level cache. In the second,
-// equal processes read 4.35 or 4.9 us (tanh of 16384) for no cause that layouts or huge pages take away.
+// Benchmarks relu, sigmoid and tanh. With 2048 values, input and output fit the first-level cache.
 #include <algorithm>
 
 #include "kernels/neural/elementwise.cases.h"
@@ -16,16 +15,11 @@ auto with(Function function, double (*reference)(double), double relative) {
   return [=](const Params& p) { return cases::elementwise_case(p, function, reference, relative); };
 }
 
-// The gate takes what fits the first-level cache. In the second, equal code reads 1165 to 1745 ns for relu of 16384
-// values, by the physical pages that a process draws: a virtual machine's huge pages need not be whole ones of its
-// host.
+// The larger sizes are noisier: in the second-level cache, equal code reads 1165 to 1745 ns for relu of 16384 values,
+// depending on the physical pages that a process gets.
 #define ELEMENTWISE_BENCH(subject, tolerance)                                                       \
   BENCH({.name = "core/" #subject "/f32",                                                           \
-         .params = grid("n", {2048}),                                                               \
-         .tags = {"gate"},                                                                          \
-         .make = with([](auto... x) { kernels::subject(x...); }, cases::subject##_of, tolerance)}); \
-  BENCH({.name = "core/" #subject "/f32",                                                           \
-         .params = grid("n", {10000, 16384, 1000000}),                                              \
+         .params = grid("n", {2048, 10000, 16384, 1000000}),                                        \
          .make = with([](auto... x) { kernels::subject(x...); }, cases::subject##_of, tolerance)}); \
   BENCH({.name = "core/" #subject "/f32",                                                           \
          .params = grid("n", {2048, 1000000}),                                                      \

@@ -15,11 +15,7 @@ auto of(std::size_t parameters, Mean mean) {
 const auto own = [](auto... x) { kernels::gradient_mean(x...); };
 const auto naive = [](auto... x) { kernels::naive::gradient_mean(x...); };
 
-BENCH({.name = "daa/gradient_mean",
-       .params = grid("agents", {10}),
-       .tags = {"gate"},
-       .make = of(cases::mean_parameters, own)});
-BENCH({.name = "daa/gradient_mean", .params = grid("agents", {5, 20}), .make = of(cases::mean_parameters, own)});
+BENCH({.name = "daa/gradient_mean", .params = grid("agents", {5, 10, 20}), .make = of(cases::mean_parameters, own)});
 BENCH({.name = "daa/gradient_mean",
        .params = cases::mean_sizes(),
        .impl = "naive",

@@ -140,7 +140,6 @@ std::unique_ptr<Work> scalar_activation_case(const std::vector<std::size_t>& wid
 BENCH({.name = "core/mlp_forward/784_256_128_10",
        .version = 2,
        .params = grid("batch", {1, 32}),
-       .tags = {"gate"},
        .make = [](const Params& p) { return forward_case<true>(cases::small_net, p); }});
 BENCH({.name = "core/mlp_forward/784_512_256_10",
        .version = 2,

@@ -73,9 +73,18 @@ auto products_case(Multiply multiply) {
       });
 }
 
+// For the smallest product, asking the tuner is a noticeable part of the time.
+BENCH({.name = "core/tuned_gemm/f32/n=20", .make = [](const Params&) -> std::unique_ptr<Work> {
+         auto tuned = std::make_shared<TunedGemm>(1);
+         auto products = std::make_shared<ProductBuffers>();
+         return op([=] { products->run(unseen_shapes[0], [&](const kernels::Gemm& g) { (*tuned)(g); }); })
+             .expect([=]() -> std::string { return products->problem(unseen_shapes[0]); });
+       }});
+
 // Tuning is compared with each fixed thread count. Its real gain is the gain over the better of them.
 BENCH({.name = "core/tuning",
        .params = grid("against", {1, 2}),
+       .tags = {"two-cores"},
        .clock = Clock::wall,
        .metrics = {{.name = "model_error", .unit = "1", .kind = Kind::share}},
        .make = [](const Params&) -> std::unique_ptr<Work> {

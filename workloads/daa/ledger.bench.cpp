@@ -69,7 +69,7 @@ std::unique_ptr<Work> naive(const Params& p) {
       .expect([books](const BatchOutcome& got) { return compare(got, books->want[books->current]); });
 }
 
-BENCH({.name = "daa/ledger", .params = grid("batch", {1000}), .tags = {"gate"}, .make = own});
+BENCH({.name = "daa/ledger", .params = grid("batch", {1000}), .make = own});
 BENCH({.name = "daa/ledger", .params = grid("batch", {1000}), .impl = "naive", .make = naive});
 
 }  // namespace

@@ -75,6 +75,7 @@ BENCH(on_one_worker("least_loaded", Handout::least_loaded));
 BENCH({.name = "scalability/cycle",
        .version = 2,
        .params = grid("subtasks", {20}) * grid("workers", {2}),
+       .tags = {"two-cores"},
        .clock = Clock::wall,
        .metrics = metrics,
        .make = [](const Params& p) { return cycle(p, Handout::largest_first); }});

@@ -110,8 +110,17 @@ std::unique_ptr<Work> asks(const Params& p) {
   });
 }
 
-const std::vector<Params> sizes = grid("askers", {1, 20}) * grid("bytes", {64, 16384});
-BENCH({.name = "scalability/remote/asks", .params = sizes, .clock = Clock::wall, .make = asks<AgentEndpoints>});
+const std::vector<Params> bytes = grid("bytes", {64, 16384}), sizes = grid("askers", {1, 20}) * bytes;
+// With one asker, the client, the server and the responder take turns. With more, they run at once.
+BENCH({.name = "scalability/remote/asks",
+       .params = grid("askers", {1}) * bytes,
+       .clock = Clock::wall,
+       .make = asks<AgentEndpoints>});
+BENCH({.name = "scalability/remote/asks",
+       .params = grid("askers", {20}) * bytes,
+       .tags = {"two-cores"},
+       .clock = Clock::wall,
+       .make = asks<AgentEndpoints>});
 BENCH({.name = "scalability/remote/asks",
        .params = sizes,
        .clock = Clock::wall,

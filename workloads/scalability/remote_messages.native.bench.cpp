@@ -126,6 +126,7 @@ std::unique_ptr<Work> paced(const Params& p) {
 BENCH({.name = "scalability/messages/paced",
        .version = 2,
        .params = grid("agents", {10, 50}) * grid("rate", {100, 200}),
+       .tags = {"two-cores"},  // The latency depends on whether the server finds a free core.
        .clock = Clock::wall,
        .metrics = {{.name = "latency_p99_ns", .unit = "ns", .kind = bench::Kind::time, .primary = true},
                    {.name = "latency_p50_ns", .unit = "ns", .kind = bench::Kind::time},

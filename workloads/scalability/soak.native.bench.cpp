@@ -118,6 +118,7 @@ class Soak {
 
 BENCH({.name = "scalability/soak",
        .version = 2,
+       .tags = {"two-cores"},  // Answers are only in time if the load has a core of its own.
        .clock = Clock::wall,
        .metrics = {{.name = "available", .unit = "1", .better = Better::more, .kind = Kind::share, .primary = true},
                    {.name = "processor", .unit = "1", .kind = Kind::share},

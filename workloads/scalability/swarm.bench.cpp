@@ -63,7 +63,6 @@ const Metric latency_p99 = {.name = "latency_p99_ns", .unit = "ns", .kind = Kind
 BENCH({.name = "scalability/swarm",
        .version = version,
        .params = grid("agents", {10, 50}) * grid("workers", {1}),
-       .tags = {"gate"},
        .metrics = {latency_p50, latency_p99},
        .make = swarm_op});
 // What agents, mailboxes and scheduling take of the whole. Both times are taken in turn when the metric is read, and in
@@ -89,7 +88,7 @@ BENCH({.name = "scalability/swarm",
        }});
 
 // The tasks without any agent: the difference to the above is the price of the runtime.
-BENCH({.name = "scalability/swarm/serial", .make = [](const Params&) -> std::unique_ptr<Work> {
+BENCH({.name = "scalability/swarm/serial", .tags = {"reference"}, .make = [](const Params&) -> std::unique_ptr<Work> {
          return op([] { return serial_outcome(tasks_per_op, seed); })
              .items(double(tasks_per_op))
              .expect([want = serial_outcome(tasks_per_op, seed)](const Outcome& got) { return compare(got, want); });
@@ -156,6 +155,7 @@ double swarm_memory_bytes(int agents, int workers) {
 BENCH({.name = "scalability/swarm",
        .version = version,
        .params = grid("agents", {1, 5, 10, 20, 50}) * grid("workers", {2}),
+       .tags = {"two-cores"},
        .clock = Clock::wall,
        .metrics = {latency_p50,
                    latency_p99,

@@ -66,6 +66,7 @@ struct SlowService {
 };
 
 BENCH({.name = "scalability/waiting/service",
+       .tags = {"two-cores"},  // The clients have two workers.
        .clock = Clock::wall,
        .metrics = {{.name = "speedup", .unit = "1", .better = Better::more}},
        .make = [](const Params&) -> std::unique_ptr<Work> {

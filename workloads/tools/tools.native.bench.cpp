@@ -138,18 +138,24 @@ auto expect_all_completed(int agents) {
   };
 }
 
-BENCH({.name = "tools/steps",
-       .params = grid("agents", {1, 10, 50}) * grid("delay_ms", {0, 5}),
-       .clock = Clock::wall,
-       .metrics = {{.name = "resident_bytes", .unit = "B", .kind = bench::Kind::bytes}},
-       .make = [](const Params& p) -> std::unique_ptr<Work> {
-         const int agents = int(p["agents"]);
-         auto running = std::make_shared<RunningProgram>(std::chrono::milliseconds{p["delay_ms"]});
-         return op([=] { return running->program.run(agents, steps_per_agent, true); })
-             .items(agents * steps_per_agent)
-             .metric("resident_bytes", workloads::peak_memory_bytes)
-             .expect(expect_all_completed(agents));
-       }});
+Spec steps_spec(const std::vector<std::int64_t>& agent_counts, std::vector<std::string> tags) {
+  return {.name = "tools/steps",
+          .params = grid("agents", agent_counts) * grid("delay_ms", {0, 5}),
+          .tags = std::move(tags),
+          .clock = Clock::wall,
+          .metrics = {{.name = "resident_bytes", .unit = "B", .kind = bench::Kind::bytes}},
+          .make = [](const Params& p) -> std::unique_ptr<Work> {
+            const int agents = int(p["agents"]);
+            auto running = std::make_shared<RunningProgram>(std::chrono::milliseconds{p["delay_ms"]});
+            return op([=] { return running->program.run(agents, steps_per_agent, true); })
+                .items(agents * steps_per_agent)
+                .metric("resident_bytes", workloads::peak_memory_bytes)
+                .expect(expect_all_completed(agents));
+          }};
+}
+
+BENCH(steps_spec({1}, {}));
+BENCH(steps_spec({10, 50}, {"two-cores"}));  // Several agents use both workers.
 BENCH({.name = "tools/restart",
        .params = grid("agents", {1, 10, 50}),
        .clock = Clock::wall,

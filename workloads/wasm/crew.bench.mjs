@@ -56,6 +56,8 @@ function make(context, Workers) {
 
 const rings = (data) => new Crew({size: 2, handler: new URL("crew_sums.mjs", import.meta.url), data});
 const posts = (data) => new Posts(data);
-const benchmark = (arm, workers) => ({name: "wasm/crew", ...arm, clock: "wall", threads: "multi", make: (context) => make(context, workers)});
+const benchmark = (arm, workers) => ({
+  name: "wasm/crew", ...arm, tags: ["two-cores"], clock: "wall", threads: "multi", make: (context) => make(context, workers),
+});
 
 export default [benchmark({}, rings), benchmark({impl: "post"}, posts)];

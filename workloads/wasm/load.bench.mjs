@@ -50,6 +50,6 @@ export default [
   },
   features("together", {}),
   features("one_by_one", {impl: "one_by_one"}),
-  {name: "wasm/load/warm", tags: ["gate"], make: makeWarm},
+  {name: "wasm/load/warm", make: makeWarm},
   {name: "wasm/first_call", clock: "wall", freshProcess: true, make: makeFirstCall},
 ];

@@ -30,9 +30,9 @@ function make(context, threads) {
   };
 }
 
-const benchmark = ({name, threads}) => ({name, clock: "wall", threads: "multi", make: (context) => make(context, threads)});
+const benchmark = ({name, threads, tags}) => ({name, tags, clock: "wall", threads: "multi", make: (context) => make(context, threads)});
 
 export default [
   benchmark({name: "core/gemm_threads/f32/n=1000/threads=1", threads: 1}),
-  benchmark({name: "core/gemm_threads/f32/n=1000/threads=2", threads: 2}),
+  benchmark({name: "core/gemm_threads/f32/n=1000/threads=2", threads: 2, tags: ["two-cores"]}),
 ];

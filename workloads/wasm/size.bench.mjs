@@ -18,7 +18,7 @@ function makeSize(context, name) {
 }
 
 const benchmark = ({name, module}) => ({
-  name, tags: ["gate"], make: (context) => makeSize(context, module),
+  name, make: (context) => makeSize(context, module),
   metrics: [{name: "module_bytes", unit: "B", kind: "bytes", exact: true, primary: true}],
 });
 
