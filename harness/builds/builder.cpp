@@ -106,7 +106,7 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
   const BuildRecipe& recipe = config.build;
   refuse_work_tree(config.suites, repository.root());
   const std::map<std::string, std::string> variables = build_variables(layout);
-  BuildOrder order{checkout, config, layout, {}, needs_separate_folders(repository)};
+  BuildOrder order{checkout, config, layout, {}, recipe.separate_folders || needs_separate_folders(repository)};
   // The next comparison takes this build from the cache, and may measure what this one leaves out.
   order.config.suites.insert(order.config.suites.end(), config.only_built.begin(), config.only_built.end());
   in_cache(repository, checkout, [&] {

@@ -339,7 +339,10 @@ void tell_next(const Recipe& recipe, const Options& options) {
 void check_result(const Recipe& recipe, const Options& options) {
   Progress progress(options.quiet);
   const CleanCheckoutResult result = check_in_clean_checkout(
-      [&](const std::vector<std::string>& data) { write_file(config_file, config_text(recipe, data)); }, progress);
+      [&](const CleanCheckoutResult& found) {
+        write_file(config_file, config_text(recipe, found.data, found.needs_separate_folders));
+      },
+      progress);
   if (!result.data.empty()) {
     fmt::print("the benchmarks use {}, which git ignores; both versions get a copy, so a CI job has to provide it\n",
                fmt::join(result.data, ", "));

@@ -87,6 +87,7 @@ class CleanCheckout {
         if (!list(users, arm.listing).empty()) continue;  // The checkout isn't to blame.
         if (result.problem.empty()) result.problem = problem;
       }
+      result.needs_separate_folders |= uses_build_folder(arm);
       // Listing doesn't start a program that's measured as a whole.
       if (missing.empty() && !is_whole_program(suite.kind)) continue;
       add_wanted_data(arm, missing, result.data);
@@ -106,6 +107,14 @@ class CleanCheckout {
       if (error.is_interrupt()) throw;
       return error.what();
     }
+  }
+
+  // One benchmark stands for its suite, because they all load the same libraries.
+  bool uses_build_folder(const Arm& arm) {
+    const std::vector<Benchmark>& all = arm.listing.benchmarks;
+    if (config_.build.commands.empty() || all.empty()) return false;
+    if (!version_.footprints->folders().own_build.empty()) return true;  // A gate has found that out.
+    return version_.footprints->of(arm, *std::ranges::min_element(all, {}, &Benchmark::about_s)).reaches_build_folder;
   }
 
   void add_wanted_data(const Arm& arm, const std::vector<std::string>& missing, std::vector<std::string>& data) {
@@ -132,7 +141,7 @@ class CleanCheckout {
 
 }  // namespace
 
-CleanCheckoutResult check_in_clean_checkout(const std::function<void(const std::vector<std::string>&)>& write_config,
+CleanCheckoutResult check_in_clean_checkout(const std::function<void(const CleanCheckoutResult&)>& write_config,
                                             Listener& listener) {
   constexpr int max_rounds = 3;  // A benchmark may stop at the first file that it misses.
   CleanCheckoutResult result;
@@ -142,9 +151,10 @@ CleanCheckoutResult check_in_clean_checkout(const std::function<void(const std::
     for (int round = 0; round < max_rounds; ++round) {
       const CleanCheckoutResult found = CleanCheckout(repository, listener).check();
       result.problem = found.problem;
-      if (found.data.empty()) break;
+      result.needs_separate_folders = found.needs_separate_folders;
       result.data.insert(result.data.end(), found.data.begin(), found.data.end());
-      write_config(result.data);
+      if (!found.data.empty() || found.needs_separate_folders) write_config(result);
+      if (found.data.empty()) break;
     }
   } catch (const Error& error) {
     if (error.is_interrupt()) throw;

@@ -11,13 +11,14 @@
 namespace cli {
 
 struct CleanCheckoutResult {
-  std::string problem = {};            // why the gate would fail, or ""
-  std::vector<std::string> data = {};  // Benchmarks use these ignored files and folders.
+  std::string problem = {};             // why the gate would fail, or ""
+  std::vector<std::string> data = {};   // Benchmarks use these ignored files and folders.
+  bool needs_separate_folders = false;  // Benchmarks use the folder in which they were built.
 };
 
-// Checks the bench.toml in the current folder. If benchmarks look for ignored data, it calls `write_config` with their
-// paths, and tries again. Without a commit or a cache, it only says that nothing was checked.
-CleanCheckoutResult check_in_clean_checkout(const std::function<void(const std::vector<std::string>&)>& write_config,
+// Checks the bench.toml in the current folder. If benchmarks look for ignored data or use their build folder, it calls
+// `write_config` with what it has found. Without a commit or a cache, it only says that nothing was checked.
+CleanCheckoutResult check_in_clean_checkout(const std::function<void(const CleanCheckoutResult&)>& write_config,
                                             harness::Listener& listener);
 
 }  // namespace cli

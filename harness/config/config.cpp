@@ -167,6 +167,7 @@ Config parse_config(const std::string& text, const std::string& path, const std:
   if (auto reader = top.section("build")) {
     config.build.commands = reader->texts("commands", {});
     config.build.artefacts = reader->texts("artefacts", {});
+    config.build.separate_folders = reader->flag("separate_folders", false);
     config.build.data = reader->texts("data", {});
     for (const fs::path path : config.build.data) {
       if (!path.empty() && path.is_relative()) continue;

@@ -17,6 +17,7 @@ struct BuildRecipe {
   std::vector<std::string> commands;   // the shell runs them in order, in the folder of bench.toml
   std::vector<std::string> artefacts;  // files that the suites need: paths or shell patterns, from the same folder
   std::vector<std::string> data = {};  // ignored files or folders of the user's checkout that each version gets
+  bool separate_folders = false;  // The built programs use the absolute path of the folder that they were built in.
 };
 
 struct Config {

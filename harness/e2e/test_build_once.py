@@ -58,6 +58,19 @@ def test_the_first_gate_compiles_only_what_changed_since_init(theirs: Any, files
 
 
 @needs("ninja")
+def test_a_cache_that_was_restored_from_an_archive_compiles_only_what_changed(theirs: Any) -> None:
+    log, cache = log_compilations(theirs), pathlib.Path(theirs.environment["SWARMPERF_CACHE"])
+    add(theirs, SOURCES | CMAKE)
+    assert theirs.call("init", "--no-ci").code == 0
+    archive = cache.parent / "cache.tar"
+    subprocess.run(["tar", "--posix", "--create", "--file", archive, cache.name], cwd=cache.parent, check=True)
+    shutil.rmtree(cache)
+    subprocess.run(["tar", "--extract", "--file", archive], cwd=cache.parent, check=True)
+    first_gate(theirs, {"work.c": "int work(void) { return 3; }\n"})
+    assert sum(" -c " in line and line.endswith("/dependency.c") for line in log.read_text().splitlines()) == 1
+
+
+@needs("ninja")
 def test_a_build_that_needs_an_ignored_file_runs_in_the_project_folder(theirs: Any) -> None:
     add(theirs, SOURCES | CMAKE | {".gitignore": "dependency.c\n"})
     result = theirs.call("init", "--no-ci")
@@ -101,7 +114,7 @@ def test_crates_are_compiled_once_even_if_each_version_needs_its_own_folder(thei
     result = theirs.call("init", "--no-ci")
     assert result.code == 0, result.err
     gate = first_gate(theirs, {"benches/quick.rs": RUST_BENCHMARK.replace("VERSION", "NEW"), "data": "NEW"})
-    assert "folder of its own" in gate.err
+    assert "separate_folders = true" in (theirs.folder / "bench.toml").read_text() and "folder of its own" not in gate.err
     assert log.read_text().count("--crate-name dependency ") == 1
     programs = list(pathlib.Path(theirs.environment["SWARMPERF_CACHE"]).glob("*/source/*/target/swarmperf/quick"))
     assert len(programs) == 4, "those of init, both versions, and the old version with the edited benchmark"

@@ -439,6 +439,8 @@ void Repository::fill(const std::string& folder, const std::string& index, const
   const bool has_other_attributes =
       !is_new &&
       git("diff-index --cached --quiet " + tree + " -- ':(top,glob)**/.gitattributes'", folder, environment).exit != 0;
+  // A cache that was restored from an archive has other inodes, and git would write every file again.
+  if (!is_new) git("update-index -q --refresh", folder, environment);
   if (filter_failed(check_out_all()) || has_other_attributes) {
     fs::remove(index);
     const ShellResult again = check_out_all();

@@ -108,8 +108,8 @@ std::string checks_text(const OwnTests& tests) {
 
 bool takes_compiler_flags(const FoundSuite& suite) { return harness::language_of(suite.kind).takes_compiler_flags; }
 
-std::string build_text(const Recipe& recipe, const std::vector<std::string>& data) {
-  if (recipe.commands.empty() && recipe.artefacts.empty() && data.empty()) return "";
+std::string build_text(const Recipe& recipe, const std::vector<std::string>& data, bool separate_folders) {
+  if (recipe.commands.empty() && recipe.artefacts.empty() && data.empty() && !separate_folders) return "";
   std::string text = "[build]\n";
   if (!recipe.commands.empty()) {
     text = fmt::format("# Each version is built with these commands, in a clean checkout{}.\n[build]\ncommands = {}\n",
@@ -120,6 +120,7 @@ std::string build_text(const Recipe& recipe, const std::vector<std::string>& dat
   }
   if (!data.empty())
     text += "# Git ignores these, so both versions get them from your folder.\ndata = " + toml_list(data) + "\n";
+  if (separate_folders) text += "separate_folders = true  # the benchmarks use the folder that they were built in\n";
   if (!recipe.artefacts.empty()) text += "artefacts = " + toml_list(recipe.artefacts) + "\n";
   return text + "\n";
 }
@@ -128,7 +129,7 @@ std::string build_text(const Recipe& recipe, const std::vector<std::string>& dat
 
 std::string config_text(const Recipe& recipe) { return config_text(recipe, {}); }
 
-std::string config_text(const Recipe& found, const std::vector<std::string>& data) {
+std::string config_text(const Recipe& found, const std::vector<std::string>& data, bool separate_folders) {
   Recipe recipe = found;
   move_builds_to_suites(recipe);
   return fmt::format(R"(# Settings for swarmperf. The page bench-toml.md of its manual describes all keys.
@@ -140,7 +141,7 @@ tolerance = "5%"  # a confirmed slowdown of this size or more fails the gate
 fail_on = ["slower", "failed"]  # [] only reports; "missing", "incomparable" and "unsure" can fail it, too
 accept_trailers = true  # a commit message may accept an intended slowdown
 {})",
-                     build_text(recipe, data), suites_text(recipe), checks_text(recipe.tests));
+                     build_text(recipe, data, separate_folders), suites_text(recipe), checks_text(recipe.tests));
 }
 
 }  // namespace setup

@@ -9,6 +9,6 @@
 namespace setup {
 
 // `data` has the ignored files and folders that the benchmarks use.
-std::string config_text(const Recipe& recipe, const std::vector<std::string>& data);
+std::string config_text(const Recipe& recipe, const std::vector<std::string>& data, bool separate_folders = false);
 
 }  // namespace setup

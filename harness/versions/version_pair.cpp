@@ -431,7 +431,8 @@ VersionPair from_isolated_refs(const Request& request, Tools& tools) {
   try {
     return from_refs(request, repository_here(tools.store.path()), tools);
   } catch (const NeedsSeparateFolders& why) {
-    tools.listener.say(std::string("note: ") + why.what());
+    tools.listener.say(std::string("note: ") + why.what() +
+                       "; to skip the first attempt in CI, add separate_folders = true to [build] in bench.toml");
     return from_refs(request, repository_here(tools.store.path()), tools);
   }
 }

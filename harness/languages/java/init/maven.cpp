@@ -112,7 +112,7 @@ struct Module {
       return file.ends_with("pom.xml") && whole_file(file).value_or("").find("<skipTests>") != std::string::npos;
     });
     return "mvn --batch-mode --quiet " + selection + (sets_skip_tests ? "-Dmaven.test.skip.exec " : "") +
-           "-DskipTests package";
+           "-Dmaven.javadoc.skip -DskipTests package";
   }
 
   // Returns what went wrong, or "".

@@ -51,7 +51,7 @@ TEST(MavenProjects, AModuleGetsItsSiblingsFromTheSameBuild) {
   ASSERT_EQ(recipe.commands.size(), 2U);
   EXPECT_EQ(recipe.commands[0], "rm -f speed/target/*.jar speed/target/libraries/*.jar");
   EXPECT_EQ(recipe.commands[1],
-            "mvn --batch-mode --quiet --also-make --projects speed -DskipTests package "
+            "mvn --batch-mode --quiet --also-make --projects speed -Dmaven.javadoc.skip -DskipTests package "
             "dependency:copy-dependencies -DoutputDirectory=target/libraries");
 }
 
