@@ -22,6 +22,7 @@
 #include "harness/process/shell.h"
 #include "harness/runs/combine_runs.h"
 #include "harness/runs/conditions.h"
+#include "harness/runs/configuration.h"
 #include "harness/runs/failed_runs.h"
 #include "harness/runs/known_names.h"
 #include "harness/store/bulk.h"
@@ -115,6 +116,7 @@ void complete(Record& record, const std::string& path, const Measured& measured)
     s.head->commit_time_s = measured.commit_time_s;
     s.head->details = with_commit_name(s.head->details, "", measured.commit);
   }
+  if (!named_configuration().empty()) s.details = with_configuration(s.details, named_configuration());
   s.uuid = identity_of(record);
   if (s.started_ns == 0) {
     s.started_ns = changed_ns(path);
@@ -266,7 +268,7 @@ std::string format_help() {
 
 VERB("import", "Read results of other benchmark tools", [](App app) {
   auto options = std::make_shared<Options>();
-  app.add_option("files", options->files, "result files, or criterion's folder").required();
+  app.add_option("files", options->files, "result files, or the folder of criterion or asv").required();
   app.add_option("--format", options->format, format_help());
   app.add_option("--label", options->label, "name of the build that was measured");
   app.add_option("--commit", options->commit, "commit that was measured; inside a repository, its time is looked up");

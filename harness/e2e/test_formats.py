@@ -468,3 +468,28 @@ def test_an_import_without_enough_memory_says_so(project, tmp_path):
                             preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (limit, limit)))
     errors = process.communicate(timeout=120)[1]
     assert process.returncode == 2 and "memory ran out; split" in errors, errors
+
+
+def imported_values(project, path):
+    assert project.call("import", str(path)).code == 0
+    measures = json.loads(project.call("export", "--format", "bmf1").out)
+    return {name: variant["measures"]["latency"]["value"] for name, (variant,) in measures.items()}
+
+
+def test_the_results_of_asv_are_imported_with_their_parameters(project, tmp_path):
+    (tmp_path / "results/runner").mkdir(parents=True)
+    (tmp_path / "results/benchmarks.json").write_text('{"core.time_parse": {"unit": "seconds"}, "version": 2}')
+    (tmp_path / "results/runner/1.json").write_text(json.dumps({
+        "commit_hash": "1" * 40, "env_name": "py3.11", "date": 1700000000000, "params": {"machine": "runner"}, "requirements": {},
+        "result_columns": ["result", "params"], "results": {"core.time_parse": [[2e-6, float("nan"), None, 3e-6], [["1", "2"], ["'a'", "'b'"]]]}}))
+    for path in "results", "results/runner/1.json":
+        assert imported_values(project, tmp_path / path) == {"core.time_parse(1, 'a') python": 2000, "core.time_parse(2, 'b') python": 3000}
+
+
+def test_the_newest_formats_of_hyperfine_and_bencher_are_read(project, tmp_path):
+    run = {"time_wall_clock": {"value": 0.5, "unit": "second"}, "exit_code": 0}
+    (tmp_path / "h.json").write_text(json.dumps({"schema_version": 2, "results": [
+        {"command": "sleep 0.5", "name": "nap", "measurements": [run, run], "parameters": {"n": {"value": "7"}}}]}))
+    assert imported_values(project, tmp_path / "h.json") == {"nap/n=7 process": 5e8}
+    (tmp_path / "b.json").write_text(json.dumps({"parse": [{"parameters": {"n": 7}, "measures": {"latency": {"median": 88}}}]}))
+    assert imported_values(project, tmp_path / "b.json") == {"parse/n=7": 88}

@@ -1,5 +1,7 @@
 // Bencher Metric Format: {"benchmark": {"measure": {"value", "lower_value", "upper_value"}}}. Read as one launch of one
-// value each; written as medians over launches with their 95 % interval.
+// value each; written as medians over launches with their 95 % interval. In version 1 of the format, a benchmark has a
+// list of
+// {"parameters", "measures"} instead. A project at Bencher only accepts its own version.
 #include <fmt/format.h>
 
 #include <cmath>
@@ -70,8 +72,29 @@ std::vector<Sample> read_benchmark(const std::string& name, const json& measures
   return samples;
 }
 
+// Converts version 1. The parameters become part of the name, and a measure's metrics may have any names.
+json without_parameters(json document) {
+  if (!document.is_object()) return document;
+  json converted = json::object();
+  for (const auto& [benchmark, variants] : document.items()) {
+    if (!variants.is_array()) converted[benchmark] = variants;
+    for (const json& variant : variants.is_array() ? variants : json::array()) {
+      std::string name = benchmark;
+      const json parameters = variant.value("parameters", json::object());
+      for (const auto& [key, value] : parameters.items())
+        name += "/" + key + "=" + (value.is_string() ? value.get<std::string>() : value.dump());
+      for (json& metrics : converted[name] = member(variant, "measures", name + ": ")) {
+        for (const char* typical : {"median", "typical", "mean"}) {
+          if (metrics.contains(typical) && !metrics.contains("value")) metrics["value"] = metrics[typical];
+        }
+      }
+    }
+  }
+  return converted;
+}
+
 std::vector<Record> read(const Input& input) {
-  const json document = parse_json(input.text);
+  const json document = without_parameters(parse_json(input.text));
   if (!document.is_object()) throw BadFormat("line 1: expected a JSON object with one member per benchmark");
   Record record = import_record(input.path, "unknown machine (Bencher Metric Format)");
   Launch launch = foreign_launch(0, lane);
@@ -105,7 +128,7 @@ double rounded(double value) { return std::stod(fmt::format("{:.15g}", value)); 
 
 // Of a session with two sides it is head that is reported, and only launches that count. What lane and impl set apart
 // stands behind the name.
-std::string write(const std::vector<Record>& records) {
+json measures_of(const std::vector<Record>& records) {
   struct Values {
     Series series;
     std::vector<double> per_launch;
@@ -137,11 +160,24 @@ std::string write(const std::vector<Record>& records) {
       metric["upper_value"] = rounded(interval->hi * scale);
     }
   }
-  return out.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
+  return out;
+}
+
+std::string text_of(const json& document) {
+  return document.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
+}
+
+std::string write(const std::vector<Record>& records) { return text_of(measures_of(records)); }
+
+std::string write_version_1(const std::vector<Record>& records) {
+  json document = measures_of(records);
+  for (json& benchmark : document) benchmark = json::array({json{{"measures", benchmark}}});
+  return text_of(document);
 }
 
 bool fits(const Input& in) {
-  if (!looks_like(in.text, '{', {"\"value\""}) || looks_like(in.text, '{', {"\"benches\""}) ||
+  const bool has_values = looks_like(in.text, '{', {"\"value\""}) || looks_like(in.text, '{', {"\"measures\""});
+  if (!has_values || looks_like(in.text, '{', {"\"measurements\""}) || looks_like(in.text, '{', {"\"benches\""}) ||
       looks_like(in.text, '{', {"\"sessions\""}) || looks_like(in.text, '{', {"\"launches\""}))
     return false;
   return !looks_like(in.text, '{', {"\"reason\""});
@@ -149,6 +185,8 @@ bool fits(const Input& in) {
 
 IMPORT({"bmf", "Bencher Metric Format", fits, read});
 EXPORT({"bmf", "Bencher Metric Format: medians with 95 % intervals", write});
+const ExportRegistration version_1({"bmf1", "the same in version 1 of that format, which new Bencher projects need",
+                                    write_version_1});
 
 }  // namespace
 }  // namespace harness::bmf_format

@@ -144,8 +144,9 @@ std::vector<Record> read_records(const std::string& path, const std::string& nam
   if (!anything) throw BadFormat("the file contains no measurements");
   for (Record& record : records) {
     if (!record.session.uuid.empty()) continue;  // a session of our own
-    record.session.details = nlohmann::json{{"file", path}, {"format", format.name}}.dump(
-        -1, ' ', false, nlohmann::json::error_handler_t::replace);
+    nlohmann::json details = nlohmann::json::parse(record.session.details);
+    details.update({{"file", path}, {"format", format.name}});
+    record.session.details = details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   }
   return records;
 } catch (const std::bad_alloc&) {

@@ -110,11 +110,34 @@ void read_result(std::size_t number, const json& result, Record& record) {
   std::move(findings.begin(), findings.end(), std::back_inserter(record.findings));
 }
 
+// hyperfine 2 has an object for each run, and the command's name apart from the command. This converts that.
+void convert_from_schema_2(json& result) {
+  if (!result.contains("measurements") || !result["measurements"].is_array()) return;
+  const auto value_of = [](const json& run, const char* key) {
+    return run.contains(key) && run[key].contains("value") ? run[key]["value"] : json();
+  };
+  json times = json::array(), memory = json::array(), codes = json::array();
+  for (const json& run : result["measurements"]) {
+    times.push_back(value_of(run, "time_wall_clock"));
+    memory.push_back(value_of(run, "memory_peak_resident"));
+    codes.push_back(run.contains("exit_code") ? run["exit_code"] : json(0));
+  }
+  json parameters = result.value("parameters", json::object());
+  for (json& parameter : parameters) {
+    if (parameter.contains("value")) parameter = json(parameter["value"]);
+  }
+  if (result.contains("name")) result["command"] = result["name"];
+  result.update({{"times", times}, {"memory_usage_byte", memory}, {"exit_codes", codes}, {"parameters", parameters}});
+}
+
 std::vector<Record> read(const Input& input) {
   Record record = import_record(input.path, "unknown machine (hyperfine)");
   SkippedRecords left_out;
   parse_records(input.text, "results", [&](std::size_t number, json& result) {
-    left_out.attempt(fmt::format("record {}: ", number), [&] { read_result(number, result, record); });
+    left_out.attempt(fmt::format("record {}: ", number), [&] {
+      convert_from_schema_2(result);
+      read_result(number, result, record);
+    });
   });
   left_out.tell(record, !record.launches.empty());
   return only(std::move(record));

@@ -212,7 +212,8 @@ std::vector<Record> read_results(const Input& input, FolderOptions options) {
 IMPORT({"criterion", "criterion.rs: the folder target/criterion, or cargo-criterion's JSON lines",
         [](const Input& in) {
           // What swarmperf exports has a reason for each accepted slowdown.
-          return in.text.empty() ||
+          const auto has = [&](const char* name) { return std::filesystem::exists(in.path + name); };
+          return (in.text.empty() && !has("/benchmarks.json") && !has("/machine.json")) ||  // Those are asv's.
                  (looks_like(in.text, '{', {"\"reason\""}) && !looks_like(in.text, '{', {"\"sessions\""}));
         },
         [](const Input& in) { return read_results(in, {}); }});
