@@ -1,24 +1,31 @@
 # A history for `swarmperf trend` on GitLab: every push to the default branch adds its commit, and publishes the report
 # with Pages, which replaces the project's site. Include it next to the job `performance` that `swarmperf init` wrote.
+# The results are added to the branch swarmperf-history. That needs an access token with the scope write_repository in the
+# variable SWARMPERF_TOKEN. Protect it, and limit it to the environment swarmperf-history, so that no other job gets it.
 pages:
   extends: performance
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   interruptible: false
-  resource_group: swarmperf # Two at once would each save a database without the other's commit.
+  resource_group: swarmperf # Two at once would measure the same commits.
   variables:
     SWARMPERF_DB: $CI_PROJECT_DIR/swarmperf.db
     SWARMPERF_CACHE: /tmp/swarmperf-cache-$CI_PROJECT_ID # It has the anchor's build.
   cache:
-    key: swarmperf
-    paths: [swarmperf.db, .swarmperf-cache/]
-    when: always
+    - key: swarmperf # Earlier versions of this job kept the database here. Its results are carried over.
+      paths: [swarmperf.db]
+      policy: pull
+    - key: swarmperf-builds
+      paths: [.swarmperf-cache/]
+      when: always
   script:
     - |
       git config --global --add safe.directory "$(pwd)"
       # GitLab only keeps folders of the project, but a build there would also get the settings of this checkout.
       if [ -d .swarmperf-cache ]; then rm -rf "$SWARMPERF_CACHE" && mv .swarmperf-cache "$SWARMPERF_CACHE"; fi
       git submodule --quiet foreach --recursive 'git fetch --quiet --unshallow 2> /dev/null || true' # for older commits
+      # If this fails, some commits are measured again, and nothing is lost.
+      git fetch --quiet origin +swarmperf-history:refs/remotes/origin/swarmperf-history || true
       mkdir -p public
       cd "$PROJECT"
       first=$(git rev-list --first-parent --max-count=11 HEAD | tail -n 1)
@@ -27,5 +34,44 @@ pages:
       swarmperf report --repository "$CI_PROJECT_URL" --out "$CI_PROJECT_DIR/public/index.html"
   after_script:
     - if [ -d "$SWARMPERF_CACHE" ]; then mv "$SWARMPERF_CACHE" "$CI_PROJECT_DIR/.swarmperf-cache"; fi
+    - PATH=$(dirname "$(find /tmp/swarmperf -path '*/bin/swarmperf')"):$PATH # This shell is a new one.
+    - swarmperf export --format history --out "$CI_PROJECT_DIR/swarmperf-results"
   artifacts:
-    paths: [public/]
+    when: always
+    paths: [public/, swarmperf-results/]
+
+# Only this job may write, and it runs none of the project's code.
+save performance history:
+  image: debian:12
+  stage: .post
+  needs: [pages]
+  rules:
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+      when: always
+  inherit:
+    default: false
+  environment:
+    name: swarmperf-history
+    action: access
+  variables:
+    GIT_STRATEGY: none
+  script:
+    - |
+      results=$CI_PROJECT_DIR/swarmperf-results branch=$(mktemp -d) COMMIT=$CI_COMMIT_SHA
+      [ -n "$(ls -A "$results" 2> /dev/null)" ] || exit 0
+      ADDRESS=$CI_SERVER_PROTOCOL://swarmperf:${SWARMPERF_TOKEN:?needs a token, see the top of this file}@$CI_SERVER_FQDN/$CI_PROJECT_PATH.git
+      apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+      git init --quiet --initial-branch=swarmperf-history "$branch"
+      git -C "$branch" remote add origin "$ADDRESS"
+      # The push is never forced, so it fails if the fetch did, or if another job came first.
+      for attempt in 1 2 3 4 5; do
+        if git -C "$branch" fetch --quiet --depth=1 origin swarmperf-history; then
+          git -C "$branch" reset --quiet --mixed FETCH_HEAD
+        fi
+        git -C "$branch" --work-tree="$results" ls-files -z --others |
+          git -C "$branch" --work-tree="$results" update-index --add -z --stdin
+        git -C "$branch" -c user.name=swarmperf -c user.email=swarmperf@invalid commit --quiet --allow-empty --message "Add results of $COMMIT"
+        if git -C "$branch" push --quiet origin swarmperf-history; then exit 0; fi
+        sleep "$attempt"
+      done
+      exit 1

@@ -24,6 +24,10 @@ performance part:
 performance verdict:
   extends: .performance
   stage: .post
+  needs:
+    - job: swarmperf # It only exists if swarmperf is built from its sources.
+      optional: true
+    - job: performance part
   # Also if a part failed: its benchmarks are missing then.
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"

@@ -1,14 +1,14 @@
 # A history for `swarmperf trend`: every push to the default branch adds its commit. Copy to
 # .github/workflows/performance_history.yml, with ARCHIVE and SHA256 of your performance.yml.
-# The database and the builds, among them the anchor's, are kept in the cache
-# of the default branch, which pull requests can read and not write.
+# The results are added to the branch swarmperf-history, where `swarmperf trend` finds them after a `git fetch`.
+# Only the builds are kept in a cache.
 name: performance history
 on: push
 permissions:
   contents: read
 concurrency:
-  # Two at once would each save a database without the other's commit. GitHub lets one run wait and cancels those before
-  # it; what they would have measured, the next one does. Pushes to other branches must not cancel any.
+  # Two at once would measure the same commits. GitHub lets one run wait and cancels those before it; what they would have
+  # measured, the next one does. Pushes to other branches must not cancel any.
   group: performance-history-${{ github.ref }}
 jobs:
   history:
@@ -20,7 +20,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0
+          fetch-depth: 0 # This also fetches the branch with the results.
           submodules: recursive
           persist-credentials: false
       - name: fetch the files in Git LFS
@@ -43,13 +43,23 @@ jobs:
           dirname "$(find "$RUNNER_TEMP/swarmperf" -path '*/bin/swarmperf')" >> "$GITHUB_PATH"
       - name: install what the build needs
         run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends g++ cmake ninja-build lld
+      # Earlier versions of this job kept the database in a cache. It's read until its results are in the branch.
+      - id: branch
+        run: git cat-file -e origin/swarmperf-history:carried-over || echo 'lacks_cache=true' >> "$GITHUB_OUTPUT"
       - uses: actions/cache/restore@v5
+        id: database
+        if: steps.branch.outputs.lacks_cache
         with:
           path: |
             swarmperf.db
             ~/.cache/swarmperf
-          key: swarmperf-${{ github.run_id }}
-          restore-keys: swarmperf- # the newest
+          key: swarmperf-none
+          restore-keys: swarmperf-
+      - uses: actions/cache/restore@v5
+        with:
+          path: ~/.cache/swarmperf
+          key: swarmperf-builds-none # A key that begins a saved one would match it, instead of the newest.
+          restore-keys: swarmperf-builds-
       - name: measure this commit and those that were skipped, and look at the history
         run: |
           git submodule --quiet foreach --recursive 'git fetch --quiet --unshallow 2> /dev/null || true' # for older commits
@@ -58,17 +68,70 @@ jobs:
           swarmperf trend | tee -a "$GITHUB_STEP_SUMMARY"
           mkdir -p "$RUNNER_TEMP/page"
           swarmperf report --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --out "$RUNNER_TEMP/page/index.html"
+      - name: write the new results
+        if: always()
+        env:
+          CARRIED_OVER: ${{ steps.database.outputs.cache-matched-key }}
+        run: |
+          [ -e "$SWARMPERF_DB" ] || exit 0
+          mkdir -p "$RUNNER_TEMP/results"
+          swarmperf export --format history --out "$RUNNER_TEMP/results"
+          [ -z "$CARRIED_OVER" ] || echo "$CARRIED_OVER" > "$RUNNER_TEMP/results/carried-over"
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: results-${{ strategy.job-index }}-${{ github.run_attempt }}
+          path: ${{ runner.temp }}/results
+          if-no-files-found: ignore
       - uses: actions/upload-pages-artifact@v4
+        if: strategy.job-index == 0
         with:
           path: ${{ runner.temp }}/page
           retention-days: 30
       - uses: actions/cache/save@v5
         if: always()
         with:
-          path: |
-            swarmperf.db
-            ~/.cache/swarmperf
-          key: swarmperf-${{ github.run_id }}-${{ github.run_attempt }}
+          path: ~/.cache/swarmperf
+          key: swarmperf-builds-${{ github.run_id }}-${{ github.run_attempt }}-${{ strategy.job-index }}
+  # Only this job may write, and it runs none of the project's code.
+  save:
+    needs: history
+    if: always() && needs.history.result != 'skipped'
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: results-*
+          merge-multiple: true
+          path: ${{ runner.temp }}/results
+      - name: add the results to the branch
+        env:
+          ADDRESS: ${{ github.server_url }}/${{ github.repository }}
+          COMMIT: ${{ github.sha }}
+          TOKEN: ${{ github.token }}
+        run: |
+          results=$RUNNER_TEMP/results branch=$(mktemp -d)
+          [ -n "$(ls -A "$results" 2> /dev/null)" ] || exit 0
+          export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0="http.$GITHUB_SERVER_URL/.extraheader"
+          GIT_CONFIG_VALUE_0="AUTHORIZATION: basic $(printf x-access-token:%s "$TOKEN" | base64 --wrap=0)"
+          export GIT_CONFIG_VALUE_0
+          git init --quiet --initial-branch=swarmperf-history "$branch"
+          git -C "$branch" remote add origin "$ADDRESS"
+          # The push is never forced, so it fails if the fetch did, or if another job came first.
+          for attempt in 1 2 3 4 5; do
+            if git -C "$branch" fetch --quiet --depth=1 origin swarmperf-history; then
+              git -C "$branch" reset --quiet --mixed FETCH_HEAD
+            fi
+            git -C "$branch" --work-tree="$results" ls-files -z --others |
+              git -C "$branch" --work-tree="$results" update-index --add -z --stdin
+            git -C "$branch" -c user.name=swarmperf -c user.email=swarmperf@invalid commit --quiet --allow-empty --message "Add results of $COMMIT"
+            if git -C "$branch" push --quiet origin swarmperf-history; then exit 0; fi
+            sleep "$attempt"
+          done
+          exit 1
   publish:
     if: vars.SWARMPERF_PAGES == 'true' # This replaces the repository's site.
     needs: history

@@ -3,6 +3,7 @@ swarmperf:
   image: debian:12
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH # for the job that keeps the history
   interruptible: true
   variables:
     SOURCES: ""

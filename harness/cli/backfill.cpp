@@ -10,6 +10,7 @@
 #include "harness/config/config.h"
 #include "harness/engine.h"
 #include "harness/process/machine.h"
+#include "harness/runs/branch_history.h"
 #include "harness/screens/summary_table.h"
 #include "harness/text/cause_finding.h"
 #include "harness/text/effect_text.h"
@@ -45,9 +46,10 @@ void open_regressions(const Backfilled& filled, Store& store) {
     tolerance = std::max(tolerance, verdict.tolerance);
   });
   if (patterns.empty()) return;
-  trend::ScanResult scan = trend::scan_histories({.filter = Filter(patterns), .tolerance = tolerance}, store.history());
+  BranchHistory history(store, BranchLine::of("", filled.newest));
+  trend::ScanResult scan = trend::scan_histories({.filter = Filter(patterns), .tolerance = tolerance}, history);
   trend::accept_by_trailers(scan, find_project("."));
-  trend::store(scan, store.history());
+  trend::store(scan, history);
 }
 
 void print_text(const Backfilled& filled, bool is_timed) {
@@ -115,6 +117,7 @@ Exit backfill(BackfillOptions options) {
   options.request.metrics = parse_metrics(options.metrics, "--metrics: ");
   options.request.measuring = options.common.measuring();
   Progress progress(options.common.quiet);
+  add_team_history(options.common);
   const auto store = open_store_for_writing(options.common);
   const Backfilled filled = filled_in(options.request, *store, progress);
   progress.clear();
@@ -138,6 +141,10 @@ VERB("backfill", "Measure earlier commits", [](App app) {
   app.add_option("--metrics", options->metrics,
                  "what to measure: time, instructions, allocations, memory (default: time)")
       .list();
+  app.add_option(
+      "--configuration", options->request.configuration,
+      "name of this way to build and run, which gets its own line (default: $SWARMPERF_CONFIGURATION, or the "
+      "compiler flags and the interpreter)");
   app.add_flag("--all", options->request.all,
                "measure every commit in full (default: commits that run the same code share processes)");
   options->common.add_selection(app);

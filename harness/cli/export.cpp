@@ -11,6 +11,7 @@
 #include "harness/config/config.h"
 #include "harness/formats/format.h"
 #include "harness/pairing/process_launcher.h"
+#include "harness/runs/history_branch.h"
 #include "harness/store/exported_code_hashes.h"
 #include "harness/store/journal.h"
 #include "harness/store/store.h"
@@ -129,7 +130,20 @@ void name_what_is_left_out(Store& store) {
              fmt::join(parts, ", "), visible(command_line({"swarmperf", "db", "copy", store.path(), "backup.db"})));
 }
 
+constexpr std::string_view history_format = "history";
+
+Exit export_history(const Options& options) {
+  if (options.out.empty() || !options.sessions.empty())
+    throw Error(Exit::usage,
+                "--format history writes all new runs into a folder: swarmperf export --format history --out FOLDER");
+  fmt::print("wrote {} that the branch {} lacks into {}\n",
+             number_of(write_new_run_files(store_path(options.common), options.out), "run"), history_branch,
+             options.out);
+  return Exit::ok;
+}
+
 Exit export_sessions(const Options& options) {
+  if (options.format == history_format) return export_history(options);
   const ExportFormat* format = nullptr;
   try {
     format = &export_format(options.format);
@@ -168,7 +182,7 @@ std::string format_help() {
   std::string text;
   for (const ExportFormat& format : export_formats())
     text += (text.empty() ? "" : "; ") + format.name + ": " + format.what;
-  return text;
+  return fmt::format("{}; {}: a folder with the runs that the branch {} lacks", text, history_format, history_branch);
 }
 
 VERB("export", "Write results for other tools", [](App app) {

@@ -15,10 +15,12 @@
 #include "harness/config/filter.h"
 #include "harness/git/commits.h"
 #include "harness/process/machine.h"
+#include "harness/runs/branch_history.h"
 #include "harness/store/liveness.h"
 #include "harness/store/store.h"
 #include "harness/text/json.h"
 #include "harness/text/metric_direction.h"
+#include "harness/text/rate.h"
 #include "harness/text/text.h"
 #include "harness/trend/summary_text.h"
 
@@ -31,7 +33,7 @@ using nlohmann::json;
 struct Options {
   Common common;
   std::int64_t id = 0;
-  std::string action, owner, note;
+  std::string action, owner, note, branch;
   bool all = false;
 };
 
@@ -46,8 +48,8 @@ Series series_of(const Regression& r, const std::vector<StoredSeries>& all) {
 // What the database says of a regression beyond its own row: by how much it is slower today, and since when.
 class Present {
  public:
-  explicit Present(Store& store) {
-    for (ChangePoint& c : store.history().change_points()) changes_[c.series].push_back(std::move(c));
+  Present(Store& store, History& history) {
+    for (ChangePoint& c : history.change_points()) changes_[c.series].push_back(std::move(c));
     for (const Session& s : store.sessions()) {
       const bool has_time = s.head && s.head->commit_time_s;
       when_ns_[s.id] = has_time ? *s.head->commit_time_s * 1'000'000'000 : s.started_ns;
@@ -75,16 +77,16 @@ class Present {
   std::map<std::int64_t, std::int64_t> when_ns_;
 };
 
-std::string size_text(const Regression& r, const Series& what, const Present& present) {
+std::string size_text(const Regression& r, const Series& what, const Present& present, double before) {
   if (!std::isfinite(r.change)) return "-";
-  const std::string was = change_text(r.change, what), now = change_text(present.size(r), what);
+  const std::string was = change_text(r.change, what, before), now = change_text(present.size(r), what, before);
   return r.state == RegressionState::fixed || now == was ? was : now + ", was " + was;
 }
 
-json json_of(const Regression& r, const Series& what, Store& store, const Present& present,
+json json_of(const Regression& r, const Series& what, History& history, const Present& present,
              const std::string& project) {
   json events = json::array();
-  for (const RegressionEvent& e : store.history().events(r.id))
+  for (const RegressionEvent& e : history.events(r.id))
     events.push_back({{"at_ns", e.at_ns},
                       {"state", e.state},
                       {"session", e.session ? json(*e.session) : json(nullptr)},
@@ -94,7 +96,8 @@ json json_of(const Regression& r, const Series& what, Store& store, const Presen
           {"state", r.state},
           {"benchmark", what.benchmark},
           {"impl", what.impl},
-          {"lane", what.lane},
+          {"lane", plain_lane(what.lane)},
+          {"configuration", configuration_in(what.lane)},
           {"metric", what.metric},
           {"machine_class", what.machine_class},
           {"change", change_value(r.change, what)},
@@ -114,7 +117,11 @@ json json_of(const Regression& r, const Series& what, Store& store, const Presen
 
 Exit change(const Options& options) {
   const auto store = open_sqlite(store_path(options.common), Access::write);
+  BranchHistory history(*store, find_project("."), options.branch);
   Regression r = regression_of(*store, options.id);
+  for (const Regression& on_branch : history.regressions()) {
+    if (on_branch.id == r.id) r = on_branch;
+  }
   const bool accepts = options.action == "accept", owns = options.action == "own", reopens = options.action == "reopen";
   const RegressionState state = accepts                   ? RegressionState::acknowledged
                                 : options.action == "fix" ? RegressionState::fixed
@@ -130,12 +137,12 @@ Exit change(const Options& options) {
   r.changed_ns = now_ns();
   if (!options.owner.empty()) r.owner = options.owner;
   if (!options.note.empty()) r.note = options.note;
-  store->history().save(
+  history.save(
       r, {r.id, r.changed_ns, r.state, std::nullopt, options.owner.empty() ? "somebody" : options.owner, options.note});
   if (options.common.json) {
     json out = json_head(this_machine());
     out["results"] =
-        json::array({json_of(r, series_of(r, store->history().series()), *store, Present(*store), find_project("."))});
+        json::array({json_of(r, series_of(r, history.series()), history, Present(*store, history), find_project("."))});
     fmt::print("{}", json_text(out));
   } else {
     fmt::print("regression #{}: {}{}\n", r.id, r.state, r.owner.empty() ? "" : ", owner " + r.owner);
@@ -145,16 +152,18 @@ Exit change(const Options& options) {
 
 Exit show(const Options& options) {
   const auto store = open_sqlite(store_path(options.common), Access::read);
-  const std::vector<StoredSeries> series = store->history().series();
   const Filter filter(options.common.filter);
   const std::string project = find_project(".");
-  const Present present(*store);
+  BranchHistory history(*store, project, options.branch);
+  const std::vector<StoredSeries> series = history.series();
+  const std::vector<Regression> regressions = history.regressions();
+  const Present present(*store, history);
   json out = json_head(this_machine());
   out["results"] = json::array();
   std::vector<std::vector<std::string>> rows;
   std::size_t hidden = 0;
   bool can_bisect = false;
-  for (const Regression& r : store->history().regressions()) {
+  for (const Regression& r : regressions) {
     const Series what = series_of(r, series);
     if (!filter.matches(what.benchmark)) continue;
     if (r.state == RegressionState::fixed && !options.all) {
@@ -165,9 +174,10 @@ Exit show(const Options& options) {
                                   ? ""
                                   : short_commit(r.commit_before) + ".." + short_commit(r.commit_after);
     can_bisect = can_bisect || can_be_bisected(what, r.commit_before, r.commit_after, project);
-    rows.push_back({fmt::format("#{}", r.id), r.state, name_with_metric(what), what.lane, size_text(r, what, present),
+    rows.push_back({fmt::format("#{}", r.id), r.state, name_with_metric(what), what.lane,
+                    size_text(r, what, present, level_before(*store, history, r, what)),
                     trend::age_text(now_ns() - present.since_ns(r)), blame, r.owner, r.note});
-    if (options.common.json) out["results"].push_back(json_of(r, what, *store, present, project));
+    if (options.common.json) out["results"].push_back(json_of(r, what, history, present, project));
   }
   if (options.common.json) {
     fmt::print("{}", json_text(out));
@@ -186,6 +196,8 @@ Exit show(const Options& options) {
                             {"note"}},
                            rows));
   if (hidden > 0) fmt::print("{} fixed; show them with --all\n", hidden);
+  if (const std::size_t others = store->history().regressions().size() - regressions.size(); others > 0)
+    fmt::print("{} of other commits; to see a branch: swarmperf regressions --branch NAME\n", others);
   if (can_bisect) fmt::print("to find the commit: swarmperf bisect --regression ID\n");
   return Exit::ok;
 }
@@ -197,6 +209,7 @@ VERB("regressions", "List what became slower and still is", [](App app) {
   app.add_option("id", options->id, "number of the regression");
   app.add_option("--owner", options->owner, "person who looks after the regression");
   app.add_option("--note", options->note, "reason, such as 'bounds checks, issue 118'");
+  app.add_option("--branch", options->branch, "branch whose history to show (default: the one that is checked out)");
   app.add_flag("--all", options->all, "also list fixed regressions");
   app.add_option("--filter,-f", options->common.filter,
                  "only benchmarks that match: part of a name, a glob or re:REGEX; repeatable")

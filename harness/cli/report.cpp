@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/cli/figures.h"
+#include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/git/commit_names.h"
@@ -27,7 +28,7 @@ namespace fs = std::filesystem;
 
 struct Options {
   Common common;
-  std::string out, session, baseline, markdown, figures, index;
+  std::string out, session, baseline, markdown, figures, index, branch;
 };
 
 // Sessions of an earlier version say of a commit no more than its hash. Where the repository here knows better, the
@@ -66,6 +67,7 @@ Exit report(const Options& options) {
   if (!repository.empty() && !repository.starts_with("https://"))
     throw Error(Exit::usage,
                 fmt::format("--repository '{}': expected an address that begins with https://", repository));
+  add_team_history(options.common);
   const std::string db = readable_file(fs::absolute(path_to_show(options.common)).string());
   const auto store = open_sqlite(db, Access::read);  // refuses what is no store of ours, and brings an old one forward
   learn_commits(db);
@@ -73,7 +75,8 @@ Exit report(const Options& options) {
                                                     .baseline = plain_name(options.baseline),
                                                     .repository = repository,
                                                     .project = find_project("."),
-                                                    .journal = readable_file(shared_journal(options.common))});
+                                                    .journal = readable_file(shared_journal(options.common)),
+                                                    .branch = options.branch});
   nlohmann::json written = {{"schema", 1}};
   std::string text;
   const auto write = [&](const char* key, const std::string& path, const std::string& content) {
@@ -101,6 +104,7 @@ VERB("report", "Write an HTML report that opens offline", [](App app) {
   app.add_option("-o,--out", options->out, "file to write (default: report.html)");
   app.add_option("--session", options->session, "session to report: a number, a uuid or @last (default: the newest)");
   app.add_option("--baseline", options->baseline, "earlier session to compare with (default: the run before)");
+  app.add_option("--branch", options->branch, "branch whose history to show (default: the one that is checked out)");
   options->common.add_repository(app);
   app.add_option("--markdown", options->markdown, "also write a summary as Markdown to this file");
   app.add_option("--figures", options->figures,

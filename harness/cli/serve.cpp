@@ -99,6 +99,7 @@ class PageCache {
 };
 
 Exit serve(const Options& options) {
+  add_team_history(options.common);
   PageCache pages(options);
   live::LocalServer server(std::uint16_t(options.port));
   fmt::print("http://127.0.0.1:{}/ shows the newest results; Ctrl-C ends it\n", server.port());

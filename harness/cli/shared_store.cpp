@@ -13,6 +13,8 @@
 #include "harness/git/commits.h"
 #include "harness/process/hidden_variables.h"
 #include "harness/process/interrupt.h"
+#include "harness/runs/history_branch.h"
+#include "harness/store/readable_file.h"
 #include "harness/store/shared/address.h"
 #include "harness/store/shared/server.h"
 #include "harness/store/shared/transfer.h"
@@ -81,6 +83,13 @@ std::string writable_store_path(const Common& common) {
 
 std::unique_ptr<Store> open_store_for_writing(const Common& common) {
   return open_sqlite(writable_store_path(common), Access::write);
+}
+
+void add_team_history(const Common& common, std::size_t newest) {
+  const std::string name = store_name(common);
+  if (is_shared(name) || !common.db.empty() || is_read_only(name)) return;
+  merge_history_branch(
+      name, [](const std::string& line) { std::fputs((visible(line) + "\n").c_str(), stderr); }, newest);
 }
 
 void make_transfers_interruptible() { Server::each_step = throw_if_interrupted; }

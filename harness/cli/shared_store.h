@@ -2,6 +2,7 @@
 // use. New results are fetched before a command reads, and the command's measurements are uploaded when it ends.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -20,6 +21,10 @@ std::unique_ptr<harness::Store> open_store_for_writing(const Common& common);
 std::string writable_store_path(const Common& common);
 // Like store_path(), but for commands that write. If the server is unreachable, this may start with an empty copy.
 std::string store_path_allowing_empty(const Common& common);
+
+// Adds the `newest` runs of the team's branch (runs/history_branch.h) to the database. A server, a read-only file and
+// one that --db names stay as they are.
+void add_team_history(const Common& common, std::size_t newest = SIZE_MAX);
 
 // Makes Ctrl-C interrupt transfers to and from a server.
 void make_transfers_interruptible();

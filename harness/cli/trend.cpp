@@ -15,6 +15,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "harness/cli/shared_store.h"
 #include "harness/cli/trend_screen.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
@@ -22,6 +23,7 @@
 #include "harness/process/gbench_json.h"
 #include "harness/process/machine.h"
 #include "harness/runs/across_machines.h"
+#include "harness/runs/branch_history.h"
 #include "harness/screens/machines_table.h"
 #include "harness/store/liveness.h"
 #include "harness/store/readable_file.h"
@@ -145,7 +147,7 @@ constexpr std::string_view no_reference = "none";  // the word for it
 struct Options {
   Common common;
   std::vector<std::string> inputs, impls = {"own"};
-  std::string reference = "naive", tolerance = "5%";
+  std::string reference = "naive", tolerance = "5%", branch;
   bool classes = false, secondary = false, dry = false, all = false;
 };
 
@@ -273,7 +275,8 @@ void print_json(const trend::ScanResult& looked, const std::vector<ResultsByMach
     const std::optional<Word<Better>> better = direction_of(s);
     out["results"].push_back({{"benchmark", s.benchmark},
                               {"impl", s.impl},
-                              {"lane", s.lane},
+                              {"lane", plain_lane(s.lane)},
+                              {"configuration", configuration_in(s.lane)},
                               {"metric", s.metric},
                               {"unit", s.unit},
                               {"better", better ? nlohmann::json(*better) : nlohmann::json(nullptr)},
@@ -310,7 +313,8 @@ void print_json(const trend::ScanResult& looked, const std::vector<ResultsByMach
 
 // What is of the store says nothing about files.
 void refuse_with_input(const App& app) {
-  for (const char* option : {"--filter", "--lanes", "--reference", "--impl", "--tolerance", "--all-metrics", "--db"}) {
+  for (const char* option :
+       {"--filter", "--lanes", "--reference", "--impl", "--tolerance", "--all-metrics", "--db", "--branch"}) {
     if (app.is_given(option))
       throw Error(Exit::usage, fmt::format("--input always reads all series of the files; leave out {}", option));
   }
@@ -328,8 +332,15 @@ std::string stored_names(History& history) {
                      shown < names.size() ? fmt::format(" and {} more", names.size() - shown) : "");
 }
 
+std::string other_branches_text(const BranchHistory& history) {
+  const std::size_t count = history.other_commits().size();
+  return fmt::format("{} on other branches or on none, and left out; to see a branch: swarmperf trend --branch NAME",
+                     count == 1 ? "1 measured commit is" : fmt::format("{} measured commits are", count));
+}
+
 Exit trend_verb(const Options& options) {
   if (!options.inputs.empty()) return trend_of_files(options.inputs, options.common.json, options.classes);
+  add_team_history(options.common);
   const std::string path = store_path(options.common);
   const auto db = open_sqlite(path, options.dry ? Access::read : best_access(path));
   const std::string project = find_project(".");
@@ -339,11 +350,14 @@ Exit trend_verb(const Options& options) {
                                    .reference = options.reference == no_reference ? "" : options.reference,
                                    .tolerance = parse_share(options.tolerance, "--tolerance"),
                                    .secondary = options.secondary};
-  trend::ScanResult looked = trend::scan_histories(request, db->history());
+  BranchHistory history(*db, project, options.branch);
+  trend::ScanResult looked = trend::scan_histories(request, history);
   if (looked.histories.empty()) {
     const bool selects = !options.common.filter.empty() || !options.common.lanes.empty();
     if (selects) throw Error(Exit::usage, "no stored benchmark matches; " + stored_names(db->history()));
     const std::string command = backfill_command(project);
+    if (!history.other_commits().empty())
+      throw Error(Exit::usage, "no commit of this branch was measured; " + other_branches_text(history));
     throw Error(Exit::usage,
                 "there is no history yet: trend reads the results of run, backfill and import, not those of "
                 "ab and gate" +
@@ -354,7 +368,7 @@ Exit trend_verb(const Options& options) {
   // What was found is worth knowing also where it cannot be kept: in a copy that is read-only, or on a full disk.
   std::string not_stored;
   try {
-    if (!options.dry) trend::store(looked, db->history());
+    if (!options.dry) trend::store(looked, history);
   } catch (const Error& error) {
     if (error.exit != Exit::store) throw;
     not_stored = error.what();
@@ -364,6 +378,7 @@ Exit trend_verb(const Options& options) {
     print_json(looked, machines, project, not_stored);
   } else {
     print_text(looked, machines, db->path(), project, options);
+    if (!history.other_commits().empty()) fmt::print("{}\n", other_branches_text(history));
     if (!not_stored.empty()) fmt::print("this result was not stored: {}\n", visible(not_stored));
   }
   return Exit::ok;
@@ -373,6 +388,7 @@ VERB("trend", "Find when benchmarks changed", [](App app) {
   auto options = std::make_shared<Options>();
   app.add_option("--input", options->inputs,
                  "read series from these JSON files instead of the database: {\"name\": ..., \"values\": [...]}");
+  app.add_option("--branch", options->branch, "branch whose history to show (default: the one that is checked out)");
   app.add_flag("--all", options->all, "show every benchmark, and every change, also small and former ones");
   app.add_flag("--classes", options->classes, "also show spikes and changes of the noise");
   app.add_option(

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/stats/summary.h"
 #include "harness/store/liveness.h"
 #include "harness/support/error.h"
+#include "harness/text/rate.h"
 #include "harness/trend/life.h"
 
 namespace harness {
@@ -22,6 +24,22 @@ Regression regression_of(Store& store, std::int64_t id) {
   const auto found = std::find_if(all.begin(), all.end(), [id](const Regression& r) { return r.id == id; });
   if (found != all.end()) return *found;
   throw Error(Exit::usage, fmt::format("regression #{} does not exist; list them: swarmperf regressions", id));
+}
+
+double level_before(Store& store, History& history, const Regression& regression, const Series& series) {
+  constexpr std::ptrdiff_t runs = 5;
+  if (!is_rate(series.unit)) return 0;
+  for (const Verdict& verdict : store.verdicts(regression.session)) {
+    if (verdict.series.benchmark == series.benchmark && verdict.series.metric == series.metric)
+      return verdict.base_median.value_or(0);
+  }
+  const std::vector<Point> points = history.points(regression.series);
+  const auto first = std::ranges::find(points, regression.session, &Point::session);
+  if (first == points.end() || first == points.begin()) return 0;
+  std::vector<double> levels;
+  for (auto point = first - std::min(runs, first - points.begin()); point != first; ++point)
+    levels.push_back(stats::median(point->launches));
+  return stats::median(levels);
 }
 
 std::string cause_of(Store& store, std::int64_t regression) {

@@ -22,6 +22,10 @@ std::vector<std::int64_t> record_cause(Store& store, const Series& series, const
 
 void update_regressions(Store& store, const Session& session, std::span<const Verdict> verdicts);
 
+// Returns what a rate was before the regression, to show the change in per cent. It's 0 for other series, or if it's
+// unknown.
+double level_before(Store& store, History& history, const Regression& regression, const Series& series);
+
 }  // namespace harness
 
 #include "compat/names/regression_tracker.h"

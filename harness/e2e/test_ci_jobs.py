@@ -103,7 +103,7 @@ def test_the_history_job_on_gitlab_installs_what_the_gate_does(theirs, gitlab):
     main.write_text(main.read_text() + (ROOT / "ci/gitlab_history.yml").read_text())
     jobs = gitlab(theirs)
     assert jobs["pages"]["before_script"] == jobs["performance"]["before_script"]
-    assert "swarmperf backfill" in str(jobs["pages"]["script"]) and jobs["pages"]["artifacts"]["paths"] == ["public/"]
+    assert "swarmperf backfill" in str(jobs["pages"]["script"]) and jobs["pages"]["artifacts"]["paths"] == ["public/", "swarmperf-results/"]
 
 
 DOCKER = """#!/bin/sh

@@ -79,6 +79,18 @@ void insert_stage(std::string& text, const std::string& stage) {
   if (!stage.empty()) replace_in_template(text, "\n  image: ", "\n  stage: " + yaml_string(stage) + "\n  image: ");
 }
 
+// Pull requests only get their own caches, and those of their target and the default branch.
+std::string default_branches() {
+  const ShellResult head = git("symbolic-ref --short refs/remotes/origin/HEAD", "");
+  const bool has_usual =
+      git("for-each-ref refs/heads/main refs/heads/master 'refs/remotes/*/main' 'refs/remotes/*/master'", "").output !=
+      "";
+  const std::string branch = head.exit == 0 ? head.output.substr(head.output.find('/') + 1)
+                             : has_usual    ? ""
+                                            : git("branch --show-current", "").output;
+  return branch.empty() || branch == "main" || branch == "master" ? "main, master" : yaml_string(branch);
+}
+
 // Changes the finished text of a job so that it builds swarmperf instead of downloading it.
 void insert_source_build(std::string& text, Ci ci, const Job& job) {
   std::string build_job = ci == Ci::github ? pull_request_sources : gitlab_sources;
@@ -98,8 +110,8 @@ void insert_source_build(std::string& text, Ci ci, const Job& job) {
   replace_template_lines(text, "      - name: install swarmperf", "      - ", build_job);
   replace_in_template(
       text, "\non: [pull_request, merge_group]\n",
-      "\non:\n  pull_request:\n  merge_group:\n  push: # builds swarmperf, and measures nothing\n    branches: [main, "
-      "master]\n");
+      "\non:\n  pull_request:\n  merge_group:\n  push: # builds swarmperf, and measures nothing\n    branches: [" +
+          default_branches() + "]\n");
   replace_in_template(text, "cancel-in-progress: true", "cancel-in-progress: ${{ github.event_name != 'push' }}");
   replace_in_template(text, "      - name: gate\n", "      - name: gate\n        if: github.event_name != 'push'\n");
 }

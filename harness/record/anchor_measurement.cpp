@@ -8,12 +8,13 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
-#include <sstream>
 
 #include "harness/compare/comparison.h"
 #include "harness/compare/edited_benchmarks.h"
 #include "harness/git/git.h"
+#include "harness/record/backfill_stored.h"
 #include "harness/runs/anchored_history.h"
+#include "harness/runs/branch_history.h"
 #include "harness/runs/open_session.h"
 #include "harness/runs/same_machine.h"
 #include "harness/store/code_history.h"
@@ -41,27 +42,33 @@ class AnchorMeasurement {
                     Tools& tools)
       : request_(request),
         tools_(tools),
+        line_(BranchLine::of("", newest)),
         end_(limit_s > 0 ? std::optional(after(tools.launcher, limit_s)) : std::nullopt) {
     std::map<std::string, Session> runs;
     std::set<std::int64_t> own_runs;
-    for (Session& s : tools.store.sessions()) {
-      if (s.kind != SessionKind::run || s.state != SessionState::done || s.details != asked || !s.head) continue;
+    for (Session& s : runs_of_request(tools.store, asked)) {
+      if (s.state != SessionState::done) continue;
       own_runs.insert(s.id);
       runs.try_emplace(s.head->commit, s);
     }
     for (const HistoryComparison& c : dynamic_cast<AnchorHistory&>(tools.store.history()).history_comparisons()) {
-      if (own_runs.contains(c.run)) remember(c.role, c.base, c.head);
+      if (own_runs.contains(c.run)) remember(c.role, c.base, c.head, c.unfinished);
     }
-    const std::string arguments = "rev-list --first-parent --reverse " + newest;
-    std::istringstream line(git(arguments, "", {}, 60, Command::Keep::whole).output);
-    for (std::string commit; line >> commit;) {
-      if (runs.contains(commit)) points_.push_back(std::move(runs.at(commit)));
+    for (const BranchLine::Commit& commit : line_.commits()) {
+      if (runs.contains(commit.id)) points_.push_back(std::move(runs.at(commit.id)));
     }
   }
 
   void measure_points(const std::set<std::string>& commits) {
     for (std::size_t i = 1; i < points_.size() && has_time(); ++i) {
-      if (commits.contains(commit_of(i)) && !next_anchors_.contains(commit_of(i))) measure_point(i);
+      if (!commits.contains(commit_of(i))) continue;
+      if (!next_anchors_.contains(commit_of(i))) {
+        measure_point(i);
+      } else if (const auto found = unfinished_.find(commit_of(i)); found != unfinished_.end()) {
+        const UnfinishedPoint rest = found->second;
+        compare_with(rest.base, i, rest.role, filter_of(rest.benchmarks));
+        checked_steps_.erase({commit_of(i - 1), commit_of(i)});
+      }
     }
   }
 
@@ -69,7 +76,13 @@ class AnchorMeasurement {
     const std::vector<SeriesHistory> histories = anchored_histories();
     std::vector<ComparisonResult> results;
     for (std::size_t i = 1; i < points_.size() && has_time(); ++i) {
-      if (!commits.contains(commit_of(i)) || checked_steps_.contains({commit_of(i - 1), commit_of(i)})) continue;
+      if (!commits.contains(commit_of(i))) continue;
+      for (const auto& [last_point, names] : returned_benchmarks(histories, i)) {
+        if (checked_steps_.contains({last_point, commit_of(i)})) continue;
+        if (auto result = compare_with(last_point, i, HistoryRole::step, filter_of(names)))
+          results.push_back(std::move(*result));
+      }
+      if (checked_steps_.contains({commit_of(i - 1), commit_of(i)})) continue;
       const std::set<std::string> suspects = jumps_at(histories, i);
       if (suspects.empty()) continue;
       std::optional<ComparisonResult> result =
@@ -87,13 +100,52 @@ class AnchorMeasurement {
   }
 
  private:
+  // Time ran out before these benchmarks had their pairs with `base`.
+  struct UnfinishedPoint {
+    HistoryRole role;
+    std::string base;
+    std::set<std::string> benchmarks;
+  };
+
   const std::string& commit_of(std::size_t point) const { return points_[point].head->commit; }
   bool has_time() const { return !end_ || tools_.launcher.now() < *end_; }
 
-  void remember(HistoryRole role, const std::string& base, const std::string& head) {
-    if (role == HistoryRole::step) checked_steps_.emplace(base, head);
+  void remember(HistoryRole role, const std::string& base, const std::string& head,
+                const std::set<std::string>& unfinished = {}) {
+    if (role == HistoryRole::step) {
+      if (unfinished.empty()) checked_steps_.emplace(base, head);
+      return;
+    }
     if (role == HistoryRole::link) next_anchors_[head] = head;
     if (role == HistoryRole::point) next_anchors_.try_emplace(head, base);
+    unfinished_.erase(head);
+    if (!unfinished.empty()) unfinished_[head] = {role, base, unfinished};
+  }
+
+  std::set<std::string> benchmarks_of(std::size_t point) const {
+    std::set<std::string> names;
+    for (const CodeIdentity& code : code_history(tools_.store.history()).code_of(points_[point].head->key))
+      names.insert(code.benchmark);
+    for (const Launch& launch : tools_.store.launches(points_[point].id)) {
+      if (launch.failure.empty()) names.insert(launch.benchmarks.begin(), launch.benchmarks.end());
+    }
+    return names;
+  }
+
+  // Returns the benchmarks that the previous point lacks although an earlier one has them, by that one's commit.
+  std::map<std::string, std::set<std::string>> returned_benchmarks(const std::vector<SeriesHistory>& histories,
+                                                                   std::size_t point) const {
+    std::map<std::string, std::set<std::string>> returned;
+    std::optional<std::set<std::string>> previous;
+    for (const SeriesHistory& h : histories) {
+      const auto now = std::ranges::find(h.points, commit_of(point), &Point::commit);
+      if (now == h.points.begin() || now == h.points.end()) continue;
+      const Point& last = now[-1];
+      if (last.commit == commit_of(point - 1) || last.commit.empty() || last.dirty) continue;
+      if (!previous) previous = benchmarks_of(point - 1);
+      if (!previous->contains(h.stored.series.benchmark)) returned[last.commit].insert(h.stored.series.benchmark);
+    }
+    return returned;
   }
 
   std::string anchor_of(std::size_t point) const {
@@ -208,12 +260,15 @@ class AnchorMeasurement {
   }
 
   std::vector<SeriesHistory> anchored_histories() const {
-    History& history = tools_.store.history();
+    BranchHistory history(tools_.store, line_);
     const std::vector<StoredSeries> all = history.series();
     const ImplementationIndex index(all);
+    const bool has_several_configurations =
+        std::ranges::any_of(all, [](const StoredSeries& s) { return s.id != BranchHistory::stored_id(s.id); });
     std::vector<SeriesHistory> histories;
     for (const StoredSeries& s : all) {
       if (!has_anchored_ratio(s.series) || !request_.measuring.filter.matches(s.series.benchmark)) continue;
+      if (history.configuration_of(s.id) != request_.configuration && has_several_configurations) continue;
       histories.push_back(history_of(history, s, index, ""));
     }
     std::erase_if(histories, [](const SeriesHistory& h) { return h.points.empty(); });
@@ -243,11 +298,13 @@ class AnchorMeasurement {
 
   const BackfillRequest& request_;
   Tools& tools_;
+  const BranchLine line_;
   const std::optional<Deadline> end_;
   const double tolerance_ = project_tolerance();
   std::vector<Session> points_;                      // the runs of the branch's commits, oldest first
   std::map<std::string, std::string> next_anchors_;  // for each commit with ratios, the anchor of the one after it
   std::set<std::pair<std::string, std::string>> checked_steps_;
+  std::map<std::string, UnfinishedPoint> unfinished_;                    // by commit
   std::map<std::size_t, std::vector<std::string>> new_benchmark_files_;  // by point; both commits run these
   std::vector<BenchmarkEdit> edits_;                                     // of the last comparison
 };

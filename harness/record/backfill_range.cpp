@@ -15,7 +15,10 @@
 #include "harness/process/machine.h"
 #include "harness/record/anchor_measurement.h"
 #include "harness/record/backfill_stored.h"
+#include "harness/record/detected_configuration.h"
 #include "harness/record/shared_code.h"
+#include "harness/runs/configuration.h"
+#include "harness/support/hash_text.h"
 #include "harness/text/plural.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/commit_version.h"
@@ -38,7 +41,9 @@ std::pair<std::string, std::string> split_commit_range(const std::string& range)
 
 std::string backfill_key(const BackfillRequest& r) {
   const MeasurementOptions& m = r.measuring;
-  return nlohmann::json{{"filter", m.filter.patterns()}, {"lanes", m.lanes}, {"metrics", r.metrics}}.dump();
+  return with_configuration(
+      nlohmann::json{{"filter", m.filter.patterns()}, {"lanes", m.lanes}, {"metrics", r.metrics}}.dump(),
+      r.configuration);
 }
 
 // A commit that was built, and has the requested benchmarks.
@@ -74,11 +79,13 @@ class Backfill {
     const auto [before, after] = split_commit_range(request_.range);
     const std::string first = before.empty() ? "" : repository_.resolve(before).commit;
     commits_ = first_parents(repository_.root(), first, repository_.resolve(after).commit);
+    result_.newest = commits_.back().id;
     std::vector<bool> is_stored;
     for (const LineCommit& commit : commits_) is_stored.push_back(stored_.has(commit.id));
     result_.known = std::size_t(std::count(is_stored.begin(), is_stored.end(), true));
     const auto chosen = evenly(is_stored, request_.points == 0 ? commits_.size() : request_.points);
-    say_(fmt::format("backfill  {}: {}, {} already measured, {} to build and measure", request_.range,
+    say_(fmt::format("backfill  {}: {}, {} already measured, {} to build and measure",
+                     lane_with_configuration(request_.range, request_.configuration),
                      number_of(commits_.size(), "commit"), result_.known, chosen.size()));
     if (!chosen.empty()) measure_runs(chosen);
     prepared_.clear();
@@ -163,6 +170,8 @@ class Backfill {
           built_version(repository_, checkout, config, is_timed_ ? Layout::shuffled : Layout::as_built, say);
       // The cache identifies a build by its tree, but a reverted tree is a different point in the history.
       prepared.side.build.key += "-" + checkout.commit.substr(0, 12);
+      if (!request_.configuration.empty())
+        prepared.side.build.key += "-" + hash_text(request_.configuration).substr(0, 8);
       limit_launches(request_.measuring, prepared.side.suites);
       list(prepared);
       prepared_.push_back(std::move(prepared));
@@ -287,7 +296,12 @@ class Backfill {
 
 }  // namespace
 
-Backfilled backfill(const BackfillRequest& request, Tools& tools) {
+Backfilled backfill(const BackfillRequest& asked, Tools& tools) {
+  BackfillRequest request = asked;
+  if (request.configuration.empty()) request.configuration = named_configuration();
+  if (const std::string project = find_project("."); request.configuration.empty())
+    request.configuration =
+        detected_configuration(project.empty() ? std::nullopt : read_config(project, WithoutSuites::accepted));
   try {
     return Backfill(request, tools).run();
   } catch (const NeedsSeparateFolders& why) {

@@ -21,7 +21,8 @@ struct BackfillRequest {
   std::size_t points = 0;  // of the range that are to have a run; 0: all
   std::int64_t launches = 0;
   std::vector<Word<Metric>> metrics = {Metric::time};
-  bool all = false;  // time every commit as often, also where several run the same code
+  bool all = false;                // time every commit as often, also where several run the same code
+  std::string configuration = {};  // "": by the environment (detected_configuration.h)
 };
 
 struct BackfilledCommit {
@@ -36,6 +37,7 @@ struct Backfilled {
   std::vector<BackfilledCommit> commits;     // that were looked at now, oldest first
   std::size_t known = 0;                     // that had such a run before
   std::vector<ComparisonResult> steps = {};  // commits that looked changed, each compared with the previous point
+  std::string newest = {};                   // the last commit of the range
 };
 
 // Throws Error where the question cannot be asked, and where no commit of the range has a run in the end.

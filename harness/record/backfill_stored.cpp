@@ -5,17 +5,31 @@
 #include <tuple>
 
 #include "harness/process/machine.h"
+#include "harness/runs/configuration.h"
 #include "harness/store/anchor_history.h"
 #include "harness/store/liveness.h"
 
 namespace harness {
 
+std::vector<Session> runs_of_request(Store& store, const std::string& asked) {
+  const RunPurpose wanted = run_purpose_of(asked);
+  std::vector<Session> runs = store.sessions();
+  const std::map<std::int64_t, RunPurpose> requests = run_purposes_of(runs, wanted.configuration);
+  std::erase_if(runs, [&](const Session& s) {
+    if (s.kind != SessionKind::run || !s.head) return true;
+    const RunPurpose& request = requests.at(s.id);
+    return request.configuration != wanted.configuration ||
+           (wanted.backfill.empty() ? s.details != asked : request.backfill != wanted.backfill);
+  });
+  return runs;
+}
+
 StoredBackfill::StoredBackfill(Store& store, std::string asked)
-    : store_(store), asked_(std::move(asked)), machine_(this_machine()), runs_(store.sessions()) {
-  std::erase_if(runs_, [&](const Session& s) { return s.kind != SessionKind::run || s.details != asked_ || !s.head; });
+    : store_(store), asked_(std::move(asked)), machine_(this_machine()), runs_(runs_of_request(store, asked_)) {
   auto* const anchors = dynamic_cast<AnchorHistory*>(&store.history());
-  for (const HistoryComparison& c : anchors ? anchors->history_comparisons() : std::vector<HistoryComparison>())
-    commits_with_ratios_.insert({c.base, c.head});
+  for (const HistoryComparison& c : anchors ? anchors->history_comparisons() : std::vector<HistoryComparison>()) {
+    if (std::ranges::binary_search(runs_, c.run, {}, &Session::id)) commits_with_ratios_.insert({c.base, c.head});
+  }
 }
 
 bool StoredBackfill::has(const std::string& commit) const {

@@ -15,6 +15,9 @@
 
 namespace harness {
 
+// Returns the runs that measured the same as these details of a session ask for, in the same configuration.
+std::vector<Session> runs_of_request(Store& store, const std::string& asked);
+
 class StoredBackfill {
  public:
   // `asked` is what was to be measured, as the sessions keep it. Only a run that was chosen in the same way counts;

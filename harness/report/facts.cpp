@@ -8,9 +8,11 @@
 
 #include "harness/compare/control_session.h"
 #include "harness/config/policy.h"
+#include "harness/git/commit_names.h"
 #include "harness/report/comparison.h"
 #include "harness/report/history.h"
 #include "harness/report/json_helpers.h"
+#include "harness/report/other_branches.h"
 #include "harness/report/sections.h"
 #include "harness/report/time_axis.h"
 #include "harness/runs/across_machines.h"
@@ -204,6 +206,25 @@ std::string edits_text(const Session& s) {
   return first + (names.size() == 1 ? "." : fmt::format(" and {}.", number_of(names.size() - 1, "more function")));
 }
 
+// Adds the history of each other branch as a page of its own.
+void add_other_branches(const ReportData& report, json& page) {
+  for (const std::string& name : other_branches(report)) {
+    ReportOptions options = report.options;
+    options.branch = name;
+    const ReportData other = *load_report_data(*report.store, options);
+    if (!other.has_history()) continue;
+    json own = common_facts("history", options);
+    add_history(other, own);
+    add_slowdowns(other, own);
+    add_history_headline(other, own);
+    page["branches"].push_back({{"name", visible(name)}, {"page", std::move(own)}});
+  }
+  if (!page.contains("branches")) return;
+  const std::string branch =
+      report.options.branch.empty() ? branch_here(report.options.project) : report.options.branch;
+  page["branch"] = visible(branch.empty() ? "HEAD" : branch);
+}
+
 }  // namespace
 
 json no_facts(const std::string& headline, const std::string& why) {
@@ -289,6 +310,7 @@ json facts(Store& store, const ReportOptions& options) {
   is_comparison ? add_comparison_headline(report, page)
   : has_history ? add_history_headline(report, page)
                 : add_run_headline(report, page);
+  if (!is_comparison) add_other_branches(report, page);
   return page;
 }
 

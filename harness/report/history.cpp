@@ -18,6 +18,7 @@
 #include "harness/report/time_axis.h"
 #include "harness/runs/across_machines.h"
 #include "harness/runs/anchored_history.h"
+#include "harness/runs/branch_history.h"
 #include "harness/stats/summary.h"
 #include "harness/text/command_line.h"
 #include "harness/text/effect_text.h"
@@ -274,7 +275,7 @@ class BenchmarkCharts {
     benchmark["steps"] = steps;
     benchmark["cause"] = cause_of_step(current, report_);
     if (current.regression == 0) return;
-    for (const RegressionEvent& e : report_.store->history().events(current.regression))
+    for (const RegressionEvent& e : report_.history->events(current.regression))
       benchmark["events"].push_back(event_text(e));
   }
 

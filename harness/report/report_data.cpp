@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "harness/config/policy.h"
+#include "harness/runs/branch_history.h"
 #include "harness/support/error.h"
 
 namespace page {
@@ -103,8 +104,9 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   } else if (const std::optional<Session> before = run_before(report.sessions, session)) {
     report.run = load(*before);
   }
+  report.history = std::make_shared<BranchHistory>(store, options.project, options.branch);
   report.trends =
-      trend::scan_histories({.reference = default_reference, .tolerance = Policy().tolerance}, store.history());
+      trend::scan_histories({.reference = default_reference, .tolerance = Policy().tolerance}, *report.history);
   trend::accept_by_trailers(report.trends, options.project);
   report.commits = trend::commits_of(report.trends, store.path(), options.project);
   report.now_ns = session.ended_ns.value_or(session.started_ns);

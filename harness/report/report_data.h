@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
@@ -13,6 +14,10 @@
 #include "harness/store/store.h"
 #include "harness/trend/scan.h"
 #include "harness/trend/summary_text.h"
+
+namespace harness {
+class BranchHistory;
+}
 
 namespace page {
 
@@ -25,6 +30,7 @@ struct ReportOptions {
   std::string project = {};     // the folder with bench.toml, whose repository has the commits, or ""
   std::string journal = {};     // the database with the ideas of optimisation loops; "" means the report's database
   bool is_served = false;       // if set, the page can link to the URLs of `serve`
+  std::string branch = {};      // whose history is shown; "" means HEAD
 };
 
 // A session with all its launches.
@@ -50,6 +56,7 @@ struct ReportData {
   std::vector<harness::Finding> findings = {};
   std::optional<SessionData> run = {};       // supplies absolute values: this session, or the run before a comparison
   std::optional<SessionData> baseline = {};  // set if the options name one
+  std::shared_ptr<harness::BranchHistory> history = {};
   trend::ScanResult trends = {};
   trend::Commits commits = {};
   std::vector<TargetLimit> limits = {};                         // drawn in the charts

@@ -8,10 +8,12 @@
 #include <set>
 
 #include "harness/compare/control_session.h"
+#include "harness/compare/regression_tracker.h"
 #include "harness/config/policy.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/runs/across_machines.h"
+#include "harness/runs/branch_history.h"
 #include "harness/runs/earlier_run.h"
 #include "harness/runs/kept_build_changes.h"
 #include "harness/runs/summary.h"
@@ -141,12 +143,12 @@ void add_values(const ReportData& report, json& page) {
 
 void add_slowdowns(const ReportData& report, json& page) {
   std::map<std::int64_t, const Series*> series;
-  const std::vector<StoredSeries> stored = report.store->history().series();
+  const std::vector<StoredSeries> stored = report.history->series();
   for (const StoredSeries& s : stored) series[s.id] = &s.series;
   std::vector<Regression> all = report.trends.regressions;
   std::set<std::int64_t> scanned_ids;
   for (const Regression& r : all) scanned_ids.insert(r.id);
-  for (Regression& r : report.store->history().regressions()) {
+  for (Regression& r : report.history->regressions()) {
     if (!scanned_ids.contains(r.id)) all.push_back(std::move(r));  // its series wasn't scanned or has no history
   }
   const auto rank = [](const Regression& r) {
@@ -175,11 +177,12 @@ void add_slowdowns(const ReportData& report, json& page) {
     ++counts[state];
     std::string events;
     if (r.id != 0) {
-      for (const RegressionEvent& e : report.store->history().events(r.id))
+      for (const RegressionEvent& e : report.history->events(r.id))
         events += (events.empty() ? "" : "; ") + event_text(e);
     }
     const bool has_range = !r.commit_after.empty() && r.commit_before != r.commit_after;
-    table.rows.push_back({state, name_cell(s), visible(s.lane), cell(change_text(r.change, s), r.change),
+    table.rows.push_back({state, name_cell(s), visible(s.lane),
+                          cell(change_text(r.change, s, level_before(*report.store, *report.history, r, s)), r.change),
                           fmt::format("{}, {}", trend::day_text(r.opened_ns), r.opened_by),
                           has_range ? short_commit(r.commit_before) + ".." + short_commit(r.commit_after) : "",
                           visible(r.owner), events});

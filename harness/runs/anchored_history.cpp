@@ -44,7 +44,7 @@ class Levels {
     for (std::size_t i = 0; i < commits.size(); ++i) positions_[commits[i].point->commit] = i;
     std::set<std::int64_t> linked_runs;
     for (const HistoryComparison& comparison : comparisons) {
-      if (comparison.role == HistoryRole::link) linked_runs.insert(comparison.run);
+      if (comparison.role == HistoryRole::link && comparison.unfinished.empty()) linked_runs.insert(comparison.run);
     }
     for (const HistoryComparison& comparison : comparisons) {
       const auto base = positions_.find(comparison.base), head = positions_.find(comparison.head);
@@ -96,7 +96,9 @@ class Levels {
     // If pairs with the previous commit refute a jump, the jump came from noise or from another machine.
     const bool is_refuted = entry.step.value != nullptr && entry.step.value->verdict == VerdictKind::same &&
                             (entry.ratio.value == nullptr || entry.ratio.comparison->role != HistoryRole::link);
-    if (const auto [comparison, ratio] = is_refuted ? entry.step : entry.ratio; ratio != nullptr) {
+    // A benchmark that returns only has a comparison with its last point.
+    if (const auto [comparison, ratio] = is_refuted || entry.ratio.value == nullptr ? entry.step : entry.ratio;
+        ratio != nullptr) {
       if (const auto& base = of(positions_.at(comparison->base)))
         return Level{base->value + ratio->change, {ratio->change - ratio->lo, ratio->hi - ratio->change}};
     }

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "harness/process/machine.h"
+#include "harness/runs/configuration.h"
 #include "harness/store/liveness.h"
 
 namespace harness {
@@ -21,6 +22,9 @@ OpenSession::OpenSession(Store& store, const NewSession& wanted) : store_(store)
   session_.head = wanted.head;
   session_.tool = SWARMPERF_VERSION;
   session_.details = wanted.details;
+  if (wanted.kind == SessionKind::run && !named_configuration().empty() &&
+      run_purpose_of(wanted.details).backfill.empty())
+    session_.details = with_configuration(wanted.details, named_configuration());
   session_.id = store_.begin(session_);
 }
 

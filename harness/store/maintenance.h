@@ -16,6 +16,9 @@ struct Merged {
 // newer state of regressions, trends and scorecards. `from` is not changed, unless it is of an older schema. Throws
 // Error(usage) where both are one file, Error(store) as opening does.
 Merged merge(const std::string& into, const std::string& from);
+// A temporary database needn't survive a crash, and is written much faster then.
+enum class Durability { full, none };
+Merged merge(const std::string& into, const std::string& from, Durability durability);
 
 struct Pruned {
   std::int64_t sessions = 0, launches = 0;

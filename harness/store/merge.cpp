@@ -211,13 +211,17 @@ Merged copy_sessions(Connection& c, const std::string& from) {
 
 }  // namespace
 
-Merged merge(const std::string& into, const std::string& from) {
+Merged merge(const std::string& into, const std::string& from) { return merge(into, from, Durability::full); }
+
+Merged merge(const std::string& into, const std::string& from, Durability durability) {
   if (!std::filesystem::exists(from)) throw Error(Exit::store, fmt::format("database {}: not found", from));
   if (std::filesystem::exists(into) && std::filesystem::equivalent(into, from))
     throw Error(Exit::usage, fmt::format("cannot merge {} into itself; name another file", from));
   Connection(from, Access::read);  // refuses what is none of ours, and brings an older one forward
   Connection c(into, Access::write);
   try {
+    if (durability == Durability::none)
+      c.database().exec("PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY; PRAGMA temp_store = MEMORY");
     return copy_sessions(c, from);
   } catch (const SQLite::Exception& error) {
     // SQLite does not say which of the two is malformed.

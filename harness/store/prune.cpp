@@ -12,6 +12,7 @@
 #include "harness/stats/summary.h"
 #include "harness/store/connection.h"
 #include "harness/store/maintenance.h"
+#include "harness/store/thinning.h"
 #include "harness/support/error.h"
 
 namespace harness {
@@ -21,8 +22,10 @@ namespace {
 // their turn every 10 ms.
 constexpr auto step = std::chrono::milliseconds(500), pause = std::chrono::milliseconds(50);
 
+}  // namespace
+
 // The medians of one session's launches that count, by series and side, in the order of the launches.
-void thin(Connection& c, std::int64_t session) {
+void thin_session(Connection& c, std::int64_t session) {
   std::map<std::tuple<std::int64_t, std::string>, std::pair<std::int64_t, std::vector<double>>> medians;
   SQLite::Statement& state = c.query("SELECT state FROM session WHERE id = ?", session);
   const bool goes_on = state.executeStep() && text(state.getColumn(0)) == text_of(SessionState::running);
@@ -56,8 +59,6 @@ void thin(Connection& c, std::int64_t session) {
   c.run("DELETE FROM launch WHERE session = ? AND failure = ''", session);
 }
 
-}  // namespace
-
 Pruned prune(const std::string& path, std::int64_t before_ns, std::int64_t keep, bool dry) {
   if (!std::filesystem::exists(path)) throw Error(Exit::store, fmt::format("database {}: not found", path));
   Connection c(path, dry ? Access::read : Access::write);
@@ -82,7 +83,7 @@ Pruned prune(const std::string& path, std::int64_t before_ns, std::int64_t keep,
     for (auto session = old.begin(); session != old.end();) {
       SQLite::Transaction transaction = c.transaction();
       const auto until = std::chrono::steady_clock::now() + step;
-      do thin(c, *session);
+      do thin_session(c, *session);
       while (++session != old.end() && std::chrono::steady_clock::now() < until);
       transaction.commit();
       if (session != old.end()) std::this_thread::sleep_for(pause);

@@ -25,21 +25,34 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
       all.push_back({session.getColumn(0).getInt64(), session.getColumn(1).getInt64(), *role, detail("against"),
                      text(session.getColumn(3))});
     }
+    // A long history has hundreds of thousands of verdicts, but few series.
+    std::map<std::int64_t, std::pair<std::string, std::string>> names;  // the benchmark, and its ratio_key() or ""
+    SQLite::Statement& stored = connection_.query(fmt::format("SELECT id, {} FROM series", columns<Series>("series.")));
+    while (stored.executeStep()) {
+      std::int64_t id = 0;
+      Series series;
+      read_row(stored, id, series);
+      names[id] = {series.benchmark, has_anchored_ratio(series) ? ratio_key(series) : ""};
+    }
     for (HistoryComparison& comparison : all) {
       SQLite::Statement& row = connection_.query(
-          fmt::format("SELECT {}, verdict, change, lo, hi, confirmed FROM verdict JOIN series ON series.id = series "
-                      "WHERE session = ? AND change IS NOT NULL",
-                      columns<Series>("series.")),
+          "SELECT series, verdict, change, lo, hi, confirmed, unmeasured FROM verdict WHERE session = ?",
           comparison.session);
       while (row.executeStep()) {
-        Series series;
-        PairedRatio ratio;
-        std::optional<double> lo, hi;
+        std::int64_t series = 0;
+        Word<VerdictKind> verdict;
+        std::optional<double> change, lo, hi;
         std::optional<bool> is_confirmed;
-        read_row(row, series, ratio.verdict, ratio.change, lo, hi, is_confirmed);
-        if (!has_anchored_ratio(series) || !std::isfinite(ratio.change)) continue;
-        comparison.ratios[ratio_key(series)] = {ratio.verdict, ratio.change, lo.value_or(ratio.change),
-                                                hi.value_or(ratio.change), is_confirmed.value_or(false)};
+        Word<Unmeasured> unmeasured;
+        read_row(row, series, verdict, change, lo, hi, is_confirmed, unmeasured);
+        const auto& [benchmark, key] = names[series];
+        const bool is_unconfirmed =
+            verdict == VerdictKind::slower && is_confirmed == false && comparison.role == HistoryRole::step;
+        const bool has_no_pair = verdict == VerdictKind::unsure && !change && unmeasured == Unmeasured::none;
+        if (unmeasured == Unmeasured::no_time || is_unconfirmed || has_no_pair) comparison.unfinished.insert(benchmark);
+        if (key.empty() || !change || !std::isfinite(*change)) continue;
+        comparison.ratios[key] = {verdict, *change, lo.value_or(*change), hi.value_or(*change),
+                                  is_confirmed.value_or(false)};
       }
       if (comparison.role != HistoryRole::step) continue;
       SQLite::Statement& finding = connection_.query(

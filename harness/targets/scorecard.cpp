@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/config/config.h"
+#include "harness/runs/branch_history.h"
 #include "harness/stats/binomial.h"
 #include "harness/store/liveness.h"
 #include "harness/support/error.h"
@@ -51,9 +52,8 @@ std::optional<budget::Measured> launches_ok(Store& store, const std::string& mac
 std::optional<budget::Measured> open_regressions(Store& store, const std::string& machine_class,
                                                  const std::vector<StoredSeries>& series) {
   budget::Measured m;
-  for (const Regression& r : store.history().regressions()) {
-    const bool here =
-        std::any_of(series.begin(), series.end(), [&](const StoredSeries& s) { return s.id == r.series; });
+  for (const Regression& r : BranchHistory(store, "", "").regressions()) {
+    const bool here = std::ranges::count(series, BranchHistory::stored_id(r.series), &StoredSeries::id) > 0;
     if (here && (r.state == RegressionState::open || r.state == RegressionState::reopened)) ++m.value;
   }
   const std::vector<Judged> judged = store.history().judged(machine_class);

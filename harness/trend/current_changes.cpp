@@ -8,6 +8,7 @@
 
 #include "harness/runs/across_machines.h"
 #include "harness/text/metric_direction.h"
+#include "harness/trend/recoveries.h"
 
 namespace trend {
 namespace {
@@ -125,9 +126,7 @@ std::optional<RemainingSlowdown> remaining_slowdown(const Regression& r, std::sp
     found = find([&](const ChangePoint& c) { return !c.commit_after.empty() && c.commit_after == r.commit_after; });
   }
   if (found == changes.end()) return std::nullopt;
-  double remaining = 0;
-  for (auto c = found; c != changes.end(); ++c) remaining += is_lasting(*c) ? c->change : 0;
-  return RemainingSlowdown{&*found, std::min(remaining, found->change)};
+  return RemainingSlowdown{&*found, recoveries_of(changes)[std::size_t(found - changes.begin())].remaining};
 }
 
 std::vector<Block> slower(const ScanResult& scan) {

@@ -26,10 +26,10 @@ std::optional<RemainingSlowdown> remaining_slowdown(const harness::Regression& r
 struct CurrentChange {
   const harness::SeriesHistory* history = nullptr;
   std::int64_t regression = 0;  // 0 for a speed-up, or if the better direction is unknown
-  std::string owner;
-  std::int64_t session = 0;             // the first session that shows the change
-  double size = 0, was = 0;             // the current and the original size; positive is worse
-  std::optional<double> before, after;  // the levels, in the history's unit
+  std::string owner = {};
+  std::int64_t session = 0;                       // the first session that shows the change
+  double size = 0, was = 0;                       // the current and the original size; positive is worse
+  std::optional<double> before = {}, after = {};  // the levels, in the history's unit
 };
 
 // A group of changes that happened together, the largest first. A benchmark that changed on several kinds of machines

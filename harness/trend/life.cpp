@@ -6,6 +6,7 @@
 #include <map>
 
 #include "harness/stats/summary.h"
+#include "harness/trend/recoveries.h"
 
 namespace trend {
 namespace {
@@ -67,13 +68,6 @@ bool is_still_up(std::size_t since, std::span<const double> levels, double toler
   return is_worse(stats::median(after) - stats::median(before), tolerance);
 }
 
-// How much worse the series is at its end than right before step `k`: the sum of what its later steps did.
-double left_of(std::span<const ChangePoint> lasting, std::size_t k) {
-  double sum = 0;
-  for (std::size_t i = k; i < lasting.size(); ++i) sum += lasting[i].change;
-  return sum;
-}
-
 }  // namespace
 
 std::vector<Turn> after_trend(std::span<const Regression> known, std::span<const ChangePoint> changes,
@@ -86,16 +80,15 @@ std::vector<Turn> after_trend(std::span<const Regression> known, std::span<const
   for (const ChangePoint& c : changes) {
     if (c.kind == harness::ChangeKind::step || c.kind == harness::ChangeKind::drift) lasting.push_back(c);
   }
+  const std::vector<Recovery> recoveries = recoveries_of(lasting);
   for (std::size_t k = 0; k < lasting.size(); ++k) {
     const ChangePoint& c = lasting[k];
     if (c.change <= 0) continue;
     const auto found = std::find_if(known.begin(), known.end(), [&](const Regression& r) { return is_of(r, c, rank); });
-    const double left = left_of(lasting, k);
-    const auto better = std::find_if(lasting.begin() + long(k) + 1, lasting.end(),
-                                     [](const ChangePoint& later) { return later.change < 0; });
+    const auto [left, better] = recoveries[k];
     // A slowdown that is told a little smaller than when it was opened is not over; something has to have become
     // faster.
-    if (found != known.end() && stands(*found) && better != lasting.end() && !is_worse(left, tolerance)) {
+    if (found != known.end() && stands(*found) && better != nullptr && !is_worse(left, tolerance)) {
       out.push_back(turn(*found, RegressionState::fixed, better->session, now_ns, "trend", "the level is back"));
       continue;
     }
@@ -121,6 +114,15 @@ std::vector<Turn> after_trend(std::span<const Regression> known, std::span<const
     if (is_gone(r, lasting, rank, tolerance) && !is_still_up(rank.at(r.session), levels, tolerance))
       out.push_back(
           turn(r, RegressionState::fixed, order.back(), now_ns, "trend", "later runs no longer show a lasting change"));
+  }
+  return out;
+}
+
+std::vector<Turn> after_removal(std::span<const Regression> known, std::int64_t session, std::int64_t now_ns) {
+  std::vector<Turn> out;
+  for (const Regression& r : known) {
+    if (stands(r))
+      out.push_back(turn(r, RegressionState::fixed, session, now_ns, "trend", "the benchmark was removed"));
   }
   return out;
 }

@@ -20,10 +20,14 @@ struct Turn {
 // `levels` what each of them measured, on the scale of the changes; `now_ns` is the time of the events. A step or drift
 // for the worse of at least `tolerance` (log ratio or difference) that still stands opens a regression; one whose level
 // is back within the tolerance is fixed, and so is one that trend opened where no such change is seen any more, unless
-// the newest levels are still up; a fixed one whose level is up again is reopened. Spikes and spreads open nothing.
+// the newest levels are still up; a fixed one that no speed-up has made up for is reopened. Spikes and spreads open
+// nothing.
 std::vector<Turn> after_trend(std::span<const harness::Regression> known, std::span<const harness::ChangePoint> changes,
                               std::span<const std::int64_t> order, double tolerance, std::int64_t now_ns,
                               std::span<const double> levels = {});
+
+// Closes the regressions of a benchmark that the run `session` no longer has.
+std::vector<Turn> after_removal(std::span<const harness::Regression> known, std::int64_t session, std::int64_t now_ns);
 
 // What a gate's confirmed verdict says: `slower` opens (or reopens), or acknowledges where the policy does; `same` and
 // `faster` against the same base fix what an earlier gate opened.

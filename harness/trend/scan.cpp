@@ -10,6 +10,7 @@
 #include "harness/git/commits.h"
 #include "harness/git/trailers.h"
 #include "harness/model/notices.h"
+#include "harness/runs/branch_history.h"
 #include "harness/runs/same_machine.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/summary.h"
@@ -37,8 +38,9 @@ bool is_requested(const ScanRequest& request, const Series& s) {
   return (s.primary || request.secondary) && (s.mode == Mode::time || s.mode == Mode::insn) &&
          request.filter.matches(s.benchmark) &&
          std::find(request.impls.begin(), request.impls.end(), s.impl) != request.impls.end() &&
-         (lanes.empty() ||
-          std::any_of(lanes.begin(), lanes.end(), [&](const std::string& glob) { return glob_matches(glob, s.lane); }));
+         (lanes.empty() || std::any_of(lanes.begin(), lanes.end(), [&](const std::string& glob) {
+            return glob_matches(glob, plain_lane(s.lane));
+          }));
 }
 
 // Adds a finding for each problem that makes a history unreliable.
@@ -68,6 +70,19 @@ std::vector<std::string> code_hashes_of(History& history, const SeriesHistory& h
   std::vector<std::string> codes;
   for (const Point& p : h.points) codes.push_back(std::move(by_session[p.session]));
   return codes;
+}
+
+// A step between two points may have been traced to one of the commits between them.
+void narrow_to_known_commits(std::vector<ChangePoint>& changes, const SeriesHistory& h, const BranchLine& line) {
+  for (ChangePoint& c : changes) {
+    const std::optional<Cause> cause =
+        c.kind == ChangeKind::step ? cause_of({.history = &h, .session = c.session}) : std::nullopt;
+    const std::optional<std::size_t> position =
+        cause && cause->commit ? line.position_of(cause->commit->id) : std::nullopt;
+    if (!position || *position == 0) continue;
+    c.commit_before = line.commits()[*position - 1].id;
+    c.commit_after = line.commits()[*position].id;
+  }
 }
 
 // A regression that `trend` closed may be reopened. A regression that a person closed stays closed, and a later change
@@ -129,6 +144,7 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
   std::map<std::int64_t, std::vector<Regression>> stored_regressions;  // by series
   for (Regression& r : history.regressions()) stored_regressions[r.series].push_back(std::move(r));
   const std::int64_t now = now_ns();
+  auto* const branch = dynamic_cast<BranchHistory*>(&history);
   for (SeriesHistory& h : histories_of(request, history, stored_regressions)) {
     const StoredSeries& s = h.stored;
     const bool has_direction = direction_of(s.series).has_value();
@@ -140,9 +156,12 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
         h.anchored ? find_anchored_changes(h.values, *h.anchored) : find_changes(h.values, noise);
     // Pairs would have confirmed a large step among ratios, however noisy they are.
     const bool ends_with_ratio = h.anchored && h.anchored->points.back();
-    if (has_direction && !ends_with_ratio && could_miss_large_change(h.values, noise, found))
+    const std::vector<std::string> codes = code_hashes_of(history, h);
+    const bool has_one_code = !codes[0].empty() && std::ranges::count(codes, codes[0]) == std::ssize(codes);
+    if (has_direction && !ends_with_ratio && !has_one_code && could_miss_large_change(h.values, noise, found))
       out.noisy.insert(s.series.benchmark);
-    std::vector<ChangePoint> changes = located(found, s, h.points, code_hashes_of(history, h));
+    std::vector<ChangePoint> changes = located(found, s, h.points, codes);
+    if (branch != nullptr) narrow_to_known_commits(changes, h, branch->line());
     std::vector<std::int64_t> order;
     for (const Point& p : h.points) order.push_back(p.session);
     const double limit = stats::tolerance_on_scale(request.tolerance, s.series.kind, newest_level(h));
@@ -157,7 +176,10 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
     // A counter of unknown direction has no regressions.
     const std::span<const ChangePoint> directed_changes(changes.data(), has_direction ? changes.size() : 0);
     const std::vector<double> levels = has_direction ? values_on_change_scale(h) : std::vector<double>();
-    for (Turn& t : after_trend(series_regressions, directed_changes, order, limit, now, levels)) {
+    const std::optional<std::int64_t> removal =
+        branch == nullptr ? std::nullopt : branch->removal_of(s, h.points.back());
+    for (Turn& t : removal ? after_removal(series_regressions, *removal, now)
+                           : after_trend(series_regressions, directed_changes, order, limit, now, levels)) {
       if (t.regression.id != 0 && is_closed_by_a_person(history, t.regression)) continue;
       std::erase_if(series_regressions, [&](const Regression& r) { return r.id != 0 && r.id == t.regression.id; });
       series_regressions.push_back(t.regression);

@@ -29,6 +29,17 @@ std::size_t count_benchmarks(std::span<const Block> blocks) {
   return names.size();
 }
 
+// Without a repository, only the points show that the range has several commits.
+std::size_t count_measured_commits(const Block& block) {
+  if (block.entries.empty()) return 0;
+  const std::vector<harness::Point>& points = block.entries[0].history->points;
+  const auto before = std::ranges::find(points, block.commit_before, &harness::Point::commit);
+  const auto after = std::ranges::find(before, points.end(), block.commit_after, &harness::Point::commit);
+  std::set<std::string> commits;
+  for (auto point = before; after != points.end() && point != after; ++point) commits.insert(point->commit);
+  return commits.size();
+}
+
 }  // namespace
 
 Commits commits_of(const ScanResult& scan, const std::string& db, const std::string& project) {
@@ -48,8 +59,9 @@ BlockName name_of(const Block& block, const Commits& commits) {
   if (block.commit_after.empty()) return {"Since the run of " + day_text(block.since_ns)};
   if (block.commit_before == block.commit_after)
     return {"Not the code: both levels were measured at commit " + short_commit(block.commit_after)};
-  const std::size_t commit_count =
+  std::size_t commit_count =
       harness::commits_between(commits.project, block.commit_before, block.commit_after, max_counted_commits).size();
+  if (commit_count == 0) commit_count = std::min(count_measured_commits(block), max_counted_commits);
   if (commit_count > 1)
     return {fmt::format("One of {}{} commits", commit_count, commit_count == max_counted_commits ? " or more" : "")};
   const auto known = commits.names.find(block.commit_after);

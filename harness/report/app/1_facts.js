@@ -1,5 +1,8 @@
 // Reads the facts of this page: every number, verdict and command, as computed by the C++ code in harness/report/. The other scripts only draw them.
-const facts = JSON.parse(document.getElementById("facts").textContent);
+const ownFacts = JSON.parse(document.getElementById("facts").textContent);
+// With ?branch=NAME, the page shows the history of that branch instead.
+const shownBranch = ownFacts.branches?.find(({name}) => name === new URLSearchParams(location.search).get("branch"));
+const facts = shownBranch?.page ?? ownFacts;
 const {benchmarks = [], results = [], profiles = [], processes = []} = facts;
 
 // The runs are the positions on the time axis, oldest first.

@@ -38,6 +38,7 @@ function footer() {
 
 const isComparison = facts.kind === "comparison";
 const overview = make("div",
+  branchSwitch(),
   progress(),
   !isComparison && [answers(), missedMustHaves(), otherMisses()],
   notes(true).length > 0 && make("section.notice", noted(notes(true))),

@@ -103,7 +103,9 @@ PackageManager package_manager_of(const std::string& folder, const std::set<std:
 Preparation node_preparation() {
   const std::string version = printed_version("node --version", "."), major = version.substr(0, version.find('.'));
   if (major.empty()) return {.image = "node:lts"};
-  return {.image = "node:" + major, .actions = {{"actions/setup-node@v6", "node-version: \"" + major + "\""}}};
+  // The action's own cache would fail the job if package.json names npm, and there's no lock file.
+  return {.image = "node:" + major,
+          .actions = {{"actions/setup-node@v6", "node-version: \"" + major + "\", package-manager-cache: false"}}};
 }
 
 }  // namespace setup

@@ -1,0 +1,230 @@
+#include "harness/runs/branch_history.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "harness/git/commits.h"
+#include "harness/support/error.h"
+
+namespace harness {
+namespace {
+
+// The id of a series has its configuration above this bit.
+constexpr int configuration_shift = 40;
+
+std::int64_t configuration_index(std::int64_t series) { return series >> configuration_shift; }
+
+std::string commit_of(const Session& session) { return session.head ? session.head->commit : ""; }
+
+}  // namespace
+
+BranchHistory::BranchHistory(Store& store, BranchLine line)
+    : store_(store), all_(store.history()), line_(std::move(line)) {
+  select(store.sessions());
+}
+
+BranchHistory::BranchHistory(Store& store, const std::string& folder, const std::string& branch)
+    : store_(store), all_(store.history()), line_(BranchLine::of(folder, branch.empty() ? "HEAD" : branch)) {
+  if (!branch.empty() && line_.commits().empty())
+    throw Error(Exit::usage,
+                fmt::format("--branch {}: there's no such branch here; to list them: git branch --all", branch));
+  const std::vector<Session> sessions = store.sessions();
+  std::set<std::string> commits;
+  for (const Session& session : sessions) commits.insert(commit_of(session));
+  const auto is_on_line = [&](const std::string& commit) { return line_.position_of(commit).has_value(); };
+  const bool is_unrelated = branch.empty() && !line_.commits().empty() && std::ranges::none_of(commits, is_on_line) &&
+                            !knows_any(folder.empty() ? "." : folder, {commits.begin(), commits.end()});
+  if (is_unrelated) line_ = BranchLine();
+  select(sessions);
+}
+
+void BranchHistory::select(const std::vector<Session>& sessions) {
+  const std::map<std::int64_t, RunPurpose> requests = run_purposes_of(sessions);
+  std::map<std::size_t, std::vector<const Session*>> by_position;
+  std::set<std::string> seen_commits;
+  for (const Session& session : sessions) {
+    const std::string commit = commit_of(session);
+    const std::optional<std::size_t> position = line_.position_of(commit);
+    const auto request = requests.find(session.id);
+    if (!position && !commit.empty() && !line_.commits().empty() &&
+        !line_.may_precede(session.head->commit_time_s.value_or(0))) {
+      other_sessions_.insert(session.id);
+      if (request != requests.end() && seen_commits.insert(commit).second) other_commits_.push_back(commit);
+      continue;
+    }
+    if (request == requests.end()) continue;
+    auto name = std::ranges::find(configurations_, request->second.configuration);
+    if (name == configurations_.end()) name = configurations_.insert(name, request->second.configuration);
+    runs_[session.id] = {name - configurations_.begin(), request->second.backfill};
+    if (position) by_position[*position].push_back(&session);
+  }
+  std::ranges::reverse(other_commits_);
+  if (configurations_.empty()) configurations_.emplace_back();
+  std::int64_t time_s = 0;
+  for (const auto& [position, runs] : by_position) {
+    time_s = std::max(time_s + 1, line_.commits()[position].time_s);
+    for (const Session* session : runs) {
+      Run& run = runs_.at(session->id);
+      run.time_s = time_s;
+      if (requests.at(session->id).is_whole_suite && session->state == SessionState::done)
+        whole_runs_[run.configuration] = {session->id, time_s, session->head->key};
+    }
+  }
+}
+
+std::int64_t BranchHistory::stored_id(std::int64_t series) {
+  return series & ((std::int64_t{1} << configuration_shift) - 1);
+}
+
+const std::string& BranchHistory::configuration_of(std::int64_t series) const {
+  return configurations_.at(std::size_t(configuration_index(series)));
+}
+
+std::int64_t BranchHistory::series_in(std::int64_t stored, std::int64_t session) const {
+  const auto run = runs_.find(session);
+  return run == runs_.end() ? stored : stored | run->second.configuration << configuration_shift;
+}
+
+std::string BranchHistory::shown_lane(const std::string& lane, std::int64_t configuration) const {
+  return configurations_.size() == 1 ? lane
+                                     : lane_with_configuration(lane, configurations_[std::size_t(configuration)]);
+}
+
+std::optional<std::int64_t> BranchHistory::removal_of(const StoredSeries& series, const Point& last) {
+  const auto found = whole_runs_.find(configuration_index(series.id));
+  const auto last_run = runs_.find(last.session);
+  if (found == whole_runs_.end() || last_run == runs_.end() || last_run->second.backfill.empty()) return std::nullopt;
+  WholeRun& run = found->second;
+  if (run.time_s <= last.commit_time_s.value_or(run.time_s)) return std::nullopt;
+  if (!run.benchmarks) {
+    std::set<std::string>& names = run.benchmarks.emplace();
+    for (const CodeIdentity& code : code_of(run.build)) names.insert(code.benchmark);
+    for (const Launch& launch : store_.launches(run.session))
+      names.insert(launch.benchmarks.begin(), launch.benchmarks.end());
+    // A suite that couldn't be listed may still have the benchmark.
+    const auto is_about_suite = [](const Finding& finding) { return finding.code != edited_benchmark_code; };
+    if (std::ranges::any_of(store_.findings(run.session), is_about_suite)) names.clear();
+  }
+  if (run.benchmarks->empty() || run.benchmarks->contains(series.series.benchmark)) return std::nullopt;
+  return run.session;
+}
+
+std::vector<StoredSeries> BranchHistory::series() {
+  std::vector<StoredSeries> all;
+  for (const StoredSeries& stored : all_.series()) {
+    for (std::int64_t configuration = 0; configuration < std::ssize(configurations_); ++configuration) {
+      StoredSeries& own = all.emplace_back(stored);
+      own.id |= configuration << configuration_shift;
+      own.series.lane = shown_lane(own.series.lane, configuration);
+    }
+  }
+  return all;
+}
+
+std::vector<Point> BranchHistory::points(std::int64_t series) {
+  std::vector<Point> points;
+  std::set<std::pair<std::int64_t, std::string_view>> backfilled;
+  for (Point& point : all_.points(stored_id(series))) {
+    const auto found = runs_.find(point.session);
+    if (found == runs_.end() || found->second.configuration != configuration_index(series)) continue;
+    const Run& run = found->second;
+    // Two jobs may have measured a commit at once.
+    if (run.time_s && !run.backfill.empty() && !backfilled.emplace(*run.time_s, run.backfill).second) continue;
+    if (run.time_s) point.commit_time_s = run.time_s;
+    points.push_back(std::move(point));
+  }
+  std::ranges::sort(points, {}, [](const Point& p) {
+    return std::tuple(p.commit_time_s ? *p.commit_time_s * 1'000'000'000 : p.started_ns, p.started_ns, p.session);
+  });
+  return points;
+}
+
+void BranchHistory::replace(std::span<const std::int64_t> series, std::span<const ChangePoint> changes) {
+  std::vector<std::int64_t> ids;
+  for (const std::int64_t id : series) ids.push_back(stored_id(id));
+  std::vector<ChangePoint> stored(changes.begin(), changes.end());
+  for (ChangePoint& change : stored) change.series = stored_id(change.series);
+  all_.replace(ids, stored);
+}
+
+std::vector<ChangePoint> BranchHistory::change_points() {
+  std::vector<ChangePoint> changes = all_.change_points();
+  std::erase_if(changes, [&](const ChangePoint& change) { return other_sessions_.contains(change.session); });
+  for (ChangePoint& change : changes) change.series = series_in(change.series, change.session);
+  return changes;
+}
+
+void BranchHistory::trend_looked(std::int64_t series, std::int64_t session, std::int64_t at_ns) {
+  all_.trend_looked(stored_id(series), session, at_ns);
+}
+
+void BranchHistory::trend_looked(std::span<const TrendLook> looks, std::int64_t at_ns) {
+  std::vector<TrendLook> stored;
+  for (const TrendLook& look : looks) stored.push_back({stored_id(look.series), look.session});
+  all_.trend_looked(stored, at_ns);
+}
+
+std::int64_t BranchHistory::save(const Regression& regression, const RegressionEvent& event) {
+  Regression stored = regression;
+  stored.series = stored_id(stored.series);
+  return all_.save(stored, event);
+}
+
+std::vector<Regression> BranchHistory::regressions() {
+  std::vector<Regression> own;
+  for (Regression& regression : all_.regressions()) {
+    if (other_sessions_.contains(regression.session)) continue;
+    regression.series = series_in(regression.series, regression.session);
+    // The stored state is that of the branch that changed it last.
+    if (regression.opened_by == Finder::trend && !other_sessions_.empty()) {
+      for (const RegressionEvent& event : events(regression.id)) {
+        if (!event.session || runs_.contains(*event.session)) regression.state = event.state;
+      }
+    }
+    own.push_back(std::move(regression));
+  }
+  return own;
+}
+
+std::vector<RegressionEvent> BranchHistory::events(std::int64_t regression) {
+  std::vector<RegressionEvent> all = all_.events(regression);
+  std::erase_if(all, [&](const RegressionEvent& e) { return e.session && other_sessions_.contains(*e.session); });
+  return all;
+}
+
+void BranchHistory::keep_code(const Build& build, std::span<const CodeIdentity> code) {
+  code_history(all_).keep_code(build, code);
+}
+
+std::map<std::int64_t, std::string> BranchHistory::codes(std::int64_t series) {
+  return code_history(all_).codes(stored_id(series));
+}
+
+std::vector<HistoryComparison> BranchHistory::history_comparisons() {
+  auto* const anchors = dynamic_cast<AnchorHistory*>(&all_);
+  if (anchors == nullptr) return {};
+  std::vector<HistoryComparison> comparisons = anchors->history_comparisons();
+  std::erase_if(comparisons, [&](const HistoryComparison& comparison) { return !runs_.contains(comparison.run); });
+  if (configurations_.size() == 1) return comparisons;
+  for (HistoryComparison& comparison : comparisons) {
+    // A key has the benchmark, the lane and the version, each on a line.
+    for (const auto& [key, ratio] : std::exchange(comparison.ratios, {})) {
+      const std::size_t version = key.rfind('\n');
+      comparison
+          .ratios[shown_lane(key.substr(0, version), runs_.at(comparison.run).configuration) + key.substr(version)] =
+          ratio;
+    }
+  }
+  return comparisons;
+}
+
+std::map<std::string, std::set<std::string>> BranchHistory::editing_commits() {
+  auto* const anchors = dynamic_cast<AnchorHistory*>(&all_);
+  return anchors == nullptr ? std::map<std::string, std::set<std::string>>() : anchors->editing_commits();
+}
+
+}  // namespace harness

@@ -1,0 +1,87 @@
+// Shows a database's history as that of one branch. It only has the points of the branch's first parents, in git's
+// order, and a regression only has the state that those points gave it. Each configuration gets series of its own.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/git/branch_line.h"
+#include "harness/runs/configuration.h"
+#include "harness/store/anchor_history.h"
+#include "harness/store/code_history.h"
+#include "harness/store/store.h"
+
+namespace harness {
+
+class BranchHistory final : public History, public CodeHistory, public AnchorHistory {
+ public:
+  // An empty line selects all points, in the order of their times.
+  BranchHistory(Store& store, BranchLine line);
+  // Follows `branch` in the repository around `folder`, or HEAD if it's "". Without a branch, all points are selected
+  // if the repository has none of their commits. Throws Error(usage) if there's no such branch.
+  BranchHistory(Store& store, const std::string& folder, const std::string& branch);
+
+  const BranchLine& line() const { return line_; }
+  // Returns the measured commits that the line lacks, the most recently measured first.
+  const std::vector<std::string>& other_commits() const { return other_commits_; }
+  // Returns the branch's newest run if that shows that the benchmark was removed after its `last` point.
+  std::optional<std::int64_t> removal_of(const StoredSeries& series, const Point& last);
+  // Returns the id that the database has for a series of this history.
+  static std::int64_t stored_id(std::int64_t series);
+  const std::string& configuration_of(std::int64_t series) const;
+
+  std::vector<StoredSeries> series() override;
+  std::int64_t id_of(const Series& series) override { return all_.id_of(series); }
+  std::vector<Point> points(std::int64_t series) override;
+  std::optional<Point> newest(std::int64_t series) override { return all_.newest(stored_id(series)); }
+  std::vector<FailedLaunch> failures(const std::string& machine_class) override { return all_.failures(machine_class); }
+  void replace(std::span<const std::int64_t> series, std::span<const ChangePoint> changes) override;
+  std::vector<ChangePoint> change_points() override;
+  void trend_looked(std::int64_t series, std::int64_t session, std::int64_t at_ns) override;
+  void trend_looked(std::span<const TrendLook> looks, std::int64_t at_ns) override;
+  std::vector<Judged> judged(const std::string& machine_class) override { return all_.judged(machine_class); }
+  std::int64_t save(const Regression& regression, const RegressionEvent& event) override;
+  std::vector<Regression> regressions() override;
+  std::vector<RegressionEvent> events(std::int64_t regression) override;
+  std::int64_t add(const Scorecard& card) override { return all_.add(card); }
+  std::vector<Scorecard> scorecards() override { return all_.scorecards(); }
+
+  void keep_code(const Build& build, std::span<const CodeIdentity> code) override;
+  std::vector<CodeIdentity> code_of(const std::string& build) override { return code_history(all_).code_of(build); }
+  std::map<std::int64_t, std::string> codes(std::int64_t series) override;
+
+  std::vector<HistoryComparison> history_comparisons() override;
+  std::map<std::string, std::set<std::string>> editing_commits() override;
+
+ private:
+  // A run or an import on the line.
+  struct Run {
+    std::int64_t configuration = 0;  // an index into configurations_
+    std::string backfill = {};
+    // Commits may have equal or wrong times, so these are raised until they're in git's order.
+    std::optional<std::int64_t> time_s = {};
+  };
+  // The newest run of a configuration that timed all benchmarks.
+  struct WholeRun {
+    std::int64_t session = 0, time_s = 0;
+    std::string build = {};
+    std::optional<std::set<std::string>> benchmarks = {};  // read on first use; empty if they're unknown
+  };
+
+  void select(const std::vector<Session>& sessions);
+  std::int64_t series_in(std::int64_t stored, std::int64_t session) const;
+  std::string shown_lane(const std::string& lane, std::int64_t configuration) const;
+
+  Store& store_;
+  History& all_;
+  BranchLine line_;
+  std::map<std::int64_t, Run> runs_;       // by session
+  std::set<std::int64_t> other_sessions_;  // Their commits aren't on the line.
+  std::vector<std::string> other_commits_, configurations_;
+  std::map<std::int64_t, WholeRun> whole_runs_;  // by configuration
+};
+
+}  // namespace harness

@@ -1,0 +1,80 @@
+#include "harness/runs/configuration.h"
+
+#include <cstdlib>
+#include <nlohmann/json.hpp>
+#include <vector>
+
+namespace harness {
+namespace {
+
+using nlohmann::json;
+
+constexpr const char* key = "configuration";
+constexpr std::string_view name_start = " [";
+
+std::string text_of(const json& details) { return details.dump(-1, ' ', false, json::error_handler_t::replace); }
+
+// Returns whether the details name a configuration, even an empty one.
+bool read_request(const std::string& text, RunPurpose& request) {
+  json details = json::parse(text, nullptr, false);
+  if (!details.is_object()) return false;
+  const bool is_named = details.contains(key) && details[key].is_string();
+  if (is_named) request.configuration = details[key];
+  details.erase(key);
+  if (details.size() != 3 || !details.contains("filter") || !details.contains("lanes") || !details.contains("metrics"))
+    return is_named;
+  request.backfill = text_of(details);
+  request.is_whole_suite =
+      details["filter"].empty() && details["lanes"].empty() && details["metrics"].dump().find("\"time\"") != text.npos;
+  return is_named;
+}
+
+}  // namespace
+
+std::string named_configuration() {
+  const char* const name = std::getenv("SWARMPERF_CONFIGURATION");
+  return name == nullptr ? "" : name;
+}
+
+std::string with_configuration(const std::string& details, const std::string& name) {
+  json parsed = json::parse(details, nullptr, false);
+  if (!parsed.is_object()) return details;
+  parsed[key] = name;
+  return text_of(parsed);
+}
+
+RunPurpose run_purpose_of(const std::string& details) {
+  RunPurpose request;
+  read_request(details, request);
+  return request;
+}
+
+std::map<std::int64_t, RunPurpose> run_purposes_of(std::span<const Session> sessions, const std::string& first) {
+  std::map<std::int64_t, RunPurpose> requests;
+  std::vector<RunPurpose*> unnamed;
+  const Session* oldest_named = nullptr;
+  for (const Session& session : sessions) {
+    if (session.kind != SessionKind::run && session.kind != SessionKind::import) continue;
+    RunPurpose& request = requests[session.id];
+    const bool is_named = read_request(session.details, request);
+    if (request.backfill.empty()) continue;
+    if (!is_named) unnamed.push_back(&request);
+    if (is_named && (oldest_named == nullptr || session.started_ns < oldest_named->started_ns)) oldest_named = &session;
+  }
+  const std::string inherited = oldest_named == nullptr ? first : requests.at(oldest_named->id).configuration;
+  for (RunPurpose* request : unnamed) request->configuration = inherited;
+  return requests;
+}
+
+std::string lane_with_configuration(const std::string& lane, const std::string& name) {
+  return name.empty() ? lane : lane + std::string(name_start) + name + "]";
+}
+
+std::string plain_lane(const std::string& lane) { return lane.substr(0, lane.find(name_start)); }
+
+std::string configuration_in(const std::string& lane) {
+  const std::size_t start = lane.find(name_start), begin = start + name_start.size();
+  return start == std::string::npos || !lane.ends_with(']') ? "" : lane.substr(begin, lane.size() - begin - 1);
+}
+
+}  // namespace harness
