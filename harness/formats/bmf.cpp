@@ -1,7 +1,6 @@
 // Bencher Metric Format: {"benchmark": {"measure": {"value", "lower_value", "upper_value"}}}. Read as one launch of one
 // value each; written as medians over launches with their 95 % interval. In version 1 of the format, a benchmark has a
-// list of
-// {"parameters", "measures"} instead. A project at Bencher only accepts its own version.
+// list of {"parameters", "measures"} instead. A project at Bencher only accepts its own version.
 #include <fmt/format.h>
 
 #include <cmath>

@@ -318,7 +318,7 @@ TEST_F(Formats, RefusalsNameLineOrRecord) {
   };
   for (const auto& [text, format, part] : cases)
     EXPECT_THAT(refusal(text, format), HasSubstr(part)) << text.substr(0, 90);
-  EXPECT_THAT(refusal("x", "nonsense"), HasSubstr("choose one of bmf, catch2, criterion, csv"));
+  EXPECT_THAT(refusal("x", "nonsense"), HasSubstr("choose one of asv, bmf, catch2, criterion, csv"));
   EXPECT_THROW(read_records(folder_.path + "/absent", ""), BadFormat);
 }
 

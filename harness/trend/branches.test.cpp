@@ -115,11 +115,15 @@ TEST(BranchHistory, TheOpenRegressionsOfABranchAreThoseOfItsOwnCommits) {
       }
     }
     for (const int tip : repository.tips()) {
-      std::set<std::string> blamed;
+      const std::set<std::string> culprits = repository.culprits_of(tip);
+      std::multiset<std::string> blamed;
       for (const Regression& r : BranchHistory(*store, repository.line_of(tip)).regressions()) {
-        if (r.state != RegressionState::fixed) blamed.insert(r.commit_after);
+        if (r.state == RegressionState::fixed) continue;
+        // A range may have several commits. Along a branch, the hashes ascend.
+        const auto first = culprits.upper_bound(r.commit_before);
+        blamed.insert(first != culprits.end() && *first <= r.commit_after ? *first : r.commit_after);
       }
-      EXPECT_EQ(blamed, repository.culprits_of(tip)) << "seed " << seed;
+      EXPECT_EQ(blamed, std::multiset(culprits.begin(), culprits.end())) << "seed " << seed;
     }
   }
 }

@@ -121,7 +121,7 @@ std::vector<Record> read(const Input& input) {
     if (const auto text = whole_file(folder / benchmarks_file); text && declarations.empty())
       declarations = parse(*text);
   }
-  if (!input.text.empty()) return only(read_file(input.text, declarations));
+  if (!fs::is_directory(path)) return only(read_file(input.text, declarations));
   std::vector<Record> records;
   for (const fs::path& file : fs::recursive_directory_iterator(path, fs::directory_options::skip_permission_denied)) {
     if (file.extension() != ".json" || file.filename() == benchmarks_file || file.filename() == machine_file) continue;
