@@ -176,7 +176,7 @@ def test_everything_exported_comes_back_the_same(project, tmp_path):
         elif kind in ("sarif", "bmf"):
             json.loads(out)
     assert project.call("export", "#99").code == 2
-    assert "choose one of bmf, csv" in project.call("export", "--format", "x").err
+    assert "choose one of bmf, bmf1, csv" in project.call("export", "--format", "x").err
 
 
 def test_our_own_csv_reads_back_as_the_runs_it_was_written_from(project, stranger, tmp_path):

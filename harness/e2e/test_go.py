@@ -177,5 +177,5 @@ func BenchmarkParallel(b *testing.B) { spread(b.N); note(b) }
     assert gate(with_clock, "--all", "--no-cause").code == 1
     with sqlite3.connect(with_clock.db) as store:
         pairings = set(store.execute("SELECT benchmark, pairing FROM launch JOIN sample ON launch = launch.id JOIN series ON series = series.id "
-                                     "WHERE side != 'solo' AND benchmark LIKE 'Benchmark%' AND mode = 'time'"))
+                                     "WHERE side != 'solo' AND benchmark LIKE 'Benchmark%' AND launch.mode = 'time'"))
     assert pairings == {("BenchmarkGarbage", "twin"), ("BenchmarkParallel", "alternate")}
