@@ -434,7 +434,7 @@ def test_what_can_be_read_of_a_damaged_database_moves_to_a_new_one(machine, tmp_
     assert len(json.loads(swarmperf("log", "--last", "40", "--db", new, "--json").stdout)["results"]) == sum(moved)
 
 
-def test_commits_that_were_rewritten_are_said_and_those_of_a_branch_are_not(machine, project):
+def test_a_step_only_belongs_to_branches_that_have_its_commit(machine, project):
     """Ten states on main, then the newest are rewritten: they stay in the repository, and no branch leads to them."""
     commits = []
     for i in range(10):
@@ -442,19 +442,17 @@ def test_commits_that_were_rewritten_are_said_and_those_of_a_branch_are_not(mach
         commits.append(project.commit(f"state {i}"))
     history(str(project.db), machine, lambda i: 1.2 if i >= 20 else 1.0, commits=[c for c in commits for _ in range(4)])
 
-    def said():
-        result = project.call("trend", "--dry-run", "--json")
+    def steps(*more):
+        result = project.call("trend", "--dry-run", "--json", *more)
         assert result.code == 0, result.err
-        assert any(r["class"] == "step" and r["commit_after"] == commits[5] for r in result.json["results"])
-        return [f for f in result.json["findings"] if f["code"] == "H602"]
+        return [r["commit_after"] for r in result.json["results"] if r["class"] == "step"]
 
-    assert said() == []
+    assert steps() == [commits[5]]
     project.git("branch", "kept")
     project.git("reset", "-q", "--hard", commits[2])
-    assert said() == [], "a branch leads to them"
+    assert steps() == [] and steps("--branch", "kept") == [commits[5]]
     project.git("branch", "-q", "-D", "kept")
-    (found,) = said()
-    assert found["subject"] in {c[:10] for c in commits[3:]} and "2 of 2 commits" in found["text"]
+    assert steps() == []
 
 
 def test_names_and_subjects_that_are_not_utf8_are_printed_all_the_same(machine, tmp_path):
