@@ -58,7 +58,7 @@ TEST(MavenProjects, AModuleGetsItsSiblingsFromTheSameBuild) {
 TEST(MavenProjects, TestsAreSkippedEvenIfThePomEnablesThem) {
   const Recipe recipe = recipe_for("<project><module>speed</module><skipTests>false</skipTests></project>");
   ASSERT_EQ(recipe.commands.size(), 2U);
-  EXPECT_NE(recipe.commands[1].find(" -Dmaven.test.skip.exec "), std::string::npos);
+  EXPECT_NE(recipe.commands[1].find(" -Dmaven.test.skip.exec -Dmaven.javadoc.skip -DskipTests "), std::string::npos);
 }
 
 TEST(MavenProjects, TheAnnotationMayHaveItsFullName) {
