@@ -138,7 +138,7 @@ std::string totals_text(const ComparisonResult& result) {
 
 // Returns "58 of 60 benchmarks run unchanged code; 2 were measured", or "" if none runs unchanged code.
 std::string unchanged_text(const std::vector<Verdict>& verdicts) {
-  // As in the headline, a benchmark counts once, even if it runs on several platforms.
+  // A benchmark counts once, even if it runs on several platforms, so that this agrees with the headline.
   const auto count = [&](const auto& matches) {
     std::set<std::string> names;
     for (const Verdict& v : verdicts) {
