@@ -260,7 +260,7 @@ foreach(edited edited:10 registered:6)
 endforeach()
 add_custom_target(edited_objects DEPENDS ${edited_objects})
 add_dependencies(harness_tests edited_objects)
-add_executable(same_code EXCLUDE_FROM_ALL impact/main.cpp)  # for ci/studies/reach_edits.py
+add_executable(same_code EXCLUDE_FROM_ALL impact/main.cpp)  # shows what the comparison of machine code finds
 target_link_libraries(same_code PRIVATE harness)
 
 # The example of the manual: the engine in a program of 30 lines.

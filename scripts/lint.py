@@ -67,8 +67,8 @@ def commands(files: dict[str, str], changed: set[str], tidy_all: bool) -> dict[s
     def files_of(kind: str, tests: bool = True) -> list[str]:
         return [path for path, file_kind in files.items() if file_kind == kind and (tests or not TEST.search(path))]
 
-    # The build compiles neither the fuzzers nor the benchmarks for other projects, whose headers aren't here.
-    compiled = [path for path in files_of(".cpp") if not path.startswith(("fuzz/", "ci/studies/reach/")) and (tidy_all or path in changed)]
+    # The build doesn't compile the fuzzers.
+    compiled = [path for path in files_of(".cpp") if not path.startswith("fuzz/") and (tidy_all or path in changed)]
     compiled = compiled if tidy_all else compiled[:MAX_TIDY_FILES]
     found = {
         "flake8": (["flake8", *FLAKE8], files_of(".py")),

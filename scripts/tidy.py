@@ -101,9 +101,8 @@ DOORS = {
 FOR_TESTS_OR_BY_HAND = re.compile(r"(kernels|harness/(git|compare|impact)|workloads/runtime(/llm)?)/testing\.h"
                                   r"|harness/e2e/(history_store|json_page|manual_project)\.py|harness/process/example_suite\.py"
                                   r"|workloads/runtime/js/fixture/package\.mjs|workloads/wasm/page_times\.mjs"
-                                  r"|reports/demo\.py|ci/studies/(dead_branches|drift_bound|trend_few|trend_kinds)\.py"
-                                  r"|docs/examples/words/words\.h|workloads/runtime/signatures/shifted_signer\.h"
-                                  r"|ci/studies/reach/\w+\.h")  # found by their folder
+                                  r"|reports/demo\.py|ci/studies/(drift_bound|trend_few|trend_kinds)\.py"
+                                  r"|docs/examples/words/words\.h|workloads/runtime/signatures/shifted_signer\.h")
 TEST = re.compile(r"(^|/)(test_[^/]*|conftest\.py|[^/]*\.test\.[^/]*)$")
 
 INSTALLED = "packaging/headers.txt"
@@ -349,10 +348,9 @@ def absent_peers(tree: Tree) -> set[str]:
 
 
 def by_scripts(tree: Tree) -> set[str]:
-    """What a script compiles: the targets of scripts/fuzz, the benchmarks that ci/studies/reach_edits.py edits, and the
-    project of the tutorial."""
+    """What a script compiles: the targets of scripts/fuzz, and the project of the tutorial."""
     names = re.findall(r"^  \[(\w+)\]=", tree.text.get("scripts/fuzz", ""), re.MULTILINE)
-    return {f"fuzz/{name}.cpp" for name in names} | {path for path in tree.text if path.startswith(("ci/studies/reach/", "docs/examples/words/"))}
+    return {f"fuzz/{name}.cpp" for name in names} | {path for path in tree.text if path.startswith("docs/examples/words/")}
 
 
 def owners(tree: Tree) -> list[str]:

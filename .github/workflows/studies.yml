@@ -42,13 +42,8 @@ jobs:
         include:
           - {name: planted_by_hand, command: planted/slowdowns.py --by-hand}
           - {name: planted_slowdowns, command: planted/slowdowns.py}
-          - {name: six_projects, command: "six_projects.py --sources https://github.com"}
-          - {name: planted_causes, command: "planted/causes.py --sources https://github.com"}
           - {name: costs, command: generated/costs.py}
           - {name: verdicts, command: generated/verdicts.py --runs 5}
-          - {name: kept_builds, command: "kept_builds.py --sources https://github.com"}
-          - name: plain_sizes
-            command: plain_sizes.py --sources https://github.com --commits b9fd30b c6faf07 6921e4f d261d27 811835f 421cf02 7411357
     steps:
       - name: install git, Catch2, Java and Rust
         run: >-
@@ -65,9 +60,6 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 22
-      - name: install Yarn and uv
-        if: matrix.name == 'six_projects'
-        run: npm install --global yarn@1 && python3 -m pip install --break-system-packages uv
       - name: build
         run: git config --global --add safe.directory "$PWD" && scripts/setup && scripts/build release
       - name: study

@@ -45,9 +45,6 @@ class Repository:
     def commit(self, subject: str) -> None:
         self.shell(f"git add --all && {GIT} commit --quiet -m '{subject}'")
 
-    def clone_from(self, source: str, commit: str) -> None:
-        self.shell(f"git clone --quiet --no-checkout '{source}' . && git checkout --quiet -B main {commit}")
-
     def fresh_clone(self, revision: str, name: str) -> Path:
         """Checks out a version for a plain run, in the folder `name` next to the repository."""
         commit = self.shell(f"git rev-parse '{revision}'").strip()
