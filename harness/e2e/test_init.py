@@ -228,6 +228,14 @@ def test_a_project_in_a_sub_folder(theirs):
     assert {row["benchmark"] for row in listed.json["results"]} == {f"{name}/{case}" for name in ("one", "two") for case in ("first", "second")}, listed.err
 
 
+def test_the_skill_begins_with_front_matter_that_agents_can_parse():
+    before, front_matter, _ = (ROOT / "ci/agents/SKILL.md").read_text().split("---\n", 2)
+    fields = pytest.importorskip("yaml").safe_load(front_matter)
+    assert before == "" and set(fields) == {"name", "description"}
+    assert fields["name"] == "swarmperf", "it has to be the name of the skill's folder"
+    assert 0 < len(fields["description"]) <= 1024
+
+
 def test_the_skill_for_agents_is_only_replaced_on_demand(theirs):
     skill = (ROOT / "ci/agents/SKILL.md").read_text()
     files = [theirs.folder / name / "skills/swarmperf/SKILL.md" for name in (".claude", ".agents")]
