@@ -1,4 +1,4 @@
-// Collects the contents of a report, its "facts", as one JSON object (README.md lists the keys). Every number and
+// Collects the contents of a report, its "facts", as one JSON object (README.md explains them). Every number and
 // sentence comes from the functions that the terminal output uses; the page's script only draws them.
 #pragma once
 

@@ -1,5 +1,5 @@
 // Loads the data of a report: one session, the history that it belongs to, and related records. Each section of the
-// report is built by a source file that reads this data and adds keys to the page's JSON (README.md lists them).
+// report is built by a source file that reads this data and adds keys to the page's JSON (see README.md).
 #pragma once
 
 #include <cstdint>
