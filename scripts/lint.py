@@ -64,6 +64,9 @@ def language(root: Path, path: str) -> str:
 
 def commands(files: dict[str, str], changed: set[str], tidy_all: bool) -> dict[str, list[str]]:
     """Returns the command for each checker, keyed by name. `files` maps each new file to its language."""
+    # These projects are written for other tools, whose headers and packages aren't here.
+    files = {path: kind for path, kind in files.items() if not re.match(r"harness/e2e/forms/.*/", path)}
+
     def files_of(kind: str, tests: bool = True) -> list[str]:
         return [path for path, file_kind in files.items() if file_kind == kind and (tests or not TEST.search(path))]
 

@@ -364,6 +364,8 @@ def owners(tree: Tree) -> list[str]:
                   if Path(path).suffix not in (".md", ".json") and not TEST.search(path)}
     for path in tree.sources(".cpp", ".h", ".mjs", ".py"):
         file = Path(path)
+        if within(path, "harness/e2e/forms"):
+            continue  # Tests copy and build these projects.
         if file.suffix == ".cpp":
             if path not in targets:
                 problems.append(f"{path}: no target compiles it")

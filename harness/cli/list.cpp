@@ -24,6 +24,22 @@ namespace {
 
 using namespace harness;
 
+struct UnmeasuredBenchmark {
+  std::string name, suite, why;
+};
+
+// Returns the benchmarks that skipped themselves in the listing, or that swarmperf refuses to measure.
+std::vector<UnmeasuredBenchmark> unmeasured_of(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& filter) {
+  std::vector<UnmeasuredBenchmark> all;
+  for (const auto& arm : arms) {
+    for (const auto& [name, reason] : arm->listing.skipped) {
+      if (filter.matches(arm->suite.prefix + name))
+        all.push_back({arm->suite.prefix + name, arm->suite.name, reason.empty() ? "it skips itself" : reason});
+    }
+  }
+  return all;
+}
+
 Exit list_verb(const Common& common, const std::string& command) {
   {
     Progress progress(common.quiet);
@@ -38,6 +54,7 @@ Exit list_verb(const Common& common, const std::string& command) {
   selection.filter = Filter(common.filter);
   selection.on_demand = true;
   const std::vector<Task> tasks = tasks_of(arms, selection);
+  const std::vector<UnmeasuredBenchmark> unmeasured = unmeasured_of(arms, selection.filter);
   if (common.json) {
     nlohmann::json out = json_head(this_machine());
     out["results"] = nlohmann::json::array();
@@ -52,6 +69,9 @@ Exit list_verb(const Common& common, const std::string& command) {
                                 {"twin", t.base.twin},
                                 {"source", t.base.source}});
     }
+    out["skipped"] = nlohmann::json::array();
+    for (const auto& [name, suite, why] : unmeasured)
+      out["skipped"].push_back({{"benchmark", name}, {"suite", suite}, {"why", why}});
     out["findings"] = json_of(findings);
     out["exit"] = int(exit);
     fmt::print("{}", json_text(out));
@@ -70,6 +90,8 @@ Exit list_verb(const Common& common, const std::string& command) {
                           {"tags", false, true},
                           {"declared at"}},
                          rows));
+  if (!unmeasured.empty()) fmt::print("\nNot measured:\n");
+  for (const UnmeasuredBenchmark& b : unmeasured) fmt::print("  {}\n", visible(b.name + ": " + b.why));
   const auto in_turns = std::count_if(tasks.begin(), tasks.end(), [](const Task& t) { return !t.base.twin; });
   if (in_turns > 0) {
     fmt::print(

@@ -205,7 +205,13 @@ Listing list_adapted(const SuiteSpec& suite) {
   } catch (const std::runtime_error& error) {
     fail(error.what());
   }
-  if (listing.benchmarks.empty()) fail("it has none");
+  for (const ListedSkip& skip : listing.skipped)
+    std::erase_if(listing.benchmarks, [&](const Benchmark& b) { return b.suite_name == skip.name; });
+  if (listing.benchmarks.empty()) {
+    fail(listing.skipped.empty() ? "it has none"
+                                 : fmt::format("it has none that can be measured; {}: {}", listing.skipped[0].name,
+                                               listing.skipped[0].reason));
+  }
   // Our hooks run each benchmark for a few milliseconds on all cores, which is all that a calibration would do.
   for (Benchmark& b : listing.benchmarks)
     b.single_threaded = !language_of(suite.kind).is_linked && listed.single_threaded == listing.benchmarks.size();
