@@ -28,7 +28,7 @@ import study
 Record = dict[str, Any]
 # Any other file may affect a benchmark, as a lock file or CMakeLists.txt does.
 NOT_CODE = ["*.md", "*.rst", "*.adoc", "docs/", "doc/", ".github/", ".gitlab-ci.yml", ".gitignore", ".pre-commit-config.yaml", "LICENSE*", "CHANGE*"]
-INTERRUPTED = 130
+WRONG_SETTINGS, INTERRUPTED = 2, 130
 
 
 class ReplayError(Exception):
@@ -104,11 +104,11 @@ def gate(options: argparse.Namespace, change: Change, earlier: Record | None) ->
     started_s = time.time()
     can_resume = earlier is not None and earlier["gate_s"] > 0
     code, output = run([*command, "--resume"] if can_resume else command, options.clone)
-    if can_resume and code == 2:  # There's nothing to resume, for example because the builds differ now.
+    if can_resume and code == WRONG_SETTINGS:  # There's nothing to resume, for example because the builds differ now.
         code, output = run(command, options.clone)
     ended_s = time.time()
     answer = json.loads(output) if output.startswith("{") else {}
-    if code == 2 and not answer:
+    if code == WRONG_SETTINGS and not answer:
         raise ReplayError("swarmperf refused the options in --gate; `swarmperf gate --help` lists them.")
     built_s = max(started_s, session_start_s(database, answer) or ended_s)
     results = answer.get("results", [])
@@ -132,7 +132,7 @@ def summary(records: list[Record]) -> str:
         lines.append(f"| {commit[:8]} {suffix}".rstrip() + f" | {table_cell(record['subject'][:60])} | {record['verdict']} | {table_cell(why)} "
                      f"| {record['measured']} of {record['results']} | {record['build_s']:.0f} s | {record['gate_s']:.0f} s |")
     reasons = Counter(record["result"] for record in records if record["exit"] != 0)
-    lines += ["", f"Red: {reasons.total()} of {len(records)}" + "".join(f", {count} {reason}" for reason, count in reasons.most_common()) + "."]
+    lines += ["", f"Red: {sum(reasons.values())} of {len(records)}" + "".join(f", {count} {reason}" for reason, count in reasons.most_common()) + "."]
     if times := [record["gate_s"] for record in records if record["results"]]:
         lines.append(f"After its builds, a gate took {statistics.median(times):.0f} s in the median, and at most {max(times):.0f} s.")
     return "\n".join(lines)
@@ -150,15 +150,15 @@ def replay(options: argparse.Namespace) -> int:
         print(output, file=sys.stderr)
         if code == INTERRUPTED:
             return code
-        if code != 0:
-            raise ReplayError(f"`swarmperf init` ended with {code}. Follow its advice, or write a bench.toml, and start again.")
+        if code != 0 or "\n[[suite]]" not in (options.clone / "bench.toml").read_text():
+            raise ReplayError("`swarmperf init` set up no benchmarks. Follow its advice, and start again.")
     records = {record["change"]: record for record in study.read(options)}
     for number, change in enumerate(changes, 1):
         earlier = records.get(change.name)
-        if earlier is not None and earlier["exit"] != INTERRUPTED:
+        if earlier is not None and earlier["exit"] not in (WRONG_SETTINGS, INTERRUPTED):  # The settings may be mended by now.
             continue
         print(f"\ncommit {number} of {len(changes)}: {change.name}", file=sys.stderr, flush=True)
-        records[change.name] = gate(options, change, earlier)
+        records[change.name] = gate(options, change, earlier if earlier and earlier["exit"] == INTERRUPTED else None)
         with options.out.open("a") as file:
             file.write(json.dumps(records[change.name]) + "\n")
         if records[change.name]["exit"] == INTERRUPTED:

@@ -66,7 +66,7 @@ def test_an_interrupted_replay_continues(project, commits):
 
 def test_a_project_without_settings_gets_init_and_its_advice(theirs):
     code, _, err = replay(theirs)
-    assert code == 2 and "`swarmperf init` ended with" in err
+    assert code == 2 and "set up no benchmarks" in err and (theirs.folder / "bench.toml").exists()
 
 
 @pytest.mark.parametrize("arguments, advice", [(("--commits", "nowhere"), "no commit 'nowhere'"), (("--gate=--nonsense",), "gate --help")])
