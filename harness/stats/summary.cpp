@@ -14,19 +14,20 @@ std::vector<double> sorted(std::span<const double> values) {
   return out;
 }
 
-double quantile_of_sorted(const std::vector<double>& values, double q) {
-  if (values.empty()) return std::numeric_limits<double>::quiet_NaN();
-  const double position = q * double(values.size() - 1);
-  const auto below = std::size_t(position);
-  const std::size_t above = std::min(below + 1, values.size() - 1);
-  return values[below] + (position - double(below)) * (values[above] - values[below]);
-}
-
 }  // namespace
 
-double median(std::span<const double> values) { return quantile_of_sorted(sorted(values), 0.5); }
+double median(std::span<const double> values) { return quantile(values, 0.5); }
 
-double quantile(std::span<const double> values, double q) { return quantile_of_sorted(sorted(values), q); }
+// Selects the two neighbours instead of sorting, which took a fifth of the time of a long history's analysis.
+double quantile(std::span<const double> values, double q) {
+  if (values.empty()) return std::numeric_limits<double>::quiet_NaN();
+  std::vector<double> copy(values.begin(), values.end());
+  const double position = q * double(copy.size() - 1);
+  const auto below = copy.begin() + std::ptrdiff_t(position);
+  std::nth_element(copy.begin(), below, copy.end());
+  const double above = below + 1 == copy.end() ? *below : *std::min_element(below + 1, copy.end());
+  return *below + (position - std::floor(position)) * (above - *below);
+}
 
 double robust_spread(std::span<const double> values) {
   const double middle = median(values);

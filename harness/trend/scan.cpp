@@ -4,12 +4,14 @@
 #include <cmath>
 #include <map>
 #include <set>
+#include <thread>
 
 #include "harness/config/config.h"
 #include "harness/config/policy.h"
 #include "harness/git/commits.h"
 #include "harness/git/trailers.h"
 #include "harness/model/notices.h"
+#include "harness/pairing/parallel_for_each.h"
 #include "harness/runs/branch_history.h"
 #include "harness/runs/same_machine.h"
 #include "harness/stats/contrast.h"
@@ -137,6 +139,26 @@ std::vector<SeriesHistory> histories_of(const ScanRequest& request, History& his
   return found;
 }
 
+struct Analysis {
+  std::optional<double> noise;
+  std::vector<Change> changes;
+};
+
+// Uses all cores, because searching for changes takes half of the time of a long history's scan.
+std::vector<Analysis> analyse(std::span<const SeriesHistory> histories) {
+  std::vector<Analysis> all(histories.size());
+  const auto analyse_one = [&](std::size_t index, std::size_t /*core*/) {
+    const SeriesHistory& h = histories[index];
+    const std::optional<double> noise = h.anchored ? anchored_noise(*h.anchored) : known_noise(h);
+    return Analysis{noise, h.anchored ? find_anchored_changes(h.values, *h.anchored) : find_changes(h.values, noise)};
+  };
+  const std::size_t cores = std::min<std::size_t>(std::max(std::thread::hardware_concurrency(), 1U), all.size());
+  parallel_for_each<Analysis>(
+      all.size(), cores, [] { return true; }, analyse_one,
+      [&](std::size_t index, Analysis analysis) { all[index] = std::move(analysis); });
+  return all;
+}
+
 }  // namespace
 
 ScanResult scan_histories(const ScanRequest& request, History& history) {
@@ -145,15 +167,16 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
   for (Regression& r : history.regressions()) stored_regressions[r.series].push_back(std::move(r));
   const std::int64_t now = now_ns();
   auto* const branch = dynamic_cast<BranchHistory*>(&history);
-  for (SeriesHistory& h : histories_of(request, history, stored_regressions)) {
+  std::vector<SeriesHistory> histories = histories_of(request, history, stored_regressions);
+  const std::vector<Analysis> analyses = analyse(histories);
+  for (std::size_t index = 0; index < histories.size(); ++index) {
+    SeriesHistory& h = histories[index];
+    const auto& [noise, found] = analyses[index];
     const StoredSeries& s = h.stored;
     const bool has_direction = direction_of(s.series).has_value();
     check_history(h, out.findings);
     const bool is_short = h.points.size() < fewest_points && (!h.anchored || h.anchored->steps.empty());
     out.short_ones += is_short;
-    const std::optional<double> noise = h.anchored ? anchored_noise(*h.anchored) : known_noise(h);
-    const std::vector<Change> found =
-        h.anchored ? find_anchored_changes(h.values, *h.anchored) : find_changes(h.values, noise);
     // Pairs would have confirmed a large step among ratios, however noisy they are.
     const bool ends_with_ratio = h.anchored && h.anchored->points.back();
     const std::vector<std::string> codes = code_hashes_of(history, h);
