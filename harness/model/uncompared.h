@@ -15,6 +15,14 @@ inline bool only_runs_in_head(const Verdict& v) {
 
 inline bool is_repaired(const Verdict& v) { return v.verdict == VerdictKind::added && only_runs_in_head(v); }
 
+// Whether swarmperf refuses to measure the benchmark (process/refusal.h).
+inline bool is_refused(const Verdict& v) {
+  return v.verdict == VerdictKind::skipped && v.unmeasured == Unmeasured::incomparable;
+}
+
+// A gate with such a benchmark may exit with 0, but doesn't say PASS.
+inline bool is_uncompared(const Verdict& v) { return only_runs_in_head(v) || is_refused(v); }
+
 // Screens show this word instead of "new".
 inline constexpr const char *repaired_word = "not compared", *repaired_row_word = "? not compared";
 

@@ -97,7 +97,7 @@ const char* conclusion(const ComparisonResult& result) {
     case Exit::ok:
       if (!result.reported.empty())
         return std::ranges::count(result.reported, Exit::regression) > 0 ? "SLOWER" : "NOT COMPARED";
-      return std::ranges::any_of(result.verdicts, only_runs_in_head) ? "NOT COMPARED" : "PASS";
+      return std::ranges::any_of(result.verdicts, is_uncompared) ? "NOT COMPARED" : "PASS";
     case Exit::regression:
       return "FAIL";
     case Exit::benchmark:

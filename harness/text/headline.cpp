@@ -143,11 +143,17 @@ std::string coverage_suffix(std::span<const Verdict> verdicts) {
 
 // Returns a text such as "BM_Parse and 2 more only run in the new version", or "".
 std::string uncompared_text(std::span<const Verdict> verdicts) {
-  const auto first = std::ranges::find_if(verdicts, only_runs_in_head);
-  if (first == verdicts.end()) return "";
-  const std::size_t others = names_of(verdicts, only_runs_in_head).size() - 1;
-  return name_of(*first) + (others == 0 ? " only runs" : fmt::format(" and {} more only run", others)) +
-         " in the new version";
+  std::string text;
+  for (const auto matches : {only_runs_in_head, is_refused}) {
+    const auto first = std::ranges::find_if(verdicts, matches);
+    if (first == verdicts.end()) continue;
+    const std::size_t others = names_of(verdicts, matches).size() - 1;
+    text += (text.empty() ? "" : "; ") + name_of(*first) + (others == 0 ? "" : fmt::format(" and {} more", others)) +
+            (is_refused(*first) ? " can't be measured"
+             : others == 0      ? " only runs in the new version"
+                                : " only run in the new version");
+  }
+  return text;
 }
 
 // Returns "none is more than 14 % slower", or "" if one of these has no such bound, or all are within the tolerance.
@@ -195,7 +201,7 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
   const std::string uncompared = uncompared_text(verdicts);
   if (!uncompared.empty() && (is_pass || result == Result::unsure)) {
     std::vector<Verdict> rest(verdicts.begin(), verdicts.end());
-    std::erase_if(rest, only_runs_in_head);
+    std::erase_if(rest, is_uncompared);
     const bool says_more = is_pass ? result != Result::only_new : std::ranges::any_of(rest, &Verdict::withholds);
     const std::string more = says_more ? "; of the rest, " + headline_parts_of(result, rest, since_release).why : "";
     if (is_pass || std::ranges::any_of(verdicts, &Verdict::withholds))

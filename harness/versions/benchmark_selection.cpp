@@ -9,6 +9,7 @@
 
 #include "harness/config/config.h"
 #include "harness/model/notices.h"
+#include "harness/process/refusal.h"
 #include "harness/support/error.h"
 #include "harness/text/unicode_normalization.h"
 #include "harness/versions/moved_benchmarks.h"
@@ -205,9 +206,10 @@ std::string measured_quantity_text(const Benchmark& b) {
   return metric == nullptr ? b.clock + " time" : fmt::format("{} in {}", metric->name, metric->unit);
 }
 
-// Adds a row for each selected benchmark that both versions skip. If only one does, it's new or missing.
-void add_skipped_in_both(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
-                         const Selection& selection, std::vector<gate::Evidence>& unmatched) {
+// Adds a row for each selected benchmark that both versions skip, or that swarmperf refuses in the new one. If only one
+// version skips it, it's new or missing.
+void add_skipped(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
+                 const Selection& selection, std::vector<gate::Evidence>& unmatched) {
   std::set<std::pair<std::string, std::string>> skipped_in_base;  // suite, name
   for (const auto& arm : base) {
     for (const ListedSkip& skip : arm->listing.skipped) skipped_in_base.emplace(arm->suite.name, skip.name);
@@ -217,9 +219,18 @@ void add_skipped_in_both(const std::vector<std::unique_ptr<Arm>>& base, const st
       Benchmark b;
       b.name = arm->suite.prefix + name;
       b.tags = arm->suite.tags;
-      if (skipped_in_base.erase({arm->suite.name, name}) == 0 || !selected(*arm, b, selection)) continue;
-      unmatched.push_back(
-          unmeasured(b, arm->listing.lane, VerdictKind::skipped, reason.empty() ? "it skips itself" : reason));
+      const bool is_refusal = reason.starts_with(refusal_marker);
+      if ((skipped_in_base.erase({arm->suite.name, name}) == 0 && !is_refusal) || !selected(*arm, b, selection))
+        continue;
+      gate::Evidence row =
+          unmeasured(b, arm->listing.lane, VerdictKind::skipped, reason.empty() ? "it skips itself" : reason);
+      if (is_refusal) {
+        row.obstacle->reason = Unmeasured::incomparable;
+        // If the old version can be measured, the benchmark has a row already, in which it counts as removed.
+        const auto is_same = [&](const gate::Evidence& other) { return other.contrast.series.benchmark == b.name; };
+        if (std::erase_if(unmatched, is_same) > 0) row.obstacle->kind = VerdictKind::incomparable;
+      }
+      unmatched.push_back(std::move(row));
     }
   }
 }
@@ -397,7 +408,7 @@ MatchedBenchmarks match(const std::vector<std::unique_ptr<Arm>>& base, const std
     if (!base_benchmarks.contains(key))
       matched.unmatched.push_back(unmeasured(entry.second, std::get<0>(key), VerdictKind::added, "only in head"));
   }
-  if (selection.pair.empty()) add_skipped_in_both(base, head, selection, matched.unmatched);
+  if (selection.pair.empty()) add_skipped(base, head, selection, matched.unmatched);
   if (!matched.tasks.empty() || !matched.unmatched.empty()) return matched;
   throw_no_match(selection, listed_benchmark_names(head));
 }
