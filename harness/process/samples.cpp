@@ -74,9 +74,8 @@ std::vector<Sample> samples_of(const Benchmark& benchmark, const std::string& la
     const double second = on_wall ? entry.cpu_time_s : entry.real_time_s;
     other_is_whole = other_is_whole && std::isfinite(second) && second > 0;
     other.values.push_back(second);
-    for (const auto& [name, value] : entry.counters) {
-      if (name == declared.series.metric)
-        throw std::runtime_error("its counter " + name + " has the same name as its time; rename the counter");
+    for (const auto& [counter, value] : entry.counters) {
+      const std::string name = counter == declared.series.metric ? counter + " (counter)" : counter;
       counters[name].values.push_back(value);
       counters[name].iterations = entry.iterations;
     }

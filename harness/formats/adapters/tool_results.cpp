@@ -38,10 +38,14 @@ std::vector<Sample> samples_at(const std::string& path, const std::string& forma
 }
 
 std::vector<Sample> samples_in(const std::string& text, const std::string& format) {
+  return joined_samples(records_in(text, format));
+}
+
+std::vector<Record> records_in(const std::string& text, const std::string& format) {
   const auto& formats = import_formats();
   const auto reader = std::find_if(formats.begin(), formats.end(),
                                    [&](const ImportFormat& candidate) { return candidate.name == format; });
-  return joined_samples(reader->read({"what it printed", text}));
+  return reader->read({"what it printed", text});
 }
 
 }  // namespace harness

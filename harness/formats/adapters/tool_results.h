@@ -12,6 +12,8 @@ namespace harness {
 // are merged. `format` is the name of an import format. Both throw BadFormat.
 std::vector<Sample> samples_at(const std::string& path, const std::string& format);
 std::vector<Sample> samples_in(const std::string& text, const std::string& format);
+// Like samples_in(), but keeps the records, which also have the findings.
+std::vector<Record> records_in(const std::string& text, const std::string& format);
 // Merges the samples of records that have already been parsed, in the same way.
 std::vector<Sample> joined_samples(std::vector<Record> records);
 

@@ -11,6 +11,7 @@
 #include <span>
 
 #include "harness/formats/adapters/tool_results.h"
+#include "harness/formats/adapters/users_options.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/formats/xml.h"
@@ -60,6 +61,22 @@ bool lacks_benchmark_tags(const Command& command) {
   return !match_command_output(arguments, command, R"(\b(0 tags))").empty();
 }
 
+bool is_tag(const std::string& argument) { return argument.starts_with('['); }
+bool is_exclusion(const std::string& argument) { return argument.starts_with('~') || argument.starts_with("exclude:"); }
+
+// Adds the usual tags, unless the command selects test cases itself. Only Catch2 knows which arguments are names.
+void select_benchmark_tests(Command& command) {
+  auto& arguments = command.arguments;
+  if (std::ranges::any_of(arguments, is_tag)) return;
+  std::vector<std::string> exclusions, others;
+  for (const std::string& argument : arguments) (is_exclusion(argument) ? exclusions : others).push_back(argument);
+  others.emplace_back("--list-tags");
+  if (others.size() > 2 && !match_command_output(others, command, "(Tags for matching)").empty()) return;
+  if (lacks_benchmark_tags(command)) return;
+  arguments.emplace_back(usual_benchmark_tags);
+  arguments.insert(arguments.end(), exclusions.begin(), exclusions.end());  // The earlier ones end at the tags' comma.
+}
+
 // Returns the duration of a sample for each benchmark that the launch measures, whether requested or not.
 std::vector<double> sample_lengths_s(const AdapterRequest& request) {
   std::set<std::string> tests;
@@ -74,7 +91,7 @@ std::vector<double> sample_lengths_s(const AdapterRequest& request) {
 }
 
 struct SampleOptions {
-  std::int64_t samples = 1;
+  std::int64_t samples = 2;  // A listing needs two, to see how long the setup between them takes.
   // Catch2 spends about six times this long on each benchmark: it doubles the number of calls until one run lasts this
   // long, first for the benchmark, and then for the clock.
   std::int64_t warm_up_ms = 1;
@@ -106,19 +123,22 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   const bool is_listing = request.benchmarks.empty();
   const SampleOptions options = is_listing ? SampleOptions() : sample_options(request);
   auto& arguments = command.arguments;
-  const auto is_tag = [](const std::string& argument) { return argument.starts_with('['); };
-  if (!is_listing) {
-    std::erase_if(arguments, is_tag);  // tags only select what is listed
+  remove_options(command, {"-r", "--reporter", "-o", "--out"});
+  remove_flags(command, {"--benchmark-no-analysis"});
+  if (is_listing) {
+    select_benchmark_tests(command);
+  } else {
+    // Tags and shards only select what is listed, and some of our names match no test case.
+    std::erase_if(arguments, is_tag);
+    remove_options(command, {"--shard-count", "--shard-index", "-w", "--warn"});
     arguments.push_back(test_cases_of(request.benchmarks));
-  } else if (std::none_of(arguments.begin(), arguments.end(), is_tag) && !lacks_benchmark_tags(command)) {
-    arguments.emplace_back(usual_benchmark_tags);
   }
   add_option(command, "--reporter", "xml", ' ');
   add_option(command, "--benchmark-samples", std::to_string(options.samples), ' ');
   add_option(command, "--benchmark-warmup-time", std::to_string(options.warm_up_ms), ' ');
   add_option(command, "--order", "decl", ' ');  // newer versions shuffle test cases, differently in each process
   arguments.emplace_back("--benchmark-no-analysis");
-  if (request.shares_core) command.added[fair_clock::readings_variable] = request.answer;
+  if (request.shares_core || is_listing) command.added[fair_clock::readings_variable] = request.answer;
 }
 
 // Reads the intervals that the fair clock recorded (clock_readings.h), in seconds. Each gap starts a new list.
@@ -134,49 +154,64 @@ std::vector<std::vector<double>> intervals_in(const std::string& path) {
   return lists;
 }
 
+struct RecordedSamples {
+  std::vector<double> samples_s;
+  double setup_s = 0;  // BENCHMARK_ADVANCED runs its setup for each sample.
+};
+
 // Extracts `count` samples with the given mean from one of the lists of intervals_in(), if it contains them. Every
 // other interval is the time between two samples. If preparing the first sample takes long, the list begins with that
 // preparation time.
-std::vector<double> extract_samples(const std::vector<double>& intervals, std::size_t count, double mean_s) {
+RecordedSamples extract_samples(const std::vector<double>& intervals, std::size_t count, double mean_s) {
   double max_error_s = 0.01 * mean_s;  // Catch2 subtracts the cost of a clock read, about 0.1 % of a sample
-  std::vector<double> found;
+  RecordedSamples found;
   for (std::size_t first = 0; first < 2 && count <= (intervals.size() + 1 - first) / 2; ++first) {
     std::vector<double> samples;
     for (std::size_t i = 0; i < count; ++i) samples.push_back(intervals[first + 2 * i]);
     const double candidate_mean_s = std::accumulate(samples.begin(), samples.end(), 0.0) / double(count);
     if (std::abs(candidate_mean_s - mean_s) >= max_error_s) continue;
     max_error_s = std::abs(candidate_mean_s - mean_s);
-    found = std::move(samples);
+    found = {std::move(samples), count > 1 ? intervals[first + 1] : 0};
   }
   return found;
 }
 
-// Replaces each mean with its samples, if the clock recorded them.
-void replace_means_with_samples(std::vector<Sample>& means, const std::string& xml, const std::string& readings) {
+// Returns what the clock recorded for each of the means. It may have recorded nothing.
+std::vector<RecordedSamples> recorded_samples(const std::vector<Sample>& means, const std::string& xml,
+                                              const std::string& readings) {
   constexpr std::string_view attribute = " samples=\"";
+  std::vector<RecordedSamples> recorded(means.size());
   const std::size_t at = xml.find(attribute);
-  if (at == std::string::npos) return;
+  if (at == std::string::npos) return recorded;
   const std::size_t count = std::strtoul(xml.c_str() + at + attribute.size(), nullptr, 10);
   const std::vector<std::vector<double>> lists = intervals_in(readings);
   auto next = lists.begin();  // benchmarks are in the order in which they ran
-  for (Sample& mean : means) {
-    const double iterations = double(mean.iterations);
-    for (auto list = next; list != lists.end(); ++list) {
-      std::vector<double> samples = extract_samples(*list, count, iterations * mean.values.at(0));
-      if (samples.empty()) continue;
-      for (double& sample : samples) sample /= iterations;
-      mean.values = in_batches(samples);
-      next = list + 1;
-      break;
+  for (std::size_t i = 0; i < means.size(); ++i) {
+    for (auto list = next; list != lists.end() && recorded[i].samples_s.empty(); ++list) {
+      recorded[i] = extract_samples(*list, count, double(means[i].iterations) * means[i].values.at(0));
+      if (!recorded[i].samples_s.empty()) next = list + 1;
     }
   }
+  return recorded;
 }
 
 std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
-  std::vector<Sample> samples = samples_in(outcome.output, "catch2");
-  if (samples.empty() && request.benchmarks.empty()) throw std::runtime_error(no_benchmark_message);
-  if (!request.is_plain) replace_means_with_samples(samples, outcome.output, request.answer);
-  return samples;
+  std::vector<Sample> means = samples_in(outcome.output, "catch2");
+  if (means.empty() && request.benchmarks.empty()) throw std::runtime_error(no_benchmark_message);
+  if (request.is_plain) return means;
+  std::vector<RecordedSamples> recorded = recorded_samples(means, outcome.output, request.answer);
+  for (std::size_t i = 0; i < means.size(); ++i) {
+    auto& [samples_s, setup_s] = recorded[i];
+    if (samples_s.empty()) continue;
+    if (request.shares_core) {
+      for (double& sample_s : samples_s) sample_s /= double(means[i].iterations);
+      means[i].values = in_batches(samples_s);
+    } else if (setup_s > shortest_catch2_sample_s) {
+      // A listing's times decide the number of samples. This lets the setups take at most twice the requested time.
+      means[i].values = {std::max(means[i].values.at(0), setup_s / 2)};
+    }
+  }
+  return means;
 }
 
 // Describes the first failed assertion or exception with its location, or returns "".

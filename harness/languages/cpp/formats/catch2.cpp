@@ -2,6 +2,7 @@
 // benchmark's full name is its test case, its sections and its own name, separated by slashes.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "harness/formats/convert.h"
@@ -52,10 +53,28 @@ struct Reader {
   }
 };
 
+// Catch2 captures std::cout, but what a test prints with printf() lands in the XML. Every "<" that doesn't begin one of
+// the elements that are read here therefore becomes text.
+std::string without_other_markup(std::string_view xml) {
+  constexpr std::string_view elements[] = {"?xml", "Catch", "Catch2TestRun", "TestCase", "Section", "BenchmarkResults",
+                                           "mean", "failed"};
+  std::string text;
+  for (std::size_t at = 0; at < xml.size(); ++at) {
+    bool is_text = false;
+    if (xml[at] == '<') {
+      std::string_view name = xml.substr(at + 1, 20);
+      if (name.starts_with('/')) name.remove_prefix(1);
+      is_text = std::ranges::count(elements, name.substr(0, name.find_first_of(" \t\r\n/>"))) == 0;
+    }
+    text += is_text ? std::string_view("&lt;") : xml.substr(at, 1);
+  }
+  return text;
+}
+
 std::vector<Record> read(const Input& input) {
   Record record = import_record(input.path, "unknown machine (Catch2)");
   Reader reader;
-  reader.read_all("", parse_xml(input.text));
+  reader.read_all("", parse_xml(without_other_markup(input.text)));
   const bool has_samples = !reader.launch.samples.empty();
   record.findings = std::move(reader.names.findings);
   reader.skipped.tell(record, has_samples);

@@ -1,9 +1,11 @@
-// Imports nanobench's JSON template, which contains every measurement, or its default table, which contains only the
-// median. A file is one launch. A title other than the default one becomes a prefix of the name.
+// Imports nanobench's JSON template, which contains every measurement, or its default table or CSV template, which
+// contain only the median. A file is one launch. A title other than the default one becomes a prefix of the name.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdlib>
+#include <regex>
+#include <set>
 #include <sstream>
 
 #include "harness/formats/convert.h"
@@ -13,6 +15,7 @@
 #include "harness/formats/means.h"
 #include "harness/formats/repeated_names.h"
 #include "harness/formats/skipped_records.h"
+#include "harness/formats/unreadable_rows.h"
 #include "harness/process/terminal_text.h"
 #include "harness/support/trimmed.h"
 
@@ -82,27 +85,33 @@ std::string name_in(const std::string& quoted_name) {
 // the title.
 class Table {
  public:
-  Table(Launch& launch, RepeatedNames& names) : launch_(launch), names_(names) {}
+  Launch launch = foreign_launch(0, lane);
+  RepeatedNames names = {};
+  std::vector<std::string> unreadable = {};
 
   void parse_line(std::size_t number, const std::string& line) {
     const std::size_t backquote = line.find('`');
     const std::vector<std::string> cells = cells_of(line.substr(0, backquote));
     if (!line.starts_with("|")) return;
     if (backquote == std::string::npos && parse_header(cells)) return;
-    if (time_column_ == 0) return;  // an unrelated table
-    if (backquote == std::string::npos && (time_column_ >= cells.size() || !is_number(cells[time_column_])))
+    if (first_column_ == 0) return;  // an unrelated table
+    if (backquote == std::string::npos && (first_column_ >= cells.size() || !is_number(cells[first_column_])))
       return;  // a divider
     if (backquote == line.rfind('`'))
       throw BadFormat(fmt::format("line {}: the row is cut off, or other output is in it", number));
-    if (time_column_ >= cells.size()) throw BadFormat(fmt::format("line {}: the row has no time", number));
+    if (first_column_ >= cells.size()) throw BadFormat(fmt::format("line {}: the row has no time", number));
     const std::string size = size_column_ == 0 ? "" : without_commas(cells[size_column_]);
-    const std::string name = names_.next(full_name(title_, name_in(line.substr(backquote)), size) + context_in(cells));
-    const std::string digits = Decimals().with_point(cells[time_column_]);
-    char* end = nullptr;
-    const double value = std::strtod(digits.c_str(), &end);
+    const std::string name = names.next(full_name(title_, name_in(line.substr(backquote)), size) + context_in(cells));
     const std::string error_prefix = fmt::format("line {} ('{}'): ", number, name.substr(0, 60));
-    if (digits.empty() || *end != 0) throw BadFormat(error_prefix + "the time is not a number");
-    add_time_sample(launch_, name, {value}, unit_, error_prefix);
+    // Both columns have two decimals, so a time such as 0.01 would hide a change that the rate shows.
+    constexpr double min_exact_time = 1, min_exact_rate = 100;
+    const std::optional<double> time = number_in(cells, time_column_);
+    const double rate = time >= min_exact_time ? 0 : number_in(cells, rate_column_).value_or(0);
+    if (rate > (time ? min_exact_rate : 0))
+      return add_time_sample(launch, name, {1 / rate}, foreign_unit("s"), error_prefix);
+    if (time) return add_time_sample(launch, name, {*time}, unit_, error_prefix);
+    unreadable.push_back(name);
+    throw BadFormat(error_prefix + "the time is not a number");
   }
 
  private:
@@ -113,59 +122,129 @@ class Table {
 
   static bool is_number(const std::string& cell) { return !cell.empty() && cell[0] >= '0' && cell[0] <= '9'; }
 
+  static std::optional<double> number_in(const std::vector<std::string>& cells, std::size_t column) {
+    if (column == 0 || column >= cells.size()) return std::nullopt;
+    const std::string digits = Decimals().with_point(cells[column]);
+    char* end = nullptr;
+    const double value = std::strtod(digits.c_str(), &end);
+    return digits.empty() || *end != 0 ? std::nullopt : std::optional(value);
+  }
+
   // Returns "/threads=4" for a column of Bench::context(): rows with a different context measure something else.
   std::string context_in(const std::vector<std::string>& cells) const {
     std::string text;
-    for (std::size_t i = 1; i < time_column_; ++i) {
-      if (i != size_column_ && header_[i] != "relative" && !cells[i].empty()) text += "/" + header_[i] + "=" + cells[i];
+    for (std::size_t i = 1; i < first_column_; ++i) {
+      const bool is_result = header_[i] == "relative" || header_[i] == "95% CI";
+      if (i != size_column_ && !is_result && !cells[i].empty()) text += "/" + header_[i] + "=" + cells[i];
     }
     return text;
   }
 
+  // The program may hide any column.
   bool parse_header(const std::vector<std::string>& cells) {
-    const auto size = std::find(cells.begin(), cells.end(), "complexityN");
-    for (std::size_t i = 1; i < cells.size(); ++i) {
-      const std::size_t slash = cells[i].find('/');
-      const ForeignUnit unit = foreign_unit(cells[i].substr(0, slash));
-      if (slash == std::string::npos || unit.kind != MetricKind::time) continue;
-      time_column_ = i;
-      unit_ = unit;
-      title_ = cells.back();
-      header_ = cells;
-      size_column_ = size == cells.end() ? 0 : std::size_t(size - cells.begin());
-      return true;
-    }
-    return false;
+    const auto column = [&](const auto& matches) {
+      const auto found = std::find_if(cells.begin(), cells.end(), matches);
+      return found == cells.end() ? 0 : std::size_t(found - cells.begin());
+    };
+    const auto unit_of = [](const std::string& cell) { return foreign_unit(cell.substr(0, cell.find('/'))); };
+    const auto is_time = [&](const std::string& cell) {
+      return cell.find('/') != std::string::npos && unit_of(cell).kind == MetricKind::time;
+    };
+    const std::size_t time = column(is_time), error = column([](const std::string&cell) { return cell == "err%"; });
+    if (time == 0 && error == 0) return false;
+    time_column_ = time;
+    rate_column_ = column(
+        [&](const std::string& cell) { return &cell != &cells.back() && cell.ends_with("/s") && !is_time(cell); });
+    first_column_ = time != 0 ? time : rate_column_ != 0 ? rate_column_ : error;
+    size_column_ = column([](const std::string& cell) { return cell == "complexityN"; });
+    unit_ = unit_of(cells[time]);
+    title_ = cells.back();
+    header_ = cells;
+    return true;
   }
 
-  Launch& launch_;
-  RepeatedNames& names_;
-  std::size_t time_column_ = 0, size_column_ = 0;  // the columns of the time and of complexityN; 0 if absent
+  // A column that is absent has the index 0. The first column is the first one with a measurement.
+  std::size_t time_column_ = 0, rate_column_ = 0, first_column_ = 0, size_column_ = 0;
   ForeignUnit unit_;
   std::string title_;
   std::vector<std::string> header_;
 };
 
+// Parses a row such as "title";"name";"op";1;2.5e-09;... The numbers are the batch and the seconds per iteration.
+void read_csv_row(const std::string& line, Launch& launch, RepeatedNames& names) {
+  static const std::regex row(R"re("(.*)";"(.*)";"[^"]*";([0-9][^;]*);([0-9][^;]*);.*)re");
+  constexpr std::size_t max_row_bytes = 12'000;  // std::regex recurses over every character.
+  std::smatch found;
+  if (!line.starts_with('"') || line.size() > max_row_bytes || !std::regex_match(line, found, row)) return;
+  const std::string name = names.next(full_name(found[1], found[2], ""));
+  const double seconds = std::atof(found[4].str().c_str()) / std::atof(found[3].str().c_str());
+  add_time_sample(launch, name, {seconds}, foreign_unit("s"), fmt::format("'{}': ", name.substr(0, 60)));
+}
+
+// Returns the JSON templates among other output. The template begins and ends with a brace at the start of a line.
+std::vector<std::string> json_documents_in(const std::string& text) {
+  std::vector<std::string> documents;
+  for (std::size_t begin = text.find("{\n    \"results\""); begin != std::string::npos;
+       begin = text.find("{\n    \"results\"", begin + 1)) {
+    const std::size_t end = text.find("\n}", begin);
+    documents.push_back(text.substr(begin, end == std::string::npos ? end : end + 2 - begin));
+  }
+  if (!documents.empty()) return documents;
+  // A program may have a template of its own with the same keys.
+  const std::size_t begin = text.starts_with('{') ? 0 : text.find("\n{"), end = text.rfind('}');
+  if (begin < end && end != std::string::npos && text.find("\"median(elapsed)\"", begin) != std::string::npos)
+    return {text.substr(begin, end + 1 - begin)};
+  if (looks_like(text, '{', {})) return {text};
+  return {};
+}
+
+struct Results {
+  Launch launch = foreign_launch(0, lane);
+  SkippedRecords skipped = {};
+  std::vector<Finding> findings = {};
+  std::vector<std::string> unreadable = {};
+};
+
+// A program may print some benchmarks in several formats, and others in only one. The most exact format counts.
+Results parse_output(const std::string& text, bool as_means) {
+  Results results;
+  RepeatedNames json_names, csv_names;
+  for (const std::string& document : json_documents_in(text)) {
+    parse_records(document, "results", [&](std::size_t number, json& result) {
+      results.skipped.attempt(fmt::format("record {}: ", number),
+                              [&] { read_result(number, result, results.launch, json_names, as_means); });
+    });
+  }
+  Table table;
+  Launch csv;
+  std::istringstream lines(final_text(text));
+  std::size_t number = 0;
+  for (std::string line; std::getline(lines, line);) {
+    results.skipped.attempt(fmt::format("line {}: ", ++number), [&] {
+      table.parse_line(number, line);
+      read_csv_row(line, csv, csv_names);
+    });
+  }
+  results.findings = results.launch.samples.empty() ? table.names.findings : json_names.findings;
+  std::set<std::string> known(results.launch.benchmarks.begin(), results.launch.benchmarks.end());
+  for (Launch* other : {&table.launch, &csv}) {
+    for (Sample& sample : other->samples) {
+      if (!known.insert(sample.series.benchmark).second) continue;
+      results.launch.benchmarks.push_back(sample.series.benchmark);
+      results.launch.samples.push_back(std::move(sample));
+    }
+  }
+  std::ranges::copy_if(table.unreadable, std::back_inserter(results.unreadable),
+                       [&](const std::string& name) { return !known.contains(name); });
+  return results;
+}
+
 std::vector<Record> read_results(const Input& input, bool as_means) {
   Record record = import_record(input.path, "unknown machine (nanobench)");
-  Launch launch = foreign_launch(0, lane);
-  SkippedRecords skipped;
-  RepeatedNames names;
-  if (looks_like(input.text, '{', {})) {
-    parse_records(input.text, "results", [&](std::size_t number, json& result) {
-      skipped.attempt(fmt::format("record {}: ", number),
-                      [&] { read_result(number, result, launch, names, as_means); });
-    });
-  } else {
-    Table table(launch, names);
-    std::istringstream lines(final_text(input.text));
-    std::size_t number = 0;
-    for (std::string line; std::getline(lines, line);)
-      skipped.attempt(fmt::format("line {}: ", ++number), [&] { table.parse_line(number, line); });
-  }
-  record.findings = std::move(names.findings);
-  skipped.tell(record, !launch.samples.empty());
-  if (!launch.samples.empty()) record.launches.push_back(std::move(launch));
+  Results results = parse_output(input.text, as_means);
+  record.findings = std::move(results.findings);
+  results.skipped.tell(record, !results.launch.samples.empty());
+  if (!results.launch.samples.empty()) record.launches.push_back(std::move(results.launch));
   return only(std::move(record));
 }
 
@@ -181,4 +260,8 @@ IMPORT({"nanobench", "nanobench's JSON, or the table that it prints",
 
 std::vector<harness::Record> harness::read_nanobench_means(const Input& input) {
   return nanobench_format::read_results(input, true);
+}
+
+std::vector<std::string> harness::unreadable_nanobench_rows(const std::string& output) {
+  return nanobench_format::parse_output(output, false).unreadable;
 }

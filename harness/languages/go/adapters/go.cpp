@@ -8,18 +8,22 @@
 #include <fstream>
 #include <optional>
 #include <regex>
+#include <set>
 #include <sstream>
 #include <utility>
 
 #include "harness/formats/adapters/tool_results.h"
+#include "harness/formats/adapters/users_options.h"
 #include "harness/languages/go/adapters/go_processors.h"
 #include "harness/languages/go/go_clock.h"
+#include "harness/model/notices.h"
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_counter.h"
 #include "harness/process/cpu_quota.h"
 #include "harness/process/language.h"
 #include "harness/process/last_words.h"
 #include "harness/process/machine.h"
+#include "harness/process/refusal.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/support/whole_file.h"
 
@@ -69,7 +73,7 @@ std::string pattern_of_all(const std::vector<Benchmark>& benchmarks, bool has_pr
 // Before 1.18, Go splits a pattern at slashes first, so "A/x|B/y" can't select two benchmarks. Newer versions name the
 // alternative when they reject a pattern. This probe works for any command, even a script that hides the version.
 bool supports_alternation(Command command, const Limits& limits) {
-  std::ranges::replace(command.arguments, std::string("-test.bench=."), std::string("-test.bench=^$|("));
+  command.arguments.emplace_back("-test.bench=^$|(");
   const Outcome outcome = run(command, limits);
   return (outcome.errors + outcome.output).find("alternation 1 of") != std::string::npos;
 }
@@ -122,6 +126,13 @@ std::string users_option(const Command& command, const std::string& name) {
   return std::regex_search(line, found, option) ? found[1].str() : "";
 }
 
+bool has_users_pattern(const Command& command) {
+  static const std::regex option(R"(--?(test\.)?bench(=.*)?)");
+  return std::ranges::any_of(command.arguments, [](const std::string& word) {
+    return word.starts_with('-') && std::regex_match(word, option);
+  });
+}
+
 bool starts_go_tool(const Command& command) { return names_program(command.arguments, "go"); }
 
 // The collector and the scavenger work in the background, at moments that differ between the versions. Without that,
@@ -154,8 +165,9 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   const bool has_list = processors.find(',') != std::string::npos;
   const std::string pattern = is_listing ? "." : pattern_of_all(request.benchmarks, has_list);
   const std::string users_time = users_option(command, "benchtime"), users_count = users_option(command, "count");
+  if (starts_go_tool(command)) remove_flags(command, {"-json", "--json"});
   command.arguments.push_back("-test.run=^$");
-  command.arguments.push_back("-test.bench=" + pattern);
+  if (!is_listing || !has_users_pattern(command)) command.arguments.push_back("-test.bench=" + pattern);
   if (is_listing) {
     // A benchmark may have data for only as many iterations as the user asks for.
     if (!users_time.ends_with('x')) command.arguments.push_back("-test.benchtime=1ms");
@@ -178,8 +190,12 @@ void prepare_command(const AdapterRequest& request, Command& command) {
 }
 
 // Names end with the number of processors unless it's 1, but such a suffix could also be part of the name.
+std::vector<Record> parse_records(const AdapterRequest& request, const Outcome& outcome) {
+  return records_in(whole_file(request.answer).value_or("") + outcome.output, "go");
+}
+
 std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
-  const std::vector<Sample> samples = samples_in(whole_file(request.answer).value_or("") + outcome.output, "go");
+  const std::vector<Sample> samples = joined_samples(parse_records(request, outcome));
   return request.is_plain ? with_mean_values(samples) : samples;
 }
 
@@ -214,8 +230,31 @@ std::string why_failed(const Outcome& outcome) {
   return failed.empty() ? "" : failed[0].reason;
 }
 
-std::vector<ListedSkip> skipped_benchmarks(const AdapterRequest&, const Outcome& outcome) {
-  return benchmarks_with_status(outcome.output, "SKIP");
+// ReportMetric(0, "ns/op") removes a benchmark's time. Its first other metric is then judged, if its direction is
+// known.
+std::vector<ListedSkip> skipped_benchmarks(const AdapterRequest& request, const Outcome& outcome) {
+  std::vector<ListedSkip> skipped = benchmarks_with_status(outcome.output, "SKIP");
+  const std::vector<Record> records = parse_records(request, outcome);
+  std::set<std::string> reported;
+  for (const Sample& sample : joined_samples(records)) {
+    const Series& series = sample.series;
+    if (!reported.insert(series.benchmark).second || series.judged || series.metric.ends_with("/op")) continue;
+    skipped.push_back(
+        refusal(series.benchmark, fmt::format("it reports {0} instead of a time, and swarmperf doesn't know which way "
+                                              "is better; print the line \"Unit {0} better=higher\", or lower",
+                                              series.metric)));
+  }
+  const std::string suffix = "-" + all_processors();
+  for (const Record& record : records) {
+    for (const Finding& finding : record.findings) {
+      std::string name = finding.subject;
+      if (name.ends_with(suffix)) name.resize(name.size() - suffix.size());
+      if (finding.code == notices::torn_result.code && name.starts_with("Benchmark") && reported.insert(name).second)
+        skipped.push_back(
+            refusal(name, "its result has no number; keep its ns/op, and don't print while Go reports it"));
+    }
+  }
+  return skipped;
 }
 
 std::string version(const Command& command) {

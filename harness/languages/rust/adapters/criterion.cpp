@@ -11,6 +11,8 @@
 #include <sstream>
 
 #include "harness/formats/adapters/tool_results.h"
+#include "harness/formats/adapters/users_options.h"
+#include "harness/formats/convert.h"
 #include "harness/formats/json_records.h"
 #include "harness/formats/means.h"
 #include "harness/languages/rust/adapters/cargo_program.h"
@@ -18,6 +20,7 @@
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_log.h"
 #include "harness/process/last_words.h"
+#include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
 
 namespace harness::criterion_suite {
@@ -28,43 +31,98 @@ constexpr double warm_up_share = 0.3;  // as a fraction of the measuring time
 // time.
 constexpr double quick_mode_share = 0.8;
 
-// criterion 0.3 only accepts whole seconds. Its executables contain different strings from those of 0.5 and later.
-// Cargo.lock states the version directly.
-bool takes_whole_seconds(const Command& command) {
-  static std::mutex mutex;                   // launches are prepared in several threads
-  static std::map<std::string, bool> cache;  // by file
+// The command lines of criterion's releases and forks differ.
+struct Dialect {
+  bool is_known = false;             // The command starts cargo or the benchmark itself, and no script around them.
+  bool takes_whole_seconds = false;  // criterion 0.3 accepts no fractions.
+  bool is_criterion2 = false;        // This fork selects by one text instead of a regular expression.
+};
+
+// Executables are recognised by their strings. Cargo.lock states the crate and its version directly.
+Dialect dialect_of(const Command& command) {
+  static std::mutex mutex;                      // launches are prepared in several threads
+  static std::map<std::string, Dialect> cache;  // by file
   const CargoProgram program = cargo_program(command);
   const std::string file = program.source();
   const std::lock_guard lock(mutex);
   if (const auto found = cache.find(file); found != cache.end()) return found->second;
   const std::optional<std::string> text = whole_file(file);
-  if (!text) return false;
+  if (!text) return {};
   const auto has = [&](const char* words) { return text->find(words) != std::string::npos; };
-  return cache[file] = program.is_cargo() ? has("name = \"criterion\"\nversion = \"0.3.")
-                                          : has(": bench\n") && !has(": benchmark\n");
+  if (program.is_cargo()) return cache[file] = {true, has("name = \"criterion\"\nversion = \"0.3.")};
+  return cache[file] = {has("is a Criterion.rs benchmark"), has(": bench\n") && !has(": benchmark\n"),
+                        has("Valid values are criterion and bencher")};
 }
 
 // The list contains titles: a duplicate name gets " #2", and a long name is cut off with dots after about 100 bytes.
 // The filter matches only the original names.
-std::string pattern_of(const std::string& title) {
+struct Title {
+  std::string name, number;
+  bool is_cut_off = false;
+};
+
+Title parse_title(const std::string& title) {
   static const std::regex parts(R"((.*?)( #\d+)?)");
   constexpr std::size_t min_truncated_size = 97;  // the cut drops up to three bytes of a character
   std::smatch found;
-  if (!std::regex_match(title, found, parts)) return escaped(title);
-  const std::string name = found[1], number = found[2];
+  if (!std::regex_match(title, found, parts)) return {title, ""};
+  const std::string name = found[1];
   if (name.size() >= min_truncated_size + 3 && name.ends_with("..."))
-    return escaped(name.substr(0, name.size() - 3)) + ".*";
-  return escaped(name) + (number.empty() ? "" : "(" + number + ")?");
+    return {name.substr(0, name.size() - 3), "", true};
+  return {name, found[2]};
+}
+
+// criterion takes only one filter. The user's has selected what was listed, and ours selects among those.
+void remove_users_filter(Command& command) {
+  static const std::regex has_value(
+      "-s|--(save-baseline|format|sample-size|warm-up-time|measurement-time|nresamples|noise-threshold|(confidence|"
+      "significance)-level|plotting-backend)");
+  auto& arguments = command.arguments;
+  auto word = cargo_program(command).is_cargo() ? std::ranges::find(arguments, "--")
+                                                : arguments.begin() + std::ptrdiff_t(program_index(arguments));
+  while (++word != arguments.end()) {
+    if (!word->starts_with('-') && !std::regex_match(word[-1], has_value)) word = arguments.erase(word) - 1;
+  }
+  remove_flags(command, {"--exact", "-n"});
+}
+
+void select_criterion_benchmarks(const std::vector<Benchmark>& benchmarks, const Dialect& dialect, Command& command) {
+  auto& arguments = command.arguments;
+  if (dialect.is_criterion2) {
+    const Title title = parse_title(benchmarks[0].suite_name);
+    if (!title.is_cut_off && title.number.empty()) arguments.emplace_back("--exact");
+    arguments.insert(arguments.end(), {"--", title.name});
+    return;
+  }
+  std::string names;
+  for (const Benchmark& b : benchmarks) {
+    const Title title = parse_title(b.suite_name);
+    names += (names.empty() ? "" : "|") + escaped(title.name) +
+             (title.is_cut_off       ? ".*"
+              : title.number.empty() ? ""
+                                     : "(" + title.number + ")?");
+  }
+  arguments.insert(arguments.end(), {"--noplot", "^(" + names + ")$"});
 }
 
 void prepare_command(const AdapterRequest& request, Command& command) {
   auto& arguments = command.arguments;
   begin_benchmark_options(command);
   command.added["CRITERION_HOME"] = request.answer;
+  const Dialect dialect = dialect_of(command);
+  if (dialect.is_criterion2) remove_flags(command, {"--bench"});  // It rejects this flag together with --list.
   if (request.benchmarks.empty()) return arguments.push_back("--list");
+  // Each launch has an empty folder for its results, so it has no baseline.
+  remove_options(command,
+                 {"--baseline", "--baseline-lenient", "--load-baseline", "--output-format", "--color", "--colour"});
+  remove_flags(command, {"--discard-baseline", "--noplot"});
+  if (dialect.is_known) {
+    remove_options(command, {"-b", "-c"});
+    remove_users_filter(command);
+  }
   const auto format_time = [&](double seconds) {
-    return takes_whole_seconds(command) ? fmt::format("{:.0f}", std::max(1.0, std::ceil(seconds)))
-                                        : fmt::format("{:.4f}", seconds);
+    return dialect.takes_whole_seconds ? fmt::format("{:.0f}", std::max(1.0, std::ceil(seconds)))
+                                       : fmt::format("{:.4f}", seconds);
   };
   const auto has_option = [&](const char* name) {
     return std::ranges::any_of(arguments, [&](const std::string& argument) { return argument.starts_with(name); });
@@ -72,7 +130,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   // Normally, criterion derives the number of iterations from its warm-up. If one rare cost fills a short warm-up, the
   // run has only ten iterations and never encounters that cost again. Quick mode needs no warm-up, and if it's asked
   // for a precision that it can't reach, it runs until its time is up. Quick mode rejects --sample-size.
-  if (request.is_plain && !takes_whole_seconds(command) && !has_option("--sample-size")) {
+  if (request.is_plain && !dialect.takes_whole_seconds && !has_option("--sample-size")) {
     // `init` adds --quick if groups set their own times. Those times override ours, so such a run has to end early.
     if (!has_option("--quick")) {
       arguments.emplace_back("--quick");
@@ -86,9 +144,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   }
   // We don't use criterion's analysis. It is multi-threaded, so a long analysis would look like a parallel benchmark.
   add_option(command, "--nresamples", "10", ' ');
-  std::string names;
-  for (const Benchmark& b : request.benchmarks) names += (names.empty() ? "" : "|") + pattern_of(b.suite_name);
-  arguments.insert(arguments.end(), {"--noplot", "^(" + names + ")$"});
+  select_criterion_benchmarks(request.benchmarks, dialect, command);
 }
 
 std::vector<std::string> parse_names(const std::string& output) {
@@ -104,13 +160,34 @@ std::vector<std::string> parse_names(const std::string& output) {
   return found;
 }
 
+// A benchmark may have a Measurement of its own, such as cycles. Only the printed line shows its unit, as in
+// "parse   time:   [1.2 µs 1.3 µs 1.4 µs]".
+bool measures_time(const std::string& title, const std::string& output) {
+  for (std::size_t at = output.find(title); at != std::string::npos; at = output.find(title, at + 1)) {
+    if (at > 0 && output[at - 1] != '\n') continue;
+    std::istringstream words(output.substr(at + title.size(), 200));
+    std::string label, number, unit;
+    if (words >> label >> number >> unit && label == "time:") return foreign_unit(unit).kind == MetricKind::time;
+  }
+  return true;
+}
+
 std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
   if (!std::filesystem::exists(request.answer)) {  // criterion only prints its errors, and exits with 0
     const std::string last_message = last_words(outcome.output + "\n" + outcome.errors);
     throw std::runtime_error("criterion wrote no results" +
                              (last_message.empty() ? "" : "; its last message: " + last_message));
   }
-  return joined_samples(read_criterion_by_titles(request.answer, request.is_plain));
+  std::vector<Sample> samples;
+  for (Sample& sample : joined_samples(read_criterion_by_titles(request.answer, request.is_plain))) {
+    if (!measures_time(sample.series.benchmark, outcome.output)) {
+      if (sample.series.kind != MetricKind::time) continue;  // A throughput per second would be wrong, too.
+      sample.series = foreign_series(sample.series.benchmark, "value", foreign_unit(""), sample.series.lane);
+      for (double& value : sample.values) value *= 1e9;  // The importer took the values for nanoseconds.
+    }
+    samples.push_back(std::move(sample));
+  }
+  return samples;
 }
 
 // CodSpeed's crate is a copy of criterion 0.5 with its own version numbers.
@@ -155,7 +232,10 @@ ADAPTER({.kind = SuiteKind::criterion,
          .ask = prepare_command,
          .read = parse_results,
          .names = parse_names,
-         .tested = {{"criterion", "0.3.3", "0.8", version}}});
+         .tested = {{"criterion", "0.3.3", "0.8", version}},
+         .can_select_several = [](const Command& command, const Limits&) {
+           return !dialect_of(command).is_criterion2;
+         }});
 
 }  // namespace
 }  // namespace harness::criterion_suite

@@ -3,15 +3,19 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <regex>
 #include <set>
 #include <string_view>
 
 #include "harness/formats/adapters/tool_results.h"
+#include "harness/formats/adapters/users_options.h"
 #include "harness/formats/means.h"
+#include "harness/formats/unreadable_rows.h"
 #include "harness/languages/rust/adapters/cargo_program.h"
 #include "harness/languages/rust/adapters/rust_allocations.h"
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_log.h"
+#include "harness/process/refusal.h"
 
 namespace harness::divan_suite {
 namespace {
@@ -54,17 +58,20 @@ void limit_time(const AdapterRequest& request, Command& command) {
 // The thread count isn't part of a path, and --threads applies to all benchmarks. A benchmark whose name has no count
 // needs its own setting, so in that case the other benchmarks run with every count that they declare.
 void select_divan_benchmarks(const std::vector<Benchmark>& benchmarks, Command& command) {
+  static const std::regex repetition(R"( #\d+$)");  // Arguments that look the same are numbered.
   std::set<std::string> paths, threads;
   for (const Benchmark& b : benchmarks) {
     const std::string number = thread_count_in(b.suite_name);
     threads.insert(number);
-    paths.insert(b.suite_name.substr(0, b.suite_name.size() - thread_count_suffix(number).size()));
+    const std::string path = b.suite_name.substr(0, b.suite_name.size() - thread_count_suffix(number).size());
+    paths.insert({path, std::regex_replace(path, repetition, "")});
   }
   if (!threads.contains("")) add_option(command, "--threads", fmt::format("{}", fmt::join(threads, ",")));
   // divan can only sort its benchmarks, so a random order becomes either ascending or descending.
   const auto sorts = [](const std::string& argument) { return argument.starts_with("--sort"); };
   if (benchmarks.front().suite_name > benchmarks.back().suite_name && std::ranges::none_of(command.arguments, sorts))
     command.arguments.emplace_back("--sortr=kind");
+  remove_flags(command, {"--exact"});
   command.arguments.emplace_back("--exact");
   command.arguments.insert(command.arguments.end(), paths.begin(), paths.end());
 }
@@ -73,10 +80,15 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   begin_benchmark_options(command);
   // Use the system's clock, because the fair clock can't pause the processor's time stamp counter.
   add_option(command, "--timer", "os");
+  // With skip_ext_time, only the timed part would fill our time, which can take minutes if the inputs are slow to make.
+  if (std::ranges::none_of(command.arguments,
+                           [](const std::string& word) { return word.starts_with("--skip-ext-time"); }))
+    command.arguments.emplace_back("--skip-ext-time=false");
   if (request.benchmarks.empty()) {
     // --list shows neither arguments nor thread counts, so each benchmark is run once instead.
     add_option(command, "--sample-count", "1");
     add_option(command, "--sample-size", "1");
+    add_option(command, "--min-time", "0");
     return;
   }
   limit_time(request, command);
@@ -94,6 +106,13 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& 
     if (requested != request.benchmarks.end()) sample.series.benchmark = requested->suite_name;
   }
   return samples;
+}
+
+std::vector<ListedSkip> refused_benchmarks(const AdapterRequest&, const Outcome& outcome) {
+  std::vector<ListedSkip> refused;
+  for (const std::string& name : unreadable_divan_rows(outcome.output))
+    refused.push_back(refusal(name, "it prints into divan's table; use eprintln! instead of println!"));
+  return refused;
 }
 
 std::string version(const Command& command) { return cargo_program(command).version_of({"divan"}); }
@@ -130,7 +149,8 @@ ADAPTER({.kind = SuiteKind::divan,
          .takes_several = true,
          .ask = prepare_command,
          .read = parse_results,
-         .tested = {{"divan", "0.1.20", "0.1.21", version}}});
+         .tested = {{"divan", "0.1.20", "0.1.21", version}},
+         .skipped = refused_benchmarks});
 
 }  // namespace
 }  // namespace harness::divan_suite

@@ -12,6 +12,7 @@
 #include "harness/formats/means.h"
 #include "harness/formats/repeated_names.h"
 #include "harness/formats/skipped_records.h"
+#include "harness/formats/unreadable_rows.h"
 #include "harness/process/terminal_text.h"
 
 namespace harness::divan_format {
@@ -60,6 +61,7 @@ class Tree {
  public:
   Launch launch = foreign_launch(0, lane);
   RepeatedNames names = {};
+  std::vector<std::string> unreadable = {};
   std::size_t wanted_column = median;
 
   // Throws BadFormat, beginning with `where`, if the line is a benchmark's row whose time can't be read.
@@ -88,9 +90,11 @@ class Tree {
     const std::string path = fmt::format("{}", fmt::join(path_, "::"));
     if (!is_leaf && is_group) return;  // a module, or a benchmark that is ignored
     const std::string unique_name = names.next(path);
-    if (!is_leaf)
+    if (!is_leaf) {
+      unreadable.push_back(unique_name);
       throw BadFormat(
           fmt::format("{}'{}': the row is cut off, or other output is in it", error_prefix, path.substr(0, 60)));
+    }
     launch.samples.push_back(time_of(unique_name, cells, wanted_column));
     launch.benchmarks.push_back(unique_name);
   }
@@ -99,17 +103,22 @@ class Tree {
   std::vector<std::string> path_;
 };
 
-std::vector<Record> read_column(const Input& input, std::size_t column_index) {
-  Record record = import_record(input.path, "unknown machine (divan)");
-  Tree tree;
-  tree.wanted_column = column_index;
+SkippedRecords parse_lines(const std::string& text, Tree& tree) {
   SkippedRecords skipped;
-  std::istringstream lines(final_text(input.text));
+  std::istringstream lines(final_text(text));
   std::size_t number = 0;
   for (std::string line; std::getline(lines, line);) {
     const std::string error_prefix = fmt::format("line {}: ", ++number);
     skipped.attempt(error_prefix, [&] { tree.parse_line(error_prefix, line); });
   }
+  return skipped;
+}
+
+std::vector<Record> read_column(const Input& input, std::size_t column_index) {
+  Record record = import_record(input.path, "unknown machine (divan)");
+  Tree tree;
+  tree.wanted_column = column_index;
+  const SkippedRecords skipped = parse_lines(input.text, tree);
   const bool has_samples = !tree.launch.samples.empty();
   record.findings = std::move(tree.names.findings);
   skipped.tell(record, has_samples);
@@ -129,4 +138,10 @@ IMPORT({"divan", "the table that divan prints",
 
 std::vector<harness::Record> harness::read_divan_means(const Input& input) {
   return divan_format::read_column(input, divan_format::mean);
+}
+
+std::vector<std::string> harness::unreadable_divan_rows(const std::string& output) {
+  divan_format::Tree tree;
+  divan_format::parse_lines(output, tree);
+  return tree.unreadable;
 }
