@@ -76,7 +76,7 @@ MAY_INCLUDE_BENCH = re.compile(r"^(?!workloads/runtime/).*(\.(bench|peer)\.cpp$|
 DOORS = {
     r"xsimd/": r"kernels/isa/vec\.h",
     r"\w*intrin\.h|wasm_simd128\.h": r"kernels/isa/(vec|intrinsics)\.h",
-    r"benchmark/benchmark\.h": r"harness/bench/native_host\.cpp|docs/examples/words/words_bench\.cpp",
+    r"benchmark/benchmark\.h": r"harness/bench/native_host\.cpp|docs/examples/words/words_bench\.cpp|harness/e2e/forms/.*",
     r"sqlite3\.h|SQLiteCpp/": r"harness/store/.*|(workloads/runtime/state/sqlite_file|fuzz/turns)\.cpp",
     r"libpq-fe\.h": r"harness/store/shared/server\.cpp",
     r"gtest/|gmock/": r".*\.test\.cpp|.*/testing\.h",

@@ -105,6 +105,10 @@ jobs:
         with: {go-version: stable, cache: false}
       - name: install uv, without which its tests are skipped
         run: apt-get install --yes --no-install-recommends python3-pip && python3 -m pip install --break-system-packages uv
+      - name: install Rust, for the forms of criterion and divan
+        run: >-
+          curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal &&
+          echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
       - name: test
         run: git config --global --add safe.directory "$PWD" && scripts/weekly
   sanitizers:

@@ -1,18 +1,36 @@
-"""Every form of Go's benchmarks, against the plain `go test` (forms/checker.py)."""
+"""Every form of Go's benchmarks, compared with the plain `go test` (forms/checker.py)."""
+import json
 import re
 
 from forms.checker import Forms
 from test_init_languages import needs
 
+PRINTED = "a line\nand a part of one"
+
 
 @needs("go")
 class TestGo(Forms):
+    """The newest release is the one that the weekly job installs."""
     folder = "go"
-    skipped = {"BenchmarkSkipped"}
+    refused = {"BenchmarkInsteadOfTime/score": "accuracy", "BenchmarkInsteadOfTime/nothing": "no number"}
+    skipped = {"BenchmarkSkipped", "BenchmarkRun/skipped", "options:BenchmarkShort"}
+    constant = {"options:BenchmarkOtherPackage"}
 
-    def plain_times(self, built, time="0.2s"):
-        output = built.shell(f"go test -run='^$' -bench=. -benchtime={time}")
-        return {name: float(ns) * 1e-9 for name, ns in re.findall(r"^(Benchmark\S+?)(?:-\d+)?\s+\d+\s+(\S+) ns/op", output, re.M)}
+    def build(self, built):
+        """Like a gate's build, this one adds swarmperf's files to the package testing."""
+        built.swarmperf("list", "--kind", "go", "--suite", "go test -o forms.test -bench=Counted .")
+
+    def plain_times(self, built, time="0.1s"):
+        times = {}
+        for prefix, command in built.suites():
+            command = command.replace("./forms.test", "go test .").replace("-test.", "-")
+            output = built.shell(command + f" -benchtime {time}" * ("-benchtime" not in command) + " -bench ." * ("-bench" not in command))
+            if "-json" in command:
+                output = "".join(json.loads(line).get("Output", "") for line in output.splitlines())
+            suffix = "" if "-cpu" in command else "-" + built.shell("nproc").strip()
+            for name, value, unit in re.findall(r"^(Benchmark\S+) *\t *\d+(?:\t *(\S+) (\S+))?", output.replace(PRINTED, ""), re.M):
+                times[prefix + name.removesuffix(suffix)] = float(value or 0) * (1e-9 if unit == "ns/op" else 1)
+        return times
 
     def plain_names(self, built):
         return self.plain_times(built, "1x")

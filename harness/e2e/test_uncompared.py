@@ -49,3 +49,17 @@ def test_an_old_version_that_fails_only_once_is_still_compared(theirs: Project, 
     commit(theirs, {"cost.sh": "echo METRIC cost=300"})
     result = gate(theirs)
     assert result.code == 1 and "the old version failed once" in result.json["results"][0]["note"], result.out + result.err
+
+
+def test_a_refused_benchmark_is_named_and_not_compared(theirs: Project) -> None:
+    """nanobench lets a program hide the column of the time."""
+    timed, untimed = "| ns/op | err% | benchmark\n| 5.00 | 0.1% | `{}`\n", "| err% | benchmark\n| 0.1% | `{}`\n"
+    config = "schema = 1\n[[suite]]\nname = 'table'\nkind = 'nanobench'\ncommand = 'cat table.txt'\n"
+    commit(theirs, {"bench.toml": config, "table.txt": timed.format("sum") + timed.format("sort")})
+    commit(theirs, {"table.txt": timed.format("sum") + untimed.format("sort")})
+    assert "sort: swarmperf can't measure it: " in theirs.call("list").out
+    assert gate(theirs).verdicts() == {"sum": "same", "sort": "incomparable"}
+    commit(theirs, {"table.txt": timed.format("sum") + untimed.format("sort") + "done\n"})
+    result = gate(theirs)
+    assert (result.code, result.json["verdict"]) == (0, "NOT COMPARED"), result.out + result.err
+    assert result.json["headline"].startswith("Not compared: sort can't be measured; of the rest, ")

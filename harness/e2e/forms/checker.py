@@ -48,6 +48,11 @@ class Built:
         assert done.returncode == 0, f"{command} exited with {done.returncode}:\n{done.stdout}{done.stderr}"
         return done.stdout
 
+    def suites(self) -> list[tuple[str, str]]:
+        """Returns the prefix and the command of each suite. Suites after the first are for the tool's options."""
+        suites = tomllib.loads((self.folder / "bench.toml").read_text())["suite"]
+        return [(suite.get("prefix", ""), suite.get("command") or f"target/swarmperf/{suite['name']}") for suite in suites]
+
     def swarmperf(self, *arguments: str) -> dict[str, Any]:
         result = self.project.call(*arguments, "--json", "--quiet", timeout=HANGS_AFTER_S)
         assert result.out.startswith("{") and "error" not in result.json, result.out + result.err
@@ -129,7 +134,7 @@ class Forms:
                     + [f"{finding['code']}: {finding['text']}" for finding in listing["findings"]])
 
     def test_every_form_ends_with_a_number_or_is_skipped(self, built: Built) -> None:
-        run = built.swarmperf("run", "--processes", "1", "--budget", "10m", *self.run_options)
+        run = built.swarmperf("run", "--processes", "1", "--budget", "10h", *self.run_options)
         rows = rows_of(run)
         expected = self.measured(rows_of(built.swarmperf("list", *self.run_options)))
         assert_none([f"{row['benchmark']}: {row['why']}" for row in run["failures"] if not row["skipped"]]
@@ -169,3 +174,4 @@ class Forms:
                 problems.append(f"{name}: {row['verdict']} instead of {wanted}, ratio {row['ratio']}; {row['note']}")
         assert_none(problems)
         assert gate["exit"] == int(doubled), gate["headline"]
+        assert doubled or gate["verdict"] == ("NOT COMPARED" if self.refused else "PASS"), gate["headline"]

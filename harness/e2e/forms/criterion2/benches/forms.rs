@@ -1,0 +1,1 @@
+../../criterion/benches/forms.rs

@@ -1,0 +1,1 @@
+../../divan/benches/work.rs

@@ -1,0 +1,1 @@
+../google_benchmark/work.h
