@@ -89,6 +89,17 @@ def test_poetry(ci: Any) -> None:
     check_job(ci, "work/__init__.py", prefix="poetry run", hidden="poetry")
 
 
+@needs("poetry")
+def test_init_leaves_alone_the_environment_that_poetry_was_told_to_use(ci: Any) -> None:
+    add(ci, {"pyproject.toml": PROJECT + "dependencies = ['pytest-benchmark']\n", "tests/test_work.py": TEST_PY, "work/__init__.py": WORK_PY})
+    environments = ci.folder.parent / "environments"
+    ci.environment["POETRY_VIRTUALENVS_PATH"] = str(environments)
+    run(ci, "poetry env use python3 && poetry lock")
+    ci.commit("lock")
+    result = ci.call("init", "--no-ci")
+    assert result.code == 0 and not list(environments.rglob("pytest_benchmark")), result.out + result.err
+
+
 @pytest.mark.parametrize("manager", [pytest.param(name, marks=needs(name, "npm")) for name in ("pnpm", "bun", "yarn")])
 def test_javascript(ci: Any, manager: str) -> None:
     """npm refuses to run the scripts of this package. Yarn 4 keeps its default, Plug'n'Play."""

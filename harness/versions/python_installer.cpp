@@ -126,16 +126,18 @@ std::vector<std::string> python_install_commands(const PythonInstaller& installe
                             is_locked ? " --locked" : "", editable_option, repeated_option("--group", install.groups),
                             repeated_option("--extra", install.extras))};
   } else if (tool == "poetry") {
-    commands.push_back(fmt::format("CONDA_DEFAULT_ENV= VIRTUAL_ENV=\"{}\" poetry install{}{}", path,
-                                   repeated_option("--with", install.groups),
-                                   repeated_option("--extras", install.extras)));
+    // Poetry prefers the choice of `poetry env use` to VIRTUAL_ENV, and keeps that choice in its folder of
+    // environments.
+    commands.push_back(
+        fmt::format("CONDA_DEFAULT_ENV= POETRY_VIRTUALENVS_PATH=\"{0}\" VIRTUAL_ENV=\"{0}\" poetry install{1}{2}", path,
+                    repeated_option("--with", install.groups), repeated_option("--extras", install.extras)));
   } else if (tool == "pdm") {
     commands.push_back(fmt::format("PDM_PYTHON=\"{}/bin/python\" pdm sync{}{}{}", path, editable_option,
                                    repeated_option("--group", install.groups),
                                    repeated_option("--group", install.extras)));
   } else if (tool == "pipenv") {
-    commands.push_back(fmt::format("VIRTUAL_ENV=\"{}\" pipenv {} --categories {}", path,
-                                   is_locked ? "install --deploy" : "install --skip-lock",
+    commands.push_back(fmt::format("env -u PIPENV_IGNORE_VIRTUALENVS VIRTUAL_ENV=\"{}\" pipenv {} --categories {}",
+                                   path, is_locked ? "install --deploy" : "install --skip-lock",
                                    harness::quoted(pipenv_categories(installer.lock))));
   } else {
     commands.push_back(pip.install + " -r " + harness::quoted(installer.lock.lexically_relative(folder)));
