@@ -73,6 +73,31 @@ def test_the_build_installs_the_lock_file_and_the_job_its_tool(theirs: Any, tool
 
 
 @pytest.mark.usefixtures("with_python")
+def test_init_tries_the_extras_that_have_the_missing_modules(theirs: Any) -> None:
+    install_scripts(theirs, uv=INSTALLER + """
+case "$*" in *"--extra fast"*) touch speedy.py;; esac
+case "$*" in *"--extra text"*) touch madeup.py;; esac""")
+    extras = "[project.optional-dependencies]\nall = ['speedy', 'other']\nfast = ['speedy; os_name == \"posix\"']\ntext = ['PyMadeUp']\n"
+    add(theirs, {"pyproject.toml": PYPROJECT + extras, "uv.lock": '"pytest" "pytest-benchmark"', **SLUG,
+                 "benchmarks/test_slug.py": "import speedy, madeup\n" + PYTHON_TEST})
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 0, result.out + result.err
+    assert tomllib.loads(config_of(theirs.folder))["build"]["commands"][-1].endswith("--all-packages --extra text --extra fast")
+
+
+@pytest.mark.usefixtures("with_python")
+def test_a_package_with_its_own_build_backend_is_installed_as_its_users_would(theirs: Any) -> None:
+    """pytest imports the sources, so they need a link to the compiled module."""
+    install_scripts(theirs, uv=INSTALLER + """
+case "$*" in *--no-editable*) ;; *) exit;; esac
+mkdir -p .venv-bench/lib/python3/site-packages && cd .venv-bench/lib/python3/site-packages && mkdir -p slug slug-1.dist-info
+echo optimised > slug/fast.so; touch slug-1.dist-info/direct_url.json; echo slug/fast.so,, > slug-1.dist-info/RECORD""")
+    add(theirs, {"pyproject.toml": PYPROJECT + "[build-system]\nbackend-path = ['.']\n", "uv.lock": '"pytest" "pytest-benchmark"', "slug/fast.pyx": "", **SLUG})
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 0 and (theirs.folder / "slug/fast.so").read_text() == "optimised\n", result.out + result.err
+
+
+@pytest.mark.usefixtures("with_python")
 def test_uv_compiles_the_package_if_only_the_users_environment_works(theirs: Any) -> None:
     calls = install_scripts(theirs, uv="[ $1 = pip ] && mkdir build-python && cp -r slug build-python")
     add(theirs, {"pyproject.toml": PYPROJECT + "[build-system]\nrequires = ['scikit-build-core']\n", "uv.lock": "", **SLUG})

@@ -54,7 +54,8 @@ Recipe find(Search& search) {
   if (setups.empty()) recipe.obstacle = explain_missing_package("asv");
   std::string first_problem;
   bool uses_own_environment = false;
-  for (const PythonSetup& setup : setups) {
+  for (std::size_t i = 0; i < setups.size(); ++i) {
+    const PythonSetup setup = setups[i];
     const bool is_own = !setup.python.empty();
     const std::string command =
         fmt::format("{}{} {}", setup.env_prefix(), is_own ? setup.python : users_python, harness::quoted(folder));
@@ -65,7 +66,13 @@ Recipe find(Search& search) {
     if (first_problem.empty()) first_problem = recipe.suites[0].problem;
     uses_own_environment = is_own && recipe.has_suite();
     if (recipe.has_suite()) break;
-    if (is_own) recipe.remarks.push_back(abandon_own_environment(setup, first_problem));
+    if (!is_own) continue;
+    const std::vector<PythonSetup> larger = setups_with_missing_extras(files, {"asv"}, setup, recipe.suites);
+    if (larger.empty()) {
+      recipe.remarks.push_back(abandon_own_environment(setup, first_problem));
+    } else {
+      setups.insert(setups.begin() + std::ptrdiff_t(i) + 1, larger[0]);
+    }
   }
   if (!uses_own_environment) recipe.runner = python_runner();
   recipe.preparation = python_preparation(files, {"asv"}, uses_own_environment ? setups[0].python : "");

@@ -196,7 +196,6 @@ Recipe first_working_setup(const std::vector<PythonSetup>& setups, const std::st
     }
     Recipe recipe = {.commands = setup.commands, .suites = {{"pytest", command, installed->second, SuiteKind::pytest}}};
     std::ranges::move(list_without_slow_tests(recipe.suites, search), std::back_inserter(left_out));
-    reserve_names(recipe.suites, search.taken);
     recipe.suites.insert(recipe.suites.end(), left_out.begin(), left_out.end());
     if (recipe.has_suite()) return recipe;
     if (first_failed.suites.empty()) first_failed = recipe;
@@ -220,7 +219,7 @@ Recipe find(Search& search) {
   if (!search.may_build || pytest_paths(files).empty()) return {};
   const auto [plugin, users_pytest] = choose_plugin(files);
   const std::vector<std::string> tools = {plugin.name, "pytest"};
-  const std::vector<PythonSetup> own_setups = own_environment_setups(files, tools);
+  std::vector<PythonSetup> own_setups = own_environment_setups(files, tools);
   const bool had_install_folder = fs::exists(python_install_folder);
   std::map<std::vector<std::string>, std::string> install_problems;  // by commands, so that each runs only once
   Recipe recipe;
@@ -232,13 +231,26 @@ Recipe find(Search& search) {
     for (const bool is_own : {true, false}) {
       if (recipe.has_suite() || (is_own ? own_setups.empty() : users_pytest.empty())) continue;
       const std::string pytest = (is_own ? own_setups[0].python + " -m pytest" : users_pytest) + plugin.options;
-      const Recipe tried = first_working_setup(is_own ? own_setups : candidate_python_setups(files), pytest,
-                                               may_exclude, files, install_problems, search);
+      const auto try_setups = [&](const std::vector<PythonSetup>& setups) {
+        return first_working_setup(setups, pytest, may_exclude, files, install_problems, search);
+      };
+      Recipe tried = try_setups(is_own ? own_setups : candidate_python_setups(files));
+      while (is_own) {
+        const std::vector<PythonSetup> larger = setups_with_missing_extras(files, tools, own_setups[0], tried.suites);
+        if (larger.empty() || install_problems.contains(larger[0].commands)) break;
+        if (!(install_problems[larger[0].commands] = run_python_setup(larger[0], search.say)).empty()) {
+          run_python_setup(own_setups[0], search.say);  // The failed attempt may have emptied the environment.
+          break;
+        }
+        own_setups = larger;
+        tried = try_setups(own_setups);
+      }
       if (is_own && own_problem.empty() && !tried.suites.empty()) own_problem = tried.suites[0].problem;
       if (tried.has_suite() || recipe.suites.empty()) recipe = tried;
       uses_own_environment = is_own && tried.has_suite();
     }
   }
+  reserve_names(recipe.suites, search.taken);
   recipe.what = "a Python project with pytest";
   if (recipe.suites.empty()) recipe.obstacle = explain_missing_package(plugin.name);
   if (recipe.has_suite()) recipe.remarks = remarks_on_extensions(files);

@@ -7,6 +7,7 @@
 #include <cctype>
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 #include <regex>
 #include <set>
 #include <sstream>
@@ -50,7 +51,18 @@ struct DependencyGroup {
   std::string name;
   bool is_extra = false;
   std::set<std::string> packages = {};  // excluding packages that only some platforms need
+  std::set<std::string> all_packages = {};
 };
+
+// Many packages are named like their module with a prefix or a suffix, such as PyYAML and python-dateutil.
+bool may_provide(const std::string& package, const std::string& module) {
+  static const std::map<std::string, std::string> other_names = {
+      {"attr", "attrs"}, {"bs4", "beautifulsoup4"},   {"bson", "pymongo"},        {"cv2", "opencv"},
+      {"pil", "pillow"}, {"skimage", "scikit-image"}, {"sklearn", "scikit-learn"}};
+  const auto other = other_names.find(module);
+  return package == "py" + module || ("-" + package + "-").find("-" + module + "-") != std::string::npos ||
+         (other != other_names.end() && package.starts_with(other->second));
+}
 
 class PyProject {
  public:
@@ -71,7 +83,8 @@ class PyProject {
 
   bool declares_dependencies() const {
     const toml::array* const required = settings_.at_path("project.dependencies").as_array();
-    return !groups_.empty() || (required != nullptr && !required->empty());
+    return std::ranges::any_of(groups_, [](const DependencyGroup& group) { return !group.packages.empty(); }) ||
+           (required != nullptr && !required->empty());
   }
 
   // Returns the groups whose packages are all `installed`. For each tool that those groups lack, adds the smallest
@@ -81,7 +94,7 @@ class PyProject {
     std::vector<DependencyGroup> needed;
     // Mutually exclusive groups often have the same packages, in different versions.
     for (const DependencyGroup& group : has("tool.uv.conflicts") ? std::vector<DependencyGroup>() : groups_) {
-      if (std::ranges::includes(installed, group.packages)) needed.push_back(group);
+      if (!group.packages.empty() && std::ranges::includes(installed, group.packages)) needed.push_back(group);
     }
     for (const std::string& tool : tools) {
       const DependencyGroup* smallest = nullptr;
@@ -94,6 +107,21 @@ class PyProject {
     return needed;
   }
 
+  // Returns the smallest group that has the module, or nullptr. A group or package with its exact name comes first.
+  const DependencyGroup* group_with_module(const std::string& module) const {
+    const auto rank = [&](const DependencyGroup& group) {
+      const bool is_exact = group.all_packages.contains(module) || required_package(group.name) == module;
+      return std::pair(!is_exact, group.all_packages.size());
+    };
+    const auto provides = [&](const std::string& package) { return may_provide(package, module); };
+    const DependencyGroup* best = nullptr;
+    for (const DependencyGroup& group : groups_) {
+      if (required_package(group.name) != module && std::ranges::none_of(group.all_packages, provides)) continue;
+      if (best == nullptr || rank(group) < rank(*best)) best = &group;
+    }
+    return best;
+  }
+
   static bool any_group_contains(const std::vector<DependencyGroup>& groups, const std::string& package) {
     return std::ranges::any_of(groups, [&](const DependencyGroup& group) { return group.packages.contains(package); });
   }
@@ -103,24 +131,25 @@ class PyProject {
     const toml::table* const table = settings_.at_path(path).as_table();
     if (table == nullptr) return;
     for (const auto& [name, content] : *table) {
-      DependencyGroup group = {std::string(name.str()), is_extra, packages_in(content)};
+      DependencyGroup group = {std::string(name.str()), is_extra, packages_in(content, false),
+                               packages_in(content, true)};
       group.packages.erase(required_package(settings_.at_path("project.name").value_or(std::string())));
-      if (!group.packages.empty()) groups_.push_back(group);
+      groups_.push_back(group);
     }
   }
 
   // Poetry's groups have a table of dependencies, and all other groups are lists of requirements.
-  static std::set<std::string> packages_in(const toml::node& group) {
+  static std::set<std::string> packages_in(const toml::node& group, bool for_any_platform) {
     std::set<std::string> packages;
     if (const toml::array* const list = group.as_array()) {
       for (const toml::node& entry : *list) {
         const std::string requirement = entry.value_or(std::string());
-        if (!requirement.empty() && requirement.find(';') == std::string::npos)
+        if (!requirement.empty() && (for_any_platform || requirement.find(';') == std::string::npos))
           packages.insert(required_package(requirement));
       }
     } else if (const toml::table* const table = group.at_path("dependencies").as_table()) {
       for (const auto& [name, entry] : *table) {
-        if (!entry.at_path("markers") && !entry.at_path("python") && !entry.at_path("platform"))
+        if (for_any_platform || (!entry.at_path("markers") && !entry.at_path("python") && !entry.at_path("platform")))
           packages.insert(required_package(std::string(name.str())));
       }
     }
@@ -171,14 +200,21 @@ std::vector<std::string> needed_requirements_files(const std::vector<std::string
   return needed;
 }
 
+// Meson and scikit-build compile an editable package on import, with tools that are gone by then. setuptools-rust and
+// maturin may choose the debug profile for it, and a project's own build code may choose any flags.
+bool editable_install_differs(const std::vector<std::string>& files) {
+  static const std::regex backend(R"(mesonpy|scikit[_-]build|setuptools[_-]rust|maturin|backend-path)");
+  static const std::regex own_code(R"(setuptools_rust|editable|inplace|\bdevelop\b)");
+  return has_extensions(files) && (std::regex_search(harness::whole_file("pyproject.toml").value_or(""), backend) ||
+                                   std::regex_search(harness::whole_file("setup.py").value_or(""), own_code));
+}
+
 harness::PythonInstall needed_install(const std::vector<std::string>& files, const std::vector<std::string>& tools) {
   const std::set<std::string> installed = installed_python_packages();
   harness::PythonInstall install = {.requirements_files = needed_requirements_files(files, installed), .tools = tools};
   for (const DependencyGroup& group : PyProject().needed_groups(installed, tools))
     (group.is_extra ? install.extras : install.groups).push_back(group.name);
-  // The editable packages of these build systems compile on import, with tools that are gone by then.
-  static const std::regex compiles_on_import("mesonpy|scikit[_-]build");
-  install.is_editable = !std::regex_search(harness::whole_file("pyproject.toml").value_or(""), compiles_on_import);
+  install.is_editable = !editable_install_differs(files);
   return install;
 }
 
@@ -188,18 +224,32 @@ std::string python_lock_tool() { return installer_here().tool; }
 
 std::vector<std::string> python_environment_commands(const std::vector<std::string>& files,
                                                      const std::vector<std::string>& tools,
-                                                     const std::string& environment) {
+                                                     const std::string& environment,
+                                                     const std::set<std::string>& missing_modules) {
   const harness::PythonInstaller installer = installer_here();
   if (installer.tool == "pixi" || installer.tool == "conda") return {};
   harness::PythonInstall install = needed_install(files, tools);
   install.environment = environment;
+  const PyProject project;
+  for (const std::string& module : missing_modules) {
+    if (const DependencyGroup* const group = project.group_with_module(required_package(module)))
+      append_new(group->is_extra ? install.extras : install.groups, {group->name});
+  }
   const std::string setup =
       harness::whole_file("setup.py").value_or("") + harness::whole_file("setup.cfg").value_or("");
   const bool declares_packages =
-      installer.tool != "pip" || !install.requirements_files.empty() || PyProject().declares_dependencies() ||
+      installer.tool != "pip" || !install.requirements_files.empty() || project.declares_dependencies() ||
       setup.find("install_requires") != std::string::npos || setup.find("extras_require") != std::string::npos;
   if (!declares_packages && !has_generated_modules(files)) return {};
-  return harness::python_install_commands(installer, std::filesystem::current_path(), install);
+  std::vector<std::string> commands =
+      harness::python_install_commands(installer, std::filesystem::current_path(), install);
+  if (install.is_editable) return commands;
+  commands.insert(commands.begin(), fmt::format("rm -rf {}", setuptools_objects));
+  // Only a package that was installed from a folder or a URL has a direct_url.json.
+  commands.push_back(link_extensions_command(
+      files, environment + "/lib/*/site-packages",
+      "for d in */direct_url.json; do sed -n 's|^\\([^,]*/[^,]*[.]so\\),.*|\\1|p' \"${d%/*}/RECORD\"; done"));
+  return commands;
 }
 
 bool is_declared_package(const std::vector<std::string>& files, const std::string& package) {

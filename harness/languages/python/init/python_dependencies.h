@@ -3,6 +3,7 @@
 // are known to work with those.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,10 +15,12 @@ namespace setup {
 std::string python_lock_tool();
 
 // Returns the commands that make an environment with the project, its dependencies and the `tools`, which run the
-// benchmarks. Returns none if the project declares no dependencies and generates no module.
+// benchmarks. An extra or a group is added for each of the `missing_modules`, if one has it. Returns none if the
+// project declares no dependencies and generates no module.
 std::vector<std::string> python_environment_commands(const std::vector<std::string>& files,
                                                      const std::vector<std::string>& tools,
-                                                     const std::string& environment);
+                                                     const std::string& environment,
+                                                     const std::set<std::string>& missing_modules);
 
 // Returns whether the project's declarations or its lock file name this package.
 bool is_declared_package(const std::vector<std::string>& files, const std::string& package);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstring>
 #include <filesystem>
 #include <regex>
 #include <set>
@@ -47,13 +48,42 @@ bool has_generated_modules(const std::vector<std::string>& files) {
 }
 
 std::vector<PythonSetup> own_environment_setups(const std::vector<std::string>& files,
-                                                const std::vector<std::string>& tools, const std::string& suffix) {
+                                                const std::vector<std::string>& tools, const std::string& suffix,
+                                                const std::set<std::string>& missing_modules) {
   const std::string environment = harness::python_environment_folder + suffix;
-  const std::vector<std::string> commands = python_environment_commands(files, tools, environment);
+  const std::vector<std::string> commands = python_environment_commands(files, tools, environment, missing_modules);
   if (commands.empty()) return {};
   // Not every tool installs the project itself. If it's compiled, its sources must not hide the installed package.
   const std::string path = has_extensions(files) ? "" : source_folder_of(files), python = environment + "/bin/python";
-  return {{commands, path, false, python}, {commands, path, true, python}};
+  return {{commands, path, false, python, missing_modules}, {commands, path, true, python, missing_modules}};
+}
+
+std::vector<PythonSetup> setups_with_missing_extras(const std::vector<std::string>& files,
+                                                    const std::vector<std::string>& tools, const PythonSetup& last,
+                                                    const std::vector<FoundSuite>& tried) {
+  static const std::regex missing(R"(No module named '(\w+))");
+  std::set<std::string> modules = last.missing_modules;
+  for (const FoundSuite& suite : tried) {
+    if (std::smatch match; std::regex_search(suite.problem, match, missing)) modules.insert(match[1]);
+  }
+  if (modules == last.missing_modules) return {};
+  const std::string suffix =
+      fs::path(last.python).begin()->string().substr(std::strlen(harness::python_environment_folder));
+  std::vector<PythonSetup> setups = own_environment_setups(files, tools, suffix, modules);
+  if (!setups.empty() && setups[0].commands == last.commands) setups.clear();
+  return setups;
+}
+
+// Python and pytest may find the sources before the installed package, and many packages then silently fall back on
+// pure Python code. So the extension modules are also added to the source tree, as symlinks so that they can't outlive
+// their build. BusyBox's ln has no -r, so its links are absolute; they're made relative when the build is copied.
+std::string link_extensions_command(const std::vector<std::string>& files, const std::string& folder,
+                                    const std::string& lister) {
+  return fmt::format(
+      "top=$PWD && cd {} && {} | while read -r f; do to=$top/{}$f; "
+      "[ ! -d \"${{to%/*}}\" ] || cmp -s \"$f\" \"$to\" || "
+      "ln -sfr \"$f\" \"$to\" 2>/dev/null || ln -sf \"$PWD/$f\" \"$to\" || exit; done",
+      folder, lister, source_folder_of(files) == "src" ? "src/" : "");
 }
 
 std::string in_own_environment(const std::string& command) {
@@ -156,13 +186,11 @@ std::string run_python_setup(const PythonSetup& python_setup, const std::functio
 }
 
 std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>& files) {
-  const bool has_src = source_folder_of(files) == "src";
   const PythonSetup from_sources = {{}, source_folder_of(files)},
                     from_sources_no_options = {{}, from_sources.path, true};
   if (!is_python_project(files)) return {from_sources, from_sources_no_options};
   std::vector<std::string> install = {
-      // setuptools would keep the objects of another commit if only a header or a flag has changed.
-      fmt::format("rm -rf {} build/lib.linux-* build/temp.linux-*", python_install_folder),
+      fmt::format("rm -rf {} {}", python_install_folder, setuptools_objects),
       // Without --reinstall, uv may take a wheel of another commit from its cache.
       installs_with_uv()
           ? fmt::format("uv pip install --quiet --no-deps --reinstall --python \"$(command -v python3)\" --target {} .",
@@ -170,15 +198,7 @@ std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>&
           : fmt::format("python3 -m pip install --quiet --no-deps --target {0} . || "
                         "python3 -m pip install --quiet --no-deps --no-build-isolation --target {0} .",
                         python_install_folder)};
-  // Python and pytest may find the sources before the installed package, and many packages then silently fall back on
-  // pure Python code. So the extension modules are also added to the source tree, as symlinks so that they can't
-  // outlive their build. BusyBox's ln has no -r, so its links are absolute; they're made relative when the build is
-  // copied.
-  install.push_back(
-      fmt::format("cd {} && find . -name '*.so' | while read -r f; do to=../{}$f; "
-                  "[ ! -d \"${{to%/*}}\" ] || cmp -s \"$f\" \"$to\" || "
-                  "ln -sfr \"$f\" \"$to\" 2>/dev/null || ln -sf \"$PWD/$f\" \"$to\" || exit; done",
-                  python_install_folder, has_src ? "src/" : ""));
+  install.push_back(link_extensions_command(files, python_install_folder, "find . -name '*.so'"));
   const PythonSetup installed = {install, python_install_folder};
   const PythonSetup installed_no_options = {install, python_install_folder, true};
   return has_extensions(files) || has_generated_modules(files)

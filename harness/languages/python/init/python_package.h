@@ -2,13 +2,19 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
+
+#include "harness/discovery/found_suite.h"
 
 namespace setup {
 
 // The build installs a package here if it's compiled, or if it looks up its own installed version.
 inline constexpr const char* python_install_folder = "build-python";
+
+// setuptools would reuse these objects of another commit if only a header or a flag has changed.
+inline constexpr const char* setuptools_objects = "build/lib.linux-* build/temp.linux-*";
 
 // One way to make the package importable.
 struct PythonSetup {
@@ -16,7 +22,8 @@ struct PythonSetup {
   std::string path;  // the value of PYTHONPATH
   // If set, pytest ignores the project's default options, and doesn't treat warnings as errors.
   bool sets_no_options = false;
-  std::string python = {};  // the interpreter that the commands make, or "" if the user's is needed
+  std::string python = {};                     // the interpreter that the commands make, or "" if the user's is needed
+  std::set<std::string> missing_modules = {};  // The commands install an extra for each of these, if there is one.
 
   // Returns the start of a suite's command, which sets PYTHONPATH.
   std::string env_prefix() const { return path.empty() ? "" : "env PYTHONPATH=" + path + " "; }
@@ -31,7 +38,19 @@ std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>&
 // project's pytest options. There are none if the project declares no dependencies. A `suffix` for the folder's name
 // keeps the environments of two suites apart.
 std::vector<PythonSetup> own_environment_setups(const std::vector<std::string>& files,
-                                                const std::vector<std::string>& tools, const std::string& suffix = "");
+                                                const std::vector<std::string>& tools, const std::string& suffix = "",
+                                                const std::set<std::string>& missing_modules = {});
+
+// Returns the setups that also install the extras or groups with the modules that the `tried` suites lacked with the
+// setup `last`. Returns none if there is nothing to add.
+std::vector<PythonSetup> setups_with_missing_extras(const std::vector<std::string>& files,
+                                                    const std::vector<std::string>& tools, const PythonSetup& last,
+                                                    const std::vector<FoundSuite>& tried);
+
+// Returns a command that links extension modules into the sources. The command `lister` names them, relative to the
+// `folder` in which it runs.
+std::string link_extensions_command(const std::vector<std::string>& files, const std::string& folder,
+                                    const std::string& lister);
 
 // Returns a command that starts Python, pytest or another installed program from that environment instead of the
 // user's. Any other command is returned as it is.
