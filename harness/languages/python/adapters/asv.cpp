@@ -11,6 +11,7 @@
 #include "harness/languages/python/adapters/python_allocations.h"
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
+#include "harness/process/same_seed.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
 
@@ -34,6 +35,7 @@ void make_python_path_absolute(Command& command) {
 
 void prepare_command(const AdapterRequest& request, Command& command) {
   make_python_path_absolute(command);
+  if (request.benchmarks.empty()) set_hash_seeds(command, 1);  // A name may contain the text of a set.
   const std::filesystem::path folder = std::filesystem::absolute(request.answer).parent_path();
   write_python_hooks(folder);
   command.arguments.insert(command.arguments.end() - 1, folder / "swarmperf_asv.py");
@@ -52,6 +54,9 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome&)
     samples.push_back(foreign_sample(foreign_series(name, result.at("metric"), unit, "python"),
                                      result.at("values").get<std::vector<double>>(), unit, name + ": ",
                                      result.at("operations").get<std::int64_t>()));
+    if (result.value("steady", true)) continue;
+    const ForeignUnit count = foreign_unit("1");
+    samples.push_back(foreign_sample(foreign_series(name, unsteady_times, count, "python"), {1}, count, "", 1));
   }
   return samples;
 }

@@ -1,6 +1,7 @@
 // The adapter for tests that use pytest-benchmark's fixture: `pytest benchmarks/`. With --codspeed, pytest-codspeed
 // measures instead, and includes tests that are only marked.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -15,12 +16,11 @@
 #include "harness/languages/python/adapters/python_allocations.h"
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
+#include "harness/process/same_seed.h"
 #include "harness/support/whole_file.h"
 
 namespace harness::pytest_suite {
 namespace {
-
-constexpr double warm_up_share = 0.3;  // as a fraction of the measuring time
 
 // Cuts the name at the first character that -k doesn't accept. That may select extra tests, which the plugin drops.
 std::string keyword_expression_of(const std::string& full_name) {
@@ -47,33 +47,25 @@ void load_plugin(const std::string& folder, Command& command) {
   command.arguments.insert(command.arguments.end(), {"-p", "swarmperf_pytest"});
 }
 
-void prepare_codspeed_command(const AdapterRequest& request, Command& command) {
-  const bool is_listing = request.benchmarks.empty();
-  command.added["CODSPEED_PROFILE_FOLDER"] = std::filesystem::path(request.answer).parent_path();  // for its output
-  add_option(command, "--codspeed-mode", "walltime");
-  add_option(command, "--codspeed-warmup-time",
-             fmt::format("{:.6f}", is_listing ? 0 : warm_up_share * request.seconds));
-  add_option(command, "--codspeed-max-time", fmt::format("{:.6f}", is_listing ? 1e-6 : request.seconds));
-}
-
 void prepare_command(const AdapterRequest& request, Command& command) {
+  const std::size_t suite_id = std::hash<std::string>()(fmt::format("{}", fmt::join(command.arguments, " ")));
   load_plugin(std::filesystem::path(request.answer).parent_path().string(), command);
   command.removed.emplace_back("PYTEST_XDIST_WORKER");  // pytest-benchmark measures nothing in a worker of pytest-xdist
   command.added["SWARMPERF_QUESTION"] = write_hook_request(request);
   // pytest would otherwise replace the user's record of failed tests.
   const std::string folder = std::filesystem::path(request.answer).parent_path();
   const auto own_cache = command.added.find("XDG_CACHE_HOME");
-  command.arguments.push_back(
-      fmt::format("--override-ini=cache_dir={}/pytest", own_cache == command.added.end() ? folder : own_cache->second));
+  const std::string cache = own_cache == command.added.end() ? folder : own_cache->second;
+  command.arguments.push_back(fmt::format("--override-ini=cache_dir={}/pytest", cache));
+  command.added["SWARMPERF_TEST_NAMES"] = fmt::format("{}/pytest-names-{}", cache, suite_id);
   // Without cached bytecode, rewriting assertions takes a fifth of pytest's startup. Calibration already shows errors.
   if (request.seed && is_short_run(request)) add_option(command, "--assert", "plain");
   const bool is_listing = request.benchmarks.empty();
+  if (is_listing) set_hash_seeds(command, 1);  // Both versions then give the same names to parameters from a set.
   std::string selected;
   for (const Benchmark& b : request.benchmarks)
     selected += (selected.empty() ? "" : " or ") + keyword_expression_of(b.suite_name);
   if (!is_listing) command.arguments.insert(command.arguments.end(), {"-k", selected});
-  if (std::count(command.arguments.begin(), command.arguments.end(), "--codspeed") > 0)
-    return prepare_codspeed_command(request, command);
   command.arguments.insert(command.arguments.end(),
                            {"--benchmark-enable", "--benchmark-only", "--benchmark-json=" + request.answer,
                             "--benchmark-storage=" + folder});
@@ -99,8 +91,15 @@ std::vector<Sample> mean_samples(const AdapterRequest& request) {
 }
 
 std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome&) {
-  if (request.is_plain) return mean_samples(request);
-  return samples_at(request.answer, "pytest-benchmark");
+  std::vector<Sample> samples =
+      request.is_plain ? mean_samples(request) : samples_at(request.answer, "pytest-benchmark");
+  std::istringstream unsteady(whole_file(request.answer + ".unsteady").value_or(""));
+  for (std::string line; std::getline(unsteady, line);) {
+    const ForeignUnit unit = foreign_unit("1");
+    samples.push_back(
+        foreign_sample(foreign_series(parse_json(line), unsteady_times, unit, "python"), {1}, unit, "", 1));
+  }
+  return samples;
 }
 
 std::vector<ListedSkip> skipped_tests(const AdapterRequest& request, const Outcome&) {

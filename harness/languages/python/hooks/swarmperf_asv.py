@@ -6,6 +6,7 @@ import gc
 import itertools
 import json
 import os
+import pickle
 import statistics
 import subprocess
 import sys
@@ -21,7 +22,7 @@ from swarmperf_beside import timed_part  # noqa: E402
 from swarmperf_functions import recorder  # noqa: E402
 from swarmperf_stacks import sampling_stacks  # noqa: E402
 from swarmperf_threads import descendants_of, let_threads_rest, threads_of, watching_threads  # noqa: E402
-from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, plain_run, with_waiting  # noqa: E402
+from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, run_for, warm_up, with_waiting  # noqa: E402
 
 try:
     from asv_runner._aux import update_sys_path
@@ -42,24 +43,54 @@ def names_of(benchmark: Any) -> List[str]:
     return ["%s(%s)" % (benchmark.name, ", ".join(values)) for values in itertools.product(*benchmark.params)]
 
 
+def index_of(name: str, names: List[str]) -> int:
+    """A parameter may be a set, whose text has another order with each hash seed."""
+    reordered = [other for other in names if sorted(other) == sorted(name)]
+    return names.index(reordered[0] if len(reordered) == 1 else name)
+
+
 def list_all() -> None:
     update_sys_path(root)
     for benchmark in disc_benchmarks(root):
-        if benchmark.type in ("time", "track", "peakmemory", "memory"):
-            for name in names_of(benchmark):
-                print("asv benchmark: " + name, flush=True)
+        for name in names_of(benchmark):
+            print("asv benchmark: " + name, flush=True)
 
 
-def use_plain_run(benchmark: Any, seconds: float) -> None:
-    """Replaces asv's loop with a plain run. The garbage collector stays on, although timeit and asv would turn it off."""
-    for module in timeit, sys.modules[type(benchmark).__module__]:
-        setattr(module, "gc", types.SimpleNamespace(**{**vars(gc), "disable": lambda: None}))
+def use_own_timing(benchmark: Any, seconds: float, asked_warm_up_s: float) -> None:
+    """Adds our warm-up to asv's loop, or replaces that loop with a plain run, whose garbage collector stays on."""
+    if question["is_plain"]:
+        for module in timeit, sys.modules[type(benchmark).__module__]:
+            setattr(module, "gc", types.SimpleNamespace(**{**vars(gc), "disable": lambda: None}))
 
-    def benchmark_timing(timer: Any, *limits: Any, number: int, **others: Any) -> Tuple[List[float], int]:
-        total, calls = plain_run(seconds, timer.timeit, fixed_calls=number)
+    def benchmark_timing(timer: Any, *limits: Any, number: int, **others: Any) -> Any:
+        benchmark.has_settled = warm_up(timer.timeit, number, asked_warm_up_s)
+        if not question["is_plain"]:
+            return type(benchmark).benchmark_timing(benchmark, timer, *limits, number=number, **others)
+        total, calls = run_for(seconds, timer.timeit, number)
         return [total], calls
 
     benchmark.benchmark_timing = benchmark_timing
+
+
+def set_up_cache(benchmark: Any) -> Any:
+    """asv calls setup_cache() in another process, so its memory isn't part of a benchmark's peak."""
+    if benchmark.setup_cache_key is None:
+        return None
+    if benchmark.type != "peakmemory":
+        return benchmark.do_setup_cache()
+    child = os.fork()
+    if child == 0:
+        try:
+            with open("cache.pickle", "wb") as file:
+                pickle.dump(benchmark.do_setup_cache(), file)
+            os._exit(0)
+        except BaseException:
+            traceback.print_exc()
+            os._exit(1)
+    if os.waitpid(child, 0)[1] != 0:
+        sys.exit(1)
+    with open("cache.pickle", "rb") as saved:
+        return pickle.load(saved)
 
 
 def count_allocations(benchmark: Any, name: str) -> None:
@@ -91,16 +122,17 @@ def measure(name: str) -> Dict[str, Any]:
     if question["is_short"] and HAS_JIT:
         seconds = SHORTEST_JIT_RUN_S
     if benchmark.params:
-        benchmark.set_param_idx(names_of(benchmark).index(name))
+        benchmark.set_param_idx(index_of(name, names_of(benchmark)))
 
     class Limits:  # overrides the suite's limits, but not its `number`, as some functions work only once after their setup
         repeat = (3, 100000, seconds)
         warmup_time = min(0.1, seconds / 4)
         sample_time = min(0.01, seconds / (3 * BATCHES))
 
+    asked_warm_up_s = getattr(benchmark, "warmup_time", 0)
     if benchmark.type == "time":
         benchmark._attr_sources.insert(0, Limits)
-    cache = benchmark.do_setup_cache() if benchmark.setup_cache_key is not None else None
+    cache = set_up_cache(benchmark)
     if hasattr(benchmark, "set_cache"):
         benchmark.set_cache(cache)
     elif cache is not None:
@@ -108,11 +140,10 @@ def measure(name: str) -> Dict[str, Any]:
     if benchmark.do_setup():
         return {"skipped": "its setup skips it"}
     has_own_timer = hasattr(benchmark, "timer")  # A timeraw_ benchmark has none, because a new Python times it.
-    if benchmark.type == "time" and (question["is_in_pair"] or question["is_plain"]):
-        if has_own_timer:
-            benchmark.timer = with_waiting(benchmark.timer)
-        if question["is_plain"]:
-            use_plain_run(benchmark, seconds)
+    if benchmark.type == "time" and has_own_timer and (question["is_in_pair"] or question["is_plain"]):
+        benchmark.timer = with_waiting(benchmark.timer)
+    if benchmark.type == "time" and (question["is_plain"] or (HAS_JIT and has_own_timer)):
+        use_own_timing(benchmark, seconds, asked_warm_up_s)
     if benchmark.type == "time" and has_own_timer and JOB:
         count_allocations(benchmark, name)
     let_threads_rest()
@@ -130,7 +161,8 @@ def measure(name: str) -> Dict[str, Any]:
     samples = result["samples"]
     count = min(BATCHES, len(samples))
     values = [statistics.median(samples[i * len(samples) // count:(i + 1) * len(samples) // count]) for i in range(count)]
-    return {"metric": "time", "unit": "s", "values": values, "operations": result["number"] * len(samples) // count}
+    return {"metric": "time", "unit": "s", "values": values, "operations": result["number"] * len(samples) // count,
+            "steady": getattr(benchmark, "has_settled", True)}
 
 
 def run_and_report(name: str) -> None:
@@ -180,6 +212,17 @@ def run_all(names: List[str]) -> None:
         (run_in_fork if can_fork else run_in_new_python)(name)
 
 
+def set_variables() -> None:
+    """Sets those of asv's variables that don't describe a build."""
+    folder = root
+    while folder != "/" and not any(os.path.exists(os.path.join(folder, "asv.conf." + ending)) for ending in ("json", "jsonc")):
+        folder = os.path.dirname(folder)
+    variables = {"ASV": "true", "ASV_CONF_DIR": original_folder if folder == "/" else folder, "ASV_ENV_DIR": sys.prefix, "ASV_ENV_TYPE": "existing",
+                 "ASV_ENV_NAME": "existing"}
+    for name, value in variables.items():
+        os.environ.setdefault(name, value)
+
+
 def enter_new_folder() -> None:
     """Gives the benchmark an empty working folder, as asv does."""
     folder = os.path.join(os.path.dirname(question["answer"]), "asv-%d" % os.getpid())
@@ -193,6 +236,7 @@ sys.path[:] = [os.path.abspath(path) for path in sys.path[1:]]
 root = os.path.abspath(sys.argv[1])
 with open(sys.argv[2]) as file:
     question = json.load(file)
+set_variables()
 enter_new_folder()
 wanted = sys.argv[3:] or question["wanted"]
 if not wanted:

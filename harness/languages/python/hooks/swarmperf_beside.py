@@ -36,10 +36,11 @@ pipes = open_pipes()
 is_in_pair = bool(pipes)
 
 
-def wait_for_other(agrees: bool = False) -> bool:
+def wait_for_other(agrees: bool = False, warm_up_s: float = 0) -> bool:
     """Signals that this version is ready for its next benchmark, and waits until the other one is.
 
-    Returns True only if both versions passed `agrees=True`. A version that runs alone gets its own value back.
+    Returns True only if both versions passed `agrees=True`. A version that runs alone gets its own value back. The other version may
+    warm up for `warm_up_s` longer than this one.
     """
     if not pipes:
         return agrees
@@ -47,7 +48,7 @@ def wait_for_other(agrees: bool = False) -> bool:
     os.write(own, b"y" if agrees else b"x")
     waiting = select.poll()
     waiting.register(other, select.POLLIN)
-    if waiting.poll(1000 * PATIENCE_S):
+    if waiting.poll(1000 * (PATIENCE_S + warm_up_s)):
         return os.read(other, 1) == b"y" and agrees
     for pipe in pipes:  # from now on, neither version waits, not even in another process
         os.write(pipe, b"x" * 4096)
@@ -55,9 +56,9 @@ def wait_for_other(agrees: bool = False) -> bool:
     return False
 
 
-def begin_together() -> None:
+def begin_together(warm_up_s: float = 0) -> None:
     global timed_since
-    wait_for_other()
+    wait_for_other(warm_up_s=warm_up_s)
     timed_since = time_of_day()
 
 

@@ -7,7 +7,9 @@ import gc
 import inspect
 import json
 import os
+import re
 import statistics
+import sys
 import time
 from typing import Any, Callable, Dict, Generator, Iterator, List, Tuple
 
@@ -16,22 +18,27 @@ from _pytest.runner import runtestprotocol
 from swarmperf_allocations import JOB, Counter
 from swarmperf_beside import timed_part, wait_for_other
 from swarmperf_functions import recorder
+from swarmperf_parameters import restore_names, save_names
 from swarmperf_stacks import IS_SAMPLING, sampling_stacks
 from swarmperf_threads import let_threads_rest, watching_threads
-from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, listing_run, plain_run, with_waiting
+from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, listing_run, run_for, warm_up, with_waiting
 
 MIN_ROUND_S = 1e-4  # reading the clock then takes less than 1 % of a round
 WARM_UP_SHARE = 0.15  # as a fraction of the measuring time
+CODSPEED_WARM_UP_SHARE = 0.3
 EXIT_S = 0.3  # about how long pytest takes to set up its first test, report and exit
-MOST_RUNS, MOST_RUNS_S = 20, 1.0  # limits for repeating a test with too few rounds: a count, and CPU time
+MOST_RUNS, MOST_RUNS_S = 20, 1.0  # limits for repeating a test with too few rounds: a count, and seconds
 MOST_SINGLE_CALLS, MOST_SINGLE_CALLS_S = 200, 0.1  # the same for a test with one round
 COLD_CALL_S = 2e-4  # cold caches and a cold interpreter add less than this to a first call
 
 with open(os.environ["SWARMPERF_QUESTION"]) as file:
     question = json.load(file)
 positions = {name: position for position, name in enumerate(question["wanted"])}
+wall_clock = time.perf_counter  # A test may replace time.perf_counter.
 has_own_loop = question["is_plain"] or not positions  # A listing has no positions.
 measured: List[Dict[str, Any]] = []
+fixed_rounds: List[Tuple[List[float], int]] = []  # For each call of pedantic(), this has the tool's own list of rounds, and the calls in one.
+wide_setup_s = 0.0  # This time was spent on fixtures that outlive a test.
 is_repeating = False
 collects_garbage = True  # whether the garbage collector was on when the current test began
 
@@ -53,22 +60,36 @@ def measuring() -> Iterator[None]:
         yield
 
 
-def measure_plain_run(timer: Timer, function: Callable[..., Any], args: Any, kwargs: Any) -> Tuple[float, int, Any]:
-    """Returns the total time, the number of calls, and the result of the last call."""
-    result = None
+class TimedCalls:
+    """Times a batch of calls, and keeps the result of the last one."""
 
-    def time_calls(calls: int) -> float:
-        nonlocal result
+    def __init__(self, timer: Timer, function: Callable[..., Any], args: Any, kwargs: Any) -> None:
+        self.call = timer, function, args, kwargs
+        self.result = None
+
+    def __call__(self, calls: int) -> float:
+        timer, function, args, kwargs = self.call
         others = range(calls - 1)
         start = timer()
-        result = None  # a result that stayed alive would change how the next call's memory is allocated
+        self.result = None  # a result that stayed alive would change how the next call's memory is allocated
         for _ in others:
             function(*args, **kwargs)
-        result = function(*args, **kwargs)
+        self.result = function(*args, **kwargs)
         return timer() - start
 
-    total, calls = plain_run(question["seconds"], time_calls) if positions else listing_run(time_calls)
-    return total, calls, result
+
+def warm_up_test(time_calls: TimedCalls, asked_s: float) -> None:
+    if not warm_up(time_calls, asked_s=asked_s):
+        with open(question["answer"] + ".unsteady", "a") as file:
+            file.write(json.dumps(current_test()) + "\n")
+
+
+def measure_plain_run(time_calls: TimedCalls, asked_warm_up_s: float) -> Tuple[float, int]:
+    """Returns the total time and the number of calls."""
+    if not positions:
+        return listing_run(time_calls)
+    warm_up_test(time_calls, asked_warm_up_s)
+    return run_for(question["seconds"], time_calls)
 
 
 def current_test() -> str:
@@ -112,12 +133,17 @@ def observe_codspeed() -> None:
             if question["is_plain"] and collects_garbage:
                 gc.enable()  # the tool has turned it off
             with measuring():
-                if not has_own_loop or "fn" not in parameters:
-                    return measure(*args, **kwargs)
+                if "fn" not in parameters:
+                    result = measure(*args, **kwargs)
+                    fixed_rounds.append((measured[-1]["stats"]["data"], measured[-1]["stats"]["iterations"]))
+                    return result
                 function, *arguments = args[parameters.index("fn"):]
-                total, calls, result = measure_plain_run(time.perf_counter, function, arguments, kwargs)
+                time_calls = TimedCalls(time.perf_counter, function, arguments, kwargs)
+                if not has_own_loop:
+                    return measure(*args, **kwargs)
+                total, calls = measure_plain_run(time_calls, 0)
             add_measured(calls, [total / calls])
-            return result
+            return time_calls.result
         return observed_measure
 
     BenchmarkStats.from_list = classmethod(from_list)
@@ -136,6 +162,7 @@ def observe_fixture(fixture_class: Any) -> None:
                 elapsed, result = count_allocations(args[1], args[2:], kwargs)
                 fixture._make_stats(1).update(elapsed)
                 return result
+            asked_warm_up_s = fixture._max_time if fixture._warmup else 0
             if question["is_in_pair"] or question["is_plain"]:
                 fixture._timer = with_waiting(fixture._timer)
             if question["is_plain"]:
@@ -143,11 +170,20 @@ def observe_fixture(fixture_class: Any) -> None:
             elif question["is_short"]:
                 fixture._max_time = SHORTEST_JIT_RUN_S if HAS_JIT else question["seconds"]
             with measuring():
-                if not has_own_loop or has_fixed_rounds or fixture.disabled:
+                if fixture.disabled:
                     return measure(*args, **kwargs)
-                total, calls, result = measure_plain_run(fixture._timer, args[1], args[2:], kwargs)
+                if has_fixed_rounds:
+                    result = measure(*args, **kwargs)
+                    fixed_rounds.append((fixture.stats.stats.data, fixture.stats.iterations))
+                    return result
+                time_calls = TimedCalls(fixture._timer, args[1], args[2:], kwargs)
+                if not has_own_loop:
+                    if HAS_JIT:
+                        warm_up_test(time_calls, asked_warm_up_s)
+                    return measure(*args, **kwargs)
+                total, calls = measure_plain_run(time_calls, asked_warm_up_s)
             fixture._make_stats(calls).update(total)
-            return result
+            return time_calls.result
         return observed_measure
 
     fixture_class._raw = observed(fixture_class._raw, False)
@@ -183,6 +219,13 @@ def pytest_sessionstart(session: Any) -> None:
         patch_calibration(BenchmarkFixture)
 
 
+def is_benchmark(item: Any) -> bool:
+    names = set(getattr(item, "fixturenames", ()))
+    if item.config.getoption("codspeed", False):
+        names.update(mark.name for mark in item.iter_markers())
+    return bool(names & {"benchmark", "codspeed_benchmark"})
+
+
 def shares_parameters(item: Any) -> bool:
     """Whether a fixture that outlives the test has parameters. pytest then orders the tests to minimise that fixture's setups."""
     definitions = getattr(getattr(item, "_fixtureinfo", None), "name2fixturedefs", {})
@@ -193,6 +236,11 @@ def shares_parameters(item: Any) -> bool:
 def pytest_collection_modifyitems(items: List[Any]) -> Iterator[None]:
     """Keeps only the requested tests, since `-k test_1` also selects test_10. In a pair, they run in the requested order,
     but tests of the same module or class stay together, because they share fixtures."""
+    names_file = os.environ.get("SWARMPERF_TEST_NAMES")
+    if names_file and positions:
+        restore_names(items, names_file, question["wanted"])
+    elif names_file:
+        save_names([item for item in items if is_benchmark(item)], names_file)
     yield
     if positions:
         items[:] = [item for item in items if item.nodeid in positions]
@@ -237,7 +285,7 @@ def record_skip(report: Any) -> None:
 def pytest_runtest_makereport(item: Any) -> Generator[None, Any, None]:
     """Skipped benchmarks aren't in the tool's results, but the gate has to say that it didn't measure them."""
     report = (yield).get_result()
-    if report.skipped and not positions and "benchmark" in getattr(item, "fixturenames", ()):
+    if report.skipped and not positions and is_benchmark(item):
         record_skip(report)
 
 
@@ -259,20 +307,52 @@ def pytest_runtest_call(item: Any) -> Iterator[None]:
         yield
 
 
-def repeat_test(item: Any, nextitem: Any, results: List[Any], most_runs: int, until_s: float) -> List[float]:
-    """Runs the test of the last result again, with new fixtures, and as often as the other version does. Returns the new rounds."""
+@pytest.hookimpl(hookwrapper=True)
+def pytest_fixture_setup(fixturedef: Any) -> Iterator[None]:
+    global wide_setup_s
+    started_s = wall_clock()
+    yield
+    if fixturedef.scope != "function":
+        wide_setup_s += wall_clock() - started_s
+
+
+@contextlib.contextmanager
+def keeping_wide_fixtures(item: Any, nextitem: Any) -> Iterator[None]:
+    """After the last test of a class, module or session, pytest tears down their fixtures. This delays that until the test has been repeated."""
+    state = item.session._setupstate
+    tear_down = state.teardown_exact
+    delayed: List[Any] = []
+
+    def tear_down_test(*arguments: Any) -> None:
+        if fixed_rounds:
+            delayed[:] = [*arguments[:-1], nextitem]  # Before version 6.3, pytest also passes the test itself.
+            arguments = *arguments[:-1], item.parent
+        tear_down(*arguments)
+
+    state.teardown_exact = tear_down_test
+    try:
+        yield
+    finally:
+        del state.teardown_exact
+        if delayed:
+            tear_down(*delayed)
+
+
+def repeat_test(item: Any, nextitem: Any, most_runs: int, until_s: float) -> List[float]:
+    """Runs a test again, with new fixtures of its own, and as often as the other version does. Returns the new rounds."""
     global is_repeating
-    first, known = results[-1], len(results)
+    results = measured if item.config.getoption("codspeed", False) else item.config._benchmarksession.benchmarks
+    (first, iterations), known = fixed_rounds[0], len(results)
     rounds: List[float] = []
-    has_passed, is_repeating = not first.has_error, True
+    has_passed = is_repeating = True
     for _ in range(most_runs - 1):
-        is_short = (sum(first.stats.data) + sum(rounds)) * first.iterations < first.options["max_time"] / 2
-        if not wait_for_other(has_passed and is_short and time.process_time() < until_s):
+        is_short = (sum(first) + sum(rounds)) * iterations < question["seconds"] / 2
+        if not wait_for_other(has_passed and is_short and wall_clock() < until_s):
             break
         has_passed = all(report.passed for report in runtestprotocol(item, log=False, nextitem=nextitem))
         if has_passed:
-            rounds.extend(each for again in results[known:] for each in again.stats.data)
-        del results[known:]
+            rounds.extend(each for again, _ in fixed_rounds[1:] for each in again)
+        del results[known:], fixed_rounds[1:]
     is_repeating = False
     return rounds
 
@@ -281,24 +361,26 @@ def repeat_test(item: Any, nextitem: Any, results: List[Any], most_runs: int, un
 def pytest_runtest_protocol(item: Any, nextitem: Any) -> Iterator[None]:
     """benchmark.pedantic() has a fixed number of rounds, which may be over in a microsecond. A test may rely on that number, so the
     whole test runs again."""
-    results = getattr(getattr(item.config, "_benchmarksession", None), "benchmarks", [])
-    before, started_s = len(results), time.process_time()
-    yield
-    if JOB or not question["is_in_pair"] or len(results) != before + 1:
+    if JOB or not question["is_in_pair"]:
+        yield
         return
-    first = results[-1]
-    rounds = first.stats.data
-    if not rounds or "pedantic" not in str(getattr(getattr(first, "fixture", None), "_mode", "")):
-        return
-    if len(rounds) > 1:
-        rounds.extend(repeat_test(item, nextitem, results, MOST_RUNS, started_s + MOST_RUNS_S))
-        return
-    limit_s = question["seconds"] if IS_SAMPLING else min(question["seconds"], MOST_SINGLE_CALLS_S)
-    # One interrupt can take longer than all calls together, so their mean would be too noisy.
-    typical = statistics.median(repeat_test(item, nextitem, results, MOST_SINGLE_CALLS, started_s + limit_s) or rounds)
-    # If the first call of either version does more than later ones, the test is about that call.
-    if wait_for_other(rounds[0] - typical < max(COLD_CALL_S / first.iterations, typical / 2)):
-        rounds[0] = typical
+    fixed_rounds.clear()
+    started_s = wall_clock() - wide_setup_s
+    with keeping_wide_fixtures(item, nextitem):
+        yield
+        if len(fixed_rounds) != 1:
+            return
+        started_s += wide_setup_s
+        rounds, iterations = fixed_rounds[0]
+        if len(rounds) > 1:
+            rounds.extend(repeat_test(item, nextitem, MOST_RUNS, started_s + MOST_RUNS_S))
+            return
+        limit_s = question["seconds"] if IS_SAMPLING else min(question["seconds"], MOST_SINGLE_CALLS_S)
+        # One interrupt can take longer than all calls together, so their mean would be too noisy.
+        typical = statistics.median(repeat_test(item, nextitem, MOST_SINGLE_CALLS, started_s + limit_s) or rounds)
+        # If the first call of either version does more than later ones, the test is about that call.
+        if wait_for_other(rounds[0] - typical < max(COLD_CALL_S / iterations, typical / 2)):
+            rounds[0] = typical
 
 
 def pytest_sessionfinish(session: Any) -> None:
@@ -331,11 +413,14 @@ def pytest_benchmark_generate_commit_info(config: Any) -> Dict[str, str]:
 # The next two hooks override settings that a project has for its ordinary test runs. Coverage costs time and expects all tests to
 # run, pytest-benchmark measures nothing under pytest-xdist, and there are no saved results to compare against.
 @pytest.hookimpl(hookwrapper=True)
-def pytest_load_initial_conftests(early_config: Any) -> Iterator[None]:
+def pytest_load_initial_conftests(early_config: Any, args: List[str]) -> Iterator[None]:
     os.environ.pop("GIT_DIR", None)
     if users_git_folder is not None:
         os.environ["GIT_DIR"] = users_git_folder
     early_config.known_args_namespace.no_cov = True
+    # The option may come from a configuration file, so swarmperf has added the options of pytest-benchmark, which may not be installed.
+    if getattr(early_config.known_args_namespace, "codspeed", False):
+        args[:] = [word for word in args if not re.match("--benchmark-(enable$|only$|[a-z-]+=)", word)]
     yield
 
 
@@ -345,3 +430,11 @@ def pytest_cmdline_main(config: Any) -> None:
         config.option.numprocesses, config.option.dist, config.option.tx = 0, "no", []
     for kept in "autosave", "compare", "compare_fail", "cprofile", "histogram", "save":
         setattr(config.option, "benchmark_" + kept, None)
+    if config.getoption("codspeed", False):
+        os.environ["CODSPEED_PROFILE_FOLDER"] = os.path.dirname(question["answer"])  # Its results stay out of the project.
+        config.option.codspeed_mode = "walltime"
+        typed = {word.partition("=")[0] for word in sys.argv}
+        if "--codspeed-warmup-time" not in typed:
+            config.option.codspeed_warmup_time = CODSPEED_WARM_UP_SHARE * question["seconds"]
+        if "--codspeed-max-time" not in typed:
+            config.option.codspeed_max_time = max(question["seconds"], 1e-6)

@@ -1,9 +1,10 @@
 """Times plain runs, and chooses their clock, for pytest and asv. It works with Python 3.6 and newer."""
 import functools
 import math
+import statistics
 import sys
 import time
-from typing import Callable, Tuple
+from typing import Callable, List, Tuple
 
 from swarmperf_beside import begin_together
 from swarmperf_functions import recorder
@@ -13,12 +14,15 @@ Timer = Callable[[], float]
 BATCH_S = 0.005
 MAX_DURATION_FACTOR = 2  # limits the run to this multiple of the measuring time, if preparing the calls is slow
 HAS_JIT = sys.implementation.name != "cpython"
-JIT_WARM_UP_S = 0.15  # any cost that comes later is part of the result
+JIT_WARM_UP_S = 0.15  # A warm-up only lasts longer while the time falls. Any cost that comes later is part of the result.
+JIT_WARM_UP_LIMIT_S = 1.5  # A suite may ask for more.
+FALLING_RATIO = 0.9
 SHORTEST_JIT_RUN_S = 0.06
 LISTING_S, SLOW_CALL_S = 0.003, 0.1
 
 
-def run_for(seconds: float, time_calls: Callable[[int], float], fixed_calls: int) -> Tuple[float, int]:
+def run_for(seconds: float, time_calls: Callable[[int], float], fixed_calls: int = 0) -> Tuple[float, int]:
+    """Returns the time and the number of all calls of one unbroken run. `time_calls` times one batch."""
     total, calls, batch = 0.0, 0, fixed_calls or 1
     started = ended = time.perf_counter()
     while calls == 0 or (total < seconds and ended - started < MAX_DURATION_FACTOR * seconds):
@@ -31,21 +35,51 @@ def run_for(seconds: float, time_calls: Callable[[int], float], fixed_calls: int
     return total, calls
 
 
-def plain_run(seconds: float, time_calls: Callable[[int], float], fixed_calls: int = 0) -> Tuple[float, int]:
-    """Returns the time and the number of all calls of one unbroken run. `time_calls` times one batch.
+def is_falling(times: List[float]) -> bool:
+    """Compares the last quarter of the batches with the second quarter. Medians ignore rare costs."""
+    count = len(times)
+    if count < 2:
+        return False
+    return statistics.median(times[3 * count // 4:]) < FALLING_RATIO * statistics.median(times[(count + 1) // 4:(count + 1) // 2])
+
+
+def warm_up_jit(time_calls: Callable[[int], float], fixed_calls: int, limit_s: float) -> bool:
+    """Calls a benchmark until its time no longer falls. Returns False if it was still falling at the limit."""
+    times: List[float] = []
+    total, batch = 0.0, fixed_calls or 1
+    started = ended = time.perf_counter()
+    while True:
+        elapsed = time_calls(batch)
+        began, ended = ended, time.perf_counter()
+        times.append(elapsed / batch)
+        total += elapsed
+        spent = max(total, ended - started)
+        if spent + (spent if len(times) == 1 else 0) >= limit_s:
+            return len(times) < 3 or not is_falling(times)  # A slower first call is normal.
+        if spent >= JIT_WARM_UP_S and len(times) > 1 and not is_falling(times):
+            return True
+        batch = fixed_calls or min(max(math.ceil(batch * BATCH_S / max(elapsed, ended - began, 1e-9)), 1), 10 * batch)
+
+
+def warm_up(time_calls: Callable[[int], float], fixed_calls: int = 0, asked_s: float = 0) -> bool:
+    """Prepares a timed run, and returns whether the time has settled. `asked_s` is the suite's own warm-up.
 
     As in the tools themselves, the first call doesn't count: it may import, compile or fill a cache.
     """
-    run_for(JIT_WARM_UP_S if HAS_JIT else 0, time_calls, fixed_calls)
+    limit_s, has_settled = max(JIT_WARM_UP_LIMIT_S, asked_s) if HAS_JIT else 0, True
+    if HAS_JIT:
+        has_settled = warm_up_jit(time_calls, fixed_calls, limit_s)
+    else:
+        time_calls(fixed_calls or 1)
     recorder.end_warm_up()
-    begin_together()  # The first call may take much longer in one version.
-    return run_for(seconds, time_calls, fixed_calls)
+    begin_together(limit_s)  # The warm-up may take much longer in one version.
+    return has_settled
 
 
 def listing_run(time_calls: Callable[[int], float]) -> Tuple[float, int]:
     """Runs a benchmark just long enough to show how long it takes, and whether it uses threads."""
     first = time_calls(1)
-    return (first, 1) if first > SLOW_CALL_S else run_for(LISTING_S, time_calls, 0)
+    return (first, 1) if first > SLOW_CALL_S else run_for(LISTING_S, time_calls)
 
 
 @functools.lru_cache(maxsize=None)

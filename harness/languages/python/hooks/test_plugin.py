@@ -99,6 +99,51 @@ def test_a_single_call_is_repeated_unless_the_first_one_does_more(tmp_path, firs
     assert measured(tmp_path, SINGLE_CALL.format(first=first), is_in_pair=True, seconds=1e9) == (1, pytest.approx(reported, rel=0.01))
 
 
+WIDE_FIXTURE = """
+import swarmperf_pytest
+swarmperf_pytest.MOST_SINGLE_CALLS, swarmperf_pytest.MOST_SINGLE_CALLS_S = 3, 1e9
+
+
+def logged(name):
+    with open("log", "a") as file:
+        print(name, file=file, flush=True)
+        yield
+        print("end of", name, file=file)
+
+
+@pytest.fixture(scope="{scope}")
+def wide():
+    yield from logged("wide")
+
+
+@pytest.fixture
+def own():
+    yield from logged("own")
+
+
+def test_work(benchmark, wide, own):
+    benchmark.pedantic(clock.work)
+"""
+
+
+@pytest.mark.parametrize("scope", ["module", "session"])
+def test_a_repeated_test_keeps_the_fixtures_that_outlive_it(tmp_path, scope):
+    run_pytest(tmp_path, WIDE_FIXTURE.format(scope=scope), is_in_pair=True, seconds=1e9)
+    assert (tmp_path / "log").read_text().splitlines() == ["wide", *["own", "end of own"] * 3, "end of wide"]
+
+
+def test_a_name_keeps_its_parameters_from_a_set_with_another_hash_seed(tmp_path, monkeypatch):
+    test = "@pytest.mark.parametrize('case', list({(letter,) for letter in 'abcdefgh'}))\ndef test_work(benchmark, case):\n    benchmark(clock.work)\n"
+    monkeypatch.setenv("SWARMPERF_TEST_NAMES", str(tmp_path / "names"))
+
+    def parameters(seed, wanted):
+        monkeypatch.setenv("PYTHONHASHSEED", seed)
+        return {each["fullname"]: each["params"] for each in run_pytest(tmp_path, test, wanted=wanted, seconds=0.001, is_plain=True)}
+
+    listed = parameters("1", [])
+    assert len(listed) == 8 and parameters("2", list(listed)) == listed
+
+
 def test_a_listing_calls_a_slow_benchmark_only_once(tmp_path):
     test = "def work():\n    clock.now += 1\n\ndef test_work(benchmark):\n    benchmark(work)\n    assert clock.now < 2\n"
     assert measured(tmp_path, test, wanted=[], seconds=0) == (1, pytest.approx(1))
