@@ -6,6 +6,8 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <map>
+#include <set>
 #include <sstream>
 
 #include "harness/formats/adapters/hook_request.h"
@@ -49,6 +51,7 @@ void observe_node(const AdapterRequest& request, Command& command) {
 }
 
 void add_node_samples(const std::string& name, const nlohmann::json& result, std::vector<Sample>& samples) {
+  if (result.contains("skipped")) throw SkippedBenchmark(result["skipped"].get<std::string>());
   if (result.contains("error")) throw std::runtime_error(name + ": " + result["error"].get<std::string>());
   const auto add = [&](const std::string& metric, const char* unit, std::vector<double> values) {
     samples.push_back(foreign_sample(foreign_series(name, metric, foreign_unit(unit), "node"), std::move(values),
@@ -59,18 +62,42 @@ void add_node_samples(const std::string& name, const nlohmann::json& result, std
   if (!result.at("steady").get<bool>()) add(unsteady_times, "1", {1});
 }
 
-std::vector<Sample> node_samples(const AdapterRequest& request, const Outcome&) {
-  std::vector<Sample> samples;
+std::vector<NodeResult> node_results(const AdapterRequest& request) {
+  std::vector<NodeResult> results;
+  std::map<std::string, std::set<std::string>> projects;
   std::istringstream lines(whole_file(request.answer).value_or(""));
   for (std::string line; std::getline(lines, line);) {
-    json result = parse_json(line);
-    const std::string name = result.at("name");
-    if (!is_requested(request, name)) continue;
-    if (request.benchmarks.empty() && result.contains("error"))
-      result = {{"values", {1.0}}, {"operations", 1}, {"steady", true}};  // the time is only an estimate
-    add_node_samples(name, result, samples);
+    const json result = parse_json(line);
+    results.push_back({result.at("name"), result});
+    projects[results.back().name].insert(result.value("project", ""));
+  }
+  // Several projects of Vitest may run the same benchmark. tinybench.mjs understands these names.
+  for (auto& [name, result] : results) {
+    if (projects[name].size() > 1) name += " [" + result.value("project", "") + "]";
+  }
+  return results;
+}
+
+std::vector<Sample> samples_of(const AdapterRequest& request, const std::vector<NodeResult>& results) {
+  const json estimate = {{"values", {1.0}}, {"operations", 1}, {"steady", true}};
+  std::vector<Sample> samples;
+  for (const auto& [name, result] : results) {
+    const bool is_only_listed = request.benchmarks.empty() && !result.contains("values");
+    if (is_requested(request, name)) add_node_samples(name, is_only_listed ? estimate : result, samples);
   }
   return samples;
+}
+
+std::vector<Sample> node_samples(const AdapterRequest& request, const Outcome&) {
+  return samples_of(request, node_results(request));
+}
+
+std::vector<ListedSkip> skips_of(const std::vector<NodeResult>& results) {
+  std::vector<ListedSkip> skips;
+  for (const auto& [name, result] : results) {
+    if (result.contains("skipped")) skips.push_back({name, result["skipped"]});
+  }
+  return skips;
 }
 
 std::string installed_version(const std::string& package, const std::string& folder) {

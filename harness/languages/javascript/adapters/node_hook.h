@@ -17,9 +17,18 @@ void observe_node(const AdapterRequest& request, Command& command);
 // error as a std::runtime_error. If the times never became steady, it also adds the metric unsteady_times.
 void add_node_samples(const std::string& name, const nlohmann::json& result, std::vector<Sample>& samples);
 
-// Parses the result file, for tools whose benchmark names the hooks know. A failed benchmark only causes an error if it
-// was requested.
+struct NodeResult {
+  std::string name;
+  nlohmann::json result;  // It has `values`, an `error`, or the reason why the benchmark is `skipped`.
+};
+
+// Parses the result file, for tools whose benchmark names the hooks know.
+std::vector<NodeResult> node_results(const AdapterRequest& request);
+
+// A failed benchmark only causes an error if it was requested.
+std::vector<Sample> samples_of(const AdapterRequest& request, const std::vector<NodeResult>& results);
 std::vector<Sample> node_samples(const AdapterRequest& request, const Outcome&);
+std::vector<ListedSkip> skips_of(const std::vector<NodeResult>& results);
 
 // Returns the version of an npm package as resolved from this folder, such as "5.1.2", or "" if it isn't installed.
 std::string installed_version(const std::string& package, const std::string& folder);

@@ -14,7 +14,8 @@ Adapter adapter_for(SuiteKind kind, const char* oldest, const char* newest, cons
           .read = node_samples,
           .part_of = [](const std::string&) { return std::string(); },
           .version = version_with_node_options,
-          .tested = tested_with_node(package, package, oldest, newest)};
+          .tested = tested_with_node(package, package, oldest, newest),
+          .skipped = [](const AdapterRequest& request, const Outcome&) { return skips_of(node_results(request)); }};
 }
 
 const AdapterRegistration benchmarkjs(adapter_for(SuiteKind::benchmarkjs, "2", "2", "benchmark"));

@@ -2,6 +2,8 @@
 // version 5 on, a benchmark is part of a test, whose name precedes the benchmark's, and the hooks write the results.
 #include <algorithm>
 #include <cstdlib>
+#include <map>
+#include <regex>
 #include <sstream>
 
 #include "harness/formats/adapters/hook_request.h"
@@ -9,6 +11,7 @@
 #include "harness/languages/javascript/adapters/node_hook.h"
 #include "harness/languages/javascript/adapters/node_options.h"
 #include "harness/process/last_words.h"
+#include "harness/process/refusal.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
 
@@ -34,27 +37,33 @@ std::string pattern_of(const std::string& name) {
 
 std::string file_of(const std::string& name) { return name.substr(0, name.find(name_separator)); }
 
-// The project's script may save results, which mustn't be replaced by ours, and Vitest refuses an option that's
-// repeated.
-void remove_own_options(std::vector<std::string>& arguments) {
-  for (const std::string option : {"--outputJson", "--outputFile", "--compare"}) {
-    for (auto word = arguments.begin(); word != arguments.end();) {
-      const bool has_separate_value = *word == option && word + 1 != arguments.end();
-      word = word->starts_with(option) ? arguments.erase(word, word + (has_separate_value ? 2 : 1)) : word + 1;
-    }
+// Removes an option in all its spellings, such as --outputFile=a, --output-file a, and --outputFile.json a.
+void remove_option(std::vector<std::string>& arguments, const std::string& pattern, bool has_value) {
+  const std::regex option("(" + pattern + R"()(\.[\w.-]+)?(=.*)?)", std::regex::icase);
+  for (auto word = arguments.begin(); word != arguments.end();) {
+    const bool has_separate_value = has_value && word->find('=') == std::string::npos && word + 1 != arguments.end();
+    word = std::regex_match(*word, option) ? arguments.erase(word, word + (has_separate_value ? 2 : 1)) : word + 1;
   }
-  std::erase(arguments, "--run");
+}
+
+// The project's script may save results, which mustn't be replaced by ours, and Vitest refuses an option that's
+// repeated. The listing has applied the script's own pattern.
+void remove_own_options(const AdapterRequest& request, std::vector<std::string>& arguments) {
+  remove_option(arguments, "--output-?json|--output-?file|--compare", true);
+  remove_option(arguments, "--run|--watch", false);
+  if (!request.benchmarks.empty()) remove_option(arguments, "-t|--test-?name-?pattern", true);
 }
 
 void prepare_command(const AdapterRequest& request, Command& command) {
   observe_node(request, command);
   auto& arguments = command.arguments;
-  remove_own_options(arguments);
+  remove_own_options(request, arguments);
   const StartedProgram started = started_program(command);
   // npm only passes on the arguments after "--".
   if (started.program.filename() == "npm" && std::find(arguments.begin(), arguments.end(), "--") == arguments.end())
     arguments.push_back("--");
   const bool is_version_5 = is_vitest_5_or_later(started.folder);
+  if (is_version_5) remove_option(arguments, "--(no-)?file-?parallelism", false);
   arguments.insert(arguments.end(),
                    {"--run", is_version_5 ? "--no-file-parallelism" : "--outputJson=" + request.answer});
   // Vitest orders files by how long they took the last time, so the versions of a pair wouldn't be in step.
@@ -66,31 +75,44 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   for (const Benchmark& b : request.benchmarks) {
     const std::string test_name =
         is_version_5 ? b.suite_name.substr(0, b.suite_name.rfind(name_separator)) : b.suite_name;
+    static const std::regex number(R"( #\d+$)");
     names += (names.empty() ? "" : "|") + pattern_of(test_name);
+    if (std::regex_search(test_name, number)) names += "|" + pattern_of(std::regex_replace(test_name, number, ""));
     const std::string file = file_of(b.suite_name);
     if (std::find(arguments.begin(), arguments.end(), file) == arguments.end()) arguments.push_back(file);
   }
   if (!names.empty()) arguments.insert(arguments.end(), {"--testNamePattern", "^ ?(" + names + ")$"});
 }
 
-std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
+// Before version 5, the hook's results are part of Vitest's own. A name that occurs again, in the same file or in
+// another project, gets a number.
+std::vector<NodeResult> vitest_results(const AdapterRequest& request) {
   const std::string text = whole_file(request.answer).value_or("");
-  if (text.empty()) throw std::runtime_error("it wrote no results");
-  if (text.starts_with(R"({"name")")) return node_samples(request, outcome);
-  std::vector<Sample> samples;
+  if (text.empty())
+    throw std::runtime_error(
+        "it wrote no results; swarmperf can't measure in a browser, or with a provider of your own");
+  if (text.starts_with(R"({"name")")) return node_results(request);
+  std::multimap<std::string, NodeResult> by_file;  // A file's id depends only on its path and its project.
   const json document = parse_json(text);
   for (const json& file : document.at("files")) {
     for (const json& group : file.at("groups")) {
       for (const json& benchmark : group.at("benchmarks")) {
-        if (!benchmark.contains("swarmperf")) continue;  // it wasn't requested
-        const std::string name = group.at("fullName").get<std::string>() + std::string(name_separator) +
-                                 benchmark.at("name").get<std::string>();
-        if (!is_requested(request, name)) continue;
-        add_node_samples(name, benchmark["swarmperf"], samples);
+        const json refusal = {{"skipped", std::string(refusal_marker) + "it runs outside Node, as in browser mode"}};
+        if (!benchmark.contains("swarmperf") && !benchmark.contains("mean")) continue;  // It didn't run.
+        const std::string id = benchmark.value("id", ""), name = group.at("fullName").get<std::string>() +
+                                                                 std::string(name_separator) +
+                                                                 benchmark.at("name").get<std::string>();
+        by_file.emplace(id.substr(0, id.find('_')), NodeResult{name, benchmark.value("swarmperf", refusal)});
       }
     }
   }
-  return samples;
+  std::vector<NodeResult> results;
+  std::map<std::string, int> counts;
+  for (const auto& [id, one] : by_file) {
+    const int count = ++counts[one.name];
+    results.push_back({count == 1 ? one.name : one.name + " #" + std::to_string(count), one.result});
+  }
+  return results;
 }
 
 // Vitest's last line only counts the errors.
@@ -106,11 +128,13 @@ ADAPTER({.kind = SuiteKind::vitest,
          .lane = "node",
          .takes_several = true,
          .ask = prepare_command,
-         .read = parse_results,
+         .read = [](const AdapterRequest& request,
+                    const Outcome&) { return samples_of(request, vitest_results(request)); },
          .part_of = file_of,
          .version = version_with_node_options,
          .reason = first_error,
-         .tested = tested_with_node("Vitest", "vitest", "1.6", "5")});
+         .tested = tested_with_node("Vitest", "vitest", "1.6", "5"),
+         .skipped = [](const AdapterRequest& request, const Outcome&) { return skips_of(vitest_results(request)); }});
 
 }  // namespace
 }  // namespace harness::vitest_suite

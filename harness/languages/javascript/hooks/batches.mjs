@@ -9,10 +9,10 @@ import {PlainRun} from "./plain_run.mjs";
 import {startProfile} from "./profile.mjs";
 import {isPlain, isQuick, isShort, seconds} from "./question.mjs";
 import {startSummary} from "./shared_core.mjs";
+import {warmUpLimit} from "./warm_up.mjs";
 
 const maxBatches = 20;  // the number of batches in the result
 const listingSeconds = 0.003;  // long enough to show whether a benchmark uses threads
-const timeLimit = 1.5;  // seconds, after which an unsteady result is accepted
 const tolerance = 0.03;  // between the medians of both halves: twice the noise of a busy machine
 // The total duration of the batches in the result, in seconds. Below 0.1 s, only some batches would include a garbage
 // collection.
@@ -29,25 +29,36 @@ export function isSteady(values) {
 export const now = () => performance.now() / 1000;
 
 class SteadyBatches {
-  #recent = [];  // the seconds and the number of operations of each batch
+  #recent = [];  // the seconds, the number of operations and the cost of each batch
   #operations = 1;
   #total = 0;
   #isReady = false;
-  #isOtherBusy = startBeside(now);
+  #batchStarted = 0;
+  #limit;
+  #isOtherBusy;
+
+  constructor(limit) {
+    this.#limit = limit;
+    this.#isOtherBusy = startBeside(now, limit - warmUpLimit());
+  }
 
   // Returns the number of operations of the next batch, or 0 at the end.
   next() {
     this.#isReady ||= this.#total > 0 && this.#isEnough();
-    return this.#isReady && !this.#isOtherBusy() ? 0 : this.#operations;
+    if (this.#isReady && !this.#isOtherBusy()) return 0;
+    this.#batchStarted = now();
+    return this.#operations;
   }
 
   add(elapsed) {
     elapsed = Math.max(elapsed, 1e-9);  // a first call may end within one tick of the clock
-    this.#total += elapsed;
-    this.#recent.push([elapsed, this.#operations]);
+    // A slow preparation, or a short duration that the benchmark reports itself, mustn't make the run much longer.
+    const cost = Math.max(elapsed, (now() - this.#batchStarted) / 2);
+    this.#total += cost;
+    this.#recent.push([elapsed, this.#operations, cost]);
     if (this.#recent.length > maxBatches) this.#recent.shift();
     // The first calls are slower than later ones, so the batch size grows gradually.
-    const wanted = Math.round(window / maxBatches / Math.max(elapsed / this.#operations, 1e-10));
+    const wanted = Math.round(window / maxBatches / Math.max(cost / this.#operations, 1e-10));
     this.#operations = Math.min(Math.max(wanted, 1), 10 * this.#operations);
   }
 
@@ -63,8 +74,8 @@ class SteadyBatches {
   #isEnough() {
     if (isQuick) return this.#total >= Math.max(trialSeconds, listingSeconds);
     if (isShort) return this.#total >= 3 * window;
-    if (this.#total >= Math.max(timeLimit, 10 * window)) return true;
-    const spanned = this.#recent.reduce((sum, [elapsed]) => sum + elapsed, 0);
+    if (this.#total >= Math.max(this.#limit, 10 * window)) return true;
+    const spanned = this.#recent.reduce((sum, [, , cost]) => sum + cost, 0);
     // An operation that takes as long as several batches has loops of its own, which are compiled in its first call.
     const isFull = this.#recent.length === maxBatches || (this.#operations === 1 && this.#recent.length >= 4);
     const isWarm = this.#total >= 3 * window;
@@ -73,9 +84,9 @@ class SteadyBatches {
 }
 
 // Measures one benchmark. next() returns the number of operations of the next batch, or 0 at the end, and add() takes
-// the seconds of that batch.
-export function startBatches() {
-  const timed = isPlain ? new PlainRun(seconds, now) : new SteadyBatches();
+// the seconds of that batch. `askedWarmUp` is the suite's own warm-up, in seconds.
+export function startBatches(askedWarmUp = 0) {
+  const limit = warmUpLimit(askedWarmUp), timed = isPlain ? new PlainRun(seconds, now, limit) : new SteadyBatches(limit);
   const batches = isCounting ? new CountedBatches(timed) : timed;
   const stopFunctions = [startFunctions(), startProfile(), startSummary(now)].reverse();
   return {
@@ -90,14 +101,14 @@ export function startBatches() {
 
 // The next two functions measure one benchmark. `timeBatch` runs the given number of operations and returns the elapsed
 // seconds; for measured(), it may return a promise.
-export function measuredAtOnce(timeBatch) {
-  const batches = startBatches();
+export function measuredAtOnce(timeBatch, askedWarmUp = 0) {
+  const batches = startBatches(askedWarmUp);
   for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(timeBatch(operations));
   return batches.result();
 }
 
-export async function measured(timeBatch) {
-  const batches = startBatches();
+export async function measured(timeBatch, askedWarmUp = 0) {
+  const batches = startBatches(askedWarmUp);
   for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(await timeBatch(operations));
   return batches.result();
 }

@@ -1,6 +1,6 @@
 // The hook for benchmark.js 2. The tool compiles a function's text together with its setup, so its own loop has to be used.
 import {measuredAtOnce, now, startBatches} from "./batches.mjs";
-import {failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
+import {failure, inAskedOrder, nameOf, skip, tell, wants} from "./question.mjs";
 
 const briefSettings = {minTime: 1e-9, maxTime: 0, minSamples: 1, initCount: 1};
 const names = new WeakMap();
@@ -14,11 +14,22 @@ function withSettings(settings, bench) {
 // Returns a copy without event listeners.
 const silentCopy = (bench, settings) => Object.assign(withSettings(settings, bench.clone()), {events: {}});
 
-// The tool's compiled loop takes its clock as an argument.
-const loopOf = (copy) => (operations) => {
-  copy.count = operations;
-  return copy.compiled.call(copy, globalThis, {ns: process.hrtime}).elapsed;
-};
+// The tool's compiled loop takes its clock as an argument. That clock counts microseconds if the tool prefers the package microtime.
+function loopOf(copy) {
+  const ns = String(copy.compiled).includes("[1]/1e9") ? process.hrtime : () => 1e6 * now();
+  return (operations) => {
+    copy.count = operations;
+    return copy.compiled.call(copy, globalThis, {ns}).elapsed;
+  };
+}
+
+// Calls a function at the next event of this type, after the listeners that are there already.
+function once(emitter, type, listener) {
+  emitter.on(type, function first(event) {
+    emitter.off(type, first);
+    listener(event);
+  });
+}
 
 export function observeBenchmarkJs(Benchmark) {
   const {run} = Benchmark.prototype, runSuite = Benchmark.Suite.prototype.run;
@@ -30,42 +41,55 @@ export function observeBenchmarkJs(Benchmark) {
     const fallback = all.some((bench) => wants(names.get(bench))) ? undefined : all[0];
     const chosen = all.filter((bench) => wants(names.get(bench)) || bench === fallback);
     this.splice(0, this.length, ...inAskedOrder(chosen, (bench) => names.get(bench)));
+    // The suite's own listeners may read any of its benchmarks, or run it again.
+    if (!args[0]?.queued) {
+      once(this, "complete", () => this.splice(0, this.length, ...all));
+      this.events.complete.unshift(this.events.complete.pop());
+    }
     return runSuite.apply(this, args);
   };
 
   // A deferred call ends with resolve(), which starts the next one until the count is reached. Raising the count there keeps
   // the tool's loop going for as many batches as are needed.
-  function measureDeferred(bench, name, options) {
-    const copy = silentCopy(bench, briefSettings), {resolve} = Benchmark.Deferred.prototype;
-    let batches, result, start = 0;
+  function measureDeferred(bench, name) {
+    const {resolve} = Benchmark.Deferred.prototype;
+    let batches, start = 0;
+    const end = (result) => {
+      if (Benchmark.Deferred.prototype.resolve === resolve) return;
+      Benchmark.Deferred.prototype.resolve = resolve;
+      tell(name, result);
+    };
     Benchmark.Deferred.prototype.resolve = function () {
       const running = this.benchmark;
-      if (!result && running._original === copy && this.cycles + 1 === running.count) {
-        batches?.add(now() - start);
-        batches ??= startBatches();
+      if (running._original !== bench || this.cycles + 1 < running.count) return resolve.call(this);
+      batches?.add(now() - start);
+      batches ??= startBatches();
+      // A function that resolves at once would otherwise fill the stack.
+      setImmediate(() => {
         const operations = batches.next();
-        if (operations === 0) result = batches.result();
+        if (operations === 0) end(batches.result());
         running.count += operations;
         start = now();
-      }
-      return resolve.call(this);
+        resolve.call(this);
+      });
     };
-    copy.on("complete", () => {
-      Benchmark.Deferred.prototype.resolve = resolve;
-      tell(name, copy.error || !result ? failure(copy.error ?? "it was aborted") : result);
-      run.call(withSettings(briefSettings, bench), {...options, async: true});
-    });
-    run.call(copy, {async: true});
-    return bench;
+    once(bench, "abort", () => end(failure(bench.error ?? "it was aborted")));
+  }
+
+  function measure(bench, name) {
+    const copy = run.call(silentCopy(bench, briefSettings), {async: false});
+    tell(name, copy.error ? failure(copy.error) : measuredAtOnce(loopOf(copy)));
   }
 
   Benchmark.prototype.run = function (options) {
     if (this._original) return run.call(this, options);  // the tool's own copy
     const name = names.get(this) ?? nameOf(this.name ?? `#${this.id}`);
-    if (!wants(name)) return run.call(withSettings(briefSettings, this), options);
-    if (this.defer) return measureDeferred(this, name, options);
-    const copy = run.call(silentCopy(this, briefSettings), {async: false});
-    tell(name, copy.error ? failure(copy.error) : measuredAtOnce(loopOf(copy)));
+    // The suite's listeners for this event may prepare the benchmark, or cancel it.
+    once(this, "start", (event) => {
+      if (!wants(name)) return;
+      if (event.cancelled) tell(name, skip("a listener cancels it"));
+      else (this.defer ? measureDeferred : measure)(this, name);
+    });
     return run.call(withSettings(briefSettings, this), options);
   };
 }

@@ -15,8 +15,9 @@ function benchmarkIndex() {
   return found;
 }
 
-// Returns a function that checks whether the other version is still measuring the same benchmark.
-export function startBeside(now) {
+// Returns a function that checks whether the other version is still measuring the same benchmark. Its warm-up may be
+// longer by `warmUpSeconds`.
+export function startBeside(now, warmUpSeconds = 0) {
   if (!otherFolder) return () => false;
   const readyMarker = `ready-${benchmarkIndex()}`;
   let waitStart = 0;
@@ -26,15 +27,15 @@ export function startBeside(now) {
       waitStart = now();
     }
     if (existsSync(aloneMarker) || existsSync(join(otherFolder, readyMarker))) return false;
-    if (now() - waitStart < maxWaitSeconds) return true;
+    if (now() - waitStart < maxWaitSeconds + warmUpSeconds) return true;
     writeFileSync(aloneMarker, "");  // later benchmarks don't wait
     return false;
   };
 }
 
 // A plain run has a fixed length, so both versions begin it together instead.
-export function waitForOther(now) {
-  const isOtherBusy = startBeside(now), neverSet = new Int32Array(new SharedArrayBuffer(4));
+export function waitForOther(now, warmUpSeconds) {
+  const isOtherBusy = startBeside(now, warmUpSeconds), neverSet = new Int32Array(new SharedArrayBuffer(4));
   while (isOtherBusy()) Atomics.wait(neverSet, 0, 0, 0.25);
 }
 

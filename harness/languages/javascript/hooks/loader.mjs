@@ -3,10 +3,11 @@
 
 // A package may also be a folder of the project that node_modules links to, so only the end of its path is known.
 const originalSuffix = "?observed-by-swarmperf";
+export const tinybenchFile = /\/tinybench\/dist\/index\.m?js$/;
 const tools = [
-  {file: /\/tinybench\/dist\/index\.m?js$/, observer: "tinybench.mjs", name: "observeTinybench", replaced: ""},
+  {file: tinybenchFile, observer: "tinybench.mjs", name: "observeTinybench", replaced: ""},
   {file: /\/mitata\/src\/main\.mjs$/, observer: "mitata.mjs", name: "observeMitata",
-    replaced: "export const {bench, group, run} ="},
+    replaced: "export const {bench, group, measure, run} ="},
 ];
 
 export function load(url, context, next) {

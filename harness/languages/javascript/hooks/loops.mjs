@@ -39,12 +39,18 @@ export function loopWithBreaks(fn, self, {isAsync, waits, before, after}) {
       const start = now();
       last = ${isAsync ? "await" : ""} fn.call(self);
       const took = now() - start;
-      elapsed += last?.overriddenDuration >= 0 ? last.overriddenDuration / 1000 : took;
+      elapsed += Number.isFinite(last?.overriddenDuration) && last.overriddenDuration >= 0 ? last.overriddenDuration / 1000 : took;
       ${after ? `${wait} after.call(self, "run");` : ""}
     }
     return [elapsed, last];`);
   return (operations) => elapsedOf(loop(fn, self, now, operations, before, after));
 }
+
+// Runs a loop several times at once. Its result is their mean, so an operation's time is still that of one call.
+export const concurrently = (loop, count) => async (operations) => {
+  const times = await Promise.all(Array.from({length: count}, () => loop(operations)));
+  return times.reduce((sum, time) => sum + time, 0) / count;
+};
 
 // Generates the arguments of many calls before it times them.
 export function loopWithArguments(fn, makers, isAsync) {

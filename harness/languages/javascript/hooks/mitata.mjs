@@ -1,4 +1,5 @@
-// The hook for mitata 1 and later. It replaces run(), and returns those parts of the result that suites usually read.
+// The hook for mitata 1 and later. It replaces run(), measure() and the method run() of a single benchmark,
+// and returns those parts of the result that suites usually read.
 import {measured, now, startBatches} from "./batches.mjs";
 import {isPromise, loopAround, loopWithArguments} from "./loops.mjs";
 import {failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
@@ -48,9 +49,23 @@ async function measureIterations(fn, get) {
   return batches.result();
 }
 
-// Measures what a generator yields: a function, or an object that also has functions to generate its arguments. A function
-// named `manual` returns its own duration in nanoseconds.
-async function measureYielded(yielded) {
+// With `concurrency`, one operation is several calls, each with arguments of its own. They overlap if they're asynchronous.
+function severalCalls(fn, makers, count, isAsync) {
+  const makeSets = async () => {
+    const sets = Array.from({length: count}, () => []);
+    for (const set of sets) for (const make of makers) set.push(await make());
+    return sets;
+  };
+  const callAll = (sets) => {
+    const returned = sets.map((set) => fn(...set));
+    return isAsync ? Promise.all(returned) : returned;
+  };
+  return loopWithArguments(callAll, [makeSets], isAsync);
+}
+
+// Measures a function, or an object that also has functions to generate its arguments. A function named `manual` returns its own
+// duration in nanoseconds.
+async function measureCalls(yielded, concurrency = 1) {
   const fn = typeof yielded === "function" ? yielded : yielded?.bench ?? yielded?.manual;
   if (typeof fn !== "function") throw new TypeError("the generator yields no function");
   const makers = typeof yielded === "function" ? [] : Array.from({length: fn.length}, (_, i) => yielded[i]);
@@ -69,21 +84,17 @@ async function measureYielded(yielded) {
       return elapsed;
     });
   }
+  if (concurrency > 1) return measured(severalCalls(fn, makers, concurrency, isAsync));
   return measured(makers.length > 0 ? loopWithArguments(fn, makers, isAsync) : loopAround(fn, undefined, isAsync));
 }
 
-async function measureCase(fn, chosen) {
-  const get = (name) => chosen[name];
-  if (isGenerator(fn)) {
-    const generator = fn({get});
-    const result = await measureYielded((await generator.next()).value);
-    await generator.next();
-    return result;
-  }
-  if (fn.length > 0) return measureIterations(fn, get);
-  const first = fn();
-  await first;
-  return measured(loopAround(fn, undefined, isPromise(first)));
+async function measureCase({fn, args, concurrency}) {
+  const get = (name) => args[name];
+  if (!isGenerator(fn)) return fn.length > 0 ? measureIterations(fn, get) : measureCalls(fn, concurrency);
+  const generator = fn({get}), {value} = await generator.next();
+  const result = await measureCalls(value, concurrency ?? value?.concurrency ?? args.concurrency);
+  await generator.next();
+  return result;
 }
 
 // Returns the statistics in nanoseconds, in mitata's format.
@@ -94,8 +105,34 @@ function statisticsOf({values}) {
     avg: samples.reduce((sum, value) => sum + value, 0) / samples.length, ticks: samples.length};
 }
 
+// Measures the cases that are wanted. The others get a time of 1 ns, because a suite may read their results before it goes on.
+async function runCases(cases) {
+  for (const one of inAskedOrder(cases, ({name}) => name)) {
+    one.run.stats = statisticsOf({values: [1e-9]});
+    if (!wants(one.name)) continue;
+    try {
+      const result = await measureCase(one);
+      tell(one.name, result);
+      one.run.stats = statisticsOf(result);
+    } catch (error) {
+      tell(one.name, failure(error));
+      Object.assign(one.run, {stats: undefined, error});
+    }
+  }
+}
+
+// Returns the cases of a benchmark, and its entry in the tool's results.
+function expand(trial, group) {
+  const cases = [...combinations(trial._args)].map((args) => {
+    const label = labelOf(trial._name, args);
+    return {name: nameOf(group, label), fn: trial.f, args, run: {name: label, args}};
+  });
+  return {cases, entry: {alias: trial._name, group: trial._group, args: trial._args, baseline: false, kind: "static", runs: cases.map(({run}) => run)}};
+}
+
 export function observeMitata(tool) {
-  let trials = [], groupName = "";
+  const trials = [];
+  let groupName = "";
 
   const bench = (...given) => {
     const trial = tool.bench(...given);
@@ -113,29 +150,24 @@ export function observeMitata(tool) {
   };
 
   const run = async (options = {}) => {
-    const benchmarks = [], cases = [], declared = trials;
-    trials = [];
-    for (const {trial, group: of} of declared) {
-      if (options.filter && !options.filter.test(trial._name)) continue;
-      const runs = [];
-      for (const args of combinations(trial._args)) {
-        const label = labelOf(trial._name, args), name = nameOf(of, label);
-        if (wants(name)) cases.push({name, label, args, fn: trial.f, runs});
-      }
-      benchmarks.push({alias: trial._name, group: trial._group, args: trial._args, baseline: false, kind: "static", runs});
-    }
-    for (const {name, label, args, fn, runs} of inAskedOrder(cases, (one) => one.name)) {
-      try {
-        const result = await measureCase(fn, args);
-        tell(name, result);
-        runs.push({name: label, args, stats: statisticsOf(result)});
-      } catch (error) {
-        tell(name, failure(error));
-        runs.push({name: label, args, error});
-      }
-    }
-    return {layout: [], context: {}, benchmarks};
+    const chosen = trials.splice(0).filter(({trial}) => !options.filter || options.filter.test(trial._name));
+    const expanded = chosen.map((one) => expand(one.trial, one.group));
+    await runCases(expanded.flatMap(({cases}) => cases));
+    return {layout: [], context: {}, benchmarks: expanded.map(({entry}) => entry)};
   };
 
-  return {bench, group, run};
+  tool.B.prototype.run = async function () {
+    const {cases, entry} = expand(this, "");
+    await runCases(cases);
+    return entry;
+  };
+
+  const measure = async (fn, options = {}) => {
+    const one = {name: nameOf("measure", fn.name), fn, args: options.args ?? {}, concurrency: options.concurrency, run: {}};
+    await runCases([one]);
+    if (!one.run.stats) throw one.run.error;
+    return one.run.stats;
+  };
+
+  return {bench, group, measure, run};
 }

@@ -2,14 +2,16 @@
 // that come rarely, such as a flush or a garbage collection.
 import {beginTimedPart, endTimedPart, waitForOther} from "./beside.mjs";
 import {endWarmUp} from "./functions.mjs";
+import {WarmUp, warmUpLimit} from "./warm_up.mjs";
 
 const batchSeconds = 0.005;
-const warmUpSeconds = 0.1;  // as in Vitest; any cost that comes later is part of the result
 const maxDurationFactor = 2;  // limits the run to this multiple of the measuring time, if preparing the calls is slow
 
 export class PlainRun {
   #seconds;
   #now;
+  #warmUpLimit;
+  #warmUp;
   #isWarm = false;
   #operations = 1;
   #calls = 0;
@@ -17,7 +19,9 @@ export class PlainRun {
   #started;
   #batchStarted = 0;
 
-  constructor(seconds, now) {
+  constructor(seconds, now, limit = warmUpLimit()) {
+    this.#warmUpLimit = limit;
+    this.#warmUp = new WarmUp(limit);
     this.#seconds = seconds;
     this.#now = now;
     this.#started = now();
@@ -34,9 +38,9 @@ export class PlainRun {
     const ended = this.#now();
     this.#total += elapsed;
     this.#calls += this.#operations;
-    if (!this.#isWarm && Math.max(this.#total, ended - this.#started) >= warmUpSeconds) {
+    if (!this.#isWarm && this.#warmUp.add(elapsed / this.#operations, Math.max(this.#total, ended - this.#started))) {
       endWarmUp();
-      waitForOther(this.#now);
+      waitForOther(this.#now, this.#warmUpLimit);
       beginTimedPart();
       this.#isWarm = true;
       this.#total = this.#calls = 0;
@@ -50,6 +54,6 @@ export class PlainRun {
 
   result() {
     endTimedPart();
-    return {values: [Math.max(this.#total, 1e-9) / this.#calls], operations: this.#calls, steady: true};
+    return {values: [Math.max(this.#total, 1e-9) / this.#calls], operations: this.#calls, steady: this.#warmUp.hasSettled};
   }
 }

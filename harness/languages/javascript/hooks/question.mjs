@@ -3,6 +3,7 @@
 import {appendFileSync, existsSync, readFileSync} from "node:fs";
 import {reportTimedPart} from "./beside.mjs";
 import {tellFunctions} from "./functions.mjs";
+import {isInVitest, projectOfVitest} from "./vitest.mjs";
 
 const question = JSON.parse(readFileSync(process.env.SWARMPERF_QUESTION, "utf8"));
 const {wanted, seconds, answer, is_plain: isPlain, is_short: isShort, is_in_pair: isInPair} = question;
@@ -20,6 +21,7 @@ export function nameOf(...parts) {
 }
 
 export const wants = (name) => wanted.length === 0 || remaining.has(name);
+export const wantsExactly = (name) => remaining.has(name);
 
 // Sorts benchmarks into the order that both versions of a pair were given. Outside a pair, the suite's own order is kept.
 export function inAskedOrder(benchmarks, nameOfOne) {
@@ -33,9 +35,9 @@ export function tell(name, result) {
   hasWrittenResult = true;
   tellFunctions(name);
   reportTimedPart(name);
-  appendFileSync(answer, JSON.stringify({name, ...result}) + "\n");
+  appendFileSync(answer, JSON.stringify({name, project: projectOfVitest(), ...result}) + "\n");
   remaining.delete(name);
-  if (wanted.length > 0 && remaining.size === 0 && !globalThis.__vitest_worker__) process.exit(0);
+  if (wanted.length > 0 && remaining.size === 0 && !isInVitest()) process.exit(0);
 }
 
 // A suite may exit with an error if its own checks reject the results, which is likely after a single run. That isn't a
@@ -52,4 +54,5 @@ process.on("worker", (worker) => worker.once("exit", () => {
   if (wanted.length > 0 && answers >= wanted.length) process.exit(0);
 }));
 
+export const skip = (reason) => ({skipped: reason});
 export const failure = (error) => ({error: String(error?.message ?? error).split("\n")[0]});

@@ -46,17 +46,14 @@ for (const [suite, names] of Object.entries(suites)) {
   const tool = suite === "vitest.mjs" ? "tinybench" : suite.replace(/js\.cjs|\.mjs/, "");
   const options = {skip: skipReason(tool)};
 
-  test(`${suite}: lists its benchmarks`, options, () => {
-    assert.deepEqual(runSuite(suite, [], 0).map(({name}) => name).sort(), [...names].sort());
-  });
-
   test(`${suite}: a plain pair has one value per benchmark, in the requested order`, options, () => {
     const wanted = names.filter((name) => !/broken|next/.test(name)).reverse();
     const records = runSuite(suite, wanted, 0.01, {}, {is_plain: true, is_in_pair: true});
     assert.deepEqual(records.map(({name, values}) => [name, values?.length]), wanted.map((name) => [name, 1]));
   });
 
-  for (const name of names) {
+  // e2e/test_forms_javascript.py measures the other forms, and Vitest 5 once a week.
+  for (const name of names.filter((each) => /broken|told|next|vitest/.test(each))) {
     test(`${suite}: measures ${name} alone`, options, () => {
       const records = runSuite(suite, [name], 0.01);
       assert.equal(records.length, 1);

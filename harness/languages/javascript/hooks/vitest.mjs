@@ -1,9 +1,12 @@
 // Supports Vitest 5 and later, whose benchmarks are parts of its tests. Earlier versions need no help, because they write the
 // benchmarks' names into their own results.
 import {relative, sep} from "node:path";
-import {nameOf} from "./question.mjs";
 
-const worker = () => globalThis.__vitest_worker__;
+let scope = globalThis;
+const worker = () => scope.__vitest_worker__;
+
+// In some pools, the tests have a global object of their own.
+export const useContext = (context) => void (scope = context);
 
 // Whether this is a worker that runs tests. Such a process can't exit by itself.
 export const isInVitest = () => worker() !== undefined;
@@ -11,15 +14,18 @@ export const isInVitest = () => worker() !== undefined;
 // Returns the name that Vitest shows: "src/parse.bench.ts > group > test > name".
 export function nameInVitest(name) {
   const {config, filepath, current} = worker();
-  return nameOf([relative(config.root, filepath).split(sep).join("/"), current.fullTestName, name].join(" > "));
+  return [relative(config.root, filepath).split(sep).join("/"), current.fullTestName, name].join(" > ");
 }
+
+// Several projects of one configuration may run the same file.
+export const projectOfVitest = () => worker()?.config.name;
 
 // A test may assert that one benchmark is faster than another. That's meaningless here, because the tool runs each only once.
 export function acceptAnySpeed() {
   const accept = function () {
     return {pass: !this.isNot, message: () => ""};
   };
-  globalThis[Symbol.for("expect-global")].extend({toBeFasterThan: accept, toBeSlowerThan: accept});
+  scope[Symbol.for("expect-global")].extend({toBeFasterThan: accept, toBeSlowerThan: accept});
 }
 
 const withoutSaving = new WeakSet();
