@@ -1,6 +1,7 @@
 """Tests verdicts and `doctor` on unusual machines: with one core, and with musl and BusyBox, as on Alpine."""
 import os
 import shutil
+import subprocess
 
 import pytest
 from conftest import TOOL, Result
@@ -59,6 +60,36 @@ def test_one_core_is_enough_for_a_verdict(theirs, tmp_path, compiler):
     result = on_one_core(theirs, "gate", "--base", "HEAD", "--json")
     assert result.code == 1 and list(result.verdicts().values()) == ["slower"], result.err
     assert "N060" not in {finding["code"] for finding in result.json["findings"]}, "the versions share the core"
+
+
+# This starts a command with a ptrace that lacks PTRACE_GET_SYSCALL_INFO, as in gVisor and before Linux 5.3.
+OLD_PTRACE = r"""#include <errno.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int main(int count, char** words) {
+  struct sock_filter rules[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_ptrace, 0, 3),
+                                BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 16), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0x420e, 0, 1),
+                                BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EIO), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+  struct sock_fprog program = {6, rules};
+  return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) || execvp(words[1], words + 1);
+}
+"""
+
+
+def test_files_are_traced_with_the_ptrace_of_gvisor(theirs, tmp_path):
+    subprocess.run(["cc", "-x", "c", "-", "-o", tmp_path / "old_ptrace"], input=OLD_PTRACE, text=True, check=True)
+    theirs.tool = programs_in(tmp_path / "bin", swarmperf=f'exec {tmp_path}/old_ptrace {theirs.tool} "$@"') / "swarmperf"
+    theirs.shares_machine = True
+    theirs.write(number="METRIC size=1", unread="1",
+                 bench_dot_toml='schema = 1\n[[suite]]\nname = "size"\nkind = "metric"\ncommand = "cat number"\nbetter = "less"\nexact = true\n')
+    theirs.commit("a size")
+    theirs.write(number="METRIC size=2", unread="2")
+    result = theirs.call("gate", "--base", "HEAD", "--json")
+    assert result.code == 1 and "W115" not in result.steady_findings(), result.out + result.err
+    assert {file["path"]: file["coverage"] for file in result.json["changed_files"]} == {"number": "measured", "unread": "unused"}
 
 
 def test_doctor_detects_a_single_core_and_alpine(theirs, tmp_path):

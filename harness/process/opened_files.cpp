@@ -17,6 +17,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <sys/user.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -112,6 +113,7 @@ constexpr BlindingCall blinding_calls[] = {
     {SYS_setns, other_file_system},
 };
 
+constexpr std::uint32_t foreign_architecture = 1;   // The filter passes this number to the tracer.
 constexpr std::uint32_t x32_call_bit = 0x40000000;  // x32 programs report x86-64, but have their own call numbers.
 
 // pytest asks for the status of every file next to the tests, to see whether it's a folder. Our plugin probes these two
@@ -133,7 +135,7 @@ bool install_seccomp_filter() {
   std::vector<sock_filter> rules = {
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
       BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, native_audit_arch, 1, 0),
-      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE | foreign_architecture),
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
       BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, x32_call_bit, 0, 1),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
@@ -210,13 +212,36 @@ bool gains_privileges(const std::string& program) {
   return (info.st_mode & (S_ISUID | S_ISGID)) != 0 || getxattr(program.c_str(), "security.capability", nullptr, 0) > 0;
 }
 
+// Linux before 5.3 and gVisor can't describe the call at which a process has stopped, so this reads its registers.
+bool read_system_call(pid_t process, __ptrace_syscall_info& info) {
+  if (ptrace(PTRACE_GET_SYSCALL_INFO, process, sizeof info, &info) > 0) return true;
+  user_regs_struct registers = {};
+  iovec set = {&registers, sizeof registers};
+  unsigned long filter_data = 0;
+  if (ptrace(PTRACE_GETREGSET, process, long(NT_PRSTATUS), &set) != 0 ||
+      ptrace(PTRACE_GETEVENTMSG, process, 0, &filter_data) != 0)
+    return false;
+  info.arch = filter_data == foreign_architecture ? 0 : native_audit_arch;
+#ifdef __aarch64__
+  info.seccomp.nr = registers.regs[8];
+  std::copy_n(registers.regs, std::size(info.seccomp.args), info.seccomp.args);
+  info.instruction_pointer = registers.pc;
+#else
+  info.seccomp.nr = registers.orig_rax;
+  std::ranges::copy(std::array{registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9},
+                    info.seccomp.args);
+  info.instruction_pointer = registers.rip;
+#endif
+  return true;
+}
+
 class FileTracer {
  public:
   FileTracer(const std::vector<std::string>& folders, int record_fd) : folders_(folders), record_fd_(record_fd) {}
 
   void record_system_call(pid_t process) {
     __ptrace_syscall_info info{};
-    if (ptrace(PTRACE_GET_SYSCALL_INFO, process, sizeof info, &info) <= 0) return;
+    if (!read_system_call(process, info)) return;
     if (info.arch != native_audit_arch || (info.seccomp.nr & x32_call_bit) != 0)
       return send(blind_mark, "it makes system calls of another architecture, which a trial can't follow");
     const long number = long(info.seccomp.nr);
