@@ -124,6 +124,20 @@ def test_a_job_that_is_killed_in_a_checkout_does_not_block_the_next(theirs, tmp_
     assert result.code == 1, result.out + result.err
 
 
+def test_a_filter_finds_its_key_in_the_users_git_folder(theirs, tmp_path):
+    """The filter works like git-crypt's, and git runs it to see whether the version has changes."""
+    (theirs.folder / ".git/key").write_text("top secret")
+    crypt = 'test -f "$(git rev-parse --git-dir)/key" && test %f = "the secret" && tr a-z n-za-m # my password'
+    for name, value in ("clean", crypt), ("smudge", crypt), ("required", "true"):
+        theirs.git("config", f"filter.crypt.{name}", value)
+    for number in "100", "300":
+        commit(theirs, "cat number", "touch the*; git describe --always --dirty && git diff --exit-code", number=number,
+               _dot_gitattributes="*secret filter=crypt\n", **{"the secret": "hello"})
+    result = gate(theirs)
+    assert result.code == 1, result.out + result.err
+    assert subprocess.run(["grep", "-rlE", "top secret|my password", tmp_path / "cache"], check=False).returncode == 1, "CI uploads the cache"
+
+
 def test_the_build_of_a_killed_job_ends_with_it(theirs, tmp_path):
     for number in "100", "300":
         commit(theirs, "cat number", f"sh -c 'echo $$ > {tmp_path}/pid; exec sleep 300'; true", number=number)

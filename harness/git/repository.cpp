@@ -63,6 +63,26 @@ std::string config_text(const fs::path& users_config, const std::string& commit)
       commit.size() == sha256_digits ? "1\n[extensions]\n\tobjectformat = sha256\n[core]" : "0");
 }
 
+// A filter may keep its key in the git folder, as git-crypt does. The key mustn't be copied into the cache, so these
+// settings run each filter in the user's git folder. They look its command up there, because it may be secret, too.
+std::string filters_text(const Clone& clone) {
+  std::istringstream keys(git(R"(config --name-only --get-regexp '^filter\..+\.(clean|smudge)$')", clone.folder,
+                              {{"GIT_DIR", clone.folder}})
+                              .output);
+  std::string text;
+  for (std::string key; std::getline(keys, key);) {
+    const std::size_t first_dot = key.find('.'), last_dot = key.rfind('.');
+    std::string lookup;  // Git replaces %f with the file's name, and %% with %.
+    for (const char c : fmt::format(R"(export GIT_DIR={}; eval "$(git config {})", harness::quoted(clone.folder),
+                                    harness::quoted(key)))
+      lookup += c == '%' ? "%%" : std::string{c};
+    text +=
+        fmt::format("[filter {}]\n\t{} = {}\n", config_value(key.substr(first_dot + 1, last_dot - first_dot - 1)),
+                    key.substr(last_dot + 1), config_value("file=%f; " + lookup + R"sh( | sed 's/%%f/"$file"/g')")sh"));
+  }
+  return text;
+}
+
 void write_file(const fs::path& file, const std::string& text) {
   if (!(std::ofstream(file) << text << std::flush))
     throw fs::filesystem_error("can't write", file, std::error_code(errno, std::generic_category()));
@@ -82,7 +102,7 @@ void write_git_folder(const fs::path& folder, const std::string& commit, const C
   for (const char* part : {"hooks", "info", "objects/info", "refs/heads", "refs/tags"})
     fs::create_directories(folder / part);
   write_file(folder / "HEAD", commit + "\n");
-  write_file(folder / "config", config_text(users / "config", commit));
+  write_file(folder / "config", config_text(users / "config", commit) + filters_text(clone));
   write_file(folder / "objects/info/alternates", clone.objects + "\n" + own_objects + "\n");
   write_file(folder / "packed-refs", tags_of(clone));
   for (const char* name : {"info/attributes", "info/exclude", "shallow"}) {
