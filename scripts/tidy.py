@@ -84,7 +84,7 @@ DOORS = {
     r"toml\+\+/|toml\.h": r"harness/config/toml_reader\.h|packaging/static/tomlplusplus\.cpp",
     r"zlib\.h": r"harness/support/inflate\.cpp|docs/examples/train_digits\.cpp",
     r"pugi": r"harness/formats/xml\.cpp",
-    r"elfutils/": r"harness/profile/(call_stacks|source_frames)\.cpp",
+    r"elfutils/": r"harness/(profile/(call_stacks|source_frames)|binary/debug_build)\.cpp",
     r"utf8proc\.h": r"harness/text/(unicode_normalization|utf8)\.cpp",
     r"lz4\.h": r"workloads/runtime/state/compression\.cpp",
     r"httplib\.h": r"workloads/runtime/monitor/alerts/webhook\.(test\.)?cpp",

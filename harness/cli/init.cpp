@@ -31,6 +31,7 @@
 #include "harness/support/error.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/file_writer.h"
+#include "harness/text/printable_text.h"
 #include "harness/text/progress.h"
 
 namespace cli::init_verb {
@@ -347,6 +348,7 @@ void check_result(const Recipe& recipe, const Options& options) {
     fmt::print("the benchmarks use {}, which git ignores; both versions get a copy, so a CI job has to provide it\n",
                fmt::join(result.data, ", "));
   }
+  for (const Finding& warning : result.warnings) fmt::print("{}", finding_line(warning));
   if (result.problem.empty()) return;
   throw Error(Exit::build,
               fmt::format("the benchmarks work in your folder, but not in a clean checkout, so every gate would fail: "

@@ -14,6 +14,7 @@
 #include "harness/git/git.h"
 #include "harness/support/script_files.h"
 #include "harness/versions/commit_version.h"
+#include "harness/versions/debug_builds.h"
 #include "harness/versions/file_footprints.h"
 
 namespace cli {
@@ -88,6 +89,7 @@ class CleanCheckout {
         if (result.problem.empty()) result.problem = problem;
       }
       result.needs_separate_folders |= uses_build_folder(arm);
+      if (const auto warning = find_debug_build(version_, arm)) result.warnings.push_back(*warning);
       // Listing doesn't start a program that's measured as a whole.
       if (missing.empty() && !is_whole_program(suite.kind)) continue;
       add_wanted_data(arm, missing, result.data);
@@ -151,6 +153,7 @@ CleanCheckoutResult check_in_clean_checkout(const std::function<void(const Clean
     for (int round = 0; round < max_rounds; ++round) {
       const CleanCheckoutResult found = CleanCheckout(repository, listener).check();
       result.problem = found.problem;
+      result.warnings = found.warnings;
       result.needs_separate_folders = found.needs_separate_folders;
       result.data.insert(result.data.end(), found.data.begin(), found.data.end());
       if (!found.data.empty() || found.needs_separate_folders) write_config(result);

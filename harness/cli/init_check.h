@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/model/listener.h"
+#include "harness/model/model.h"
 
 namespace cli {
 
@@ -14,6 +15,7 @@ struct CleanCheckoutResult {
   std::string problem = {};             // why the gate would fail, or ""
   std::vector<std::string> data = {};   // Benchmarks use these ignored files and folders.
   bool needs_separate_folders = false;  // Benchmarks use the folder in which they were built.
+  std::vector<harness::Finding> warnings = {};
 };
 
 // Checks the bench.toml in the current folder. If benchmarks look for ignored data or use their build folder, it calls

@@ -32,6 +32,7 @@
 #include "harness/process/started_program.h"
 #include "harness/profile/cause_search.h"
 #include "harness/runs/session_details.h"
+#include "harness/versions/debug_builds.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/likely_renames.h"
 #include "harness/versions/listed_versions.h"
@@ -315,6 +316,7 @@ class Measurement {
                                 evidence_, policy_, max_cores_},
                                tools_));
     check_repairs(evidence_, selected_, sides_);
+    note_debug_builds();
     const bool has_slowdown = std::ranges::any_of(verdicts, [](auto& v) { return v.verdict == VerdictKind::slower; });
     if (ungated_ && !has_slowdown) notes_.add(result_.coverage_notes.emplace_back(*ungated_));
     if (!is_whole_) return;
@@ -324,6 +326,17 @@ class Measurement {
         notes_.add(result_.coverage_notes.emplace_back(note));
     }
     result_.changed_files = account_for_changes(sides_.base, sides_.head, selected_, tasks_);
+  }
+
+  // An old version that's built for debugging would hide any slowdown, so it's checked, too.
+  void note_debug_builds() {
+    std::set<std::string> suites;
+    for (const Task& task : selected_) {
+      if (!suites.insert(task.head_arm->suite.name).second) continue;
+      std::optional<Finding> finding = find_debug_build(sides_.head, *task.head_arm);
+      if (!finding) finding = find_debug_build(sides_.base, *task.base_arm, "in the old version, ");
+      if (finding) notes_.add(*finding);
+    }
   }
 
   std::vector<Verdict> decide_each() const {
