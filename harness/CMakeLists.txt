@@ -63,11 +63,14 @@ embed(harness harness/store/schema.h harness "const char* const texts[] = {${tex
 set_source_files_properties(runs/stored_run.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 cmake_language(DEFER CALL unity harness)
 
-# So are the files that are added to Go's package "testing".
+# So are the files that are added to Go's package "testing", and to JMH.
 set(go_files own_time_linux own_partner_linux own_elsewhere own_rounds own_order own_heap own_allocations own_thread_check)
 list(TRANSFORM go_files REPLACE ".+" "languages/go/overlay/\\0.go")
 file_literals(texts "{@name@, @text@}," ${go_files})
 embed(harness harness/languages/go/overlay/sources.h harness "decltype(go_clock_sources) go_clock_sources = {{${texts}}};")
+
+file_literals(texts "{@name@, @text@}," languages/java/hooks/Hook.java languages/java/hooks/Request.java languages/java/hooks/WarmUp.java)
+embed(harness harness/languages/java/hooks/sources.h harness "decltype(java_hook_sources) java_hook_sources = {{${texts}}};")
 
 # And the modules that are loaded into suites of JavaScript and Python, as node_hook_sources and python_hook_sources.
 foreach(language node python)

@@ -345,6 +345,8 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
                                                               .is_plain = request_.is_plain,
                                                               .has_long_run = request_.has_long_run});
     command_.output = Command::Keep::whole;
+    command_.added["SWARMPERF_LIMIT_S"] =
+        fmt::format("{:.0f}", std::min(suite.limit_s, 1e9));  // Hooks end a warm-up in time.
     adapter_of(suite.kind).ask(*question_, command_);
     return;
   }

@@ -90,7 +90,7 @@ TEST_P(Adapters, MeasureOneBenchmark) {
     EXPECT_EQ(time.series.benchmark, name);
     EXPECT_EQ(time.series.metric, "time");
     EXPECT_EQ(time.series.lane, GetParam().lane);
-    EXPECT_EQ(time.series.version, std::string(GetParam().lane) == "node" ? 2 : 1)
+    EXPECT_EQ(time.series.version, spec_.kind == SuiteKind::jmh || listing.lane == "node" ? 2 : 1)
         << "a history goes on with times of one kind";
     EXPECT_TRUE(time.series.primary);
     EXPECT_EQ(time.values.size(), GetParam().values);
@@ -361,17 +361,6 @@ TEST(JmhSuites, AreListedWhileOthersRun) {
   command.arguments = {"java", "-jar", "x.jar"};
   adapter_of(SuiteKind::jmh).ask({}, command);
   EXPECT_THAT(command.added.at("JAVA_TOOL_OPTIONS"), HasSubstr("jmh.ignoreLock=true"));
-}
-
-TEST(JmhSuites, AreListedWithoutRunningUnlessFailOnErrorIsSet) {
-  for (const bool ends_on_error : {false, true}) {
-    Command command;
-    command.arguments = {"java", "-jar", "x.jar"};
-    if (ends_on_error) command.arguments.insert(command.arguments.end(), {"-foe", "true"});
-    adapter_of(SuiteKind::jmh).ask({}, command);
-    EXPECT_EQ(std::ranges::count(command.arguments, "-jvmArgsPrepend"), ends_on_error ? 0 : 1);
-    EXPECT_EQ(*(std::ranges::find(command.arguments, "-f") + 1), ends_on_error ? "0" : "1");
-  }
 }
 
 // Without the thread's name, swarmperf would use the clock of JMH's main thread, which only waits for the measuring

@@ -1,9 +1,8 @@
 // The adapter for JMH: `java -jar target/benchmarks.jar`. Each benchmark is measured as the average time of an
-// operation, whichever modes it declares.
+// operation, whichever modes it declares, unless its only mode is the single shot.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <regex>
 #include <sstream>
@@ -11,6 +10,7 @@
 #include "harness/formats/adapters/tool_results.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
+#include "harness/languages/java/adapters/jmh_hook.h"
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_counter.h"
 #include "harness/process/fair_clock/summary.h"
@@ -23,52 +23,119 @@ namespace {
 constexpr double min_jmh_iteration_s = 0.1;  // the compiler's threads make shorter iterations noisy
 constexpr int measured_iterations = 5;
 
-// Selects the method and parameters of a name like "a.B.c/size=10/kind=x". JMH splits values at commas, so if a value
-// contains one, all values of that parameter are measured, and only one is used.
-void select_jmh_benchmark(const std::string& name, Command& command) {
+// Returns the position of JMH's first option. The words before it are for the JVM.
+std::size_t first_jmh_option(const std::vector<std::string>& words) {
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (words[i - 1] == "-jar" || words[i] == "org.openjdk.jmh.Main") return i + 1;
+  }
+  return 1;
+}
+
+// JMH also accepts "-f1", "-f=1" and "--f 1". This rewrites them as "-f 1", and returns the options' names.
+std::vector<std::string> normalise_options(Command& command) {
+  static const std::regex option(R"(--?(bm|f|foe|i|jvmArgsPrepend|o|p|r|rf|rff|tu|v|w|wf|wi)(?:=(.*)|(\d.*))?)");
+  std::vector<std::string>& words = command.arguments;
+  std::vector<std::string> names;
+  for (std::size_t i = first_jmh_option(words); i < words.size(); ++i) {
+    const std::string word = words[i];
+    std::smatch parts;
+    if (!std::regex_match(word, parts, option)) continue;
+    names.push_back(words[i] = "-" + parts.str(1));
+    if (parts[2].matched || parts[3].matched)
+      words.insert(words.begin() + std::ptrdiff_t(i + 1), parts.str(2) + parts.str(3));
+    ++i;
+  }
+  return names;
+}
+
+// Removes an option wherever it occurs, and returns its last value, or "".
+std::string take_option(Command& command, std::string_view name) {
+  std::vector<std::string>& words = command.arguments;
+  std::string value;
+  for (std::size_t i = first_jmh_option(words); i + 1 < words.size(); ++i) {
+    if (words[i] != name) continue;
+    value = words[i + 1];
+    words.erase(words.begin() + std::ptrdiff_t(i), words.begin() + std::ptrdiff_t(i + 2));
+    --i;
+  }
+  return value;
+}
+
+// Selects the method and parameters of a name like "a.B.c/size=10/kind=x". JMH splits values at commas, so without the
+// hook, all values of such a parameter are measured, and only one is used.
+void select_jmh_benchmark(const std::string& name, bool has_hook, Command& command) {
   static const std::regex begin(R"(/(?=[A-Za-z_$][\w$]*=))");
   std::sregex_token_iterator part(name.begin(), name.end(), begin, -1);
   const std::string method = *part;
+  take_option(command, "-p");
   for (++part; part != std::sregex_token_iterator(); ++part) {
-    if (part->str().find(',') == std::string::npos) command.arguments.insert(command.arguments.end(), {"-p", *part});
+    std::string parameter = *part;
+    const std::size_t value_at = parameter.find('=') + 1;
+    const auto needs_encoding = [](unsigned char c) { return c == ',' || c > '~'; };
+    if (has_hook && std::ranges::any_of(parameter.substr(value_at), needs_encoding))
+      parameter = parameter.substr(0, value_at) + encoded_for_hook(parameter.substr(value_at));
+    if (parameter.find(',') == std::string::npos) command.arguments.insert(command.arguments.end(), {"-p", parameter});
   }
-  command.arguments.push_back("^" + escaped(method) + "$");
+  // The user's command may select more benchmarks, so all others are excluded.
+  command.arguments.insert(command.arguments.end(),
+                           {"-e", "^(?!" + escaped(method) + "$)", "^" + escaped(method) + "$"});
   command.added[fair_clock::thread_variable] = method + "-jmh-worker-1";
 }
 
-// JMH refuses to run twice at once on a machine, unless this system property is set.
-void allow_concurrent_runs(Command& command) {
-  constexpr const char* variable = "JAVA_TOOL_OPTIONS";
-  const char* const inherited = std::getenv(variable);
-  command.added[variable] = (inherited == nullptr ? "" : std::string(inherited) + " ") + "-Djmh.ignoreLock=true";
+// JMH's own list can't distinguish the values "a" and "b" from "a, b", and running each benchmark may take minutes. But
+// JMH prints a benchmark's name before it forks, and continues if the fork fails on an invalid option.
+void prepare_listing(Command& command) {
+  using Option = std::pair<const char*, const char*>;
+  for (const auto& [option, value] : {Option("-jvmArgsPrepend", "-XX:+OnlyListed"),
+                                      {"-foe", "false"},
+                                      {"-f", "1"},
+                                      {"-wf", "0"},
+                                      {"-wi", "0"},
+                                      {"-i", "1"},
+                                      {"-r", "1ms"},
+                                      {"-bm", "avgt"}}) {
+    take_option(command, option);
+    command.arguments.insert(command.arguments.end(), {option, value});
+  }
+  // In a container's locale, the names would have question marks.
+  add_jvm_option(command, "-Dfile.encoding=UTF-8 -Dsun.stdout.encoding=UTF-8 -Dstdout.encoding=UTF-8");
+}
+
+void prepare_measurement(const AdapterRequest& request, const std::vector<std::string>& users_options,
+                         Command& command) {
+  // The mode `sample` has the same mean as `avgt`, and only one of several modes would be judged.
+  static const std::regex kept_modes("thrpt|Throughput|ss|SingleShotTime");
+  std::string mode = take_option(command, "-bm");
+  if (!std::regex_match(mode, kept_modes)) mode = "avgt";
+  const std::string forks = take_option(command, "-f");
+  const bool has_hook = forks != "0" && load_hook(request, users_options, command);
+  // JMH times an iteration by the wall clock, so on a shared core the benchmark only runs for half of the iteration.
+  const double iteration_s = request.is_plain ? request.seconds * (request.shares_core ? 2 : 1)
+                                              : std::max(min_jmh_iteration_s, request.seconds / measured_iterations);
+  add_option(command, "-f", forks.empty() ? "1" : forks, ' ');
+  add_option(command, "-wf", "0", ' ');
+  add_option(command, "-wi", "5", ' ');  // The hook adds more of them.
+  add_option(command, "-w", request.shares_core ? "400ms" : "200ms", ' ');
+  add_option(command, "-i", std::to_string(request.is_plain ? 1 : measured_iterations), ' ');
+  add_option(command, "-r", fmt::format("{:.0f}ms", 1000 * iteration_s), ' ');
+  add_option(command, "-bm", mode, ' ');
+  select_jmh_benchmark(request.benchmarks[0].suite_name, has_hook, command);
 }
 
 void prepare_command(const AdapterRequest& request, Command& command) {
+  const std::vector<std::string> users_options = normalise_options(command);
+  // swarmperf reads both what JMH prints and its results.
+  for (const char* option : {"-o", "-v", "-rf", "-rff"}) take_option(command, option);
   const bool is_listing = request.benchmarks.empty();
-  if (is_listing || request.shares_core) allow_concurrent_runs(command);
+  // Without this, JMH refuses to run twice at once on a machine, as it does in pairs and in trials.
+  add_jvm_option(command, "-Djmh.ignoreLock=true");
   if (is_listing) {
-    // JMH's own list can't distinguish the values "a" and "b" from "a, b", and running each benchmark may take minutes.
-    // But JMH prints a benchmark's name before it forks, and continues if the fork fails on an invalid option.
-    const bool ends_on_error =
-        std::ranges::any_of(command.arguments, [](const auto& a) { return a.starts_with("-foe"); });
-    if (!ends_on_error) add_option(command, "-jvmArgsPrepend", "-XX:+OnlyListed", ' ');
-    for (const auto& [option, value] :
-         {std::pair("-f", ends_on_error ? "0" : "1"), {"-wi", "0"}, {"-i", "1"}, {"-r", "1ms"}})
-      add_option(command, option, value, ' ');
+    prepare_listing(command);
   } else {
-    // JMH times an iteration by the wall clock, so on a shared core the benchmark only runs for half of the iteration.
-    const double iteration_s = request.is_plain ? request.seconds * (request.shares_core ? 2 : 1)
-                                                : std::max(min_jmh_iteration_s, request.seconds / measured_iterations);
-    add_option(command, "-f", "1", ' ');
-    add_option(command, "-wi", "5", ' ');
-    add_option(command, "-w", request.shares_core ? "400ms" : "200ms", ' ');
-    add_option(command, "-i", std::to_string(request.is_plain ? 1 : measured_iterations), ' ');
-    add_option(command, "-r", fmt::format("{:.0f}ms", 1000 * iteration_s), ' ');
+    prepare_measurement(request, users_options, command);
   }
-  add_option(command, "-bm", "avgt", ' ');
   add_option(command, "-tu", "ns", ' ');
   command.arguments.insert(command.arguments.end(), {"-rf", "json", "-rff", request.answer});
-  if (!is_listing) select_jmh_benchmark(request.benchmarks[0].suite_name, command);
 }
 
 // Returns the names of the benchmarks that JMH started, in the importer's format. Parameters are read from lines such
@@ -103,6 +170,20 @@ std::string failure_in(const std::string& output) {
   return "";
 }
 
+// Returns whether the timed part was much quicker than every iteration of the warm-up. This also works without the
+// hook.
+bool has_fallen_after_warm_up(const std::string& output, const Sample& timed) {
+  static const std::regex iteration(R"(# Warmup Iteration +\d+: (\d+).* ns/op)");
+  constexpr double much_quicker = 0.7;
+  std::vector<double> warm_up_s;
+  std::istringstream lines(output);
+  for (std::string line; std::getline(lines, line);) {
+    if (std::smatch found; line.size() < 200 && std::regex_match(line, found, iteration))
+      warm_up_s.push_back(1e-9 * std::stod(found.str(1)));
+  }
+  return !warm_up_s.empty() && timed.values.back() < much_quicker * std::ranges::min(warm_up_s);
+}
+
 // JMH exits with 0 if a benchmark fails, and omits it from the results. During listing, all benchmarks fail.
 std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
   const std::string failure = failure_in(outcome.output);
@@ -116,8 +197,15 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& 
     return std::any_of(samples.begin(), samples.end(), [&](const Sample& s) { return s.series.benchmark == name; });
   };
   if (!request.benchmarks.empty()) {
-    if (!failure.empty() && !has_result(request.benchmarks[0].suite_name)) throw std::runtime_error(failure);
-    return request.is_plain ? with_mean_values(samples) : samples;
+    const std::string& name = request.benchmarks[0].suite_name;
+    if (!failure.empty() && !has_result(name)) throw std::runtime_error(failure);
+    // Single shots may differ on purpose, as when the first one is cold.
+    const bool is_single_shot = !samples.empty() && samples[0].series.metric == "single_shot_time";
+    const bool has_fallen =
+        samples.size() == 1 && !is_single_shot && has_fallen_after_warm_up(outcome.output, samples[0]);
+    if (has_fallen || hook_saw_unsteady_times(request))
+      samples.push_back({foreign_series(name, unsteady_times, foreign_unit("1"), "jvm"), 1, {1}});
+    return request.is_plain || is_single_shot ? with_mean_values(samples) : samples;
   }
   const ForeignUnit unit = foreign_unit("s");
   for (const std::string& name : names_in(outcome.output)) {
@@ -132,9 +220,10 @@ std::string version(const Command& command) {
 
 constexpr double counted_iteration_s = 0.2;
 
-// Optimised code allocates less, so the warm-up is as long as that of timed runs. The warm-up is a single iteration,
-// because the profiler in older JMH versions sleeps for half a second after each iteration.
+// Optimised code allocates less, so there's a warm-up. It's a single iteration, because the profiler in older JMH
+// versions sleeps for half a second after each.
 std::string prepare_counting(const CountingJob& job, Command& command) {
+  unload_hook(command);
   const auto is_given = [&](const char* word) { return std::ranges::count(job.suite.command, word) > 0; };
   if (!is_given("-wi") && !is_given("-w")) {
     replace_option(command, "-wi", "1", ' ');
@@ -189,6 +278,7 @@ ADAPTER({.kind = SuiteKind::jmh,
          .takes_several = false,
          .ask = prepare_command,
          .read = parse_results,
+         .version = 2,
          .tested = {{"Java", "8", "25", version}}});
 // Starting and warming up Java takes far longer than measuring, so shorter pairs would save nothing.
 RUNTIME_HABITS({.kind = SuiteKind::jmh, .first_share = 1});
