@@ -119,6 +119,7 @@ Exit validate_statistics(const ValidateOptions& options) {
                            validate::session_benchmarks, options.size.seed));
   const auto study =
       validate::run_study(options.size, [&](const std::string& next) { progress.say("table  " + next); });
+  progress.clear();
   const auto checks = validate::checks_of(study);
   const std::string text = validate::as_markdown(
       study, checks,
@@ -145,6 +146,7 @@ Exit validate_loops(const ValidateOptions& options) {
   progress.say(fmt::format("simulate  {} nights of {} ideas on each machine; seed {}", options.nights.nights,
                            options.nights.ideas, options.nights.seed));
   const auto rows = validate::night_table(options.nights);
+  progress.clear();
   const auto checks = validate::checks_of(rows);
   const std::string text = validate::nights_text(rows, checks);
   if (!options.markdown.empty()) harness::write_file(options.markdown, text);

@@ -97,8 +97,9 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
   const auto has_time_left = [&] { return seconds_since(tools.launcher, start) <= limit_s; };
   const auto show_progress = [&](std::size_t group) {
     const double elapsed_s = seconds_since(tools.launcher, start);
-    const double left_s =
-        postponed ? forecast.left_s() : std::min(forecast.left_s(), limit_s / trying_share - elapsed_s);
+    // If benchmarks may be postponed, these may not be all of them.
+    const double left_s = postponed ? std::numeric_limits<double>::infinity()
+                                    : std::min(forecast.left_s(), limit_s / trying_share - elapsed_s);
     // Self-checks calibrate almost instantly, so they don't predict how long the benchmarks take.
     if (!are_controls)
       tools.listener.show(elapsed_s / (elapsed_s + left_s + 1e-9), left_s,

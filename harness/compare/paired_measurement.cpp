@@ -6,8 +6,9 @@
 #include <cstdint>
 #include <functional>
 #include <iterator>
-#include <map>
+#include <limits>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -43,10 +44,12 @@
 namespace harness {
 namespace {
 
-// Example: "both versions share a core, 4 pairs at once (7 of them), or run one after the other (2 of them)"
+// Example: "; both versions share a core, 4 pairs at once, or run one after the other"
 std::string pairings_text(std::span<const BenchmarkState> states, Launcher& launcher) {
-  std::map<Pairing, std::size_t> by_pairing;
-  for (const BenchmarkState& state : states) ++by_pairing[state.measured.task.pairing];
+  std::set<Pairing> pairings;
+  for (const BenchmarkState& state : states) {
+    if (!state.is_control) pairings.insert(state.measured.task.pairing);
+  }
   const std::size_t cores = launcher.places().size();
   std::string text;
   for (const auto& [pairing, description] :
@@ -54,9 +57,7 @@ std::string pairings_text(std::span<const BenchmarkState> states, Launcher& laun
                                             : fmt::format("share a core, {} pairs at once", cores)},
         {Pairing::lockstep, "take turns, batch by batch"},
         {Pairing::alternate, "run one after the other"}}) {
-    if (!by_pairing.contains(pairing)) continue;
-    text += (text.empty() ? "; both versions " : ", or ") + description;
-    if (by_pairing.size() > 1) text += fmt::format(" ({} of them)", by_pairing.at(pairing));
+    if (pairings.contains(pairing)) text += (text.empty() ? "; both versions " : ", or ") + description;
   }
   return text;
 }
@@ -78,18 +79,20 @@ std::string plan_text(std::span<const BenchmarkState> states, const std::string&
                       const TimeForPairs& time, std::uint64_t seed) {
   std::size_t with_history = 0, controls = 0;
   double total_s = 0, preparing_s = 0;
+  std::set<std::string> benchmarks;  // One that runs on several platforms counts once, as in the headline.
   for (const BenchmarkState& state : states) {
     const PairedTask& measured = state.measured;
     with_history += state.usual_pairs > 0;
     controls += state.is_control;
+    if (!state.is_control) benchmarks.insert(measured.task.base.name);
     const double pairs = double(first_look_of(measured.task));
     total_s += pairs * measured.pair_s;
     preparing_s += pairs * 2 * measured.task.prepared_s / double(measured.cores);
   }
   return fmt::format(
-      "plan   {} and {}{}; {} to {} if nothing changed{}{}, {}; seed {}",
-      number_of(states.size() - controls, "benchmark"), number_of(controls, "self-check"), pairings,
-      duration_text(estimate_s), duration_text(std::clamp(time.longest_s, estimate_s, noisy_factor * estimate_s)),
+      "plan   {} and {}{}; {} to {} if nothing changed{}{}, {}; seed {}", number_of(benchmarks.size(), "benchmark"),
+      number_of(controls, "self-check"), pairings, duration_text(estimate_s),
+      duration_text(std::clamp(time.longest_s, estimate_s, noisy_factor * estimate_s)),
       with_history > 0 ? " (judging by earlier sessions)" : "",
       preparing_s > 0.5 * total_s ? ", most of it to prepare data (W125)" : "", limit_text(estimate_s, time), seed);
 }
@@ -161,7 +164,7 @@ std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_o
                             ? "a real change, but within the tolerance"
                             : gate::noise_note(judgements[i], batches_of(task, 0), batches_of(task, 1));
     if (const std::string note = gate::load_note(judgements[i], contrast_of(task)); !note.empty())
-      judged[i]->remark += (judged[i]->remark.empty() ? "" : "; ") + note;
+      judged[i]->steps.push_back(note);
   }
   return findings;
 }
@@ -186,13 +189,13 @@ void predict_pairs_from_history(std::span<BenchmarkState> states, const Remember
   }
 }
 
-// Returns text such as ", +49 % so far", once there are a few pairs.
+// Returns text such as ", at +49 %", once there are a few pairs.
 std::string change_so_far(const PairedTask& task) {
   constexpr std::size_t min_pairs = 3;
   const gate::Contrast contrast = contrast_of(task);
   if (contrast.base.size() < min_pairs || !has_ratios(contrast.series.kind)) return "";
   const double base = stats::median(contrast.base), head = stats::median(contrast.head);
-  return base > 0 && head > 0 ? fmt::format(", {:+.1f} % so far", 100 * (head / base - 1)) : "";
+  return base > 0 && head > 0 ? fmt::format(", at {:+.1f} %", 100 * (head / base - 1)) : "";
 }
 
 // Returns a text such as "BM_Parse takes 2.9 times as long" if the benchmark fails a gate; else "".
@@ -247,12 +250,15 @@ void TimeComparison::measure(const SessionRun& run, const TimeForPairs& time, co
     buffer.add(session, pair);
     after_pair(left_s);
     tools.launcher.will_take(left_s);
-    tools.listener.show(done, left_s, task.name() + change_so_far(task));
+    // While benchmarks are still being added, the forecast only knows a part of the work.
+    tools.listener.show(done, has_all_benchmarks_ ? left_s : std::numeric_limits<double>::infinity(),
+                        fmt::format("pair {}  {}{}", ++pairs_so_far_, task.name(), change_so_far(task)));
   };
   const auto will_recheck = [&](std::span<BenchmarkState* const> suspects) {
-    tools.listener.say(fmt::format("confirm  measuring {} again", suspects.size() == 1
-                                                                      ? suspects[0]->name()
-                                                                      : fmt::format("{} benchmarks", suspects.size())));
+    std::set<std::string> names;
+    for (const BenchmarkState* suspect : suspects) names.insert(suspect->measured.task.base.name);
+    tools.listener.say(fmt::format("confirm  measuring {} again",
+                                   names.size() == 1 ? suspects[0]->name() : number_of(names.size(), "benchmark")));
     if (confirmation_session_) return;
     NewSession confirm = context_.wanted;
     confirm.kind = SessionKind::confirm;
@@ -377,6 +383,7 @@ PairedResults TimeComparison::finish(std::vector<Task> tasks, const TimeLimit& l
     tools.listener.say(fmt::format("plan   this takes longer than announced: about {} more", duration_text(left_s)));
     announced_s = spent_s + left_s;
   };
+  has_all_benchmarks_ = true;
   update_plan(0);
   const auto run = [&](const SessionRule& rule, const SessionEvents& events) {
     run_session(states, tools.launcher, context_.random, rule, events);

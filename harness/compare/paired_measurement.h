@@ -58,7 +58,8 @@ class TimeComparison {
   std::set<std::pair<const Arm*, std::string>> calibrated_;
   std::optional<OpenSession> confirmation_session_;
   std::optional<bool> has_self_checks_;
-  bool has_said_failure_ = false;
+  bool has_said_failure_ = false, has_all_benchmarks_ = false;
+  std::size_t pairs_so_far_ = 0;
 };
 
 // Launches whole programs only for their peak memory. The first look has enough pairs for that.

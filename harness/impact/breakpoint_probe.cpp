@@ -41,7 +41,7 @@ ProbeResults run_breakpoint_probes(const std::vector<ProbeCandidate>& candidates
   const auto show_progress = [&](const Task& current) {
     // The remaining time is unknown: it depends mostly on how many benchmarks will be measured afterwards.
     tools.listener.show(double(finished) / double(candidates.size()), std::numeric_limits<double>::infinity(),
-                        "trying " + current.base.name);
+                        fmt::format("{} of {} trials done  {}", finished, candidates.size(), current.base.name));
   };
   for (const auto& entry : by_traps) {
     const std::vector<std::size_t>& members = entry.second;

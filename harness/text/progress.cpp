@@ -5,19 +5,20 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cmath>
+#include <condition_variable>
+#include <csignal>
 #include <cstdio>
+#include <limits>
 
 #include "harness/text/build_display.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/text.h"
+#include "harness/text/utf8.h"
 
 namespace harness {
 namespace {
 
-constexpr auto redraw_interval = std::chrono::milliseconds(100);
-constexpr auto line_interval = std::chrono::seconds(15);
-constexpr int bar_width = 24;
+constexpr double min_redraw_interval_s = 0.1, max_redraw_interval_s = 1;
 
 // Whoever read it may be gone: that is no reason to stop measuring.
 void put(const std::string& text) { std::fputs(text.c_str(), stderr); }
@@ -29,28 +30,12 @@ int terminal_columns() {
 
 }  // namespace
 
-std::string progress_text(double share, double left_s, const std::string& now) {
-  if (!std::isfinite(left_s) && share <= 0) return now;
-  const std::string left = std::isfinite(left_s) ? duration_text(left_s) + " left  " : "";
-  return fmt::format("{:3.0f} %  {}{}", 100 * std::clamp(share, 0.0, 1.0), left, now);
-}
-
-std::optional<double> RisingShare::next(double share) {
-  constexpr double nearly_full = 0.95;
-  share = std::clamp(share, 0.0, 1.0);
-  if (share > last_) shown_ += (1 - shown_) * (share - last_) / (1 - last_);
-  // Small falls are noise of the estimate, and following them would make the bar run ahead.
-  constexpr double least_fall = 0.1;
-  const bool has_fallen = share < last_ - least_fall;
-  has_run_out_ = has_run_out_ || (has_fallen && shown_ >= nearly_full);
-  if (has_fallen || share > last_) last_ = share;
-  return has_run_out_ ? std::nullopt : std::optional(shown_);
-}
-
-Progress::Progress(bool quiet)
-    : quiet_(quiet), terminal_(isatty(STDERR_FILENO) == 1), last_(Clock::now() - redraw_interval) {
-  if (!terminal_) last_ = Clock::now();
-  build_display() = [this](const std::string& line) { show_with_time(line); };
+Progress::Progress(bool quiet, double max_silence_s)
+    : quiet_(quiet),
+      terminal_(isatty(STDERR_FILENO) == 1),
+      max_silence_s_(terminal_ ? max_redraw_interval_s : max_silence_s) {
+  build_display() = [this](const std::string& line) { show(line); };
+  if (!quiet_) drawer_ = std::jthread([this](const std::stop_token& stop) { keep_drawing(stop); });
 }
 
 Progress::~Progress() {
@@ -63,51 +48,56 @@ void Progress::say(const std::string& line) {
 }
 
 void Progress::remark(const std::string& line) {
-  clear();
-  step_began_ = Clock::now();
+  const std::lock_guard lock(mutex_);
+  erase_bar();
   put(visible_lines(line) + "\n");
+  is_paused_ = false;
+  last_output_s_ = elapsed_s();
+  line_.begin_step(last_output_s_);
 }
 
 void Progress::show(double share, double left_s, const std::string& now) {
-  if (!std::isfinite(left_s)) return show_with_time(now);
-  if (!is_due()) return;
-  const std::optional<double> shown = share_.next(share);
-  if (!shown) return draw(duration_text(left_s) + " left  " + now);
-  const int filled = int(std::lround(*shown * bar_width));
-  const std::string bar =
-      fmt::format("[{}{}] ", std::string(std::size_t(filled), '#'), std::string(std::size_t(bar_width - filled), '-'));
-  draw((terminal_ ? bar : "") + progress_text(*shown, left_s, now));
+  const std::lock_guard lock(mutex_);
+  is_paused_ = false;
+  line_.update(elapsed_s(), share, left_s, now);
+  draw_if_older_than(terminal_ ? min_redraw_interval_s : max_silence_s_);
 }
 
-void Progress::show(const std::string& now) { draw(now); }
+void Progress::show(const std::string& now) { show(0, std::numeric_limits<double>::infinity(), now); }
 
-void Progress::show_with_time(const std::string& now) {
-  const std::chrono::duration<double> taken = Clock::now() - step_began_;
-  draw(fmt::format("  {} so far  {}", duration_text(taken.count()), now));
+void Progress::clear() {
+  const std::lock_guard lock(mutex_);
+  erase_bar();
+  is_paused_ = true;
 }
 
-bool Progress::is_due() const {
-  return !quiet_ &&
-         Clock::now() - last_ >= (terminal_ ? Clock::duration(redraw_interval) : Clock::duration(line_interval));
-}
+double Progress::elapsed_s() const { return std::chrono::duration<double>(Clock::now() - start_).count(); }
 
-void Progress::draw(std::string line) {
-  if (!is_due()) return;
-  last_ = Clock::now();
-  line = visible(line);
-  if (!terminal_) {
-    put(line + "\n");
-    return;
+void Progress::keep_drawing(const std::stop_token& stop) {
+  sigset_t signals;
+  sigfillset(&signals);
+  pthread_sigmask(SIG_BLOCK, &signals, nullptr);  // A signal has to interrupt the threads that work.
+  std::condition_variable_any stopped;
+  std::unique_lock lock(mutex_);
+  while (!stop.stop_requested()) {
+    draw_if_older_than(max_silence_s_);
+    const double wait_s = is_paused_ ? max_silence_s_ : last_output_s_ + max_silence_s_ - elapsed_s();
+    stopped.wait_for(lock, stop, std::chrono::duration<double>(wait_s), [] { return false; });
   }
-  const auto columns = std::size_t(terminal_columns());
-  if (width(line) >= columns) line.resize(columns - 1);
-  fmt::print(stderr, "\r{}\033[K", line);
-  std::fflush(stderr);
+}
+
+void Progress::draw_if_older_than(double age_s) {
+  const double at_s = elapsed_s();
+  if (quiet_ || is_paused_ || at_s - last_output_s_ < age_s) return;
+  last_output_s_ = at_s;
+  const std::string line = visible(line_.text(at_s, terminal_));
+  if (!terminal_) return put(line + "\n");
+  put(fmt::format("\r{}\033[K", first_columns(line, std::size_t(terminal_columns() - 1))));
   drawn_ = true;
 }
 
-void Progress::clear() {
-  if (drawn_) fmt::print(stderr, "\r\033[K");
+void Progress::erase_bar() {
+  if (drawn_) put("\r\033[K");
   drawn_ = false;
 }
 

@@ -1,33 +1,22 @@
-// Progress on stderr: a bar with the time left on a terminal, a line now and then elsewhere; with --quiet, only
-// remarks.
+// Shows progress on stderr: a bar on a terminal, and a line now and then elsewhere. With --quiet, it only shows
+// remarks. A thread repeats the line whenever it's due, so a step needn't report anything to show that it's still
+// running.
 #pragma once
 
 #include <chrono>
-#include <optional>
+#include <mutex>
 #include <string>
+#include <thread>
 
 #include "harness/model/listener.h"
+#include "harness/text/progress_line.h"
 
 namespace harness {
 
-// " 63 %  12 s left  parse". Before anything is done, only what is being done now: nobody knows how long that takes.
-std::string progress_text(double share, double left_s, const std::string& now);
-
-// Turns the shares of consecutive steps, whose estimates change, into one share that never falls.
-class RisingShare {
- public:
-  // If `share` is less than the last one, the rest of its step is spread over the rest of the bar. Returns nothing once
-  // more work has turned up after the bar was all but full, since a bar that stands at 99 % would mislead.
-  std::optional<double> next(double share);
-
- private:
-  double last_ = 0, shown_ = 0;
-  bool has_run_out_ = false;
-};
-
 class Progress : public Listener {
  public:
-  explicit Progress(bool quiet);
+  // A log gets a line after `max_silence_s` without one.
+  explicit Progress(bool quiet, double max_silence_s = 14);
   ~Progress() override;
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
@@ -39,19 +28,26 @@ class Progress : public Listener {
   // falls. Steps without an estimate show the time that they've taken instead.
   void show(double share, double left_s, const std::string& now) override;
   void show(const std::string& now);  // where nobody knows how much is left
+  // Removes the bar, and shows nothing until the next call. Call this before printing anything else.
   void clear();
 
  private:
   using Clock = std::chrono::steady_clock;
 
-  bool is_due() const;
-  void draw(std::string line);
-  void show_with_time(const std::string& now);
+  double elapsed_s() const;
+  void keep_drawing(const std::stop_token& stop);
+  // These need the mutex.
+  void draw_if_older_than(double age_s);
+  void erase_bar();
 
-  bool quiet_, terminal_;
-  bool drawn_ = false;
-  Clock::time_point last_, step_began_ = Clock::now();
-  RisingShare share_;
+  const bool quiet_, terminal_;
+  const double max_silence_s_;
+  const Clock::time_point start_ = Clock::now();
+  std::mutex mutex_;
+  bool drawn_ = false, is_paused_ = false;
+  double last_output_s_ = 0;
+  ProgressLine line_;
+  std::jthread drawer_;
 };
 
 }  // namespace harness

@@ -494,8 +494,9 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
   parallel_for_each<Footprint>(
       runs.size(), cores, [] { return true; }, trace,
       [&](std::size_t run, Footprint footprint) {
-        listener.show(double(++finished) / double(runs.size()), std::numeric_limits<double>::infinity(),
-                      "trying " + runs[run].benchmarks[0].name);
+        ++finished;
+        listener.show(double(finished) / double(runs.size()), std::numeric_limits<double>::infinity(),
+                      fmt::format("{} of {} trials done  {}", finished, runs.size(), runs[run].benchmarks[0].name));
         if (footprint.has_failed && runs[run].trapped != nullptr) return;  // The run entered changed code.
         if (footprint.has_failed && cores > 1) return failed_runs.push_back(run);
         record_result(runs[run], std::move(footprint));
