@@ -1,6 +1,7 @@
 #include "harness/git/edited_functions.h"
 
 #include <algorithm>
+#include <regex>
 #include <utility>
 
 #include "harness/git/source_functions.h"
@@ -13,7 +14,7 @@ constexpr std::size_t max_search_words = 200;  // With more callers, a name is t
 
 // The new version of a file in a diff. A line counts as edited if it was added, or follows a deleted line.
 struct EditedFile {
-  std::string text;
+  std::string path, text;
   std::vector<bool> is_edited = {};  // by line, from 0; blank lines and comments don't count
 };
 
@@ -27,6 +28,8 @@ std::vector<EditedFile> files_in_diff(std::string_view diff) {
     if (line.starts_with("diff --git ")) {
       files.emplace_back();
       is_in_hunk = false;
+    } else if (!is_in_hunk && !files.empty() && line.starts_with("+++ ")) {
+      files.back().path = line.substr(4);
     } else if (line.starts_with("@@ ")) {
       is_in_hunk = true;
     } else if (is_in_hunk && !files.empty() && line.starts_with('-')) {
@@ -42,6 +45,19 @@ std::vector<EditedFile> files_in_diff(std::string_view diff) {
   return files;
 }
 
+// No benchmark is meant to run a test, so an edited test is neither a cause nor a gap in the coverage.
+bool holds_only_tests(const EditedFile& file) {
+  static const std::regex test_path(R"((^|[/_.-])(unit)?tests?[/_.-])", std::regex::icase);
+  static const std::regex benchmark_path("bench|perf", std::regex::icase);
+  return std::regex_search(file.path, test_path) && !std::regex_search(file.path, benchmark_path);
+}
+
+// Rust keeps its tests in a module at the end of the file that they test. Returns the line where that begins.
+std::size_t first_line_of_tests(const std::string& text) {
+  const std::size_t module = text.find("\n#[cfg(test)]\nmod tests {");
+  return module == std::string::npos ? module : std::size_t(std::ranges::count(text.substr(0, module), '\n')) + 2;
+}
+
 bool is_standard_library_function(std::string_view function) {
   if (function.starts_with("(anonymous namespace)::")) return false;
   for (const std::string_view library_prefix :
@@ -55,7 +71,10 @@ bool is_standard_library_function(std::string_view function) {
 
 EditedFunctions::EditedFunctions(std::string_view diff, const SourcesWith& sources_with) {
   for (const EditedFile& file : files_in_diff(diff)) {
+    if (holds_only_tests(file)) continue;
+    const std::size_t tests_from = first_line_of_tests(file.text);
     for (SourceFunction& function : functions_in(file.text)) {
+      if (function.first >= tests_from) break;
       bool is_edited = false;
       for (std::size_t line = function.first; line <= function.last && line <= file.is_edited.size(); ++line)
         is_edited = is_edited || file.is_edited[line - 1];

@@ -75,6 +75,19 @@ TEST(EditedFunctions, AreThoseWhoseCodeTheDiffTouches) {
   EXPECT_THAT(edited.names(), ElementsAre("lower"));
 }
 
+TEST(EditedFunctions, DontIncludeTests) {
+  const auto names_in = [](const std::string& path, const std::string& lines = "+int f() { return 1; }\n") {
+    const std::string text = "diff --git a/x b/x\n+++ b/" + path + "\n@@ -0,0 +1 @@\n" + lines;
+    return EditedFunctions(text, [](const auto&) { return ""; }).names();
+  };
+  for (const char* path : {"test/unittests/div.cpp", "src/div_test.cc", "src/div.test.cpp", "tests/div.rs"})
+    EXPECT_THAT(names_in(path), ElementsAre()) << path;
+  for (const char* path : {"src/latest.cpp", "src/testing.h", "test/benchmarks/div.cpp"})
+    EXPECT_THAT(names_in(path), ElementsAre("f")) << path;
+  EXPECT_THAT(names_in("src/lib.rs", "+fn f() {}\n+#[cfg(test)]\n+mod tests {\n+    fn g() {}\n+}\n"),
+              ElementsAre("f"));
+}
+
 TEST(EditedFunctions, ComeFirstEvenIfTheyWereInlined) {
   const EditedFunctions edited(diff, [](const std::vector<std::string>& words) {
     return words == std::vector<std::string>{"lower"}
