@@ -37,15 +37,16 @@ function footer() {
 }
 
 const isComparison = facts.kind === "comparison";
+// A project's own charts say what it can do, so they come before the lists of what it can't.
 const overview = make("div",
   branchSwitch(),
   progress(),
-  !isComparison && [answers(), missedMustHaves(), otherMisses()],
+  !isComparison && [answers(), missedMustHaves()],
   notes(true).length > 0 && make("section.notice", noted(notes(true))),
-  isComparison ? [allResults(), queue(), failures(), answers(), missedMustHaves(), otherMisses()]
-    : [queue(), failures(), sinceTheRunBefore(), blocks("slower"), !facts.slower?.length && steps(facts.steps, "", "flat")],
+  isComparison ? [allResults(), queue(), failures(), answers(), missedMustHaves(), declaredCharts(), otherMisses()]
+    : [queue(), declaredCharts(), otherMisses(), failures(), sinceTheRunBefore(), blocks("slower"), !facts.slower?.length && steps(facts.steps, "", "flat")],
   // A project that declares its charts doesn't need the charts that are inferred from benchmark names.
-  declaredCharts(), eachTarget(), make("div.half", !facts.charts && [peers(), platforms(), growth()], score()),
+  eachTarget(), make("div.half", !facts.charts && [peers(), platforms(), growth()], score()),
   whereTimeGoes(),
   benchmarks.length > 0 && allBenchmarks(),
   isComparison && listOf("slower", "Slower since earlier commits"),
