@@ -29,6 +29,7 @@
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/row_values.h"
 #include "harness/text/text.h"
 
 namespace cli::compare_verb {
@@ -57,16 +58,17 @@ void print_text(const ComparedRuns& c) {
       return std::isfinite(x) ? change_text(x, s, r.base.median) : std::string((x < 0) != turned ? "-inf" : "inf");
     };
     const bool is_known = std::isfinite(r.change.lo) || std::isfinite(r.change.hi) || r.change.lo == r.change.hi;
-    rows.push_back(
-        {s.benchmark + (metrics[key_of(r)] > 1 ? " [" + metric_of(s) + "]" : ""), s.impl == own_impl ? "" : s.impl,
-         s.lane, with_unit(r.base.median, shown_unit(s)), with_unit(r.head.median, shown_unit(s)),
-         std::isfinite(r.change.estimate) ? change_text(r.change.estimate, s, r.base.median) : "-",
-         is_known ? fmt::format("[{}, {}]", bound(turned ? r.change.hi : r.change.lo),
-                                bound(turned ? r.change.lo : r.change.hi))
-                  : unknown_interval,
-         fmt::format("{} | {}", r.base.per_launch.size(), r.head.per_launch.size()),
-         r.verdict == VerdictKind::slower || r.verdict == VerdictKind::faster ? text_of(r.verdict)
-                                                                              : verdict_word(text_of(r.verdict))});
+    const RowValues values = row_values(r.base.median, r.head.median, r.change.estimate, s);
+    rows.push_back({s.benchmark + (metrics[key_of(r)] > 1 ? " [" + metric_of(s) + "]" : ""),
+                    s.impl == own_impl ? "" : s.impl, s.lane, values.base.text(), values.head.text(),
+                    std::isfinite(r.change.estimate) ? change_text(r.change.estimate, s, r.base.median) : "-",
+                    is_known ? fmt::format("[{}, {}]", bound(turned ? r.change.hi : r.change.lo),
+                                           bound(turned ? r.change.lo : r.change.hi))
+                             : unknown_interval,
+                    fmt::format("{} | {}", r.base.per_launch.size(), r.head.per_launch.size()),
+                    r.verdict == VerdictKind::slower || r.verdict == VerdictKind::faster
+                        ? text_of(r.verdict)
+                        : verdict_word(text_of(r.verdict))});
   }
   const std::vector<Column> columns = {
       {"benchmark"},    {"implementation", false, true}, {"platform", false, true}, {"base", true}, {"head", true},
@@ -95,19 +97,21 @@ nlohmann::json json_of(const ComparedRuns& c) {
       if (!std::isfinite(x)) return nlohmann::json(nullptr);
       return nlohmann::json(rate ? *ratio_of_rate(x, s, r.base.median) : ratios ? std::exp(x) : x);
     };
-    out["results"].push_back({{"benchmark", s.benchmark},
-                              {"impl", s.impl},
-                              {"lane", s.lane},
-                              {"metric", s.metric},
-                              {"unit", s.unit},
-                              {"base", r.base.median},
-                              {"head", r.head.median},
-                              {"ratio", ratios ? finite(r.change.estimate) : nlohmann::json(nullptr)},
-                              {"lo", finite(turned ? r.change.hi : r.change.lo)},
-                              {"hi", finite(turned ? r.change.lo : r.change.hi)},
-                              {"n_base", r.base.per_launch.size()},
-                              {"n_head", r.head.per_launch.size()},
-                              {"verdict", text_of(r.verdict)}});
+    out["results"].push_back(
+        {{"benchmark", s.benchmark},
+         {"impl", s.impl},
+         {"lane", s.lane},
+         {"metric", s.metric},
+         {"unit", s.unit},
+         {"base", r.base.median},
+         {"head", r.head.median},
+         {"head_estimate", estimated_head(r.base.median, r.change.estimate, s).value_or(r.head.median)},
+         {"ratio", ratios ? finite(r.change.estimate) : nlohmann::json(nullptr)},
+         {"lo", finite(turned ? r.change.hi : r.change.lo)},
+         {"hi", finite(turned ? r.change.lo : r.change.hi)},
+         {"n_base", r.base.per_launch.size()},
+         {"n_head", r.head.per_launch.size()},
+         {"verdict", text_of(r.verdict)}});
   }
   out["only_base"] = c.only_base;
   out["only_head"] = c.only_head;

@@ -16,6 +16,7 @@
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/row_values.h"
 #include "harness/text/text.h"
 #include "harness/trend/anchored_changes.h"
 #include "harness/trend/changed_functions.h"
@@ -47,16 +48,16 @@ Row row_of(const CurrentChange& entry, const TrendScreen& screen, bool has_lanes
   const std::string& reference = entry.history->reference;
   const double base = reference.empty() ? entry.before.value_or(0) : 0;
   const auto format_change = [&](double size) { return change_text(size, series, base); };
-  const auto format_level = [&](double value) {
-    return reference.empty() ? quantity(value, shown_unit(series))
-                             : Quantity{fmt::format("{:.4g}", value), " x " + reference};
-  };
   Row row;
   row.direction = !direction_of(series) ? Direction::none : entry.size > 0 ? Direction::worse : Direction::better;
   row.name = visible(name_with_metric(series) + (has_lanes ? " " + series.lane : ""));
   row.change = format_change(entry.size);
-  if (entry.before && entry.after)
-    row.levels = joined(format_level(*entry.before), screen.utf8 ? " → " : " -> ", format_level(*entry.after));
+  if (entry.before && entry.after) {
+    RowValues levels = row_values(*entry.before, *entry.after, entry.size, series);
+    const auto as_factor = [&](double value) { return Quantity{fmt::format("{:.4g}", value), " x " + reference}; };
+    if (!reference.empty()) levels = {as_factor(*entry.before), as_factor(*entry.after)};
+    row.levels = joined(levels.base, screen.utf8 ? " → " : " -> ", levels.head);
+  }
   row.sparkline = chart(entry.history->values, chart_columns, screen.utf8);
   if (format_change(entry.was) != row.change) row.note = fmt::format("was {}", format_change(entry.was));
   if (const auto cause = trend::cause_of(entry); cause && !cause->function.empty()) {

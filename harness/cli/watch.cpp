@@ -31,6 +31,7 @@
 #include "harness/text/progress.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/row_values.h"
 #include "harness/text/text.h"
 
 namespace cli::watch_verb {
@@ -196,10 +197,8 @@ nlohmann::json measurement(const Common& common) {
     nlohmann::json rows = nlohmann::json::array();
     if (is_comparison(seen.session)) {
       for (const auto& [v, is_open] : seen.compared) {
-        const auto value = [&, &of = v](const std::optional<double>& x) {
-          return x ? with_unit(*x, shown_unit(of.series)) : "";
-        };
-        rows.push_back({v.series.benchmark, v.series.lane, value(v.base_median), value(v.head_median),
+        const RowValues values = row_values(v, "");
+        rows.push_back({v.series.benchmark, v.series.lane, values.base.text(), values.head.text(),
                         v.change ? change_text(*v.change, v) : "", std::to_string(v.pairs)});
       }
       return {{"title", title_of(seen)},

@@ -1,8 +1,8 @@
 #include "harness/report/cause.h"
 
 #include <algorithm>
-#include <cmath>
 
+#include "harness/report/extra_time_graph.h"
 #include "harness/report/json_helpers.h"
 #include "harness/text/allocation_text.h"
 #include "harness/text/printable_text.h"
@@ -11,7 +11,8 @@ namespace page {
 
 using namespace harness;
 
-json cause_json(const Verdict& verdict, std::span<const Finding> findings, const ReportData& report) {
+json cause_json(const Verdict& verdict, const RowValues& times, std::span<const Finding> findings,
+                const ReportData& report) {
   const std::optional<Cause> cause = cause_for(verdict, findings);
   if (!cause) return nullptr;
   Cause place = *cause;
@@ -28,13 +29,12 @@ json cause_json(const Verdict& verdict, std::span<const Finding> findings, const
   if (cause->line > 0) add_line(cause->indented_line.empty() ? cause->line_text : cause->indented_line);
   for (const std::string& line : cause->lines_after) add_line(line);
   const auto allocations = allocation_change_of(verdict, findings);
-  const double base_s = verdict.base_median.value_or(0);
   return {{"text", visible(cause_text(place))},
           {"commit", visible(commit_text(*cause))},
           {"url", cause->commit ? commit_address(report, cause->commit->id) : ""},
           {"lines", std::move(lines)},
           {"allocations", allocations ? visible(allocation_text(*allocations, true)) : ""},
-          {"calls", flame_graph(cause->stacks, base_s, base_s * std::exp(verdict.change.value_or(0)))}};
+          {"calls", extra_time_graph(*cause, times)}};
 }
 
 }  // namespace page

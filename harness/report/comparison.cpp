@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "harness/compare/control_session.h"
+#include "harness/compare/edited_benchmarks.h"
 #include "harness/compare/runner.h"
 #include "harness/gate/contrast.h"
 #include "harness/model/uncompared.h"
@@ -25,6 +26,8 @@
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/row_remark.h"
+#include "harness/text/row_values.h"
 #include "harness/text/text.h"
 
 namespace page {
@@ -136,8 +139,9 @@ json StoredPairs::metrics(const Verdict& v) const {
     const Series series = with_direction(s);
     const double change =
         base == head ? 0 : stats::difference(base, head, stats::scale_of(series.kind), series.better == Better::more);
-    out.push_back({visible(s.metric == "time" ? s.clock + " time" : s.metric), value_text(base, shown_unit(s)),
-                   value_text(head, shown_unit(s)), std::isfinite(change) ? change_text(change, series, base) : ""});
+    const RowValues shown = row_values(base, head, change, series, true);
+    out.push_back({visible(s.metric == "time" ? s.clock + " time" : s.metric), shown.base.text(), shown.head.text(),
+                   std::isfinite(change) ? change_text(change, series, base) : ""});
   }
   return out;
 }
@@ -175,9 +179,7 @@ json result_of(const Verdict& v, const ReportData& report) {
   const double base = v.base_median.value_or(0);
   const bool is_percent = is_in_percent(v.series, base),
              is_changed = shown == Shown::slower || shown == Shown::faster || shown == Shown::acknowledged;
-  const auto format_value = [&](const std::optional<double>& x) {
-    return x ? value_text(*x, shown_unit(v.series)) : "";
-  };
+  const RowValues values = row_values(v, "", true);
   json out = named(v.series, report);
   out.update({{"word", is_repaired(v)                 ? repaired_word
                        : shown == Shown::acknowledged ? "accepted"
@@ -187,10 +189,11 @@ json result_of(const Verdict& v, const ReportData& report) {
               {"text", is_changed ? effect_text(v) : ""},
               {"change", v.change && std::isfinite(*v.change) ? change_text(*v.change, v) : ""},
               {"interval", range_text(v)},
-              {"before", format_value(v.base_median)},
-              {"after", format_value(v.head_median)},
+              {"before", values.base.text()},
+              {"after", values.head.text()},
               {"count", v.pairs},
               {"note", visible(v.note)},
+              {"remark", visible(row_remark(v, is_edited(v, report.findings)))},
               {"unit", is_percent             ? " %"
                        : v.series.unit == "1" ? ""
                                               : " " + visible(v.series.unit)},
@@ -295,7 +298,7 @@ void add_comparison(const ReportData& report, json& page) {
     if (is_control(v.series.benchmark)) continue;
     json result = result_of(v, report);
     add_pairs(v, pairs, result);
-    result["cause"] = cause_json(v, report.findings, report);
+    result["cause"] = cause_json(v, row_values(v, ""), report.findings, report);
     if (shown_as(v) == Shown::slower && session.base && session.head) result["steps"] = steps_of(compared, {v});
     if (const std::string command = rerun_command(session, v); !command.empty())
       result["steps"].push_back(pair("Measure it again", command));

@@ -253,8 +253,8 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
       result["steps"] = json::array();  // nothing is proven yet
       for (const Verdict& v : confirmations) {
         if (address_of(v.series) == result["id"] && v.change)
-          result["note"] = fmt::format("measured again: {} after {}", change_text(*v.change, v),
-                                       number_of(std::size_t(v.pairs), "pair"));
+          result["note"] = result["remark"] = fmt::format("measured again: {} after {}", change_text(*v.change, v),
+                                                          number_of(std::size_t(v.pairs), "pair"));
       }
     }
     const bool is_changed = std::any_of(interim.begin(), interim.end(), [](const Verdict& v) {

@@ -26,6 +26,7 @@
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/row_values.h"
 #include "harness/trend/anchored_changes.h"
 #include "harness/trend/changed_functions.h"
 
@@ -93,6 +94,12 @@ void add_anchored_facts(const SeriesHistory& h, const TimeAxis& axis, const Fixe
   }
 }
 
+// Levels that are relative to a reference implementation are shown as factors.
+RowValues shown_levels(double before, double after, double change, const Series& series, const std::string& reference) {
+  if (reference.empty()) return row_values(before, after, change, series, true);
+  return {{level_text(before, reference, "")}, {level_text(after, reference, "")}};
+}
+
 json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& encoder) {
   const Series& series = h.stored.series;
   const bool is_variance_change = c.kind == ChangeKind::variance,
@@ -101,19 +108,18 @@ json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axi
                                               : change_text(c.change, series, c.reference.empty() ? c.before : 0);
   const std::size_t at = axis.position(c.session).value_or(0);
   const std::size_t end = c.end_session ? axis.position(*c.end_session).value_or(at) : axis.size() - 1;
-  return {{"at", at},
-          {"to", std::max(at, end)},
-          {"kind", c.kind},
-          {"tone", is_variance_change || !direction_of(series) ? ""
-                   : c.change > 0                              ? worse
-                                                               : better},
-          {"text", text},
-          {"before", is_absolute ? encoder.of(c.before) : json(nullptr)},
-          {"after", is_absolute ? encoder.of(c.after) : json(nullptr)},
-          {"words", is_variance_change
-                        ? text
-                        : fmt::format("{}: {} → {}", text, level_text(c.before, c.reference, shown_unit(series)),
-                                      level_text(c.after, c.reference, shown_unit(series)))}};
+  const RowValues levels = shown_levels(c.before, c.after, c.change, series, c.reference);
+  return {
+      {"at", at},
+      {"to", std::max(at, end)},
+      {"kind", c.kind},
+      {"tone", is_variance_change || !direction_of(series) ? ""
+               : c.change > 0                              ? worse
+                                                           : better},
+      {"text", text},
+      {"before", is_absolute ? encoder.of(levels.base_value) : json(nullptr)},
+      {"after", is_absolute ? encoder.of(levels.head_value) : json(nullptr)},
+      {"words", is_variance_change ? text : fmt::format("{}: {} → {}", text, levels.base.text(), levels.head.text())}};
 }
 
 // Changes of times and rates are shown as a percentage of the old value. Changes of fractions and counts are shown as
@@ -239,12 +245,18 @@ json steps_of(const Block& block, const trend::BlockName& name, const CurrentCha
   return steps;
 }
 
+RowValues shown_levels(const CurrentChange& current) {
+  if (!current.before || !current.after) return {};
+  const SeriesHistory& history = *current.history;
+  return shown_levels(*current.before, *current.after, current.size, history.stored.series, history.reference);
+}
+
 json cause_of_step(const CurrentChange& current, const ReportData& report) {
   const ConfirmedStep* const step = confirmed_step_at(*current.history, current.session);
   if (step == nullptr) return nullptr;
   for (const Verdict& verdict : report.store->verdicts(step->session)) {
     if (has_anchored_ratio(verdict.series) && ratio_key(verdict.series) == ratio_key(current.history->stored.series))
-      return cause_json(verdict, step->findings, report);
+      return cause_json(verdict, shown_levels(current), step->findings, report);
   }
   return nullptr;
 }
@@ -303,10 +315,6 @@ class BenchmarkCharts {
   const ReportData& report_;
   std::map<std::string, json> benchmarks_;
 };
-
-std::string level_text_of(const CurrentChange& current, const std::optional<double>& level) {
-  return level ? level_text(*level, current.history->reference, shown_unit(current.history->stored.series)) : "";
-}
 
 trend::BlockName name_of(const Block& block, const ReportData& report) {
   trend::BlockName name = trend::name_of(block, report.commits);
@@ -383,8 +391,8 @@ void add_history(const ReportData& report, json& page) {
                          {"text", effect_of(current)},
                          {"change", current_size},
                          {"was", original_size == current_size ? "" : original_size},
-                         {"before", level_text_of(current, current.before)},
-                         {"after", level_text_of(current, current.after)},
+                         {"before", shown_levels(current).base.text()},
+                         {"after", shown_levels(current).head.text()},
                          {"cause", i == 0 ? cause_of_step(current, report) : nullptr},
                          {"steps", section.steps[i]}});
     }

@@ -1,7 +1,6 @@
 // Shows the newest profile of each benchmark: a table of its functions, and a flame graph.
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -11,7 +10,6 @@
 
 #include "harness/profile/profiling.h"
 #include "harness/profile/self_time.h"
-#include "harness/report/cause.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/stats/signed_rank.h"
@@ -39,9 +37,12 @@ struct Times {
     for (std::size_t i = 0; i < std::min(base.size(), head.size()); ++i) differences.push_back(head[i] - base[i]);
     return differences.empty() ? 0 : stats::signed_rank_interval(differences, 0.025).estimate;
   }
+  // The two times differ by change(), as on the terminal.
+  double before() const { return std::max(stats::median(base), -change()); }
+  double after() const { return base.empty() ? stats::median(head) : before() + change(); }
   std::string text() const {
-    const Quantity now = quantity(stats::median(head), "s", true);
-    return base.empty() ? now.text() : joined(quantity(stats::median(base), "s", true), " → ", now);
+    const Quantity now = quantity(after(), "s", true);
+    return base.empty() ? now.text() : joined(quantity(before(), "s", true), " → ", now);
   }
   void add(const Times& other) {
     for (std::size_t i = 0; i < base.size(); ++i) base[i] += other.base[i];
@@ -89,14 +90,6 @@ class Profile {
     }
   }
 
-  Profile(const std::vector<StackTimes>& stacks, double base_s, double head_s) : total_{{base_s}, {head_s}} {
-    for (StackTimes stack : stacks) {
-      for (std::string& function : stack.functions) std::ranges::replace(function, ';', ',');
-      calls_.emplace_back(fmt::format("{}", fmt::join(stack.functions, ";")),
-                          Times{{stack.base * base_s}, {stack.head * base_s}});
-    }
-  }
-
   bool empty() const { return head_.empty() || functions_.empty(); }
   bool is_paired() const { return !base_.empty(); }
   // Returns the series under which the benchmark is normally timed.
@@ -124,7 +117,7 @@ class Profile {
                          : change > 0                                                              ? worse
                                                                                                    : better;
       out.push_back({visible(name), longest > 0 ? rounded(t.size() / longest) : json(0),
-                     is_paired() ? value_text(stats::median(t.base), "s") : "", value_text(stats::median(t.head), "s"),
+                     is_paired() ? value_text(t.before(), "s") : "", value_text(t.after(), "s"),
                      is_paired() ? signed_time(change) : "", tone});
     }
     return out;
@@ -181,11 +174,18 @@ class Profile {
     std::stable_sort(order.begin(), order.end(),
                      [](const Box* a, const Box* b) { return a->inclusive.size() > b->inclusive.size(); });
     json children = json::array();
-    for (const Box* b : order) children.push_back(box_to_json(*b, total));
+    // Each box has an estimate of its own, so the label says how much of it the labels below don't have.
+    const auto is_labelled = [&](double seconds) { return std::abs(seconds) > min_highlighted_change * size; };
+    double below = 0;
+    for (const Box* b : order) {
+      children.push_back(box_to_json(*b, total));
+      if (const double part = b->inclusive.change(); is_labelled(part)) below += part;
+    }
+    const std::string rest = below != 0 && below != change ? " (rest " + signed_time(change - below) + ")" : "";
     return {{"name", visible(box.name)},
             {"share", rounded(std::min(1.0, box.inclusive.size() / total))},
             {"text", box.inclusive.text()},
-            {"change", std::abs(change) > min_highlighted_change * size ? signed_time(change) : ""},
+            {"change", is_labelled(change) ? signed_time(change) + rest : ""},
             {"shade", std::abs(self) <= min_highlighted_change * size ? 0
                       : self > 0                                      ? strength
                                                                       : -strength},
@@ -198,10 +198,6 @@ class Profile {
 };
 
 }  // namespace
-
-json flame_graph(const std::vector<StackTimes>& stacks, double base_s, double head_s) {
-  return base_s > 0 ? Profile(stacks, base_s, head_s).calls() : nullptr;
-}
 
 void add_profiles(const ReportData& report, json& page) {
   std::set<std::string> shown_ids;

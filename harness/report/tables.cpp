@@ -23,6 +23,7 @@
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/row_values.h"
 #include "harness/text/text.h"
 #include "harness/trend/by_machine.h"
 
@@ -70,9 +71,9 @@ void add_earlier(const ReportData& report, json& page) {
               .title = "Since the run before",
               .columns = {{"Benchmark", "name"}, {"Change", "number"}, {"Before → now", "ends"}, {"Platform", "text"}}};
   const auto add_row = [&](const Series& s, double before, double now, double change, const char* tone) {
+    const RowValues values = row_values(before, now, change, s, true);
     table.rows.push_back({name_cell(s), cell(change_text(change, s, before), change, tone),
-                          value_text(before, shown_unit(s)) + " → " + value_text(now, shown_unit(s)),
-                          about(s, report)});
+                          values.base.text() + " → " + values.head.text(), about(s, report)});
   };
   if (const std::optional<KeptBuildChanges> paired = kept_build_changes(report.measured.session, *report.store)) {
     page["grounds"].push_back(paired->summary + ".");

@@ -10,6 +10,7 @@
 #include "harness/stats/summary.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/row_values.h"
 #include "harness/text/text.h"
 
 namespace screens {
@@ -86,12 +87,10 @@ std::string interim_table(const std::vector<InterimResult>& rows) {
     const auto direction = v.verdict == VerdictKind::slower   ? Direction::worse
                            : v.verdict == VerdictKind::faster ? Direction::better
                                                               : Direction::none;
-    const auto value = [&](const std::optional<double>& x) {
-      return x ? with_unit(*x, shown_unit(v.series)) : std::string("-");
-    };
+    const RowValues values = row_values(v, "-");
     cells.push_back({row.is_open ? "..." : coloured(verdict_word(shown_as(v)), direction),
                      v.series.benchmark + (v.series.impl == own_impl ? "" : " (" + v.series.impl + ")"), v.series.lane,
-                     value(v.base_median), value(v.head_median),
+                     values.base.text(), values.head.text(),
                      v.change ? coloured(change_text(*v.change, v), direction) : "-", std::to_string(v.pairs)});
   }
   return table({{"so far"},

@@ -43,6 +43,9 @@ struct Row {
     for (std::size_t i = 0; i < base_s.size(); ++i) differences.push_back(head_s[i] - base_s[i]);
     return stats::signed_rank_interval(differences, error);
   }
+  // The two times of a paired row differ by its change, which isn't the difference of the medians.
+  double before_s() const { return std::max(stats::median(base_s), paired() ? -change().estimate : 0); }
+  double after_s() const { return before_s() + change().estimate; }
   // What the rows are sorted by.
   double weight() const { return paired() ? std::abs(change().estimate) : stats::median(base_s); }
 };
@@ -99,14 +102,14 @@ std::string signed_time(double seconds) { return (seconds < 0 ? "-" : "+") + wit
 std::string share_text(double part, double whole) { return fmt::format("{:.1f} %", 100 * part / whole); }
 
 std::vector<std::string> cells(const Row& row, const Row& all) {
-  const double base = stats::median(row.base_s), whole = stats::median(all.base_s);
+  const double base = row.before_s(), whole = all.before_s();
   if (!row.paired()) {
     const auto sure = stats::median_interval(row.base_s, 0.95);
     return {row.function, with_unit(base, "s"),
             sure ? fmt::format("[{}, {}]", with_unit(sure->lo, "s"), with_unit(sure->hi, "s")) : "too few processes",
             share_text(base, whole)};
   }
-  const double head = stats::median(row.head_s);
+  const double head = row.after_s();
   const stats::Interval change = row.change();
   const auto side = change.lo > 0 ? Direction::worse : change.hi < 0 ? Direction::better : Direction::none;
   return {row.function,
@@ -116,7 +119,7 @@ std::vector<std::string> cells(const Row& row, const Row& all) {
           row.base_s.size() < fewest ? "too few processes"
                                      : fmt::format("[{}, {}]", signed_time(change.lo), signed_time(change.hi)),
           share_text(base, whole),
-          share_text(head, stats::median(all.head_s))};
+          share_text(head, all.after_s())};
 }
 
 // Where to look first: what the benchmark reaches and the change touched.
@@ -155,6 +158,7 @@ json numbers(const Row& row, const Row& all) {
   const bool enough = row.base_s.size() >= fewest;
   out.update({{"base", base},
               {"head", head},
+              {"head_estimate", row.after_s()},
               {"change", change.estimate},
               {"lo", enough ? json(change.lo) : json(nullptr)},
               {"hi", enough ? json(change.hi) : json(nullptr)},

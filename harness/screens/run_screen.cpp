@@ -19,6 +19,7 @@
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/row_values.h"
 #include "harness/text/text.h"
 
 namespace screens {
@@ -101,8 +102,9 @@ std::string changes_text(const RunContext& context, const ScreenLimits& limits) 
     left_out += found.size() - std::min(found.size(), limits.rows);
     for (const ComparedSeries* row : std::span(found).first(std::min(found.size(), limits.rows))) {
       const Series& s = row->head.series;
+      const RowValues values = row_values(row->base.median, row->head.median, row->change.estimate, s);
       rows.push_back({coloured(verdict_word(text_of(kind)), direction), s.benchmark, s.impl == own_impl ? "" : s.impl,
-                      s.lane, with_unit(row->base.median, shown_unit(s)), with_unit(row->head.median, shown_unit(s)),
+                      s.lane, values.base.text(), values.head.text(),
                       change_text(row->change.estimate, s, row->base.median)});
     }
   }

@@ -39,8 +39,8 @@ TEST(CauseFinding, IsShownAtItsLineWithUserTextEscaped) {
   EXPECT_THAT(annotations(page), HasSubstr("::error file=lexer.go,line=114,"));
   const std::string comment = markdown(page, comment_limit_bytes),
                     visible = comment.substr(0, comment.find("<details>"));
-  EXPECT_THAT(visible, HasSubstr("is in **<code>Lexer.next</code>**, <code>lexer.go&#58;114</code><br>"));
-  EXPECT_THAT(visible, HasSubstr("<code>a = &#60;/code&#62;&#64;&#8203;ann</code>"));
+  EXPECT_THAT(visible, HasSubstr("is in **<code>Lexer.next</code>**, <code>lexer.go&#58;114</code>; came with"));
+  EXPECT_THAT(visible, HasSubstr("\n\n> <code>a = &#60;/code&#62;&#64;&#8203;ann</code>"));
   EXPECT_THAT(visible, HasSubstr("Copy &#60;b&#62;"));
 }
 

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "harness/text/row_values.h"
 #include "harness/text/text.h"
 
 namespace harness {
@@ -57,6 +58,7 @@ json json_of(const Verdict& v) {
               {"clock", s.clock},
               {"base", number(v.base_median)},
               {"head", number(v.head_median)},
+              {"head_estimate", number(estimated_head(v))},
               {"pairs", v.pairs},
               {"verdict", v.verdict},
               {"severity", v.severity},

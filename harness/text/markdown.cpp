@@ -15,6 +15,7 @@
 #include "harness/text/effect_text.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/row_values.h"
 #include "harness/text/text.h"
 #include "harness/text/utf8.h"
 #include "harness/text/verdict_groups.h"
@@ -33,22 +34,14 @@ constexpr const char* table_head =
     "| verdict | benchmark | lane | base | head | change | interval | pairs | note |\n"
     "|---|---|---|--:|--:|--:|--:|--:|---|\n";
 
-// A terminal may lack the µ; a page does not.
-Quantity value_of(double value, const Verdict& v) { return quantity(value, shown_unit(v.series), true); }
-
-std::string value_text(const std::optional<double>& value, const Verdict& v) {
-  return value ? value_of(*value, v).text() : "-";
-}
-
 std::string name_of(const Verdict& v) {
   return code(v.series.benchmark) + (v.series.impl == own_impl ? "" : " " + code(v.series.impl));
 }
 
 // "82.19 → 89.40 µs"
 std::string before_after(const Verdict& v) {
-  const std::string text = v.base_median && v.head_median
-                               ? joined(value_of(*v.base_median, v), " → ", value_of(*v.head_median, v))
-                               : value_text(v.base_median, v) + " → " + value_text(v.head_median, v);
+  const RowValues values = row_values(v, "-", true);  // A terminal may lack the µ; a page does not.
+  const std::string text = joined(values.base, " → ", values.head);
   return markdown_text(text, name_characters);
 }
 
@@ -89,8 +82,8 @@ std::string cause_paragraphs(const std::vector<Finding>& findings) {
       continue;
     }
     text += share_text(*cause) + " " + place;
-    if (!cause->line_text.empty()) text += "<br>" + code(cause->line_text);
-    if (cause->commit) text += "<br>" + markdown_text(commit_text(*cause), note_characters);
+    if (cause->commit) text += "; " + markdown_text(commit_text(*cause), note_characters);
+    if (!cause->line_text.empty()) text += "\n\n> " + code(cause->line_text);
     text += "\n\n";
   }
   return text;
@@ -102,10 +95,11 @@ bool is_changed(const Verdict& v) {
 }
 
 std::string row(const Verdict& v) {
+  const RowValues values = row_values(v, "-", true);
   return fmt::format("| {} | {} | {} | {} | {} | {} | {} | {} | {} |\n",
                      is_repaired(v) ? repaired_row_word : verdict_word(shown_as(v), true), name_of(v),
-                     code(v.series.lane), markdown_text(value_text(v.base_median, v), name_characters),
-                     markdown_text(value_text(v.head_median, v), name_characters), change_of(v),
+                     code(v.series.lane), markdown_text(values.base.text(), name_characters),
+                     markdown_text(values.head.text(), name_characters), change_of(v),
                      markdown_text(range_text(v), name_characters), pairs_text(v),
                      markdown_text(v.note, note_characters));
 }

@@ -78,7 +78,7 @@ TEST(Markdown, BeginsWithTheVerdictAndFoldsWhatIsNotSlower) {
   const std::string text =
       markdown(page_with({verdict("slower", "hot"), verdict("same", "calm", 0)}), comment_limit_bytes);
   EXPECT_TRUE(text.starts_with("<!-- swarmperf:gate -->\n### Gate failed: 1 of 2 benchmarks is slower\n\nMeasured"));
-  EXPECT_THAT(text, HasSubstr("| ▲ slower | <code>hot</code> | **+22.1 %** | 1.000 → 1.200 µs |\n"));
+  EXPECT_THAT(text, HasSubstr("| ▲ slower | <code>hot</code> | **+22.1 %** | 1.000 → 1.221 µs |\n"));
   EXPECT_THAT(text, HasSubstr("| +20.9 to +23.4 % | 8 |")) << "the interval is with all results";
   EXPECT_LT(text.find("swarmperf bisect hot main"), text.find(report_marker));
   EXPECT_LT(text.find("<details><summary>Find the cause"), text.find("swarmperf bisect hot main"));
@@ -109,7 +109,7 @@ TEST(Markdown, WhatBecameFasterIsNewsTooAndNoFunctionIsGuessed) {
   const std::string text = markdown(page, comment_limit_bytes);
   EXPECT_THAT(text, HasSubstr("### Gate failed: BM_CountVowels takes 2.9 times as long &#64;&#8203;ann &#60;b&#62;\n"));
   EXPECT_THAT(text, testing::Not(HasSubstr("count_vowels")));
-  EXPECT_THAT(text, HasSubstr("| ▼ faster | <code>BM_Split</code> | -33.0 % | 1.000 → 1.200 µs |\n"));
+  EXPECT_THAT(text, HasSubstr("| ▼ faster | <code>BM_Split</code> | -33.0 % | 1.000 µs → 670.3 ns |\n"));
   EXPECT_LT(text.find("BM_Split"), text.find("<details>"));
 }
 

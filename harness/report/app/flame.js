@@ -36,7 +36,7 @@ function causeOf(cause, name) {
   return make("div.cause", make("h2", "Cause", name && [" of ", nameOf(name, 160)]), make("p", make("b", text), commit && ["; ", link(commit, url)]),
     lines.length > 0 && make("pre", {tabindex: 0}, lines.map(([number, code, isCause]) => make(isCause ? "mark" : "span", `${String(number).padStart(5)}  ${code}\n`))),
     allocations && make("p", `Allocations: ${allocations}`),
-    calls && [flame(calls), make("p.legend", "Colour: the function itself takes ", make("span.worse", "longer"), " or ", make("span.better", "less"), ". Click a box to widen it.")]);
+    calls && [flame(calls), make("p.legend", "A box is as wide as the extra time in a function and its callees. ", make("span.worse", "Colour"), ": in the function itself.")]);
 }
 
 function profileOf({answer, versions, functions, calls, paired}) {
@@ -47,7 +47,7 @@ function profileOf({answer, versions, functions, calls, paired}) {
   });
   return [make("p", make("b", prose(answer)), make("small", versions)),
     calls && [flame(calls), make("p.legend", paired && ["Colour: the function itself takes ", make("span.worse", "longer"), " or ",
-      make("span.better", "less"), ". "], "Click a box to widen it.")],
+      make("span.better", "less"), ". The rest is what the boxes below don't show. "], "Click a box to widen it.")],
     functions.length > 0 && table([["Function", "name"], ["Share", "share"], ...paired ? [["Before", "number"]] : [],
       [paired ? "After" : "Time", "number"], ["Change", "number"]], rows, {label: "Functions"})];
 }

@@ -7,7 +7,7 @@ function history(benchmark, options) {
     const toggle = make("button.plain", {type: "button", click: () => { show(!isAbsolute); place.querySelector("button.plain").focus(); }},
       isAbsolute ? "Show the ratios" : "Show the measured times");
     place.replaceChildren(historyChart(isAbsolute ? measured : benchmark, options), make("p.legend", isAbsolute
-      ? "Times as they were measured. They move with the machine. " : `Ratios from pairs, scaled to ${benchmark.scaled_to}, with their 95 % intervals. `, toggle));
+      ? "Times as they were measured. They move with the machine. " : `Ratios from pairs, scaled to ${benchmark.scaled_to}, with their 95\u00a0% intervals. `, toggle));
   };
   show(false);
   return place;

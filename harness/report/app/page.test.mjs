@@ -38,7 +38,7 @@ function gate({count = 3, name = (i) => `BM_${i}`} = {}) {
   const kinds = [["slower", "▲", "worse", 48], ["unsure", "?", "", 5], ["same", "=", "", 0]];
   const results = Array.from({length: count}, (_, i) => {
     const [word, sign, tone, middle] = kinds[Math.min(i, 2)];
-    return {id: `b-${i}`, name: name(i), about: "", word, sign, tone, text: tone && "is 48 % slower", change: `+${middle} %`, interval: `+${middle - 2} to +${middle + 2} %`, before: "5.2 µs", after: "7.7 µs", count: 12, note: tone && "changed: checksum",
+    return {id: `b-${i}`, name: name(i), about: "", word, sign, tone, text: tone && "is 48 % slower", change: `+${middle} %`, interval: `+${middle - 2} to +${middle + 2} %`, before: "5.2 µs", after: "7.7 µs", count: 12, note: tone && "changed: checksum", remark: tone && "changed: checksum",
       pairs: Array.from({length: 12}, () => Math.round(10 * (middle - 3 + 6 * random())) / 10), middle, low: middle - 2, high: middle + 2, tolerance: 5, unit: " %", better: "less", functions: tone ? ["checksum"] : [],
       launches: {unit: " µs", decimals: 2, before: [520, 521, 519], after: [770, 771, 772]}, metrics: [["peak memory", "12 MiB", "12 MiB", "0 %"]], steps: tone ? [["Find the function", "swarmperf profile BM_0"]] : []};
   });
@@ -199,6 +199,8 @@ test("the first screen of a plan has the score, the missed must-have with its re
   assert.equal(await page.locator("#must-haves th").innerText(), "target 0\nlimited by memory: as fast as copying\nb (worst of 34)");
   assert.equal(await page.locator("#misses th").innerText(), "target 4 and 1 more target\nb");
   assert.equal(await page.locator("#plain-loop, #platforms, #growth-0").count(), 0, "declared charts replace the guessed ones");
+  const order = await page.locator(".answers, #must-haves, #chart-1, #chart-4, #misses").evaluateAll((all) => all.map((one) => one.id || one.className));
+  assert.deepEqual(order, ["answers", "must-haves", "chart-1", "chart-4", "misses"]);
 });
 
 test("a platform has the same colour in every chart, and a limit is drawn as a mark", async (t) => {

@@ -15,7 +15,7 @@ function allResults() {
 
 function pairsTable(some, scale, label) {
   const width = 330;
-  const why = ({note, functions}) => [note && make("small", note), functions.length > 1 && make("small", "changed functions: ",
+  const why = ({remark, functions}) => [remark && make("small", remark), functions.length > 1 && make("small", "changed functions: ",
     functions.slice(0, 3).map((name, i) => [i > 0 && ", ", make("code", nameOf(name, 60))]))];
   const change = (one) => {
     const moved = one.word === "slower" || one.word === "faster";

@@ -14,7 +14,7 @@ function stripScale(some) {
 }
 
 const stripLegend = (chance) => ["● one pair, the first on top  ", make("span.key.middle"), ` estimate, ${chance || "95 % interval"}  `,
-  make("span.key.band"), " within the tolerance"];
+  make("span.key.band"), " within the tolerance; beyond it, the axis is logarithmic"];
 
 function stripAxis(scale, width) {
   let taken = [];

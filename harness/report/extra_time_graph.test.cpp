@@ -1,0 +1,52 @@
+#include "harness/report/extra_time_graph.h"
+
+#include <gtest/gtest.h>
+
+#include <cmath>
+#include <nlohmann/json.hpp>
+#include <random>
+
+namespace page {
+namespace {
+
+using namespace harness;
+
+double label_of(const nlohmann::json& box) { return std::stod(box["change"].get<std::string>()); }
+
+void expect_callees_to_fit(const nlohmann::json& box) {
+  double sum = 0;
+  for (const nlohmann::json& callee : box["inner"]) {
+    sum += label_of(callee);
+    expect_callees_to_fit(callee);
+  }
+  EXPECT_LE(sum, label_of(box) * (1 + 1e-9)) << box;
+}
+
+TEST(ExtraTimeGraph, DividesTheChangeOfTheRow) {
+  std::mt19937_64 random(124);
+  const auto between = [&](double low, double high) { return std::uniform_real_distribution(low, high)(random); };
+  for (int i = 0; i < 500; ++i) {
+    Cause cause{.function = "lex", .share = between(0.5, 1)};
+    cause.stacks = {{{"main", "lex"}, 0.1, between(0.2, 1)}};
+    for (const char* function : {"a", "b", "c"}) {
+      cause.stacks.push_back({{"main", function}, between(0, 0.3), between(0, 0.3)});
+      cause.stacks.push_back({{"main", function, "d"}, between(0, 0.3), between(0, 0.3)});
+    }
+    const RowValues times = row_values(between(100e-6, 400e-6), 1, between(0.1, 0.6), Series(), true);
+    const nlohmann::json all = extra_time_graph(cause, times);
+    const double extra_us = std::stod(times.head.number) - std::stod(times.base.number);
+    ASSERT_NEAR(label_of(all), extra_us, extra_us < 100 ? 0.051 : 0.51);
+    expect_callees_to_fit(all);
+    const nlohmann::json& widest = all["inner"][0]["inner"][0];
+    EXPECT_NEAR(widest["share"].get<double>(), cause.share, 0.011) << "as in the sentence above the graph";
+  }
+}
+
+TEST(ExtraTimeGraph, IsLeftOutIfNoStackExplainsTheExtraTime) {
+  const RowValues times = row_values(1e-6, 2e-6, std::log(2), Series());
+  EXPECT_TRUE(extra_time_graph({.stacks = {{{"main"}, 1, 0.9}}}, times).is_null());
+  EXPECT_TRUE(extra_time_graph({.missing = NoCause::waiting, .stacks = {{{"main"}, 1, 2}}}, times).is_null());
+}
+
+}  // namespace
+}  // namespace page
