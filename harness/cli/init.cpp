@@ -301,14 +301,6 @@ void refuse_files_that_are_there(const std::vector<std::string>& files, const st
   }
 }
 
-// Returns the main branch, or HEAD if it has an unusual name.
-std::string branch_to_compare() {
-  for (const std::string branch : {"main", "master", "origin/HEAD"}) {
-    if (git("rev-parse --verify --quiet " + branch + "^{commit}", "").exit == 0) return branch;
-  }
-  return "HEAD";
-}
-
 void tell_next(const Recipe& recipe, const Options& options) {
   if (!recipe.sure && !options.only_ci) {
     fmt::print(
@@ -332,8 +324,7 @@ void tell_next(const Recipe& recipe, const Options& options) {
   });
   if (lacks_some && options.suite.empty() && !options.only_ci)
     fmt::print("once what was left out works, add it: swarmperf init --force{}\n", options.no_ci ? " --no-ci" : "");
-  fmt::print("\nnext\n  {0}swarmperf ab {1}     build your files and {1}, and compare them\n", recipe.runner,
-             branch_to_compare());
+  fmt::print("\nnext\n  {}swarmperf gate     after you've changed code: fail if it's slower\n", recipe.runner);
 }
 
 // Throws Error(build) if the gate would fail. The files stay, because a line in bench.toml usually mends that.
@@ -344,6 +335,7 @@ void check_result(const Recipe& recipe, const Options& options) {
         write_file(config_file, config_text(recipe, found.data, found.needs_separate_folders));
       },
       progress);
+  progress.clear();
   if (!result.data.empty()) {
     fmt::print("the benchmarks use {}, which git ignores; both versions get a copy, so a CI job has to provide it\n",
                fmt::join(result.data, ", "));

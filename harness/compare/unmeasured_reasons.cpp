@@ -52,8 +52,7 @@ gate::Obstacle why_no_pairs(const PairedTask& task) {
     advice = fmt::format("; it had worked in {} processes, so it may only fail now and then", 2 * task.pairs.size());
   }
   if (task.may_have_collided)
-    advice += fmt::format("; {} may have collided with the other version: swarmperf explain N060",
-                          advice.empty() ? "it had worked before, so it" : "it");
+    advice += "; both versions ran at the same time; to rule that out as the cause, see swarmperf explain N060";
   return {VerdictKind::failed, task.failure + advice, Unmeasured::none, task.base_failure};
 }
 

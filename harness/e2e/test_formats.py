@@ -298,7 +298,7 @@ def test_init_writes_what_gates_a_strangers_project(project):
     (project.folder / "CMakeLists.txt").write_text(CMAKE)
     result = project.call("init", *RELEASED)
     assert "/build/" in (project.folder / ".gitignore").read_text().splitlines()
-    assert result.code == 0 and "links Google Benchmark" in result.out and "\n  swarmperf ab main  " in result.out, result.err
+    assert result.code == 0 and "links Google Benchmark" in result.out and "\n  swarmperf gate  " in result.out, result.err
     assert project.call("init").code == 2, "nothing is overwritten"
     project.commit("theirs, with init")
     subprocess.run("cmake -S . -B build -DCMAKE_BUILD_TYPE=Release && cmake --build build", shell=True, cwd=project.folder, check=True,

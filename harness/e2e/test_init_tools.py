@@ -114,7 +114,7 @@ def test_init_logs_each_attempt_and_suggests_one_next_step(theirs: Any) -> None:
     steps = [line.split(":")[0] for line in lines]
     assert steps == ["listing the benchmarks", "  that failed", "listing the benchmarks", "checking the result in a clean checkout"]
     assert "--no-such-option" in lines[1] and "-o addopts=" in lines[2]
-    assert result.out.endswith("\nnext\n  swarmperf ab main     build your files and main, and compare them\n")
+    assert result.out.endswith("\nnext\n  swarmperf gate     after you've changed code: fail if it's slower\n")
 
 
 def test_asv_is_detected_by_its_jsonc_config_too(theirs: Any) -> None:

@@ -75,7 +75,7 @@ def test_a_change_that_no_benchmark_runs_is_not_measured(linked):
     result, rows = gate(linked)
     assert result.code == 0, result.err
     assert {(row["verdict"], row["reason"], row["pairs"]) for row in rows.values()} == {("same", "unchanged code", 0)}
-    assert "3 of 3 benchmarks run unchanged code; none was measured" in linked.call("gate", "--base", "HEAD~1", "--head", "HEAD").out
+    assert "3 of 3 benchmarks run unchanged code\n" in linked.call("gate", "--base", "HEAD~1", "--head", "HEAD").out
 
 
 # `refuse` is behind a condition that is false for every benchmark, and `weigh` runs in one of them.
@@ -264,7 +264,7 @@ command = "sh web/suite.sh"
         "BM_parse/100": "unchanged code", "BM_parse/1000": "unchanged code", "BM_print": "unchanged code", "web": None}
 
 
-ALL = "3 of 3 benchmarks run unchanged code; none was measured"
+ALL = "3 of 3 benchmarks run unchanged code\n"
 
 
 @pytest.mark.parametrize("rules", [

@@ -99,13 +99,12 @@ std::string hopeless_note(double spread, const Measure& m) {
 }
 
 // More pairs than those of the last look are never taken: what else helps is a tolerance that the interval fits into.
-std::string close_note(const Judgement& j, const Measure& m) {
-  const std::string why =
-      fmt::format("too close to the tolerance for {} pairs, the most that are taken", looks.back().pairs);
+std::string close_note(const Judgement& j, std::size_t pairs, const Measure& m) {
+  const std::string why = fmt::format("too close to the tolerance for {} pairs", pairs);
   if (!stats::has_shares(m.kind, m.base_median)) return why;
   const double works = std::floor(100 * stats::tolerance_of_scale(std::max(-j.lo, j.hi), m.kind, m.base_median)) + 1;
-  return why +
-         (works > 100 * widest_tolerance ? "; make it repeatable" : fmt::format("; {:.0f} % would settle it", works));
+  return why + (works > 100 * widest_tolerance ? "; make it repeatable"
+                                               : fmt::format("; they fit a tolerance of {:.0f} %", works));
 }
 
 }  // namespace
@@ -159,7 +158,7 @@ Judgement judge(std::span<const double> differences, double tolerance, bool fina
     const auto next = std::ranges::find_if(
         looks, [&](const Look& later) { return later.pairs >= needed && later.pairs > differences.size(); });
     j.note = needed > 0 && next != looks.end() ? fmt::format("about {} pairs would settle it", next->pairs)
-                                               : close_note(j, measure);
+                                               : close_note(j, differences.size(), measure);
   }
   return j;
 }

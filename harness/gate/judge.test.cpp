@@ -127,7 +127,7 @@ TEST(Judge, TheNoteSaysWhatWouldDecide) {
       const Judgement j = judge(seen, five, true);
       if (j.call != Call::unsure) continue;
       if (j.note.starts_with("too close")) {
-        const double works = std::stod(j.note.substr(j.note.find("; ") + 2)) / 100;
+        const double works = std::stod(j.note.substr(j.note.rfind(" of ") + 4)) / 100;
         EXPECT_EQ(judge(seen, std::log1p(works), true).call, Call::same) << j.note;
         ++by_tolerance;
       } else if (j.note.starts_with("about ")) {

@@ -6,6 +6,7 @@
 #include <array>
 #include <cmath>
 #include <map>
+#include <set>
 
 #include "harness/gate/judge.h"
 #include "harness/gate/pairs_to_decide.h"
@@ -145,13 +146,13 @@ std::string text_for_all(Remedy remedy, std::span<const Verdict* const> same) {
 }
 
 // A short time limit or a busy machine leaves dozens of benchmarks open for one reason: they are told in one line.
-std::string told_together(std::span<const Verdict* const> same, Remedy remedy, std::size_t all_unsure) {
+std::string told_together(std::span<const Verdict* const> same, Remedy remedy, std::size_t all_unsure,
+                          const char* noun) {
   std::string named;
   for (const Verdict* v : same.first(most_alone)) named += (named.empty() ? "" : ", ") + v->series.benchmark;
-  const std::string how_many =
-      same.size() == all_unsure
-          ? fmt::format("{} benchmarks are unsure", all_unsure)
-          : fmt::format("{} benchmarks are unsure, {} of them for one reason", all_unsure, same.size());
+  const std::string how_many = same.size() == all_unsure ? fmt::format("{} {} are unsure", all_unsure, noun)
+                                                         : fmt::format("{} {} are unsure, {} of them for one reason",
+                                                                       all_unsure, noun, same.size());
   return fmt::format("{}; {}: {} and {} more", how_many, text_for_all(remedy, same), named, same.size() - most_alone);
 }
 
@@ -213,8 +214,11 @@ std::vector<harness::Finding> advice_for_unsure(std::span<const Verdict> verdict
   }
   const auto all_unsure =
       std::ranges::count_if(verdicts, [](const Verdict& v) { return v.verdict == harness::VerdictKind::unsure; });
+  std::set<std::string> names;
+  for (const Verdict& v : verdicts) names.insert(v.series.benchmark);
+  const char* const noun = names.size() == verdicts.size() ? "benchmarks" : "results";
   for (const auto& [remedy, same] : by_remedy) {
-    if (same.size() > most_alone) tell("", told_together(same, remedy, std::size_t(all_unsure)), remedy);
+    if (same.size() > most_alone) tell("", told_together(same, remedy, std::size_t(all_unsure), noun), remedy);
   }
   return findings;
 }

@@ -77,7 +77,7 @@ TEST(Unsure, ManyThatVaryTooMuchAreToldAsOne) {
   const std::pair<Verdict, const char*> cases[] = {
       {noisy, "vary too much. Set tolerance = \"13%\" for them in an [[override]] of bench.toml, or leave them out: "},
       {wild, "vary too much. Make them repeatable, or leave them out: "},
-      {refused, "5 benchmarks are unsure; their notes say why: unsure, unsure, unsure and 2 more"},
+      {refused, "5 results are unsure; their notes say why: unsure, unsure, unsure and 2 more"},
   };
   for (const auto& [v, said] : cases) {
     const auto findings = withheld_by(std::vector<Verdict>(5, v), false);

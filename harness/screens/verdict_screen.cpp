@@ -1,9 +1,11 @@
 #include "harness/screens/verdict_screen.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cctype>
+#include <cstdint>
 #include <iterator>
 #include <map>
 #include <nlohmann/json.hpp>
@@ -15,25 +17,20 @@
 #include "harness/compare/edited_benchmarks.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
-#include "harness/model/noisy.h"
-#include "harness/model/notices.h"
-#include "harness/model/review_notices.h"
 #include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
 #include "harness/screens/next_steps.h"
+#include "harness/screens/verdict_notes.h"
+#include "harness/screens/verdict_table.h"
 #include "harness/text/allocation_text.h"
 #include "harness/text/build_label.h"
 #include "harness/text/cause_finding.h"
-#include "harness/text/effect_text.h"
 #include "harness/text/headline.h"
 #include "harness/text/json.h"
 #include "harness/text/log_detection.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
-#include "harness/text/quantity.h"
-#include "harness/text/rate.h"
 #include "harness/text/text.h"
-#include "harness/text/verdict_groups.h"
 
 namespace screens {
 namespace {
@@ -85,13 +82,6 @@ std::string tolerance_text(const std::vector<Verdict>& verdicts) {
 // A process has only one exit code, so this shows the code of the worst result.
 std::string exit_text(const std::vector<Exit>& exits) { return std::to_string(int(exits.front())); }
 
-Direction direction(const Verdict& v) {
-  const Shown word = shown_as(v);
-  return word == Shown::slower || word == Shown::failed ? Direction::worse
-         : word == Shown::faster                        ? Direction::better
-                                                        : Direction::none;
-}
-
 const char* conclusion(const ComparisonResult& result) {
   switch (result.exits.front()) {
     case Exit::ok:
@@ -128,49 +118,14 @@ std::string answer_text(const ComparisonResult& result) {
 // Returns a text such as "1 slower, 3 same; tolerance 5 %; session #12; exit 1".
 std::string totals_text(const ComparisonResult& result) {
   std::string text = gate::counts(result.verdicts) + tolerance_text(result.verdicts);
+  if (has_several_results_per_benchmark(result.verdicts))
+    text = fmt::format("{} results: {}", result.verdicts.size(), text);
   // Results that were measured elsewhere have no session.
   if (result.session.id != 0) text += fmt::format("; session #{}", result.session.id);
-  if (result.session.kind == SessionKind::gate) return text + "; exit " + exit_text(exits_of(result)) + "\n";
+  if (result.session.kind == SessionKind::gate) return text + "; exit " + exit_text(exits_of(result));
   if (result.session.id != 0 && exits_of(result).front() != result.exits.front())
     text += "; a gate would exit with " + exit_text(result.exits);
-  return text + "\n";
-}
-
-// Returns "58 of 60 benchmarks run unchanged code; 2 were measured", or "" if none runs unchanged code.
-std::string unchanged_text(const std::vector<Verdict>& verdicts) {
-  // A benchmark counts once, even if it runs on several platforms, so that this agrees with the headline.
-  const auto count = [&](const auto& matches) {
-    std::set<std::string> names;
-    for (const Verdict& v : verdicts) {
-      if (matches(v)) names.insert(v.series.benchmark);
-    }
-    return names.size();
-  };
-  const auto was_measured = [](const Verdict& v) { return !runs_unchanged_code(v) && (v.pairs > 0 || v.change); };
-  const std::size_t measured = count(was_measured), total = count([](const Verdict&) { return true; }),
-                    unchanged =
-                        count([&](const Verdict&v) { return runs_unchanged_code(v) || was_measured(v); }) - measured;
-  if (unchanged == 0) return "";
-  if (total == 1) return "the benchmark runs unchanged code, so it wasn't measured\n\n";
-  std::string text =
-      fmt::format("{} of {} benchmarks run{} unchanged code; {} measured", unchanged, total, unchanged == 1 ? "s" : "",
-                  measured == 0   ? "none was"
-                  : measured == 1 ? "1 was"
-                                  : fmt::format("{} were", measured));
-  for (const Shown word : {Shown::missing, Shown::added}) {
-    const auto matching = count([&](const Verdict& v) { return shown_as(v) == word && !is_repaired(v); });
-    if (matching > 0) text += fmt::format(", {} {} {}", matching, matching == 1 ? "is" : "are", text_of(word));
-  }
-  return text + "\n\n";
-}
-
-// Lists the benchmarks that run unchanged code, one per line, because names may contain commas and spaces.
-std::string unchanged_benchmark_list(const std::vector<Verdict>& verdicts) {
-  std::string names;
-  for (const Verdict& v : verdicts) {
-    if (runs_unchanged_code(v)) names += "    " + visible_name(v.series.benchmark) + "\n";
-  }
-  return names.empty() ? "" : fmt::format("{}  because of unchanged code:\n{}\n", verdict_word(Shown::same), names);
+  return text;
 }
 
 // Returns the findings that aren't shown elsewhere. Coverage notes appear right below the answer, and allocation
@@ -182,82 +137,6 @@ std::vector<Finding> other_findings(const ComparisonResult& result) {
   return merge_similar_findings(findings);
 }
 
-// Folds measured benchmarks that show no change, or no result yet, into one line, because dozens of such rows would
-// bury the others. A `same` benchmark with a note keeps its row.
-class FoldedRows {
- public:
-  explicit FoldedRows(const std::vector<Verdict>& verdicts) {
-    std::set<std::string> names;
-    for (const Verdict& v : verdicts) {
-      if (!is_foldable(v)) continue;
-      ++counts_[shown_as(v)];
-      if (!names.insert(v.series.benchmark).second) noun_ = "results";
-    }
-    std::erase_if(counts_, [](const auto& entry) { return entry.second <= max_rows(entry.first); });
-  }
-
-  bool includes(const Verdict& v) const {
-    const Shown word = shown_as(v);
-    return is_foldable(v) && counts_.contains(word);
-  }
-
-  std::string text(bool is_stored) const {
-    if (counts_.empty()) return "";
-    std::string out;
-    for (const auto& [word, occurrences] : counts_) {
-      out += fmt::format("{}  {} {}{} ({} shows them)\n", verdict_word(word), occurrences, noun_,
-                         word == Shown::unsure ? ", which need more time" : ", within their tolerance",
-                         is_stored ? "swarmperf report" : "--json");
-    }
-    return out + "\n";
-  }
-
- private:
-  // Logs get fewer `same` rows, because people read a log to find what went wrong.
-  static std::size_t max_rows(Shown word) { return word == Shown::same && is_output_a_log() ? 5 : 20; }
-
-  static bool is_foldable(const Verdict& v) {
-    if (!v.base_median || runs_unchanged_code(v)) return false;
-    const Shown word = shown_as(v);
-    if (word == Shown::same) return v.note.empty();
-    return word == Shown::unsure && gate::more_time_helps(v) && v.lo.value_or(0) <= 0 && v.hi.value_or(0) >= 0;
-  }
-
-  std::map<Shown, std::size_t> counts_;
-  const char* noun_ = "benchmarks";  // A benchmark has several results if it runs on several platforms.
-};
-
-// Shows the function, line and commit of each slowdown whose cause is known. A cause that several benchmarks share is
-// printed once.
-std::string causes_text(const std::vector<Finding>& findings) {
-  const auto place_of = [](const Cause& cause) { return visible(cause.function + ", " + location_text(cause)); };
-  std::vector<Cause> causes;
-  std::map<std::string, std::size_t> count_by_place;
-  for (const Finding& finding : findings) {
-    const std::optional<Cause> cause = cause_in(finding);
-    if (cause && !cause->function.empty() && ++count_by_place[place_of(*cause)] == 1) causes.push_back(*cause);
-  }
-  std::string out;
-  for (const Cause& cause : causes) {
-    const std::size_t others = count_by_place[place_of(cause)] - 1;
-    out += fmt::format("Cause of {}{}:\n    {} {}\n", visible_name(cause.benchmark),
-                       others == 0 ? "" : fmt::format(" and {} more", others), share_text(cause), place_of(cause));
-    if (!cause.line_text.empty()) out += "        " + visible(cause.line_text) + "\n";
-    if (cause.commit) out += "    " + visible(commit_text(cause)) + "\n";
-    out += "\n";
-  }
-  return out;
-}
-
-// Returns whether a finding only explains how the comparison measured, why it took as long as it did, or why an
-// optional count is missing. A warning that limits what a pass proves must never be listed here.
-bool is_background_note(const Finding& finding) {
-  static const std::set<std::string> codes = {"N050", "N060", "N081", "N131", "W125", "W193"};
-  // If a file causes a measurement, its name tells the author what to look at.
-  const bool names_file = nlohmann::json::parse(finding.facts, nullptr, false).contains("file");
-  return finding.urgency == Urgency::note && codes.contains(finding.code) && !names_file;
-}
-
 bool is_any_unsure(const std::vector<Verdict>& verdicts) {
   return std::ranges::any_of(verdicts, [](const Verdict& v) { return v.verdict == VerdictKind::unsure; });
 }
@@ -266,6 +145,31 @@ std::string hints_for_unsure(const std::vector<Verdict>& verdicts) {
   if (std::any_of(verdicts.begin(), verdicts.end(), gate::more_time_helps))
     return "to measure longer: --budget 10m; to leave a benchmark out: --filter '!NAME'\n";
   return is_any_unsure(verdicts) ? "to leave a benchmark out: --filter '!NAME'\n" : "";
+}
+
+// Says what a pass doesn't cover, below the answer.
+std::string coverage_text(const ComparisonResult& result) {
+  const std::size_t indent = result.session.kind == SessionKind::gate ? 6 : 0;
+  std::string notes, text;
+  for (const Finding& f : result.coverage_notes) notes += (notes.empty() ? "" : "; ") + visible(f.text);
+  for (const std::string& line : wrapped(notes, is_output_a_log() ? notes.size() : screen_width() - indent))
+    text += std::string(indent, ' ') + line + "\n";
+  return text;
+}
+
+std::string next_steps_text(const ComparisonResult& result, const std::vector<Verdict>& verdicts, bool explains) {
+  std::string out;
+  for (const NextStep& step : next_steps(result, verdicts, false)) out += step.title + ": " + step.command + "\n";
+  const bool has_new = std::any_of(verdicts.begin(), verdicts.end(), [](const Verdict& v) {
+    return v.unmeasured != Unmeasured::failed && v.verdict == VerdictKind::added;
+  });
+  if (has_new && are_refs(result)) out += "to run new benchmarks on the old version, too: --head-files FOLDER\n";
+  const bool is_decided =
+      !explains && result.session.kind == SessionKind::gate && result.exits.front() == Exit::regression;
+  // Results that were recorded elsewhere can't be measured for longer.
+  if (std::ranges::count(result.exits, Exit::no_verdict) > 0 && !is_decided && result.session.id != 0)
+    out += hints_for_unsure(verdicts);
+  return out;
 }
 
 }  // namespace
@@ -300,72 +204,23 @@ std::vector<Finding> merge_similar_findings(const std::vector<Finding>& findings
 std::vector<Exit> exits_of(const ComparisonResult& result) { return command_exits(result); }
 
 std::string as_text(const ComparisonResult& result, bool all_notes) {
-  std::string out = side_text("base", build_text(result.base)) +
-                    side_text("head", build_text(result.head) + commits_text(result.session)) + "\n";
-  const std::vector<Verdict> verdicts = with_allocation_notes(worst_first(result.verdicts), result.findings);
-  out += unchanged_text(verdicts);
-  std::vector<std::vector<std::string>> rows;
-  const FoldedRows folded(verdicts);
-  // One warning sums up the noisy benchmarks that don't block, so many of them needn't have rows.
-  constexpr std::ptrdiff_t max_noisy_rows = 3;
-  const auto is_only_noisy = [](const Verdict& v) { return is_too_noisy(v) && v.lo.value_or(0) <= 0 && *v.hi >= 0; };
-  const bool folds_noise =
-      !all_notes && std::ranges::count(result.findings, notices::noise_does_not_block.code, &Finding::code) > 0 &&
-      std::ranges::count_if(verdicts, is_only_noisy) > max_noisy_rows;
-  for (const VerdictGroup& group : grouped_by_cause(verdicts)) {
-    const Verdict& v = *group.first;
-    if (runs_unchanged_code(v) || folded.includes(v) || (folds_noise && is_only_noisy(v))) continue;
-    const auto value = [&](const std::optional<double>& x) {
-      return x ? with_unit(*x, shown_unit(v.series)) : std::string("-");
-    };
-    const std::string impl = v.series.impl == own_impl ? "" : " (" + v.series.impl + ")";
-    const std::string word = is_repaired(v) ? repaired_row_word : verdict_word(shown_as(v));
-    rows.push_back({coloured(word, direction(v)), v.series.benchmark + impl + others_text(group), v.series.lane,
-                    value(v.base_median), value(v.head_median),
-                    v.change ? coloured(change_text(*v.change, v), direction(v)) : "-", interval_text(v), pairs_text(v),
-                    v.note});
-  }
-  if (!rows.empty())
-    out += table({{"verdict"},
-                  {"benchmark"},
-                  {"platform", false, true},
-                  {"base", true},
-                  {"head", true},
-                  {"change", true},
-                  {"interval", true},
-                  {"pairs", true, true},
-                  {""}},
-                 rows) +
-           "\n";
-  out += folded.text(result.session.id != 0) + (all_notes ? unchanged_benchmark_list(verdicts) : "") +
-         causes_text(result.findings);
-  std::string coverage_text;
-  const bool shows_background = all_notes || result.exits.front() == Exit::no_verdict;
-  // A slowdown decides the gate, whatever the unsure benchmarks would show. The table still lists them.
-  const bool is_decided =
-      !all_notes && result.session.kind == SessionKind::gate && result.exits.front() == Exit::regression;
-  for (const Finding& f : other_findings(result)) {
-    if (is_decided && f.code == notices::undecided_gate.code) continue;
-    if (!shows_background && is_background_note(f)) continue;
-    if (const std::optional<Cause> cause = cause_in(f); !cause || cause->function.empty()) out += finding_line(f);
-  }
-  for (const Finding& f : result.coverage_notes) {
-    const std::size_t indent = result.session.kind == SessionKind::gate ? 6 : 0;
-    for (const std::string& line : wrapped(visible(f.text), screen_width() - indent))
-      coverage_text += std::string(indent, ' ') + line + "\n";
-  }
-  out += answer_text(result) + coverage_text + totals_text(result);
-  const std::vector<NextStep> steps = next_steps(result, verdicts, false);
-  for (const NextStep& step : steps) out += step.title + ": " + step.command + "\n";
-  const bool has_new = std::any_of(verdicts.begin(), verdicts.end(), [](const Verdict& v) {
-    return v.unmeasured != Unmeasured::failed && v.verdict == VerdictKind::added;
-  });
-  if (has_new && are_refs(result)) out += "to run new benchmarks on the old version, too: --head-files FOLDER\n";
-  // Results that were recorded elsewhere can't be measured for longer.
-  const bool has_no_verdict =
-      std::find(result.exits.begin(), result.exits.end(), Exit::no_verdict) != result.exits.end();
-  if (has_no_verdict && !is_decided && result.session.id != 0) out += hints_for_unsure(verdicts);
-  return out;
+  constexpr std::size_t max_passing_lines = 6, max_failing_lines = 14;  // of a gate, apart from its table
+  const std::vector<Verdict> verdicts = worst_first(result.verdicts);
+  const std::string sides = side_text("base", build_text(result.base)) +
+                            side_text("head", build_text(result.head) + commits_text(result.session));
+  const std::string steps = next_steps_text(result, verdicts, all_notes);
+  // A line counts once, even if the terminal is too narrow for it.
+  constexpr std::size_t lines_of_every_screen = 4;  // base, head, the answer and the totals
+  const std::size_t taken = lines_of_every_screen + !result.coverage_notes.empty() + count_lines(steps);
+  const std::size_t max_lines = all_notes || result.session.kind != SessionKind::gate         ? SIZE_MAX
+                                : result.exits.front() == Exit::ok && result.reported.empty() ? max_passing_lines
+                                                                                              : max_failing_lines;
+  const VerdictNotes notes =
+      verdict_notes(result, other_findings(result), max_lines - std::min(max_lines, taken), all_notes);
+  const std::string left_out =
+      notes.left_out.empty() ? "" : fmt::format("; --explain adds {}", fmt::join(notes.left_out, ", "));
+  return sides + "\n" + verdict_table(result, verdicts, all_notes) + notes.text + answer_text(result) +
+         coverage_text(result) + totals_text(result) + left_out + "\n" + steps;
 }
 
 nlohmann::json json_of(const ComparisonResult& result) {

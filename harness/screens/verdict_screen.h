@@ -18,8 +18,8 @@ std::vector<harness::Exit> exits_of(const harness::ComparisonResult& compared);
 // others.
 std::vector<harness::Finding> merge_similar_findings(const std::vector<harness::Finding>& findings);
 
-// Unless `all_notes` is set, unchanged benchmarks are only counted, and notes that explain how long the comparison took
-// only appear if it has no verdict.
+// Unless `all_notes` is set, unchanged benchmarks are only counted, a row has one remark at most, and a gate only shows
+// the notes that fit into a few lines.
 std::string as_text(const harness::ComparisonResult& compared, bool all_notes = false);
 nlohmann::json json_of(const harness::ComparisonResult& compared);
 std::string as_json(const harness::ComparisonResult& compared);

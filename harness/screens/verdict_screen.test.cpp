@@ -6,9 +6,12 @@
 #include <gtest/gtest.h>
 
 #include <cstdlib>
+#include <random>
 
 #include "harness/model/notices.h"
+#include "harness/screens/verdict_notes.h"
 #include "harness/screens/versions_screen.h"
+#include "harness/text/cause_finding.h"
 #include "harness/text/headline.h"
 #include "harness/text/log_detection.h"
 
@@ -61,9 +64,10 @@ TEST(VerdictScreen, GroupsRowsWithTheSameReason) {
 }
 
 TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {
-  for (const int count : {5, 40}) {
+  for (const int count : {4, 40}) {
     ComparisonResult compared = passed_gate();
     compared.session.id = 1;
+    compared.exits = {Exit::no_verdict};
     const auto add = [&](const std::string& name, VerdictKind verdict, double lo, double hi) -> Verdict& {
       Verdict& v = compared.verdicts.emplace_back();
       v.series.benchmark = name;
@@ -82,13 +86,84 @@ TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {
     add("remarkable", VerdictKind::same, 0.01, 0.02).note = "a real change, but within the tolerance";
     add("suspicious", VerdictKind::unsure, 0.1, 0.2);
     const std::string text = as_text(compared);
-    for (const char* name : {"steep", "remarkable", "suspicious"}) EXPECT_THAT(text, HasSubstr(name));
-    const bool has_rows = count == 5;
-    EXPECT_EQ(text.find("equal4") != std::string::npos, has_rows) << text;
-    EXPECT_EQ(text.find("open4") != std::string::npos, has_rows) << text;
-    EXPECT_EQ(text.find("same  40 benchmarks, within") == std::string::npos, has_rows) << text;
+    for (const char* name : {"steep", "suspicious"}) EXPECT_THAT(text, HasSubstr(name));
+    EXPECT_THAT(text, Not(HasSubstr("a real change")));
+    EXPECT_THAT(as_text(compared, true), HasSubstr("a real change"));
+    const bool has_rows = count == 4;
+    EXPECT_EQ(text.find("equal3") != std::string::npos, has_rows) << text;
+    EXPECT_EQ(text.find("open3") != std::string::npos, has_rows) << text;
+    EXPECT_EQ(text.find(" 41 benchmarks, within") == std::string::npos, has_rows) << text;
     EXPECT_EQ(text.find("unsure  40 benchmarks, which need more time") == std::string::npos, has_rows) << text;
   }
+}
+
+Verdict timed_verdict(const std::string& name, VerdictKind kind, double change, const std::string& note = "") {
+  Verdict v;
+  v.series.benchmark = name;
+  v.verdict = kind;
+  v.base_median = v.head_median = 1e-6;
+  v.change = change, v.lo = change - 0.01, v.hi = change + 0.01, v.error = 0.01;
+  v.pairs = 8;
+  v.confirmed = true;
+  v.note = note;
+  return v;
+}
+
+TEST(VerdictScreen, ARowHasOneRemark) {
+  ComparisonResult compared = passed_gate();
+  compared.verdicts = {timed_verdict("a", VerdictKind::slower, 0.3, "edited in a.py: both ran; first; second"),
+                       timed_verdict("b", VerdictKind::same, 0.3, "below the minimum; third")};
+  compared.findings = {{.code = "W134", .subject = "a", .text = "a is edited", .facts = R"({"benchmarks": ["a"]})"}};
+  for (const char* shown : {"first", "below the minimum"}) EXPECT_THAT(as_text(compared), HasSubstr(shown));
+  for (const char* hidden : {"a.py", "second", "third"}) {
+    EXPECT_THAT(as_text(compared), Not(HasSubstr(hidden)));
+    EXPECT_THAT(as_text(compared, true), HasSubstr(hidden));
+  }
+}
+
+TEST(VerdictScreen, AGateHasFewLinesApartFromItsTableAndNamesWhatItLeavesOut) {
+  std::mt19937 random(124);
+  for (int round = 0; round < 200; ++round) {
+    ComparisonResult compared = passed_gate();
+    compared.base.commit = compared.base.key = "a", compared.head.commit = compared.head.key = "b";
+    compared.verdicts = {timed_verdict("same", VerdictKind::same, 0)};
+    const bool fails = round % 2 == 1;
+    if (fails) compared.exits = {Exit::regression};
+    for (std::size_t i = fails ? 1 + random() % 9 : 0; i > 0; --i) {
+      const std::string name = fmt::format("f{}", i);
+      compared.verdicts.push_back(timed_verdict(name, VerdictKind::slower, 0.3));
+      compared.findings.push_back(
+          finding_of({.benchmark = name, .function = name, .line_text = "x", .commit = CauseCommit{"c", "s", 1, 2}}));
+    }
+    for (std::size_t i = random() % 9; i > 0; --i) compared.findings.push_back({fmt::format("W90{}", i), "", "a note"});
+    for (std::size_t i = random() % 3; i > 0; --i) compared.coverage_notes.push_back({"N052", "", "uncovered"});
+    compared.findings.push_back(notices::policy_edited("", "tolerance"));
+    const std::string text = as_text(compared), after_table = text.substr(text.find("\n\n", text.find("verdict")));
+    EXPECT_LE(2 + count_lines(after_table), fails ? 14u : 6u) << text;
+    EXPECT_THAT(text, HasSubstr("P402  this change edits"));
+    for (const Finding& f : compared.findings) EXPECT_TRUE(cause_in(f) || text.find(f.code) != text.npos) << text;
+  }
+}
+
+TEST(VerdictScreen, CountsResultsIfABenchmarkHasSeveral) {
+  ComparisonResult compared = passed_gate();
+  for (const char* name : {"a", "a", "b", "b"}) compared.verdicts.push_back(timed_verdict(name, VerdictKind::same, 0));
+  compared.verdicts[0].unmeasured = Unmeasured::unchanged_code;
+  for (const char* part : {"1 of 4 results runs unchanged", "none of 2 benchmarks is slower", "\n4 results: 4 same;"})
+    EXPECT_THAT(as_text(compared), HasSubstr(part));
+}
+
+TEST(VerdictScreen, AfterASignalItFoldsOpenRowsAndBlamesNoSelfCheck) {
+  ComparisonResult compared = passed_gate();
+  compared.findings = {notices::self_check_unfinished("control", "a", 1, 8),
+                       notices::self_check_unfinished("control", "b", 1, 8)};
+  EXPECT_THAT(as_text(compared), HasSubstr("C505  control: a"));
+  EXPECT_THAT(as_text(compared), Not(HasSubstr("C505  control: b")));
+  compared.exits = {Exit::interrupted};
+  for (int i = 0; i < 9; ++i) compared.verdicts.push_back(timed_verdict(std::to_string(i), VerdictKind::unsure, 0));
+  for (Verdict& v : compared.verdicts) v.pairs = 2, v.confirmed.reset();
+  EXPECT_THAT(as_text(compared), HasSubstr("9 benchmarks, which need more time"));
+  EXPECT_THAT(as_text(compared), Not(HasSubstr("C505")));
 }
 
 TEST(VerdictScreen, MergesNotesThatApplyToManyBenchmarks) {
@@ -98,7 +173,8 @@ TEST(VerdictScreen, MergesNotesThatApplyToManyBenchmarks) {
     compared.findings.push_back(notices::disturbed(name, i, 8, why, 2));
     compared.findings.push_back(notices::slower_than_release(name, "+12 %", "v1", "native", 8));
   }
-  const std::string text = as_text(compared);
+  EXPECT_THAT(as_text(compared), HasSubstr("P406  b8"));
+  const std::string text = as_text(compared, true);
   EXPECT_THAT(text, HasSubstr("W121  b0 (and 8 more like it): 0 of 8 pairs were disturbed"));
   EXPECT_THAT(text, Not(HasSubstr("W121  b1")));
   EXPECT_THAT(text, HasSubstr("P406  b8")) << "a slowdown is no remark";
@@ -139,7 +215,7 @@ TEST(VerdictScreen, InALogFoldsSameRowsAndDoesNotWrapTheOthers) {
     v.change = 0;
   }
   EXPECT_THAT(as_text(compared), HasSubstr(long_name + "0  native    1.000 "));
-  EXPECT_THAT(as_text(compared), HasSubstr("same  6 benchmarks, within their tolerance"));
+  EXPECT_THAT(as_text(compared), HasSubstr("same    6 benchmarks, within their tolerance"));
 }
 
 TEST(VerdictScreen, CountsUnsureBenchmarksWhetherOrNotTheyBlock) {

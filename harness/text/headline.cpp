@@ -289,8 +289,9 @@ std::string noise_text(std::span<const Verdict> verdicts) {
   if (noisy.empty()) return "";
   std::set<double> tolerances;
   for (const Verdict& v : noisy) tolerances.insert(100 * v.tolerance);
+  const std::size_t benchmarks = count_shown_as(noisy, Shown::unsure);
   return fmt::format("{} too noisy for {} %; {}",
-                     noisy.size() == 1 ? name_of(noisy[0]) + " is" : fmt::format("{} are", noisy.size()),
+                     benchmarks == 1 ? name_of(noisy[0]) + " is" : fmt::format("{} are", benchmarks),
                      min_to_max_text(tolerances, "{:.3g}"), bound_text(noisy));
 }
 

@@ -1,0 +1,172 @@
+#include "harness/screens/verdict_table.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "harness/compare/edited_benchmarks.h"
+#include "harness/gate/unsure.h"
+#include "harness/model/noisy.h"
+#include "harness/model/uncompared.h"
+#include "harness/stats/contrast.h"
+#include "harness/text/allocation_text.h"
+#include "harness/text/effect_text.h"
+#include "harness/text/log_detection.h"
+#include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
+#include "harness/text/rate.h"
+#include "harness/text/row_remark.h"
+#include "harness/text/row_values.h"
+#include "harness/text/text.h"
+#include "harness/text/verdict_groups.h"
+
+namespace screens {
+namespace {
+
+using namespace harness;
+
+enum class Fold { needs_time, too_noisy, within_tolerance };
+
+Direction direction_of_row(const Verdict& v) {
+  const Shown word = shown_as(v);
+  return word == Shown::slower || word == Shown::failed ? Direction::worse
+         : word == Shown::faster                        ? Direction::better
+                                                        : Direction::none;
+}
+
+// Returns the verdict of a line that sums up rows, as wide as the table's first column.
+std::string padded_word(Shown word, std::size_t columns) {
+  const std::string text = verdict_word(word);
+  return text + std::string(std::max(columns, width(text)) - width(text), ' ') + "  ";
+}
+
+// Replaces each note with the row's remark. A change of allocations comes first, since nothing else shows it.
+std::vector<Verdict> with_remarks(std::vector<Verdict> verdicts, const std::vector<Finding>& findings) {
+  std::vector<Verdict> allocations = verdicts;
+  for (Verdict& v : allocations) v.note.clear();
+  allocations = with_allocation_notes(std::move(allocations), findings);
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+    Verdict& v = verdicts[i];
+    const bool shows_allocations = !allocations[i].note.empty() && v.verdict != VerdictKind::failed;
+    v.note = shows_allocations ? allocations[i].note : row_remark(v, is_edited(v, findings));
+  }
+  return verdicts;
+}
+
+// Returns whether an unsure benchmark hints at a change. Without an interval, its estimate has to be a slowdown.
+bool looks_changed(const Verdict& v) {
+  if (v.lo && v.hi) return *v.lo > 0 || *v.hi < 0;
+  return v.change.value_or(0) > stats::tolerance_on_scale(v.tolerance, v.series.kind, v.base_median.value_or(0));
+}
+
+// Folds measured benchmarks that show no change, or no result yet, because dozens of such rows would bury the others. A
+// `same` benchmark with a remark keeps its row.
+class FoldedRows {
+ public:
+  FoldedRows(const ComparisonResult& result, const std::vector<Verdict>& verdicts, bool explains)
+      : lists_unsure_(explains || result.session.kind != SessionKind::gate ||
+                      result.exits.front() == Exit::no_verdict) {
+    for (const Verdict& v : verdicts) {
+      if (const std::optional<Fold> fold = fold_of(v)) ++counts_[*fold];
+    }
+    std::erase_if(counts_, [&](const auto& entry) { return entry.second <= max_rows(entry.first); });
+  }
+
+  bool includes(const Verdict& v) const {
+    const std::optional<Fold> fold = fold_of(v);
+    return fold && counts_.contains(*fold);
+  }
+
+  std::string text(const char* noun, bool is_stored, std::size_t word_columns) const {
+    std::string out;
+    for (const auto& [fold, count] : counts_) {
+      out += fmt::format("{}{}, {} ({} shows them)\n",
+                         padded_word(fold == Fold::within_tolerance ? Shown::same : Shown::unsure, word_columns),
+                         number_of(count, noun),
+                         fold == Fold::needs_time  ? "which need more time"
+                         : fold == Fold::too_noisy ? "too noisy for their tolerance"
+                                                   : "within their tolerance",
+                         is_stored ? "swarmperf report" : "--json");
+    }
+    return out;
+  }
+
+ private:
+  // Logs get fewer `same` rows, because people read a log to find what went wrong.
+  std::size_t max_rows(Fold fold) const {
+    if (fold == Fold::within_tolerance) return is_output_a_log() ? 5 : 20;
+    return lists_unsure_ ? 20 : 3;
+  }
+
+  std::optional<Fold> fold_of(const Verdict& v) const {
+    if (!v.base_median || runs_unchanged_code(v)) return std::nullopt;
+    if (shown_as(v) == Shown::same && v.note.empty()) return Fold::within_tolerance;
+    if (shown_as(v) != Shown::unsure || looks_changed(v)) return std::nullopt;
+    if (!lists_unsure_ && is_too_noisy(v)) return Fold::too_noisy;
+    return gate::more_time_helps(v) ? std::optional(Fold::needs_time) : std::nullopt;
+  }
+
+  const bool lists_unsure_;  // Unsure benchmarks only matter if they're why there's no answer.
+  std::map<Fold, std::size_t> counts_;
+};
+
+// Returns "= same  58 of 60 benchmarks run unchanged code". With `explains`, their names follow, one per line, because
+// names may contain commas and spaces.
+std::string unchanged_text(const std::vector<Verdict>& verdicts, const char* noun, bool explains,
+                           std::size_t word_columns) {
+  const auto unchanged = std::ranges::count_if(verdicts, runs_unchanged_code);
+  if (unchanged == 0) return "";
+  std::string text = padded_word(Shown::same, word_columns);
+  text += verdicts.size() == 1 ? "the benchmark runs unchanged code, so it wasn't measured\n"
+                               : fmt::format("{} of {} run{} unchanged code\n", unchanged,
+                                             number_of(verdicts.size(), noun), unchanged == 1 ? "s" : "");
+  for (const Verdict& v : verdicts) {
+    if (explains && runs_unchanged_code(v)) text += "    " + visible_name(v.series.benchmark) + "\n";
+  }
+  return text;
+}
+
+}  // namespace
+
+bool has_several_results_per_benchmark(const std::vector<Verdict>& verdicts) {
+  std::set<std::string> names;
+  return !std::ranges::all_of(verdicts, [&](const Verdict& v) { return names.insert(v.series.benchmark).second; });
+}
+
+std::string verdict_table(const ComparisonResult& result, const std::vector<Verdict>& worst_first, bool explains) {
+  const std::vector<Verdict> verdicts =
+      explains ? with_allocation_notes(worst_first, result.findings) : with_remarks(worst_first, result.findings);
+  const FoldedRows folded(result, verdicts, explains);
+  std::vector<std::vector<std::string>> rows;
+  std::string note_above;
+  for (const VerdictGroup& group : grouped_by_cause(verdicts)) {
+    const Verdict& v = *group.first;
+    if (runs_unchanged_code(v) || folded.includes(v)) continue;
+    constexpr std::size_t min_abbreviated_columns = 20;
+    const bool is_repeated = std::exchange(note_above, v.note) == v.note && width(v.note) >= min_abbreviated_columns;
+    const RowValues values = row_values(v, "-");
+    const Direction direction = direction_of_row(v);
+    const std::string impl = v.series.impl == own_impl ? "" : " (" + v.series.impl + ")";
+    const std::string word = is_repaired(v) ? repaired_row_word : verdict_word(shown_as(v));
+    rows.push_back({coloured(word, direction), v.series.benchmark + impl + others_text(group), v.series.lane,
+                    values.base.text(), values.head.text(),
+                    v.change ? coloured(change_text(*v.change, v), direction) : "-", interval_text(v), pairs_text(v),
+                    is_repeated ? "as above" : v.note});
+  }
+  const std::vector<Column> columns = {{"verdict"},        {"benchmark"},         {"platform", false, true},
+                                       {"base", true},     {"head", true},        {"change", true},
+                                       {"interval", true}, {"pairs", true, true}, {""}};
+  std::size_t word_columns = rows.empty() ? 0 : columns[0].title.size();
+  for (const std::vector<std::string>& row : rows) word_columns = std::max(word_columns, width(row[0]));
+  const char* const noun = has_several_results_per_benchmark(verdicts) ? "result" : "benchmark";
+  const std::string text = (rows.empty() ? "" : table(columns, rows)) +
+                           folded.text(noun, result.session.id != 0, word_columns) +
+                           unchanged_text(verdicts, noun, explains, word_columns);
+  return text.empty() ? "" : text + "\n";
+}
+
+}  // namespace screens
