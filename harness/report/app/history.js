@@ -76,7 +76,8 @@ function historyChart(benchmark, {height = 230} = {}) {
           pen.write(cut.text, Math.max(left + gap, x - size / 2), top - gap, paint, {bold: true});
           free = x + size / 2 + gap;
         }
-        level(cut.before, x, "ink", false);
+        // If the line drifts between two steps, the next label isn't where this step ends, and would contradict its size.
+        if (i === cuts.length - 1 || cut.after === cuts[i + 1].before) level(cut.before, x, "ink", false);
         from = x;
         if (i === cuts.length - 1) level(cut.after, right, cut.tone || "ink", true);
       });
