@@ -20,7 +20,7 @@ using namespace harness;
 
 struct StackShare {
   const std::vector<std::string>* functions;
-  double share;  // of the extra time
+  double share;  // a fraction of the extra time
   bool has_cause;
 };
 

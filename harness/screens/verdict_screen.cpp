@@ -204,7 +204,7 @@ std::vector<Finding> merge_similar_findings(const std::vector<Finding>& findings
 std::vector<Exit> exits_of(const ComparisonResult& result) { return command_exits(result); }
 
 std::string as_text(const ComparisonResult& result, bool all_notes) {
-  constexpr std::size_t max_passing_lines = 6, max_failing_lines = 14;  // of a gate, apart from its table
+  constexpr std::size_t max_passing_lines = 6, max_failing_lines = 14;  // The table doesn't count.
   const std::vector<Verdict> verdicts = worst_first(result.verdicts);
   const std::string sides = side_text("base", build_text(result.base)) +
                             side_text("head", build_text(result.head) + commits_text(result.session));

@@ -1,10 +1,10 @@
 #include "harness/text/row_remark.h"
 
 #include <algorithm>
+#include <cmath>
 #include <string_view>
 #include <vector>
 
-#include "harness/stats/contrast.h"
 #include "harness/text/text.h"
 
 namespace harness {
@@ -12,8 +12,10 @@ namespace {
 
 // Returns whether the numbers of a row that's `same` seem to contradict that word.
 bool exceeds_tolerance(const Verdict& v) {
-  const double tolerance = stats::tolerance_on_scale(v.tolerance, v.series.kind, v.base_median.value_or(0));
-  return !v.change || std::max({*v.change, -*v.change, v.hi.value_or(0), -v.lo.value_or(0)}) > tolerance;
+  if (!v.change) return true;
+  const double largest = std::max({std::abs(*v.change), v.hi.value_or(0), -v.lo.value_or(0)});
+  const double scale = v.series.kind == MetricKind::count ? std::abs(v.base_median.value_or(0)) : 1;
+  return change_value(largest, v.series) > v.tolerance * scale;
 }
 
 }  // namespace
