@@ -27,7 +27,7 @@ class ScriptForms(Forms):
     command: str
 
     def build(self, built):
-        shutil.copy(FORMS / "work.cjs", built.folder)
+        shutil.copy(FORMS / "work/work.cjs", built.folder)
         if USES_NEWEST:
             return install(built, f"--prefer-online {self.packages[0]}@latest")
         for package in self.packages:
@@ -64,7 +64,7 @@ class TestVitest(Forms):
     run_options = ["--filter", "#2"]  # Each benchmark costs a start of Vitest. These two are the hardest to select.
 
     def build(self, built):
-        shutil.copy(FORMS / "work.cjs", built.folder)
+        shutil.copy(FORMS / "work/work.cjs", built.folder)
         install(built, "--prefer-online vitest@4" if USES_NEWEST else "vitest@3.2.4 vite@6")
 
     def plain_times(self, built):
@@ -87,7 +87,7 @@ class TestVitest5(Forms):
     folder = "vitest5"
 
     def build(self, built):
-        shutil.copy(FORMS / "work.cjs", built.folder)
+        shutil.copy(FORMS / "work/work.cjs", built.folder)
         install(built, "--prefer-online vitest@latest" if USES_NEWEST else "vitest@5.1.2")
 
     def plain_times(self, built):

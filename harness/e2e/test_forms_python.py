@@ -14,7 +14,7 @@ PYTHON = "PYTHONHASHSEED=1 .venv/bin/python"
 
 def install(built, packages):
     """Makes an environment with these packages. Without any, it has those of the Python that runs the tests."""
-    shutil.copy(FORMS / "work.py", built.folder)
+    shutil.copy(FORMS / "work/work.py", built.folder)
     if packages:
         built.shell(f"{sys.executable} -m venv .venv && .venv/bin/python -m pip install --quiet {packages}")
     else:
