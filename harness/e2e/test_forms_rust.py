@@ -48,6 +48,7 @@ class TestCriterion2(TestCriterion):
 class TestDivan(WithCargo):
     folder = "divan"
     refused = {"forms::prints": "eprintln"}
+    skipped = {"forms::returns_early"}
 
     def plain_times(self, built, options=""):
         times, seen = {}, Counter()

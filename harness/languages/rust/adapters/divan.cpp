@@ -108,11 +108,18 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& 
   return samples;
 }
 
-std::vector<ListedSkip> refused_benchmarks(const AdapterRequest&, const Outcome& outcome) {
-  std::vector<ListedSkip> refused;
-  for (const std::string& name : unreadable_divan_rows(outcome.output))
-    refused.push_back(refusal(name, "it prints into divan's table; use eprintln! instead of println!"));
-  return refused;
+// A function that returns without calling its Bencher has an empty row, and divan warns of it by its last name.
+std::vector<ListedSkip> unmeasured_benchmarks(const AdapterRequest&, const Outcome& outcome) {
+  std::vector<ListedSkip> unmeasured;
+  for (const std::string& name : unreadable_divan_rows(outcome.output)) {
+    const std::string warning = "registered for '" + name.substr(name.rfind(':') + 1) + "'";
+    if (outcome.errors.find(warning) != std::string::npos) {
+      unmeasured.push_back({name, "it returns without measuring anything"});
+    } else {
+      unmeasured.push_back(refusal(name, "it prints into divan's table; use eprintln! instead of println!"));
+    }
+  }
+  return unmeasured;
 }
 
 std::string version(const Command& command) { return cargo_program(command).version_of({"divan"}); }
@@ -150,7 +157,7 @@ ADAPTER({.kind = SuiteKind::divan,
          .ask = prepare_command,
          .read = parse_results,
          .tested = {{"divan", "0.1.20", "0.1.21", version}},
-         .skipped = refused_benchmarks});
+         .skipped = unmeasured_benchmarks});
 
 }  // namespace
 }  // namespace harness::divan_suite
