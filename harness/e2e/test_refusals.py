@@ -165,7 +165,7 @@ SLEEPER = "/bin/sh -c \"exec sleep 600\""
 @pytest.mark.parametrize("arguments", [["run", "--suite", SLEEPER], ["ab", "--base-suite", SLEEPER, "--head-suite", SLEEPER]])
 def test_the_limit_of_a_launch_holds_for_bare_commands_too(project, arguments):
     result = project.call(*arguments, "--limit", "1s")
-    assert result.code == 5 and "did not end within 1 s (--limit)" in result.err
+    assert result.code == 5 and "did not end within 1 s (--timeout)" in result.err
     assert "--timeout" in result.err
 
 

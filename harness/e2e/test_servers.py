@@ -100,7 +100,7 @@ def test_threads_and_children_that_have_exited_count(site, habit):
 
 
 @pytest.mark.parametrize("habit, more, message", [
-    ("never-listens", ["--limit", "2s"], "the server didn't listen on 127.0.0.1:{port} within 2 s (--limit)"),
+    ("never-listens", ["--limit", "2s"], "the server didn't listen on 127.0.0.1:{port} within 2 s (--timeout)"),
     ("ignores-port", [], "and not on the one that swarmperf chose; use {port} in its command"),
     ("daemon", [], "it has to stay in the foreground"),
     ("answers-500", [], "returned error: 500; the server's last output: the database is gone"),

@@ -73,12 +73,12 @@ struct SuiteSpec {
   std::string name = {};
   Word<SuiteKind> kind = SuiteKind::benchmark;
   std::vector<std::string> command = {};
-  std::string folder = {};                             // where to start it; "" = here
-  std::string clock = "wall";                          // of a command: wall | cpu
-  std::vector<std::string> tags = {};                  // for all its benchmarks, if the suite declares none
-  double limit_s = 60;                                 // of one launch
-  std::string_view limit_from = "default of --limit";  // named in the message if a launch reaches the limit
-  std::vector<std::string> layouts = {};               // copies with another order of functions, linked when needed
+  std::string folder = {};                               // where to start it; "" = here
+  std::string clock = "wall";                            // of a command: wall | cpu
+  std::vector<std::string> tags = {};                    // for all its benchmarks, if the suite declares none
+  double limit_s = 60;                                   // of one launch
+  std::string_view limit_from = "default of --timeout";  // named in the message if a launch reaches the limit
+  std::vector<std::string> layouts = {};                 // copies with another order of functions, linked when needed
   PrintedNumbers numbers = {};
   std::string prefix = {};   // added to the stored names of its benchmarks
   std::string prepare = {};  // a shell command that runs before each process, untimed
@@ -87,7 +87,7 @@ struct SuiteSpec {
 
   void limit_to(double seconds) {
     limit_s = seconds;
-    limit_from = "--limit";
+    limit_from = "--timeout";
   }
 };
 
