@@ -29,7 +29,7 @@ from conftest import TOOL, Project
 FORMS = Path(__file__).resolve().parent
 USES_NEWEST = os.environ.get("FORMS_NEWEST") == "1"
 TIME_FACTOR_MAX = 2
-HANGS_AFTER_S = 900
+HANGS_AFTER_S = 2400  # The gate of JMH's forms takes about 25 minutes of one core.
 REFUSAL_MARKER = "swarmperf can't measure it: "
 
 
@@ -66,7 +66,7 @@ class Built:
         (head / "work.txt").write_text(f"{work}\n")
         # The wide tolerance ends a gate after few pairs, and is still far from twice the work.
         return self.swarmperf("gate", "--base-build", str(self.folder), "--head-build", str(head), "--all", "--no-cause", "--tolerance", "25%",
-                              "--budget", "10m", *options)
+                              "--budget", "30m", *options)
 
     @cached_property
     def equal_gate(self) -> dict[str, Any]:
