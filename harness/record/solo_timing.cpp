@@ -467,8 +467,7 @@ class SoloTiming {
   void drop_failed() {
     std::erase_if(tasks_, [&](const TimedTask& t) {
       return std::any_of(failures_.begin(), failures_.end(), [&](const BenchmarkFailure& f) {
-        return f.session == t.session && f.lane == t.task.base_arm->listing.lane &&
-               f.suite_name == t.task.base.suite_name;
+        return f.session == t.session && Key(f.benchmark, f.impl, f.lane) == benchmark_of(t);
       });
     });
   }

@@ -58,6 +58,12 @@ TEST_P(FairClock, StopsWhileAThreadWaitsForItsProcessor) {
   EXPECT_GT(kernel_time, 1.5 * cpu_time) << "they did not share a core, so this test has seen nothing";
 }
 
+TEST_P(FairClock, RunsOnAfterAnotherThreadHasWaitedForLong) {
+  harness::mark_as_measuring();
+  const std::vector<double> times = run_probes("after_thread", environment_, 1).at(0);
+  EXPECT_NEAR(times.at(0) / times.at(1), 1, 0.3);
+}
+
 TEST_P(FairClock, NeverGoesBackwards) {
   for (const auto& shortest : run_probes("readings", environment_))
     EXPECT_THAT(shortest, testing::ElementsAre(testing::Ge(0)));

@@ -120,8 +120,11 @@ void update_counters() {
   thread_clock.sleeps = sleeps;
   const std::int64_t process_ns = __atomic_load_n(&process_behind_ns, __ATOMIC_RELAXED);
   thread_clock.behind_ns += waited_ns;
-  if (!thread_clock.is_initialised || slept_ns > elapsed_ns / 2) {
+  if (!thread_clock.is_initialised) {
     thread_clock.behind_ns = std::max(thread_clock.behind_ns, process_ns);
+  } else if (slept_ns > elapsed_ns / 2) {
+    // A lag that's longer than the sleep would stop this thread's clock during its next work.
+    thread_clock.behind_ns = std::clamp(process_ns, thread_clock.behind_ns, thread_clock.behind_ns + slept_ns);
   } else if (thread_clock.behind_ns > process_ns) {
     __atomic_store_n(&process_behind_ns, thread_clock.behind_ns, __ATOMIC_RELAXED);
   }

@@ -95,8 +95,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   select_divan_benchmarks(request.benchmarks, command);
 }
 
-// After a benchmark with several threads, the fair clock may stand still for a while, so that the next ones in a
-// listing seem to take no time. The importer would drop them.
+// A listing times single calls, which divan may show as 0 ns. The importer would drop them.
 std::vector<Sample> parse_listing(std::string output) {
   constexpr std::string_view zero = "│ 0 ns ", positive = "│ 1 ns ";
   for (std::size_t at = output.find(zero); at != std::string::npos; at = output.find(zero, at))
