@@ -1,6 +1,8 @@
 // Tests calibration: whether versions share a core, and how benchmarks with a slow preparation are called.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "harness/pairing/launcher.h"
 
 namespace harness {
@@ -20,9 +22,10 @@ class OneBenchmarkLauncher final : public Launcher {
     return launch;
   }
   std::array<Launch, 2> pair(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
-  NoSharingReason turns_for(std::span<const Task* const>, Random&) override {
+  NoSharingReason turns_for(std::span<const Task* const> tasks, Random&) override {
     ++sharing_checks;
-    return reason;
+    const bool has_threads = std::ranges::any_of(tasks, [](const Task* task) { return task->base.name == "threads"; });
+    return has_threads ? NoSharingReason::several_threads : reason;
   }
   bool takes_iterations(const Arm&) override { return accepts_iterations; }
   double per_op_s = 1e-6, launch_s = 0.02, one_call_s = 2;
@@ -62,6 +65,21 @@ TEST_F(CalibrationTest, VersionsTakeTurnsIfSharingWouldDistortTimes) {
   EXPECT_EQ(pairing_for(wall_clock), Pairing::alternate);
   arm_.listing.lockstep = true;
   EXPECT_EQ(pairing_for(wall_clock), Pairing::lockstep);
+}
+
+TEST_F(CalibrationTest, OnlyTheBenchmarksWithThreadsOfAGroupTakeTurns) {
+  std::vector<Task> tasks(32);
+  std::vector<Task*> group;
+  for (Task& task : tasks) {
+    task.base.name = group.size() == 3 || group.size() == 30 ? "threads" : "plain";
+    task.base.clock = task.head.clock = wall_clock;
+    task.base.twin = task.head.twin = true;
+    task.base_arm = task.head_arm = &arm_;
+    task.pairing = best_pairing(task);
+    group.push_back(&task);
+  }
+  for (const Launch& launch : calibrate_together(group, {}, launcher_, random_)) EXPECT_EQ(launch.samples.size(), 1u);
+  for (const Task& task : tasks) EXPECT_EQ(task.pairing == Pairing::twin, task.base.name == "plain");
 }
 
 TEST_F(CalibrationTest, CallsABenchmarkWithSlowPreparationOnce) {

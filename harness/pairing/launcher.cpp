@@ -311,24 +311,20 @@ Launch calibrate(Task& task, const Effort& effort, Launcher& launcher, Random& r
 
 namespace {
 
-// One benchmark with threads would make all of its group take turns, so the group is halved up to `splits` times.
-std::vector<Launch> calibrate_or_split_group(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
-                                             Random& random, int splits) {
+// Returns nothing if the group may be split, and has to take turns because some of its benchmarks use threads.
+std::vector<Launch> calibrate_group(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
+                                    Random& random, bool may_split) {
   if (tasks.size() == 1) return {calibrate(*tasks[0], effort, launcher, random)};
   for (Task* task : tasks) prepare_calibration(*task);
   const bool could_share = tasks[0]->pairing == Pairing::twin && tasks[0]->base.clock == wall_clock;
   std::vector<Launch> launches = decide_core_sharing(tasks, launcher, random);
   const bool has_threads = could_share && tasks[0]->turns_for == NoSharingReason::several_threads;
-  if (has_threads && splits > 0 && !tasks[0]->base_arm->listing.measures_all) {
+  if (has_threads && may_split && !tasks[0]->base_arm->listing.measures_all) {
     for (Task* task : tasks) {
       task->turns_for = NoSharingReason::nothing;
       task->pairing = Pairing::twin;
     }
-    const std::size_t half = tasks.size() / 2;
-    launches = calibrate_or_split_group(tasks.first(half), effort, launcher, random, splits - 1);
-    for (Launch& launch : calibrate_or_split_group(tasks.subspan(half), effort, launcher, random, splits - 1))
-      launches.push_back(std::move(launch));
-    return launches;
+    return {};
   }
   const std::vector<const Task*> const_tasks(tasks.begin(), tasks.end());
   if (launches.empty()) launches = launcher.alone_together(const_tasks, random);
@@ -347,10 +343,20 @@ std::vector<Launch> calibrate_or_split_group(std::span<Task* const> tasks, const
 
 }  // namespace
 
+// One benchmark with threads would make all of its group take turns, which is slower and noisier. So such groups are
+// halved, the largest first. The limit is enough to single out two or three benchmarks.
 std::vector<Launch> calibrate_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
                                        Random& random) {
-  constexpr int max_splits = 3;
-  return calibrate_or_split_group(tasks, effort, launcher, random, max_splits);
+  constexpr std::size_t max_splits = 11;
+  std::vector<Launch> all(tasks.size());
+  std::vector groups = {tasks};
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    const std::span<Task* const> group = groups[i];
+    std::vector<Launch> launches = calibrate_group(group, effort, launcher, random, groups.size() / 2 < max_splits);
+    if (launches.empty()) groups.insert(groups.end(), {group.first(group.size() / 2), group.subspan(group.size() / 2)});
+    std::ranges::move(launches, all.begin() + (group.data() - tasks.data()));
+  }
+  return all;
 }
 
 double longer_than_calibration_s(const Task& task, double measured_s) {

@@ -1,8 +1,8 @@
 """Every form of benchmark in pytest-benchmark's documentation.
 
 Left out: the options that only format, save, plot or compare results, Elasticsearch, the hooks that change the JSON, and pytest-xdist,
-which swarmperf turns off. A timer that reads processor time is replaced on purpose (hooks/test_plugin.py). `teardown` needs version 5.2, and
-`weave` needs aspectlib.
+which swarmperf turns off. A timer that reads processor time or the time of day is replaced on purpose (hooks/test_threads.py).
+`teardown` needs version 5.2, and `weave` needs aspectlib.
 """
 import asyncio
 import concurrent.futures

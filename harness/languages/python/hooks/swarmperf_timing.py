@@ -83,10 +83,11 @@ def listing_run(time_calls: Callable[[int], float]) -> Tuple[float, int]:
 
 
 @functools.lru_cache(maxsize=None)
-def is_cpu_clock(timer: Timer) -> bool:
+def is_misleading(timer: Timer) -> bool:
+    """A CPU clock misses sleeps and child processes, and the time of day goes on while the other version has the core."""
     if timer is time.perf_counter:
         return False
-    if timer is time.process_time:
+    if timer is time.process_time or abs(timer() - time.clock_gettime(time.CLOCK_REALTIME)) < 1:
         return True
     trial_s = 0.002
     start, until = timer(), time.clock_gettime(time.CLOCK_THREAD_CPUTIME_ID) + trial_s
@@ -98,5 +99,5 @@ def is_cpu_clock(timer: Timer) -> bool:
 
 
 def with_waiting(timer: Timer) -> Timer:
-    """Replaces a CPU clock, which would miss sleeps and child processes, by the wall clock. Other clocks are kept."""
-    return time.perf_counter if is_cpu_clock(timer) else timer
+    """Replaces a misleading clock by the steady one. Other clocks are kept."""
+    return time.perf_counter if is_misleading(timer) else timer

@@ -40,11 +40,11 @@ def test_only_work_during_the_benchmark_counts(tmp_path, before, benchmark_line,
     assert (others_ns > 10e6) == has_others
 
 
-def test_only_cpu_clocks_are_replaced():
+def test_only_cpu_clocks_and_the_time_of_day_are_replaced():
     run("""import time
 from swarmperf_timing import with_waiting
-for timer in time.process_time, time.thread_time, lambda: time.process_time():
+for timer in time.process_time, time.thread_time, lambda: time.process_time(), time.time, lambda: time.time():
     assert with_waiting(timer) is time.perf_counter
-for timer in time.time, lambda: 0:
+for timer in time.monotonic, lambda: 0:
     assert with_waiting(timer) is timer
 """)
