@@ -185,14 +185,19 @@ class FullTrials {
       }
       requests.push_back(std::move(request));
     }
-    Footprints::TraceResult traced = Footprints::trace_all(requests, TrialLength::full, cores_, tools_.listener);
+    const auto untried = std::ranges::count(candidates_, TrialOutcome::untried, &TrialCandidate::outcome);
+    const auto trace_requests = [&](TrialLength length) {
+      return Footprints::trace_all(requests, length, cores_, tools_.listener, [](const auto&) {},
+                                   {{candidates_.size() - std::size_t(untried), candidates_.size()}});
+    };
+    Footprints::TraceResult traced = trace_requests(TrialLength::full);
     // The old text of a function is only known if a trial of the old version has loaded it.
     requests.clear();
     for (const TrialPlan::Batch& batch : round) {
       if (std::ranges::any_of(batch, [&](std::size_t i) { return code_.lacks_old_functions(*candidates_[i].task); }))
         requests.push_back(request_for(batch, Side::base));
     }
-    Footprints::trace_all(requests, TrialLength::brief, cores_, tools_.listener);
+    trace_requests(TrialLength::brief);
     return traced;
   }
 

@@ -14,6 +14,8 @@ constexpr std::size_t free_futile_trials = 4;
 constexpr double free_futile_s = 2, max_free_futile_s = 3;
 // A benchmark that enters changed code spoils the trials that follow it in the same process.
 constexpr std::size_t max_trial_batch = 8;
+// Cores wait for each other at the end of a round, but only then can the plan react to results and to the time limit.
+constexpr std::size_t max_round_trials_per_core = 24;
 
 }  // namespace
 
@@ -48,11 +50,13 @@ std::vector<TrialPlan::Batch> TrialPlan::next_round() {
   std::vector<Batch> round;
   running_.clear();
   for (const std::size_t first : queue) {
-    if (round.size() == cores_) break;
-    if (!waiting_.contains(first)) continue;
-    const std::size_t share = (waiting_.size() + cores_ - round.size() - 1) / (cores_ - round.size());
-    const std::size_t size = std::clamp<std::size_t>(suites_.at(candidates_[first].suite).streak / cores_, 1,
-                                                     std::min(share, max_trial_batch));
+    const std::size_t streak = suites_.at(candidates_[first].suite).streak;
+    const bool is_full =
+        round.size() >= cores_ && running_.size() >= std::min(streak, max_round_trials_per_core * cores_);
+    if (is_full || !waiting_.contains(first)) continue;
+    const std::size_t idle_cores = cores_ - round.size() % cores_;
+    const std::size_t share = (waiting_.size() + idle_cores - 1) / idle_cores;
+    const std::size_t size = std::clamp<std::size_t>(streak / cores_, 1, std::min(share, max_trial_batch));
     Batch& batch = round.emplace_back();
     for (const std::size_t i : queue) {
       if (batch.size() < size && candidates_[i].group == candidates_[first].group && drop(i)) batch.push_back(i);

@@ -52,6 +52,20 @@ TEST(TrialPlan, GoesOnWhileNothingHasToBeMeasured) {
   EXPECT_EQ(tried_candidates(candidates, false, 1, spares_each).size(), 40u);
 }
 
+TEST(TrialPlan, NeedsFewRoundsIfEveryTrialSucceeds) {
+  std::vector<TrialPlan::Candidate> candidates = trial_candidates(200);
+  for (std::size_t i = 0; i < candidates.size(); ++i) candidates[i].group = i;
+  TrialPlan plan(candidates, 2, false);
+  std::vector<std::size_t> sizes;
+  for (auto round = plan.next_round(); !round.empty(); round = plan.next_round()) {
+    std::set<std::size_t> spared;
+    for (const TrialPlan::Batch& batch : round) spared.insert(batch.begin(), batch.end());
+    sizes.push_back(spared.size());
+    plan.end_round(spared, 1);
+  }
+  EXPECT_THAT(sizes, testing::ElementsAre(2, 2, 4, 8, 16, 32, 48, 48, 40));
+}
+
 TEST(TrialPlan, LooksForASuspectFirstAndDoesNotCountThatAsAWaste) {
   std::vector<TrialPlan::Candidate> candidates = trial_candidates(6);
   candidates[3].suspicion = candidates[4].suspicion = 1;

@@ -439,7 +439,8 @@ void Footprints::adopt(const Arm& arm, Footprints& other, const Arm& other_arm) 
 
 Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requests, TrialLength length,
                                               std::size_t cores, Listener& listener,
-                                              const std::function<void(const std::set<std::string>&)>& announce) {
+                                              const std::function<void(const std::set<std::string>&)>& announce,
+                                              std::optional<TrialCount> count) {
   std::vector<TraceRequest> runs;
   std::set<std::string> names;
   TraceResult result;
@@ -490,13 +491,17 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
   };
   cores = std::clamp<std::size_t>(cores, 1, runs.size());
   std::vector<std::size_t> failed_runs;
-  std::size_t finished = 0;
+  if (!count) {
+    count = {0, 0};
+    for (const TraceRequest& run : runs) count->total += run.benchmarks.size();
+  }
   parallel_for_each<Footprint>(
       runs.size(), cores, [] { return true; }, trace,
       [&](std::size_t run, Footprint footprint) {
-        ++finished;
-        listener.show(double(finished) / double(runs.size()), std::numeric_limits<double>::infinity(),
-                      fmt::format("{} of {} trials done  {}", finished, runs.size(), runs[run].benchmarks[0].name));
+        auto& [done, total] = *count;
+        done = std::min(done + runs[run].benchmarks.size(), total);
+        listener.show(double(done) / double(total), std::numeric_limits<double>::infinity(),
+                      fmt::format("{} of {} trials done  {}", done, total, runs[run].benchmarks[0].name));
         if (footprint.has_failed && runs[run].trapped != nullptr) return;  // The run entered changed code.
         if (footprint.has_failed && cores > 1) return failed_runs.push_back(run);
         record_result(runs[run], std::move(footprint));

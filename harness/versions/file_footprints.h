@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -98,11 +99,16 @@ class Footprints {
   struct TraceResult {
     std::set<std::pair<const Arm*, std::string>> succeeded = {};  // These benchmarks ran to completion in this call.
   };
+  // A caller that traces in several rounds passes its own count, so that the progress line doesn't start over.
+  struct TrialCount {
+    std::size_t done, total;
+  };
   // Traces many benchmarks in parallel, so that of() only has to look them up. `announce` is called with the names of
   // the benchmarks that have to run, if there are any.
   static TraceResult trace_all(
       std::span<const TraceRequest> requests, TrialLength length, std::size_t cores, Listener& listener,
-      const std::function<void(const std::set<std::string>&)>& announce = [](const auto&) {});
+      const std::function<void(const std::set<std::string>&)>& announce = [](const auto&) {},
+      std::optional<TrialCount> count = std::nullopt);
 
  private:
   using FootprintsByBenchmark = std::map<std::string, std::shared_ptr<const Footprint>>;  // by benchmark
