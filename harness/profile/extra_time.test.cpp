@@ -2,8 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
 #include "harness/profile/native_stack_sampler.h"
 #include "harness/profile/project_sources.h"
+#include "harness/support/temporary.h"
 
 namespace harness {
 namespace {
@@ -127,6 +130,15 @@ TEST(ProjectSources, AreDistinguishedFromLibraryFilesWithTheSameNames) {
   EXPECT_EQ(sources.path_of("example.org/table/strings.go"), "strings.go");
   EXPECT_EQ(sources.path_of("strings/strings.go"), "");
   EXPECT_EQ(sources.path_of("org/x/A.java"), "main/org/x/A.java");
+}
+
+TEST(ProjectSources, AreFoundBelowARelativeBuildFolder) {
+  const TemporaryFolder root;
+  for (const char* folder : {"/build", "/sort"}) std::filesystem::create_directory(root.path + folder);
+  ProjectSources sources(root.path, "/cache/source", {"src/parser.cpp", "sort.go", "sort/keys.go"});
+  EXPECT_EQ(sources.path_of("build/release/src/parser.cpp"), "src/parser.cpp");
+  EXPECT_EQ(sources.path_of("other/src/parser.cpp"), "");
+  EXPECT_EQ(sources.path_of("sort/sort.go"), "");
 }
 
 TEST(BlockedTime, CountsOnlyWhileNoThreadCanRun) {

@@ -25,6 +25,17 @@ bool may_name_tracked_file(const std::string& reported, const std::string& track
   return reported.ends_with('/' + tracked) && (reported[0] == '/' || reported.find('.') < reported.find('/'));
 }
 
+// -ffile-prefix-map makes both the build folder and the source's path relative to the project's top, so the debug
+// information has a path such as build/release/src/parser.cpp.
+bool is_below_build_folder(const std::string& reported, const std::string& tracked, const std::string& root,
+                           const std::multimap<std::string, std::string>& all_tracked) {
+  if (reported[0] == '/' || !reported.ends_with('/' + tracked)) return false;
+  const std::string folder = reported.substr(0, reported.size() - tracked.size());
+  std::error_code ignored;
+  return std::filesystem::is_directory(root + '/' + folder.substr(0, folder.find('/')), ignored) &&
+         std::ranges::none_of(all_tracked, [&](const auto& entry) { return entry.second.starts_with(folder); });
+}
+
 }  // namespace
 
 ProjectSources::ProjectSources(std::string root, std::string builds, const std::vector<std::string>& tracked)
@@ -53,8 +64,10 @@ std::string ProjectSources::find_path(const std::string& reported) const {
   if (!content && (!relative_path.empty() || is_path_of_library(reported))) return "";
   std::vector<std::string> matches;
   for (auto entry = first; entry != last; ++entry) {
-    if (content ? whole_file(root_ + '/' + entry->second) == content : may_name_tracked_file(reported, entry->second))
-      matches.push_back(entry->second);
+    const std::string& tracked = entry->second;
+    if (content ? whole_file(root_ + '/' + tracked) == content
+                : may_name_tracked_file(reported, tracked) || is_below_build_folder(reported, tracked, root_, by_name_))
+      matches.push_back(tracked);
   }
   if (std::ranges::count(matches, reported) > 0) return reported;
   return matches.size() == 1 ? matches[0] : "";
