@@ -43,6 +43,14 @@ TEST_F(AnswerFirst, NamesTheWorstSlowdownBeforeTheOthersHaveASecondPair) {
                                 "^b7: first pair: 1 short; large change suspected .*early confirmation .*: 3 new$")));
 }
 
+TEST_F(AnswerFirst, ConfirmsAModerateSlowdownBeforeTheOthersHaveHadTheirFirstLook) {
+  launcher_.benchmarks["b3"] = scattered(1e-3, 1);
+  launcher_.benchmarks["b7"] = scattered(1e-3, 1.15);
+  run_gate();
+  EXPECT_THAT(failure_lines_, testing::ElementsAre(testing::StartsWith("slower  b7 ")));
+  EXPECT_LE(pairs_before_answer_, 20u + 2 * 8 + 12) << "one of each benchmark, the self-checks, and more of b7";
+}
+
 TEST_F(AnswerFirst, PromisesNoFailureIfTheSlowdownIsAcceptedOrASelfCheckFailed) {
   launcher_.planted = 1;
   EXPECT_EQ(run_gate().exits, std::vector{Exit::no_verdict});

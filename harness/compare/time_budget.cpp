@@ -78,7 +78,10 @@ double large_slowdown_of(const PairRequest& request) {
   const BenchmarkState& state = *request.state;
   if (state.is_control || state.measured.pairs.empty() || request.step.phase == gate::Phase::testing) return 0;
   const double change = state.judged.judgement.estimate;
-  return change >= std::max(min_slowdown, 2 * state.judged.tolerance) ? change : 0;
+  // A suspicion only lasts while all pairs show a large change, so a smaller one suffices from the second pair on.
+  const bool is_repeated = state.measured.pairs.size() > 1 && (request.step.phase == gate::Phase::suspecting ||
+                                                               request.step.phase == gate::Phase::confirming_early);
+  return change >= std::max(is_repeated ? 0 : min_slowdown, 2 * state.judged.tolerance) ? change : 0;
 }
 
 // Returns the worst large slowdown and the self-checks, which together can fail the gate; or nothing. Other benchmarks
@@ -148,6 +151,16 @@ PairRequests next_first_pairs(const PairRequests& requests, bool may_divide_grou
     }
   }
   return portion;
+}
+
+// Returns the benchmarks whose first pair was slower, but not by enough to interrupt the others; or nothing if testing
+// them first would cost much. They'd otherwise wait until all others have had their first look.
+PairRequests cheap_suspicions(const PairRequests& requests) {
+  constexpr double max_share = 0.1;
+  const PairRequests suspected = requests_where(requests, [](const PairRequest& r) {
+    return r.step.phase == gate::Phase::suspecting && r.state->judged.judgement.estimate > 0;
+  });
+  return cost_of_requests_s(suspected) <= max_share * cost_of_requests_s(requests) ? suspected : PairRequests();
 }
 
 // A suspicion often ends with the next pair, and the rest of its first look would then need processes of its own. If
@@ -294,7 +307,8 @@ std::optional<TimeGrant> TimeBudget::grant(PairRequests requests, bool are_suspe
     PairRequests granted =
         is_answer_known || !confirms_ ? next_first_pairs(essential, false) : urgent_requests(essential);
     const bool is_urgent = !granted.empty();
-    if (!is_urgent) {
+    if (!is_urgent && !is_answer_known && confirms_) granted = cheap_suspicions(essential);
+    if (granted.empty()) {
       const bool fits = cost_of_requests_s(requests) <= seconds_until(launcher_, looks_end_);
       granted = fits ? with_whole_first_looks(requests) : affordable_requests(essential, left_s, false);
     }
