@@ -69,6 +69,19 @@ def gate(project, *arguments, rules=A_SECOND):
     return result, {row["benchmark"]: row for row in result.json["results"]}
 
 
+def test_the_next_gate_reuses_the_build_and_the_trials_of_the_last_head(linked):
+    logs = []
+    for number in 2, 3:
+        linked.write(**{"parse.cpp": PARSE.replace("n + 1", f"n + {number}")})
+        linked.commit("change what nobody calls")
+        logs.append(gate(linked)[0].err)
+    assert [log.count("building ") for log in logs] == [2, 1]
+    assert ["changed code" in log for log in logs] == [True, False]
+    linked.write(**{"parse.cpp": PARSE.replace("h * 31", "h * 37")})
+    linked.commit("change print")
+    assert {name for name, row in gate(linked)[1].items() if row["changed_functions"]} == {"BM_print"}
+
+
 def test_a_change_that_no_benchmark_runs_is_not_measured(linked):
     linked.write(**{"parse.cpp": "// A comment.\n" + PARSE.replace("n + 1", "n + 2")})
     linked.commit("change what nobody calls")

@@ -299,6 +299,10 @@ void ImpactAnalysis::take(const Task& task) {
   commented_.merge(std::set(reached_.at(key_of(task)).commented));
   const auto [base, head] = code_->footprints();
   if (base == nullptr || head == nullptr || code_->folders()[0] == code_->folders()[1]) return;
+  const Footprint* const old_trial = base->known(*task.base_arm, task.base);
+  if (old_trial != nullptr && reached_.at(key_of(task)).is_proven_unchanged() &&
+      task.head_arm->suite.long_run_s <= task.base_arm->suite.long_run_s)
+    head->inherit(*task.head_arm, task.head, *old_trial);
   // Both versions behave alike, so a benchmark that skipped the full trial of one would skip the other's, too.
   for (const auto& [footprint, name] : {std::pair(base->known(*task.base_arm, task.base), task.base.suite_name),
                                         std::pair(head->known(*task.head_arm, task.head), task.head.suite_name)}) {

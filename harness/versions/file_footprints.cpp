@@ -379,13 +379,25 @@ void Footprints::remember(FootprintsByBenchmark& known, const std::shared_ptr<co
   }
 }
 
+void Footprints::store(const Arm& arm, const Footprint& footprint) const {
+  if (!footprint.blind_spot.empty() || footprint.reaches_build_folder) return;
+  const std::string name = hash_text(fmt::format("{} {}", footprint.benchmarks, footprint.is_full));
+  store_footprint(footprint, folders_.root + ".traces/" + key_of(arm) + "/" + name);
+}
+
 void Footprints::add(const Arm& arm, Footprint footprint) {
   FootprintsByBenchmark& known = known_for(arm);
-  if (footprint.blind_spot.empty() && !footprint.reaches_build_folder) {
-    const std::string name = hash_text(fmt::format("{} {}", footprint.benchmarks, footprint.is_full));
-    store_footprint(footprint, folders_.root + ".traces/" + key_of(arm) + "/" + name);
-  }
+  store(arm, footprint);
   remember(known, std::make_shared<const Footprint>(std::move(footprint)));
+}
+
+void Footprints::inherit(const Arm& arm, const Benchmark& benchmark, const Footprint& trial) const {
+  // The trial of a script also has the text of functions that didn't run, and those may have changed. Files outside of
+  // the version have to be checked for each version.
+  if (!trial.is_full || !trial.functions.empty() || !trial.outside.empty()) return;
+  Footprint own = trial;
+  own.benchmarks = {benchmark.suite_name};
+  store(arm, own);
 }
 
 const Footprint& Footprints::of(const Arm& arm, const Benchmark& benchmark) {

@@ -87,6 +87,9 @@ class Footprints {
   // Reuses each trial of another version if it touched none of the files that differ between the two versions. This
   // version would behave the same, because two runs can only diverge where they touch something that differs.
   void adopt(const Arm& arm, Footprints& other, const Arm& other_arm);
+  // Stores another version's full trial of a benchmark that runs the same code in both, so that a later comparison with
+  // this version as its base needn't repeat it.
+  void inherit(const Arm& arm, const Benchmark& benchmark, const Footprint& trial) const;
 
   struct TraceRequest {
     Footprints* footprints;
@@ -115,6 +118,7 @@ class Footprints {
   FootprintsByBenchmark& known_for(const Arm& arm);
   void remember(FootprintsByBenchmark& known, const std::shared_ptr<const Footprint>& footprint);
   void add(const Arm& arm, Footprint footprint);
+  void store(const Arm& arm, const Footprint& footprint) const;
   std::string key_of(const Arm& arm) const;
 
   const VersionFolders folders_;
