@@ -73,6 +73,19 @@ TEST(Rule, GoesThroughItsPhasesInOrder) {
   EXPECT_EQ(follow_rule_at(1).phases, (std::vector{screening, testing, done}));
 }
 
+TEST(Rule, EndsAConfirmationThatPointsTheOtherWayUnlessNoiseBlocks) {
+  const Judged judged = judged_by({0.06, 0.07, 0.06, 0.07, 0.06, 0.07, 0.06, 0.07});
+  const auto further_pairs = [&](double usual, bool unsure_blocks) {
+    Observations seen{.judged = judged, .pairs = 8, .fresh = std::vector(clear_pairs(1), usual), .suspects = 1};
+    seen.fresh[0] = -usual;
+    seen.unsure_blocks = unsure_blocks;
+    return next_step(seen).fresh_pairs;
+  };
+  EXPECT_EQ(further_pairs(-0.01, false), 0u);
+  EXPECT_GT(further_pairs(-0.01, true), 0u);
+  EXPECT_GT(further_pairs(0.01, false), 0u);
+}
+
 TEST(Rule, KeepsItsErrorRateIfProcessesHaveTwoSpeeds) {
   constexpr int sessions = 4000;
   for (const double factor : {1.3, 2.0}) {

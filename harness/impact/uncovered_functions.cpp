@@ -11,6 +11,7 @@
 
 #include "harness/git/source_functions.h"
 #include "harness/impact/entered_functions.h"
+#include "harness/impact/suspects.h"
 #include "harness/model/notice.h"
 #include "harness/process/language.h"
 
@@ -71,6 +72,16 @@ std::optional<TimedFunctions> timed_edits(const Task& task, const std::vector<st
   return functions;
 }
 
+// Benchmarks that differ only in their parameters usually time the same functions.
+std::vector<std::reference_wrapper<const Task>> one_of_each_family_first(std::span<const Task> tasks) {
+  std::vector<std::reference_wrapper<const Task>> ordered, others;
+  std::set<std::string> families;
+  for (const Task& task : tasks)
+    (families.insert(family_of_benchmark(task.head.suite_name)).second ? ordered : others).emplace_back(task);
+  ordered.insert(ordered.end(), others.begin(), others.end());
+  return ordered;
+}
+
 }  // namespace
 
 std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, const ImpactAnalysis& analysis,
@@ -118,7 +129,7 @@ std::vector<Finding> find_untimed_functions(const VersionPair& sides, const Impa
   const auto is_open = [&](const std::string& name) { return not_seen_timed.contains(name); };
   const Deadline start = launcher.now();
   constexpr int runs_without_limit = 3;
-  for (int runs = 0; const Task& task : measured) {
+  for (int runs = 0; const Task& task : one_of_each_family_first(measured)) {
     // A benchmark that can't be watched may time any function.
     if (not_seen_timed.empty() || is_whole_program(task.head_arm->suite.kind)) return {};
     const bool is_compiled = is_linked(task);
