@@ -28,6 +28,11 @@ def test_arguments(benchmark):
     benchmark(lambda first, size: work(first * size), 1, size=2)
 
 
+@pytest.mark.parametrize("convert", [None, int])
+def test_none_and_a_class_as_parameters(benchmark, convert):
+    benchmark(work)
+
+
 def test_decorator(benchmark):
     @benchmark
     def result():

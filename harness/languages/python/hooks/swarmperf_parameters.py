@@ -31,10 +31,11 @@ def describe(value: Any, depth: int = MAX_DEPTH) -> str:
         parts = [repr(value)]
     else:
         try:
-            parts = [getattr(value, "__qualname__", ""), describe(getattr(value, "__dict__", None), depth)]
+            attributes = getattr(value, "__dict__", None)  # None and objects with slots have none, and a class's isn't a dict.
+            parts = [str(getattr(value, "__qualname__", "")), describe(attributes, depth) if type(attributes) is dict else ""]
         except Exception:  # A proxy object may refuse any attribute.
             parts = []
-    return f"{kind.__name__}({parts})"
+    return f"{kind.__name__}({', '.join(parts)})"
 
 
 def fingerprint(item: Any) -> str:
