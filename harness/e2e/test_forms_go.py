@@ -34,3 +34,10 @@ class TestGo(Forms):
 
     def plain_names(self, built):
         return self.plain_times(built, "1x")
+
+    def test_run_parallel_takes_turns_even_if_its_threads_get_only_one_core(self, built):
+        for processors, is_parallel in ("1", False), ("1,2", True):
+            built.shell(f"rm -f summary* && touch summary && SWARMPERF_THREAD_CHECK=1 SWARMPERF_CLOCK_SUMMARY=summary ./forms.test -test.run=NONE "
+                        f"-test.bench=Parallel -test.cpu {processors} -test.benchtime=10ms")
+            own_ns = int((built.folder / "summary.measured").read_text().split()[0])
+            assert (own_ns == 0) == is_parallel

@@ -31,6 +31,10 @@ constexpr Patch required_patches[] = {
     {"func (b *B) run() {\n", "func (b *B) run() { defer b.ownCountAllocations(); defer b.ownBenchmarkEnded()\n"},
     {"var bs []InternalBenchmark\n", "benchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n"}};
 
+// Without this one, only the threads' times show parallel work, and on a busy machine they may not.
+constexpr Patch parallel_patch = {"func (b *B) RunParallel(body func(*PB)) {\n",
+                                  "func (b *B) RunParallel(body func(*PB)) { ownNoteParallelRun()\n"};
+
 // The added files wouldn't compile without these private names, or would mean something else.
 constexpr std::string_view required_texts[] = {
     "b.duration += ",  "b.timerOn = false", "b.benchTime.n > 0", "b.duration < d", "b.netAllocs += ",
@@ -98,12 +102,14 @@ std::string with_own_schedule(std::string source) {
     if (patch == std::end(loop_patches) || !occurs_once(source, loop_function)) return source;
     source.insert(source.find(loop_function) + loop_function.size(), patch->to);
   }
-  for (const auto& [from, to] : required_patches) source.replace(source.find(from), from.size(), to);
+  const auto apply = [&](const Patch& patch) { source.replace(source.find(patch.from), patch.from.size(), patch.to); };
+  std::ranges::for_each(required_patches, apply);
+  if (fits(parallel_patch)) apply(parallel_patch);
   return source;
 }
 
 std::string go_additions() {
-  std::string all;
+  std::string all(parallel_patch.to);
   for (const Patch& patch : required_patches) all += patch.to;
   for (const Patch& patch : loop_patches) all += patch.to;
   for (const auto& [name, text] : go_clock_sources) all += text;

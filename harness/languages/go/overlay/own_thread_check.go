@@ -18,6 +18,12 @@ func init() {
 	}
 }
 
+var ownHasRunParallel bool // The current benchmark has called RunParallel with more than one processor.
+
+func ownNoteParallelRun() {
+	ownHasRunParallel = ownHasRunParallel || runtime.GOMAXPROCS(0) > 1
+}
+
 // ownFinishCollection keeps a collection that a large setup has begun from running during the timed part.
 func ownFinishCollection() {
 	if ownBallast != nil {

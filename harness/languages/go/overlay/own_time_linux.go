@@ -263,7 +263,10 @@ func ownUntimed(wait func()) {
 // ownWriteThreadSummary appends a line for one benchmark. A summary of the whole process could hide a single one that uses threads.
 func ownWriteThreadSummary() {
 	if a := own.activity; own.summaryPath != "" {
+		if ownHasRunParallel {
+			a.byOthers = a.ran
+		}
 		ownAppend(own.summaryPath+".measured", fmt.Sprintln(a.ran-a.byOthers, a.slept, a.byOthers))
-		own.activity = ownActivity{}
+		own.activity, ownHasRunParallel = ownActivity{}, false
 	}
 }
