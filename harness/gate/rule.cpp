@@ -38,8 +38,8 @@ Step confirmation_step(const Observations& seen) {
   // While other tests are running, it only takes the pairs that it needs however many suspects there will be.
   const std::size_t done = seen.fresh.size(), if_all_agree = clear_pairs(std::max<std::size_t>(seen.suspects, 1));
   // If the first new pairs point the other way, the rest would hardly ever confirm the change.
-  const bool is_futile = !seen.unsure_blocks && done >= if_all_agree &&
-                         stats::median(seen.fresh) * seen.judged.judgement.estimate <= 0;
+  const bool is_futile =
+      !seen.unsure_blocks && done >= if_all_agree && stats::median(seen.fresh) * seen.judged.judgement.estimate <= 0;
   const bool may_stop = done < if_all_agree || seen.suspects == 0 || is_clear(seen.judged, seen.fresh) || is_futile;
   const std::size_t total = may_stop ? if_all_agree : confirmation_pairs(seen.judged.judgement.spread);
   return total > done ? Step{.phase = Phase::confirming, .fresh_pairs = total - done} : Step{};
