@@ -37,11 +37,12 @@ RuleOutcome follow_rule(const std::function<double()>& draw) {
       outcome.fresh_pairs = fresh.size();
       if (const auto early = early_confirmation(seen)) {
         outcome.call = early->estimate > 0 ? Call::suspect : Call::faster;
-      } else if (!needs_confirmation(judged)) {
-        outcome.call = judged.judgement.call;
-      } else if (const Confirmation c = confirm(fresh, judged.judgement.call == Call::suspect);
-                 confirmed(c, c.p, judged.tolerance)) {
-        outcome.call = judged.judgement.call;
+      } else {
+        const auto is_confirmed = [&] {
+          const Confirmation c = confirm(fresh, judged.judgement.call == Call::suspect);
+          return confirmed(c, c.p, judged.tolerance);
+        };
+        if (!needs_confirmation(judged) || is_confirmed()) outcome.call = judged.judgement.call;
       }
       return outcome;
     }

@@ -125,6 +125,7 @@ class FullTrials {
     if (wait_s < max_wait_s || std::exchange(known_suspects_, suspects.size()) == suspects.size()) return {};
     std::ranges::stable_sort(suspects, std::greater(), &TrialCandidate::suspicion);
     std::vector<Task> tasks;
+    tasks.reserve(suspects.size());
     for (const TrialCandidate& suspect : suspects) tasks.push_back(*suspect.task);
     return tasks;
   }

@@ -46,6 +46,7 @@ class Core : public Launcher {
     launch.elapsed_ns = 100'000'000 + std::int64_t(1e9 * task.base_arm->listing.start_s);
     launch.benchmarks = {task.base.name};
     launch.steal = answer.by_others;
+    if (answer.seconds < 0) launch.failure = "it crashed";
     launch.samples = {{series_of(task.base, "native"), 1000, {answer.seconds, answer.seconds}}};
     return launch;
   }
@@ -81,7 +82,8 @@ class TimedAlone : public testing::Test {
     std::vector<TimedTask> tasks;
     for (const auto& [name, times] : script_.benchmarks) {
       TimedTask& t = tasks.emplace_back(TimedTask{.task = {}, .session = target_session_});
-      t.task.base.name = t.task.base.suite_name = name;
+      t.task.base.name = name;
+      t.task.base.suite_name = name.substr(name.find(':') + 1);  // without the suite's prefix
       t.task.base_arm = &arm_;
       t.task.base.impl = impl;
       t.task.base.clock = clock_;
@@ -118,6 +120,13 @@ class TimedAlone : public testing::Test {
 };
 
 TestAnswer scattered(std::size_t number) { return {1 + 0.1 * double(number % 3)}; }
+
+TEST_F(TimedAlone, GoesOnIfAnotherSuitesBenchmarkOfTheSameNameFails) {
+  script_.benchmarks["one:sort"] = [](std::size_t, bool) { return TestAnswer{-1}; };
+  script_.benchmarks["two:sort"] = [](std::size_t, bool) { return TestAnswer{1}; };
+  EXPECT_EQ(time().failures.size(), 1u);
+  EXPECT_GT(script_.launches["two:sort"], 0u);
+}
 
 TEST_F(TimedAlone, ThreeLaunchesSufficeIfTheyAgree) {
   script_.benchmarks["steady"] = [](std::size_t number, bool) { return TestAnswer{1 + 0.001 * double(number)}; };

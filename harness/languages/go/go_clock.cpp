@@ -1,6 +1,7 @@
 #include "harness/languages/go/go_clock.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <map>
 #include <mutex>
@@ -78,8 +79,9 @@ std::string write_overlay(const std::string& testing_folder, const std::string& 
   if (schedule.find("b.ownCall()") == schedule.npos) return "";
   nlohmann::json replacements;
   for (const auto& [name, text] : files) {
-    write_file(folder + "/" + name, text);
-    replacements[testing_folder + name] = folder + "/" + name;
+    const std::string path = std::filesystem::path(folder) / name;
+    write_file(path, text);
+    replacements[testing_folder + name] = path;
   }
   write_file(folder + "/overlay.json", nlohmann::json{{"Replace", replacements}}.dump());
   return folder + "/overlay.json";
