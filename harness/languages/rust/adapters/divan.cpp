@@ -79,7 +79,7 @@ void select_divan_benchmarks(const std::vector<Benchmark>& benchmarks, Command& 
 void prepare_command(const AdapterRequest& request, Command& command) {
   begin_benchmark_options(command);
   // Use the system's clock, because the fair clock can't pause the processor's time stamp counter.
-  add_option(command, "--timer", "os");
+  replace_option(command, "--timer", "os");
   // With skip_ext_time, only the timed part would fill our time, which can take minutes if the inputs are slow to make.
   if (std::ranges::none_of(command.arguments,
                            [](const std::string& word) { return word.starts_with("--skip-ext-time"); }))
