@@ -84,8 +84,7 @@ class Sources:
     def __init__(self, root: str, paths: AbstractSet[str], whole: AbstractSet[str]) -> None:
         self.root = root
         texts = {}
-        # Dependencies don't decide whether docstrings count, because pytest itself mentions __doc__.
-        for path in (path for path in paths if not is_dependency(path, root)):
+        for path in paths:
             try:
                 with open(path, "rb") as file:
                     texts[path] = file.read()
@@ -94,6 +93,8 @@ class Sources:
         keeps_docstrings = any(READS_DOCSTRINGS.search(text) for text in texts.values())
         self.functions: Dict[str, List[Function]] = {}
         for path in texts.keys() - whole:
+            if is_dependency(path, root):
+                continue
             try:
                 splitter = Splitter(keeps_docstrings)
                 splitter.visit(ast.parse(texts[path]))
