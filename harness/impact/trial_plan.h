@@ -24,8 +24,8 @@ class TrialPlan {
   // likeliest candidates. All other rounds begin with the least likely ones.
   TrialPlan(std::vector<Candidate> candidates, std::size_t cores, bool has_suspect);
 
-  // Returns one batch for each core, or none if the trials are over. The more trials of a suite have succeeded in a
-  // row, the more further batches it gets. No candidate is returned twice.
+  // Returns one batch for each core, or none if the trials are over. A suite gets extra batches while its trials keep
+  // succeeding. No candidate is returned twice.
   std::vector<Batch> next_round();
   // Records which benchmarks of the last round needn't be measured, and how long the round took.
   void end_round(const std::set<std::size_t>& spared, double seconds);

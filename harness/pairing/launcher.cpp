@@ -311,7 +311,7 @@ Launch calibrate(Task& task, const Effort& effort, Launcher& launcher, Random& r
 
 namespace {
 
-// Returns nothing if the group may be split, and has to take turns because some of its benchmarks use threads.
+// With `may_split`, it returns no launches if some benchmarks use threads, so that the caller can split the group.
 std::vector<Launch> calibrate_group(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
                                     Random& random, bool may_split) {
   if (tasks.size() == 1) return {calibrate(*tasks[0], effort, launcher, random)};
