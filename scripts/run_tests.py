@@ -104,6 +104,11 @@ def read_tap(text: str) -> Outcome:
     return outcome
 
 
+def without_passed_tests(output: str) -> str:
+    """Drops the TAP entries of tests that passed, which would push the failures out of a CI log."""
+    return re.sub(r"^ *(?:# Subtest: .*|ok \d+ - .*(?:\n +---\n(?:(?! *\.\.\.$).*\n)* *\.\.\.)?)\n", "", output, flags=re.MULTILINE)
+
+
 def run(name: str, command: list[str], read, result: Path | None = None) -> Outcome:
     """Runs one runner; `read` counts what it left in `result`, or printed where there is none."""
     print(f"== {name}: {' '.join(command[:6])}{' ...' if len(command) > 6 else ''}", flush=True)
@@ -112,7 +117,7 @@ def run(name: str, command: list[str], read, result: Path | None = None) -> Outc
         done = subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL, timeout=SECONDS_MAX, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         if done.returncode != 0:
-            print(done.stdout)
+            print(without_passed_tests(done.stdout))
         outcome = read(result.read_text() if result else done.stdout)
     except (OSError, subprocess.TimeoutExpired, ElementTree.ParseError) as problem:
         return Outcome(failed=[f"{name}: the runner itself failed: {problem}"])

@@ -164,3 +164,9 @@ def test_files_lie_in_memory_only_where_they_fit_and_programs_run(tmp_path, monk
     assert run_tests.folder_of_files(tmp_path / "absent", 0) is None
     monkeypatch.setattr(Path, "chmod", lambda *_: None)
     assert run_tests.folder_of_files(tmp_path, 0) is None
+
+
+def test_the_log_of_a_failed_runner_leaves_out_the_tests_that_passed():
+    failure = "not ok 2 - bad\n  ---\n  error: 'want 1, got 2'\n  ...\n"
+    nested = "    # Subtest: inner\n    ok 1 - inner\n      ---\n      duration_ms: 3\n      ...\n"
+    assert run_tests.without_passed_tests(TAP.replace("not ok 2 - bad\n", nested + failure)) == f"TAP version 13\n{failure}1..4\n"

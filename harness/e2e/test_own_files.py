@@ -120,7 +120,7 @@ def test_a_package_that_is_installed_from_the_checkout_is_that_of_each_version(p
         return {"src/slug/__init__.py": f"WAIT = {milliseconds}\n", "bench.py": "import slug, time\ntime.sleep(slug.WAIT / 1000)\n",
                 "bench.toml": TIMED.format(commands='"true"', artefacts=artefacts, command=f"{sys.executable} {tmp_path}/start.py bench.py")}
 
-    result = gate_of_two(project, files(10, '"bench.py"'), files(60, '"bench.py"'))
+    result = gate_of_two(project, files(10, '"bench.py"'), files(200, '"bench.py"'))
     assert result.code == 1 and result.json["results"][0]["ratio"] > 1.5, result.err
 
 

@@ -5,7 +5,8 @@ import {fileURLToPath} from "node:url";
 
 import {nodeFlags} from "../runtime/js/loader.mjs";
 
-const limitMs = 60_000;
+// This only ends a hang. On a busy machine, a script of three seconds can need more than a minute.
+const limitMs = 600_000;
 
 const answers = new Map();
 
