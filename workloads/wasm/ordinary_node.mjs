@@ -31,8 +31,10 @@ export const ordinaryNode = (context, script, ...argv) => flaggedNode(context, [
 function flaggedNode({variant}, flags, script, ...argv) {
   const path = fileURLToPath(new URL(script, import.meta.url));
   const ofVariant = (nodeFlags[variant] ?? []).filter(takes);
+  // Node parses all certificates at each start if this variable is set, which takes three times as long as the start itself.
+  const env = {...process.env, NODE_EXTRA_CA_CERTS: undefined};
   const start = process.hrtime.bigint();
-  const child = spawnSync(process.execPath, [...ofVariant, ...flags, path, ...argv], {encoding: "utf8", timeout: limitMs});
+  const child = spawnSync(process.execPath, [...ofVariant, ...flags, path, ...argv], {encoding: "utf8", timeout: limitMs, env});
   const process_ns = Number(process.hrtime.bigint() - start);
   if (child.status !== 0) throw new Error(`${script}: ${child.error?.message ?? reason(child.stderr)}`);
   return {...JSON.parse(child.stdout), process_ns};
