@@ -57,7 +57,9 @@ Step next_step(const Observations& seen) {
 
   if (seen.has_short_runs && !are_tests_over) {
     if (seen.long_runs.empty()) {
-      if (pairs == 0) return {Phase::checking_long_runs, 0, 1};
+      // A noisy benchmark's test can go on until time runs out, and without a long pair it would block the merge.
+      const bool is_overdue = !seen.long_run_counts && seen.pairs >= seen.first_look;
+      if (pairs == 0 || is_overdue) return {Phase::checking_long_runs, 0, 1};
       // The new pairs don't wait for the long one, which would leave the other cores idle.
       if (seen.long_run_counts && is_early && pairs == 1)
         return {Phase::confirming_early, 0, 1, missing_early_pairs(seen)};

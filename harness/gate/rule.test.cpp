@@ -128,6 +128,14 @@ TEST(Rule, AsksForAllPairsOfALargeChangeAtOnce) {
   EXPECT_EQ(step.fresh_pairs, 4u) << "among 70 benchmarks, two speeds may fake six pairs";
 }
 
+TEST(Rule, TakesTheLongPairOfVersionsThatTakeTurnsBeforeANoisyTestIsOver) {
+  const Judged judged = judged_by({-0.04, 0.07, -0.08, 0.03, 0.09, -0.06, 0.02, -0.01});
+  Observations seen{.judged = judged, .pairs = 8, .has_short_runs = true, .unsure_blocks = false};
+  EXPECT_EQ(next_step(seen).long_pairs, 1u) << "without it, the gate is red if time runs out";
+  seen.long_runs = {0.01};
+  EXPECT_EQ(next_step(seen).phase, Phase::testing);
+}
+
 TEST(Rule, CallsABenchmarkFarSlowerOnlyIfEveryPairIs) {
   const auto is_far = [](const std::vector<double>& differences) {
     const Judged judged = judged_by(differences);
