@@ -119,6 +119,7 @@ json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axi
       {"text", text},
       {"before", is_absolute ? encoder.of(levels.base_value) : json(nullptr)},
       {"after", is_absolute ? encoder.of(levels.head_value) : json(nullptr)},
+      {"labels", json::array({levels.base.text(), levels.head.text()})},
       {"words", is_variance_change ? text : fmt::format("{}: {} → {}", text, levels.base.text(), levels.head.text())}};
 }
 

@@ -138,6 +138,7 @@ TEST_F(Page, ShowsWhichCommitMadeABenchmarkSlower) {
   const json& benchmark = page["benchmarks"][block["entries"][0]["benchmark"].get<std::size_t>()];
   EXPECT_EQ(benchmark["tone"], "worse");
   EXPECT_EQ(benchmark["changes"][0]["at"], 20);
+  EXPECT_EQ(benchmark["changes"][0]["labels"], json::array({"5.010 µs", "7.515 µs"})) << "as in the row below";
   EXPECT_EQ(benchmark["lines"][0]["values"].size(), 30u);
   EXPECT_FALSE(benchmark.contains("difference")) << "times change by per cent";
   EXPECT_EQ(page["runs"]["subject"][20], "Change 20");

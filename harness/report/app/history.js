@@ -58,9 +58,9 @@ function historyChart(benchmark, {height = 230} = {}) {
         if (x >= left - 1 && x <= right + 1) pen.write("◆", x, bottom - gap / 2, "muted", {align: "center"});
       }
       let from = left, free = -Infinity;
-      const level = (value, to, paint, isLast) => {
+      const level = (value, words, to, paint, isLast) => {
         if (value === null || value === undefined) return;
-        const words = valueOf(benchmark, value), size = pen.wide(words, true), start = isLast ? right - size : from + gap;
+        const size = pen.wide(words, true), start = isLast ? right - size : from + gap;
         if (!isLast && to < start + size) return;
         // The label goes above the tolerance band, and above any points that are higher than the level.
         const below = columns.flatMap((column) => column.filter((one, i) => one !== null && pen.x(i) > start - gap && pen.x(i) < start + size + gap));
@@ -77,9 +77,9 @@ function historyChart(benchmark, {height = 230} = {}) {
           free = x + size / 2 + gap;
         }
         // If the line drifts between two steps, the next label isn't where this step ends, and would contradict its size.
-        if (i === cuts.length - 1 || cut.after === cuts[i + 1].before) level(cut.before, x, "ink", false);
+        if (i === cuts.length - 1 || cut.after === cuts[i + 1].before) level(cut.before, cut.labels[0], x, "ink", false);
         from = x;
-        if (i === cuts.length - 1) level(cut.after, right, cut.tone || "ink", true);
+        if (i === cuts.length - 1) level(cut.after, cut.labels[1], right, cut.tone || "ink", true);
       });
     };
     const range = (chart, low, high) => {
