@@ -13,12 +13,14 @@ To add a tool:
 The first two tests don't depend on times, and run on each push. The others are marked `weekly`. With FORMS_NEWEST=1, which scripts/weekly sets,
 the project uses the tool's newest release. With -s, the weekly tests print each form's times. The plain tool's times are too long on a busy machine.
 """
+import contextlib
 import json
 import os
 import shutil
 import subprocess
+import sys
 import tomllib
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -76,6 +78,17 @@ class Built:
 def rows_of(answer: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     """Returns the first result of each benchmark."""
     return {row["benchmark"]: row for row in reversed(answer["results"])}
+
+
+@contextlib.contextmanager
+def other_cores_busy() -> Iterator[None]:
+    spinners = [subprocess.Popen([sys.executable, "-c", "while True: pass"]) for _ in range(len(os.sched_getaffinity(0)) - 1)]
+    try:
+        yield
+    finally:
+        for spinner in spinners:
+            spinner.kill()
+            spinner.wait()
 
 
 def assert_none(problems: Collection[str]) -> None:
@@ -144,14 +157,22 @@ class Forms:
     @pytest.mark.weekly
     @pytest.mark.measures
     def test_times_are_the_tools(self, built: Built) -> None:
-        theirs, rows = self.plain_times(built), rows_of(built.equal_gate)
-        problems = [f"{name}: the plain tool has no time" for name in self.measured(rows) - set(theirs)]
-        for name in sorted(self.measured(theirs)):
-            ours = rows.get(name, {}).get("base")
-            line = f"{name}: {ours}, and the plain tool has {theirs[name]:.4g}"
-            print(line)
-            if ours is None or not theirs[name] / TIME_FACTOR_MAX <= ours <= theirs[name] * TIME_FACTOR_MAX:
-                problems.append(line)
+        rows = rows_of(built.equal_gate)
+
+        def mismatches(theirs: Mapping[str, float]) -> dict[str, str]:
+            found = {name: f"{name}: the plain tool has no time" for name in self.measured(rows) - set(theirs)}
+            for name in sorted(self.measured(theirs)):
+                ours = rows.get(name, {}).get("base")
+                print(line := f"{name}: {ours}, and the plain tool has {theirs[name]:.4g}")
+                if ours is None or not theirs[name] / TIME_FACTOR_MAX <= ours <= theirs[name] * TIME_FACTOR_MAX:
+                    found[name] = line
+            return found
+
+        alone = mismatches(self.plain_times(built))
+        # A gate uses all cores. If they're hyperthreads, that alone can halve the speed, so the plain tool gets a second run under the same load.
+        with other_cores_busy():
+            loaded = mismatches(self.plain_times(built)) if alone else {}
+        problems = [alone[name] for name in alone.keys() & loaded.keys()]
         assert_none(problems)
 
     @pytest.mark.weekly
