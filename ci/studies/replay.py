@@ -88,13 +88,14 @@ def run(command: list[str], clone: Path) -> tuple[int, str]:
     return (INTERRUPTED if received else process.returncode), output
 
 
-def session_start_s(database: Path, answer: Record) -> float | None:
-    """Returns when the builds were over, which is when the gate opened its session."""
+def session_start_s(database: Path, answer: Record, gate_start_s: float) -> float | None:
+    """Returns when the builds were over, which is when the gate opened its first session. The answer only names the last one."""
     if not answer.get("session"):
         return None
     with contextlib.closing(sqlite3.connect(database)) as store:
-        row = store.execute("SELECT started_ns FROM session WHERE id = ?", (answer["session"]["id"],)).fetchone()
-    return row and row[0] * 1e-9
+        (started_ns,) = store.execute("SELECT min(started_ns) FROM session WHERE id = ? OR started_ns >= ?",
+                                      (answer["session"]["id"], int(gate_start_s * 1e9))).fetchone()
+    return started_ns and started_ns * 1e-9
 
 
 def gate(options: argparse.Namespace, change: Change, earlier: Record | None) -> Record:
@@ -110,7 +111,7 @@ def gate(options: argparse.Namespace, change: Change, earlier: Record | None) ->
     answer = json.loads(output) if output.startswith("{") else {}
     if code == WRONG_SETTINGS and not answer:
         raise ReplayError("swarmperf refused the options in --gate; `swarmperf gate --help` lists them.")
-    built_s = max(started_s, session_start_s(database, answer) or ended_s)
+    built_s = max(started_s, session_start_s(database, answer, started_s) or ended_s)
     results = answer.get("results", [])
     before = earlier or {"build_s": 0, "gate_s": 0}
     return {"change": change.name, "subject": change.subject, "exit": code, "verdict": answer.get("verdict") or "ERROR",
