@@ -129,7 +129,7 @@ TEST(Rule, AsksForAllPairsOfALargeChangeAtOnce) {
 }
 
 TEST(Rule, TakesTheLongPairOfVersionsThatTakeTurnsBeforeANoisyTestIsOver) {
-  const Judged judged = judged_by({-0.04, 0.07, -0.08, 0.03, 0.09, -0.06, 0.02, -0.01});
+  const Judged judged = judged_by({-0.12, 0.20, -0.21, 0.10, 0.25, -0.15, 0.05, -0.03});
   Observations seen{.judged = judged, .pairs = 8, .has_short_runs = true, .unsure_blocks = false};
   EXPECT_EQ(next_step(seen).long_pairs, 1u) << "without it, the gate is red if time runs out";
   seen.long_runs = {0.01};
