@@ -26,7 +26,8 @@ function history({commits = 30, count = 4, name = (i) => `BM_${i}`, subject = (i
     return {id: `b-${i}`, name: name(i), about: "", unit: " µs", decimals: 3, better: "less", value: `${levels.at(-1) / 1000} µs`, change: slower ? percent : "", tone: slower ? "worse" : "", since: slower ? "2 Nov 2026" : "",
       tolerance: {low: 4780, high: 5280, text: "± 5 % tolerance"}, noise: 2, limits: [], events: [], steps: [["Find the function", `swarmperf profile b-${i}`]],
       lines: [{machine: "AMD EPYC", from: 0, values: levels.map((level, run) => run ? level - levels[run - 1] : level)}],
-      changes: slower ? [{at, to: commits - 1, kind: "step", tone: "worse", text: percent, before: 5025, after: Math.round(5025 * size), words: `${percent}: 5.025 → ${(5.025 * size).toFixed(3)} µs`}] : []};
+      changes: slower ? [{at, to: commits - 1, kind: "step", tone: "worse", text: percent, before: 5025, after: Math.round(5025 * size),
+        labels: ["5.025 µs", `${(5.025 * size).toFixed(3)} µs`], words: `${percent}: 5.025 → ${(5.025 * size).toFixed(3)} µs`}] : []};
   });
   const slower = benchmarks.flatMap((one, index) => one.changes.map(({at, text}) => ({title: subject(at), author: "Ana", day: "2 Nov 2026", age: "3 days", owner: "", commit: hash(at), url: "", range: [hash(at - 1), hash(at)],
     entries: [{benchmark: index, text: `is ${text.slice(1)} slower`, change: text, was: "", before: "5.03 µs", after: "6 µs", steps: one.steps}]})));
