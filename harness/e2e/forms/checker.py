@@ -169,11 +169,12 @@ class Forms:
             return found
 
         alone = mismatches(self.plain_times(built))
+        if not alone:
+            return
         # A gate uses all cores. If they're hyperthreads, that alone can halve the speed, so the plain tool gets a second run under the same load.
         with other_cores_busy():
-            loaded = mismatches(self.plain_times(built)) if alone else {}
-        problems = [alone[name] for name in alone.keys() & loaded.keys()]
-        assert_none(problems)
+            loaded = mismatches(self.plain_times(built))
+        assert_none([alone[name] for name in alone.keys() & loaded.keys()])
 
     @pytest.mark.weekly
     @pytest.mark.measures
