@@ -446,6 +446,15 @@ struct Job {
   }
 };
 
+std::vector<fs::path> cargo_programs(const fs::path& root, const Manifest& manifest) {
+  std::vector<fs::path> programs;
+  for (const auto& [path, entry] : manifest) {
+    if (!entry.is_tracked && entry.type == ManifestEntry::Type::file && is_cargo_program(path))
+      programs.push_back(root / path);
+  }
+  return programs;
+}
+
 // The caller has to hold the repository's lock, because another build may be calling the scripts that this overwrites.
 Job begin_job(Repository& repository, const BuildOrder& order, const std::function<void(const std::string&)>& say) {
   const Place source = place_in(source_folder_of(repository, order), repository);
@@ -537,7 +546,7 @@ void build_and_keep(Repository& repository, const BuildOrder& order,
   const Manifest manifest = job.copy_to(parts, folder, copied);
   if (order.layout == Layout::shuffled) job.keep_links(place_in(parts, repository), folder);
   job.record_code(place_in(parts, repository), manifest);
-  if (job.links) job.links->forget_unused();
+  if (job.links) job.links->forget_unused(cargo_programs(source.root, order.has_own_folder ? Manifest() : manifest));
   // Finding libtool's scripts means opening every file, so look for its folders first.
   if (std::ranges::any_of(manifest, [](const auto& file) { return file.first.ends_with(".libs"); }))
     keep_libtool_programs(source.root, parts, folder);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "harness/git/file_kinds.h"
 #include "harness/process/language.h"
 #include "harness/support/whole_file.h"
 
@@ -47,8 +48,8 @@ std::set<std::string> differing_code(const fs::path& first_root, const Manifest&
                                      const Manifest& second) {
   std::set<std::string> paths = differing_paths(first, second);
   std::erase_if(paths, [&](const std::string& path) {
-    // An incremental build may still have the objects of other commits.
-    if (is_object_or_archive(path) && !second.contains(path)) return true;
+    // An incremental build may still have the objects and programs of other commits.
+    if ((is_object_or_archive(path) || is_cargo_program(path)) && !second.contains(path)) return true;
     return is_bookkeeping(path, (first.contains(path) ? first : second).at(path)) ||
            is_equal_for_its_language(path, first_root, second_root);
   });

@@ -390,3 +390,19 @@ def test_a_rust_program_is_compared_without_its_line_numbers(project):
         project.commit("an edit")
         result, rows = gate(project)
         assert [row["reason"] for row in rows.values()] == [reason], (result.err, result.json["findings"])
+
+
+@pytest.mark.skipif(not (shutil.which("cargo") and shutil.which("ld.lld")), reason="not installed: cargo, lld")
+def test_a_rust_program_from_two_builds_ago_still_gets_its_layouts(project):
+    """Cargo keeps a program for each version of the package, and the first gate builds the new version before the old one."""
+    cargo = '[package]\nname = "work"\nversion = "1.0.{}"\nedition = "2021"\n[[bin]]\nname = "work"\npath = "work.rs"\n'
+    toml = 'schema = 1\n[build]\ncommands = ["cargo build --release --offline"]\n[[suite]]\nname = "work"\nkind = "command"\ncommand = "target/release/work"\n'
+    project.write(**{"Cargo.toml": cargo.format(0), "work.rs": "fn main() {}\n", "bench.toml": toml, ".gitignore": "target\nCargo.lock\n"})
+    project.commit("work")
+    project.shares_machine = True
+    for edit in cargo.format(1), cargo.format(1) + "# A comment.\n":
+        project.write(**{"Cargo.toml": edit})
+        project.commit("an edit")
+        result, rows = gate(project)
+        assert "W113" not in result.out and "out of date" not in result.err, result.out + result.err
+    assert rows["work"]["reason"] == "unchanged code"

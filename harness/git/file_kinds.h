@@ -23,4 +23,13 @@ inline bool is_document(const std::filesystem::path& file) {
   return endings.contains(file.extension()) || names.contains(file.filename());
 }
 
+// Whether cargo linked this program. Its name ends with a hash of the package's version and dependencies, so the
+// programs of earlier builds stay next to it.
+inline bool is_cargo_program(const std::filesystem::path& file) {
+  const std::string name = file.filename();
+  const std::size_t dash = name.find_last_not_of("0123456789abcdef");
+  return file.parent_path().filename() == "deps" && dash != std::string::npos && name[dash] == '-' &&
+         name.size() - dash == 17;
+}
+
 }  // namespace harness

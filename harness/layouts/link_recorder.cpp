@@ -1,5 +1,7 @@
 #include "harness/layouts/link_recorder.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <fstream>
 #include <regex>
@@ -209,7 +211,7 @@ LinkRecorder::LinkRecorder(const fs::path& source, const std::vector<std::string
   if (!has_compilers_) return;
   write_script(folder_ / "rustc", rust_script);
   fs::remove_all(folder_ / "bin");
-  const std::string script = std::string("#!/bin/sh") + pack_link_function + compiler_script;
+  const std::string script = fmt::format("#!/bin/sh{}{}", pack_link_function, compiler_script);
   for (const std::string& name : installed_compilers()) write_script(folder_ / "bin" / name, script);
 }
 
@@ -257,10 +259,16 @@ bool LinkRecorder::keep(const std::string& program, const std::string& kept) con
   return false;
 }
 
-void LinkRecorder::forget_unused() const {
+void LinkRecorder::forget_unused(const std::vector<fs::path>& programs) const {
   if (!has_go_ && !has_compilers_) return;
+  std::set<std::string> forgotten;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder_ / "programs")) {
-    if (entry.last_write_time() < begun_) fs::remove_all(entry.path());
+    if (entry.last_write_time() >= begun_) continue;
+    forgotten.insert(entry.path().filename());
+    fs::remove_all(entry.path());
+  }
+  for (const fs::path& program : programs) {
+    if (!forgotten.empty() && forgotten.contains(link_inputs_id(program, Linker::lld))) fs::remove(program);
   }
 }
 

@@ -36,8 +36,9 @@ class LinkRecorder {
   // recorded.
   bool keep(const std::string& program, const std::string& kept) const;
 
-  // Removes the inputs from earlier builds that this build didn't use.
-  void forget_unused() const;
+  // Removes the inputs from earlier builds that this build didn't use. Those of `programs` that were linked from them
+  // are removed, too, or a later build would find them up to date and have no inputs.
+  void forget_unused(const std::vector<std::filesystem::path>& programs = {}) const;
 
  private:
   std::filesystem::path folder_;
