@@ -384,6 +384,8 @@ Exit init(const Options& options) {
   // --only-ci works even if this build fails, because bench.toml may have other commands.
   if (std::string obstacle = options.only_ci ? "" : recipe.problem(); !obstacle.empty()) {
     for (const std::string& part : recipe.left_out) obstacle += "\nalso found " + part;
+    if (("\n" + git("submodule status --recursive", place.root).output).find("\n-") != std::string::npos)
+      obstacle += "\nsome submodules are empty; fetch them: git submodule update --init --recursive";
     throw Error(Exit::build,
                 fmt::format("found {}, but nothing to measure, and wrote nothing: {}\nonce that's fixed, run swarmperf "
                             "init again; if it's built or started in another way: swarmperf init --build 'make bench' "

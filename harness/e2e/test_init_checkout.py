@@ -85,3 +85,12 @@ def test_a_change_of_gradles_jmh_block_gets_no_verdict(theirs):
     add(theirs, {"build.gradle": script.format(2, "-Xint")})
     result = gate(theirs)
     assert result.code == 3 and "jmh { }" in result.err, result.out + result.err
+
+
+def test_a_build_that_fails_without_its_submodule_says_how_to_fetch_it(theirs):
+    add(theirs, {"CMakeLists.txt": "cmake_minimum_required(VERSION 3.16)\nproject(x NONE)\nadd_subdirectory(lib)\n",
+                 ".gitmodules": '[submodule "lib"]\npath = lib\nurl = ../lib\n'})
+    assert "git submodule update" not in theirs.call("init", "--no-ci").err
+    theirs.git("update-index", "--add", "--cacheinfo", f"160000,{'1' * 40},lib")
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 6 and "git submodule update --init" in result.err, result.out + result.err
