@@ -17,6 +17,7 @@ import sqlite3
 import statistics
 import subprocess
 import sys
+import tempfile
 import time
 from collections import Counter
 from dataclasses import dataclass
@@ -28,7 +29,7 @@ import study
 Record = dict[str, Any]
 # Any other file may affect a benchmark, as a lock file or CMakeLists.txt does.
 NOT_CODE = ["*.md", "*.rst", "*.adoc", "docs/", "doc/", ".github/", ".gitlab-ci.yml", ".gitignore", ".pre-commit-config.yaml", "LICENSE*", "CHANGE*"]
-WRONG_SETTINGS, INTERRUPTED = 2, 130
+WRONG_SETTINGS, BUILD_FAILED, INTERRUPTED = 2, 6, 130
 
 
 class ReplayError(Exception):
@@ -98,15 +99,22 @@ def session_start_s(database: Path, answer: Record, gate_start_s: float) -> floa
     return started_ns and started_ns * 1e-9
 
 
-def gate(options: argparse.Namespace, change: Change, earlier: Record | None) -> Record:
+def set_up(program: str, clone: Path) -> int:
+    """Runs `init`, and returns 0 if it found benchmarks."""
+    code, output = run([program, "init", "--no-ci"], clone)
+    print(output, file=sys.stderr)
+    return code or (0 if "\n[[suite]]" in (clone / "bench.toml").read_text() else WRONG_SETTINGS)
+
+
+def gate(options: argparse.Namespace, clone: Path, change: Change, earlier: Record | None) -> Record:
     """`earlier` is the record of an interrupted gate of this change, whose pairs and seconds still count."""
     database = options.out.with_suffix(".db")
     command = [options.program, "gate", "--base", change.base, "--head", change.head, "--db", str(database), "--json", *shlex.split(options.gate)]
     started_s = time.time()
     can_resume = earlier is not None and earlier["gate_s"] > 0
-    code, output = run([*command, "--resume"] if can_resume else command, options.clone)
+    code, output = run([*command, "--resume"] if can_resume else command, clone)
     if can_resume and code == WRONG_SETTINGS:  # There's nothing to resume, for example because the builds differ now.
-        code, output = run(command, options.clone)
+        code, output = run(command, clone)
     ended_s = time.time()
     answer = json.loads(output) if output.startswith("{") else {}
     if code == WRONG_SETTINGS and not answer:
@@ -119,6 +127,22 @@ def gate(options: argparse.Namespace, change: Change, earlier: Record | None) ->
             "results": len(results), "measured": sum(bool(row.get("pairs")) for row in results),
             "slower": [{key: row.get(key) for key in ("benchmark", "change", "cause")} for row in results if row["verdict"] == "slower"],
             "build_s": round(before["build_s"] + built_s - started_s, 1), "gate_s": round(before["gate_s"] + ended_s - built_s, 1)}
+
+
+def gate_with_settings_of_its_time(options: argparse.Namespace, change: Change, failed: Record) -> Record:
+    """Today's bench.toml may build something that an old commit doesn't have yet. Returns `failed` unless `init` can set up the old version."""
+    inside = git(options.clone, "rev-parse", "--show-prefix")
+    if git(options.clone, "ls-tree", change.base, "bench.toml"):
+        return failed
+    print("today's bench.toml doesn't build this commit; running init in a copy of its parent", file=sys.stderr, flush=True)
+    with tempfile.TemporaryDirectory() as copy:
+        git(options.clone, "clone", "--quiet", "--shared", "--no-checkout", git(options.clone, "rev-parse", "--show-toplevel"), copy)
+        git(Path(copy), "checkout", "--quiet", "--detach", change.base)
+        folder = Path(copy, inside)
+        code = set_up(options.program, folder) if folder.is_dir() else WRONG_SETTINGS
+        if code == 0:
+            return gate(options, folder, change, None)
+        return failed | {"exit": INTERRUPTED} if code == INTERRUPTED else failed
 
 
 def table_cell(text: str) -> str:
@@ -147,11 +171,10 @@ def replay(options: argparse.Namespace) -> int:
     if not changes:
         raise ReplayError(f"No commit of {options.clone} changes code. If the clone is shallow, run `git fetch --unshallow` there.")
     if not (options.clone / "bench.toml").exists():
-        code, output = run([options.program, "init", "--no-ci"], options.clone)
-        print(output, file=sys.stderr)
+        code = set_up(options.program, options.clone)
         if code == INTERRUPTED:
             return code
-        if code != 0 or "\n[[suite]]" not in (options.clone / "bench.toml").read_text():
+        if code != 0:
             raise ReplayError("`swarmperf init` set up no benchmarks. Follow its advice, and start again.")
     records = {record["change"]: record for record in study.read(options)}
     for number, change in enumerate(changes, 1):
@@ -159,7 +182,9 @@ def replay(options: argparse.Namespace) -> int:
         if earlier is not None and earlier["exit"] not in (WRONG_SETTINGS, INTERRUPTED):  # The settings may be mended by now.
             continue
         print(f"\ncommit {number} of {len(changes)}: {change.name}", file=sys.stderr, flush=True)
-        records[change.name] = gate(options, change, earlier if earlier and earlier["exit"] == INTERRUPTED else None)
+        records[change.name] = gate(options, options.clone, change, earlier if earlier and earlier["exit"] == INTERRUPTED else None)
+        if records[change.name]["exit"] == BUILD_FAILED:
+            records[change.name] = gate_with_settings_of_its_time(options, change, records[change.name])
         with options.out.open("a") as file:
             file.write(json.dumps(records[change.name]) + "\n")
         if records[change.name]["exit"] == INTERRUPTED:

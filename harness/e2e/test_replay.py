@@ -1,5 +1,6 @@
 """ci/studies/replay.py gates a project's own commits, and sums up what it would have been told."""
 import json
+import shutil
 import signal
 import subprocess
 import sys
@@ -7,6 +8,7 @@ import sys
 import pytest
 import scripted
 from conftest import ROOT, wait_for_launches
+from test_init import add
 
 
 def start(project, *arguments, **environment):
@@ -73,3 +75,14 @@ def test_a_project_without_settings_gets_init_and_its_advice(theirs):
 def test_wrong_arguments_are_refused(project, commits, arguments, advice):
     code, _, err = replay(project, *arguments)
     assert code == 2 and advice in err and "Traceback" not in err
+
+
+@pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
+def test_a_commit_from_before_a_package_gets_its_own_settings(theirs):
+    source = 'package x\n\nimport "testing"\n\nfunc Benchmark{}(b *testing.B) {{\n\tfor i := 0; i < b.N; i++ {{\n\t}}\n}}\n'
+    add(theirs, {"go.mod": "module x\n\ngo 1.18\n", "x_test.go": source.format("Old")})
+    add(theirs, {"unused.txt": ""})
+    add(theirs, {"later/x_test.go": source.format("Later")})
+    code, out, err = replay(theirs, "--commits", "HEAD~1")
+    assert code == 0 and [row[2] for row in rows(out)] == ["PASS"], out + err
+    assert "later" in (theirs.folder / "bench.toml").read_text()
