@@ -449,7 +449,7 @@ struct Job {
 std::vector<fs::path> cargo_programs(const fs::path& root, const Manifest& manifest) {
   std::vector<fs::path> programs;
   for (const auto& [path, entry] : manifest) {
-    if (!entry.is_tracked && entry.type == ManifestEntry::Type::file && is_cargo_program(path))
+    if (!entry.is_tracked && entry.type == ManifestEntry::Type::file && has_cargo_hash(path))
       programs.push_back(root / path);
   }
   return programs;

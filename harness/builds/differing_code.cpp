@@ -15,6 +15,14 @@ bool is_object_or_archive(const std::string& path) {
   return path.ends_with(".o") || path.ends_with(".a") || path.ends_with(".rlib");
 }
 
+// This includes libraries of macros, and whatever a build script writes.
+bool is_cargo_output(const fs::path& file) {
+  for (fs::path part = file.parent_path() / file.stem(); part.has_parent_path(); part = part.parent_path()) {
+    if (has_cargo_hash(part)) return true;
+  }
+  return false;
+}
+
 // An archive, such as a jar, has the time of its build.
 bool is_equal_for_its_language(const std::string& path, const fs::path& first_root, const fs::path& second_root) {
   return std::ranges::any_of(all_languages(), [&](const Language& language) {
@@ -49,7 +57,7 @@ std::set<std::string> differing_code(const fs::path& first_root, const Manifest&
   std::set<std::string> paths = differing_paths(first, second);
   std::erase_if(paths, [&](const std::string& path) {
     // An incremental build may still have the objects and programs of other commits.
-    if ((is_object_or_archive(path) || is_cargo_program(path)) && !second.contains(path)) return true;
+    if ((is_object_or_archive(path) || is_cargo_output(path)) && !second.contains(path)) return true;
     return is_bookkeeping(path, (first.contains(path) ? first : second).at(path)) ||
            is_equal_for_its_language(path, first_root, second_root);
   });

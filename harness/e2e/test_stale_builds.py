@@ -1,4 +1,5 @@
 """Tests that a build from an earlier command never causes a verdict, although the tools of the machine have changed since."""
+import shutil
 from typing import Any
 
 import pytest
@@ -60,3 +61,17 @@ def test_a_history_does_not_blame_a_commit_for_an_upgraded_generator(project: An
             assert result.code == 0, result.err
     assert "out of date" in result.err and "slower" not in result.out
     assert project.call("regressions", "--json").json["results"] == []
+
+
+@pytest.mark.skipif(not shutil.which("cargo"), reason="not installed: cargo")
+def test_what_cargo_keeps_of_other_versions_does_not_make_a_build_out_of_date(theirs: Any) -> None:
+    toml = 'schema = 1\n[build]\ncommands = ["cargo build --offline"]\n[[suite]]\nname = "size"\nkind = "metric"\ncommand = "target/debug/size"\n'
+    theirs.write(**{"bench.toml": toml + 'better = "less"\n', "build.rs": "fn main() {}\n", ".gitignore": "target\nCargo.lock\n"})
+    for number in 1, 2, 3:
+        theirs.write(**{"Cargo.toml": f'[package]\nname = "size"\nversion = "{number}.0.0"\n[[bin]]\nname = "size"\npath = "size.rs"\n',
+                        "size.rs": f'fn main() {{ println!("METRIC used_bytes={number}00"); }}\n'})
+        theirs.commit("grow")
+    for head in "HEAD", "HEAD~1":
+        result = theirs.call("gate", "--base", f"{head}~1", "--head", head)
+        assert result.code == 1 and "out of date" not in result.err, result.out + result.err
+    assert REBUILDING in result.err

@@ -23,12 +23,12 @@ inline bool is_document(const std::filesystem::path& file) {
   return endings.contains(file.extension()) || names.contains(file.filename());
 }
 
-// Whether cargo linked this program. Its name ends with a hash of the package's version and dependencies, so the
-// programs of earlier builds stay next to it.
-inline bool is_cargo_program(const std::filesystem::path& file) {
-  const std::string name = file.filename();
+// Whether cargo has named this program or folder with a hash of a package's version and dependencies. Those of earlier
+// builds stay next to it.
+inline bool has_cargo_hash(const std::filesystem::path& file) {
+  const std::string name = file.filename(), folder = file.parent_path().filename();
   const std::size_t dash = name.find_last_not_of("0123456789abcdef");
-  return file.parent_path().filename() == "deps" && dash != std::string::npos && name[dash] == '-' &&
+  return (folder == "deps" || folder == "build") && dash != std::string::npos && name[dash] == '-' &&
          name.size() - dash == 17;
 }
 
