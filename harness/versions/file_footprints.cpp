@@ -20,6 +20,7 @@
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/predecessors.h"
 #include "harness/process/adapter.h"
+#include "harness/process/fair_clock/warm_up_jump.h"
 #include "harness/process/language.h"
 #include "harness/process/machine.h"
 #include "harness/process/machine_queue.h"
@@ -133,12 +134,13 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   avoid_claimed_cores(command);
   double limit_s = is_timed_as_a_whole ? std::min(whole_program_limit_s, arm.suite.limit_s) : arm.suite.limit_s;
   if (is_long_run || calls == RecordedCalls::first) command.added["SWARMPERF_FIRST_CALLS"] = "1";
+  // If timed by the wall clock, the benchmark would do fewer operations on a busy machine. Even Google Benchmark limits
+  // the real time. A tool that only accepts whole seconds needs the clock to run briefly.
+  if ((is_long_run || command.added.contains(fair_clock::short_second_variable)) &&
+      (arm.listing.loads_libraries || (benchmarks[0].twin && benchmarks[0].clock == wall_clock)))
+    load_shared_core_clock(command, temporary.path);
   if (is_long_run) {
     limit_s += 3 * arm.suite.long_run_s * double(benchmarks.size());
-    // If timed by the wall clock, the benchmark would do fewer operations on a busy machine. Even Google Benchmark
-    // limits the real time.
-    if (arm.listing.loads_libraries || (benchmarks[0].twin && benchmarks[0].clock == wall_clock))
-      load_shared_core_clock(command, temporary.path);
   } else {
     command.output = Command::Keep::nothing;
   }

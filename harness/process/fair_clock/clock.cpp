@@ -5,6 +5,7 @@
 
 #include "harness/process/fair_clock/clock_readings.h"
 #include "harness/process/fair_clock/thread_time.h"
+#include "harness/process/fair_clock/warm_up_jump.h"
 
 extern "C" __attribute__((visibility("default"))) int clock_gettime(clockid_t clock, timespec* time) noexcept {
   const int result = fair_clock::kernel_clock(clock, time);
@@ -16,6 +17,7 @@ extern "C" __attribute__((visibility("default"))) int clock_gettime(clockid_t cl
     fair_clock::kernel_clock(clock, time);
     own_ns = fair_clock::own_time_ns(clock, fair_clock::ns_of(*time));
   }
+  if (fair_clock::may_jump && clock == CLOCK_MONOTONIC) own_ns += fair_clock::jump_during_warm_up(own_ns);
   *time = fair_clock::time_of(own_ns);
   return result;
 }

@@ -9,6 +9,7 @@
 
 #include "harness/process/fair_clock/clock_readings.h"
 #include "harness/process/fair_clock/self_check.h"
+#include "harness/process/fair_clock/warm_up_jump.h"
 #include "harness/process/machine.h"
 #include "harness/process/process.h"
 #include "harness/support/measuring.test.h"
@@ -110,6 +111,15 @@ TEST(ReadingsOfTheClock, SetTheClockForwardAfterAResolutionTrial) {
   };
   int tries = 20;
   while (!is_set_forward()) ASSERT_GT(--tries, 0);
+}
+
+TEST(WarmUpOfCriterion, EndsWithAJumpUnlessTheProgramHasWrittenSince) {
+  if (!whole_file("/proc/thread-self/io")) GTEST_SKIP() << "the kernel doesn't count writes";
+  const auto jump_ns = [](const std::string& mode) {
+    return run_probes(mode, {{fair_clock::short_second_variable, "500000"}}, 1).at(0).at(0);
+  };
+  EXPECT_GT(jump_ns("warm_up"), 1e9);
+  EXPECT_LT(jump_ns("after_warm_up"), 1e9);
 }
 
 // By the kernel's clock, the deadline has passed before the wait begins.

@@ -19,6 +19,7 @@
 #include "harness/languages/rust/adapters/rust_allocations.h"
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_log.h"
+#include "harness/process/fair_clock/warm_up_jump.h"
 #include "harness/process/last_words.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
@@ -124,6 +125,8 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     return dialect.takes_whole_seconds ? fmt::format("{:.0f}", std::max(1.0, std::ceil(seconds)))
                                        : fmt::format("{:.4f}", seconds);
   };
+  if (dialect.takes_whole_seconds && request.seconds < 1)
+    command.added[fair_clock::short_second_variable] = fmt::format("{:.0f}", 1e9 * request.seconds);
   const auto has_option = [&](const char* name) {
     return std::ranges::any_of(arguments, [&](const std::string& argument) { return argument.starts_with(name); });
   };
@@ -234,7 +237,8 @@ ADAPTER({.kind = SuiteKind::criterion,
          .names = parse_names,
          .tested = {{"criterion", "0.3.3", "0.8", version}},
          .can_select_several = [](const Command& command, const Limits&) {
-           return !dialect_of(command).is_criterion2;
+           const Dialect dialect = dialect_of(command);
+           return !dialect.is_criterion2 && !dialect.takes_whole_seconds;  // The clock jumps once in a process.
          }});
 
 }  // namespace
