@@ -22,7 +22,7 @@ from swarmperf_beside import timed_part  # noqa: E402
 from swarmperf_functions import recorder  # noqa: E402
 from swarmperf_stacks import sampling_stacks  # noqa: E402
 from swarmperf_threads import descendants_of, let_threads_rest, threads_of, watching_threads  # noqa: E402
-from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, run_for, warm_up, with_waiting  # noqa: E402
+from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, calls_per_batch, run_for, warm_up, with_waiting  # noqa: E402
 
 try:
     from asv_runner._aux import update_sys_path
@@ -66,6 +66,8 @@ def use_own_timing(benchmark: Any, seconds: float, asked_warm_up_s: float) -> No
         benchmark.has_settled = warm_up(timer.timeit, number, asked_warm_up_s)
         if not question["is_plain"]:
             return type(benchmark).benchmark_timing(benchmark, timer, *limits, number=number, **others)
+        if isinstance(timer, timeit.Timer):
+            number = number or calls_per_batch(timer)
         total, calls = run_for(seconds, timer.timeit, number)
         return [total], calls
 

@@ -14,6 +14,8 @@ from typing import Dict, Iterator, List, Optional, Tuple
 
 PERIOD_S = 0.001
 RESUME = opcode.opmap.get("RESUME")
+# asv, pytest-benchmark and pytest-codspeed call a benchmark's setup from these functions, between the timed calls.
+SETUP_CALLERS = {"redo_setup", "make_arguments", "setup_and_get_args_kwargs"}
 Stack = Tuple[Tuple[CodeType, int], ...]
 
 path = os.environ.get("SWARMPERF_STACKS", "")
@@ -30,6 +32,10 @@ def stack_of(frame: Optional[FrameType]) -> Stack:
         frames.append((frame.f_code, frame.f_lineno or 0))
         frame = frame.f_back
     return tuple(frames)
+
+
+def is_in_setup(stack: Stack) -> bool:
+    return any(code.co_name in SETUP_CALLERS and ("asv" in code.co_filename or "pytest_" in code.co_filename) for code, _ in stack)
 
 
 @contextlib.contextmanager
@@ -60,6 +66,8 @@ def sampling_stacks() -> Iterator[None]:
         signal.setitimer(signal.ITIMER_REAL, 0)
         with open(path, "a") as file:
             for stack, seconds in list(times.items()):
+                if is_in_setup(stack):
+                    continue
                 frames = [[getattr(code, "co_qualname", code.co_name), os.path.abspath(code.co_filename), line]
                           for code, line in stack if not code.co_filename.startswith("<")]
                 file.write(json.dumps({"seconds": sum(seconds), "count": len(seconds), "frames": frames}) + "\n")

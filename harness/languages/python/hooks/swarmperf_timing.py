@@ -4,6 +4,7 @@ import math
 import statistics
 import sys
 import time
+import timeit
 from typing import Callable, List, Tuple
 
 from swarmperf_beside import begin_together
@@ -12,6 +13,7 @@ from swarmperf_functions import recorder
 Timer = Callable[[], float]
 
 BATCH_S = 0.005
+ASV_SAMPLE_S = 0.01  # asv's default `sample_time`
 MAX_DURATION_FACTOR = 2  # limits the run to this multiple of the measuring time, if preparing the calls is slow
 HAS_JIT = sys.implementation.name != "cpython"
 JIT_WARM_UP_S = 0.15  # A warm-up only lasts longer while the time falls. Any cost that comes later is part of the result.
@@ -33,6 +35,17 @@ def run_for(seconds: float, time_calls: Callable[[int], float], fixed_calls: int
         batch_s = min(BATCH_S, seconds - total)  # both versions end together, because neither overshoots
         batch = fixed_calls or min(max(math.ceil(batch * batch_s / max(elapsed, ended - began, 1e-9)), 1), 10 * batch)
     return total, calls
+
+
+def calls_per_batch(timer: timeit.Timer) -> int:
+    """Returns how many calls fill one of asv's samples, however long the timer's setup takes. The first call after a setup may be much slower."""
+    clock, timer.timer = timer.timer, time.perf_counter  # type: ignore[attr-defined]  # The suite's own clock may count something else.
+    calls, elapsed = 1, timer.timeit(1)
+    while elapsed < 0.75 * ASV_SAMPLE_S:
+        calls = min(math.ceil(calls * ASV_SAMPLE_S / max(elapsed, 1e-9)), 100 * calls)
+        elapsed = timer.timeit(calls)
+    timer.timer = clock  # type: ignore[attr-defined]
+    return max(1, round(calls * ASV_SAMPLE_S / elapsed))
 
 
 def is_falling(times: List[float]) -> bool:

@@ -1,4 +1,6 @@
 """Tests the warm-up for a Python with a JIT compiler, with scripted times."""
+import timeit
+
 import pytest
 import swarmperf_timing
 
@@ -39,3 +41,16 @@ def test_a_time_that_still_falls_at_the_limit_has_not_settled():
 
 def test_a_long_call_is_made_only_once():
     assert warm_up(lambda done: 1) == (True, 1)
+
+
+@pytest.mark.parametrize("setup_s", [0, 0.02])
+def test_a_slow_setup_does_not_shrink_the_batches(monkeypatch, setup_s):
+    now = [0.0]
+
+    def spend(seconds):
+        now[0] += seconds
+
+    monkeypatch.setattr(swarmperf_timing.time, "perf_counter", staticmethod(lambda: now[0]))
+    timer = timeit.Timer(lambda: spend(1e-6), lambda: spend(setup_s), timer=float)
+    assert swarmperf_timing.calls_per_batch(timer) == 10000
+    assert timer.timer is float

@@ -57,6 +57,18 @@ class OnlyOnce:
         work(self.sizes.pop())
 
 
+class ColdFirstCall:
+    def setup(self):
+        time.sleep(0.01)
+        self.is_warm = False
+
+    def time_after_slow_setup(self):
+        if not self.is_warm:
+            prepare()
+            self.is_warm = True
+        work()
+
+
 class Parameters:
     params, param_names = ([1, 5], ["a-b (c)"], [work]), ["size", "text", "function"]
 
