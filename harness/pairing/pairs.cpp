@@ -210,25 +210,25 @@ void append_later_rounds(std::vector<Group>& schedule, bool are_others_waiting, 
   }
 }
 
-// If the large groups don't fill the cores evenly, this divides the last ones among all cores.
+// Divides each group among all cores if it would otherwise still run long after the other cores have finished.
 std::vector<Group> with_last_groups_divided(const std::vector<Group>& schedule, std::size_t cores) {
   const auto is_large = [](const Group& group) {
     double own_s = 0;
     for (const PairedTask* task : group) own_s += own_cost_s(*task);
     return group.size() > 1 && own_s > 2 * start_cost_s(*group[0]) && !group[0]->task.base_arm->listing.measures_all;
   };
-  std::size_t kept_whole = std::size_t(std::ranges::count_if(schedule, is_large)) / cores * cores;
+  double even_end_s = 0;
+  for (const Group& group : schedule) even_end_s += cost_of_group_s(group) / double(cores);
+  std::vector<double> busy_until_s(cores);
   std::vector<Group> divided;
   for (const Group& group : schedule) {
-    std::size_t parts = 1;
-    if (is_large(group) && kept_whole > 0) {
-      --kept_whole;
-    } else if (is_large(group)) {
-      parts = std::min(cores, group.size());
-    }
+    const double end_s = std::ranges::min(busy_until_s) + cost_of_group_s(group);
+    const bool ends_late = end_s > even_end_s + start_cost_s(*group[0]) / 2;
+    const std::size_t parts = ends_late && is_large(group) ? std::min(cores, group.size()) : 1;
     for (std::size_t part = 0; part < parts; ++part) {
       divided.emplace_back(group.begin() + std::ptrdiff_t(part * group.size() / parts),
                            group.begin() + std::ptrdiff_t((part + 1) * group.size() / parts));
+      *std::ranges::min_element(busy_until_s) += cost_of_group_s(divided.back());
     }
   }
   return divided;

@@ -5,6 +5,7 @@
 
 #include <condition_variable>
 #include <cstdlib>
+#include <map>
 #include <mutex>
 
 #include "harness/pairing/process_launcher.h"
@@ -289,6 +290,52 @@ TEST(Pairs, NoCoreWaitsForTheEndOfARound) {
   EXPECT_TRUE(take_pairs(all, launcher, random, Deadline::max(), {}));
   EXPECT_TRUE(launcher.was_overtaken);
   for (const PairedTask& task : tasks) EXPECT_EQ(task.pairs.size(), 8U);
+}
+
+// Simulates two cores, and records how many benchmarks of each suite shared a process at most.
+class GroupSizes final : public Launcher {
+ public:
+  std::vector<std::array<Launch, 2>> pair_together(std::span<const Task* const> tasks, Random&,
+                                                   const Meanwhile&) override {
+    const std::lock_guard lock(mutex_);
+    largest[tasks[0]->base_arm] = std::max(largest[tasks[0]->base_arm], tasks.size());
+    Launch launch;
+    launch.samples = {{Series{}, 1, {1}}};
+    launch.samples[0].series.primary = true;
+    return {tasks.size(), {launch, launch}};
+  }
+  std::array<Launch, 2> pair(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
+  Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
+  Launch alone(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
+  std::vector<Launcher*> places() override { return {this, this}; }
+  std::map<const Arm*, std::size_t> largest;
+
+ private:
+  std::mutex mutex_;
+};
+
+TEST(Pairs, AGroupIsDividedOnlyIfItWouldLeaveTheOtherCoreIdle) {
+  std::array<Arm, 2> arms = {arm_of(good, 60), arm_of(good, 60)};
+  for (const double first_pair_s : {0.3, 3.0}) {
+    std::vector<PairedTask> tasks(20);
+    std::vector<PairedTask*> all;
+    for (PairedTask& task : tasks) {
+      const bool is_first_suite = all.size() < 10;
+      Arm& arm = arms[!is_first_suite];
+      arm.listing.takes_several = true;
+      arm.listing.start_s = 0.5;
+      task.task.base_arm = task.task.head_arm = &arm;
+      task.task.pairing = Pairing::twin;
+      task.wanted = 1;
+      task.pair_s = is_first_suite ? first_pair_s : 0.3;
+      task.together = 10;
+      all.push_back(&task);
+    }
+    GroupSizes launcher;
+    Random random(7);
+    EXPECT_TRUE(take_pairs(all, launcher, random, Deadline::max(), {}));
+    EXPECT_EQ(launcher.largest[&arms[0]], first_pair_s > 1 ? 5U : 10U);
+  }
 }
 
 // Both versions fail, either always or only when they run concurrently.
