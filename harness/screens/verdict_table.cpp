@@ -124,8 +124,10 @@ std::string unchanged_text(const std::vector<Verdict>& verdicts, const char* nou
   text += verdicts.size() == 1 ? "the benchmark runs unchanged code, so it wasn't measured\n"
                                : fmt::format("{} of {} run{} unchanged code\n", unchanged,
                                              number_of(verdicts.size(), noun), unchanged == 1 ? "s" : "");
+  std::set<std::string> listed;  // A benchmark has a verdict for each platform.
   for (const Verdict& v : verdicts) {
-    if (explains && runs_unchanged_code(v)) text += "    " + visible_name(v.series.benchmark) + "\n";
+    if (explains && runs_unchanged_code(v) && listed.insert(v.series.benchmark).second)
+      text += "    " + visible_name(v.series.benchmark) + "\n";
   }
   return text;
 }
