@@ -52,10 +52,10 @@ std::int64_t jump_during_warm_up(std::int64_t now_ns) {
     first_reading_ns = last_reading_ns = now_ns;
     first_write_count = write_count();
   }
-  const std::int64_t elapsed_ns = now_ns - first_reading_ns, batch_ns = now_ns - last_reading_ns;
+  const std::int64_t elapsed_ns = now_ns - first_reading_ns, interval_ns = now_ns - last_reading_ns;
   last_reading_ns = now_ns;
-  // A shorter interval may be one that the benchmark measures itself, such as a timeout.
-  if (elapsed_ns <= short_second_ns || batch_ns < elapsed_ns / 3) return 0;
+  // iter_batched() divides a batch into twenty intervals. Far shorter ones may be timeouts of the benchmark itself.
+  if (elapsed_ns <= short_second_ns || interval_ns < elapsed_ns / 100) return 0;
   is_waiting_to_jump = false;
   // criterion prints a line before its warm-up and another one after it. A later jump would spoil a sample.
   if (elapsed_ns >= second_ns || first_write_count == 0 || write_count() != first_write_count) return 0;
