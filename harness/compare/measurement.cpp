@@ -310,8 +310,11 @@ class Measurement {
     locate(evidence_, listed_.head_arms, sides_.renames);
     measuring_s_ = seconds_since(launcher_, measuring_start_);
     const std::vector<Verdict> verdicts = decide_each();
-    if (request_.kind == SessionKind::gate || !options_.history_role.empty())
-      rule_out_stale_builds(sides_, verdicts, tools_.listener);
+    const bool is_history = !options_.history_role.empty();
+    const auto blocks_if_unsure = [&](const Verdict& v) { return gate::fails_on(policy_, v.series, Shown::unsure); };
+    if (request_.kind == SessionKind::gate || is_history)
+      rule_out_stale_builds(sides_, verdicts, tools_.listener,
+                            is_history || std::ranges::any_of(verdicts, blocks_if_unsure));
     notes_.add(run_late_checks({sides_, listed_.base_arms, listed_.head_arms, selected_, is_timed_ ? tasks_ : selected_,
                                 evidence_, policy_, max_cores_},
                                tools_));
