@@ -64,7 +64,7 @@ class ColdFirstCall:
 
     def time_after_slow_setup(self):
         if not self.is_warm:
-            prepare()
+            work(4)
             self.is_warm = True
         work()
 
