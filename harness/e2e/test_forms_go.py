@@ -41,3 +41,22 @@ class TestGo(Forms):
                         f"-test.bench=Parallel -test.cpu {processors} -test.benchtime=10ms")
             own_ns = int((built.folder / "summary.measured").read_text().split()[0])
             assert (own_ns == 0) == is_parallel
+
+
+@needs("go")
+def test_a_repetition_of_run_parallel_hands_out_many_iterations_at_once(theirs):
+    """Otherwise, we'd measure how its threads contend for a counter."""
+    source = """package x
+
+import ("reflect"; "testing")
+
+func BenchmarkTiny(b *testing.B) {
+	b.RunParallel(func(pb *testing.PB) {
+		if b.N > 1e6 && reflect.ValueOf(pb).Elem().FieldByName("grain").Uint() < 10 { panic("too fine a grain") }
+		for pb.Next() {}
+	})
+}
+"""
+    theirs.write(**{"go.mod": "module x\n\ngo 1.18\n", "x_test.go": source})
+    result = theirs.call("run", "--kind", "go", "--suite", "go test .", "--processes", "1", "--json")
+    assert result.code == 0 and result.json["results"] and not result.json["failures"], result.out + result.err

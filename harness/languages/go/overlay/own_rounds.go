@@ -224,6 +224,8 @@ func (r *ownRoundState) next() int {
 		}
 		if n := ownChosen[r.key()]; n > 0 {
 			r.known = n
+			// RunParallel divides its work by the previous round's speed. After a single iteration, its threads would contend for each one.
+			r.b.previousN, r.b.previousDuration = n, wanted
 			return n
 		}
 		r.known = ownEarlierIterations(r.key())
