@@ -51,10 +51,10 @@ def test_a_repetition_of_run_parallel_hands_out_many_iterations_at_once(theirs):
 import ("reflect"; "testing")
 
 func BenchmarkTiny(b *testing.B) {
-	b.RunParallel(func(pb *testing.PB) {
-		if b.N > 1e6 && reflect.ValueOf(pb).Elem().FieldByName("grain").Uint() < 10 { panic("too fine a grain") }
-		for pb.Next() {}
-	})
+    b.RunParallel(func(pb *testing.PB) {
+        if b.N > 1e6 && reflect.ValueOf(pb).Elem().FieldByName("grain").Uint() < 10 { panic("too fine a grain") }
+        for pb.Next() {}
+    })
 }
 """
     theirs.write(**{"go.mod": "module x\n\ngo 1.18\n", "x_test.go": source})
