@@ -15,7 +15,7 @@ bool is_object_or_archive(const std::string& path) {
   return path.ends_with(".o") || path.ends_with(".a") || path.ends_with(".rlib");
 }
 
-// This includes libraries of macros, and whatever a build script writes.
+// Cargo's outputs include the libraries of macros, and whatever a build script writes.
 bool is_cargo_output(const fs::path& file) {
   for (fs::path part = file.parent_path() / file.stem(); part.has_parent_path(); part = part.parent_path()) {
     if (has_cargo_hash(part)) return true;
