@@ -149,7 +149,8 @@ class FullTrials {
       all.push_back({.suite = suite,
                      .family = suite + '\n' + family_of_benchmark(task.head.suite_name),
                      .group = group.first->second,
-                     .suspicion = candidate.suspicion});
+                     .suspicion = candidate.suspicion,
+                     .start_cost = task.head_arm->listing.start_s / std::max(task.head_arm->suite.long_run_s, 0.1)});
     }
     return all;
   }

@@ -14,6 +14,8 @@ constexpr std::size_t free_futile_trials = 4;
 constexpr double free_futile_s = 2, max_free_futile_s = 3;
 // A benchmark that enters changed code spoils the trials that follow it in the same process.
 constexpr std::size_t max_trial_batch = 8;
+// If a process is slow to start, its trials may last this many times as long as its start.
+constexpr double trials_to_start_ratio = 4;
 // Cores wait for each other at the end of a round, but only then can the plan react to results and to the time limit.
 constexpr std::size_t max_round_trials_per_core = 24;
 
@@ -37,6 +39,14 @@ bool TrialPlan::is_worth_trying(const Candidate& candidate) const {
   return pays || !has_to_pay;
 }
 
+std::size_t TrialPlan::batch_size(const Candidate& first) const {
+  const std::size_t usual = std::clamp<std::size_t>(suites_.at(first.suite).streak / cores_, 1, max_trial_batch);
+  const auto is_spared = is_group_spared_.find(first.group);
+  if (is_spared == is_group_spared_.end() || !is_spared->second) return usual;
+  return std::max(usual,
+                  std::size_t(std::min(trials_to_start_ratio * first.start_cost, 2. * max_round_trials_per_core)));
+}
+
 std::vector<TrialPlan::Batch> TrialPlan::next_round() {
   std::vector<std::size_t> queue(waiting_.begin(), waiting_.end());
   std::erase_if(queue, [&](std::size_t i) { return !is_worth_trying(candidates_[i]); });
@@ -56,7 +66,7 @@ std::vector<TrialPlan::Batch> TrialPlan::next_round() {
     if (is_full || !waiting_.contains(first)) continue;
     const std::size_t idle_cores = cores_ - round.size() % cores_;
     const std::size_t share = (waiting_.size() + idle_cores - 1) / idle_cores;
-    const std::size_t size = std::clamp<std::size_t>(streak / cores_, 1, std::min(share, max_trial_batch));
+    const std::size_t size = std::min(share, batch_size(candidates_[first]));
     Batch& batch = round.emplace_back();
     for (const std::size_t i : queue) {
       if (batch.size() < size && candidates_[i].group == candidates_[first].group && drop(i)) batch.push_back(i);
@@ -74,6 +84,7 @@ void TrialPlan::end_round(const std::set<std::size_t>& spared, double seconds) {
     ++suite.streak;
   }
   for (const std::size_t i : running_) {
+    is_group_spared_.try_emplace(candidates_[i].group, true).first->second &= spared.contains(i);
     if (spared.contains(i)) continue;
     futile_families_.insert(candidates_[i].family);
     if (was_expected_to_fail) continue;

@@ -17,6 +17,7 @@ class TrialPlan {
     std::string family = {};  // Benchmarks that differ only in their parameters usually run the same code.
     std::size_t group = 0;    // Only benchmarks of one group can run in the same process.
     double suspicion = 0;     // how likely it runs changed code
+    double start_cost = 0;    // how many trials take as long as starting their process
   };
   using Batch = std::vector<std::size_t>;  // positions among the candidates
 
@@ -38,6 +39,7 @@ class TrialPlan {
     std::size_t streak = 0;  // how many were spared since the last round with a futile trial
   };
   bool is_worth_trying(const Candidate& candidate) const;
+  std::size_t batch_size(const Candidate& first) const;
 
   const std::vector<Candidate> candidates_;
   const std::size_t cores_;
@@ -46,6 +48,7 @@ class TrialPlan {
   std::set<std::size_t> waiting_;
   std::vector<std::size_t> running_;
   std::map<std::string, Tally> suites_;
+  std::map<std::size_t, bool> is_group_spared_;  // whether all of a group's trials so far have spared their benchmark
   std::set<std::string> futile_families_;
   std::size_t futile_trials_ = 0;
   double futile_s_ = 0;

@@ -66,6 +66,19 @@ TEST(TrialPlan, NeedsFewRoundsIfEveryTrialSucceeds) {
   EXPECT_THAT(sizes, testing::ElementsAre(2, 2, 4, 8, 16, 32, 48, 48, 40));
 }
 
+TEST(TrialPlan, StartsASlowProcessOnlyAFewTimesIfItsTrialsSucceed) {
+  std::vector<TrialPlan::Candidate> candidates = trial_candidates(80);
+  for (TrialPlan::Candidate& candidate : candidates) candidate.start_cost = 10;
+  const auto second_round = [&](const std::set<std::size_t>& spared) {
+    TrialPlan plan(candidates, 2, true);
+    EXPECT_THAT(plan.next_round(), testing::ElementsAre(testing::ElementsAre(0), testing::ElementsAre(1)));
+    plan.end_round(spared, 1);
+    return plan.next_round();
+  };
+  EXPECT_THAT(second_round({0, 1}), testing::ElementsAre(testing::SizeIs(39), testing::SizeIs(39)));
+  EXPECT_THAT(second_round({0}), testing::ElementsAre(testing::SizeIs(1), testing::SizeIs(1)));
+}
+
 TEST(TrialPlan, LooksForASuspectFirstAndDoesNotCountThatAsAWaste) {
   std::vector<TrialPlan::Candidate> candidates = trial_candidates(6);
   candidates[3].suspicion = candidates[4].suspicion = 1;
