@@ -84,7 +84,8 @@ def test_go(theirs):
         files |= {f"{package}/{package}.go": f"package {package}\n", f"{package}/{package}_test.go": GO_TEST.format(package=package, name=name),
                   f"{package}/testdata/words.txt": "a b\n"}
     add(theirs, files)
-    output = check_init(theirs, "BenchmarkOther", "example.org/x/one.BenchmarkRead", "example.org/x/two.BenchmarkRead")
+    output = check_init(theirs, "BenchmarkOther", "BenchmarkRead", "two/BenchmarkRead")
+    assert "sh -c" not in config_of(theirs.folder), "a program behind a script gets no layouts"
     assert "broken: left out: it does not build" in output and "nothing" in output
 
 

@@ -23,6 +23,7 @@
 #include "harness/process/language.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/private_folders.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
@@ -150,10 +151,13 @@ void warn_if_unshuffled(const Version& side, std::vector<Finding>& findings) {
   for (const SuiteSpec& suite : side.suites) {
     const std::string executable = program_path(suite.command);
     if (!is_linked(suite) || !suite.layouts.empty()) continue;
-    if (fs::path(executable).is_absolute()) continue;  // The project doesn't build it.
-    if (suite_runs_python(suite)) continue;            // An environment's interpreter isn't linked by the project.
-    if (!fs::is_regular_file(fs::path(suite.folder) / executable)) continue;
-    const std::string why = layouts_obstacle(suite.folder, executable);
+    if (suite_runs_python(suite)) continue;  // An environment's interpreter isn't linked by the project.
+    const bool is_built =
+        fs::path(executable).is_relative() && fs::is_regular_file(fs::path(suite.folder) / executable);
+    // Other compilers give the programs behind a script a fixed alignment.
+    if (!is_built && !has_random_alignment(suite.kind)) continue;
+    const std::string why = is_built ? layouts_obstacle(suite.folder, executable)
+                                     : "a suite has to start the program itself; `swarmperf init --force` writes one";
     const Finding finding =
         why.empty() ? notices::unshuffled(executable) : notices::unshuffled_because(executable, why);
     if (std::find(findings.begin(), findings.end(), finding) == findings.end()) findings.push_back(finding);

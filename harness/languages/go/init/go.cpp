@@ -12,7 +12,6 @@
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/go/go_workspace.h"
 #include "harness/process/shell.h"
-#include "harness/support/error.h"
 #include "harness/support/whole_file.h"
 
 namespace setup::go_ecosystem {
@@ -27,7 +26,6 @@ struct Package {
   std::string folder, module;  // relative paths; the module is "" for a project that predates modules
   bool ignores_workspace = false;
   FoundSuite suite = {};
-  std::set<std::string> benchmarks = {};
 };
 
 // Returns the nearest enclosing folder with a go.mod, as Go searches for it, or "" if there is none.
@@ -75,15 +73,6 @@ std::string build_command(const Package& package) {
 std::string command_of(const Package& package) {
   if (package.folder == ".") return std::string("./") + test_binary_name;
   return fmt::format("env -C {} ./{}", harness::quoted(package.folder), test_binary_name);
-}
-
-// Packages whose benchmarks share a name run as one suite, in which Go's "pkg:" lines tell the benchmarks apart.
-std::string combined_command(const std::vector<Package*>& packages) {
-  std::string folders;
-  for (const Package* package : packages) folders += " " + harness::quoted(package->folder);
-  const std::string script =
-      fmt::format("for p in{}; do (cd \"$p\" && ./{} \"$@\") || exit; done", folders, test_binary_name);
-  return "sh -c " + harness::quoted(script) + " sh";
 }
 
 // A clean checkout doesn't have a go.work that git ignores. This adds the command that creates it again, if it only
@@ -143,38 +132,6 @@ bool uses_ignored_sources(const std::string& module) {
                                  .output.empty();
 }
 
-void list_package_benchmarks(Package& package) {
-  try {
-    for (const Benchmark& b : list_suite(spec_of(package.suite)).benchmarks) package.benchmarks.insert(b.name);
-  } catch (const Error& error) {
-    if (error.is_interrupt()) throw;
-    package.suite.problem = error.what();
-  }
-}
-
-bool share_benchmark_name(const Package& a, const Package& b) {
-  return std::any_of(a.benchmarks.begin(), a.benchmarks.end(),
-                     [&](const std::string& name) { return b.benchmarks.contains(name); });
-}
-
-std::vector<FoundSuite> suites_of(std::vector<Package>& packages) {
-  std::vector<FoundSuite> suites;
-  std::vector<Package*> combined;
-  for (Package& package : packages) {
-    const bool has_name_clash = std::any_of(packages.begin(), packages.end(), [&](const Package& other) {
-      return &other != &package && share_benchmark_name(package, other);
-    });
-    if (has_name_clash) {
-      combined.push_back(&package);
-    } else {
-      suites.push_back(package.suite);
-    }
-  }
-  if (!combined.empty())
-    suites.push_back({"packages with benchmarks of one name", combined_command(combined), "", SuiteKind::go});
-  return suites;
-}
-
 // If go.mod needs a newer Go than the runner has, the go tool fetches one, which can't get our files (go_clock.h).
 Preparation newest_go() {
   return {.image = "golang:latest", .actions = {{"actions/setup-go@v6", "go-version: stable, cache: false"}}};
@@ -226,10 +183,11 @@ Recipe find(Search& search) {
       package.suite.problem = "it does not build: " + error;
       if (package.module.empty()) package.suite.problem += "; there is no go.mod, which go mod init writes";
     }
-    if (error.empty()) list_package_benchmarks(package);
-    if (package.suite.problem.empty()) recipe.commands.push_back(build_command(package));
+    std::vector<FoundSuite> listed = {package.suite};
+    list_benchmarks_of(listed, search.taken);
+    recipe.suites.push_back(listed[0]);
+    if (listed[0].problem.empty()) recipe.commands.push_back(build_command(package));
   }
-  recipe.suites = suites_of(packages);
   return recipe;
 }
 
