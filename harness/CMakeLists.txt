@@ -64,7 +64,8 @@ set_source_files_properties(runs/stored_run.cpp PROPERTIES SKIP_UNITY_BUILD_INCL
 cmake_language(DEFER CALL unity harness)
 
 # So are the files that are added to Go's package "testing", and to JMH.
-set(go_files own_time_linux own_partner_linux own_elsewhere own_rounds own_order own_heap own_allocations own_thread_check)
+set(go_files own_time_linux own_partner_linux own_elsewhere own_rounds own_order own_heap own_allocations own_thread_check
+    own_listing)
 list(TRANSFORM go_files REPLACE ".+" "languages/go/overlay/\\0.go")
 file_literals(texts "{@name@, @text@}," ${go_files})
 embed(harness harness/languages/go/overlay/sources.h harness "decltype(go_clock_sources) go_clock_sources = {{${texts}}};")

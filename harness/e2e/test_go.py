@@ -179,3 +179,23 @@ func BenchmarkParallel(b *testing.B) { spread(b.N); note(b) }
         pairings = set(store.execute("SELECT benchmark, pairing FROM launch JOIN sample ON launch = launch.id JOIN series ON series = series.id "
                                      "WHERE side != 'solo' AND benchmark LIKE 'Benchmark%' AND launch.mode = 'time'"))
     assert pairings == {("BenchmarkGarbage", "twin"), ("BenchmarkParallel", "alternate")}
+
+
+def test_a_suite_behind_a_script_says_that_its_layout_is_fixed(theirs):
+    triple_the_cost(theirs, PLAIN, command='sh -c "./shop.test \\"$@\\"" sh')
+    result = theirs.call("gate", "--base", "HEAD~1", "--no-cause")
+    assert result.code == 1 and "a suite has to start the program itself" in " ".join(result.out.split()), result.out + result.err
+
+
+def test_a_listing_reports_the_time_of_its_benchmarks_without_their_shared_setup(theirs):
+    """The rest counts as the start, which decides whether benchmarks share processes."""
+    commit(theirs, {"run.sh": './shop.test "$@" && cat "$SWARMPERF_ANSWER.benchmarks_s" >> "$NOTES"\n'})
+    triple_the_cost(theirs, """
+func BenchmarkMany(b *testing.B) {
+    time.Sleep(2 * time.Second)
+    for i := 0; i < 3; i++ { b.Run(fmt.Sprint(i), func(b *testing.B) { time.Sleep(10 * time.Millisecond); for i := 0; i < b.N; i++ { work() } }) }
+}
+""", command="sh run.sh")
+    assert gate(theirs, "-f", "no such benchmark").code == 2  # It lists both versions first.
+    first, *others = (float(seconds) for (seconds,) in notes(theirs)[:3])
+    assert first < 2 and len(others) == 2 and min(others) >= 0.01

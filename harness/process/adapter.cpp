@@ -177,7 +177,9 @@ Listing list_adapted(const SuiteSpec& suite) {
   listing.lane = adapter.lane;
   listing.loads_libraries = listed.loads_clock;
   listing.start_s = double(outcome.elapsed_ns) * 1e-9;
-  // A listing may also run each benchmark once, so a hook can report how much of its time was the start.
+  // A listing may also run each benchmark once, so a hook can report how much of its time was the start, or wasn't.
+  std::istringstream benchmarks_s(whole_file(request.answer + ".benchmarks_s").value_or(""));
+  for (double seconds = 0; benchmarks_s >> seconds;) listing.start_s = std::max(0.0, listing.start_s - seconds);
   if (const auto reported = whole_file(request.answer + ".start_s"))
     listing.start_s = std::min(listing.start_s, std::strtod(reported->c_str(), nullptr));
   listing.takes_several = adapter.takes_several;

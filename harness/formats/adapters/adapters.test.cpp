@@ -191,6 +191,16 @@ TEST(UntestedTools, AreComparedAtThePrecisionOfTheLimits) {
   EXPECT_EQ(why_untested(mitata, "1.0.34"), "");
 }
 
+TEST(GoSuites, DoNotCountTheBenchmarksOfAListingAsItsStart) {
+  const auto start_s = [](const std::string& reported) {
+    const std::string script =
+        "sleep 0.01; echo 'BenchmarkX 1 5 ns/op'; echo " + reported + " > $SWARMPERF_ANSWER.benchmarks_s";
+    return list_suite({.kind = SuiteKind::go, .command = {"sh", "-c", script, "sh"}}).start_s;
+  };
+  EXPECT_GE(start_s("0 0"), 0.01);
+  EXPECT_EQ(start_s("0 1000"), 0);
+}
+
 // A garbage collector that assumes more cores than are available disturbs the measuring thread.
 TEST(GoSuites, HaveOneThreadOnASharedCore) {
   const auto gomaxprocs_for = [](bool shares_core, bool may_use_all_cores, const std::vector<std::string>& arguments) {

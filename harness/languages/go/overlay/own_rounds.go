@@ -122,7 +122,8 @@ func (b *B) ownCall() {
 	if b.importPath != "" {
 		ownPackage = b.importPath
 	}
-	if r.b != b {
+	isFirstCall := r.b != b
+	if isFirstCall {
 		*r = ownRoundState{b: b}
 	}
 	defer ownStayOnThread()()
@@ -133,6 +134,9 @@ func (b *B) ownCall() {
 	b.benchFunc(b)
 	b.StopTimer()
 	r.isRunning, r.call = false, ownNow().Sub(start)
+	if isFirstCall {
+		ownFirstCallEnd = time.Now()
+	}
 }
 
 func (b *B) ownBeforeResetTimer() {
@@ -298,6 +302,8 @@ func (b *B) ownBenchmarkEnded() {
 	if b.ownIsActive() && ownBesideFolder != "" {
 		_, ended := ownLastStop()
 		ownAppend(filepath.Join(ownFolder, "timed"), fmt.Sprintf("%d %d %s\n", ownRound.began.UnixNano(), ended.UnixNano(), b.name))
+	} else if b.ownIsActive() {
+		ownReportOwnTime()
 	}
 	ownWriteThreadSummary()
 }
