@@ -56,11 +56,10 @@ Times run_briefly(const Arm& arm, std::vector<Benchmark> benchmarks, double limi
   return times;
 }
 
-// Some tools list their benchmarks without running them. Their suite is only run for a benchmark that looks empty.
-double time_in_whole_suite_s(const Arm& arm, const Benchmark& benchmark, double operation_s) {
-  if (benchmark.about_s > 0 || operation_s > empty_operation_s) return benchmark.about_s;
+// Runs the suite only once, for all of its benchmarks. Returns 0 if that failed.
+double time_in_whole_suite_s(const Arm& arm, const Benchmark& benchmark, double limit_s) {
   const auto [entry, is_new] = predecessor_answers.whole_suites.try_emplace(key_of_suite(arm));
-  if (is_new) entry->second = run_briefly(arm, arm.listing.benchmarks, max_brief_suite_s);
+  if (is_new) entry->second = run_briefly(arm, arm.listing.benchmarks, limit_s);
   return entry->second[benchmark.suite_name];
 }
 
@@ -72,9 +71,17 @@ bool needs_predecessors(const Arm& arm, const Benchmark& benchmark, double opera
   if (operation_s <= 0 || !can_run_together || listing.benchmarks.at(0).suite_name == benchmark.suite_name)
     return false;
   const std::lock_guard lock(predecessor_answers.mutex);
-  const double in_suite_s = time_in_whole_suite_s(arm, benchmark, operation_s);
-  const double ratio = warm_up_per_benchmark_s(listing.lane) > 0 ? suspicious_ratio_with_jit : suspicious_ratio;
-  if (ratio * operation_s > in_suite_s) return false;
+  // Some tools list their benchmarks without running them. Their suite is only run for a benchmark that looks empty.
+  const double in_suite_s = benchmark.about_s > 0 || operation_s > empty_operation_s
+                                ? benchmark.about_s
+                                : time_in_whole_suite_s(arm, benchmark, max_brief_suite_s);
+  const bool has_jit = warm_up_per_benchmark_s(listing.lane) > 0;
+  if ((has_jit ? suspicious_ratio_with_jit : suspicious_ratio) * operation_s > in_suite_s) return false;
+  if (has_jit && benchmark.about_s > 0) {
+    // Compiling can speed up any tiny benchmark that much. One warm run clears them all, and saves two processes each.
+    const double warm_s = time_in_whole_suite_s(arm, benchmark, arm.suite.limit_s);
+    if (warm_s > 0 && warm_s < confirming_ratio * operation_s) return false;
+  }
   const auto [entry, is_new] = predecessor_answers.needs.try_emplace({key_of_suite(arm), benchmark.suite_name}, false);
   if (!is_new) return entry->second;
   // A brief run may also be slower because it's cold, or includes a setup. Then it's just as slow alone.
