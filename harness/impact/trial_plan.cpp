@@ -59,11 +59,13 @@ std::vector<TrialPlan::Batch> TrialPlan::next_round() {
   if (seeks_suspect_) std::ranges::stable_sort(queue, std::greater(), suspicion_of);
   std::vector<Batch> round;
   running_.clear();
+  double total_cost = 0, largest_cost = 0;  // in trials
   for (const std::size_t first : queue) {
     const std::size_t streak = suites_.at(candidates_[first].suite).streak;
     const bool is_full =
         round.size() >= cores_ && running_.size() >= std::min(streak, max_round_trials_per_core * cores_);
-    if (is_full || !waiting_.contains(first)) continue;
+    const bool keeps_cores_busy = total_cost >= (double(cores_) - 0.5) * largest_cost;
+    if ((is_full && keeps_cores_busy) || !waiting_.contains(first)) continue;
     const std::size_t idle_cores = cores_ - round.size() % cores_;
     const std::size_t share = (waiting_.size() + idle_cores - 1) / idle_cores;
     const std::size_t size = std::min(share, batch_size(candidates_[first]));
@@ -72,6 +74,9 @@ std::vector<TrialPlan::Batch> TrialPlan::next_round() {
       if (batch.size() < size && candidates_[i].group == candidates_[first].group && drop(i)) batch.push_back(i);
     }
     running_.insert(running_.end(), batch.begin(), batch.end());
+    const double cost = candidates_[first].start_cost + double(batch.size());
+    total_cost += cost;
+    largest_cost = std::max(largest_cost, cost);
   }
   return round;
 }

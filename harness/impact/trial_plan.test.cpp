@@ -79,6 +79,15 @@ TEST(TrialPlan, StartsASlowProcessOnlyAFewTimesIfItsTrialsSucceed) {
   EXPECT_THAT(second_round({0}), testing::ElementsAre(testing::SizeIs(1), testing::SizeIs(1)));
 }
 
+TEST(TrialPlan, GivesTheOtherCoresMoreBatchesBesideALargeOne) {
+  std::vector<TrialPlan::Candidate> candidates = trial_candidates(50);
+  for (std::size_t i = 0; i < candidates.size(); ++i) candidates[i] = {.group = i < 22 ? 0 : i, .start_cost = 5};
+  TrialPlan plan(candidates, 2, true);
+  plan.next_round();
+  plan.end_round({0, 1}, 1);
+  EXPECT_THAT(plan.next_round(), testing::SizeIs(4));
+}
+
 TEST(TrialPlan, LooksForASuspectFirstAndDoesNotCountThatAsAWaste) {
   std::vector<TrialPlan::Candidate> candidates = trial_candidates(6);
   candidates[3].suspicion = candidates[4].suspicion = 1;
