@@ -22,6 +22,12 @@ std::vector<std::string> entries_of(const Manifest& manifest, const std::string&
 // Python lists folders to find modules, and then only opens those that are imported.
 bool is_importable(const fs::path& file) { return file.extension() == ".py" || file.extension() == ".pyc"; }
 
+// A lock file has the ending of package.json or pnpm-workspace.yaml, and changes with every release.
+bool is_lock_file(const fs::path& file) {
+  const fs::path name = file.filename();
+  return name == "package-lock.json" || name == "npm-shrinkwrap.json" || name == "pnpm-lock.yaml";
+}
+
 // In a short run, a benchmark that works through a folder only reads the first few files, so add the others, too.
 void add_unread_siblings(const Footprint& footprint, const Manifest& manifest, const std::string& folder,
                          bool is_top_folder, std::set<std::string>& files) {
@@ -32,8 +38,8 @@ void add_unread_siblings(const Footprint& footprint, const Manifest& manifest, c
   }
   for (const std::string& file : entries) {
     // Tools list a project's top folder to find their settings, so only files with the same extension count there.
-    const bool is_similar =
-        is_top_folder ? read_extensions.contains(fs::path(file).extension()) : !read_extensions.empty();
+    const bool is_similar = is_top_folder ? read_extensions.contains(fs::path(file).extension()) && !is_lock_file(file)
+                                          : !read_extensions.empty();
     if (is_similar && !is_importable(file)) files.insert(file);
   }
 }
