@@ -98,13 +98,17 @@ std::optional<VersionPair> with_same_files(const Request& request, const Version
   same->findings = sides.findings;
   same->renames.clear();
   const ListedVersions listed = list_if_possible(request, *same, tools.launcher);
-  trace_edited(request, *same, listed.matched.tasks, tools);
+  std::vector<Task> counterparts;
   for (const Task& task : tasks) {
     const auto found = std::ranges::find_if(listed.matched.tasks, [&](const Task& other) {
       return other.head.name == task.head.name || other.head.suite_name == task.head.suite_name;
     });
     if (found == listed.matched.tasks.end()) return std::nullopt;
-    if (same->base.footprints->of(*found->base_arm, found->base).has_failed) return std::nullopt;
+    counterparts.push_back(*found);
+  }
+  trace_edited(request, *same, listed.matched.tasks, tools);
+  for (const Task& task : counterparts) {
+    if (same->base.footprints->of(*task.base_arm, task.base).has_failed) return std::nullopt;
   }
   return same;
 }

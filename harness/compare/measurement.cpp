@@ -324,7 +324,8 @@ class Measurement {
     if (ungated_ && !has_slowdown) notes_.add(result_.coverage_notes.emplace_back(*ungated_));
     if (!is_whole_) return;
     if (is_timed_ && options_.rule == nullptr && !has_slowdown) {
-      const double limit_s = std::max(10.0, std::min(measuring_s_, limit_->left_s()));
+      constexpr double min_search_s = 10, max_search_s = 40;  // The search can only add a note.
+      const double limit_s = std::clamp(std::min(measuring_s_, limit_->left_s()), min_search_s, max_search_s);
       for (const Finding& note : find_untimed_functions(sides_, impact_, tasks_, launcher_, limit_s))
         notes_.add(result_.coverage_notes.emplace_back(note));
     }
