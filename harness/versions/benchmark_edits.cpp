@@ -27,6 +27,24 @@ std::string declared_name(std::string name) {
   return name.substr(name.rfind('.') + 1);
 }
 
+std::string go_tests_in(const fs::path& folder) {
+  std::string text = "\n";  // An empty text would mean that the edit isn't limited to a package.
+  std::error_code ignored;
+  for (const fs::directory_entry& file : fs::directory_iterator(folder, ignored)) {
+    if (file.path().string().ends_with("_test.go")) text += whole_file(file.path()).value_or("");
+  }
+  return text;
+}
+
+// Go only compiles a test file into the tests of its own package.
+bool is_in_other_package(const std::string& name, const BenchmarkEdit& edit) {
+  if (edit.package_tests.empty()) return false;
+  const std::size_t begin = name.starts_with("Benchmark") ? 0 : name.find(".Benchmark");
+  if (begin == name.npos) return false;
+  const std::string function = name.substr(begin, name.find_first_of("/-", begin) - begin);
+  return !contains_word(edit.package_tests, declared_name(function));
+}
+
 }  // namespace
 
 std::vector<BenchmarkEdit> find_benchmark_edits(const VersionPair& sides) {
@@ -69,6 +87,7 @@ std::vector<BenchmarkEdit> find_benchmark_edits(const VersionPair& sides) {
     } else {
       edit.alters_benchmarks = edit.may_alter_code_under_test = true;
     }
+    if (path.ends_with("_test.go")) edit.package_tests = go_tests_in((fs::path(old_root) / path).parent_path());
     edits.push_back(std::move(edit));
   }
   return edits;
@@ -76,8 +95,10 @@ std::vector<BenchmarkEdit> find_benchmark_edits(const VersionPair& sides) {
 
 std::vector<std::string> benchmarks_altered_by(const BenchmarkEdit& edit, const std::vector<std::string>& names) {
   if (!edit.alters_benchmarks) return {};
+  std::vector<std::string> in_reach = names;
+  std::erase_if(in_reach, [&](const std::string& name) { return is_in_other_package(name, edit); });
   const auto named_in = [&](const std::string& text) {
-    std::vector<std::string> found = names;
+    std::vector<std::string> found = in_reach;
     std::erase_if(found, [&](const std::string& name) { return !contains_word(text, declared_name(name)); });
     return found;
   };
@@ -87,7 +108,7 @@ std::vector<std::string> benchmarks_altered_by(const BenchmarkEdit& edit, const 
   if (are_all_known) return named_in(fmt::format("{}", fmt::join(edit.functions, "\n")));
   // A helper may serve the benchmarks of other files, too.
   const bool is_helper = edit.functions.empty() || std::ranges::count(edit.functions, "") > 0;
-  return is_helper || named_in(edit.text).empty() ? names : named_in(edit.text);
+  return is_helper || named_in(edit.text).empty() ? in_reach : named_in(edit.text);
 }
 
 }  // namespace harness

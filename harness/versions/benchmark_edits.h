@@ -16,6 +16,7 @@ struct BenchmarkEdit {
   bool may_alter_code_under_test = false;
   std::string text = {};                    // the old version of the file
   std::vector<std::string> functions = {};  // the first lines of the edited benchmarks; "" for an edit outside of them
+  std::string package_tests = {};           // for a test file of Go, the old text of all test files in its folder
 };
 
 // Returns nothing unless both versions are commits.
