@@ -66,12 +66,18 @@ void set_run_length(PairedTask& pairs, const Task& usual, double seconds) {
   task.measured_s = measured_s;
 }
 
-// Versions that take turns meet different noise, and a server's load has turns of its own, so both keep the medians of
-// their batches.
+// Versions that take turns meet different noise, so they usually keep the medians of their batches. But if a runtime
+// needs long batches, one short run costs a fraction of them, and is closer in time to the other version's.
+bool prefers_short_runs(const Task& task) {
+  if (task.pairing == Pairing::twin) return !is_server(task);  // A server's load has turns of its own.
+  return task.turns_for == NoSharingReason::several_threads && start_s(task) < slow_start_s &&
+         least_repetition_s(task.base_arm->suite.kind) > gate::thresholds.short_run_s;
+}
+
 void plan_short_runs(BenchmarkState& state) {
   PairedTask& measured = state.measured;
   const Task usual = measured.task;
-  if (usual.pairing != Pairing::twin || is_server(usual)) return;
+  if (!prefers_short_runs(usual)) return;
   state.usual_task = usual;
   measured.task = as_short_run(usual, short_run_seconds(state));
   measured.task.measured_s = usual.measured_s;  // The planned cost is still that of the usual task.
@@ -130,7 +136,9 @@ PairedTask planned_long_pairs(const BenchmarkState& state) {
 }
 
 void make_pairs_quieter(BenchmarkState& state) {
-  if (!state.usual_task || std::exchange(state.has_quieter_pairs, true)) return;
+  // If the versions take turns, longer runs would only be further apart.
+  if (!state.usual_task || state.usual_task->pairing != Pairing::twin) return;
+  if (std::exchange(state.has_quieter_pairs, true)) return;
   state.measured.task.parts = state.usual_task->parts;
   set_run_length(state.measured, *state.usual_task, short_run_seconds(state));
 }

@@ -199,3 +199,24 @@ func BenchmarkMany(b *testing.B) {
     assert gate(theirs, "-f", "no such benchmark").code == 2  # It lists both versions first.
     first, *others = (float(seconds) for (seconds,) in notes(theirs)[:3])
     assert first < 2 and len(others) == 2 and min(others) >= 0.01
+
+
+@pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="needs two cores")
+def test_a_parallel_benchmark_gets_single_runs_with_the_usual_collector(with_clock):
+    triple_the_cost(with_clock, "func BenchmarkParallel(b *testing.B) { b.RunParallel(func(pb *testing.PB) { for pb.Next() { work() } }); note(b) }\n")
+    assert gate(with_clock, "--all", "--no-cause").code == 1
+    with sqlite3.connect(with_clock.db) as store:
+        launches = set(store.execute("SELECT pairing, length(data) / 8 FROM launch JOIN sample ON launch = launch.id JOIN series ON series = series.id "
+                                     "WHERE side != 'solo' AND benchmark = 'BenchmarkParallel' AND metric = 'time'"))
+    assert launches == {("alternate", 1)}
+    assert not any("gcstoptheworld" in setting for *_, setting in notes(with_clock))
+
+
+def test_an_edited_test_file_only_counts_for_the_benchmarks_of_its_package(theirs):
+    triple_the_cost(theirs, PLAIN)
+    for folder, package in (("other/", "other"), ("", "shop")):
+        for size in (1, 2):
+            commit(theirs, {f"{folder}size_test.go": f'package {package}\n\nimport "testing"\n\nvar size = {size}\n\n'
+                                                     "func BenchmarkSize(b *testing.B) {\n\tb.Skip(size)\n}\n"})
+        result = gate(theirs, "--budget", "1s")
+        assert ("W134" in result.steady_findings()) == (package == "shop"), result.out + result.err

@@ -180,7 +180,8 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     if (users_count.empty())
       command.arguments.push_back(fmt::format("-test.count={}", request.is_plain ? 1 : request.repetitions));
   }
-  if (request.has_long_run) quieten_collector(command);
+  // If the versions take turns, one long pair is too noisy to show what a quiet collector would hide.
+  if (request.has_long_run && request.shares_core) quieten_collector(command);
   // The overlay only applies to builds. A prebuilt executable either has the clock already or doesn't get it.
   if (starts_go_tool(command)) {
     if (const std::string flags = go_flags(command.folder); !flags.empty()) command.added["GOFLAGS"] = flags;
