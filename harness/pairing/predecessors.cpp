@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "harness/model/warm_up.h"
+#include "harness/process/adapter.h"
 
 namespace harness {
 namespace {
@@ -22,7 +23,7 @@ using SuiteKey = std::tuple<std::string, std::string, std::vector<std::string>>;
 // Trials and pairs ask about the same benchmarks, from several threads.
 struct PredecessorAnswers {
   std::mutex mutex;
-  std::map<SuiteKey, Times> whole_suites;
+  std::map<std::pair<SuiteKey, std::string>, Times> whole_suites;  // by suite and isolated part
   std::map<std::pair<SuiteKey, std::string>, bool> needs;
 } predecessor_answers;
 
@@ -34,9 +35,25 @@ double operation_time_s(const Launch& launch) {
   return has_time ? launch.samples[0].values.back() : 0;
 }
 
+bool has_jit(const Arm& arm) { return warm_up_per_benchmark_s(arm.listing.lane) > 0; }
+
+// Vitest gives each file a worker of its own, and has no fixed order of files. Python's files share their process.
+std::string isolated_part_of(const Arm& arm, const Benchmark& benchmark) {
+  const bool has_parts = has_jit(arm) && arm.suite.kind != SuiteKind::benchmark && adapter_of(arm.suite.kind).part_of;
+  return has_parts ? adapter_of(arm.suite.kind).part_of(benchmark.suite_name) : "";
+}
+
+// Returns the benchmarks that share their state with this one, which is among them.
+std::vector<Benchmark> benchmarks_sharing_state(const Arm& arm, const Benchmark& benchmark) {
+  std::vector<Benchmark> all = arm.listing.benchmarks;
+  const std::string part = isolated_part_of(arm, benchmark);
+  std::erase_if(all, [&](const Benchmark& other) { return isolated_part_of(arm, other) != part; });
+  return all;
+}
+
 // Returns the nearest earlier benchmarks, followed by this one.
 std::vector<Benchmark> benchmarks_up_to(const Arm& arm, const Benchmark& benchmark, std::size_t most) {
-  const std::vector<Benchmark>& all = arm.listing.benchmarks;
+  const std::vector<Benchmark> all = benchmarks_sharing_state(arm, benchmark);
   const auto found = std::ranges::find(all, benchmark.suite_name, &Benchmark::suite_name);
   if (found == all.end()) return {benchmark};
   return {found - std::min(found - all.begin(), std::ptrdiff_t(most)), found + 1};
@@ -56,10 +73,11 @@ Times run_briefly(const Arm& arm, std::vector<Benchmark> benchmarks, double limi
   return times;
 }
 
-// Runs the suite only once, for all of its benchmarks. Returns 0 if that failed.
+// Runs the suite, or its isolated part, only once, for all of its benchmarks. Returns 0 if that failed.
 double time_in_whole_suite_s(const Arm& arm, const Benchmark& benchmark, double limit_s) {
-  const auto [entry, is_new] = predecessor_answers.whole_suites.try_emplace(key_of_suite(arm));
-  if (is_new) entry->second = run_briefly(arm, arm.listing.benchmarks, limit_s);
+  const auto [entry, is_new] =
+      predecessor_answers.whole_suites.try_emplace({key_of_suite(arm), isolated_part_of(arm, benchmark)});
+  if (is_new) entry->second = run_briefly(arm, benchmarks_sharing_state(arm, benchmark), limit_s);
   return entry->second[benchmark.suite_name];
 }
 
@@ -75,9 +93,9 @@ bool needs_predecessors(const Arm& arm, const Benchmark& benchmark, double opera
   const double in_suite_s = benchmark.about_s > 0 || operation_s > empty_operation_s
                                 ? benchmark.about_s
                                 : time_in_whole_suite_s(arm, benchmark, max_brief_suite_s);
-  const bool has_jit = warm_up_per_benchmark_s(listing.lane) > 0;
-  if ((has_jit ? suspicious_ratio_with_jit : suspicious_ratio) * operation_s > in_suite_s) return false;
-  if (has_jit && benchmark.about_s > 0) {
+  if ((has_jit(arm) ? suspicious_ratio_with_jit : suspicious_ratio) * operation_s > in_suite_s) return false;
+  if (benchmarks_up_to(arm, benchmark, 1).size() == 1) return false;
+  if (has_jit(arm) && benchmark.about_s > 0) {
     // Compiling can speed up any tiny benchmark that much. One warm run clears them all, and saves two processes each.
     const double warm_s = time_in_whole_suite_s(arm, benchmark, arm.suite.limit_s);
     if (warm_s > 0 && warm_s < confirming_ratio * operation_s) return false;
@@ -89,8 +107,13 @@ bool needs_predecessors(const Arm& arm, const Benchmark& benchmark, double opera
     return run_briefly(arm, benchmarks_up_to(arm, benchmark, predecessors), arm.suite.limit_s)[benchmark.suite_name];
   };
   const double alone_s = brief_s(0);
-  return entry->second = alone_s > 0 && confirming_ratio * alone_s < in_suite_s &&
-                         confirming_ratio * alone_s < brief_s(max_predecessors);
+  if (alone_s <= 0 || confirming_ratio * alone_s >= in_suite_s) return false;
+  // One brief run may be slow by accident, and a wrong answer would multiply the cost of every pair.
+  constexpr int confirming_runs = 2;
+  for (int i = 0; i < confirming_runs; ++i) {
+    if (confirming_ratio * alone_s >= brief_s(max_predecessors)) return false;
+  }
+  return entry->second = true;
 }
 
 bool needs_predecessors(const Arm& arm, const Benchmark& benchmark, const Launch& launch) {
