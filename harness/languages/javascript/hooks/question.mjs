@@ -3,7 +3,7 @@
 import {appendFileSync, existsSync, readFileSync} from "node:fs";
 import {reportTimedPart} from "./beside.mjs";
 import {tellFunctions} from "./functions.mjs";
-import {isInVitest, projectOfVitest} from "./vitest.mjs";
+import {fileNameInVitest, isInVitest, projectOfVitest} from "./vitest.mjs";
 
 const question = JSON.parse(readFileSync(process.env.SWARMPERF_QUESTION, "utf8"));
 const {wanted, seconds, answer, is_plain: isPlain, is_short: isShort, is_in_pair: isInPair} = question;
@@ -22,6 +22,10 @@ export function nameOf(...parts) {
 
 export const wants = (name) => wanted.length === 0 || remaining.has(name);
 export const wantsExactly = (name) => remaining.has(name);
+
+// Vitest applies one pattern to all files, so it also runs benchmarks that only share their name with a wanted one. Before version 5,
+// a task doesn't know its groups, so this only compares its file and its own name.
+export const mayWantInVitest = (name) => wanted.length === 0 || wanted.some((full) => full.includes(fileNameInVitest()) && full.includes(name));
 
 // Sorts benchmarks into the order that both versions of a pair were given. Outside a pair, the suite's own order is kept.
 export function inAskedOrder(benchmarks, nameOfOne) {

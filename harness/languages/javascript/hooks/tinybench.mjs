@@ -2,7 +2,7 @@
 // has all results that a suite may read.
 import {measured, measuredAtOnce} from "./batches.mjs";
 import {concurrently, isPromise, loopAround, loopWithBreaks} from "./loops.mjs";
-import {failure, inAskedOrder, isInPair, nameOf, skip, tell, wants, wantsExactly} from "./question.mjs";
+import {failure, inAskedOrder, isInPair, mayWantInVitest, nameOf, skip, tell, wants, wantsExactly} from "./question.mjs";
 import {acceptAnySpeed, isInVitest, keepSavedResults, nameInVitest, projectOfVitest} from "./vitest.mjs";
 
 const added = new WeakMap();  // tasks of a Bench, with their names
@@ -86,7 +86,7 @@ function nameOfTask(bench, name) {
 
 // Only Vitest before version 5 makes its tasks without add().
 const describe = (task) => added.get(task) ?? (isInVitest() && task.fn ? {bench: task.bench, fn: task.fn, options: task.opts ?? {}} : undefined);
-const isWanted = ({name}) => name === undefined || wants(name);
+const isWanted = (task, {name}) => name === undefined ? mayWantInVitest(task.name) : wants(name);
 
 // Returns the tasks to run when the tool reaches this one. If a whole Bench runs in a pair, its first task runs all of them,
 // so that they follow the requested order.
@@ -138,7 +138,7 @@ export function observeTinybench({Bench, Task}) {
   async function runTask() {
     const known = describe(this);
     if (!known) return run.call(this);
-    if (isWanted(known)) {
+    if (isWanted(this, known)) {
       const result = isAborted(known) ? skip("its signal is aborted") : await measureTask(this, known).catch(failure);
       if (known.name !== undefined) tell(known.name, result);
       results.set(this, result);
@@ -153,7 +153,7 @@ export function observeTinybench({Bench, Task}) {
     const known = added.get(this);
     if (!known) return runSync.call(this);
     try {
-      if (isWanted(known)) tell(known.name, isAborted(known) ? skip("its signal is aborted") : measureTaskSync(this, known));
+      if (isWanted(this, known)) tell(known.name, isAborted(known) ? skip("its signal is aborted") : measureTaskSync(this, known));
     } catch (error) {
       tell(known.name, failure(error));
     }

@@ -154,3 +154,10 @@ test("functions: none are reported if project code ran before the hooks", {skip:
   const records = functionsOfProject({"bench.mjs": one, "early.cjs": "globalThis.isFast = true;"}, {required: "early.cjs"});
   assert.ok(records.length > 0 && records.every((line) => !line.texts), JSON.stringify(records));
 });
+
+test("an old Vitest doesn't measure a benchmark that only has the name of one in another file", () => {
+  const file = "fixture/old_vitest.mjs";
+  runSuite("old_vitest.mjs", [`${file} > group > first`, "other.mjs > group > second"], 0, {EXPECTED: "first"});
+  runSuite("old_vitest.mjs", [`${file} > second #2`], 0, {EXPECTED: "second"});
+  runSuite("old_vitest.mjs", [], 0, {EXPECTED: "first,second"});
+});

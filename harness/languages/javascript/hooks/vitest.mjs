@@ -1,6 +1,6 @@
 // Supports Vitest 5 and later, whose benchmarks are parts of its tests. Earlier versions need no help, because they write the
 // benchmarks' names into their own results.
-import {relative, sep} from "node:path";
+import {basename, relative, sep} from "node:path";
 
 let scope = globalThis;
 const worker = () => scope.__vitest_worker__;
@@ -16,6 +16,8 @@ export function nameInVitest(name) {
   const {config, filepath, current} = worker();
   return [relative(config.root, filepath).split(sep).join("/"), current.fullTestName, name].join(" > ");
 }
+
+export const fileNameInVitest = () => basename(worker().filepath ?? "");
 
 // Several projects of one configuration may run the same file.
 export const projectOfVitest = () => worker()?.config.name;
