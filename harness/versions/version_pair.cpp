@@ -157,7 +157,7 @@ void warn_if_unshuffled(const Version& side, std::vector<Finding>& findings) {
     // Other compilers give the programs behind a script a fixed alignment.
     if (!is_built && !has_random_alignment(suite.kind)) continue;
     const std::string why = is_built ? layouts_obstacle(suite.folder, executable)
-                                     : "a suite has to start the program itself; `swarmperf init --force` writes one";
+                                     : "a suite has to start the program itself, as those of `swarmperf init` do";
     const Finding finding =
         why.empty() ? notices::unshuffled(executable) : notices::unshuffled_because(executable, why);
     if (std::find(findings.begin(), findings.end(), finding) == findings.end()) findings.push_back(finding);
