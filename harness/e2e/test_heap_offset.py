@@ -81,3 +81,13 @@ def test_the_go_heap_offset_varies_between_pairs(project):
     project.git("rm", "-r", "--quiet", ".")  # Go would treat the C++ files as part of the package
     project.write(go_dot_mod="module example.org/work\n\ngo 1.16\n", work_test_dot_go=GO)
     assert_moved(compare(project, "go test -c -o bench .", "go"))
+
+
+@pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
+def test_the_go_stack_offset_varies_between_pairs(project):
+    project.git("rm", "-r", "--quiet", ".")
+    # A stack moves when it grows, but only by multiples of 2 KiB.
+    source = GO.replace("fmt.Fprintln(", "var local int; fmt.Fprintln(").replace("&object[0]))%4096", "&local))%2048")
+    project.write(go_dot_mod="module example.org/work\n\ngo 1.16\n", work_test_dot_go=source)
+    found = compare(project, "go test -c -o bench .", "go")
+    assert len({frozenset(places) for places in found.values()}) >= 4, found

@@ -36,4 +36,5 @@ func init() {
 			}
 		}
 	}
+	ownStackOffset = int(state>>48) % len(ownPaddedCalls)
 }

@@ -109,8 +109,10 @@ func (r *ownRoundState) endSetup() {
 	}
 }
 
-// ownCall replaces the timed call of the benchmark's function.
-func (b *B) ownCall() {
+// ownTimedCall calls the benchmark's function. Its argument keeps the compiler from removing the caller's padding.
+//
+//go:noinline
+func (b *B) ownTimedCall(_ []byte) {
 	r := &ownRound
 	b.ResetTimer()
 	if !b.ownIsActive() {
