@@ -36,16 +36,14 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_L
   add_compile_options(-Wno-restrict)  # GCC bug 105651: a false alarm on "text" + string
 endif()
 if(PROJECT_IS_TOP_LEVEL)  # what warns a project that takes this one in is not its fault
-  # A build folder that CI began stays strict. Otherwise a new file compiles all others again, with other flags.
+  # A build folder that CI began stays strict.
   option(SWARMPERF_STRICT "A warning is an error" OFF)
-  # What is packed has other batches, about which g++ 12 gives false alarms; the tests compile the same sources strictly.
-  # The program alone has the tests' batches, and shares their objects if it's strict, too. That's only safe with their compiler.
-  set(kind_of_build "${SWARMPERF_PARTS} ${CMAKE_SYSTEM_PROCESSOR} ${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}")
-  if(DEFINED ENV{CI} AND (NOT SWARMPERF_STATIC OR kind_of_build STREQUAL "tool x86_64 GNU 12.2.0"))
+  # Static builds are for users, whose compilers may give false alarms. The tests compile the same sources strictly.
+  if(DEFINED ENV{CI} AND NOT SWARMPERF_STATIC)
     set(SWARMPERF_STRICT ON CACHE BOOL "A warning is an error" FORCE)
   endif()
   if(SWARMPERF_STRICT)
-    add_compile_options(-Werror)
+    list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/cmake/fail_on_warning.sh)
   endif()
 endif()
 # Source locations in the suite's declaration, and equal binaries from different folders.
@@ -60,13 +58,20 @@ include(cmake/installed_library.cmake)
 
 if(with_tests AND NOT EMSCRIPTEN)
   enable_testing()
-  find_package(GTest REQUIRED)
+  find_package(GTest)
+  if(NOT TARGET GTest::gmock)
+    message(FATAL_ERROR "The tests need GoogleTest and GoogleMock. Run scripts/setup, or as root: apt-get install libgtest-dev libgmock-dev")
+  endif()
   include(GoogleTest)
 endif()
 # Measured code is aligned, so that an edit doesn't move other functions within their cache lines.
 set(flags_of_measured)
 if(PROJECT_IS_TOP_LEVEL AND NOT EMSCRIPTEN)
   set(flags_of_measured -falign-functions=64 -ffunction-sections -fdata-sections)
+  # A gate needs line tables to name a cause. The scripts' builds have them too, so that the gate finds their objects in ccache.
+  if(CMAKE_BUILD_TYPE STREQUAL "Release" AND (with_suites OR SWARMPERF_PARTS STREQUAL "tool"))
+    list(APPEND flags_of_measured -g1)
+  endif()
 endif()
 add_compile_options(${flags_of_measured})
 if(with_bench OR with_harness OR with_runtime)
@@ -101,4 +106,8 @@ if(PROJECT_IS_TOP_LEVEL AND with_tool AND with_suites AND NOT EMSCRIPTEN)
       add_dependencies(bench_programs ${program})
     endif()
   endforeach()
+  if(with_tests)  # scripts/test starts the end-to-end tests once these exist.
+    add_custom_target(e2e_programs)
+    add_dependencies(e2e_programs bench_programs compare_example habits odd_names odd_suite scripted_times stranger)
+  endif()
 endif()

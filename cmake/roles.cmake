@@ -32,6 +32,13 @@ function(role_sources variable role folder)
   endif()
 endfunction()
 
+# unoptimised(<targets...>): for tests and examples. Optimising them would take longer than running them.
+function(unoptimised)
+  foreach(target ${ARGN})
+    target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:-O0;-g0;-fno-function-sections;-fno-data-sections>")
+  endforeach()
+endfunction()
+
 # role_tests(<target> <folder> <libraries...>): one executable of every *.test.cpp below the folder
 function(role_tests target folder)
   role_sources(sources test ${folder})
@@ -40,8 +47,8 @@ function(role_tests target folder)
   endif()
   add_executable(${target} ${sources})
   target_link_libraries(${target} PRIVATE ${ARGN} GTest::gmock GTest::gtest GTest::gtest_main)
-  # What runs once need not be fast, and these headers were half of what most tests take to compile.
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+  # These headers are half of what most tests take to compile.
   target_precompile_headers(${target} PRIVATE <gmock/gmock.h> <gtest/gtest.h>)
-  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 300)
+  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 300 LABELS ${target})
+  cmake_language(EVAL CODE "cmake_language(DEFER CALL unity ${target})")  # A deferred call would read ${target} too late.
 endfunction()

@@ -81,7 +81,7 @@ function(unity target)
     return()
   endif()
   # scripts/try, scripts/bench and scripts/test must use the same options, or they can't share objects through the compiler's cache.
-  if(with_suites OR SWARMPERF_PARTS STREQUAL "tool")
+  if((with_suites OR SWARMPERF_PARTS STREQUAL "tool") AND NOT target MATCHES "_tests$")
     target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
   endif()
   target_compile_options(${target} PRIVATE -Wno-shadow)  # by a variable, of what another source's header has

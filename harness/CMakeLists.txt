@@ -246,7 +246,7 @@ endif()
 find_package(benchmark REQUIRED)
 role_tests(harness_tests ${CMAKE_CURRENT_SOURCE_DIR} screens setup formats harness shared_store swarmperf_bench)
 target_precompile_headers(harness_tests PRIVATE ${read_by_most})
-cmake_language(DEFER CALL unity harness_tests)
+unoptimised(harness_tests)
 
 # What the tests of impact/ compare: two sources, compiled with one edit at a time, as refs are built.
 set(edited_objects)
@@ -276,6 +276,7 @@ add_dependencies(compare_example swarmperf-control)
 add_library(harness_old_paths OBJECT ${old_paths}/harness.cpp)
 target_link_libraries(harness_old_paths PRIVATE harness)
 add_dependencies(harness_tests harness_old_paths)
+unoptimised(compare_example harness_old_paths)
 
 # What the tests measure: a stranger's executable, and where everything is.
 add_executable(stranger e2e/stranger/bench.cpp)

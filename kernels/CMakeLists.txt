@@ -93,6 +93,7 @@ if(with_tests AND NOT EMSCRIPTEN)
   find_package(Eigen3 REQUIRED NO_MODULE)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   role_tests(kernels_tests ${CMAKE_CURRENT_SOURCE_DIR} swarmperf_kernels Eigen3::Eigen)
+  target_compile_options(kernels_tests PRIVATE "$<$<CONFIG:Release>:-O1;-g0>")  # Their reference loops are too slow without.
   if(avx512 IN_LIST isa_names)
     # Programs that name a header by its old path still compile. The pass with the most headers sees them all.
     add_library(kernels_old_paths OBJECT ${old_paths}/kernels.cpp)

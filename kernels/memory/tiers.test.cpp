@@ -14,7 +14,7 @@ namespace {
 
 namespace files = std::filesystem;
 
-class TiersTest : public testing::Test {
+class TiersTest : public ::testing::Test {
  protected:
   TiersTest() {
     std::string name = (files::temp_directory_path() / "tiers-XXXXXX").string();

@@ -6,9 +6,8 @@
 #include "workloads/runtime/prompts/chats.h"
 #include "workloads/runtime/prompts/savings.h"
 
+namespace workloads::prompts {
 namespace {
-
-using namespace workloads::prompts;
 
 TEST(PromptCache, MatchesOnlyAContiguousPrefix) {
   Cache cache(8);
@@ -72,3 +71,4 @@ TEST(PromptRouter, AnEmptyTraceSavesNothing) {
 }
 
 }  // namespace
+}  // namespace workloads::prompts
