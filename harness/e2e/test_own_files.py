@@ -116,12 +116,14 @@ def test_a_package_that_is_installed_from_the_checkout_is_that_of_each_version(p
     (tmp_path / "start.py").write_text(f"import site, runpy, sys\nsite.addsitedir({str(site)!r})\nsys.argv = sys.argv[1:]\n"
                                        "runpy.run_path(sys.argv[0], run_name='__main__')\n")
 
-    def files(milliseconds, artefacts='"bench.py", "src/*"'):
-        return {"src/slug/__init__.py": f"WAIT = {milliseconds}\n", "bench.py": "import slug, time\ntime.sleep(slug.WAIT / 1000)\n",
-                "bench.toml": TIMED.format(commands='"true"', artefacts=artefacts, command=f"{sys.executable} {tmp_path}/start.py bench.py")}
+    def files(size):
+        toml = TIMED.format(commands='"true"', artefacts='"bench.py"', command=f"{sys.executable} {tmp_path}/start.py bench.py")
+        return {"src/slug/__init__.py": f"SIZE = {size}\n", "bench.py": "import slug\nprint(f'METRIC size={slug.SIZE}')\n",
+                "bench.toml": toml.replace('"command"', '"metric"') + 'better = "less"\nexact = true\n'}
 
-    result = gate_of_two(project, files(10, '"bench.py"'), files(200, '"bench.py"'))
-    assert result.code == 1 and result.json["results"][0]["ratio"] > 1.5, result.err
+    project.shares_machine = True
+    result = gate_of_two(project, files(10), files(60))
+    assert result.code == 1 and (result.json["results"][0]["base"], result.json["results"][0]["head"]) == (10, 60), result.err
 
 
 def test_an_absolute_path_into_the_build_folder_leads_to_the_own_version(project):

@@ -1,18 +1,26 @@
 // What users meet in an ordinary Node is measured in a child that gets none of this process's V8 flags but the one
 // without which it would refuse the module.
 import {spawnSync} from "node:child_process";
+import {readFileSync} from "node:fs";
 import {fileURLToPath} from "node:url";
 
 import {nodeFlags} from "../runtime/js/loader.mjs";
 
-// This only ends a hang. On a busy machine, a script of three seconds can need more than a minute.
-const limitMs = 600_000;
+// A script may use a minute of processor time, which doesn't depend on the machine's load. The timeout only ends a hang.
+const defaultCpuLimitMs = 60_000;
+const timeoutMs = 600_000;
+
+// Returns the processor time of all children that have ended. Linux counts it in ticks of 10 ms.
+function childrenCpuMs() {
+  const fields = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1).split(" ");
+  return 10 * (Number(fields[13]) + Number(fields[14]));
+}
 
 const answers = new Map();
 
 // Whether this Node knows the flag: V8 drops that of a feature which every engine has by now, and Node then refuses to start.
 export function takes(flag) {
-  if (!answers.has(flag)) answers.set(flag, spawnSync(process.execPath, [flag, "--version"], {timeout: limitMs}).status === 0);
+  if (!answers.has(flag)) answers.set(flag, spawnSync(process.execPath, [flag, "--version"], {timeout: timeoutMs}).status === 0);
   return answers.get(flag);
 }
 
@@ -28,15 +36,17 @@ function reason(stderr) {
 // Returns what a script beside this file prints, and how long its process took.
 export const ordinaryNode = (context, script, ...argv) => flaggedNode(context, [], script, ...argv);
 
-function flaggedNode({variant}, flags, script, ...argv) {
+function flaggedNode({variant, cpuLimitMs = defaultCpuLimitMs}, flags, script, ...argv) {
   const path = fileURLToPath(new URL(script, import.meta.url));
   const ofVariant = (nodeFlags[variant] ?? []).filter(takes);
   // Node parses all certificates at each start if this variable is set, which takes three times as long as the start itself.
   const env = {...process.env, NODE_EXTRA_CA_CERTS: undefined};
+  const cpuBeforeMs = childrenCpuMs();
   const start = process.hrtime.bigint();
-  const child = spawnSync(process.execPath, [...ofVariant, ...flags, path, ...argv], {encoding: "utf8", timeout: limitMs, env});
+  const child = spawnSync(process.execPath, [...ofVariant, ...flags, path, ...argv], {encoding: "utf8", timeout: timeoutMs, env});
   const process_ns = Number(process.hrtime.bigint() - start);
   if (child.status !== 0) throw new Error(`${script}: ${child.error?.message ?? reason(child.stderr)}`);
+  if (childrenCpuMs() - cpuBeforeMs > cpuLimitMs) throw new Error(`${script} used more than ${cpuLimitMs / 1000} s of processor time`);
   return {...JSON.parse(child.stdout), process_ns};
 }
 

@@ -7,10 +7,11 @@ To add a tool:
 2. Let the benchmarks read the file work.txt when they start, and multiply their timed work by that number. The checker writes the file, so one
    build serves as both versions. Make untimed work, such as a setup, at least three times as long as the timed work, and don't multiply it: a
    number that wrongly includes it is then too far from the tool's.
-3. In harness/e2e/test_forms_LANGUAGE.py, derive a class TestTOOL from Forms, and set its attributes and its two methods.
+3. In harness/e2e/test_forms_LANGUAGE.py, derive a class TestTOOL from Forms, and set its attributes and its two methods. If Debian lacks the
+   tool, pin it in harness/e2e/tools, and add it to scripts/install_tools.py, because tests are offline.
 4. Mend what doesn't hold. If a form can't be measured, let the adapter refuse it (harness/process/refusal.h), and add it to `refused`.
 
-The first two tests don't depend on times, and run on each push. The others are marked `weekly`. With FORMS_NEWEST=1, which scripts/weekly sets,
+The first two tests don't depend on times, and are in the extended tier. The others are marked `weekly`. With FORMS_NEWEST=1, which scripts/weekly sets,
 the project uses the tool's newest release. With -s, the weekly tests print each form's times. The plain tool's times are too long on a busy machine.
 """
 import contextlib
@@ -18,7 +19,6 @@ import json
 import os
 import shutil
 import subprocess
-import sys
 import tomllib
 from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
@@ -81,20 +81,20 @@ def rows_of(answer: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
 
 
 @contextlib.contextmanager
-def other_cores_busy() -> Iterator[None]:
-    spinners = [subprocess.Popen([sys.executable, "-c", "while True: pass"]) for _ in range(len(os.sched_getaffinity(0)) - 1)]
+def on_one_core() -> Iterator[None]:
+    cores = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {max(cores)})
     try:
         yield
     finally:
-        for spinner in spinners:
-            spinner.kill()
-            spinner.wait()
+        os.sched_setaffinity(0, cores)
 
 
 def assert_none(problems: Collection[str]) -> None:
     assert not problems, "\n".join(["", *sorted(problems)])
 
 
+@pytest.mark.extended
 class Forms:
     """The tests of one tool. All names are written as swarmperf shows them."""
 
@@ -157,9 +157,10 @@ class Forms:
     @pytest.mark.weekly
     @pytest.mark.measures
     def test_times_are_the_tools(self, built: Built) -> None:
-        rows = rows_of(built.equal_gate)
+        theirs = self.plain_times(built)
 
-        def mismatches(theirs: Mapping[str, float]) -> dict[str, str]:
+        def mismatches(gate: Mapping[str, Any]) -> dict[str, str]:
+            rows = rows_of(gate)
             found = {name: f"{name}: the plain tool has no time" for name in self.measured(rows) - set(theirs)}
             for name in sorted(self.measured(theirs)):
                 ours = rows.get(name, {}).get("base")
@@ -168,13 +169,10 @@ class Forms:
                     found[name] = line
             return found
 
-        alone = mismatches(self.plain_times(built))
-        if not alone:
-            return
-        # A gate uses all cores. If they're hyperthreads, that alone can halve the speed, so the plain tool gets a second run under the same load.
-        with other_cores_busy():
-            loaded = mismatches(self.plain_times(built))
-        assert_none([alone[name] for name in alone.keys() & loaded.keys()])
+        if suspects := mismatches(built.equal_gate):
+            # A gate uses all cores. If they're hyperthreads, that alone can halve the speed. On one core, it has the plain tool's quiet machine.
+            with on_one_core():
+                assert_none([line for name, line in mismatches(built.gate(1)).items() if name in suspects])
 
     @pytest.mark.weekly
     @pytest.mark.measures

@@ -20,17 +20,17 @@ LARGER = os.environ.get("TOOL_STUDY", "").split()
 pytestmark = pytest.mark.skipif(not STUDY.exists(), reason="libcurl4-openssl-dev is missing")
 
 
-def study(*arguments: str) -> tuple[int, int, int]:
-    """Runs the study, and returns the numbers of kills, saved steps and full contexts."""
+def study(*arguments: str) -> tuple[int, ...]:
+    """Runs the study, and returns the numbers of kills, saved steps, reported steps and full contexts."""
     result = subprocess.run([STUDY, *arguments], capture_output=True, text=True, timeout=3600 if LARGER else 300)
     assert result.returncode == 0, result.stdout + result.stderr
-    kills, steps, full = re.match(r"(\d+) kills, \d+ agents, (\d+) steps saved, .* (\d+) full contexts, .* 0 problems", result.stdout).groups()
-    return int(kills), int(steps), int(full)
+    counts = re.match(r"(\d+) kills, \d+ agents, (\d+) steps saved, (\d+) reported, .* (\d+) full contexts, .* 0 problems", result.stdout).groups()
+    return tuple(map(int, counts))
 
 
 def test_killed_agents_resume():
-    kills, steps, full = study(*LARGER or ("5", "10", "10"))
-    assert kills > 0 and steps >= 10 * 6 and full > 0
+    kills, saved, reported, full = study(*LARGER or ("5", "10", "10"))
+    assert kills > 0 and saved >= 10 * 10 and reported >= 10 * 6 and full > 0
 
 
 class NotFound(BaseHTTPRequestHandler):
@@ -58,11 +58,13 @@ def test_a_wrong_url_fails_the_study():
     assert NotFound.asked == 20
 
 
-@pytest.mark.skipif(find_server() is None, reason="llama-server is neither on PATH nor in build/llama; scripts/setup installs it with micromamba")
+@pytest.mark.extended
+@pytest.mark.skipif(find_server() is None, reason="llama-server isn't installed; scripts/setup installs it with micromamba")
 def test_killed_agents_resume_with_a_real_server():
     with served(context=1536) as url:
         sizes = [str(min(int(count), 5)) for count in LARGER[:2]] + LARGER[2:]
-        kills, steps, full = study(*sizes or ("2", "3", "3"), url)
+        kills, saved, reported, full = study(*sizes or ("2", "3", "3"), url)
+    assert kills > 0 and saved >= 3 * 3
     # A kill can come between saving a step and reporting it, so each kill may hide one step of each agent from the count.
-    assert kills > 0 and steps >= 3 * (3 - min(kills, 2))
+    assert reported >= 3 * (3 - min(kills, 2))
     assert full > 0 or not LARGER  # The answers are random, so a short study may never fill a context.

@@ -181,6 +181,12 @@ struct EventLog {
       add_problem(line);
     }
   }
+  // A kill can come between saving a step and reporting it, so only the final conversations have all steps.
+  int final_step_count() const {
+    int total = 0;
+    for (const auto& [step, count] : final_steps) total += count;
+    return total;
+  }
   void compare() {
     for (const auto& [step, count] : saved) {
       if (count > final_steps[step])
@@ -236,10 +242,11 @@ int run_study(StudyOptions options) {
   }
   if (server != 0) kill(server, SIGKILL);
   std::printf(
-      "%d kills, %d agents, %zu steps saved, %zu calls, %zu of them repeated, %zu full contexts, %zu questions "
+      "%d kills, %d agents, %d steps saved, %zu reported, %zu calls, %zu of them repeated, %zu full contexts, %zu "
+      "questions "
       "unanswered, %d problems\n",
-      killed, options.agents, events.steps, events.runs.size(), events.repeated, events.full_contexts,
-      events.unanswered, events.problems);
+      killed, options.agents, events.final_step_count(), events.steps, events.runs.size(), events.repeated,
+      events.full_contexts, events.unanswered, events.problems);
   for (const auto& [reason, count] : events.reasons) std::printf("%6d unanswered:%s\n", count, reason.c_str());
   return events.problems == 0 ? 0 : 1;
 }
