@@ -93,10 +93,10 @@ def test_the_grade_says_what_to_do_and_fails_nothing(says):
 def test_tests_run_by_the_python_that_has_what_they_need(says):
     commands = says(0, "/a path/python3\n")
     assert validation.tests(OPTIONS).well
-    assert commands == [["scripts/find_python"], ["/a path/python3", "scripts/run_tests.py"]]
+    assert commands == [["scripts/find_python"], ["/a path/python3", "scripts/run_tests.py"], ["/a path/python3", "scripts/run_tests.py", "--extended"]]
     says(2, "", "find_python: none of these has scipy")
     assert validation.tests(OPTIONS) == validation.Step("tests", False, "find_python: none of these has scipy")
-    assert commands[2:] == [["scripts/find_python"]]
+    assert commands[3:] == [["scripts/find_python"]]
 
 
 def test_a_command_that_says_nothing_is_told_by_its_code(says):

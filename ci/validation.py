@@ -54,8 +54,9 @@ def tests(_options) -> Step:
     found = run("scripts/find_python")  # the one that runs this may lack what the tests need
     if found.returncode != 0:
         return Step("tests", False, last_line(found))
-    done = run(found.stdout.strip(), "scripts/run_tests.py")
-    return Step("tests", done.returncode == 0, last_line(done), [] if done.returncode == 0 else ["scripts/run_tests.py names what failed"])
+    tiers = [run(found.stdout.strip(), "scripts/run_tests.py", *options) for options in ([], ["--extended"])]
+    well = all(done.returncode == 0 for done in tiers)
+    return Step("tests", well, "; extended: ".join(map(last_line, tiers)), [] if well else ["scripts/run_tests.py names what failed"])
 
 
 def lanes_here(listed: str) -> str:

@@ -19,6 +19,7 @@ jobs:
         with:
           fetch-depth: 0 # base is built from the history
           persist-credentials: false
+      # tests.yml saves this cache on each push, also for the default branch.
       - uses: actions/cache/restore@v5
         with:
           path: ~/.cache/ccache
@@ -28,8 +29,10 @@ jobs:
         id: built
         run: |
           git config --global --add safe.directory "$PWD"
-          scripts/setup
-          echo "archive=$(scripts/package program | tail -n 1)" >> "$GITHUB_OUTPUT"
+          scripts/setup gate
+          scripts/package program
+          archive=$(ls "$PWD"/build/tool/packages/swarmperf-*.tar.xz)
+          echo "archive=$archive" >> "$GITHUB_OUTPUT"
       - name: compute its checksum
         id: sum
         env:
@@ -39,8 +42,3 @@ jobs:
         with:
           archive: file://${{ steps.built.outputs.archive }}
           sha256: ${{ steps.sum.outputs.sha256 }}
-      - uses: actions/cache/save@v5
-        if: always()
-        with:
-          path: ~/.cache/ccache
-          key: compiled-${{ github.run_id }}-${{ github.run_attempt }}

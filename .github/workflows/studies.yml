@@ -72,15 +72,17 @@ jobs:
   validation:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 120
+    timeout-minutes: 240
     steps:
       - name: install git
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
+      - name: build, with the tests
+        run: git config --global --add safe.directory "$PWD" && scripts/setup && scripts/build all
       - name: measure
-        run: git config --global --add safe.directory "$PWD" && scripts/bench
+        run: scripts/bench
       - name: validate
         run: python3 ci/validation.py --soak 600
       - name: judge the judging
@@ -92,7 +94,7 @@ jobs:
     container:
       image: debian:12
       options: --privileged # other systems are entered by chroot
-    timeout-minutes: 300
+    timeout-minutes: 360
     steps:
       - name: install git, and micromamba, by which scripts/setup gets a language model's server
         run: >-
@@ -105,6 +107,8 @@ jobs:
         with: {go-version: stable, cache: false}
       - name: install uv, without which its tests are skipped
         run: apt-get install --yes --no-install-recommends python3-pip && python3 -m pip install --break-system-packages uv
+      - name: install Java, for the forms of JMH
+        run: apt-get install --yes --no-install-recommends default-jdk-headless maven
       - name: install Rust, for the forms of criterion and divan
         run: >-
           curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal &&
@@ -114,7 +118,7 @@ jobs:
   sanitizers:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 60
+    timeout-minutes: 300 # This build compiles each source by itself.
     steps:
       - name: install git
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
@@ -124,7 +128,7 @@ jobs:
   fuzzing:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - name: install git and clang
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git clang-14 libclang-rt-14-dev
@@ -133,13 +137,23 @@ jobs:
           fetch-depth: 0
       - name: a minute for each parser
         run: git config --global --add safe.directory "$PWD" && scripts/fuzz 60
-      - name: the linters on all new files
-        run: scripts/lint.py --all
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: inputs
           path: build/fuzz/*-*
+  linters:
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 240 # clang-tidy takes about ten seconds for each source.
+    steps:
+      - name: install git
+        run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - name: the linters on all new files
+        run: git config --global --add safe.directory "$PWD" && scripts/build release && scripts/lint.py --all
   arm:
     runs-on: ubuntu-latest
     container: debian:12
@@ -152,8 +166,10 @@ jobs:
         run: git config --global --add safe.directory "$PWD" && scripts/setup && scripts/cross
   store:
     runs-on: ubuntu-latest
-    container: debian:12
-    timeout-minutes: 60
+    container:
+      image: debian:12
+      options: --privileged # It mounts a small disk.
+    timeout-minutes: 120
     steps:
       - name: install git
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git

@@ -7,7 +7,9 @@ jobs:
   tests:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 90
+    timeout-minutes: 120
+    env:
+      CCACHE_MAXSIZE: 1G # Each run saves a copy.
     steps:
       - name: install git, a server for the tests of a team's database, and micromamba, by which scripts/setup gets a language model's
         run: >-
@@ -20,5 +22,25 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
+      - name: install Java
+        run: apt-get install --yes --no-install-recommends default-jdk-headless maven
+      - uses: actions/setup-go@v6
+        with: {go-version: "1.26", cache: false}
+      - name: install Rust
+        shell: bash
+        run: |
+          curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal --default-toolchain 1.95.0
+          echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
+      - uses: actions/cache/restore@v5
+        with:
+          path: ~/.cache/ccache
+          key: compiled-${{ github.run_id }}
+          restore-keys: compiled-
       - name: test
         run: git config --global --add safe.directory "$PWD" && ./.ci/run
+      # Pull requests and the merge queue read the default branch's cache. So does performance.yml, whose builds need the same objects.
+      - uses: actions/cache/save@v5
+        if: always()
+        with:
+          path: ~/.cache/ccache
+          key: compiled-${{ github.run_id }}-${{ github.run_attempt }}
