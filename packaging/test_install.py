@@ -17,6 +17,8 @@ KINDS = ["build", "archive", *(["deb"] if list(PACKED.glob("*.deb")) else [])]
 CONSUMERS = ROOT / "build/consumers"
 CCACHE_ENVIRONMENT = {"CMAKE_CXX_COMPILER_LAUNCHER": "ccache", "CCACHE_BASEDIR": str(ROOT), "CCACHE_NOHASHDIR": "1"} if shutil.which("ccache") else {}
 
+pytestmark = pytest.mark.extended
+
 
 def run(*command, **options):
     return subprocess.run([str(word) for word in command], capture_output=True, text=True, **options)

@@ -16,6 +16,8 @@ from test_install import PACKED, ROOT, archive_in, run
 VERSION = release.version()
 MODULES = ROOT / "build/wasm/modules"
 
+pytestmark = pytest.mark.extended
+
 
 @pytest.fixture(scope="module")
 def archive(tmp_path_factory):

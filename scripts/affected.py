@@ -10,8 +10,8 @@ from collections import deque
 from functools import cached_property
 from pathlib import Path
 
-EVERYTHING = re.compile(r"(^|/)(CMakeLists\.txt|CMakePresets\.json|[^/]*\.cmake|package(-lock)?\.json|conftest\.py)$"
-                        r"|^scripts/(build|setup|test|packages\.txt|run_tests\.py|affected\.py)$|^harness/store/schema/")
+EVERYTHING = re.compile(r"(^|/)(CMakeLists\.txt|CMakePresets\.json|[^/]*\.cmake|package(-lock)?\.json|conftest\.py|pytest\.ini)$"
+                        r"|^scripts/(build|setup|test|packages\.txt|run_tests\.py|affected\.py|isolation\.py)$|^harness/(store/schema|e2e/tools)/")
 TEST = re.compile(r"(^|/)(test_[^/]*\.py|[^/]*\.test\.(cpp|mjs))$")
 NOT_AN_IMPLEMENTATION = re.compile(r"\.(test|bench|peer)\.cpp$")  # these don't implement the header of the same name
 STYLE = "scripts/test_tidy.py"  # reads every file

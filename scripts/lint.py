@@ -11,6 +11,7 @@ The files are chosen as follows:
 import argparse
 import hashlib
 import json
+import os
 import re
 import subprocess
 import sys
@@ -29,7 +30,7 @@ CHECKS = ("-*,bugprone-*,-bugprone-easily-swappable-parameters,-bugprone-narrowi
 TSC = ("node_modules/.bin/tsc", "--noEmit", "--allowJs", "--checkJs", "--target", "es2022", "--module", "nodenext", "--skipLibCheck")
 # These scripts have no type annotations, or import scripts that have none. Their public API is typed in workloads/runtime/js/index.d.ts.
 UNTYPED = re.compile(r"^(workloads/(runtime/js|wasm)|packaging|ci/studies/fixture|harness/languages/javascript/hooks)/")
-MAX_TIDY_FILES = 20  # the tests must finish within 25 minutes
+MAX_TIDY_FILES = 20  # The weekly job checks all.
 ESLINT_CACHE = "--cache", "--cache-strategy=content", "--cache-location=build/eslint/"
 FLAKE8 = "--max-line-length=160", "--extend-ignore=E731,W503"
 
@@ -133,14 +134,14 @@ def clang_tidy_jobs(command: list[str], build: Path) -> list[Callable[[], str]]:
             for path in paths]
 
 
-def lint(tidy_all: bool = False) -> dict[str, str]:
+def lint(tidy_all: bool = False, is_wanted: Callable[[str], bool] = lambda checker: True) -> dict[str, str]:
     """Returns the problems that each checker found. Checkers without any file to check are omitted."""
     files = {path: language(ROOT, path) for path in new_files(ROOT)}
     chosen = commands(files, set(changed_files(ROOT)), tidy_all)
     jobs: dict[str, list[Callable[[], str]]]
     jobs = {name: clang_tidy_jobs(command, ROOT / "build/release") if name == "clang-tidy" else [partial(run, command)]
-            for name, command in chosen.items()}
-    with ThreadPoolExecutor(2) as pool:
+            for name, command in chosen.items() if is_wanted(name)}
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
         started = {name: [pool.submit(job) for job in checker_jobs] for name, checker_jobs in jobs.items()}
         return {name: "".join(future.result() for future in futures) for name, futures in started.items()}
 

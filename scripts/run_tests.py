@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs every test of the project with the runner of its language and sums up what they say.
+"""Builds the project, runs a tier of its tests with the runner of each language, and sums up the results.
 
 Each runner writes a machine-readable result that is counted here; what a runner that fails prints is shown. A runner
 that fails without a failed test, or finds no test at all, counts as a failure: nothing is green because nothing ran.
@@ -16,11 +16,14 @@ import time
 import xml.etree.ElementTree as ElementTree
 from collections import defaultdict
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 
+import progress
 from affected import affected, changed_files, git, needed_builds, test_suites
+from isolation import isolated_environment
 
 ROOT = Path(__file__).resolve().parent.parent
 SKIPPED_FOLDERS = {"build", "node_modules", ".git"}
@@ -35,7 +38,13 @@ SECONDS_MAX = 3000  # for one runner, or the modules, on a slow machine; what ha
 LONGEST = ["packaging/test_install.py", "scripts/test_lint.py", "harness/e2e/test_unchanged.py", "harness/e2e/test_counts.py", "harness/e2e/test_gate.py",
            "harness/e2e/test_init.py", "harness/e2e/test_init_languages.py", "harness/e2e/test_growth.py", "harness/e2e/test_profile.py",
            "harness/e2e/test_late_changes.py", "harness/e2e/test_python_environments.py", "harness/e2e/test_unread.py"]
-RESULTS = ROOT / "build/test-results"  # The runners' own files stay here until the next run.
+RESULTS = ROOT / "build/test-results"  # Each tier has a folder there for the runners' own files, which stay until its next run.
+# These expressions select the Python tests of each tier by their markers (pytest.ini).
+TIERS = {"default": "not weekly and not extended", "extended": "extended and not weekly", "changed": "not weekly", "weekly": "weekly"}
+EXTENDED_NODE_TESTS = ["workloads/runtime/js/bundle.test.mjs", "workloads/runtime/js/package.test.mjs", "workloads/peers/node/peers.test.mjs"]
+OTHER_TIER = "not run: other people's tools in all their forms, packages and clang-tidy; scripts/test --extended runs them"
+# Each runner needs this call of scripts/build, and those above it.
+BUILDS = {END_TO_END: ("release", "e2e_programs"), "node": ("wasm",), "c++": ("release",), OTHER_PYTHON: ("release",)}
 SLOWEST_SHOWN = 8
 MEMORY_FOLDER = Path("/dev/shm")
 MEMORY_BYTES_MIN = 6 << 30  # the tests' files take 1 GiB, and compilers and browsers need the rest of the memory
@@ -53,6 +62,12 @@ class Outcome:
     @property
     def total(self) -> int:
         return self.passed + len(self.failed) + len(self.skipped)
+
+
+@dataclass
+class Runner:
+    start: Callable[[], Outcome]
+    repeat_failed: Callable[[], Outcome] | None = None
 
 
 def find(pattern: str) -> list[str]:
@@ -109,13 +124,22 @@ def without_passed_tests(output: str) -> str:
     return re.sub(r"^ *(?:# Subtest: .*|ok \d+ - .*(?:\n +---\n(?:(?! *\.\.\.$).*\n)* *\.\.\.)?)\n", "", output, flags=re.MULTILINE)
 
 
-def run(name: str, command: list[str], read, result: Path | None = None) -> Outcome:
-    """Runs one runner; `read` counts what it left in `result`, or printed where there is none."""
+def run_with_progress(name: str, command: list[str], environment: dict[str, str] | None = None) -> subprocess.CompletedProcess:
     print(f"== {name}: {' '.join(command[:6])}{' ...' if len(command) > 6 else ''}", flush=True)
+    with tempfile.NamedTemporaryFile() as log:
+        progress.running[name] = Path(log.name)
+        try:
+            done = subprocess.run(command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, timeout=SECONDS_MAX, stdout=log, stderr=log)
+        finally:
+            del progress.running[name]
+        return subprocess.CompletedProcess(command, done.returncode, Path(log.name).read_text(errors="replace"))
+
+
+def run(name: str, command: list[str], read, result: Path | None = None, environment: dict[str, str] | None = None) -> Outcome:
+    """Runs one runner; `read` counts what it left in `result`, or printed where there is none."""
     started_s = time.monotonic()
     try:
-        done = subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL, timeout=SECONDS_MAX, text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        done = run_with_progress(name, command, environment)
         if done.returncode != 0:
             print(without_passed_tests(done.stdout))
         outcome = read(result.read_text() if result else done.stdout)
@@ -141,8 +165,9 @@ def try_again(first: Outcome, start: Callable[[], Outcome]) -> Outcome:
     return Outcome(first.passed + len(passed), failed, first.skipped, passed, seconds=first.seconds)
 
 
-def runners(build: str, scratch: Path, results: Path, chosen: list[str] | None = None, weekly: bool = False) -> dict:
-    """The runners by name; of `chosen`, those that have a test there. Python tests marked `weekly` run only if asked for."""
+def runners(build: str, scratch: Path, results: Path, tier: str, chosen: list[str] | None = None) -> dict[str, Runner]:
+    """Returns the runners that have a test in this tier, and in `chosen` if that's given."""
+    environment = isolated_environment(os.environ, scratch / "home")  # conftest.py does the same for Python.
     jobs = str(os.cpu_count() or 1)
     # The end-to-end tests take longest: what runs beside them takes the time that they leave.
     ctest = ["nice", "ctest", "--test-dir", build, "--output-on-failure", "--parallel", jobs]
@@ -150,6 +175,8 @@ def runners(build: str, scratch: Path, results: Path, chosen: list[str] | None =
         suites = [suite for file in chosen if file.endswith(".cpp") for suite in test_suites((ROOT / file).read_text())]
         ctest += ["--tests-regex", f"(^|/)({'|'.join(suites)})[./]"]
     modules = [file for file in chosen or find(r".*\.test\.mjs") if file.endswith(".mjs")]
+    if chosen is None:
+        modules = [file for file in modules if tier == ("extended" if file in EXTENDED_NODE_TESTS else "default")]
     # By itself Node leaves one core out, which of two is half. Before 20.10 it cannot be told.
     shared = [f"--test-concurrency={jobs}"]
     if subprocess.run(["node", *shared, "--version"], capture_output=True).returncode != 0:
@@ -161,34 +188,33 @@ def runners(build: str, scratch: Path, results: Path, chosen: list[str] | None =
     used = [file for file in files if "harness/e2e/" in str(file)]
 
     def cpp(file: str, *options: str) -> Outcome:
-        return run("c++", [*ctest, "--output-junit", str(results / file), *options], read_junit, results / file)
+        return run("c++", [*ctest, "--output-junit", str(results / file), *options], read_junit, results / file, environment)
 
     def keep_and_read_tap(text: str) -> Outcome:
         (results / "node.tap").write_text(text)
         return read_tap(text)
 
-    def pytest(name: str, files: list) -> Outcome:
+    def pytest(name: str, files: list) -> Runner:
         result, second = (results / f"{name.replace(' ', '-')}{ending}.xml" for ending in ("", "-again"))
         # One more than cores: there is often one that waits for a quiet machine. A file is run by one process, which makes its
         # fixtures once; a few files that a change affects are shared out test by test.
         shared_out = [f"--numprocesses={(os.cpu_count() or 1) + 1}", f"--dist={'load' if chosen else 'loadfile'}"]
         together = shared_out if importlib.util.find_spec("xdist") else []
-        command = [*([] if name == END_TO_END else ["nice"]), sys.executable, "-m", "pytest", "--quiet",
-                   "-m", "weekly" if weekly else "not weekly", "-o", "markers=weekly",
+        command = [*([] if name == END_TO_END else ["nice"]), sys.executable, "-m", "pytest", "--quiet", "-m", TIERS[tier],
                    "-o", f"cache_dir={scratch / name.replace(' ', '-')}"]
-        outcome = run(name, [*command, f"--junitxml={result}", *together, *files], read_junit, result)
-        if name != END_TO_END:
-            return outcome
-        return try_again(outcome, lambda: run(name, [*command, f"--junitxml={second}", "--last-failed", *files], read_junit, second))
+        callers = {variable: value for variable, value in os.environ.items() if not variable.startswith("PYTEST_")}
+        return Runner(partial(run, name, [*command, f"--junitxml={result}", *together, *files], read_junit, result, callers),
+                      partial(run, name, [*command, f"--junitxml={second}", "--last-failed", *files], read_junit, second, callers))
 
     others = [file for file in files if file not in used]
     every = {
-        "c++": (chosen is None or suites, lambda: try_again(cpp("ctest.xml"), lambda: cpp("ctest-again.xml", "--rerun-failed", "--parallel", "1"))),
-        "node": (modules, lambda: run("node", node, keep_and_read_tap)),
-        END_TO_END: (used, lambda: pytest(END_TO_END, used)),
-        OTHER_PYTHON: (others, lambda: pytest(OTHER_PYTHON, others)),
+        "c++": (tier == "default" if chosen is None else suites,
+                Runner(partial(cpp, "ctest.xml"), partial(cpp, "ctest-again.xml", "--rerun-failed", "--parallel", "1"))),
+        "node": (modules, Runner(partial(run, "node", node, keep_and_read_tap, None, environment))),
+        END_TO_END: (used, pytest(END_TO_END, used)),
+        OTHER_PYTHON: (others, pytest(OTHER_PYTHON, others)),
     }
-    return {name: start for name, (has_tests, start) in every.items() if has_tests and (name in (END_TO_END, OTHER_PYTHON) or not weekly)}
+    return {name: runner for name, (has_tests, runner) in every.items() if has_tests}
 
 
 def folder_of_files(memory: Path = MEMORY_FOLDER, bytes_min: int = MEMORY_BYTES_MIN) -> Path | None:
@@ -225,7 +251,7 @@ def build_targets(names: set[str]) -> bool:
     return listed.returncode == 0 and (not targets or subprocess.run(["scripts/build", "release", *targets], cwd=ROOT).returncode == 0)
 
 
-def summary(outcomes: list[Outcome]) -> tuple[str, int]:
+def summary(outcomes: list[Outcome], tier: str = "") -> tuple[str, int]:
     """The lines to end with, and the exit code."""
     failed = [name for outcome in outcomes for name in outcome.failed]
     skipped = [name for outcome in outcomes for name in outcome.skipped]
@@ -238,52 +264,65 @@ def summary(outcomes: list[Outcome]) -> tuple[str, int]:
     lines += [f"failed: {name}" for name in failed] + [f"skipped: {name}" for name in skipped if name not in late]
     if late:
         lines.append(f"skipped: {len(late)} end-to-end tests: {NO_TIME}")
+    if tier == "default":
+        lines.append(OTHER_TIER)
     lines.append(f"{passed} passed, {len(failed)} failed, {len(skipped)} skipped")
     return "\n".join(lines), 0 if passed and not failed else 1
 
 
-def run_all(chosen: dict, modules) -> list[Outcome]:
-    """Runs them at once. Tests in Python can do without what `modules` builds, and so begin before it."""
-    # No test decides by time, and those that use the tool leave a core idle: so the runners share the machine.
-    with ThreadPoolExecutor() as pool:
-        started = [pool.submit(start) for name, start in chosen.items() if name in (END_TO_END, OTHER_PYTHON)]
-        rest = [start for name, start in chosen.items() if name not in (END_TO_END, OTHER_PYTHON)]
-        missing = modules() if rest else None
-        started += [] if missing else [pool.submit(start) for start in rest]
-        return [one.result() for one in started] + ([missing] if missing else [])
-
-
-def build_modules() -> Outcome | None:
-    """Builds the WebAssembly modules out of the way of what runs already; an outcome only where they do not build."""
+def build(arguments: tuple[str, ...]) -> Outcome | None:
+    """Calls scripts/build at a low priority, so that running tests aren't disturbed. Returns an outcome only if that fails."""
+    command = ["scripts/build", *arguments]
     try:
-        done = subprocess.run(["nice", "scripts/build", "wasm"], cwd=ROOT, stdin=subprocess.DEVNULL, text=True,
-                              timeout=SECONDS_MAX, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        done = run_with_progress("build", ["nice", *command])
     except (OSError, subprocess.TimeoutExpired) as problem:
-        return Outcome(failed=[f"scripts/build wasm: {problem}; what needs it did not run"])
-    if done.returncode == 0:
-        return None
-    print(done.stdout)
-    return Outcome(failed=[f"scripts/build wasm: exit code {done.returncode}; what needs it did not run"])
+        return Outcome(failed=[f"{' '.join(command)}: {problem}; what needs it did not run"])
+    print(re.sub(r"^(\[\d+/\d+\] |ninja: no work).*\n", "", done.stdout, flags=re.MULTILINE), end="", flush=True)
+    return Outcome(failed=[f"{' '.join(command)}: exit code {done.returncode}; what needs it did not run"]) if done.returncode != 0 else None
+
+
+def run_all(chosen: dict[str, Runner], builds: dict[str, tuple[str, ...]], build: Callable[[tuple[str, ...]], Outcome | None] = build) -> list[Outcome]:
+    """Starts each runner as soon as its programs exist. They share the machine, because a test that measures leaves a core idle."""
+    started: dict[str, Future[Outcome]] = {}
+    built, failed_build = set(), None
+    with ThreadPoolExecutor() as pool:
+        for name in BUILDS:
+            if name in builds and builds[name] not in built and chosen.keys() - started.keys():
+                built.add(builds[name])
+                if failed_build := build(builds[name]):
+                    break
+            if name in chosen:
+                started[name] = pool.submit(chosen[name].start)
+    # Second tries only begin now, when nothing else runs.
+    outcomes = [try_again(first.result(), repeat) if (repeat := chosen[name].repeat_failed) else first.result() for name, first in started.items()]
+    return outcomes + ([failed_build] if failed_build else [])
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/test", description=__doc__.splitlines()[0], allow_abbrev=False)
+    parser.add_argument("--only", choices=["c++", "node", "python"], help="run one runner (default: all)")
+    parser.add_argument("--build", default="build/release", help="folder with the C++ tests")
+    parser.add_argument("--check-arguments", action="store_true", help=argparse.SUPPRESS)
+    parser.add_argument("--changed", action="store_true",
+                        help="build and run the tests that the change since the main branch can affect; they take less than two minutes")
+    tiers = parser.add_mutually_exclusive_group()
+    for tier, tests in ("extended", "other people's tools in all their forms, packages and clang-tidy"), ("weekly", "those that are too slow for each push"):
+        tiers.add_argument(f"--{tier}", dest="tier", action="store_const", const=tier, help=f"run only these tests: {tests}")
+    return parser.parse_args()
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--only", choices=["c++", "node", "python"], help="run one runner (default: all)")
-    parser.add_argument("--build", default="build/release", help="folder with the C++ tests")
-    parser.add_argument("--changed", action="store_true",
-                        help="build and run the tests that the change since the main branch can affect; they take less than two minutes")
-    parser.add_argument("--weekly", action="store_true", help="run the tests that are too slow for each push, and no others")
-    arguments = parser.parse_args()
+    arguments = parse_arguments()
+    if arguments.check_arguments:
+        return 0
+    tier = arguments.tier or ("changed" if arguments.changed else "default")
     with tempfile.TemporaryDirectory(dir=folder_of_files()) as scratch:
         Path(scratch).chmod(0o711)  # PostgreSQL runs as another user
         files = Path(scratch, "t")  # short, because a socket's path may have 107 characters
         files.mkdir()
         os.environ["TMPDIR"] = os.environ["TEST_TMPDIR"] = str(files)  # GoogleTest reads the second one
-        if not arguments.weekly:  # The other tests only use loopback.
-            os.environ["npm_config_offline"] = "true"
-            # Node parses all certificates at each start if this is set, which triples its start-up time.
-            os.environ.pop("NODE_EXTRA_CA_CERTS", None)
-        tests, needs_modules = None, True
+        only_modules = {"node": BUILDS["node"]}
+        tests, builds = None, BUILDS if arguments.build == "build/release" else only_modules
         if arguments.changed:
             tests, targets, needs_modules = choose()
             if not tests:
@@ -291,16 +330,23 @@ def main() -> int:
                 return 0
             if not build_targets(targets):
                 return 1
+            builds = only_modules if needs_modules else {}
             os.environ["TESTS_BEGIN_UNTIL"] = str(time.time() + SECONDS_OF_CHANGED)
-        shutil.rmtree(RESULTS, ignore_errors=True)  # A runner that crashes must not be judged by the file of an earlier run.
-        RESULTS.mkdir(parents=True)
-        chosen = {name: start for name, start in runners(arguments.build, Path(scratch), RESULTS, tests, arguments.weekly).items()
+        results = RESULTS / tier
+        shutil.rmtree(results, ignore_errors=True)  # A runner that crashes must not be judged by the file of an earlier run.
+        results.mkdir(parents=True)
+        chosen = {name: runner for name, runner in runners(arguments.build, Path(scratch), results, tier, tests).items()
                   if arguments.only in (None, name.split()[0])}
-        outcomes = run_all(chosen, build_modules if needs_modules else lambda: None)
-    text, code = summary(outcomes)
+        with progress.shown_progress():
+            outcomes = run_all(chosen, builds)
+    text, code = summary(outcomes, tier)
     print(text, flush=True)
     return code
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        print("scripts/test was interrupted; what it has built is kept", file=sys.stderr)
+        sys.exit(130)

@@ -1,7 +1,11 @@
-"""Tests which folders scripts/build configures and which targets it builds, with a CMake that only records its calls."""
+"""Tests which folders scripts/build configures and which targets it builds, with a CMake that only records its calls, and that builds
+share their objects."""
+import json
 import os
+import shlex
 import shutil
 import subprocess
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -40,9 +44,9 @@ def test_bench_builds_no_tests_and_the_native_programs_first(build):
 
 def test_release_adds_the_tests_to_a_bench_build_and_keeps_them(build):
     build("bench")
-    assert build("release") == ["setup", "--preset release -DSWARMPERF_PARTS=all", "--build --preset release"]
+    assert build("release") == ["setup build", "--preset release -DSWARMPERF_PARTS=all", "--build --preset release"]
     assert build("bench") == ["setup bench", NATIVE_BENCH, WASM]
-    assert build("release") == ["setup", "--build --preset release"]
+    assert build("release") == ["setup build", "--build --preset release"]
 
 
 def test_only_the_named_targets_are_built(build):
@@ -52,4 +56,36 @@ def test_only_the_named_targets_are_built(build):
 def test_the_build_is_reconfigured_if_the_package_list_changed(build, tmp_path):
     build("release")
     os.utime(tmp_path / "build/release/.configured", (999, 999))
-    assert build("release") == ["setup", "--preset release", "--build --preset release"]
+    assert build("release") == ["setup build", "--preset release", "--build --preset release"]
+
+
+def test_bench_adds_the_program_to_a_folder_that_a_gates_commands_configured(build, tmp_path):
+    build("bench")
+    (tmp_path / "build/release/CMakeCache.txt").write_text("SWARMPERF_PARTS:STRING=suites\n")
+    assert build("bench")[1] == "--preset release -DSWARMPERF_PARTS=tool;suites"
+
+
+@pytest.mark.parametrize("source, code", [("int main() {}", 0), ("int main() { int unused; }", 1), ("int main() { return absent; }", 1)])
+def test_a_strict_build_fails_on_a_warning_even_if_a_lenient_one_cached_it(tmp_path, source, code):
+    (tmp_path / "main.cpp").write_text(source)
+    command = ["ccache", "c++", "-Wall", "-c", "main.cpp"]
+    lenient = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
+    strict = subprocess.run([SCRIPTS.parent / "cmake/fail_on_warning.sh", *command], cwd=tmp_path, capture_output=True, text=True)
+    assert strict.returncode == code and strict.stderr.startswith(lenient.stderr)
+
+
+def test_a_gate_compiles_with_the_commands_of_the_tests_build_and_needs_no_googletest(tmp_path):
+    """ccache only shares an object between two builds if their commands are equal."""
+    def commands(root):
+        entries = json.loads((root / "build/release/compile_commands.json").read_text())
+        return {tuple(word.replace(str(root), "") for word in shlex.split(entry["command"])) for entry in entries}
+
+    root = SCRIPTS.parent
+    for path in set(root.iterdir()) - {root / "build"}:
+        (tmp_path / path.name).symlink_to(path)
+    native = tomllib.loads((root / "bench.toml").read_text())["suite"][0]
+    configure = native["build"][-1].split(" && ")[0] + " -DCMAKE_DISABLE_FIND_PACKAGE_GTest=ON"
+    subprocess.run(configure, shell=True, cwd=tmp_path, env=os.environ | {"CXXFLAGS": "-g1 -ffunction-sections"}, check=True)
+    of_gate = commands(tmp_path)
+    assert {command[1:] for command in of_gate} <= {command[1:] for command in commands(root)}
+    assert all("-g1" in command for command in of_gate if "/kernels/" in command[-1])

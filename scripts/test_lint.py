@@ -6,11 +6,12 @@ import lint
 import pytest
 
 
-def test_new_files_pass():
+@pytest.mark.parametrize("is_clang_tidy", [pytest.param(False, id="scripts"), pytest.param(True, id="clang-tidy", marks=pytest.mark.extended)])
+def test_new_files_pass(is_clang_tidy):
     for tool in "flake8", "mypy", "shellcheck":
         assert shutil.which(tool), f"{tool} is not installed: scripts/setup"
     try:
-        found = lint.lint()
+        found = lint.lint(is_wanted=lambda checker: (checker == "clang-tidy") == is_clang_tidy)
     except LookupError as missing:
         pytest.skip(str(missing))
     assert {name: problems for name, problems in found.items() if problems} == {}

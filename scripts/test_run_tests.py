@@ -1,10 +1,15 @@
 """run_tests.py must not be green when nothing ran or a runner died."""
+import itertools
+import shutil
+import subprocess
 import sys
 import threading
 from pathlib import Path
 
+import pytest
 import run_tests
-from run_tests import Outcome
+from progress import progress_in
+from run_tests import Outcome, Runner
 
 JUNIT = """<testsuite>
 <testcase name="good" status="run"/>
@@ -101,38 +106,65 @@ def test_the_files_that_take_longest_are_there():
     assert all((run_tests.ROOT / file).is_file() for file in run_tests.LONGEST)
 
 
-def test_tests_in_python_begin_before_the_modules_are_built_and_the_others_after():
-    order, begun = [], threading.Event()
+def test_each_runner_starts_as_soon_as_its_programs_exist():
+    order, started = [], threading.Semaphore(1)
 
-    def end_to_end():
-        begun.set()
-        return Outcome(passed=1)
+    def runner(name):
+        def start():
+            order.append(name)
+            started.release()
+            return Outcome(passed=1)
+        return Runner(start)
 
-    def modules():
-        assert begun.wait(60)
-        order.append("modules")
+    def build(arguments):
+        assert started.acquire(timeout=60)
+        order.append(arguments[-1])
 
-    def other():
-        order.append("other")
-        return Outcome(passed=2)
-
-    outcomes = run_tests.run_all({"c++": other, run_tests.END_TO_END: end_to_end}, modules)
-    assert order == ["modules", "other"] and sum(outcome.passed for outcome in outcomes) == 3
+    outcomes = run_tests.run_all({name: runner(name) for name in ("c++", "node", run_tests.END_TO_END)}, run_tests.BUILDS, build)
+    assert order == ["e2e_programs", run_tests.END_TO_END, "wasm", "node", "release", "c++"] and sum(outcome.passed for outcome in outcomes) == 3
 
 
 def test_modules_that_do_not_build_have_failed_and_nothing_runs_without_them():
-    outcomes = run_tests.run_all({"node": lambda: Outcome(passed=1), run_tests.END_TO_END: lambda: Outcome(passed=1)},
-                                 lambda: Outcome(failed=["it does not build"]))
+    passing = Runner(lambda: Outcome(passed=1))
+    outcomes = run_tests.run_all({"node": passing, run_tests.END_TO_END: passing}, run_tests.BUILDS,
+                                 lambda arguments: Outcome(failed=["it does not build"]) if arguments == ("wasm",) else None)
     assert run_tests.summary(outcomes) == ("failed: it does not build\n1 passed, 1 failed, 0 skipped", 1)
 
 
 def test_a_build_that_cannot_start_or_fails_is_an_outcome(tmp_path, monkeypatch):
     monkeypatch.setattr(run_tests, "ROOT", tmp_path)
-    assert "what needs it did not run" in run_tests.build_modules().failed[0]
+    assert "what needs it did not run" in run_tests.build(("wasm",)).failed[0]
     (tmp_path / "scripts").mkdir()
     (tmp_path / "scripts/build").write_text("#!/bin/sh\n[ $1 = wasm ]\n")
     (tmp_path / "scripts/build").chmod(0o755)
-    assert run_tests.build_modules() is None
+    assert run_tests.build(("wasm",)) is None
+
+
+def test_every_test_is_in_exactly_one_tier(tmp_path):
+    for extended, weekly in itertools.product([False, True], repeat=2):
+        assert sum(eval(run_tests.TIERS[tier], {"extended": extended, "weekly": weekly}) for tier in ("default", "extended", "weekly")) == 1
+    default, extended = (run_tests.runners("build/release", tmp_path, tmp_path, tier) for tier in ("default", "extended"))
+    modules = [word for tier in (default, extended) for word in tier["node"].start.args[1] if word.endswith(".mjs")]
+    assert sorted(modules) == sorted(run_tests.find(r".*\.test\.mjs"))
+    assert "c++" in default and "c++" not in extended
+    assert "scripts/test --extended" in run_tests.summary([Outcome(1)], "default")[0]
+
+
+@pytest.mark.parametrize("codes, status, calls", [("0 0", 0, 2), ("1 0", 1, 2), ("0 1", 1, 2), ("2 0", 2, 1)])
+def test_ci_fails_if_either_tier_does(tmp_path, codes, status, calls):
+    shutil.copytree(run_tests.ROOT / ".ci", tmp_path / ".ci")
+    (tmp_path / "scripts").mkdir()
+    (tmp_path / "scripts/test").write_text(f'#!/bin/bash\necho test "$@"\ncodes=({codes})\nexit ${{codes[$#]}}\n')
+    (tmp_path / "scripts/test").chmod(0o755)
+    result = subprocess.run(["bash", tmp_path / ".ci/run"], capture_output=True, text=True)
+    assert (result.returncode, result.stdout.splitlines()) == (status, ["test", "test --extended"][:calls])
+
+
+@pytest.mark.parametrize("log, shown", [
+    ("[0/2] Re-checking\n[7/90] Building x.o\n", "7 of 90"), ("  Start 4: A.B\n  3/800 Test   #3: A.A ... Passed\n", "3 of 800"),
+    ("bringing up nodes...\n..s.F [ 10%]\n..", "7 done (10 %)"), (TAP, "4 done"), ("", "0 done")])
+def test_progress_is_read_from_each_runners_log(log, shown):
+    assert progress_in(log) == shown
 
 
 def test_the_summary_is_the_last_line_and_names_skips():

@@ -5,6 +5,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+import install_tools
 import pytest
 
 SCRIPTS = Path(__file__).resolve().parent
@@ -25,6 +26,9 @@ def machine(tmp_path):
     says(tmp_path, "node", "echo v20.1.0")
     says(tmp_path, "npm", "echo npm \"$@\" >> called; mkdir -p node_modules")
     says(tmp_path, "apt-get", "echo apt-get \"$@\" >> called")
+    says(tmp_path, "python", "echo \"$@\" >> tools")
+    (tmp_path / "scripts/find_python").write_text("#!/bin/sh\necho python\n")
+    (tmp_path / "scripts/find_python").chmod(0o755)
     return tmp_path
 
 
@@ -102,6 +106,39 @@ def test_the_benchmarks_get_their_own_npm_packages_and_the_tests_all(machine):
         assert done.returncode == 0, done.stderr
     assert later == ["all"]
     assert set(json.loads(first)["devDependencies"]) < set(json.loads((SCRIPTS.parent / "package.json").read_text())["devDependencies"])
+
+
+def test_a_gate_needs_less_than_the_benchmarks_and_only_names_what_is_missing(machine):
+    says(machine, "dpkg-query", "echo 'un '")
+    of_bench = set(run_setup(machine, "bench")[0].stderr.split())
+    says(machine, "id", "echo 0")
+    done, called = run_setup(machine, "--check", "gate")
+    assert (done.returncode, called) == (2, []) and "error: packages are missing; to install them, run: scripts/setup gate\n" in done.stderr
+    wanted = set(done.stderr.split("--no-install-recommends")[1].split())
+    assert {"emscripten", "lld", "libxsimd-dev", "nats-server"} <= wanted < of_bench and "chromium" not in wanted
+
+
+def test_packages_get_what_arm64_needs(machine):
+    says(machine, "dpkg-query", "echo 'un '")
+    assert "libsimde-dev" in run_setup(machine, "package")[0].stderr
+
+
+def test_each_tier_gets_its_tools_and_a_build_none(machine):
+    for part in ["build"], ["test"], []:
+        assert run_setup(machine, *part)[0].returncode == 0
+    assert (machine / "tools").read_text() == "scripts/install_tools.py\nscripts/install_tools.py --extended\n"
+    assert run_setup(machine, "tets")[0].returncode == 2
+
+
+def test_a_tool_is_installed_again_only_if_its_pins_change_or_it_failed(tmp_path):
+    (tmp_path / "pins/some").mkdir(parents=True)
+    tool = install_tools.Tool("some", [["sh", "-c", "cat version >> ../../installations; grep --quiet [0-9] version"]])
+    errors = []
+    for version in "112xx":
+        (tmp_path / "pins/some/version").write_text(version)
+        errors.append(install_tools.install(tool, tmp_path / "pins", tmp_path / "installed"))
+    assert (tmp_path / "installations").read_text() == "12xx"
+    assert errors[:3] == ["", "", ""] and "can't install some" in errors[4] and not (tmp_path / "installed/some/.complete").exists()
 
 
 def test_a_missing_compiler_is_named(machine):

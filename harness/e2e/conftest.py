@@ -128,9 +128,11 @@ def made_in(parent, tool=TOOL):
     return made
 
 
-def pytest_configure(config):
-    config.addinivalue_line("markers", "weekly: too slow for each push; a quicker test covers what it promises (scripts/weekly)")
-    config.addinivalue_line("markers", "measures: depends on real times, so scripts/run_tests.py repeats it if it fails")
+def installed_tool(name):
+    """Returns the folder of a tool from scripts/install_tools.py."""
+    folder = ROOT / "build/test-tools" / name
+    assert (folder / ".complete").exists(), f"{name} isn't installed: run scripts/setup"
+    return folder
 
 
 @pytest.fixture(autouse=True)
@@ -142,21 +144,9 @@ def mark_if_measuring(request, record_property):
     judged_real_times.clear()
 
 
-def processor_seconds():
-    return sum(os.times()[:4])  # This includes the child processes that have ended.
-
-
 def pytest_runtest_setup(item):
     if time.time() > float(os.environ.get("TESTS_BEGIN_UNTIL", "inf")):
         pytest.skip("no time was left; scripts/test runs all")
-    item.started_at_cpu_s = processor_seconds()
-
-
-@pytest.fixture(autouse=True)
-def record_processor_time(request, record_property):
-    """Adds the test's processor time to the JUnit file, because its wall time mostly shows how busy the machine was."""
-    yield
-    record_property("cpu_s", round(processor_seconds() - request.node.started_at_cpu_s, 2))
 
 
 @pytest.fixture(scope="session")

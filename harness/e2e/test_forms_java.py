@@ -1,12 +1,16 @@
 """Every form of JMH's benchmarks, against plain JMH (forms/checker.py), and the warm-up of our hook."""
 import json
+import shlex
+import shutil
 import subprocess
 import time
 
 import pytest
-from conftest import ROOT
-from forms.checker import Built, Forms, rows_of
+from conftest import ROOT, installed_tool
+from forms.checker import USES_NEWEST, Built, Forms, rows_of
 from test_init_languages import needs
+
+from scripts.install_tools import MAVEN, PINS
 
 SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "min": 60}
 # The suite `options` has these, and others that only say how long to measure and where to write.
@@ -26,12 +30,14 @@ def plain_results(built, arguments):
 @needs("mvn", "javac")
 class TestJmh(Forms):
     folder = "jmh"
-    upgrade = "sed -i 's|<version>1.37<|<version>RELEASE<|' pom.xml"
+    upgrade = f"sed 's|<version>1.37<|<version>RELEASE<|' '{PINS}/jmh/pom.xml' > pom.xml && {shlex.join(MAVEN)}"
     # Each form needs two JVMs, so the quick test only runs those that need the hook.
     run_options = ("--filter", "*größe*", "--filter", "*coldSingleShot", "--filter", "*trialAndIteration", "--filter", "*size=3")
 
     def build(self, built):
         built.environment["LC_ALL"] = "C"  # as in a container
+        if not USES_NEWEST:
+            shutil.copytree(installed_tool("jmh") / "lib", built.folder / "lib")
         super().build(built)
 
     def plain_names(self, built):

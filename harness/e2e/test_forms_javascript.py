@@ -5,11 +5,12 @@ import re
 import shutil
 
 import pytest
-from conftest import ROOT
+from conftest import ROOT, installed_tool
 from forms.checker import FORMS, USES_NEWEST, Forms
 from test_init_languages import needs
 
 pytestmark = needs("node", "npm")
+PACKAGE_JSON = '{"private": true, "type": "module"}'
 
 
 def printed_times(output):
@@ -17,7 +18,7 @@ def printed_times(output):
 
 
 def install(built, packages):
-    (built.folder / "package.json").write_text('{"private": true, "type": "module"}')
+    (built.folder / "package.json").write_text(PACKAGE_JSON)
     built.shell(f"npm install --no-audit --no-fund --prefer-offline {packages}")
 
 
@@ -65,7 +66,10 @@ class TestVitest(Forms):
 
     def build(self, built):
         shutil.copy(FORMS / "work/work.cjs", built.folder)
-        install(built, "--prefer-online vitest@4" if USES_NEWEST else "vitest@3.2.4 vite@6")
+        if USES_NEWEST:
+            return install(built, "--prefer-online vitest@4")
+        (built.folder / "package.json").write_text(PACKAGE_JSON)
+        shutil.copytree(installed_tool("vitest") / "node_modules", built.folder / "node_modules", symlinks=True)
 
     def plain_times(self, built):
         """A name that occurs again gets a number, in the order of the files' ids."""

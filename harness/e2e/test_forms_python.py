@@ -6,21 +6,23 @@ import shutil
 import sys
 
 import pytest
+from conftest import installed_tool
 from forms.checker import FORMS, USES_NEWEST, Forms
 
 # A listing has this seed, which decides the names of parameters from a set.
 PYTHON = "PYTHONHASHSEED=1 .venv/bin/python"
 
 
-def install(built, packages):
-    """Makes an environment with these packages. Without any, it has those of the Python that runs the tests."""
+def install(built, newest, pinned=""):
+    """Makes an environment with the `newest` packages, or else with a `pinned` tool, or else with those of the Python that runs the tests."""
     shutil.copy(FORMS / "work/work.py", built.folder)
-    if packages:
-        built.shell(f"{sys.executable} -m venv .venv && .venv/bin/python -m pip install --quiet {packages}")
+    if USES_NEWEST:
+        built.shell(f"{sys.executable} -m venv .venv && .venv/bin/python -m pip install --quiet {newest}")
     else:
         built.shell(f"{sys.executable} -m venv --without-pip .venv")
         site = next(built.folder.glob(".venv/lib/*/site-packages"))
-        (site / "tools.pth").write_text("".join(f"{folder}\n" for folder in sys.path if folder.endswith("-packages")))
+        folders = installed_tool(pinned).glob("venv/lib/*/site-packages") if pinned else [path for path in sys.path if path.endswith("-packages")]
+        (site / "tools.pth").write_text("".join(f"{folder}\n" for folder in folders))
 
 
 class TestPytestBenchmark(Forms):
@@ -30,7 +32,7 @@ class TestPytestBenchmark(Forms):
     def build(self, built):
         if not USES_NEWEST:
             pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
-        install(built, "pytest 'pytest-benchmark[aspect]'" if USES_NEWEST else "")
+        install(built, "pytest 'pytest-benchmark[aspect]'")
         built.environment["PYTEST_ADDOPTS"] += " --benchmark-calibration-precision=5"
 
     def plain_times(self, built, seconds=0.2):
@@ -46,7 +48,7 @@ class TestPytestCodspeed(Forms):
     skipped = {"forms.py::test_skipped"}
 
     def build(self, built):
-        install(built, "pytest pytest-codspeed" if USES_NEWEST else "pytest==9.2.0 pytest-codspeed==5.1.0")
+        install(built, "pytest pytest-codspeed", "pytest-codspeed")
 
     def plain_times(self, built, seconds=0.2):
         built.shell(f"rm -rf .codspeed && {PYTHON} -m pytest --codspeed-max-time={seconds}")
@@ -62,7 +64,7 @@ class TestAsv(Forms):
     skipped = {"forms.time_partly_skipped(2)", "forms.time_skips_itself", "forms.Unavailable.time_skipped"}
 
     def build(self, built):
-        install(built, "asv" if USES_NEWEST else "asv==0.6.6 asv-runner==0.3.2")
+        install(built, "asv", "asv")
         built.environment["HOME"] = str(built.folder.parent)  # asv keeps a description of the machine there.
 
     def asv_run(self, built, options):

@@ -1,11 +1,10 @@
 """Every form of benchmark of criterion and divan, compared with the plain tool (forms/checker.py)."""
 import json
 import re
-import subprocess
 from collections import Counter
 
 import pytest
-from conftest import ROOT
+from conftest import installed_tool
 from forms.checker import Forms
 from test_init_languages import needs
 
@@ -17,10 +16,7 @@ class WithCargo(Forms):
     upgrade = """sed -i 's/version = "=[0-9.]*"/version = "*"/' Cargo.toml"""
 
     def build(self, built):
-        built.environment["CARGO_TARGET_DIR"] = str(ROOT / "build/forms" / self.folder)  # The next run needn't compile the tool again.
-        fetched = subprocess.run(["cargo", "fetch"], cwd=built.folder, capture_output=True, text=True)
-        if fetched.returncode != 0:
-            pytest.skip(f"cargo can't fetch {self.folder}: {fetched.stderr[-200:]}")
+        installed_tool("crates")
         built.swarmperf("list", "--suite", "forms")  # This builds the program.
 
 

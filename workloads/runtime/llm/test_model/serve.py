@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Serves the tiny model on this machine until it's stopped: serve.py [PORT [CONTEXT]]
 
-This runs llama.cpp's server, so that tests can use a real one. The program is looked up on PATH and in build/llama, where
+This runs llama.cpp's server, so that tests can use a real one. The program is looked up on PATH and in build/test-tools, where
 scripts/setup installs it from conda-forge if micromamba is available."""
 import os
 import shutil
@@ -25,8 +25,8 @@ START_TIMEOUT_S = 120
 
 
 def find_server() -> str | None:
-    installed = HERE.parents[3] / "build/llama"
-    return str(installed / "bin/llama-server") if (installed / ".complete").exists() else shutil.which("llama-server")
+    installed = HERE.parents[3] / "build/test-tools/llama"
+    return str(installed / "env/bin/llama-server") if (installed / ".complete").exists() else shutil.which("llama-server")
 
 
 @contextmanager
@@ -34,7 +34,7 @@ def served(port: int = 0, context: int = CONTEXT) -> Iterator[str]:
     """Runs the server, and yields its URL in the form that LanguageModel expects. `context` is the number of tokens for each request."""
     program = find_server()
     if program is None:
-        raise FileNotFoundError("llama-server is neither on PATH nor in build/llama; scripts/setup installs it if micromamba is there")
+        raise FileNotFoundError("llama-server is neither on PATH nor in build/test-tools; scripts/setup installs it if micromamba is there")
     if port == 0:
         with socket.create_server(("127.0.0.1", 0)) as free:
             port = free.getsockname()[1]

@@ -1,0 +1,47 @@
+"""Gives the tests an environment of their own, so that no result depends on the caller's settings, or on an earlier run.
+
+Tests get a new home folder, and only the variables that are listed here. A CI service's variables and the user's git configuration are
+therefore gone, and package managers are offline, with empty caches.
+"""
+import json
+import re
+from collections.abc import Mapping
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+# These variables locate the machine's programs and libraries, or make OpenBLAS work on its processor.
+MACHINE = r"PATH|TMPDIR|TEST_TMPDIR|USER|LOGNAME|JAVA_HOME|GOROOT|RUSTUP_TOOLCHAIN|PYENV_VERSION|CPATH|CHROMIUM|SWARMPERF_PYTHON|OPENBLAS_(CORETYPE|L2_SIZE)"
+# These are options of the tests themselves.
+OPTIONS = (r"TESTS_BEGIN_UNTIL|FORMS_NEWEST|TOOL_STUDY|KEPT_VERSION_SEEDS|SWARMPERF_SHARED_RUNS|BANK_KILLS|RECORDS_KILLS|[A-Z]+SAN_OPTIONS"
+           r"|PYTEST_XDIST_\w+")
+NETWORK = r"(?i:\w+_proxy|npm_config_registry)|\w*(CERT|_CA_|CAINFO)\w*|(PIP|UV)_\w*(INDEX|TIMEOUT)\w*|GO(PROXY|SUMDB)"
+REGISTRY_SETTINGS = ".npmrc", ".condarc", ".cargo/config.toml", ".config/pip/pip.conf", ".config/go/env"
+OFFLINE = {"npm_config_offline": "true", "PIP_NO_INDEX": "1", "UV_OFFLINE": "1", "CARGO_NET_OFFLINE": "true", "GOPROXY": "off"}
+
+
+def write(file: Path, text: str) -> None:
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(text)
+
+
+def isolated_environment(caller: Mapping[str, str], home: Path, is_online: bool = False) -> dict[str, str]:
+    """Fills the new folder `home`, and returns the tests' variables. Weekly tests are online, and get the caller's way to the registries."""
+    inherited = re.compile("|".join([MACHINE, OPTIONS] + [NETWORK] * is_online))
+    environment = {name: value for name, value in caller.items() if inherited.fullmatch(name)}
+    callers_home = Path(caller.get("HOME", "/"))
+    # Toolchains stay where they are. So do the compilers' caches, which only save time.
+    folders = {"RUSTUP_HOME": callers_home / ".rustup", "PYENV_ROOT": callers_home / ".pyenv", "PYTHONUSERBASE": callers_home / ".local",
+               "CCACHE_DIR": ROOT / "build/test-caches/ccache", "GOCACHE": ROOT / "build/test-caches/go"}
+    environment |= {name: caller.get(name) or str(folder) for name, folder in folders.items()}
+    environment |= {"HOME": str(home), "LANG": "C.UTF-8", "GIT_CONFIG_NOSYSTEM": "1", "GOTOOLCHAIN": "local", "npm_config_update_notifier": "false"}
+    write(home / ".gitconfig", "[safe]\n\tdirectory = *\n")  # In a container, another user may own the checkout.
+    if is_online:
+        for name in REGISTRY_SETTINGS:
+            if (callers_home / name).is_file():
+                write(home / name, (callers_home / name).read_text())
+        return environment
+    crates = ROOT / "build/test-tools/crates/vendor"
+    if crates.is_dir():
+        write(home / ".cargo/config.toml",
+              f'[source.crates-io]\nreplace-with = "pinned"\n[source.pinned]\ndirectory = {json.dumps(str(crates), ensure_ascii=False)}\n')
+    return environment | OFFLINE
