@@ -311,6 +311,7 @@ bool has_variable_set_by_linker(const std::string& bytes) {
     const std::size_t begin = bytes.rfind('\0', at) + 1;
     const std::string name = bytes.substr(begin, at - begin);
     if (name.find('.') == std::string::npos || name.starts_with("runtime.")) continue;
+    if (name.starts_with('.')) continue;  // Clang calls its strings .L.str, and any program may contain the bytes ".L".
     if (bytes.find('\0' + name + '\0') != std::string::npos) return true;
   }
   return false;
