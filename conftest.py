@@ -3,8 +3,7 @@ import os
 from unittest import mock
 
 import pytest
-
-from scripts.isolation import isolated_environment
+from isolation import isolated_environment
 
 
 @pytest.fixture(scope="session", autouse=True)

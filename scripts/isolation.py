@@ -24,6 +24,10 @@ def write(file: Path, text: str) -> None:
     file.write_text(text)
 
 
+def quoted(path: Path) -> str:
+    return json.dumps(str(path), ensure_ascii=False)
+
+
 def isolated_environment(caller: Mapping[str, str], home: Path, is_online: bool = False) -> dict[str, str]:
     """Fills the new folder `home`, and returns the tests' variables. Weekly tests are online, and get the caller's way to the registries."""
     inherited = re.compile("|".join([MACHINE, OPTIONS] + [NETWORK] * is_online))
@@ -34,7 +38,8 @@ def isolated_environment(caller: Mapping[str, str], home: Path, is_online: bool 
                "CCACHE_DIR": ROOT / "build/test-caches/ccache", "GOCACHE": ROOT / "build/test-caches/go"}
     environment |= {name: caller.get(name) or str(folder) for name, folder in folders.items()}
     environment |= {"HOME": str(home), "LANG": "C.UTF-8", "GIT_CONFIG_NOSYSTEM": "1", "GOTOOLCHAIN": "local", "npm_config_update_notifier": "false"}
-    write(home / ".gitconfig", "[safe]\n\tdirectory = *\n")  # In a container, another user may own the checkout.
+    # In a container, another user may own the checkout.
+    write(home / ".gitconfig", f"[safe]\ndirectory = {quoted(ROOT)}\ndirectory = {quoted(ROOT / '.git')}\n")
     if is_online:
         for name in REGISTRY_SETTINGS:
             if (callers_home / name).is_file():
@@ -42,6 +47,5 @@ def isolated_environment(caller: Mapping[str, str], home: Path, is_online: bool 
         return environment
     crates = ROOT / "build/test-tools/crates/vendor"
     if crates.is_dir():
-        write(home / ".cargo/config.toml",
-              f'[source.crates-io]\nreplace-with = "pinned"\n[source.pinned]\ndirectory = {json.dumps(str(crates), ensure_ascii=False)}\n')
+        write(home / ".cargo/config.toml", f'[source.crates-io]\nreplace-with = "pinned"\n[source.pinned]\ndirectory = {quoted(crates)}\n')
     return environment | OFFLINE

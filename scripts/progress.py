@@ -14,6 +14,8 @@ def progress_in(log: str) -> str:
     """Reads the progress of Ninja, ctest, pytest or Node's test runner."""
     if steps := re.findall(r"^\[(\d+)/(\d+)\] ", log, re.MULTILINE) or re.findall(r"^ *(\d+)/(\d+) Test ", log, re.MULTILINE):
         return " of ".join(steps[-1])
+    if not log:
+        return "starting"
     marks = "".join(re.findall(r"^([.sxXFE]+) *(?:\[ *\d+%\])?$", log, re.MULTILINE))
     done = len(marks) or len(re.findall(r"^ *(?:not )?ok \d+ ", log, re.MULTILINE))
     return f"{done} done" + "".join(f" ({share} %)" for share in re.findall(r"\[ *(\d+)%\]$", log, re.MULTILINE)[-1:])

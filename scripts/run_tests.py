@@ -35,9 +35,8 @@ TRIED_AGAIN_MAX = 5  # failed tests of a runner: more of them are no chance
 MEASURES = "[ MEASURES ]"  # harness/support/measuring.test.h prints this
 SECONDS_MAX = 3000  # for one runner, or the modules, on a slow machine; what hangs must not hang the pipeline
 # They take longest, so they begin first: otherwise one core waits for the last of them.
-LONGEST = ["packaging/test_install.py", "scripts/test_lint.py", "harness/e2e/test_unchanged.py", "harness/e2e/test_counts.py", "harness/e2e/test_gate.py",
-           "harness/e2e/test_init.py", "harness/e2e/test_init_languages.py", "harness/e2e/test_growth.py", "harness/e2e/test_profile.py",
-           "harness/e2e/test_late_changes.py", "harness/e2e/test_python_environments.py", "harness/e2e/test_unread.py"]
+LONGEST = ["packaging/test_install.py", "scripts/test_lint.py",
+           *(f"harness/e2e/test_{name}.py" for name in ("cause", "each_language", "forms_rust", "gate", "go", "init", "init_languages", "unchanged"))]
 RESULTS = ROOT / "build/test-results"  # Each tier has a folder there for the runners' own files, which stay until its next run.
 # These expressions select the Python tests of each tier by their markers (pytest.ini).
 TIERS = {"default": "not weekly and not extended", "extended": "extended and not weekly", "changed": "not weekly", "weekly": "weekly"}
@@ -96,7 +95,8 @@ def read_junit(text: str) -> Outcome:
             # ctest only knows that a test skipped itself; GoogleTest's own line says why.
             why = re.search(r": Skipped\n(.+)", case.findtext("system-out") or "")
             message = why[1] if why else "" if skipped is None else skipped.get("message", "")
-            outcome.skipped.append(f"{name}: {message}".rstrip(": "))
+            message = message or ("it's disabled, and only runs on request" if case.get("status") == "disabled" else "")
+            outcome.skipped.append(f"{name.split('  # GetParam')[0]}: {message}".rstrip(": "))
         else:
             outcome.passed += 1
     return outcome
@@ -125,7 +125,7 @@ def without_passed_tests(output: str) -> str:
 
 
 def run_with_progress(name: str, command: list[str], environment: dict[str, str] | None = None) -> subprocess.CompletedProcess:
-    print(f"== {name}: {' '.join(command[:6])}{' ...' if len(command) > 6 else ''}", flush=True)
+    print(f"== {name}: {' '.join(command[:6])}{' ...' if len(command) > 6 else ''}\n", end="", flush=True)  # One write keeps threads' lines apart.
     with tempfile.NamedTemporaryFile() as log:
         progress.running[name] = Path(log.name)
         try:

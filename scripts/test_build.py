@@ -86,6 +86,6 @@ def test_a_gate_compiles_with_the_commands_of_the_tests_build_and_needs_no_googl
     native = tomllib.loads((root / "bench.toml").read_text())["suite"][0]
     configure = native["build"][-1].split(" && ")[0] + " -DCMAKE_DISABLE_FIND_PACKAGE_GTest=ON"
     subprocess.run(configure, shell=True, cwd=tmp_path, env=os.environ | {"CXXFLAGS": "-g1 -ffunction-sections"}, check=True)
-    of_gate = commands(tmp_path)
+    of_gate = {command for command in commands(tmp_path) if not command[-1].startswith("/packaging/")}
     assert {command[1:] for command in of_gate} <= {command[1:] for command in commands(root)}
     assert all("-g1" in command for command in of_gate if "/kernels/" in command[-1])

@@ -11,7 +11,7 @@ CALLERS = {"CI": "true", "GITHUB_STEP_SUMMARY": "summary", "CI_MERGE_REQUEST_DIF
 
 def test_this_test_is_isolated(tmp_path):
     assert not (CALLERS.keys() - {"https_proxy"}) & os.environ.keys()  # A run with weekly tests keeps the proxy.
-    assert subprocess.run(["git", "config", "--list"], cwd=tmp_path, capture_output=True, text=True).stdout == "safe.directory=*\n"
+    assert set(subprocess.check_output(["git", "config", "--list", "--name-only"], cwd=tmp_path, text=True).split()) == {"safe.directory"}
 
 
 def test_pytest_isolates_tests_if_it_is_started_by_hand(tmp_path):

@@ -41,7 +41,7 @@ ok 4 - says # of things
 def test_junit_is_counted():
     outcome = run_tests.read_junit(JUNIT)
     assert (outcome.passed, outcome.failed) == (1, ["bad", "broken"])
-    assert outcome.skipped == ["absent: no chromium", "off", "gtest: needs two cores"]
+    assert outcome.skipped == ["absent: no chromium", "off: it's disabled, and only runs on request", "gtest: needs two cores"]
 
 
 def test_tap_is_counted():
@@ -162,7 +162,7 @@ def test_ci_fails_if_either_tier_does(tmp_path, codes, status, calls):
 
 @pytest.mark.parametrize("log, shown", [
     ("[0/2] Re-checking\n[7/90] Building x.o\n", "7 of 90"), ("  Start 4: A.B\n  3/800 Test   #3: A.A ... Passed\n", "3 of 800"),
-    ("bringing up nodes...\n..s.F [ 10%]\n..", "7 done (10 %)"), (TAP, "4 done"), ("", "0 done")])
+    ("bringing up nodes...\n..s.F [ 10%]\n..", "7 done (10 %)"), (TAP, "4 done"), ("", "starting")])
 def test_progress_is_read_from_each_runners_log(log, shown):
     assert progress_in(log) == shown
 

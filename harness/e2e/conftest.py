@@ -9,6 +9,7 @@ import signal
 import sqlite3
 import subprocess
 import time
+import tomllib
 
 import pytest
 import scripted
@@ -44,6 +45,7 @@ artefacts = ["the suite"]
 [[suite]]
 name = "main"
 command = "'./the suite'"
+long_run = "0.1s"
 """
 
 
@@ -93,15 +95,23 @@ class Project:
         self.git("commit", "-qm", subject)
         return self.git("rev-parse", "HEAD")
 
+    def has_made_up_numbers(self):
+        """Scripted suites have them, and so do the tests' suites of the kind `metric`."""
+        try:
+            kinds = {suite.get("kind") for suite in tomllib.loads((self.folder / "bench.toml").read_text())["suite"]}
+        except (OSError, ValueError, KeyError, TypeError, AttributeError):  # Some tests have no such file, or a broken one.
+            kinds = set()
+        return kinds == {"metric"} or (self.folder / "suite.sh").exists()
+
     def lock(self, verb=""):
         """Tests that judge real times take turns with the machine's one lock; all others run side by side. `run` judges nothing."""
-        is_own = verb == "run" or self.shares_machine or (self.folder / "suite.sh").exists()
+        is_own = verb == "run" or self.shares_machine or self.has_made_up_numbers()
         return {"SWARMPERF_LOCK": str(self.folder.parent / "lock")} if is_own and self.tool != TOOL else {}
 
     def start(self, *arguments, folder=None, **more):
         verb = arguments[0] if arguments else ""
         lock = self.lock(verb)
-        if verb in JUDGING and not (self.folder / "suite.sh").exists():
+        if verb in JUDGING and not self.has_made_up_numbers():
             judged_real_times.append(verb)
         if lock and verb in DRAWING and "--seed" not in arguments:
             arguments = (arguments[0], "--seed", "1", *arguments[1:])

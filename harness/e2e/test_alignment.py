@@ -1,6 +1,9 @@
 """Tests that a verdict averages over the offsets that a function can have in its cache line. The suite computes its times from the
 address of a function, so nothing depends on the machine's speed."""
+import pytest
 from test_init_languages import needs
+
+pytestmark = pytest.mark.extended
 
 TOML = 'schema = 1\n[build]\ncommands = ["make"]\n[[suite]]\nname = "shop"\ncommand = "./bench"\n'
 MAIN = r"""#include <stdio.h>

@@ -10,6 +10,8 @@ import pytest
 from conftest import ROOT, TOOL, made_in
 from json_page import holds
 
+pytestmark = pytest.mark.extended
+
 SOURCES = ROOT / "ci/studies/fixture/allocating"
 # Takes all memory from an array, and never frees it.
 OWN_ALLOCATOR = """#include <cstddef>

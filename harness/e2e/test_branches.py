@@ -10,6 +10,8 @@ from conftest import ROOT, TOOL
 from scripted import state
 from test_anchors import add, comparisons, days
 
+pytestmark = pytest.mark.extended
+
 
 def regressions(project, *more):
     return [(r["state"], r["commit_after"]) for r in project.call("regressions", "--json", *more).json["results"]]

@@ -9,6 +9,8 @@ import pytest
 from test_init import add
 from test_init_languages import needs
 
+pytestmark = pytest.mark.extended
+
 BENCHMARK = """#include <benchmark/benchmark.h>
 extern "C" int work(), dependency();
 static void b(benchmark::State& s) { for (auto _ : s) benchmark::DoNotOptimize(work() + dependency()); }

@@ -89,6 +89,7 @@ int main() { std::thread(count).join(); }
 """
 
 
+@pytest.mark.extended
 def test_without_perf_event_open_a_thread_of_a_static_child_is_sampled(project: Any) -> None:
     refuse(project, "perf_event_open")
     files = {"count.cpp": THREADS_CPP, "bench.toml": 'schema = 1\n[build]\ncommands = ["c++ -g1 -static -pthread count.cpp -o count"]\n'
@@ -136,6 +137,7 @@ def commit_more_rounds(project: Any, before_build: str = "true") -> tuple[str, s
     return commit_branch(project, {"work.h": rounds.replace("rounds = 1", "rounds = 9")})
 
 
+@pytest.mark.extended
 def test_the_only_commit_that_edits_code_needs_no_bisection(project: Any) -> None:
     base, culprit = commit_more_rounds(project)
     project.git("reset", "--hard", base)
@@ -173,6 +175,7 @@ def test_a_bisection_ends_at_the_time_limit(project: Any, tmp_path: pathlib.Path
     assert result.code == 1 and "swarmperf bisect" in result.out and (tmp_path / "building").exists(), result.out + result.err
 
 
+@pytest.mark.extended
 def test_a_commit_without_a_slow_line_is_bisected_within_the_time_limit(project: Any) -> None:
     base, culprit = commit_more_rounds(project)
     cause = cause_of(project.call("gate", "--base", base, "--filter", "first", *QUICK, "--budget", "5m", "--json"))
@@ -191,12 +194,14 @@ def test_a_note_explains_why_no_cause_is_named(project: Any, flags: str, reason:
     assert result.code == 1 and line.startswith("N072  first: no cause is named, because the suite ") and reason in line
 
 
+@pytest.mark.extended
 def test_debug_information_does_not_make_a_moved_line_a_change(project: Any) -> None:
     project.write(work_dot_h="// A comment moves all lines.\n" + WORK_H)
     result = project.call("gate", "--base", "HEAD", "--json")
     assert [row["reason"] for row in result.json["results"]] == ["unchanged code"] * 2, result.err
 
 
+@pytest.mark.extended
 def test_debug_information_counts_if_a_benchmark_reads_the_file(project: Any) -> None:
     commands = {"runs": "sh -c ./tool", "loads": "env LD_PRELOAD=./tool.so true", "reads": "cksum tool", "both": "sh -c './tool; cksum tool'"}
     suites = "".join(f'[[suite]]\nname = "{name}"\nkind = "command"\ncommand = "{command}"\n' for name, command in commands.items())
@@ -232,6 +237,7 @@ def test_go_blames_the_loop_header_if_a_loop_gets_longer(sampled: Any) -> None:
 
 
 @needs("go")
+@pytest.mark.extended
 def test_go_test_gets_a_cause_although_it_deletes_its_program(sampled: Any) -> None:
     toml = 'schema = 1\n[[suite]]\nname = "go"\nkind = "go"\ncommand = "go test ."\n'
     assert gate_project(sampled, GO | {"bench.toml": toml}, "t.go", "1000", "9000")["function"] == "table.Total"

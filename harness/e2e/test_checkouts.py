@@ -9,6 +9,8 @@ import time
 
 import pytest
 
+pytestmark = pytest.mark.extended
+
 
 def commit(project, script, build="", data="", **files):
     """Commits a suite whose number is what `script` prints."""

@@ -10,6 +10,8 @@ import pytest
 from conftest import ROOT, Project, made_in
 from json_page import holds
 
+pytestmark = pytest.mark.extended
+
 # A suite of its own that speaks docs/suite-protocol.md; WORK is what one operation does.
 SUITE_CPP = r"""
 #include <cstdint>

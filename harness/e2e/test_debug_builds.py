@@ -7,6 +7,8 @@ import sys
 import pytest
 from test_init_languages import needs
 
+pytestmark = pytest.mark.extended
+
 C = """#include <stdio.h>
 int sum(int count) { int all = 0; for (int i = 0; i < count; ++i) all += i; return all; }
 int twice(int count) { return 2 * sum(count); }

@@ -17,7 +17,7 @@ def cpp():
 
 def go():
     return "go", 'command = "./work.test"', ["go test -c -o work.test ."], {
-        "go.mod": "module work\n\ngo 1.18\n",
+        "go.mod": "module example.org/work\n\ngo 1.18\n",
         "work.go": "package work\n\nfunc Work(x int) int {\n\tfor i := 0; i < STEPS; i++ { x = (x^x>>7)*31 + i }\n\treturn x\n}\n",
         "work_test.go": 'package work\n\nimport "testing"\n\nvar sink int\n\n'
                         "func BenchmarkMix(b *testing.B) { for i := 0; i < b.N; i++ { sink = Work(i) } }\n"}
@@ -63,6 +63,6 @@ def test_four_times_the_work_fails_the_gate(theirs, tmp_path, language):
     files["bench.toml"] = f'schema = 1\n[build]\ncommands = {build}\n[[suite]]\nname = "speed"\nkind = "{kind}"\n{start}\nlong_run = "0.1s"\n'
     for steps in 5000, 20000:
         add(theirs, {name: text.replace("STEPS", str(steps)) for name, text in files.items()})
-    gate = theirs.call("gate", "--base", "HEAD~1", "--no-cause", "--json", timeout=900)
+    gate = theirs.call("gate", "--base", "HEAD~1", "--no-cause", "--layout", "as-built", "--tolerance", "50%", "--json", timeout=900)
     assert gate.code == 1 and list(gate.verdicts().values()) == ["slower"], gate.out + gate.err
     assert 2 < gate.json["results"][0]["ratio"] < 8

@@ -112,6 +112,7 @@ def test_a_benchmark_that_is_flaky_in_both_versions_is_judged(theirs, tmp_path, 
     assert result.code == code and result.verdicts() == {"cost": "failed" if code else "same"}, result.out + result.err
 
 
+@pytest.mark.extended
 def test_a_moved_file_a_path_and_a_new_name_hide_no_slowdown(theirs):
     pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
     test = ("import pytest, shop\n\n@pytest.mark.parametrize('path', [__file__.rsplit('/', 2)[0] + '/shop.py'])\n"

@@ -2,6 +2,7 @@
 import json
 import re
 
+import pytest
 from forms.checker import Forms
 from test_init_languages import needs
 
@@ -44,6 +45,7 @@ class TestGo(Forms):
 
 
 @needs("go")
+@pytest.mark.extended
 def test_a_repetition_of_run_parallel_hands_out_many_iterations_at_once(theirs):
     """Otherwise, we'd measure how its threads contend for a counter."""
     source = """package x

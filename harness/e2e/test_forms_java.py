@@ -8,9 +8,8 @@ import time
 import pytest
 from conftest import ROOT, installed_tool
 from forms.checker import USES_NEWEST, Built, Forms, rows_of
+from install_tools import MAVEN, PINS
 from test_init_languages import needs
-
-from scripts.install_tools import MAVEN, PINS
 
 SECONDS = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1, "min": 60}
 # The suite `options` has these, and others that only say how long to measure and where to write.

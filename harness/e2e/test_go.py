@@ -8,7 +8,7 @@ import subprocess
 import pytest
 from conftest import TOOL
 
-pytestmark = pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
+pytestmark = [pytest.mark.extended, pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")]
 
 HEAD = """package shop
 

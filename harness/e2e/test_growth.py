@@ -7,6 +7,8 @@ import subprocess
 import pytest
 import scripted
 
+pytestmark = pytest.mark.extended
+
 ORDINARY_SIZE = 100  # benchmarks
 MAX_COST_FACTOR = 13  # for ten times the benchmarks, because sorting and indexes grow a little faster than linearly
 # Cachegrind counts the same instructions as Callgrind, but is faster, because it doesn't follow calls.

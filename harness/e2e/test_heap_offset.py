@@ -7,6 +7,8 @@ import shutil
 import pytest
 from conftest import TOOL
 
+pytestmark = pytest.mark.extended
+
 # Each process appends a line: the heap offset that it was given, and its object's offset within a page.
 CPP = r"""#include <benchmark/benchmark.h>
 #include <cstdint>

@@ -52,6 +52,7 @@ def test_the_options_that_enable_benchmarks_are_found(theirs):
     assert {row["benchmark"] for row in theirs.call("list", "--json").json["results"]} == {"first", "second"}
 
 
+@pytest.mark.extended
 def test_a_project_that_is_too_old_for_cmake_4_is_still_configured(theirs):
     """The project imitates CMake 4's error, because older versions of CMake still accept such projects."""
     refusal = ('if(NOT CMAKE_POLICY_VERSION_MINIMUM)\n  message(FATAL_ERROR "Compatibility with CMake < 3.5 has been removed from CMake.\\n'
@@ -66,6 +67,7 @@ def test_a_project_that_is_too_old_for_cmake_4_is_still_configured(theirs):
 
 
 @pytest.mark.skipif(not shutil.which("valgrind"), reason="not installed: valgrind")
+@pytest.mark.extended
 def test_programs_in_a_benchmark_folder_are_timed(theirs):
     """The programs use no framework, and their names don't suggest benchmarks. Their folder is a CMake project that has the same name as Google
     Benchmark's."""
@@ -78,6 +80,7 @@ def test_programs_in_a_benchmark_folder_are_timed(theirs):
     assert result.code == 0 and suites_in(config_of(theirs.folder)) == ["simple"], result.out + result.err
 
 
+@pytest.mark.extended
 def test_catch2_is_detected_by_its_header_without_tags(theirs):
     program = ("#include <cstdio>\n#include <cstring>\n#include <catch2/benchmark/catch_benchmark.hpp>\n"
                "int main(int n, char** words) {\n"
@@ -92,6 +95,7 @@ def test_catch2_is_detected_by_its_header_without_tags(theirs):
     assert [row["benchmark"] for row in theirs.call("list", "--json").json["results"]] == ["invert/cycles"]
 
 
+@pytest.mark.extended
 def test_nanobench_is_detected_by_its_header(theirs):
     table = "| ns/op | op/s | err% | total | benchmark\\n|--:|--:|--:|--:|:--\\n| 12.50 | 80,000,000.00 | 0.1% | 0.01 | `sum`"
     add(theirs, {"CMakeLists.txt": PROJECT + "add_executable(sums sums.cpp)\ntarget_include_directories(sums PRIVATE ${NANOBENCH})\n",
@@ -101,6 +105,7 @@ def test_nanobench_is_detected_by_its_header(theirs):
     assert [row["benchmark"] for row in theirs.call("list", "--json").json["results"]] == ["sum"]
 
 
+@pytest.mark.extended
 def test_a_broken_suite_does_not_affect_the_others(theirs):
     others = "".join(f"add_executable({name} {name}.cpp)\ntarget_link_libraries({name} PRIVATE benchmark::benchmark)\n"
                      for name in ("picky", "broken", "twice"))
@@ -116,11 +121,12 @@ def test_a_broken_suite_does_not_affect_the_others(theirs):
     assert "picky: left out" in result.out and "--target quick twice\"" in text
     assert "once what was left out works, add it: swarmperf init --force\n" in result.out
     for _ in "before its files are committed", "after":
-        gate = theirs.call("gate", "--filter", "is:first", "--budget", "5m", "--json")  # the gate stops as soon as it has a verdict
+        gate = theirs.call("gate", "--filter", "is:first", "--budget", "5m", "--no-cause", "--json")  # the gate stops as soon as it has a verdict
         assert gate.code == 1 and gate.verdicts() == {"first": "slower"}, gate.err
         theirs.commit("measure") if theirs.git("status", "--porcelain") else None
 
 
+@pytest.mark.extended
 def test_a_program_that_is_compiled_into_another_one_is_measured_once(theirs):
     """A program that's compiled with other flags remains a separate suite."""
     source = ("#include <benchmark/benchmark.h>\nstatic void NAME(benchmark::State& s) { int x = 0; for (auto _ : s) benchmark::DoNotOptimize(x); }\n"
@@ -144,6 +150,7 @@ def test_nothing_is_written_if_no_benchmark_builds(theirs):
     assert only_ci.code == 0 and (theirs.folder / ".github").exists(), "bench.toml may build it in another way"
 
 
+@pytest.mark.extended
 def test_the_checks_for_try_run_the_projects_own_tests(theirs):
     """The test uses assertions, which a release build would leave out."""
     tests = "enable_testing()\nadd_executable(sums sums.cpp)\nadd_test(NAME sums COMMAND sums)\n"
@@ -182,6 +189,7 @@ BENCHMARK_MAIN();
 """
 
 
+@pytest.mark.extended
 def test_a_suite_can_read_data_files_of_the_repository(theirs):
     theirs.shares_machine = True
     add(theirs, {"CMakeLists.txt": PROJECT + BENCHMARKS, "work.cpp": READS, "words/few.txt": "a b\n", "docs/notes.txt": ""})
@@ -206,6 +214,7 @@ def test_a_branch_may_remove_a_file_that_no_benchmark_uses(theirs):
     assert tomllib.loads(config_of(theirs.folder))["build"]["artefacts"] == ["speed.sh"]
 
 
+@pytest.mark.extended
 def test_a_project_in_a_sub_folder(theirs):
     """GitHub only reads the workflows in the repository's root."""
     yaml = pytest.importorskip("yaml")

@@ -12,6 +12,8 @@ import pytest
 from test_init import PROJECT, add, config_of
 from test_init_languages import needs, with_python  # noqa: F401 (a fixture)
 
+pytestmark = pytest.mark.extended
+
 BROKEN_C = "#include <not_installed.h>\nint main(void) { return 0; }\n"
 NO_BENCHMARK = {"CMakeLists.txt": "cmake_minimum_required(VERSION 3.16)\nproject(lib NONE)\n"}
 MESON = {"meson.build": "project('lib', 'c')\nbenchmark('speed', executable('speed', 'speed.c'))\n", "speed.c": BROKEN_C}

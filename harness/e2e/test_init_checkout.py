@@ -8,6 +8,8 @@ from test_init_languages import needs
 from test_init_tools import install_scripts
 from test_starting_suites import gate
 
+pytestmark = pytest.mark.extended
+
 
 def init(project, *options, folder=None):
     result = project.call("init", "--no-ci", *options, folder=folder)

@@ -11,6 +11,8 @@ import pytest
 from conftest import BENCH_CPP, RELEASED, ROOT, WORK_H
 from test_init import add, config_of, suites_in
 
+pytestmark = pytest.mark.extended
+
 GO_TEST = """package {package}
 
 import ("os"; "testing")

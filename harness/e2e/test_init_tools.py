@@ -12,6 +12,8 @@ from conftest import RELEASED, ROOT
 from test_init import add, config_of
 from test_init_languages import PYTHON_TEST, needs, with_python  # noqa: F401
 
+pytestmark = pytest.mark.extended
+
 SLUG = {"slug/__init__.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "benchmarks/test_slug.py": PYTHON_TEST}
 PYPROJECT = "[project]\nname = 'slug'\nversion = '1'\n"
 

@@ -7,7 +7,7 @@ import pytest
 from conftest import ROOT, TOOL, made_in
 
 TINYBENCH = ROOT / "node_modules/tinybench"
-pytestmark = [pytest.mark.skipif(not TINYBENCH.is_dir(), reason="tinybench is not installed: npm ci"),
+pytestmark = [pytest.mark.extended, pytest.mark.skipif(not TINYBENCH.is_dir(), reason="tinybench is not installed: npm ci"),
               pytest.mark.skipif(shutil.which("node") is None, reason="there is no node")]
 
 WORK = """export function steady(n) { let sum = 0; for (let i = 0; i < n; ++i) sum = (sum * 31 + i) %% 1000003; return sum; }

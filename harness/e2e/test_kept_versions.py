@@ -8,6 +8,8 @@ import signal
 
 import pytest
 
+pytestmark = pytest.mark.extended
+
 NAMES = ["a", "b", "left/a", "left/b", "right/a", "right/b", "out/a", "out/b.o", "corpus/a", "corpus/b"]
 TRACKED = NAMES[:6]
 # Prints everything that a benchmark can see of its version.

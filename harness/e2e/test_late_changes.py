@@ -8,6 +8,8 @@ import scripted
 from conftest import ROOT, TOOL
 from test_unchanged import NINJA, TOML, WIDE, gate
 
+pytestmark = pytest.mark.extended
+
 TINYBENCH = ROOT / "node_modules/tinybench"
 needs_node = pytest.mark.skipif(not (TINYBENCH.is_dir() and shutil.which("node")), reason="not installed: node, tinybench")
 

@@ -6,6 +6,8 @@ import pytest
 from conftest import Project
 from test_trials import GO, NO_VERDICT, commit, gate, needs_go, toml
 
+pytestmark = pytest.mark.extended
+
 # The times are made up. The first trial goes to the quickest benchmark, which reads nothing.
 READING = """package shop
 

@@ -57,7 +57,7 @@ __attribute__((noinline)) static unsigned NAME_step(unsigned x) { for (int i = 0
 static double run(double n) { unsigned x = 1; for (double i = 0; i < n; ++i) x = NAME_step(x); return x; }
 static Benchmark it(DECLARED("NAME", "NAME.cpp"), run);
 """
-pytestmark = pytest.mark.skipif(not (CLANG and LINKER and HOST.exists()), reason="needs clang++, wasm-ld and the release build")
+pytestmark = [pytest.mark.extended, pytest.mark.skipif(not (CLANG and LINKER and HOST.exists()), reason="needs clang++, wasm-ld and the release build")]
 
 
 def commit_edit(project, old, new):

@@ -11,6 +11,8 @@ from conftest import ROOT
 sys.path.insert(0, str(ROOT / "ci/studies/planted"))
 import slowdowns  # noqa: E402
 
+pytestmark = pytest.mark.extended
+
 NO_VERDICT = 3, 4
 
 

@@ -125,6 +125,7 @@ int main(int count, char** arguments) {
 """
 
 
+@pytest.mark.extended
 def test_a_stripped_library_is_told_by_what_was_called_of_it(tmp_path, quick_tool):
     project = Project(tmp_path, quick_tool)
     project.write(copy_dot_c=LIBRARY_C)
@@ -144,6 +145,7 @@ echo 'process 9:"python3 work.py";<module> (work.py) 2' >> "$file"
 """
 
 
+@pytest.mark.extended
 def test_the_functions_of_a_python_program_are_those_that_py_spy_sees(tmp_path, quick_tool):
     """A stand-in runs the program, and writes what py-spy would have seen."""
     project = Project(tmp_path, quick_tool)

@@ -12,6 +12,8 @@ from test_init import add, config_of
 from test_init_languages import needs
 from test_starting_suites import gate, metric_suite
 
+pytestmark = pytest.mark.extended
+
 WORK = """import importlib.util
 import madeup
 print("METRIC used_bytes=%d" % (madeup.COST / (10 if importlib.util.find_spec("speedups") else 1)))

@@ -95,7 +95,7 @@ def test_a_full_disk_is_named_as_the_cause(project, stranger, full_disk, variabl
         (BENCH_TOML + "[gate]\ntolerence = '5%'\n", "unknown key 'tolerence' in [gate]; did you mean 'tolerance'?"),
         (BENCH_TOML + "[gate]\ntolerance = 5\n", "must be a string with its unit"),
         (BENCH_TOML.replace("schema = 1", "schema = 2"), "schema = 1"),
-        (BENCH_TOML + "[gate\n", "bench.toml:8:"),
+        (BENCH_TOML + "[gate\n", "bench.toml:9:"),
         ("schema = 1\n", "no [[suite]]"),
         (BENCH_TOML.replace("name = \"main\"", "nmae = \"main\""), "did you mean 'name'"),
     ],

@@ -10,6 +10,8 @@ import scripted
 from conftest import ROOT, wait_for_launches
 from test_init import add
 
+pytestmark = pytest.mark.extended
+
 
 def start(project, *arguments, **environment):
     command = [sys.executable, ROOT / "ci/studies/replay.py", project.folder, "--program", project.tool, "--gate=--seed 1", *arguments]

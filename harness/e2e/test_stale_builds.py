@@ -6,6 +6,8 @@ import pytest
 import scripted
 from test_complete_versions import commit, gate, install, metric_project
 
+pytestmark = pytest.mark.extended
+
 REBUILDING = "against a clean one"
 
 

@@ -8,6 +8,8 @@ import subprocess
 import pytest
 from test_init_languages import needs
 
+pytestmark = pytest.mark.extended
+
 METRIC = """schema = 1
 [build]
 commands = [{build}]

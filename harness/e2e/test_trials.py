@@ -7,6 +7,8 @@ import sys
 
 import pytest
 
+pytestmark = pytest.mark.extended
+
 needs_go = pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
 NO_VERDICT = 3
 

@@ -9,6 +9,8 @@ import subprocess
 import pytest
 import scripted
 
+pytestmark = pytest.mark.extended
+
 NINJA = """
 rule cc
   command = ccache c++ -O1 $$CXXFLAGS -fdebug-prefix-map="$$PWD"=. -c $in -o $out

@@ -7,6 +7,8 @@ import sys
 import pytest
 from test_unchanged import BENCH, NINJA, PARSE, SHORT_TRIALS, TOML, gate
 
+pytestmark = pytest.mark.extended
+
 READING = """#include <dirent.h>
 #include <fstream>
 static void BM_read(benchmark::State& s) { for (auto _ : s) benchmark::DoNotOptimize(parse(400000) + std::ifstream("data.txt").get()); }

@@ -7,6 +7,8 @@ from test_init_languages import needs
 from test_late_changes import NATIVE, PYTEST, SCRIPT, commit, findings, needs_node
 from test_unchanged import gate
 
+pytestmark = pytest.mark.extended
+
 # In each language, load() runs in the setup, look_up() in the first call, and price() in every call. Each of them has a 11, which the test edits.
 CPP = NATIVE | {"parse.cpp": """volatile int number;
 int load() { return number + 11; }

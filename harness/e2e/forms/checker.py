@@ -14,13 +14,12 @@ To add a tool:
 The first two tests don't depend on times, and are in the extended tier. The others are marked `weekly`. With FORMS_NEWEST=1, which scripts/weekly sets,
 the project uses the tool's newest release. With -s, the weekly tests print each form's times. The plain tool's times are too long on a busy machine.
 """
-import contextlib
 import json
 import os
 import shutil
 import subprocess
 import tomllib
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Mapping
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -78,16 +77,6 @@ class Built:
 def rows_of(answer: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     """Returns the first result of each benchmark."""
     return {row["benchmark"]: row for row in reversed(answer["results"])}
-
-
-@contextlib.contextmanager
-def on_one_core() -> Iterator[None]:
-    cores = os.sched_getaffinity(0)
-    os.sched_setaffinity(0, {max(cores)})
-    try:
-        yield
-    finally:
-        os.sched_setaffinity(0, cores)
 
 
 def assert_none(problems: Collection[str]) -> None:
@@ -171,8 +160,7 @@ class Forms:
 
         if suspects := mismatches(built.equal_gate):
             # A gate uses all cores. If they're hyperthreads, that alone can halve the speed. On one core, it has the plain tool's quiet machine.
-            with on_one_core():
-                assert_none([line for name, line in mismatches(built.gate(1)).items() if name in suspects])
+            assert_none([line for name, line in mismatches(built.gate(1, "--cores", "1")).items() if name in suspects])
 
     @pytest.mark.weekly
     @pytest.mark.measures

@@ -48,6 +48,24 @@ function* inputs() {
 }
 const numbers = (array) => Array.from(array);  // whose map() keeps double precision
 
+// All variants share the operands and the plain loop's result, which take longer than the kernels.
+const products = new Map();
+function plainProduct(m, n, k) {
+  const shape = [m, n, k].join();
+  if (!products.has(shape)) {
+    const a = Float32Array.from({length: m * k}, (_, i) => ((i * 7) % 11) - 5);
+    const b = Float32Array.from({length: k * n}, (_, i) => ((i * 5) % 13) - 6);
+    const want = new Float32Array(m * n);
+    for (let i = 0; i < m; ++i) {
+      for (let q = 0; q < k; ++q) {
+        for (let j = 0; j < n; ++j) want[i * n + j] += a[i * k + q] * b[q * n + j];
+      }
+    }
+    products.set(shape, {a, b, want});
+  }
+  return products.get(shape);
+}
+
 for (const variant of Object.keys(variants)) {
   const bytes = built ? readFileSync(moduleUrl({folder, variant})) : new Uint8Array();
   const skip = !built ? "build/wasm is not built: scripts/build wasm" : WebAssembly.validate(bytes) ? false : `this Node does not run ${variant}`;
@@ -129,14 +147,7 @@ for (const variant of Object.keys(variants)) {
     // From half a MiB of C on a block is deeper: one of rows, two of rows, and more columns than it has.
     shapes.push([260, 520, 1024], [520, 260, 1025], [130, 1030, 1025]);
     for (const [m, n, k] of shapes) {
-      const a = Float32Array.from({length: m * k}, (_, i) => ((i * 7) % 11) - 5);
-      const b = Float32Array.from({length: k * n}, (_, i) => ((i * 5) % 13) - 6);
-      const want = new Float32Array(m * n);
-      for (let i = 0; i < m; ++i) {
-        for (let q = 0; q < k; ++q) {
-          for (let j = 0; j < n; ++j) want[i * n + j] += a[i * k + q] * b[q * n + j];
-        }
-      }
+      const {a, b, want} = plainProduct(m, n, k);
       assert.deepEqual(compute.matmuls(a, b, {m, n, k}), want, `${m} x ${n} x ${k}`);
     }
     compute.close();
