@@ -75,8 +75,12 @@ CommitStamps::CommitStamps(const Manifest& manifest, const std::string& root) {
         static const std::regex version_and_hashes(R"(-[^/\n-]*\.dist-info/|,[^\n]*)");
         hashes_[path] = hash_text(std::regex_replace(text_of(path), version_and_hashes, " "));
       } else if (path.ends_with("/METADATA")) {
-        hashes_[path] =
-            hash_of_other_lines(text_of(path), [&](const auto& line) { return line == "Version: " + version; });
+        // The description may have the version, too, for example in its links.
+        std::string text = text_of(path);
+        for (std::size_t found = text.find("\n\n");
+             !version.empty() && (found = text.find(version, found)) != std::string::npos;)
+          text.erase(found, version.size());
+        hashes_[path] = hash_of_other_lines(text, [&](const auto& line) { return line == "Version: " + version; });
       } else {
         hashes_[path] = at->second.hash;
       }

@@ -35,6 +35,14 @@ TEST(CommitStamps, OnlyTheVersionIsIgnored) {
   EXPECT_NE(base.hash_of("tiny/_version.py"), slow.hash_of("tiny/_version.py"));
 }
 
+TEST(CommitStamps, TheVersionIsIgnoredInTheDescriptionButNotInRequirements) {
+  const auto hash_with = [](const std::string& line, const std::string& version) {
+    return installed(version, line + version + "\n").hash_of("lib/tiny-" + version + ".dist-info/METADATA").value();
+  };
+  EXPECT_EQ(hash_with("\nSee docs/", "1.0"), hash_with("\nSee docs/", "1.1.dev1"));
+  EXPECT_NE(hash_with("Requires-Dist: other==", "1.0"), hash_with("Requires-Dist: other==", "1.1.dev1"));
+}
+
 TEST(CommitStamps, AVersionThatIsWrittenDownCounts) {
   EXPECT_FALSE(installed("1.0", "", "version = \"1.0\"").hash_of("tiny/_version.py"));
 }
