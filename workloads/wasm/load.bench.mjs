@@ -38,18 +38,18 @@ function makeWarm(context) {
 }
 
 const features = (how, arm) => ({
-  name: "wasm/load/features", ...arm, clock: "wall", freshProcess: true,
+  name: "wasm/load/features", ...arm, clock: "wall", freshProcess: true, maxBatches: 4,
   make: (context) => processes(context, "feature_start.mjs", [context.folder.href ?? context.folder, context.variant, how], {check}),
 });
 
 export default [
   {
-    name: "wasm/load/cold", clock: "wall", freshProcess: true,
+    name: "wasm/load/cold", clock: "wall", freshProcess: true, maxBatches: 4,
     make: (context) => processes(context, "cold_start.mjs", [fileURLToPath(moduleUrl(context))], {check, names: steps}),
     metrics: steps.map((name) => ({name, unit: "ns", kind: "time"})),
   },
   features("together", {}),
   features("one_by_one", {impl: "one_by_one"}),
   {name: "wasm/load/warm", make: makeWarm},
-  {name: "wasm/first_call", clock: "wall", freshProcess: true, make: makeFirstCall},
+  {name: "wasm/first_call", clock: "wall", freshProcess: true, maxBatches: 4, make: makeFirstCall},
 ];

@@ -7,7 +7,7 @@
 import {processes} from "./ordinary_node.mjs";
 
 const benchmark = ({figures, unit, kind, script, argv = [], ...declared}) => ({
-  ...declared, clock: "wall", freshProcess: true,
+  clock: "wall", freshProcess: true, maxBatches: 3, ...declared,
   make: (context) => processes(context, script, [context.folder.href ?? context.folder, context.variant, ...argv],
     {check: ({problem}) => problem, names: figures}),
   metrics: figures.map((name) => ({name, unit, kind})),
@@ -18,5 +18,5 @@ const start = {name: "wasm/memory/start", figures: ["memory_bytes", "resident_by
 export default [
   benchmark({...start, argv: ["lazy"]}),
   benchmark({...start, impl: "eager", argv: ["eager"]}),
-  benchmark({name: "wasm/memory/growth", figures: ["resident_growth", "live_growth"], unit: "B/h", kind: "count", script: "memory_soak.mjs"}),
+  benchmark({name: "wasm/memory/growth", figures: ["resident_growth", "live_growth"], unit: "B/h", kind: "count", script: "memory_soak.mjs", maxBatches: 1}),
 ];

@@ -33,6 +33,14 @@ const ends = (flag, value) => {
   return value.split(",").map(Number);
 };
 
+function sweep(flag, value) {
+  try {
+    return JSON.parse(value).map(([name, iterations, batches]) => ({name, iterations: count(flag, iterations), batches: count(flag, batches)}));
+  } catch {
+    throw new UsageError(`${flag}=${value}: want names with their iterations and batches, such as ${flag}='[["a/b", 100, 3]]'`);
+  }
+}
+
 // flag: [option, reader]
 const flags = {
   "--benchmark_list_tests": ["list", boolean],
@@ -45,6 +53,8 @@ const flags = {
   "--iterations": ["iterations", count],
   "--batches": ["batches", count],
   "--lockstep": ["lockstep", ends],
+  "--sweep": ["sweep", sweep],
+  "--meet": ["meet", ends],
   "--variant": ["variant", oneOf("relaxed", "simd", "scalar")],
   "--impl": ["impl", text],
   "--as": ["as", text],

@@ -34,10 +34,15 @@ export function moduleName({current, supported}) {
   return supported.includes("simd") ? "suite.wasm" : "suite_scalar.wasm";
 }
 
+// swarmperf names the files that declare the requested benchmarks. Loading others would make these depend on them, too.
 async function findBenchmarks(folder, lane) {
+  const sources = process.env.SWARMPERF_SOURCES ? process.env.SWARMPERF_SOURCES.split("\n") : undefined;
+  delete process.env.SWARMPERF_SOURCES;  // A benchmark may start another suite.
+  const scripts = sources?.filter((path) => path.endsWith(".bench.mjs"));
+  const needsModule = !sources || scripts.length < sources.length;
   const module = new URL(moduleName(lane), folder);
-  const all = existsSync(module) ? moduleBenchmarks(readFileSync(module), lane.current) : [];
-  all.push(...await scriptBenchmarks({folder, variant: lane.current}));
+  const all = needsModule && existsSync(module) ? moduleBenchmarks(readFileSync(module), lane.current) : [];
+  all.push(...await scriptBenchmarks({folder, variant: lane.current}, scripts));
   if (all.length === 0) throw new Error(`no benchmarks in ${folder.pathname}: neither suite.wasm nor benchmarks/*.bench.mjs`);
   all.sort((a, b) => (a.declaration.name < b.declaration.name ? -1 : 1));
   const twice = all.find((one, i) => i > 0 && one.declaration.name === all[i - 1].declaration.name);
@@ -55,13 +60,13 @@ function ofImpl(benchmarks, impl) {
   return found.map((one) => ({...one, declaration: {...one.declaration, name: one.declaration.name.replace(implPart, "")}}));
 }
 
-function declare(benchmarks, lane, {engine, about}) {
+function declare(benchmarks, lane, {engine, about, flags = []}) {
   const known = lane.supported.map((variant) => ({lane: `${engine.name}/${variant}`, arguments: [`--variant=${variant}`]}));
   return {
     protocol: 1,
     lane: lane.as || `${engine.name}/${lane.current}`,
     lanes: lane.as ? [{lane: lane.as, arguments: []}] : known,
-    flags: ["iterations", "batches", "lockstep"],
+    flags: ["iterations", "batches", "lockstep", ...flags],
     threads: "single", ...(about ? {about} : {}),
     runtime: {...engine.runtime, tier: engine.tier},
     benchmarks: benchmarks.map((one) => one.declaration),
@@ -85,6 +90,16 @@ const thisNode = () => ({
   runtime: {node: process.versions.node, v8: process.versions.v8, execArgv: process.execArgv},
 });
 
+// Returns the benchmarks in the order in which they run, each with its own options.
+function schedule(benchmarks, sweep) {
+  if (!sweep) return benchmarks.map((one) => [one, {}]);
+  return sweep.map(({name, ...work}) => {
+    const one = benchmarks.find(({declaration}) => declaration.name === name);
+    if (!one) throw new UsageError(`--sweep names ${name}, which this suite doesn't have, or the filter leaves out`);
+    return [one, work];
+  });
+}
+
 async function run(folder, argv, program) {
   const options = parseArguments(argv);
   const selected = compileFilter(options.filter);
@@ -99,8 +114,8 @@ async function run(folder, argv, program) {
   }
   if (benchmarks.length === 0) console.error(`no benchmark matches --benchmark_filter=${options.filter}`);
   const entries = [];
-  for (const [index, one] of benchmarks.entries()) {
-    const measured = await measure(one, index, options, tier);
+  for (const [index, [one, work]] of schedule(benchmarks, options.sweep).entries()) {
+    const measured = await measure(one, index, {...options, ...work}, tier);
     if (options.shown === "console") for (const entry of measured) console.log(consoleLine(entry));
     entries.push(...measured);
   }
@@ -112,7 +127,7 @@ async function run(folder, argv, program) {
 // Returns the exit code of the suite in `folder` for these arguments. A program of its own, such as a competitor's, says
 // how its benchmarks are found, what a reader of their numbers must know (version, chosen core, threads), in which engine
 // they run, and the name of its lane where it has but one.
-export async function main(folder, argv, program = {find: findBenchmarks}) {
+export async function main(folder, argv, program = {find: findBenchmarks, flags: ["sweep", "sandboxed-modules"]}) {
   try {
     return await run(folder, argv, {about: "", engine: thisNode(), lane: "", ...program});
   } catch (error) {

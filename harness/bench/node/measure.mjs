@@ -81,6 +81,8 @@ async function warmUp(work, tier, clock) {
 // Checks the first result, warms up, and returns the number `n` of operations in a batch, with the `times` of one that has run.
 async function prepare(work, benchmark, options, tier) {
   const {clock} = benchmark.declaration;
+  // A new process has nothing to warm up, and the check after the last batch covers it.
+  if (benchmark.freshProcess && options.iterations > 0 && !work.settle) return {n: options.iterations};
   const first = await timeBatch(work, 1, clock);
   await check(work);
   await work.settle?.();
@@ -103,6 +105,13 @@ async function inTurn(token, work) {
   } finally {
     token.pass();
   }
+}
+
+// In a sweep, both versions begin each benchmark together. One that has failed takes part, too, so that they stay in step.
+function meet(ends) {
+  const token = tokenOf(ends);
+  token.pass();
+  token.wait();
 }
 
 function entry(name, index, options) {
@@ -135,13 +144,15 @@ export async function measure(benchmark, index, options, tier) {
     const {n, times: filled} = await inTurn(token, async () => {
       work = await benchmark.make();
       return prepare(work, benchmark, options, tier);
-    });
+    }).finally(() => meet(options.meet));
 
     // A long batch warms itself up, so the one that filled the time needn't be repeated.
     const firstBatch = options.minTimeSeconds * 1e9 >= longNs && !isProfiling ? filled : undefined;
     const entries = [];
     const stopProfile = await startProfile();
-    for (let batch = 0; batch < options.batches; ++batch) {
+    // swarmperf chooses batches by their timed part, which may be a tenth of what a new process costs.
+    const batches = options.iterations > 0 ? Math.min(options.batches, benchmark.maxBatches ?? Infinity) : options.batches;
+    for (let batch = 0; batch < batches; ++batch) {
       let batch_start_s, batch_end_s;
       const {realNs, cpuNs} = await inTurn(token, async () => {
         batch_start_s = monotonicSeconds();

@@ -1,6 +1,6 @@
 // The benchmarks that are written in JavaScript because they measure the engine around a module and not code inside
 // it: every *.bench.mjs below the suite's benchmarks/ folder, which mirrors the source tree. A file's default export is
-// a list of {name, version, tags, clock, threads, metrics, make(context)}; what is not given gets the defaults of bench.h.
+// a list of {name, version, tags, clock, threads, metrics, maxBatches, make(context)}; what is not given gets the defaults of bench.h.
 import {existsSync, readdirSync, readFileSync} from "node:fs";
 import {fileURLToPath, pathToFileURL} from "node:url";
 import {join} from "node:path";
@@ -21,19 +21,20 @@ function lineOf(name, file) {
 
 // Returns the benchmark that an entry of such a list declares. `source` is its file and line.
 export function scriptBenchmark(spec, source, context) {
-  const {name, version = 1, tags = [], clock = "cpu", metrics = [], threads, freshProcess = false, impl = "own", make} = spec;
+  const {name, version = 1, tags = [], clock = "cpu", metrics = [], threads, freshProcess = false, maxBatches, impl = "own", make} = spec;
   const declaration = {
     name: impl === "own" ? name : `${name}/impl=${impl}`, version, tags, clock, source, ...(threads ? {threads} : {}),
     metrics: metrics.map((metric) => ({better: "less", kind: "count", exact: false, primary: false, ...metric})),
   };
-  return {declaration, freshProcess, script: true, make: () => make(context)};
+  return {declaration, freshProcess, maxBatches, script: true, make: () => make(context)};
 }
 
 // Returns the benchmarks found, each with its declaration and make(). `context` = {folder, variant} goes to every make().
-export async function scriptBenchmarks(context) {
+// If `paths` are given, no other file is imported.
+export async function scriptBenchmarks(context, paths) {
   const folder = fileURLToPath(new URL("benchmarks/", context.folder));
   const found = [];
-  for (const path of benchFiles(folder)) {
+  for (const path of paths ?? benchFiles(folder)) {
     const file = join(folder, path);
     for (const spec of (await import(pathToFileURL(file).href)).default) {
       found.push(scriptBenchmark(spec, `${path}:${lineOf(spec.name, file)}`, context));

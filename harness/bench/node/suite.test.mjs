@@ -50,7 +50,7 @@ test("lists names on stdout and the declaration in the file", () => {
   assert.equal(declared.protocol, 1);
   assert.equal(declared.lane, "node/simd");
   assert.equal(declared.threads, "single");
-  assert.deepEqual(declared.flags, ["iterations", "batches", "lockstep"]);
+  assert.deepEqual(declared.flags, ["iterations", "batches", "lockstep", "sweep", "sandboxed-modules"]);
   assert.deepEqual(declared.lanes.map((one) => one.lane), ["node/simd", "node/scalar"]);
   assert.deepEqual(declared.runtime.execArgv, []);
   assert.equal(declared.runtime.tier, "dynamic");
@@ -144,4 +144,26 @@ test("a Node that is too old is refused by name", () => {
   const child = spawnSync(process.execPath, ["--require", join(folder, "old.cjs"), join(folder, "suite.mjs")], {encoding: "utf8"});
   assert.equal(child.status, 2);
   assert.equal(child.stderr, "Node 16.20.2 is too old for this suite; use Node 18 or newer\n");
+});
+
+test("a sweep runs its benchmarks in the given order, each with its own work, and a failure costs only one", () => {
+  const {json} = suite('--sweep=[["core/good/n=10", 7, 1], ["core/crash", 1, 1], ["core/good/n=1", 3, 2]]');
+  assert.deepEqual(json().benchmarks.map((entry) => [entry.name, entry.iterations]),
+                   [["core/good/n=10", 7], ["core/crash", 0], ["core/good/n=1", 3], ["core/good/n=1", 3]]);
+  for (const wrong of ['[["core/none", 1, 1]]', '[["core/crash", 0, 1]]', "{"]) assert.equal(suite(`--sweep=${wrong}`).status, 2, wrong);
+});
+
+test("meets the other version once for each benchmark, also for one that fails", () => {
+  const argv = [join(folder, "suite.mjs"), '--sweep=[["core/crash", 1, 1], ["core/good/n=1", 3, 2]]', "--meet=0,3"];
+  assert.equal(spawnSync(process.execPath, argv, {stdio: ["ignore", "ignore", "inherit", "pipe"]}).output[3].length, 2);
+});
+
+test("loads only the files that declare the requested benchmarks", () => {
+  const broken = ["suite.wasm", "benchmarks/other.bench.mjs"].map((path) => join(folder, path));
+  const statusWith = (SWARMPERF_SOURCES) => spawnSync(
+    process.execPath, [join(folder, "suite.mjs"), "--benchmark_filter=n=10", ...fixed], {env: {...process.env, SWARMPERF_SOURCES}}).status;
+  for (const file of broken) writeFileSync(file, "not valid");
+  const statuses = ["deep/some.bench.mjs", "deep/some.bench.mjs\nkernels/dot.bench.cpp", ""].map(statusWith);
+  for (const file of broken) rmSync(file);
+  assert.deepEqual(statuses.map((status) => status === 0), [true, false, false]);
 });
