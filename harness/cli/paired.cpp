@@ -197,6 +197,10 @@ std::vector<Exit> compare_sides(const PairedOptions& options) {
     fmt::print("{}", screens::changed_files_text(compared.changed_files));
     for (const std::string& line : compared.steps) fmt::print("{}\n", visible(line));
     if (!compared.steps.empty()) fmt::print("\n");
+    if (!compared.step_costs.empty()) fmt::print("{:18}{:>8}{:>11}\n", "step", "seconds", "processes");
+    for (const StepCost& step : compared.step_costs)
+      fmt::print("{:18}{:8.1f}{:11}\n", step.name, step.seconds, step.processes);
+    if (!compared.step_costs.empty()) fmt::print("\n");
   }
   std::string output = options.common.json ? screens::as_json(compared) : screens::as_text(compared, options.explain);
   if (options.common.json && !interruption.empty()) {

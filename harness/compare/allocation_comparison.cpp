@@ -285,8 +285,8 @@ AllocationPlan allocation_plan(const AllocationInput& input, const Policy& polic
 
 }  // namespace
 
-std::vector<Finding> compare_allocations(const AllocationInput& input, const ComparisonContext& context,
-                                         std::vector<gate::Evidence>& evidence) {
+AllocationResults compare_allocations(const AllocationInput& input, const ComparisonContext& context,
+                                      std::vector<gate::Evidence>& evidence) {
   const Policy& policy = context.policy;
   Launcher& launcher = context.tools.launcher;
   PairedResults untimed;
@@ -307,6 +307,7 @@ std::vector<Finding> compare_allocations(const AllocationInput& input, const Com
   take_allocation_pairs(states, plan, launcher, context.random);
 
   std::vector<Finding> findings;
+  std::vector<Task> growing;
   AllocationVerdicts verdicts(context, evidence);
   std::size_t left_out = 0;
   for (const AllocationState& state : states) {
@@ -317,6 +318,8 @@ std::vector<Finding> compare_allocations(const AllocationInput& input, const Com
           allocation_finding(state.bytes().contrast.series, change_of_allocations(state, finds_function, context)));
     }
     if (!state.failure && (has_changed || plan.needs_verdicts)) store_allocation_pairs(state, context);
+    if (!state.failure && (grew_in_every_pair(state.calls()) || grew_in_every_pair(state.bytes())))
+      growing.push_back(state.task);
     if (plan.needs_verdicts) verdicts.add(state, plan.end);
     const bool is_undecided = state.pairs.empty() || state.calls().shift == gate::AllocationShift::open ||
                               state.bytes().shift == gate::AllocationShift::open;
@@ -324,7 +327,7 @@ std::vector<Finding> compare_allocations(const AllocationInput& input, const Com
   }
   if (left_out > 0 && !plan.needs_verdicts && input.left_s > 0) findings.push_back(allocations_left_out("", left_out));
   std::ranges::move(verdicts.findings(), std::back_inserter(findings));
-  return findings;
+  return {std::move(findings), std::move(growing)};
 }
 
 }  // namespace harness

@@ -16,9 +16,14 @@ struct AllocationInput {
   double left_s = 0;                      // seconds until the time limit
 };
 
-// Adds the verdicts' evidence, and returns the findings. If `evidence` has Valgrind's counts of allocations, they're
+struct AllocationResults {
+  std::vector<Finding> findings;
+  std::vector<Task> growing;  // These benchmarks allocated more in every pair.
+};
+
+// Adds the verdicts' evidence. If `evidence` has Valgrind's counts of allocations, they're
 // kept unless the new counts replace them.
-std::vector<Finding> compare_allocations(const AllocationInput& input, const ComparisonContext& context,
-                                         std::vector<gate::Evidence>& evidence);
+AllocationResults compare_allocations(const AllocationInput& input, const ComparisonContext& context,
+                                      std::vector<gate::Evidence>& evidence);
 
 }  // namespace harness

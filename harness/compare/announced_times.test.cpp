@@ -36,12 +36,12 @@ class AnnouncedTimes : public Sessions {
   }
 };
 
-// Three benchmarks have a bad pair in the first look, so only they continue, and process start-up takes most of the
+// Three benchmarks have a bad first pair, so only they continue, and process start-up takes most of the
 // remaining time.
 TEST_F(AnnouncedTimes, IncludeStartupCostWhenFewBenchmarksRemain) {
   for (std::size_t i = 0; i < 10; ++i) {
     launcher_.benchmarks["b" + std::to_string(i)] = [i](std::size_t pair) {
-      return scattered(1e-3, i % 4 == 0 && pair == 2 ? 1.06 : 1)(pair);
+      return scattered(1e-3, i % 4 == 0 && pair == 0 ? 1.06 : 1)(pair);
     };
   }
   launcher_.start_s = 20;

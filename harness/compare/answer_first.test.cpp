@@ -69,22 +69,6 @@ TEST_F(AnswerFirst, StopsThereIfAskedToFailFast) {
   EXPECT_THAT(verdict(result, "b3").note, testing::HasSubstr("stopped at the first slowdown"));
 }
 
-TEST_F(AnswerFirst, DoesNotWaitForTheSlowCalibrationOfOtherBenchmarks) {
-  launcher_.calibration_s = 10;
-  launcher_.benchmarks["b0"] = scattered(1e-3, 2);
-  const ComparisonResult stopped = run_gate({.kind = SessionKind::gate, .fail_fast = true});
-  EXPECT_EQ(stopped.exits.front(), Exit::regression);
-  EXPECT_EQ(stopped.verdicts.size(), 20u);
-  EXPECT_LT(seconds_since(launcher_, {}), 5 * launcher_.calibration_s);
-
-  const ComparisonResult whole = run_gate();
-  EXPECT_EQ(failure_lines_.size(), 2u) << "one for each gate";
-  EXPECT_EQ(sessions_of(SessionKind::confirm), 2u);
-  ASSERT_EQ(whole.verdicts.size(), 20u);
-  for (const char* name : {"b0", "b3", "b7"}) EXPECT_EQ(verdict(whole, name).verdict, "slower") << name;
-  EXPECT_EQ(verdict(whole, "b1").pairs, 8);
-}
-
 TEST_F(AnswerFirst, ReportsWhatItKnowsAfterASignal) {
   launcher_.interrupt_at = 60;
   try {

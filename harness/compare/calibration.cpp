@@ -15,6 +15,7 @@
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/real_time_fallback.h"
+#include "harness/process/step_log.h"
 #include "harness/text/text.h"
 #include "harness/versions/benchmark_selection.h"
 
@@ -56,8 +57,9 @@ bool may_have_collided(const GroupCalibration& calibration) {
          (first.turns_for == NoSharingReason::not_loaded || std::ranges::any_of(calibration.launches, has_failed));
 }
 
-PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limit_s, Tools& tools, Random& random,
-                              std::vector<Task>* postponed = nullptr) {
+PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limit_s, Tools& tools,
+                              Random& random) {
+  StepLog::begin("calibration");
   const Effort effort = are_controls ? control_effort : Effort();
   const std::size_t cores = tools.launcher.places().size();
   const Deadline start = tools.launcher.now();
@@ -97,9 +99,7 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
   const auto has_time_left = [&] { return seconds_since(tools.launcher, start) <= limit_s; };
   const auto show_progress = [&](std::size_t group) {
     const double elapsed_s = seconds_since(tools.launcher, start);
-    // If benchmarks may be postponed, these may not be all of them.
-    const double left_s = postponed ? std::numeric_limits<double>::infinity()
-                                    : std::min(forecast.left_s(), limit_s / trying_share - elapsed_s);
+    const double left_s = std::min(forecast.left_s(), limit_s / trying_share - elapsed_s);
     // Self-checks calibrate almost instantly, so they don't predict how long the benchmarks take.
     if (!are_controls)
       tools.listener.show(elapsed_s / (elapsed_s + left_s + 1e-9), left_s,
@@ -145,8 +145,6 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
     for (std::size_t i = 0; i < groups[group].size(); ++i) {
       if (calibrations[group]) {
         add_result(calibrations[group]->tasks[i], calibrations[group]->launches[i], groups[group].size());
-      } else if (postponed != nullptr) {
-        postponed->push_back(tasks[groups[group][i]]);
       } else {
         results.uncalibrated.push_back(unmeasured(tasks[groups[group][i]], not_in_time()));
       }
@@ -157,9 +155,8 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
 
 }  // namespace
 
-PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random,
-                                   std::vector<Task>* postponed) {
-  return calibrate_tasks(std::move(tasks), false, limit_s, tools, random, postponed);
+PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random) {
+  return calibrate_tasks(std::move(tasks), false, limit_s, tools, random);
 }
 
 PairedResults calibrate_self_checks(std::vector<Task> tasks, Tools& tools, Random& random) {

@@ -26,9 +26,8 @@ struct PairedResults {
   std::vector<Cause> causes = {};          // those that were found before the end
 };
 
-// Benchmarks that can't start within `limit_s` stay uncalibrated, or are added to `postponed` if that's given.
-PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random,
-                                   std::vector<Task>* postponed = nullptr);
+// Benchmarks that can't start within `limit_s` stay uncalibrated.
+PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random);
 // Calibrates the self-checks, without a time limit. If a self-check fails here, its pairs will report the failure.
 PairedResults calibrate_self_checks(std::vector<Task> tasks, Tools& tools, Random& random);
 

@@ -9,6 +9,7 @@
 #include "harness/compare/shards.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/git/benchmark_declaration.h"
+#include "harness/process/step_log.h"
 #include "harness/versions/broken_base.h"
 #include "harness/versions/version_isolation.h"
 
@@ -124,6 +125,7 @@ ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools,
   OpenSessions sessions;  // After an error they all stay partial, so that the gate can be resumed.
   try {
     const std::vector<MeasuredComparison> measured = measure_plan(plan, tools, options, sessions);
+    StepLog::begin("conclusion");
     ComparisonResult result = sum_up(measured);
     if (measured.back().is_unfinished) throw InterruptedComparison(*measured.back().signal, std::move(result));
     // After a signal, git can't be started.
@@ -151,12 +153,16 @@ ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools,
 
 ComparisonResult build_and_compare(Request request, Tools& tools, ComparisonOptions options) {
   constexpr int max_restarts = 3;  // Each restart removes its cause, so more would only hide a bug.
+  StepLog log;
   for (int restarts = 0;; ++restarts) {
     try {
+      StepLog::begin("builds");
       const Deadline start = tools.launcher.now();
       const std::vector<PlannedComparison> plan = build_and_plan(request, tools, options);
       options.prepared_s = seconds_since(tools.launcher, start);
-      return run_plan(plan, tools, options);
+      ComparisonResult result = run_plan(plan, tools, options);
+      result.step_costs = log.steps();
+      return result;
     } catch (const NeedsIsolation& why) {
       if (restarts == max_restarts) throw;
       tools.listener.remark(fmt::format("note: {}; the comparison begins again", why.what()));

@@ -60,7 +60,7 @@ TEST_F(EditedCode, ClaimsNoCoresIfNoBenchmarkRunsIt) {
   launcher_.run_changes = {"BM_b"};
   EXPECT_EQ(compare().exits, std::vector{Exit::ok});
   EXPECT_GT(launcher_.claimed, 0u);
-  EXPECT_EQ(launcher_.pairs, 7u + 2 * 8) << "the short pairs of one benchmark, and two self-checks";
+  EXPECT_EQ(launcher_.pairs, 3u + 2 * 8) << "the short pairs of one benchmark, and two self-checks";
 }
 
 TEST_F(EditedCode, LosesNoTimeByWaitingForOtherMeasurements) {
@@ -74,15 +74,15 @@ TEST_F(EditedCode, IsMeasuredWithANoteIfTheTrialsTakeTooLong) {
   launcher_.probes_s = 130;
   const ComparisonResult result = compare(200);
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
-  EXPECT_EQ(launcher_.pairs, 3u * 7 + 2 * 8);
+  EXPECT_EQ(launcher_.pairs, 3u * 3 + 2 * 8);
   EXPECT_EQ(result.findings.at(0).text,
             "3 benchmarks are measured although the code may be unchanged: time ran out before a trial could show it");
 }
 
 TEST_F(EditedCode, HasLessTimeForPairsAfterLongTrials) {
   launcher_.probes_s = 130;
-  EXPECT_EQ(compare(70).exits, std::vector{Exit::no_verdict});
-  EXPECT_LT(launcher_.pairs, 3u * 7 + 2 * 8);
+  EXPECT_EQ(compare(46).exits, std::vector{Exit::no_verdict});
+  EXPECT_LT(launcher_.pairs, 3u * 3 + 2 * 8);
 }
 
 // If one processor lacks instructions that the other one has, a benchmark runs different functions on each.

@@ -5,6 +5,7 @@
 
 #include "harness/model/changed_file.h"
 #include "harness/model/model.h"
+#include "harness/model/step_cost.h"
 #include "harness/support/error.h"
 
 namespace harness {
@@ -22,6 +23,7 @@ struct ComparisonResult {
   std::vector<std::string> steps = {};               // a line for each measured benchmark; not stored
   std::vector<Exit> reported = {};  // the exit codes that `fail_on` has turned into a report, worst first
   bool needs_fail_on = false;       // it only fails because bench.toml doesn't have the `fail_on` that `init` writes
+  std::vector<StepCost> step_costs = {};  // not stored
 };
 
 }  // namespace harness

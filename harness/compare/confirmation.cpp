@@ -84,10 +84,7 @@ void prepare_new_pairs(BenchmarkState& suspect) {
 std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> suspects, const SessionRule& rule,
                                            double left_s) {
   std::vector<gate::Judged> judged;
-  for (BenchmarkState* suspect : suspects) {
-    judged.push_back(suspect->judged);
-    prepare_new_pairs(*suspect);
-  }
+  for (const BenchmarkState* suspect : suspects) judged.push_back(suspect->judged);
   std::vector<double> pair_s(suspects.size());
   for (const auto& group :
        groups_of(suspects, [](const BenchmarkState* each) -> const Task& { return each->fresh.task; })) {

@@ -16,7 +16,7 @@ std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states);
 
 void prepare_new_pairs(BenchmarkState& suspect);
 
-// Prepares each suspect's new pairs. Returns how many pairs each suspect may get within `left_s`; fewer suffice if all
+// Returns how many new pairs each prepared suspect may get within `left_s`; fewer suffice if all
 // the pairs agree.
 std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> suspects, const SessionRule& rule,
                                            double left_s);

@@ -5,15 +5,18 @@
 #include <vector>
 
 #include "harness/compare/long_runs.h"
+#include "harness/compare/observations.h"
 #include "harness/pairing/time_left.h"
 
 namespace harness {
 namespace {
 
 // The long pair is counted separately.
-double likely_pairs(const BenchmarkState& state) {
+double likely_pairs(const BenchmarkState& state, const SessionRule& rule) {
   const Task& task = state.measured.task;
-  return std::max(state.usual_pairs, double(first_look_of(task))) - (state.needs_long_run && task.is_plain ? 1 : 0);
+  const std::size_t fewest = ends_if_pairs_agree(state, rule) ? gate::thresholds.agreeing_pairs : SIZE_MAX;
+  return std::max(state.usual_pairs, double(std::min(fewest, first_look_of(task)))) -
+         (state.needs_long_run && task.is_plain ? 1 : 0);
 }
 
 }  // namespace
@@ -24,7 +27,7 @@ bool can_estimate_duration(std::span<const BenchmarkState> states) {
   });
 }
 
-double estimated_duration_s(std::span<const BenchmarkState> states, double background_share) {
+double estimated_duration_s(std::span<const BenchmarkState> states, double background_share, const SessionRule& rule) {
   std::deque<PairedTask> long_pairs;  // `all` points into these
   std::vector<RemainingWork> all;
   const auto add = [&](const PairedTask& task, double total_pairs) {
@@ -35,7 +38,7 @@ double estimated_duration_s(std::span<const BenchmarkState> states, double backg
   };
   for (const BenchmarkState& state : states) {
     if (!state.measured.failure.empty()) continue;
-    add(state.measured, likely_pairs(state));
+    add(state.measured, likely_pairs(state, rule));
     if (state.needs_long_run && state.long_pairs.pairs.empty())
       add(long_pairs.emplace_back(planned_long_pairs(state)), 1);
   }

@@ -13,6 +13,7 @@ bool can_estimate_duration(std::span<const BenchmarkState> states);
 
 // Returns the seconds that are left if no benchmark is noisier than it used to be. `background_share` is the fraction
 // of the cores' time that other programs use.
-double estimated_duration_s(std::span<const BenchmarkState> states, double background_share);
+double estimated_duration_s(std::span<const BenchmarkState> states, double background_share,
+                            const SessionRule& rule = {.is_thorough = true});
 
 }  // namespace harness

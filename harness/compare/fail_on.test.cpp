@@ -89,6 +89,7 @@ TEST_F(FailOnGates, CheapPairsGoOnUntilTheyDecide) {
 }
 
 TEST_F(FailOnGates, ExpensivePairsStopAtTwiceTheTolerance) {
+  launcher_.takes_s = 10;
   launcher_.benchmarks["a"] = scattered(1e-3, 1, 0.08);
   const Verdict bounded = gate().verdicts.at(0);
   EXPECT_EQ(bounded.verdict, VerdictKind::unsure);

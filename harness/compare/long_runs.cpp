@@ -4,16 +4,20 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <vector>
 
+#include "harness/gate/policy.h"
 #include "harness/model/warm_up.h"
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/batch_length.h"
+#include "harness/pairing/benchmark_function.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/stats/summary.h"
+#include "harness/support/script_files.h"
 
 namespace harness {
 namespace {
@@ -74,26 +78,56 @@ bool prefers_short_runs(const Task& task) {
          least_repetition_s(task.base_arm->suite.kind) > gate::thresholds.short_run_s;
 }
 
+// Other suites only share processes if they start slowly, because their versions drift apart. In our own suites,
+// benchmarks in JavaScript would share the state of the engine's compiler.
+bool joins_sweeps(const Task& task) {
+  const std::string& source = task.base.source;
+  const bool is_in_step = stays_in_step(task.base_arm->suite.kind) ||
+                          (task.base_arm->listing.sweeps && !is_javascript_file(source.substr(0, source.rfind(':'))));
+  return is_in_step && task.pairing == Pairing::twin && task.operation_s < gate::thresholds.short_run_s;
+}
+
 void plan_short_runs(BenchmarkState& state) {
   PairedTask& measured = state.measured;
   const Task usual = measured.task;
   if (!prefers_short_runs(usual)) return;
   state.usual_task = usual;
   measured.task = as_short_run(usual, short_run_seconds(state));
+  if (joins_sweeps(usual)) measured.task.grouping = Grouping::always;
   measured.task.measured_s = usual.measured_s;  // The planned cost is still that of the usual task.
   set_run_length(measured, usual, short_run_seconds(state));
 }
 
-// An earlier benchmark in the same process can hide a slowdown, for example by filling a cache. So each long pair gets
-// processes of its own, unless starting them all would take too much of the remaining time.
-bool can_isolate_long_runs(std::span<const BenchmarkState> states, double left_s) {
-  constexpr double max_extra_s = 10, max_fraction_of_time = 0.25;
-  double extra_s = 0;
-  for (const BenchmarkState& state : states) {
-    const PairedTask& task = state.measured;
-    if (!is_indivisible(task.task)) extra_s += pair_cost_s(task, 1) - task.pair_s;
+// Returns one benchmark of each function. The one with the median time is least likely to be a trivial case.
+std::vector<BenchmarkState*> one_of_each_function(std::span<BenchmarkState> states) {
+  std::map<BenchmarkFunction, std::vector<BenchmarkState*>> functions;
+  for (BenchmarkState& state : states) {
+    if (state.needs_long_run) functions[benchmark_function(state.measured.task)].push_back(&state);
   }
-  return extra_s <= std::min(max_extra_s, max_fraction_of_time * left_s);
+  std::vector<BenchmarkState*> chosen;
+  for (auto& [function, members] : functions) {
+    std::ranges::stable_sort(members, {}, [](const BenchmarkState* each) { return each->measured.task.operation_s; });
+    chosen.push_back(members[members.size() / 2]);
+  }
+  return chosen;
+}
+
+// An earlier benchmark in the same process can hide a slowdown, for example by filling a cache. So each long pair gets
+// processes of its own if that's cheap, and otherwise one of each function, unless a time limit is too short for it.
+void isolate_long_runs(std::span<BenchmarkState> states, double left_s) {
+  constexpr double cheap_s = 10, max_fraction_of_time = 0.25;
+  const auto isolate_within = [](const std::vector<BenchmarkState*>& chosen, double limit_s) {
+    double extra_s = 0;
+    for (const BenchmarkState* state : chosen) {
+      const PairedTask& task = state->measured;
+      if (!is_indivisible(task.task)) extra_s += pair_cost_s(task, 1) - task.pair_s;
+    }
+    for (BenchmarkState* state : chosen) state->isolates_long_run |= extra_s <= limit_s;
+  };
+  std::vector<BenchmarkState*> all;
+  for (BenchmarkState& state : states) all.push_back(&state);
+  isolate_within(all, std::min(cheap_s, max_fraction_of_time * left_s));
+  isolate_within(one_of_each_function(states), max_fraction_of_time * left_s);
 }
 
 std::array<double, 2> cpu_shares_of(const LongPair& pair) { return {cpu_share(pair[0]), cpu_share(pair[1])}; }
@@ -107,15 +141,37 @@ std::string percent_text(double difference) { return fmt::format("{:+.1f} %", 10
 }  // namespace
 
 void plan_runs(std::span<BenchmarkState> states, double left_s) {
-  const bool isolates = can_isolate_long_runs(states, left_s);
   for (BenchmarkState& state : states) {
     const Task& task = state.measured.task;
-    if (!has_plain_run(task)) continue;
-    plan_short_runs(state);
-    state.isolates_long_run = isolates;
-    state.needs_long_run = !state.is_control && task.base_arm->suite.long_run_s > 0;
-    if (state.needs_long_run) state.long_pairs = planned_long_pairs(state);
+    state.needs_long_run = has_plain_run(task) && !state.is_control && task.base_arm->suite.long_run_s > 0;
   }
+  isolate_long_runs(states, left_s);
+  for (BenchmarkState& state : states) {
+    if (has_plain_run(state.measured.task)) plan_short_runs(state);
+    if (state.needs_long_run) require_long_pair(state);
+  }
+}
+
+void ration_long_pairs(std::span<BenchmarkState> states, const Policy& policy) {
+  const auto wanted = std::size_t(std::ranges::count_if(states, &BenchmarkState::needs_long_run));
+  if (wanted <= gate::thresholds.max_benchmarks_with_long_pairs) return;
+  const std::vector<BenchmarkState*> chosen = one_of_each_function(states);
+  for (BenchmarkState& state : states) {
+    const Task& task = state.measured.task;
+    if (!state.needs_long_run || std::ranges::count(chosen, &state) > 0 || is_server(task) ||
+        task.base_arm->suite.has_explicit_long_run ||
+        gate::fails_on(policy, series_of(task.base, task.base_arm->listing.lane), Shown::unsure))
+      continue;
+    state.needs_long_run = false;
+    state.skips_long_run = true;
+    state.long_pairs = {};
+  }
+}
+
+void require_long_pair(BenchmarkState& state) {
+  state.needs_long_run = true;
+  state.skips_long_run = false;
+  state.long_pairs = planned_long_pairs(state);
 }
 
 PairedTask planned_long_pairs(const BenchmarkState& state) {

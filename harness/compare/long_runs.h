@@ -15,6 +15,12 @@ namespace harness {
 // Plans the short and long pairs of benchmarks that have just been calibrated, and have `left_s` seconds to go.
 void plan_runs(std::span<BenchmarkState> states, double left_s);
 
+// In a large session, leaves only one benchmark of each function its long pair. All keep it if their suite sets
+// `long_run`, or if `unsure` blocks.
+void ration_long_pairs(std::span<BenchmarkState> states, const Policy& policy);
+// Gives a benchmark its long pair back.
+void require_long_pair(BenchmarkState& state);
+
 // Returns the task of the long pairs, with their length and cost according to the latest short pair.
 PairedTask planned_long_pairs(const BenchmarkState& state);
 

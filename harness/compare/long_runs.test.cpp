@@ -33,7 +33,7 @@ TEST_F(LongRuns, OneSufficesIfItAgrees) {
   const ComparisonResult result = gate();
   EXPECT_EQ(verdict(result, "same").verdict, "same");
   EXPECT_EQ(verdict(result, "slow").verdict, "slower");
-  EXPECT_EQ(verdict(result, "same").pairs, 8) << "seven short pairs, and the long one";
+  EXPECT_EQ(verdict(result, "same").pairs, 4) << "three short pairs, and the long one";
   EXPECT_THAT(launcher_.plain_pairs, testing::ElementsAre(testing::Pair("same", 1), testing::Pair("slow", 1)));
 }
 
@@ -79,13 +79,13 @@ TEST_F(LongRuns, GetTheirOwnProcessesUnlessThatTakesTooLong) {
   launcher_.start_s = 2;
   const auto starts_with = [&](int benchmarks, std::optional<double> limit_s) {
     launcher_.benchmarks.clear();
-    for (int i = 0; i < benchmarks; ++i) launcher_.benchmarks[std::to_string(i)] = scattered(1e-3, 1);
+    for (int i = 0; i < benchmarks; ++i) launcher_.benchmarks["suite/" + std::to_string(i)] = scattered(1e-3, 1);
     launcher_.plain_starts = 0;
     EXPECT_EQ(gate(limit_s).exits, std::vector{Exit::ok});
     return launcher_.plain_starts;
   };
   EXPECT_EQ(starts_with(3, {}), 3u);
-  EXPECT_EQ(starts_with(10, {}), 1u) << "separate processes would take more than ten seconds";
+  EXPECT_EQ(starts_with(10, {}), 2u) << "only one benchmark of the function runs alone";
 }
 
 TEST_F(LongRuns, AreRequiredForTheVerdictSame) {

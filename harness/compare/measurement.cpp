@@ -30,6 +30,7 @@
 #include "harness/process/interrupt.h"
 #include "harness/process/interrupt_scopes.h"
 #include "harness/process/started_program.h"
+#include "harness/process/step_log.h"
 #include "harness/profile/cause_search.h"
 #include "harness/runs/session_details.h"
 #include "harness/versions/debug_builds.h"
@@ -48,6 +49,9 @@ constexpr Notice<std::size_t, std::string> several_may_be_renamed{
     "{} benchmarks may have new names: {}; if they're the same ones, add this to bench.toml, so that they're compared: "
     "a [[rename]] with from and to for each",
     {"benchmarks", "renames"}};
+
+constexpr Notice<std::size_t, std::size_t> some_had_no_long_pair{
+    "N056", "{} of {} measured results had no long pair, which looks for rare costs", {"results", "measured"}};
 
 // Returns one finding for each likely rename, or a single one if there are many.
 std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatched) {
@@ -179,17 +183,34 @@ class Measurement {
       : context_(context), options_(options), listed_(std::move(listed)) {}
 
   MeasuredComparison run(const PlannedComparison& planned, Deadline start) {
+    StepLog::begin("comparing code");
     skip_unreachable();
     leave_to_other_shards();
-    TimeComparison times(context_, tasks_.size());
-    times.keep_results_at_signal([&] { run_trials(times); });
-    if (!times.has_stopped()) note_uncovered_functions();
-    count_and_time(times);
-    collect_evidence();
-    unless_interrupted([&] {
+    const Deadline trials_start = launcher_.now();
+    StepLog::begin("survey");
+    impact_.survey(tasks_, tools_, max_cores_);
+    StepLog::begin("trials");
+    run_trials(trials_start);
+    note_uncovered_functions();
+    prepare_measuring();
+    if (counts_) count_instructions();
+    timing_start_ = launcher_.now();
+    if (options_.rule != nullptr) {
+      paired_ = compare_by_rule(tasks_, context_, *options_.rule, *limit_);
+    } else if (is_timed_ && !tasks_.empty()) {  // Without tasks, there's no need for a self-check.
+      TimeComparison times(context_, *limit_, paired_);
+      times.calibrate(tasks_);
+      times.sweep();
       count_allocations();
-      check_afterwards();
-    });
+      times.add_long_pairs(allocations_.growing);  // Short pairs hide much of the cost of garbage.
+      times.finish();
+    } else {
+      if (compares_memory_) paired_ = measure_peak_memory(tasks_, context_, *limit_);
+      count_allocations();
+    }
+    StepLog::begin("checks");
+    collect_evidence();
+    unless_interrupted([&] { check_afterwards(); });
     MeasuredComparison measured = judge_benchmarks(planned);
     if (!measured.signal) search_causes(measured, options_.prepared_s + seconds_since(launcher_, start));
     return measured;
@@ -222,27 +243,12 @@ class Measurement {
           unmeasured(task, {VerdictKind::missing, "the part that has it did not report", Unmeasured::no_time}));
   }
 
-  // Drops the benchmarks whose trial runs no changed code. Meanwhile, it measures those that are known to run some.
-  void run_trials(TimeComparison& times) {
-    const auto measure_suspects = [&](std::vector<Task> suspects) {
-      if (options_.rule != nullptr || !is_timed_ || counts_ || !times.wants_suspects()) return true;
-      reset_versions();
-      const auto claim = claim_cores(suspects);
-      check_layouts(suspects);
-      if (!times.measure_suspects(std::move(suspects))) return false;
-      reset_versions();
-      return true;
-    };
-    const Deadline start = launcher_.now();
-    const std::vector<Finding> reasons = impact_.leave_out_unentered(
-        tasks_, tools_, context_.random, TimeLimit::for_impact_trials_s(budget_s_), max_cores_, measure_suspects);
-    if (times.has_stopped()) return;
-    notes_.add(reasons);
+  // Drops the benchmarks whose trial runs no changed code.
+  void run_trials(Deadline start) {
+    notes_.add(impact_.leave_out_unentered(tasks_, tools_, context_.random, TimeLimit::for_impact_trials_s(budget_s_),
+                                           max_cores_));
     budget_s_ = TimeLimit::after_entering_s(budget_s_, seconds_since(launcher_, start));
     reset_versions();
-    // If no benchmark runs changed code, there's no need to wait for other measurements.
-    if (counts_ || !tasks_.empty()) claim_ = claim_cores(tasks_);
-    check_layouts(tasks_);  // like building, not counted against the limit
   }
 
   // A benchmark that is new, or that a filter leaves out, may well run the functions that seem uncovered.
@@ -253,29 +259,28 @@ class Measurement {
     notes_.add(result_.coverage_notes);
   }
 
-  void count_and_time(TimeComparison& times) {
-    const TimeLimit& limit = limit_.emplace(budget_s_, launcher_);
+  // Like building, waiting and linking don't count against the time limit.
+  void prepare_measuring() {
+    StepLog::begin("waiting for cores");
+    if (counts_ || !tasks_.empty()) claim_ = claim_cores(tasks_);
+    StepLog::begin("layouts");
+    check_layouts(tasks_);
+    limit_.emplace(budget_s_, launcher_);
     measuring_start_ = launcher_.now();
     if (budget_s_) end_ = after(launcher_, *budget_s_);
-    if (counts_) {
-      const Effort effort;
-      const double limit_s = (is_timed_ ? counting_share : 1) * budget_s_.value_or(0);
-      counted_ = count_both({tools_, context_.session.id(), effort, context_.random, limit_s, !tasks_.empty()}, policy_,
-                            sides_, request_.measuring.lanes, listed_.selection);
-    }
-    timing_start_ = launcher_.now();
-    if (options_.rule != nullptr) {
-      paired_ = compare_by_rule(tasks_, context_, *options_.rule, limit);
-    } else if (is_timed_ && !tasks_.empty()) {  // without tasks, there's no need for a self-check
-      paired_ = times.finish(tasks_, limit);
-    } else if (compares_memory_) {
-      paired_ = measure_peak_memory(tasks_, context_, limit);
-    }
-    notes_.add(paired_.diagnostics);
-    notes_.add(counted_.findings);
+  }
+
+  void count_instructions() {
+    StepLog::begin("instructions");
+    const Effort effort;
+    const double limit_s = (is_timed_ ? counting_share : 1) * budget_s_.value_or(0);
+    counted_ = count_both({tools_, context_.session.id(), effort, context_.random, limit_s, !tasks_.empty()}, policy_,
+                          sides_, request_.measuring.lanes, listed_.selection);
   }
 
   void collect_evidence() {
+    notes_.add(paired_.diagnostics);
+    notes_.add(counted_.findings);
     const auto add = [&](std::vector<gate::Evidence> more) { std::ranges::move(more, std::back_inserter(evidence_)); };
     add(std::move(paired_.uncalibrated));
     for (const BenchmarkState& state : paired_.states) {
@@ -295,13 +300,14 @@ class Measurement {
     if (compares_memory_) add(judge_memory(paired_.states, policy_));
     add(impact_.evidence());
     add(std::move(counted_.evidence));
+    notes_.add(allocations_.findings);
   }
 
   void count_allocations() {
-    if (options_.rule != nullptr || (paired_.has_failed_fast && !has_metric(policy_.metrics, Metric::allocations)))
-      return;
+    if (paired_.has_failed_fast && !has_metric(policy_.metrics, Metric::allocations)) return;
+    StepLog::begin("allocations");
     const AllocationInput input{paired_.states, selected_, seconds_since(launcher_, timing_start_), limit_->left_s()};
-    notes_.add(compare_allocations(input, context_, evidence_));
+    unless_interrupted([&] { allocations_ = compare_allocations(input, context_, counted_.evidence); });
   }
 
   // Checks that the results mean what they seem to, and finds out what they don't cover.
@@ -312,9 +318,11 @@ class Measurement {
     const std::vector<Verdict> verdicts = decide_each();
     const bool is_history = !options_.history_role.empty();
     const auto blocks_if_unsure = [&](const Verdict& v) { return gate::fails_on(policy_, v.series, Shown::unsure); };
+    StepLog::begin("builds");
     if (request_.kind == SessionKind::gate || is_history)
       rule_out_stale_builds(sides_, verdicts, tools_.listener,
                             is_history || std::ranges::any_of(verdicts, blocks_if_unsure));
+    StepLog::begin("checks");
     notes_.add(run_late_checks({sides_, listed_.base_arms, listed_.head_arms, selected_, is_timed_ ? tasks_ : selected_,
                                 evidence_, policy_, max_cores_},
                                tools_));
@@ -322,8 +330,16 @@ class Measurement {
     note_debug_builds();
     const bool has_slowdown = std::ranges::any_of(verdicts, [](auto& v) { return v.verdict == VerdictKind::slower; });
     if (ungated_ && !has_slowdown) notes_.add(result_.coverage_notes.emplace_back(*ungated_));
+    if (const auto skipped = std::size_t(std::ranges::count_if(paired_.states, &BenchmarkState::skips_long_run));
+        skipped > 0) {
+      const Finding note = some_had_no_long_pair("", skipped, tasks_.size());
+      notes_.add(note);
+      if (std::ranges::none_of(verdicts, [](auto& v) { return shown_as(v) == Shown::slower; }))
+        result_.coverage_notes.push_back(note);
+    }
     if (!is_whole_) return;
     if (is_timed_ && options_.rule == nullptr && !has_slowdown) {
+      StepLog::begin("untimed functions");
       constexpr double min_search_s = 10, max_search_s = 40;  // The search can only add a note.
       const double limit_s = std::clamp(std::min(measuring_s_, limit_->left_s()), min_search_s, max_search_s);
       for (const Finding& note : find_untimed_functions(sides_, impact_, tasks_, launcher_, limit_s))
@@ -389,6 +405,7 @@ class Measurement {
       if (state != paired_.states.end()) slowdowns.push_back({&verdict, &state->measured});
     }
     if (slowdowns.empty()) return;
+    StepLog::begin("causes");
     const Deadline allowance_end = after(launcher_, cause_allowance_s(spent_s)), end = end_.value_or(allowance_end);
     const double profiling_s = seconds_until(launcher_, std::min(allowance_end, end));
     try {
@@ -469,6 +486,7 @@ class Measurement {
   Deadline measuring_start_, timing_start_;
   double measuring_s_ = 0;
   CountResults counted_;
+  AllocationResults allocations_;
   PairedResults paired_;
   std::vector<gate::Evidence> evidence_ = listed_.matched.unmatched;
   Diagnostics notes_{listed_.matched.findings};
@@ -480,7 +498,9 @@ class Measurement {
 MeasuredComparison measure_comparison(const PlannedComparison& planned, std::span<const MeasuredComparison> earlier,
                                       const ComparisonOptions& options, Tools& tools,
                                       std::unique_ptr<OpenSession>& session) {
-  const Request& request = planned.request;
+  StepLog::begin("listing");
+  Request request = planned.request;
+  request.is_thorough |= !options.history_role.empty();
   const Policy policy = in_force(planned.sides.policy, request);
   NewSession wanted{request.kind, options.parent, planned.sides.base.build, planned.sides.head.build,
                     request.measuring.seed.value_or(drawn_seed())};

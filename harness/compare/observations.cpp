@@ -27,6 +27,12 @@ bool always_starts_first(const BenchmarkState& state, std::size_t side) {
 
 }  // namespace
 
+bool ends_if_pairs_agree(const BenchmarkState& state, const SessionRule& rule) {
+  // Peak memory, self-checks and the checks of a server need the pairs of the first look.
+  return !rule.is_thorough && rule.precision <= 0 && !rule.custom_test && !measures_memory(rule.policy.metrics) &&
+         !state.is_control && !is_server(state.measured.task);
+}
+
 void judge_pairs(BenchmarkState& state, const SessionRule& rule, bool final) {
   if (state.measured.pairs.empty() || is_judged(state, final)) return;
   const gate::Contrast contrast = contrast_of(state.measured);
@@ -34,6 +40,8 @@ void judge_pairs(BenchmarkState& state, const SessionRule& rule, bool final) {
                                      : gate::tolerance_of(rule.policy, contrast.series, contrast.base);
   state.judged = gate::judge(contrast, state.tolerance, final);
   gate::Judged& judged = state.judged;
+  if (judged.differences.size() < gate::looks.front().pairs && ends_if_pairs_agree(state, rule))
+    judged.judgement = gate::judge_agreement(judged, gate::slack(contrast)).value_or(judged.judgement);
   if (state.has_late_looks && judged.differences.size() > gate::looks.back().pairs) {
     judged.judgement = gate::judge_late(judged.differences, judged.tolerance, gate::slack(contrast),
                                         {contrast.series.kind, stats::median(contrast.base)});
@@ -60,7 +68,8 @@ gate::Observations observations_of(const BenchmarkState& state, const gate::Judg
       .may_get_quieter = is_server(task) || state.usual_task.has_value(),
       .cheap_pairs = state.cheap_pairs,
       .unsure_blocks = state.is_control || state.measured.pairs.empty() ||
-                       gate::fails_on(rule.policy, primary_sample(state.measured.pairs[0][1]).series, Shown::unsure)};
+                       gate::fails_on(rule.policy, primary_sample(state.measured.pairs[0][1]).series, Shown::unsure),
+      .ends_if_pairs_agree = ends_if_pairs_agree(state, rule)};
 }
 
 double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {

@@ -6,6 +6,9 @@
 
 namespace harness {
 
+// Whether four pairs that agree are enough for this benchmark.
+bool ends_if_pairs_agree(const BenchmarkState& state, const SessionRule& rule);
+
 // Updates the benchmark's judgement from its pairs. `final` means that no more pairs will follow.
 void judge_pairs(BenchmarkState& state, const SessionRule& rule, bool final);
 

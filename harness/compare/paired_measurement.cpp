@@ -17,9 +17,9 @@
 #include "harness/compare/control_session.h"
 #include "harness/compare/core_sharing_notes.h"
 #include "harness/compare/duration_estimate.h"
-#include "harness/compare/first_pairs.h"
 #include "harness/compare/launch_buffer.h"
 #include "harness/compare/long_runs.h"
+#include "harness/compare/observations.h"
 #include "harness/compare/remembered.h"
 #include "harness/compare/resume.h"
 #include "harness/compare/runner.h"
@@ -34,6 +34,7 @@
 #include "harness/process/background_load.h"
 #include "harness/process/private_folders.h"
 #include "harness/process/runtime_traits.h"
+#include "harness/process/step_log.h"
 #include "harness/profile/cause_search.h"
 #include "harness/stats/summary.h"
 #include "harness/text/headline.h"
@@ -62,7 +63,7 @@ std::string pairings_text(std::span<const BenchmarkState> states, Launcher& laun
   return text;
 }
 
-constexpr double noisy_factor = 2.5;  // noisy benchmarks need about 20 pairs instead of 8
+constexpr double noisy_factor = 4;  // Noisy benchmarks need about 20 pairs instead of 4, but no more long ones.
 
 std::string limit_text(double estimate_s, const TimeForPairs& time) {
   if (estimate_s > time.longest_s) return "more than the limit of " + duration_text(time.longest_s);
@@ -182,10 +183,13 @@ TimeForPairs time_budget_for_pairs(std::span<const BenchmarkState> states, const
 // Predicts how many pairs each benchmark needs, from its noise in earlier comparisons on this kind of machine. A
 // benchmark whose values never vary needs only one pair.
 void predict_pairs_from_history(std::span<BenchmarkState> states, const RememberedSpreads& remembered,
-                                double tolerance) {
+                                const SessionRule& rule) {
+  const double tolerance = rule.policy.tolerance;
   for (BenchmarkState& state : states) {
     const std::optional<double> spread = remembered.of(state.measured.task);
-    if (spread && !state.measured.task.seen) state.usual_pairs = gate::expected_pairs(*spread, tolerance);
+    if (!spread || state.measured.task.seen) continue;
+    const bool will_agree = ends_if_pairs_agree(state, rule) && gate::fit_tolerance(*spread) < tolerance;
+    state.usual_pairs = will_agree ? double(gate::thresholds.agreeing_pairs) : gate::expected_pairs(*spread, tolerance);
   }
 }
 
@@ -215,6 +219,7 @@ std::vector<Cause> say_cause(const BenchmarkState& slower, const ComparisonConte
   if (!request.find_causes || !request.pair.empty() || request.fail_fast || context.policy.budget_s) return {};
   const Verdict verdict = gate::decide(evidence_of(slower), context.policy, today());
   if (left_s < min_wait_s || !needs_cause(verdict)) return {};
+  StepLog::begin("causes");
   const double profile_s = pairs_for_profile * pair_cost_s(slower.measured, 1) * double(slower.measured.cores);
   std::vector<Cause> causes = find_causes({{&verdict, &slower.measured}}, context.sides, context.tools,
                                           std::max(cause_allowance_s(left_s), profile_s));
@@ -241,7 +246,7 @@ std::pair<const Arm*, std::string> benchmark_key(const Task& task) { return {tas
 
 // Stores the pairs of a session. Confirmations get a session of their own, with new processes, layouts and start
 // orders.
-void TimeComparison::measure(const SessionRun& run, const TimeForPairs& time, const std::function<double()>& estimate_s,
+void TimeComparison::measure(std::span<BenchmarkState> states, const SessionRule& rule,
                              const std::function<void(double)>& after_pair) {
   Tools& tools = context_.tools;
   LaunchBuffer buffer(tools.store);
@@ -250,9 +255,7 @@ void TimeComparison::measure(const SessionRun& run, const TimeForPairs& time, co
     buffer.add(session, pair);
     after_pair(left_s);
     tools.launcher.will_take(left_s);
-    // While benchmarks are still being added, the forecast only knows a part of the work.
-    tools.listener.show(done, has_all_benchmarks_ ? left_s : std::numeric_limits<double>::infinity(),
-                        fmt::format("pair {}  {}{}", ++pairs_so_far_, task.name(), change_so_far(task)));
+    tools.listener.show(done, left_s, fmt::format("pair {}  {}{}", ++pairs_so_far_, task.name(), change_so_far(task)));
   };
   const auto will_recheck = [&](std::span<BenchmarkState* const> suspects) {
     std::set<std::string> names;
@@ -272,105 +275,67 @@ void TimeComparison::measure(const SessionRun& run, const TimeForPairs& time, co
     const bool is_gate = context_.request.kind == SessionKind::gate;
     if (!std::exchange(has_said_failure_, true)) {
       tools.listener.say(fmt::format("slower  {}{}", why, is_gate ? ", so the gate will fail" : ""));
-      results_.causes = say_cause(state, context_, estimate_s());
+      results_.causes = say_cause(state, context_, estimated_duration_s(states, 0, rule));
     }
     return results_.has_failed_fast = context_.request.fail_fast;
   };
-  const SessionRule rule{.policy = context_.policy,
-                         .time_limit_s = time.usual_s,
-                         .planned_s = time.planned_s,
-                         .longest_s = time.longest_s,
-                         .versions = context_.request.versions,
-                         .precision = context_.request.precision.value_or(0),
-                         .is_gate = context_.request.kind == SessionKind::gate};
   Deferred final_flush;
   final_flush.set([&] { buffer.store(); });
-  keep_results_at_signal([&] {
-    finishing(final_flush, [&] {
-      run(rule, {.looked = [&](const auto&... pair) { on_pair(context_.session.id(), pair...); },
-                 .rechecked = [&](const auto&... pair) { on_pair(confirmation_session_->id(), pair...); },
-                 .will_recheck = will_recheck,
-                 .found_slower = found_slower});
-    });
-  });
-}
-
-void TimeComparison::keep_results_at_signal(const std::function<void()>& work) {
   try {
-    work();
+    finishing(final_flush, [&] {
+      run_session(states, tools.launcher, context_.random, rule,
+                  {.looked = [&](const auto&... pair) { on_pair(context_.session.id(), pair...); },
+                   .rechecked = [&](const auto&... pair) { on_pair(confirmation_session_->id(), pair...); },
+                   .will_recheck = will_recheck,
+                   .found_slower = found_slower});
+    });
   } catch (const Error& error) {
-    if (!error.is_interrupt() || results_.states.empty()) throw;
+    if (!error.is_interrupt()) throw;
     results_.interruption = error;
   }
 }
 
-// Only the postponed tasks stay in `tasks`.
-void TimeComparison::calibrate(std::vector<Task>& tasks, double limit_s, double left_s, bool may_postpone) {
+SessionRule TimeComparison::rule_for(const TimeForPairs& time) const {
+  return {.policy = context_.policy,
+          .time_limit_s = time.usual_s,
+          .planned_s = time.planned_s,
+          .longest_s = time.longest_s,
+          .versions = context_.request.versions,
+          .precision = context_.request.precision.value_or(0),
+          .is_gate = context_.request.kind == SessionKind::gate,
+          .is_thorough = context_.request.is_thorough};
+}
+
+void TimeComparison::calibrate(std::vector<Task> tasks) {
   Tools& tools = context_.tools;
-  const Deadline start = tools.launcher.now();
-  std::vector<Task> postponed;
-  PairedResults added =
-      calibrate_benchmarks(tasks, limit_s, tools, context_.random, may_postpone ? &postponed : nullptr);
-  if (!has_self_checks_) {
-    std::vector<Task> controls = control_tasks(context_.policy.tolerance, tools.launcher, results_.control_arms);
-    has_self_checks_ = !controls.empty();
-    if (controls.empty()) added.diagnostics.add_blocking(std::vector{notices::no_self_check("")});
-    std::ranges::move(calibrate_self_checks(std::move(controls), tools, context_.random).states,
-                      std::back_inserter(added.states));
-  }
-  plan_runs(added.states, std::max(0.0, left_s - seconds_since(tools.launcher, start)));
-  std::ranges::move(added.states, std::back_inserter(results_.states));
-  std::ranges::move(added.uncalibrated, std::back_inserter(results_.uncalibrated));
-  results_.diagnostics.add(added.diagnostics);
-  for (const Task& task : std::exchange(tasks, std::move(postponed))) calibrated_.insert(benchmark_key(task));
-  for (const Task& task : tasks) calibrated_.erase(benchmark_key(task));
+  results_ = calibrate_benchmarks(std::move(tasks), limit_.for_calibration_s(), tools, context_.random);
+  std::vector<Task> controls = control_tasks(context_.policy.tolerance, tools.launcher, results_.control_arms);
+  if (controls.empty()) results_.diagnostics.add_blocking(std::vector{notices::no_self_check("")});
+  std::ranges::move(calibrate_self_checks(std::move(controls), tools, context_.random).states,
+                    std::back_inserter(results_.states));
+  plan_runs(results_.states, context_.policy.budget_s ? limit_.left_s() : std::numeric_limits<double>::infinity());
+  if (!context_.request.is_thorough && !context_.request.precision) ration_long_pairs(results_.states, context_.policy);
 }
 
-// If calibration takes long, the benchmarks that are ready get their first pair in between.
-void TimeComparison::calibrate_in_portions(std::vector<Task>& tasks, bool measures_last) {
-  constexpr double first_portion_s = 2, limit_s = TimeLimit::default_s, unknown_rest_s = 60;
-  std::erase_if(tasks, [&](const Task& task) { return calibrated_.contains(benchmark_key(task)); });
-  for (double portion_s = first_portion_s; !tasks.empty() && wants_suspects() && !has_stopped(); portion_s *= 2) {
-    calibrate(tasks, portion_s, limit_s, true);
-    if (tasks.empty() && !measures_last) return;
-    const auto run = [&](const SessionRule& rule, const SessionEvents& events) {
-      take_first_pairs(results_.states, benchmarks_, context_.tools.launcher, context_.random, rule, events);
-    };
-    measure(
-        run, {limit_s, limit_s, limit_s}, [] { return unknown_rest_s; }, [](double) {});
-  }
-}
-
-bool TimeComparison::measure_suspects(std::vector<Task> tasks) {
-  calibrate_in_portions(tasks, true);
-  return !has_stopped();
-}
-
-PairedResults TimeComparison::finish(std::vector<Task> tasks, const TimeLimit& limit) {
+void TimeComparison::sweep() {
   Tools& tools = context_.tools;
   std::vector<BenchmarkState>& states = results_.states;
-  const BackgroundLoad load_since_calibration;
-  keep_results_at_signal([&] {
-    calibrate_in_portions(tasks, false);
-    if (!has_stopped()) calibrate(tasks, limit.for_calibration_s(), limit.left_s(), false);
-  });
-  for (const Task& task : tasks) results_.uncalibrated.push_back(unmeasured(task, not_in_time()));
   if (context_.request.resume) {
     restore_pairs(tools.store, context_.session.id(), states);
     std::size_t restored_pairs = 0;
     for (const BenchmarkState& state : states) restored_pairs += state.measured.pairs.size();
     if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));
   }
-  const TimeForPairs time = time_budget_for_pairs(states, limit);
+  const TimeForPairs time = time_budget_for_pairs(states, limit_);
+  const SessionRule rule = rule_for(time);
   predict_pairs_from_history(states, RememberedSpreads(tools.store, context_.session.record().machine.machine_class),
-                             context_.policy.tolerance);
-  const BackgroundLoad background_load;
+                             rule);
   const std::string pairings = pairings_text(states, tools.launcher);  // places() mustn't be called while pairs run
-  const auto estimate_s = [&] { return estimated_duration_s(states, load_since_calibration.share().value_or(0)); };
+  const auto estimate_s = [&] { return estimated_duration_s(states, background_load_.share().value_or(0), rule); };
   const Deadline start = tools.launcher.now();
   std::optional<double> announced_s;
   const auto announce = [&] {
-    if (announced_s || has_stopped()) return;
+    if (announced_s || results_.interruption || results_.has_failed_fast) return;
     const double total_s = seconds_since(tools.launcher, start) + estimate_s();
     announced_s = noisy_factor * total_s;
     tools.listener.say(plan_text(states, pairings, total_s, time, context_.wanted.seed));
@@ -383,20 +348,34 @@ PairedResults TimeComparison::finish(std::vector<Task> tasks, const TimeLimit& l
     tools.listener.say(fmt::format("plan   this takes longer than announced: about {} more", duration_text(left_s)));
     announced_s = spent_s + left_s;
   };
-  has_all_benchmarks_ = true;
   update_plan(0);
-  const auto run = [&](const SessionRule& rule, const SessionEvents& events) {
-    run_session(states, tools.launcher, context_.random, rule, events);
-  };
-  measure(run, time, estimate_s, update_plan);
+  measure(states, rule, update_plan);
   announce();  // Time may have run out in the first round.
+  results_.others_share = background_load_.share().value_or(0);
+}
+
+void TimeComparison::add_long_pairs(std::span<const Task> tasks) {
+  std::vector<BenchmarkState*> originals;
+  std::vector<BenchmarkState> copies;
+  for (BenchmarkState& state : results_.states) {
+    if (!state.skips_long_run || std::ranges::count(tasks, benchmark_key(state.measured.task), benchmark_key) == 0)
+      continue;
+    originals.push_back(&state);
+    require_long_pair(copies.emplace_back(state));
+  }
+  if (copies.empty() || results_.interruption || results_.has_failed_fast) return;
+  measure(copies, rule_for(time_budget_for_pairs(copies, limit_)), [](double) {});
+  for (std::size_t i = 0; i < copies.size(); ++i) *originals[i] = std::move(copies[i]);
+}
+
+void TimeComparison::finish() {
+  std::vector<BenchmarkState>& states = results_.states;
   if (confirmation_session_ && !results_.interruption) confirmation_session_->done();
   confirmation_session_.reset();
   results_.diagnostics.add(core_sharing_notes(states));
-  results_.others_share = background_load.share().value_or(0);
-  if (has_self_checks_.value_or(false)) results_.self_check = self_check_of(states, results_.diagnostics);
+  if (std::ranges::any_of(states, &BenchmarkState::is_control))
+    results_.self_check = self_check_of(states, results_.diagnostics);
   results_.diagnostics.add(add_noise_notes(states, context_.sides.is_one_build));
-  return std::move(results_);
 }
 
 PairedResults measure_peak_memory(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {

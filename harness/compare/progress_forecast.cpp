@@ -29,8 +29,8 @@ std::size_t likely_pairs_to_decide(const BenchmarkState& state, const gate::Obse
   }
   // At the first look, the confidence interval spans all pairs, so a single outlier leaves the benchmark undecided.
   const auto exceeds_tolerance = [&](double difference) { return std::abs(difference) >= tolerance; };
-  if (seen.pairs < first && change_size < tolerance && std::ranges::any_of(judged.differences, exceeds_tolerance))
-    next = gate::next_look(next);
+  if (seen.pairs < first && std::ranges::any_of(judged.differences, exceeds_tolerance))
+    next = change_size < tolerance ? gate::next_look(first) : first;
   return std::size_t(std::clamp(needed, double(next), double(std::max(next, gate::looks.back().pairs))));
 }
 
@@ -57,6 +57,8 @@ const ProgressForecast::ExpectedPairs& ProgressForecast::expected_pairs(const Be
   if (pairs_done > 0) {
     const gate::Contrast contrast = contrast_of(state.measured);
     judged = gate::judge(contrast, gate::tolerance_of(rule_.policy, contrast.series, contrast.base), false);
+    if (ends_if_pairs_agree(state, rule_))
+      judged.judgement = gate::judge_agreement(judged, gate::slack(contrast)).value_or(judged.judgement);
   }
   const gate::Observations seen = observations_of(state, judged, rule_);
   if (gate::is_early_suspect(seen))

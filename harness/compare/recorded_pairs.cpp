@@ -146,7 +146,7 @@ ComparisonResult judge_recorded(const std::vector<Launch>& launches, const std::
   }
   RecordedDataLauncher launcher;
   Random random;
-  run_session(states, launcher, random, {.policy = policy});
+  run_session(states, launcher, random, {.policy = policy, .is_thorough = true});
   for (const auto& [rounds, position] : state_indices) {
     const bool is_paired = position < series.size();
     const gate::Evidence evidence =

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "harness/compare/confirmation.h"
-#include "harness/compare/first_pairs.h"
 #include "harness/compare/long_runs.h"
 #include "harness/compare/observations.h"
 #include "harness/compare/progress_forecast.h"
@@ -20,7 +19,9 @@
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/settle.h"
 #include "harness/gate/work_per_operation.h"
+#include "harness/pairing/benchmark_function.h"
 #include "harness/pairing/groups.h"
+#include "harness/process/step_log.h"
 #include "harness/runs/work_normalisation.h"
 #include "harness/support/error.h"
 #include "harness/versions/benchmark_selection.h"
@@ -66,6 +67,24 @@ std::string step_text(const BenchmarkState& state, const gate::Step& step) {
   return text;
 }
 
+// Returns by how many standard errors the estimate exceeds the tolerance.
+double slowdown_score(const gate::Judged& judged) {
+  const double standard_error = std::max(judged.judgement.spread, 1e-9) / std::sqrt(double(judged.differences.size()));
+  const double score = (judged.judgement.estimate - judged.tolerance) / standard_error;
+  return std::isnan(score) ? 0 : score;
+}
+
+// Pairs of several kinds may run together, and then count as the earliest kind.
+const char* step_name_of(std::span<const PairRequest> requests) {
+  const auto is_first = [](const PairRequest& r) {
+    return !r.state->is_control && r.step.fresh_pairs == 0 &&
+           r.state->measured.pairs.size() < gate::thresholds.agreeing_pairs;
+  };
+  if (std::ranges::any_of(requests, is_first)) return "first pairs";
+  return std::ranges::all_of(requests, [](const PairRequest& r) { return r.step.fresh_pairs > 0; }) ? "confirmations"
+                                                                                                    : "further pairs";
+}
+
 // Measures the pairs that the rule requests and the time budget grants, and reports them.
 class Runner {
  public:
@@ -101,17 +120,12 @@ class Runner {
     }
   }
 
-  void take_first_pairs(std::size_t benchmarks) {
-    benchmarks_ = benchmarks;
-    take_looks(true);
-  }
-
  private:
   // Records which events a benchmark has had.
   struct Reports {
     std::int64_t round = 0;  // numbers the next pair that counts
     bool has_long_pair = false, will_be_rechecked = false, is_slower = false;
-    std::optional<bool> may_confirm = {};
+    std::optional<bool> may_confirm = {}, is_confirmed_alone = {};
   };
 
   gate::Observations observe(const BenchmarkState& state, std::size_t suspects = 0) const {
@@ -125,7 +139,7 @@ class Runner {
     return state.measured.failure.empty() && state.fresh.failure.empty();
   }
 
-  void take_looks(bool only_urgent = false) {
+  void take_looks() {
     while (true) {
       rescale_planned_costs(short_pairs_);
       allot_cheap_pairs();
@@ -134,15 +148,12 @@ class Runner {
         const PairRequest request{&state, next_step_of(state)};
         if (request.step.pairs + request.step.long_pairs + request.step.fresh_pairs > 0) requests.push_back(request);
       }
+      if (std::exchange(are_requests_outdated_, false)) continue;
       const auto is_self_check = [](const PairRequest& request) { return request.state->is_control; };
       const bool are_self_checks_over = std::ranges::none_of(requests, is_self_check);
       if (are_self_checks_over && report_slowdowns()) return;
       const bool is_answer_known = std::ranges::any_of(states_, is_confirmed_slower);
       if (is_answer_known && !are_self_checks_over) std::erase_if(requests, std::not_fn(is_self_check));
-      if (only_urgent && (are_self_checks_over || !is_answer_known)) {
-        if (is_answer_known) return;
-        requests = urgent_requests(requests);
-      }
       const bool are_suspects = !rule_.custom_test && !suspects_among(states_).empty();
       const std::optional<TimeGrant> grant = budget_.grant(requests, are_suspects, is_answer_known);
       if (!grant) return;
@@ -150,22 +161,50 @@ class Runner {
     }
   }
 
-  // The undecided benchmarks share the time for cheap pairs.
+  // Divides the time for doubts among the undecided benchmarks, the most likely slowdown first.
   void allot_cheap_pairs() {
-    const auto is_undecided = [](const BenchmarkState& state) {
-      const gate::Call call = state.judged.judgement.call;
-      return !state.is_control && !state.recheck && (call == gate::Call::open || call == gate::Call::unsure);
-    };
     if (rule_.custom_test) return;
+    std::vector<BenchmarkState*> undecided;
     for (BenchmarkState& state : states_) {
-      if (is_measurable(state) && !state.recheck) judge_pairs(state, rule_, false);
+      state.cheap_pairs = 0;
+      if (!is_measurable(state) || state.recheck) continue;
+      judge_pairs(state, rule_, false);
+      const gate::Call call = state.judged.judgement.call;
+      const bool is_open = call == gate::Call::open || call == gate::Call::unsure;
+      if (is_open && !state.is_control && !state.judged.differences.empty() && state.measured.pair_s > 0)
+        undecided.push_back(&state);
     }
-    const auto undecided = double(std::ranges::count_if(states_, is_undecided));
-    for (BenchmarkState& state : states_) {
-      const double pair_s = state.measured.pair_s;
-      const bool is_cheap = is_undecided(state) && pair_s > 0 && pair_s < gate::thresholds.cheap_pair_s;
-      state.cheap_pairs = is_cheap ? std::size_t(gate::thresholds.cheap_pairs_s / undecided / pair_s) : 0;
+    std::ranges::stable_sort(undecided, std::greater(),
+                             [](const BenchmarkState* state) { return slowdown_score(state->judged); });
+    const gate::Thresholds& limits = gate::thresholds;
+    double left_s = limits.all_doubts_s + limits.all_doubts_per_benchmark_s * double(benchmarks_) - doubts_s_;
+    for (BenchmarkState* state : undecided) {
+      if (left_s <= 0) break;
+      const bool is_harmless =
+          rule_.is_gate && !rule_.policy.strict && state->judged.judgement.hi < state->judged.tolerance;
+      const double even_s = limits.cheap_pairs_s / double(undecided.size()), pair_s = state->measured.pair_s;
+      const double own_s =
+          is_harmless ? std::min(even_s, limits.max_harmless_doubt_s) : std::max(even_s, limits.min_doubt_s);
+      state->cheap_pairs = gate::looks.front().pairs + std::size_t(own_s / pair_s);
+      const std::size_t pairs = state->measured.pairs.size();
+      left_s -= pair_s * double(std::max(pairs, gate::next_cheap_look(observe(*state))) - pairs);
     }
+  }
+
+  // In a shared process, a neighbour's garbage could fail a benchmark.
+  void prepare_confirmation(BenchmarkState& suspect) {
+    prepare_new_pairs(suspect);
+    PairedTask& fresh = suspect.fresh;
+    if (suspect.judged.judgement.estimate <= 0 || is_indivisible(fresh.task) || !fresh.pairs.empty()) return;
+    std::optional<bool>& is_alone = reports_[&suspect].is_confirmed_alone;
+    if (!is_alone) {
+      is_alone = own_processes_s_ < std::min(gate::thresholds.own_processes_s, rule_.time_limit_s * recheck_share);
+      own_processes_s_ += double(gate::clear_pairs(1)) * start_cost_s(fresh);
+    }
+    if (!*is_alone) return;
+    fresh.task.grouping = Grouping::never;
+    fresh.pair_s = pair_cost_s(fresh, 1);
+    fresh.together = 1;
   }
 
   // A speed-up can't change a gate's result, so only the first ones are confirmed if that's expensive.
@@ -187,12 +226,20 @@ class Runner {
     } else if (!state.measured.pairs.empty()) {
       custom_pairs = rule_.custom_test(state, false);
     }
+    if (state.skips_long_run && gate::calls_for_long_pair(observe(state))) require_long_pair(state);
     gate::Observations seen = observe(state);
     seen.custom_pairs = custom_pairs;
     gate::Step step = gate::next_step(seen);
     if (step.phase == gate::Phase::switching_to_long) {
       state.steps.push_back(step_text(state, step));
       switch_to_long_runs(state, gate::check_long_runs(seen));
+      for (BenchmarkState& other : states_) {  // The function's other benchmarks probably have the same rare cost.
+        if (other.skips_long_run &&
+            benchmark_function(other.measured.task) == benchmark_function(state.measured.task)) {
+          require_long_pair(other);
+          are_requests_outdated_ = true;
+        }
+      }
       // The store drops a benchmark's earlier pairs when its rounds start again.
       reports_[&state].round = 0;
       for (const auto& pair : state.measured.pairs) report(state, state.measured, pair);
@@ -214,7 +261,7 @@ class Runner {
     if (step.phase == gate::Phase::confirming && !may_confirm(state)) return {};
     state.has_late_looks |= step.is_cheap;
     if (step.needs_quieter_pairs) make_pairs_quieter(state);
-    if (step.fresh_pairs > 0) prepare_new_pairs(state);
+    if (step.fresh_pairs > 0) prepare_confirmation(state);
     return step;
   }
 
@@ -258,6 +305,7 @@ class Runner {
     const std::vector<BenchmarkState*> suspects = suspects_among(states_);
     if (!suspects.empty()) {
       const Deadline end = budget_.likely_end(0);
+      for (BenchmarkState* suspect : suspects) prepare_confirmation(*suspect);
       const std::vector<std::size_t> max_pairs = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
       forecast_.expect_confirmation(suspects, max_pairs, end);
       std::vector<PairRequest> requests;
@@ -317,6 +365,7 @@ class Runner {
     std::vector<PairedTask*> tasks;
     std::map<const PairedTask*, BenchmarkState*> owners;
     std::vector<BenchmarkState*> new_suspects, first_long_pairs;
+    StepLog::begin(step_name_of(requests));
     fit_short_runs(requests, is_urgent);
     for (const auto& [state, step] : requests) {
       for (const auto& [task, pairs] : PairRequest{state, step}.parts()) {
@@ -343,6 +392,7 @@ class Runner {
         state->measured.pairs.push_back(state->long_pairs.pairs.front());
     }
     for (const auto& [state, step] : requests) {
+      if (step.is_cheap) doubts_s_ += double(step.pairs) * state->measured.pair_s;
       if (!state->long_pairs.failure.empty()) fail_with(state->long_pairs, " (in a long run)", state->measured);
     }
     return is_in_time;
@@ -355,10 +405,11 @@ class Runner {
   const SessionRule& rule_;
   const SessionEvents& events_;
   std::map<const BenchmarkState*, Reports> reports_;
-  std::size_t benchmarks_ = 0;  // without the self-checks
-  std::size_t launches_ = 1;    // the pairs of processes that a round of these benchmarks needs
-  double faster_s_ = 0;         // the planned time for confirming speed-ups
-  bool are_tests_over_ = false, has_stopped_ = false;
+  std::size_t benchmarks_ = 0;                 // without the self-checks
+  std::size_t launches_ = 1;                   // the pairs of processes that a round of these benchmarks needs
+  double faster_s_ = 0;                        // the planned time for confirming speed-ups
+  double doubts_s_ = 0, own_processes_s_ = 0;  // These have limits in gate::Thresholds.
+  bool are_tests_over_ = false, has_stopped_ = false, are_requests_outdated_ = false;
   TimeBudget budget_{launcher_, rule_};
   ProgressForecast forecast_{states_, launcher_, rule_, budget_};
 };
@@ -378,11 +429,6 @@ gate::ChangedWork changed_work_of(const PairedTask& task) {
 void run_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,
                  const SessionEvents& events) {
   Runner(states, launcher, random, rule, events).run();
-}
-
-void take_first_pairs(std::span<BenchmarkState> states, std::size_t benchmarks, Launcher& launcher, Random& random,
-                      const SessionRule& rule, const SessionEvents& events) {
-  Runner(states, launcher, random, rule, events).take_first_pairs(benchmarks);
 }
 
 gate::Evidence evidence_of(const BenchmarkState& state) {

@@ -39,9 +39,10 @@ struct BenchmarkState {
   bool isolates_long_run = false;           // long pairs get processes of their own, even if the suite starts slowly
   bool has_quieter_pairs = false;           // make_pairs_quieter() has changed the task
   std::size_t far_slower_pairs = 0;         // time ran out after so many pairs, which were all far slower; else 0
-  std::size_t cheap_pairs = 0;              // up to this total, its pairs cost next to nothing
+  std::size_t cheap_pairs = 0;              // up to this total, the session can afford its pairs
   bool has_late_looks = false;              // It has gone on beyond the usual looks for that reason.
   std::vector<std::string> steps = {};      // the steps that the rule took, in words
+  bool skips_long_run = false;              // Another benchmark of its function has the long pair.
 
   const std::string& name() const { return measured.name(); }
 };
@@ -58,7 +59,8 @@ struct SessionRule {
   // Replaces the sequential test and the confirmation. It judges a benchmark that has pairs, and returns how many it
   // wants in total. With `final`, no more will follow.
   std::function<std::size_t(BenchmarkState&, bool final)> custom_test = {};
-  bool is_gate = false;  // It only needs to know whether anything is slower.
+  bool is_gate = false;      // It only needs to know whether anything is slower.
+  bool is_thorough = false;  // Four pairs that agree aren't enough.
 };
 
 // Callbacks while a session runs. Each may be empty.

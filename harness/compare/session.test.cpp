@@ -16,12 +16,12 @@ namespace {
 
 using testing::HasSubstr;
 
-TEST_F(Sessions, StopAtTheFirstLookIfNothingChanged) {
+TEST_F(Sessions, StopAfterFourPairsIfNothingChanged) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(2e-3, 1.01)}};
   const ComparisonResult result = compare();
   for (const char* name : {"a", "b"}) {
     EXPECT_EQ(verdict(result, name).verdict, "same");
-    EXPECT_EQ(verdict(result, name).pairs, 8);
+    EXPECT_EQ(verdict(result, name).pairs, 4);
   }
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(sessions_of(SessionKind::confirm), 0u);
@@ -264,9 +264,10 @@ TEST_F(Sessions, ShareProcessesAmongBenchmarksOfASlowStartingSuite) {
   launcher_.start_s = 5;
   const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
-  EXPECT_EQ(launcher_.pairs, 42u * 8);
-  EXPECT_EQ(launcher_.starts, 8u + 2 * 8) << "once a round, and the self-checks";
-  EXPECT_EQ(store_->launches(result.session.id).size(), 42u * 8 * 2) << "each benchmark has launches of its own";
+  EXPECT_EQ(launcher_.pairs, 40u * 4 + 2 * 8);
+  EXPECT_EQ(launcher_.starts, 4u + 2 * 8) << "once a round, and the self-checks";
+  EXPECT_EQ(store_->launches(result.session.id).size(), (40u * 4 + 2 * 8) * 2)
+      << "each benchmark has launches of its own";
 }
 
 // Half of the benchmarks have one bad pair in the first look. If each benchmark had its own processes, starting them
@@ -347,7 +348,7 @@ TEST_F(Sessions, RunSelfChecksOnlyInShardsThatMeasureSomething) {
   Tools tools{*store_, launcher_, listener_};
   for (const std::size_t part : {1, 2})
     harness::compare({.kind = SessionKind::gate}, sides_of("suite", ""), tools, {.shard = {part, 2}});
-  EXPECT_EQ(launcher_.pairs, 3u * 8) << "one benchmark, and two self-checks";
+  EXPECT_EQ(launcher_.pairs, 4u + 2 * 8) << "one benchmark, and two self-checks";
   const ComparisonResult joined = join_shards(*store_, "", false);
   EXPECT_EQ(joined.exits, std::vector{Exit::ok});
   EXPECT_EQ(joined.session.conclusion.self_check, SelfCheck::passed);
@@ -443,7 +444,7 @@ TEST_F(Sessions, ResumeAfterAnInterruption) {
   launcher_.pairs = 0;
   const ComparisonResult result = compare({.resume = true});
   EXPECT_EQ(result.session.id, 1);
-  EXPECT_EQ(launcher_.pairs, 4 * 8 - kept);
+  EXPECT_EQ(launcher_.pairs, 2 * 4 + 2 * 8 - kept);
   EXPECT_EQ(verdict(result, "a").verdict, "same");
   EXPECT_THROW(compare({.resume = true}), Error) << "it is done";
 }
@@ -457,7 +458,7 @@ TEST_F(Sessions, GoOnWithAllPairsWhereInstructionsAreCounted) {
   EXPECT_THROW(compare({}, sides), Error);
   launcher_.interrupt_at = launcher_.pairs = 0;
   compare({.resume = true}, sides);
-  EXPECT_EQ(launcher_.pairs, 4 * 8 - 19) << "the counts have rounds, too, and stand in for no pair";
+  EXPECT_EQ(launcher_.pairs, 2 * 4 + 2 * 8 - 19) << "the counts have rounds, too, and stand in for no pair";
 }
 
 TEST_F(Sessions, BlameASuiteOnlyForBenchmarksThatItHas) {

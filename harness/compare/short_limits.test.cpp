@@ -56,7 +56,7 @@ TEST_F(Sessions, DecideTheLargestChangeFirst) {
   for (int i = 0; i < 11; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 5 ? 4 : 1);
   launcher_.longer = {{"b5", 2}};
   Request request;
-  request.measuring.time_limit_s = 80 * ScriptedLauncher::pair_s;
+  request.measuring.time_limit_s = 64 * ScriptedLauncher::pair_s;
   const ComparisonResult result = compare(request);
   EXPECT_EQ(verdict(result, "b5").verdict, "slower");
   EXPECT_THAT(result.session.conclusion.headline, HasSubstr("b5 takes 4.0 times as long"));

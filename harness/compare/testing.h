@@ -37,6 +37,7 @@ class ScriptedLauncher final : public Launcher {
   std::map<std::string, std::string> broken;       // the same keys, with failure messages
   std::set<std::string> absent;                    // the same keys, for missing benchmarks
   std::map<std::string, double> base_factors;      // the same keys, for old versions whose times differ
+  std::map<std::string, double> factors_in_group;  // These apply to head's time if benchmarks share a process.
   // The times of the self-check, "compute". In one of its two tasks, head is slowed on purpose.
   Times unchanged = [](std::size_t) { return std::pair(1e-6, 1e-6); };
   // Instructions per operation of base and head. If it's empty, the launcher can't count.
@@ -124,7 +125,10 @@ class ScriptedLauncher final : public Launcher {
     if (meanwhile) meanwhile();
     start(*tasks[0]);
     std::vector<std::array<Launch, 2>> launches;
-    for (const Task* task : tasks) launches.push_back(measured(*task, 0));
+    for (const Task* task : tasks) {
+      double& head_s = launches.emplace_back(measured(*task, 0))[1].samples[0].values[0];
+      if (factors_in_group.contains(task->base.name)) head_s *= factors_in_group.at(task->base.name);
+    }
     return launches;
   }
 

@@ -153,6 +153,15 @@ PairRequests next_first_pairs(const PairRequests& requests, bool may_divide_grou
   return portion;
 }
 
+// Returns the requests of the worst large slowdown and the self-checks; or else some for a first pair, if any are left.
+PairRequests urgent_requests(const PairRequests& requests) {
+  const PairRequests worst = worst_slowdown_first(requests);
+  const bool may_divide_groups = std::ranges::any_of(requests, [](const PairRequest& r) {
+    return r.step.phase == gate::Phase::screening && requested_task(r).operation_s <= gate::thresholds.short_run_s;
+  });
+  return worst.empty() ? next_first_pairs(requests, may_divide_groups) : worst;
+}
+
 // Returns the benchmarks whose first pair was slower, but not by enough to interrupt the others; or nothing if testing
 // them first would cost much. They'd otherwise wait until all others have had their first look.
 PairRequests cheap_suspicions(const PairRequests& requests) {
@@ -257,14 +266,6 @@ double urgency_of(const BenchmarkState& state, const gate::Judged& judged) {
   }
   const double size = std::abs(judged.judgement.estimate);
   return judged.judgement.call == gate::Call::open && size >= 2 * judged.tolerance ? size : 0;
-}
-
-PairRequests urgent_requests(const PairRequests& requests) {
-  const PairRequests worst = worst_slowdown_first(requests);
-  const bool may_divide_groups = std::ranges::any_of(requests, [](const PairRequest& r) {
-    return r.step.phase == gate::Phase::screening && requested_task(r).operation_s <= gate::thresholds.short_run_s;
-  });
-  return worst.empty() ? next_first_pairs(requests, may_divide_groups) : worst;
 }
 
 TimeBudget::TimeBudget(const Launcher& launcher, const SessionRule& rule)

@@ -32,9 +32,6 @@ struct TimeGrant {
 // estimated from its calibration.
 double urgency_of(const BenchmarkState& state, const gate::Judged& judged);
 
-// Returns the requests of the worst large slowdown and the self-checks; or else some for a first pair, if any are left.
-std::vector<PairRequest> urgent_requests(const std::vector<PairRequest>& requests);
-
 class TimeBudget {
  public:
   // The clock starts now.

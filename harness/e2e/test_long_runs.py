@@ -1,4 +1,6 @@
 """Tests costs that short runs or Google Benchmark's CPU time miss. The suite derives synthetic times from its arguments."""
+import re
+
 import pytest
 
 SUITE = r"""#!/bin/sh
@@ -56,20 +58,30 @@ def test_a_cost_that_short_runs_or_cpu_time_hide_is_found(project, cost, note):
     assert note in (rows["BM_a"]["note"] or "")
 
 
-def test_each_benchmark_gets_seven_short_pairs_and_a_long_one_in_its_own_processes(project):
+def test_each_benchmark_gets_three_short_pairs_and_a_long_one_in_its_own_processes(project):
     assert compare(project, "none")[0] == 0
     calls = [line.split() for line in (project.folder / "asked").read_text().splitlines()]
     short = [names for names, seconds in calls if 0.02 < float(seconds) < 0.03]
     long = [names for names, seconds in calls if float(seconds) > 0.3]
     assert set(short) == set(long) == {"^(BM_a)$", "^(BM_b)$"}
     for name in set(short):  # A pair that the host disturbed is repeated.
-        assert short.count(name) >= 14 and 2 <= long.count(name) < short.count(name)
+        assert short.count(name) >= 6 and 2 <= long.count(name) < short.count(name)
+
+
+def test_the_seconds_and_processes_of_each_step_are_reported(project):
+    project.write(**{"suite.sh": SUITE})
+    arguments = "ab", "--base-suite", "sh ./suite.sh none", "--head-suite", "sh ./suite.sh other"
+    steps = {step["name"]: step for step in project.call(*arguments, "--json").json["steps"]}
+    measuring = len((project.folder / "asked").read_text().splitlines())
+    assert steps["first pairs"]["processes"] >= 2 * 2 * 4 and steps["first pairs"]["seconds"] > 0
+    assert steps["trials"]["processes"] == 0 and sum(step["processes"] for step in steps.values()) > measuring
+    assert re.search(r"^first pairs +[\d.]+ +\d+$", project.call(*arguments, "--explain").out, re.MULTILINE)
 
 
 def test_only_short_pairs_warm_up(project):
     assert compare(project, "none")[0] == 0
     lengths_s = [float(seconds) for seconds in (project.folder / "warmed_up").read_text().split()]
-    assert len(lengths_s) >= 2 * 7
+    assert len(lengths_s) >= 2 * 2 * 3
     assert max(lengths_s) < 0.1
 
 

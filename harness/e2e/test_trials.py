@@ -89,15 +89,16 @@ def go_library(cost, head=""):
 
 
 @needs_go
-def test_a_suspect_is_confirmed_before_the_trials_of_the_others(theirs):
+def test_go_benchmarks_share_their_processes_and_a_crash_costs_only_one(theirs):
     others = "".join(f'func BenchmarkIdle{i}(b *testing.B) {{ b.ReportMetric(1000, "ns/op") }}\n' for i in range(16))
-    commit(theirs, GO | {"shop.go": go_library(100), "shop_test.go": GO_BENCHMARK.replace("Total", "Cost") + others})
-    commit(theirs, {"shop.go": go_library(300)})
-    for flags, most_spared in (["--fail-fast"], 1), ([], 17):
-        result = gate(theirs, "--cores", "2", *flags)
-        verdicts = [row["verdict"] for row in result.json["results"]]
-        assert (result.code, len(verdicts), verdicts.count("slower")) == (1, 18, 1), result.out + result.err
-        assert most_spared - 1 <= verdicts.count("same") <= most_spared, result.out + result.err
+    fragile = 'func BenchmarkFragile(b *testing.B) { if crashes && b.N > 1 { panic("full") }; b.ReportMetric(1000, "ns/op") }\n'
+    commit(theirs, GO | {"shop.go": go_library(100, "var crashes = false"), "shop_test.go": GO_BENCHMARK + others + fragile})
+    commit(theirs, {"shop.go": go_library(300, 'import "os"\nvar crashes = os.Getenv("SWARMPERF_BESIDE") != ""')})
+    result = gate(theirs, "--all")
+    verdicts = [row["verdict"] for row in result.json["results"]]
+    assert [verdicts.count(word) for word in ("slower", "failed", "same")] == [1, 1, 17], result.out + result.err
+    steps = gate(theirs, "--all", "--filter", "*Idle*").json["steps"]
+    assert sum(step["processes"] for step in steps if step["name"] == "first pairs") < 2 * 4 * 16
 
 
 @needs_go

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "harness/gate/settle.h"
+#include "harness/stats/planning.h"
 #include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
 
@@ -79,8 +80,36 @@ Step next_step(const Observations& seen) {
   return {.phase = Phase::confirming_early, .fresh_pairs = std::max<std::size_t>(missing_early_pairs(seen), 1)};
 }
 
+std::optional<Judgement> judge_agreement(const Judged& judged, double slack) {
+  const std::span<const double> all = judged.differences;
+  Judgement j = judged.judgement;
+  if (all.size() < thresholds.agreeing_pairs || all.size() >= looks.front().pairs || j.error == 0) return std::nullopt;
+  j.lo = std::ranges::min(all) - slack, j.hi = std::ranges::max(all) + slack;
+  // A later pair can undo the agreement, but never bring it about.
+  const double mean = std::max(std::abs(stats::mean(all.first(thresholds.agreeing_pairs))), std::abs(stats::mean(all)));
+  if (!(j.lo > -judged.tolerance && j.hi < judged.tolerance && mean < judged.tolerance / 2)) return std::nullopt;
+  j.call = Call::same;
+  j.error = std::ldexp(1.0, -int(all.size()));
+  j.detectable = std::max(judged.tolerance / 2, stats::detectable_change((j.hi - j.lo) / 2, j.error));
+  j.note.clear();
+  return j;
+}
+
+bool calls_for_long_pair(const Observations& seen) {
+  const Judged& judged = seen.judged;
+  if (judged.differences.size() < 2) return false;
+  const double spike = std::ranges::max(judged.differences) - stats::median(judged.differences);
+  // Even a speed-up may only have put its work off.
+  return spike > thresholds.spike_in_tolerances * judged.tolerance || needs_confirmation(judged) ||
+         large_change(seen) != 0;
+}
+
 std::size_t pairs_for_test(const Observations& seen) {
   if (seen.custom_pairs) return std::max(seen.pairs, *seen.custom_pairs);
+  if (seen.ends_if_pairs_agree && seen.pairs < seen.first_look) {
+    if (seen.judged.judgement.call == Call::same && seen.pairs >= thresholds.agreeing_pairs) return seen.pairs;
+    if (seen.pairs < thresholds.agreeing_pairs) return thresholds.agreeing_pairs;
+  }
   if (seen.pairs < seen.first_look) return seen.first_look;
   if (const std::size_t look = next_cheap_look(seen); look > 0) return look;
   const Judgement& j = seen.judged.judgement;
@@ -103,7 +132,8 @@ std::size_t next_cheap_look(const Observations& seen) {
   if (late == late_looks.end()) return 0;
   const std::size_t look = seen.pairs < looks.back().pairs ? next_look(seen.pairs) : *late;
   // An interval reaches about three and a half standard errors to each side.
-  const double last_half_width = 3.5 * judged.judgement.spread / std::sqrt(double(late_looks.back()));
+  const double last_half_width =
+      3.5 * judged.judgement.spread / std::sqrt(double(std::clamp(seen.cheap_pairs, look, late_looks.back())));
   return look <= seen.cheap_pairs && last_half_width < judged.tolerance ? look : 0;
 }
 

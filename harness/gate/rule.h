@@ -19,6 +19,10 @@ struct Thresholds {
   // length, most of the noise comes from the differences between processes.
   double max_short_run_s = 0.15;
 
+  // A benchmark is `same` if its first pairs are all within the tolerance, and their mean is within half of it. Four
+  // pairs cover all code alignments.
+  std::size_t agreeing_pairs = 4;
+
   // A change is large if every pair shows this many tolerances, and at least `min_large_change`.
   double large_in_tolerances = 2, min_large_change = 0.08;
   // A large change is suspected after this many pairs.
@@ -35,6 +39,10 @@ struct Thresholds {
   // times the smallest change reaches `far_sum`: four pairs at twice the time, or two at 3.5 times.
   double far_change = 0.4, far_sum = 2.5;
 
+  // In a larger session, only one benchmark of each function is sure to get a long pair.
+  std::size_t max_benchmarks_with_long_pairs = 40;
+  // A pair that's slower than the median by this many tolerances may have met a rare cost.
+  double spike_in_tolerances = 3;
   // A single process may be unlucky, so long pairs have to keep disagreeing. Four also cover all code alignments.
   std::size_t max_long_pairs = 4, min_disagreeing_long_pairs = 3;
   // Single pairs differ by this much by chance, however small the tolerance is.
@@ -48,9 +56,13 @@ struct Thresholds {
   // A few bad pairs can make a benchmark look hopeless, so it gets this many before the rule gives up.
   std::size_t pairs_before_giving_up = 24;
 
-  // Pairs are cheap if each takes less than `cheap_pair_s`, and all undecided benchmarks together less than
-  // `cheap_pairs_s`. Cheap pairs go on until they decide.
-  double cheap_pair_s = 0.1, cheap_pairs_s = 30;
+  // Undecided benchmarks go on while their pairs are cheap. They share `cheap_pairs_s`, but each gets `min_doubt_s` if
+  // it may be slower. A gate gives the others at most `max_harmless_doubt_s`.
+  double cheap_pairs_s = 30, min_doubt_s = 5, max_harmless_doubt_s = 1;
+  // All of them together get this long, plus some time for each benchmark of the session.
+  double all_doubts_s = 45, all_doubts_per_benchmark_s = 0.05;
+  // Suspects are confirmed in processes of their own, until starting those has cost this much.
+  double own_processes_s = 60;
   // A gate spends about this long on confirming speed-ups, which can't change its result.
   double faster_confirmations_s = 30;
 };
@@ -73,8 +85,9 @@ struct Observations {
   std::optional<std::size_t> custom_pairs = {};  // the total that a custom test wants, instead of the gate's looks
   std::size_t benchmarks = 1;                    // the session's benchmarks share the error rate
   std::size_t suspects = 0;                      // how many are confirmed together; 0 while tests are still running
-  std::size_t cheap_pairs = 0;                   // up to this total, its pairs cost next to nothing
+  std::size_t cheap_pairs = 0;                   // up to this total, the session can afford its pairs
   bool unsure_blocks = true;                     // if not, a bound is enough
+  bool ends_if_pairs_agree = false;              // Four pairs may be enough (judge_agreement()).
 };
 
 enum class Phase {
@@ -99,6 +112,11 @@ Step next_step(const Observations& seen);
 
 // The parts of the rule that results and forecasts need, too:
 
+// Returns `same` if there are too few pairs for the first look, but they agree. The interval spans all of them, so with
+// four pairs, it misses the true change on each side in one case of 16.
+std::optional<Judgement> judge_agreement(const Judged& judged, double slack);
+// Whether a benchmark that was to go without a long pair needs one after all.
+bool calls_for_long_pair(const Observations& seen);
 // Returns the total number of pairs that the sequential test needs for its next decision.
 std::size_t pairs_for_test(const Observations& seen);
 // Returns the next look if the benchmark is undecided, and the pairs until then are cheap and may decide it; else 0.

@@ -202,7 +202,7 @@ Verdict verdict_of(const Contrast& c, const Judged& judged, double tolerance) {
   v.tolerance =
       j.error == 0 ? stats::tolerance_of_scale(judged.tolerance, c.series.kind, v.base_median.value_or(0)) : tolerance;
   // With fewer pairs than the first look needs, no change is detectable. That mustn't be stored as a limit of 0.
-  if (j.error == 0 || c.base.size() >= looks.front().pairs) v.detectable = finite(j.detectable);
+  if (j.error == 0 || j.call == Call::same || c.base.size() >= looks.front().pairs) v.detectable = finite(j.detectable);
   v.note = j.note;
   const bool exact = j.error == 0 && j.call != Call::unsure && j.call != Call::open;
   switch (j.call) {

@@ -16,13 +16,16 @@
 #include <utility>
 #include <vector>
 
+#include "harness/gate/rule.h"
 #include "harness/git/file_kinds.h"
 #include "harness/impact/breakpoint_probe.h"
 #include "harness/impact/code_comparison.h"
+#include "harness/impact/survey.h"
 #include "harness/impact/suspects.h"
 #include "harness/impact/trapped_arm.h"
 #include "harness/impact/trial_plan.h"
 #include "harness/model/notices.h"
+#include "harness/pairing/benchmark_function.h"
 #include "harness/process/adapter.h"
 #include "harness/process/language.h"
 #include "harness/versions/benchmark_selection.h"
@@ -45,9 +48,6 @@ struct TrialCandidate {
   double suspicion;
   TrialOutcome outcome = TrialOutcome::untried;
 };
-
-// Gets benchmarks that have to be measured, the likeliest suspects first. Returns whether trials should go on.
-using SuspectHandler = std::function<bool(std::vector<Task>)>;
 
 constexpr std::size_t max_trapped_copies = 8;  // The copies may be large.
 
@@ -90,16 +90,13 @@ class FullTrials {
     }
   }
 
-  bool run(double limit_s, std::span<const TrialCandidate> measured, const SuspectHandler& measure_suspects) {
+  // Tries candidates for as long as that pays (trial_plan.h). Returns false if the time ran out before that.
+  bool run(double limit_s) {
     const Deadline deadline = after(tools_.launcher, limit_s);
     for (bool is_first = true;; is_first = false) {
       const std::vector<TrialPlan::Batch> round = plan_.next_round();
       if (round.empty()) return true;
       if (seconds_until(tools_.launcher, deadline) <= 0) return false;
-      if (const std::vector<Task> suspects = waiting_suspects(measured); measure_suspects && !suspects.empty()) {
-        if (!measure_suspects(suspects)) return true;
-        copies_.clear();  // The handler may have restored the tree that had them.
-      }
       if (is_first) announce();
       const Deadline start = tools_.launcher.now();
       const std::set<std::size_t> spared = judge(round, trace(round));
@@ -108,28 +105,6 @@ class FullTrials {
   }
 
  private:
-  // Returns the benchmarks that are known to need a measurement, if some are new and the other trials will take a
-  // while.
-  std::vector<Task> waiting_suspects(std::span<const TrialCandidate> measured) {
-    constexpr double max_wait_s = 3;
-    std::vector<TrialCandidate> suspects(measured.begin(), measured.end());
-    double wait_s = 0;
-    for (const TrialCandidate& candidate : candidates_) {
-      const Arm& arm = *candidate.task->head_arm;
-      if (candidate.outcome == TrialOutcome::untried) {
-        wait_s += (arm.suite.long_run_s + arm.listing.start_s) / double(cores_);
-      } else if (candidate.outcome != TrialOutcome::spared) {
-        suspects.push_back(candidate);
-      }
-    }
-    if (wait_s < max_wait_s || std::exchange(known_suspects_, suspects.size()) == suspects.size()) return {};
-    std::ranges::stable_sort(suspects, std::greater(), &TrialCandidate::suspicion);
-    std::vector<Task> tasks;
-    tasks.reserve(suspects.size());
-    for (const TrialCandidate& suspect : suspects) tasks.push_back(*suspect.task);
-    return tasks;
-  }
-
   // Prefers base, because its trials are cached and can be reused for other changes on top of the same base. But only
   // the new version shows whether a changed function of a script runs.
   bool uses_base(const TrialCandidate& candidate) const {
@@ -141,6 +116,7 @@ class FullTrials {
     std::map<std::tuple<std::pair<const Arm*, std::string>, bool, std::optional<std::set<std::string>>>, std::size_t>
         groups;
     std::vector<TrialPlan::Candidate> all;
+    std::set<BenchmarkFunction> functions;
     for (const TrialCandidate& candidate : candidates_) {
       const Task& task = *candidate.task;
       const std::string& suite = task.head_arm->suite.name;
@@ -151,6 +127,11 @@ class FullTrials {
                      .group = group.first->second,
                      .suspicion = candidate.suspicion,
                      .start_cost = task.head_arm->listing.start_s / std::max(task.head_arm->suite.long_run_s, 0.1)});
+      // Without a long pair, the four pairs of a sweep take less time than a trial.
+      const SuiteSpec& spec = task.base_arm->suite;
+      if (!functions.insert(benchmark_function(task)).second && stays_in_step(spec.kind) &&
+          !spec.has_explicit_long_run && candidates_.size() > gate::thresholds.max_benchmarks_with_long_pairs)
+        all.back().measuring_cost = 0.8;
     }
     return all;
   }
@@ -232,20 +213,9 @@ class FullTrials {
   const std::size_t cores_;
   const bool has_only_new_documents_;
   TrialPlan plan_;
-  std::size_t known_suspects_ = 0;
   std::map<std::pair<const Arm*, std::set<std::string>>, TrappedArm> copies_;
   std::map<std::pair<const Arm*, std::string>, int> signs_;  // by part of a suite
 };
-
-// Tries candidates for as long as that pays (trial_plan.h). Returns false if the time ran out before that. The
-// `measured` benchmarks are already known to need a measurement.
-bool run_full_trials(std::span<TrialCandidate> candidates, std::span<const TrialCandidate> measured,
-                     CodeComparison& code, Tools& tools, double limit_s, std::size_t max_cores,
-                     const SuspectHandler& measure_suspects) {
-  FullTrials trials(candidates, code, tools, max_cores, !measured.empty());
-  for (const TrialCandidate& other : measured) trials.learn_from(*other.task, *other.impact);
-  return trials.run(limit_s, measured, measure_suspects);
-}
 
 std::pair<const Listing*, std::string> key_of(const Task& task) {
   return {&task.head_arm->listing, task.head.suite_name};
@@ -330,6 +300,27 @@ std::vector<Finding> ImpactAnalysis::leave_out(std::vector<Task>& tasks, CodeCom
   return {};
 }
 
+void ImpactAnalysis::survey(std::span<const Task> tasks, Tools& tools, std::size_t max_cores) {
+  const auto only_lacks_files = [&](const Task& task) {
+    const CodeImpact& impact = reached_.at(key_of(task));
+    return impact.is_unchanged && impact.missing_trial == MissingTrial::of_either_version;
+  };
+  if (!code_ || std::ranges::none_of(tasks, only_lacks_files)) return;
+  Survey survey(*code_->footprints()[0], *code_->footprints()[1], tasks);
+  std::vector<const Task*> surveyed, unseen;
+  for (const Task& task : tasks) {
+    if (!only_lacks_files(task) || !survey.replaces_trial(task)) continue;
+    surveyed.push_back(&task);
+    if (!survey.has_seen(task)) unseen.push_back(&task);
+  }
+  survey.run(unseen, std::min(tools.launcher.untimed_places().size(), max_cores), tools.listener);
+  for (const Task* task : unseen) reached_.at(key_of(*task)) = code_->of(*task);
+  for (const Task* task : surveyed) {
+    if (only_lacks_files(*task) && survey.has_seen(*task))
+      reached_.at(key_of(*task)).missing_trial = MissingTrial::none;
+  }
+}
+
 std::vector<double> ImpactAnalysis::suspicions(std::span<const Task> tasks) const {
   std::vector<std::string> names;
   std::set<std::string> changed;
@@ -352,7 +343,7 @@ std::vector<double> ImpactAnalysis::suspicions(std::span<const Task> tasks) cons
 
 std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random,
                                                          double limit_s, std::size_t max_cores,
-                                                         const SuspectHandler& measure_suspects) {
+                                                         const std::function<bool(std::vector<Task>)>& /*unused*/) {
   if (!code_) return {};
   std::erase_if(tasks, [&](const Task& task) {
     const bool is_left_out = reached_.at(key_of(task)).is_proven_unchanged();
@@ -369,7 +360,9 @@ std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& task
   std::map<Doubt, std::size_t> counts_by_doubt;
   bool had_time = true;
   if (const auto [base, head] = code_->footprints(); !candidates.empty() && base != nullptr && head != nullptr) {
-    had_time = run_full_trials(candidates, measured, *code_, tools, limit_s, max_cores, measure_suspects);
+    FullTrials trials(candidates, *code_, tools, max_cores, !measured.empty());
+    for (const TrialCandidate& other : measured) trials.learn_from(*other.task, *other.impact);
+    had_time = trials.run(limit_s);
   } else if (!candidates.empty()) {
     if (const std::size_t untried = probe_existing_builds(candidates, tools, random, limit_s, max_cores); untried > 0)
       counts_by_doubt[{no_time, ""}] = untried;

@@ -24,12 +24,14 @@ class ImpactAnalysis {
   // Removes the tasks that are known, without a full trial, to be unable to reach a change. For the other tasks,
   // records what changed. It has no findings: leave_out_unentered() reports all of them.
   std::vector<Finding> leave_out(std::vector<Task>& tasks, CodeComparison code);
-  // The second step: runs the missing trials as long as they pay, and removes the tasks that used no changed code or
+  // Runs tasks briefly if that can replace their full trials. leave_out_unentered() removes those that it has cleared.
+  void survey(std::span<const Task> tasks, Tools& tools, std::size_t max_cores);
+  // The last step: runs the missing trials as long as they pay, and removes the tasks that used no changed code or
   // file. The others are sorted, so that those that most likely run changed code come first. Reports why tasks stay.
-  // If trials would keep such tasks waiting, `measure_suspects` gets them first; if it returns false, the trials end.
+  // The last parameter is never called, and only keeps existing programs compiling.
   std::vector<Finding> leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random, double limit_s,
                                            std::size_t max_cores,
-                                           const std::function<bool(std::vector<Task>)>& measure_suspects = {});
+                                           const std::function<bool(std::vector<Task>)>& unused = {});
 
   // Returns the evidence for all removed tasks.
   const std::vector<gate::Evidence>& evidence() const { return evidence_; }

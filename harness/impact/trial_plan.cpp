@@ -8,7 +8,6 @@
 namespace harness {
 namespace {
 
-constexpr double measuring_to_trial_cost = 3;  // A long pair alone takes twice as long as a trial.
 // Trials may fail this often, and for this long, before a suite has to show that they pay.
 constexpr std::size_t free_futile_trials = 4;
 constexpr double free_futile_s = 2, max_free_futile_s = 3;
@@ -35,7 +34,7 @@ bool TrialPlan::is_worth_trying(const Candidate& candidate) const {
   const Tally& suite = suites_.at(candidate.suite);
   const bool has_to_pay = (futile_trials_ >= free_futile_trials && futile_s_ >= free_futile_s) ||
                           (futile_trials_ >= free_futile_trials / 2 && futile_s_ >= max_free_futile_s);
-  const bool pays = measuring_to_trial_cost * double(suite.spared) >= double(suite.spared + suite.futile);
+  const bool pays = candidate.measuring_cost * double(suite.spared) >= double(suite.spared + suite.futile);
   return pays || !has_to_pay;
 }
 

@@ -14,10 +14,11 @@ class TrialPlan {
  public:
   struct Candidate {
     std::string suite = {};
-    std::string family = {};  // Benchmarks that differ only in their parameters usually run the same code.
-    std::size_t group = 0;    // Only benchmarks of one group can run in the same process.
-    double suspicion = 0;     // how likely it runs changed code
-    double start_cost = 0;    // how many trials take as long as starting their process
+    std::string family = {};    // Benchmarks that differ only in their parameters usually run the same code.
+    std::size_t group = 0;      // Only benchmarks of one group can run in the same process.
+    double suspicion = 0;       // how likely it runs changed code
+    double start_cost = 0;      // how many trials take as long as starting their process
+    double measuring_cost = 3;  // in trials; a long pair alone takes as long as two
   };
   using Batch = std::vector<std::size_t>;  // positions among the candidates
 

@@ -456,6 +456,7 @@ void Referee::check_other_benchmarks(const IdeaOptions& options, const Compariso
   std::vector<Verdict> others;
   listener_.say("others  checking that no other benchmark became slower");
   try {
+    request.is_thorough = true;
     const ComparisonResult other_results = compare_(request, nullptr);
     hold_back_suspicious_gain(options, other_results, result);
     others = other_results.verdicts;

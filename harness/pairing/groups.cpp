@@ -33,8 +33,14 @@ bool is_worth_grouping(const Task& task) {
   return task.grouping == Grouping::if_start_is_slow && start_s(task) >= slow_start_s;
 }
 
+// Such a suite takes separate iterations and batches for each benchmark.
+bool is_declared_sweep(const Task& task) {
+  return task.grouping == Grouping::always && task.pairing == Pairing::twin && task.iterations > 0 &&
+         task.base_arm->listing.sweeps && task.head_arm != nullptr && task.head_arm->listing.sweeps;
+}
+
 bool can_be_grouped(const Task& task) {
-  if (is_server(task)) return !task.held_layouts;
+  if (is_server(task) || is_declared_sweep(task)) return !task.held_layouts;
   const bool takes_several =
       task.base_arm->listing.takes_several && (task.head_arm == nullptr || task.head_arm->listing.takes_several);
   return takes_several && is_worth_grouping(task) && task.pairing != Pairing::lockstep && !task.held_layouts &&
@@ -53,9 +59,10 @@ bool can_share_launch(const Task& a, const Task& b) {
       (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
   // A group uses its first task's batches. Unequal batches are accepted if that saves a slow start-up.
   const bool has_equal_batches = a.batches == b.batches && a.min_time_s == b.min_time_s;
-  const bool batches_match = a.parts == b.parts && a.is_plain == b.is_plain && a.is_long == b.is_long &&
-                             a.compares_clocks == b.compares_clocks &&
-                             (has_equal_batches || start_s(a) >= slow_start_s || a.base_arm->listing.measures_all);
+  const bool batches_match =
+      a.parts == b.parts && a.is_plain == b.is_plain && a.is_long == b.is_long &&
+      a.compares_clocks == b.compares_clocks &&
+      (has_equal_batches || is_declared_sweep(a) || start_s(a) >= slow_start_s || a.base_arm->listing.measures_all);
   return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && cores_match && batches_match;
 }
 

@@ -94,6 +94,9 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   request.iterations = task.iterations;
   request.told_by_time = task.iterations > 0 && !arm.listing.fixed_iterations;
   request.batches = task.batches;
+  if (tasks.size() > 1 && task.iterations > 0 && arm.listing.sweeps) {
+    for (const Task* each : tasks) request.sweep.emplace_back(each->iterations, each->batches);
+  }
   // Google Benchmark measures until its own clock has reached this time.
   request.min_time_s = task.min_time_s * (task.cpu_shares ? (*task.cpu_shares)[is_head] : 1);
   if (task.is_plain) {
@@ -148,6 +151,18 @@ std::vector<Outcome> run_in_turns(PreparedLaunch& first, PreparedLaunch& second,
   limits[0].only_waits = [&] { return is_waiting_for_turn(to_first.read_end()); };
   limits[1].only_waits = [&] { return is_waiting_for_turn(to_second.read_end()); };
   return run_all({first.command(), second.command()}, limits, start_ring);
+}
+
+// The write ends are closed, so that a process that ends early doesn't keep the other one waiting.
+std::vector<Outcome> run_in_step(PreparedLaunch& first, PreparedLaunch& second, const Meanwhile& meanwhile) {
+  Pipe to_first, to_second;
+  first.meet(to_first.read_end(), to_second.write_end());
+  second.meet(to_second.read_end(), to_first.write_end());
+  return run_all({first.command(), second.command()}, {first.limits(), second.limits()}, [&] {
+    to_first.close_write();
+    to_second.close_write();
+    if (meanwhile) meanwhile();
+  });
 }
 
 Command tapped_command(Tap* tap, const Command& command) { return tap == nullptr ? command : tap->instead_of(command); }
@@ -489,8 +504,11 @@ class PairOfProcesses {
       second.run_beside(first);
       std::optional<ShortSlices> slices;
       if (short_slices_core_) slices.emplace(*short_slices_core_);
-      outcomes_ = run_all({tapped_command(first_tap, first.command()), tapped_command(second_tap, second.command())},
-                          {first.limits(), second.limits()}, notifying_taps({first_tap, second_tap}, meanwhile));
+      outcomes_ =
+          !requests_[0].sweep.empty()
+              ? run_in_step(first, second, meanwhile)
+              : run_all({tapped_command(first_tap, first.command()), tapped_command(second_tap, second.command())},
+                        {first.limits(), second.limits()}, notifying_taps({first_tap, second_tap}, meanwhile));
     } else {
       outcomes_ = run_in_turns(first, second, meanwhile);
     }
@@ -553,8 +571,8 @@ std::vector<std::array<Launch, 2>> launch_pair_together(std::span<const Task* co
                head_part = head_parts.find(tasks[i]->head.suite_name);
     if (base_part != base_parts.end() && head_part != head_parts.end()) {
       record_overlap(pairs[i][0], base_part->second, pairs[i][1], head_part->second);
-    } else if (tasks.size() == 1) {
-      share_time(pairs[0][0], pairs[0][1]);
+    } else if (tasks.size() == 1 || (!pairs[i][0].batches.empty() && !pairs[i][1].batches.empty())) {
+      share_time(pairs[i][0], pairs[i][1]);
     } else {  // The tool doesn't say when it timed each benchmark, so all get the overlap of the whole processes.
       record_overlap(pairs[i][0], span_of(pair.outcome(false)), pairs[i][1], span_of(pair.outcome(true)));
     }

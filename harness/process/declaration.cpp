@@ -95,6 +95,8 @@ void read_declaration(const std::string& text, Listing& listing) {
   listing.lockstep = std::count(flags.begin(), flags.end(), "lockstep") > 0;
   listing.pins_threads = std::count(flags.begin(), flags.end(), "pins-threads") > 0;
   listing.marks_batches = std::count(flags.begin(), flags.end(), "marked-batches") > 0;
+  listing.sweeps = std::count(flags.begin(), flags.end(), "sweep") > 0;
+  listing.has_sandboxed_modules = std::count(flags.begin(), flags.end(), "sandboxed-modules") > 0;
   const auto threads = declared.value("threads", std::string("multi"));
   for (const json& from : declared.at("benchmarks")) listing.benchmarks.push_back(benchmark_of(from, threads));
 }

@@ -46,6 +46,7 @@
 #include "harness/process/busybox.h"
 #include "harness/process/fair_clock/tracing.h"
 #include "harness/process/interrupt.h"
+#include "harness/process/step_log.h"
 
 namespace harness {
 namespace {
@@ -489,6 +490,7 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
   constexpr int tick_ms = 5;
   const MemoryFile records, output;
   const Command portable = for_busybox_env(command);
+  ++started_processes;
   TracerProcess process(
       [&] { run_tracer(folders, breakpoints, records.file, [&] { exec_traced_command(portable, output.file); }); });
   const auto end = std::chrono::steady_clock::now() + std::chrono::duration<double>(limit_s);

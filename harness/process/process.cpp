@@ -30,6 +30,7 @@
 #include "harness/process/launch/report.h"
 #include "harness/process/machine.h"
 #include "harness/process/pipe.h"
+#include "harness/process/step_log.h"
 #include "harness/support/error.h"
 
 extern char** environ;
@@ -163,6 +164,7 @@ class Child {
   // vfork, because copying the harness's page tables for every launch costs as much as a short benchmark. The child
   // borrows the memory until execvpe, so become() does nothing but system calls.
   void start(char** arguments, char** environment, const cpu_set_t& cores) {
+    ++started_processes;
     process_ = vfork();
     if (process_ == 0) become(arguments, environment, cores);
   }

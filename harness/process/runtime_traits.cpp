@@ -12,10 +12,10 @@ std::vector<RuntimeTraits>& registered_runtime_traits() {
   return traits;
 }
 
-const RuntimeTraits* runtime_traits_of(SuiteKind kind) {
-  const auto found = std::find_if(registered_runtime_traits().begin(), registered_runtime_traits().end(),
-                                  [&](const auto& each) { return each.kind == kind; });
-  return found == registered_runtime_traits().end() ? nullptr : &*found;
+const RuntimeTraits& runtime_traits_of(SuiteKind kind) {
+  static const RuntimeTraits defaults{.kind = SuiteKind::benchmark};
+  const auto found = std::ranges::find(registered_runtime_traits(), kind, &RuntimeTraits::kind);
+  return found == registered_runtime_traits().end() ? defaults : *found;
 }
 
 }  // namespace
@@ -24,34 +24,19 @@ RuntimeTraitsRegistration::RuntimeTraitsRegistration(RuntimeTraits traits) {
   registered_runtime_traits().push_back(std::move(traits));
 }
 
-double least_repetition_s(SuiteKind kind) {
-  const RuntimeTraits* traits = runtime_traits_of(kind);
-  return traits == nullptr ? 0 : traits->least_repetition_s;
-}
-
-double first_share(SuiteKind kind) {
-  const RuntimeTraits* traits = runtime_traits_of(kind);
-  return traits == nullptr ? default_first_share : traits->first_share;
-}
-
-bool has_random_alignment(SuiteKind kind) {
-  const RuntimeTraits* traits = runtime_traits_of(kind);
-  return traits != nullptr && traits->has_random_alignment;
-}
+double least_repetition_s(SuiteKind kind) { return runtime_traits_of(kind).least_repetition_s; }
+double first_share(SuiteKind kind) { return runtime_traits_of(kind).first_share; }
+bool has_random_alignment(SuiteKind kind) { return runtime_traits_of(kind).has_random_alignment; }
+bool stays_in_step(SuiteKind kind) { return runtime_traits_of(kind).stays_in_step; }
+bool has_sub_benchmarks(SuiteKind kind) { return runtime_traits_of(kind).has_sub_benchmarks; }
+std::string_view why_no_clock(SuiteKind kind) { return runtime_traits_of(kind).why_no_clock; }
 
 void let_spread(SuiteKind kind, Command& command) {
-  const RuntimeTraits* traits = runtime_traits_of(kind);
-  if (traits != nullptr && traits->let_spread) traits->let_spread(command);
+  if (const auto& apply = runtime_traits_of(kind).let_spread) apply(command);
 }
 
 void keep_program(SuiteKind kind, Command& command, const std::string& folder) {
-  const RuntimeTraits* traits = runtime_traits_of(kind);
-  if (traits != nullptr && traits->keep_program) traits->keep_program(command, folder);
-}
-
-std::string_view why_no_clock(SuiteKind kind) {
-  const RuntimeTraits* traits = runtime_traits_of(kind);
-  return traits == nullptr ? "" : traits->why_no_clock;
+  if (const auto& apply = runtime_traits_of(kind).keep_program) apply(command, folder);
 }
 
 }  // namespace harness

@@ -28,12 +28,18 @@ struct RuntimeTraits {
   std::function<void(Command&, const std::string& folder)> keep_program = {};
   // Says why a suite lacks the clock for a shared core, if that clock is built into the program.
   std::string_view why_no_clock = {};
+  // Both versions begin each benchmark together, so they can go through many in one process without drifting apart.
+  bool stays_in_step = false;
+  // All benchmarks whose names are equal up to the first slash belong to one function.
+  bool has_sub_benchmarks = false;
 };
 
 // These look up the traits of a kind, and use the defaults if it registered none.
 double least_repetition_s(SuiteKind kind);
 double first_share(SuiteKind kind);
 bool has_random_alignment(SuiteKind kind);
+bool stays_in_step(SuiteKind kind);
+bool has_sub_benchmarks(SuiteKind kind);
 void let_spread(SuiteKind kind, Command& command);
 void keep_program(SuiteKind kind, Command& command, const std::string& folder);
 std::string_view why_no_clock(SuiteKind kind);

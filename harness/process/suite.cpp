@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <iterator>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <numeric>
 #include <set>
 #include <sstream>
@@ -283,6 +284,13 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
   return listing;
 }
 
+// Returns one file on each line, or "" if a benchmark doesn't name its source.
+std::string declaring_files(const std::vector<Benchmark>& benchmarks) {
+  std::set<std::string> files;
+  for (const Benchmark& benchmark : benchmarks) files.insert(benchmark.source.substr(0, benchmark.source.rfind(':')));
+  return files.contains("") ? "" : fmt::format("{}", fmt::join(files, "\n"));
+}
+
 }  // namespace
 
 Listing list_suite(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
@@ -356,7 +364,13 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
   command_.arguments.push_back("--benchmark_filter=^(" + filter + ")$");
   command_.arguments.push_back("--benchmark_out=" + out_file_);
   command_.arguments.push_back("--benchmark_out_format=json");
-  if (listing.fixed_iterations && request_.iterations > 0) {
+  if (listing.declared) command_.added["SWARMPERF_SOURCES"] = declaring_files(request_.benchmarks);
+  if (!request_.sweep.empty()) {
+    nlohmann::json sweep = nlohmann::json::array();
+    for (const auto& [iterations, batches] : request_.sweep)
+      sweep.push_back({request_.benchmarks.at(sweep.size()).suite_name, iterations, batches});
+    command_.arguments.push_back("--sweep=" + sweep.dump());
+  } else if (listing.fixed_iterations && request_.iterations > 0) {
     command_.arguments.push_back(fmt::format("--iterations={}", request_.iterations));
     command_.arguments.push_back(fmt::format("--batches={}", request_.batches));
   } else {
@@ -378,6 +392,11 @@ void PreparedLaunch::take_turns(int in, int out) {
   unload_shared_core_clock(command_);  // nobody else runs meanwhile
   command_.inherited = {in, out};
   command_.arguments.push_back(fmt::format("--lockstep={},{}", in, out));
+}
+
+void PreparedLaunch::meet(int in, int out) {
+  command_.inherited = {in, out};
+  command_.arguments.push_back(fmt::format("--meet={},{}", in, out));
 }
 
 void PreparedLaunch::run_beside(const PreparedLaunch& other) {
@@ -519,7 +538,8 @@ void PreparedLaunch::read_results(std::span<const Benchmark> benchmarks, Launch&
     std::vector<Entry>& entries = by_name[b.suite_name];
     const auto batches = take_batches(entries);
     // Clocks that stand still do not show the same in both versions.
-    if (request_.benchmarks.size() == 1 && !loads_shared_core_clock(command_)) launch.batches = batches;
+    if ((request_.benchmarks.size() == 1 || !request_.sweep.empty()) && !loads_shared_core_clock(command_))
+      launch.batches = batches;
     for (const Entry& entry : entries) launch.has_medians = launch.has_medians || entry.is_median;
     auto samples = samples_of(b, listing_.lane, merge_duplicates(entries, b.times));
     launch.samples.insert(launch.samples.end(), std::make_move_iterator(samples.begin()),

@@ -84,6 +84,7 @@ struct SuiteSpec {
   std::string prepare = {};  // a shell command that runs before each process, untimed
   double long_run_s = 0.5;   // how long a plain run of a benchmark lasts, so that it includes rare costs
   ServerSettings server = {};
+  bool has_explicit_long_run = false;  // Every benchmark then gets a long pair, however large the suite is.
 
   void limit_to(double seconds) {
     limit_s = seconds;
@@ -134,6 +135,8 @@ struct Listing {
   double start_s = 0;                    // how long listing took, which is about how long a launch takes to start
   bool loads_libraries = false;          // it worked with a preloaded library, unlike programs with AddressSanitizer
   std::vector<ListedSkip> skipped = {};  // these aren't among `benchmarks`, and are never launched
+  bool sweeps = false;                   // takes --sweep and --meet
+  bool has_sandboxed_modules = false;    // Benchmarks in its WebAssembly modules can't open files.
 };
 
 // Lists the suite's benchmarks. Throws Error(benchmark) if it can't be started, fails, or prints something else.
@@ -159,6 +162,8 @@ struct LaunchRequest {
   bool compares_clocks = false;  // loads the clock for a shared core even if the benchmark is judged by CPU time
   bool warms_up = false;         // asks Google Benchmark for a few calls before it chooses the number of iterations
   bool has_long_run = false;     // this is a short plain run, and a long one will show what its settings hide
+  // For a suite that sweeps, this has the iterations and batches of each benchmark.
+  std::vector<std::pair<std::int64_t, std::int64_t>> sweep;
 };
 
 struct AdapterRequest;
@@ -175,6 +180,8 @@ class PreparedLaunch {
   const Command& command() const { return command_; }
   // Before each batch, the suite waits for its turn on one file descriptor, and afterwards passes it on by the other.
   void take_turns(int in, int out);
+  // Before each benchmark of a sweep, the suite writes a byte to one file descriptor, and waits for one on the other.
+  void meet(int in, int out);
   // Tells suites that support it which launch runs at the same time. Each keeps measuring until the other is ready.
   void run_beside(const PreparedLaunch& other);
   // Tells suites that support it which launch had its turn before this one, so that they do the same work.

@@ -243,6 +243,9 @@ nlohmann::json json_of(const ComparisonResult& result) {
   out["changed_files"] = nlohmann::json::array();
   for (const ChangedFile& file : result.changed_files)
     out["changed_files"].push_back({{"path", file.path}, {"coverage", file.coverage}, {"benchmarks", file.benchmarks}});
+  out["steps"] = nlohmann::json::array();
+  for (const StepCost& step : result.step_costs)
+    out["steps"].push_back({{"name", step.name}, {"seconds", step.seconds}, {"processes", step.processes}});
   std::size_t index = 0;
   for (const Verdict& v : worst_first(result.verdicts))
     out["results"][index++]["allocations"] = allocations_json(v, result.findings);

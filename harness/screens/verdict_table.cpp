@@ -18,6 +18,7 @@
 #include "harness/text/log_detection.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
+#include "harness/text/quantity.h"
 #include "harness/text/rate.h"
 #include "harness/text/row_remark.h"
 #include "harness/text/row_values.h"
@@ -145,19 +146,22 @@ std::string verdict_table(const ComparisonResult& result, const std::vector<Verd
   const FoldedRows folded(result, verdicts, explains);
   std::vector<std::vector<std::string>> rows;
   std::string note_above;
+  std::set<std::string> levels;
   for (const VerdictGroup& group : grouped_by_cause(verdicts)) {
     const Verdict& v = *group.first;
     if (runs_unchanged_code(v) || folded.includes(v)) continue;
     constexpr std::size_t min_abbreviated_columns = 20;
     const bool is_repeated = std::exchange(note_above, v.note) == v.note && width(v.note) >= min_abbreviated_columns;
+    const std::string level = lower_confidence_text(v);
+    if (!level.empty()) levels.insert(fmt::format("* {} pairs give {}\n", v.pairs, level));
     const RowValues values = row_values(v, "-");
     const Direction direction = direction_of_row(v);
     const std::string impl = v.series.impl == own_impl ? "" : " (" + v.series.impl + ")";
     const std::string word = is_repaired(v) ? repaired_row_word : verdict_word(shown_as(v));
     rows.push_back({coloured(word, direction), v.series.benchmark + impl + others_text(group), v.series.lane,
                     values.base.text(), values.head.text(),
-                    v.change ? coloured(change_text(*v.change, v), direction) : "-", interval_text(v), pairs_text(v),
-                    is_repeated ? "as above" : v.note});
+                    v.change ? coloured(change_text(*v.change, v), direction) : "-",
+                    (level.empty() ? "" : "*") + interval_text(v), pairs_text(v), is_repeated ? "as above" : v.note});
   }
   const std::vector<Column> columns = {{"verdict"},        {"benchmark"},         {"platform", false, true},
                                        {"base", true},     {"head", true},        {"change", true},
@@ -165,9 +169,10 @@ std::string verdict_table(const ComparisonResult& result, const std::vector<Verd
   std::size_t word_columns = rows.empty() ? 0 : columns[0].title.size();
   for (const std::vector<std::string>& row : rows) word_columns = std::max(word_columns, width(row[0]));
   const char* const noun = has_several_results_per_benchmark(verdicts) ? "result" : "benchmark";
-  const std::string text = (rows.empty() ? "" : table(columns, rows)) +
-                           folded.text(noun, result.session.id != 0, word_columns) +
-                           unchanged_text(verdicts, noun, explains, word_columns);
+  std::string text = (rows.empty() ? "" : table(columns, rows)) +
+                     folded.text(noun, result.session.id != 0, word_columns) +
+                     unchanged_text(verdicts, noun, explains, word_columns);
+  for (const std::string& level : levels) text += std::string(word_columns + 2, ' ') + level;
   return text.empty() ? "" : text + "\n";
 }
 

@@ -171,10 +171,16 @@ std::string bound_text(std::span<const Verdict> unsure) {
                      std::ceil(100 * bound), is_time ? "slower" : "worse");
 }
 
+// An unsure benchmark is no doubt if it can only be the same or faster.
+bool is_doubt(const Verdict& v) {
+  return shown_as(v) == Shown::unsure &&
+         !(is_too_noisy(v) && has_ratios(v.series.kind) && std::expm1(*v.hi) < v.tolerance);
+}
+
 // Returns the parts of a passing headline that keep it from claiming too much, each after a semicolon.
 std::string caveats_text(std::span<const Verdict> verdicts) {
   std::vector<Verdict> unsure;
-  std::ranges::copy_if(verdicts, std::back_inserter(unsure), [](auto& v) { return v.verdict == VerdictKind::unsure; });
+  std::ranges::copy_if(verdicts, std::back_inserter(unsure), is_doubt);
   const std::string bound = bound_text(unsure);
   const std::size_t removed = count_shown_as(verdicts, Shown::missing);
   return (bound.empty() ? "" : "; " + bound) +
@@ -211,9 +217,9 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
     case Result::passed: {
       if (is_only_faster(verdicts)) return {passed, with_unconfirmed(faster_text(verdicts)) + caveats_text(verdicts)};
       // An unsure benchmark may still be slower, so the headline must not rule that out.
-      if (count_shown_as(verdicts, Shown::unsure) > 0)
+      if (const std::size_t doubts = names_of(verdicts, is_doubt).size(); doubts > 0)
         return {passed, (unconfirmed.empty() ? "no slowdown was found" : unconfirmed) + ", " +
-                            subject_for(Shown::unsure) + " unsure" + caveats_text(verdicts)};
+                            benchmarks_are_text(doubts, total) + " unsure" + caveats_text(verdicts)};
       const std::size_t present = total - count_shown_as(verdicts, Shown::missing);
       const std::size_t run = names_of(verdicts, [](const Verdict& v) {
                                 return shown_as(v) != Shown::skipped && shown_as(v) != Shown::missing;
@@ -222,7 +228,7 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
       return {
           passed,
           (run <= 1 ? "the benchmark is not slower" : fmt::format("none of {} benchmarks is slower", run)) +
-              coverage_suffix(verdicts) +
+              with_unconfirmed(coverage_suffix(verdicts)) +
               (skipped == 0 ? "" : fmt::format("; {} more {} not measured", skipped, skipped == 1 ? "was" : "were")) +
               caveats_text(verdicts)};
     }

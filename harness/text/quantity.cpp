@@ -131,11 +131,20 @@ std::optional<ChangeRange> change_range(const Verdict& v) {
                      format_bound(is_inverted ? v.lo : v.hi, "inf")};
 }
 
+std::string lower_confidence_text(const Verdict& v) {
+  constexpr double usual_error = 0.01;
+  constexpr std::int64_t first_look = 8;
+  const bool is_lower = v.pairs > 0 && v.pairs < first_look && v.lo && v.hi && v.error.value_or(0) > usual_error;
+  return is_lower ? fmt::format("{:.3g} % confidence", 100 - 200 * *v.error) : "";
+}
+
 std::string range_text(const Verdict& v) {
   const auto range = change_range(v);
   if (!range) return "";
   if (!range->is_known) return unknown_interval;
-  return range->is_exact ? std::string(exact_interval) : joined(range->least, " to ", range->most);
+  if (range->is_exact) return std::string(exact_interval);
+  const std::string level = lower_confidence_text(v);
+  return joined(range->least, " to ", range->most) + (level.empty() ? "" : " (" + level + ")");
 }
 
 }  // namespace harness

@@ -50,5 +50,7 @@ struct ChangeRange {
 std::optional<ChangeRange> change_range(const Verdict& verdict);
 // Returns "+7.9 to +10.3 %", "exact", "unknown" or "".
 std::string range_text(const Verdict& verdict);
+// Returns "87.5 % confidence" if the interval has so few pairs that its level is lower than usual; else "".
+std::string lower_confidence_text(const Verdict& v);
 
 }  // namespace harness

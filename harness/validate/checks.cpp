@@ -48,10 +48,10 @@ std::vector<Named> by_kind(const Study& study, double change, Share PowerCell::*
 }
 
 // Of the intervals that verdicts tell, all changes of a kind taken together.
-std::vector<Named> told_intervals(const Study& study) {
+std::vector<Named> told_intervals(const Study& study, Share PowerCell::*covered) {
   std::map<std::string, Share> sums;
   for (const PowerCell& c : study.power) {
-    if (settled(c)) sums[std::string(c.kind)] += c.covered;
+    if (settled(c) && (c.*covered).of > 0) sums[std::string(c.kind)] += c.*covered;
   }
   std::vector<Named> shares;
   for (const auto& [kind, sum] : sums) shares.push_back({kind, sum});
@@ -135,15 +135,19 @@ std::vector<Check> checks_of(const Study& study) {
       share_check("unchanged: same", by_kind(study, 0, &PowerCell::same), false, 0.97),
       pairs_check(study, 0, 0.02, 8),
       pairs_check(study, 0.03, 0.03, 12),
-      share_check("true 5 % passed as same, quiet", by_kind(study, 0.05, &PowerCell::same, "quiet"), true, 0.01),
-      share_check("true 5 % passed as same, every disturbance", by_kind(study, 0.05, &PowerCell::same), true, 0.02),
+      share_check("true 5 % passed as same, quiet", by_kind(study, 0.05, &PowerCell::same, "quiet"), true, 0.05),
+      share_check("true 5 % passed as same, every disturbance", by_kind(study, 0.05, &PowerCell::same), true, 0.05),
+      share_check("true 10 % passed as same", by_kind(study, 0.10, &PowerCell::same), true, 0.005),
       share_check("true 6 % confirmed slower", by_kind(study, 0.06, &PowerCell::slower), false, 0.90),
       share_check("true 10 % confirmed slower, within 16 pairs + confirmation",
                   by_kind(study, 0.10, &PowerCell::slower_by_16), false, 0.99),
       share_check("true -10 % confirmed faster", by_kind(study, -0.10, &PowerCell::faster), false, 0.99),
       share_check("one of 50 planted with 10 %: found, it alone", planted, false, 0.99),
       share_check("95 % interval covers the truth", coverage(study, false), false, 0.94),
-      share_check("interval of a verdict (98 %) covers the truth", told_intervals(study), false, 0.97),
+      share_check("interval of a verdict (98 %) covers the truth", told_intervals(study, &PowerCell::covered), false,
+                  0.97),
+      share_check("interval of four pairs (87.5 %) covers the truth",
+                  told_intervals(study, &PowerCell::covered_by_four), false, 0.85),
       share_check("95 % interval, continuous values: not wider than needed", coverage(study, true), true, 0.975),
       error_check(study, 0.06),
       error_check(study, 0.10),

@@ -31,7 +31,8 @@ PowerCell cell(const NoiseKind& kind, double spread, double change, std::size_t 
     if (o.verdict.lo && o.verdict.hi) {
       constexpr double rounding = 1e-12;
       const double truth = std::log1p(change);
-      count(c.covered, *o.verdict.lo - rounding <= truth && truth <= *o.verdict.hi + rounding);
+      count(o.pairs < gate::looks.front().pairs && o.fresh == 0 ? c.covered_by_four : c.covered,
+            *o.verdict.lo - rounding <= truth && truth <= *o.verdict.hi + rounding);
     }
     pairs.push_back(double(o.pairs));
     if (o.fresh > 0) fresh.push_back(double(o.fresh));

@@ -46,6 +46,7 @@ struct PowerCell {
   double spread, change;
   Share suspect = {}, slower = {}, faster = {}, same = {}, unsure = {};  // suspect: before confirmation
   Share covered = {};                       // true changes inside of the interval that the verdict tells
+  Share covered_by_four = {};               // The same for verdicts after four pairs, which `covered` leaves out.
   Share slower_by_16 = {};                  // confirmed, the first session having taken at most 16 pairs
   double median_pairs = 0, mean_fresh = 0;  // fresh: over those that were confirmed or refused
   double mean_error = 0, standard_error = 0, mean_absolute_error = 0;  // of the reported size, in points

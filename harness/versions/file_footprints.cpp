@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cmath>
 #include <filesystem>
 #include <fstream>
 #include <limits>
@@ -26,6 +27,7 @@
 #include "harness/process/machine_queue.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/private_folders.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/process/server/server_suite.h"
 #include "harness/process/shared_core.h"
 #include "harness/process/started_program.h"
@@ -90,8 +92,24 @@ void avoid_claimed_cores(Command& command) {
   if (command.gives_way) command.cores = cores_for_untimed(users, measuring_cores(), allowed_cores());
 }
 
+// Returns the time of one operation without the tracer, or 0 if the benchmark fails.
+double untraced_operation_s(const Arm& arm, const Benchmark& benchmark) {
+  LaunchRequest request;
+  request.benchmarks = {benchmark};
+  request.lane_arguments = arm.lane_arguments;
+  request.min_time_s = brief_trial_s;
+  const PreparedLaunch prepared(arm.suite, arm.listing, std::move(request));
+  Command command = prepared.command();
+  avoid_claimed_cores(command);
+  const Launch launch = prepared.finish(run(command, prepared.limits()));
+  Footprint times;
+  if (!launch.samples.empty()) note_operation_time("", launch.samples[0], times);
+  return times.operation_s[""];
+}
+
+// With `operation_s`, the benchmark does as many operations as in its long pair, however long that takes.
 WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
-                      RecordedCalls calls, Footprint& footprint) {
+                      RecordedCalls calls, Footprint& footprint, double operation_s = 0) {
   std::vector<std::string> watched = {folders.root, folders.cache, folders.checkout};
   std::erase(watched, "");
   if (arm.suite.kind == SuiteKind::server) {
@@ -128,6 +146,10 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     request.lane_arguments = arm.lane_arguments;
     request.min_time_s = is_long_run ? min_time_for(arm.suite, arm.suite.long_run_s) : brief_trial_s;
     request.is_plain = is_long_run;
+    if (operation_s > 0) {
+      request.iterations = std::int64_t(std::ceil(Effort().lockstep_batch_s / operation_s));
+      request.batches = std::int64_t(std::ceil(arm.suite.long_run_s / operation_s / double(request.iterations)));
+    }
     command = prepared.emplace(arm.suite, arm.listing, std::move(request)).command();
   }
   record_functions(command, functions, folders.root);
@@ -141,12 +163,12 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     load_shared_core_clock(command, temporary.path);
   if (is_long_run) {
     limit_s += 3 * arm.suite.long_run_s * double(benchmarks.size());
-  } else {
+  } else if (!footprint.is_survey) {
     command.output = Command::Keep::nothing;
   }
   WatchedRun run = watched_run(command, limit_s, watched);
   if (adapter != nullptr && !has_all_results(*adapter, result_file, footprint)) run.has_succeeded = false;
-  if (run.has_succeeded && is_long_run && prepared)
+  if (run.has_succeeded && (is_long_run || footprint.is_survey) && prepared)
     run.has_succeeded = ran_or_skipped_all(*prepared, benchmarks, run, footprint);
   footprint.functions = whole_file(functions).value_or("");
   footprint.keeps_files = is_timed_as_a_whole && !left_in_own_folders(arm.suite).empty();
@@ -183,10 +205,15 @@ std::vector<std::vector<Benchmark>> group_by_process(const Arm& arm, const std::
     return groups;
   }
   if (is_webassembly(arm.listing.lane)) return group_by_module(arm, benchmarks);
+  // In a shared process, a file counts for all benchmarks, which is only worth it in a large suite.
+  constexpr std::size_t max_separate_trials = 40;
+  const bool shares =
+      length == TrialLength::brief && benchmarks.size() > max_separate_trials && stays_in_step(arm.suite.kind);
   std::vector<Task> tasks(benchmarks.size());
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     tasks[i].base = benchmarks[i];
     tasks[i].base_arm = &arm;
+    if (shares) tasks[i].grouping = Grouping::always;
     if (length == TrialLength::full) tasks[i].measured_s = arm.suite.long_run_s;
   }
   for (const std::vector<std::size_t>& members : groups_of(tasks, std::identity())) {
@@ -252,7 +279,8 @@ void store_footprint(const Footprint& footprint, const fs::path& file) {
       {"functions", footprint.functions},     {"is_full", footprint.is_full},
       {"missing", footprint.missing},         {"created", footprint.created},
       {"rewritten", footprint.rewritten},     {"skipped", footprint.skipped},
-      {"keeps_files", footprint.keeps_files}, {"packages", installed_packages_hash(footprint)}};
+      {"keeps_files", footprint.keeps_files}, {"packages", installed_packages_hash(footprint)},
+      {"is_survey", footprint.is_survey}};
   std::error_code ignored;
   fs::create_directories(file.parent_path(), ignored);
   std::ofstream stream(file, std::ios::binary);
@@ -277,6 +305,7 @@ std::optional<Footprint> load_footprint(const fs::path& file) {
   stored.at("functions").get_to(footprint.functions);
   stored.at("is_full").get_to(footprint.is_full);
   stored.at("keeps_files").get_to(footprint.keeps_files);
+  footprint.is_survey = stored.value("is_survey", false);
   if (stored.at("packages") != installed_packages_hash(footprint)) return std::nullopt;
   return footprint;
 }
@@ -287,13 +316,23 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
                            TrialLength length, RecordedCalls calls) {
   Footprint footprint;
   footprint.is_full = length == TrialLength::full || is_whole_program(arm.suite.kind);
+  footprint.is_survey = length == TrialLength::survey;
   for (const Benchmark& benchmark : benchmarks) footprint.benchmarks.insert(benchmark.suite_name);
   if (!can_trace_files()) {
     footprint.blind_spot = "this system doesn't allow ptrace, so the files that benchmarks read are unknown";
     return footprint;
   }
   const fs::file_time_type began = fs::file_time_type::clock::now();
-  const WatchedRun run = traced_run(arm, benchmarks, folders, calls, footprint);
+  WatchedRun run = traced_run(arm, benchmarks, folders, calls, footprint);
+  const bool can_count = footprint.is_full && arm.listing.fixed_iterations && benchmarks.size() == 1;
+  if (const double operation_s = run.was_slowed && can_count ? untraced_operation_s(arm, benchmarks[0]) : 0;
+      operation_s > 0) {
+    const WatchedRun first = std::exchange(run, traced_run(arm, benchmarks, folders, calls, footprint, operation_s));
+    run.was_slowed = false;
+    // The first run may have filled a cache, which spares the second one some files.
+    for (const auto paths : {&WatchedRun::files, &WatchedRun::folders, &WatchedRun::probed})
+      std::ranges::copy(first.*paths, std::back_inserter(run.*paths));
+  }
   const auto classify = [&](const std::string& path, std::set<std::string>& destination) {
     for (const std::string& own_folder : {folders.root, folders.own_build}) {
       if (own_folder.empty() || !lies_in(own_folder, path)) continue;
@@ -377,13 +416,15 @@ Footprints::FootprintsByBenchmark& Footprints::known_for(const Arm& arm) {
 void Footprints::remember(FootprintsByBenchmark& known, const std::shared_ptr<const Footprint>& footprint) {
   for (const std::string& name : footprint->benchmarks) {
     const auto [found, is_new] = known.try_emplace(name, footprint);
-    if (!is_new && footprint->is_full) replaced_.push_back(std::exchange(found->second, footprint));
+    if (!is_new && (footprint->is_full || (footprint->is_survey && !found->second->is_full)))
+      replaced_.push_back(std::exchange(found->second, footprint));
   }
 }
 
 void Footprints::store(const Arm& arm, const Footprint& footprint) const {
   if (!footprint.blind_spot.empty() || footprint.reaches_build_folder) return;
-  const std::string name = hash_text(fmt::format("{} {}", footprint.benchmarks, footprint.is_full));
+  const std::string name =
+      hash_text(fmt::format("{} {} {}", footprint.benchmarks, footprint.is_full, footprint.is_survey));
   store_footprint(footprint, folders_.root + ".traces/" + key_of(arm) + "/" + name);
 }
 
@@ -396,7 +437,7 @@ void Footprints::add(const Arm& arm, Footprint footprint) {
 void Footprints::inherit(const Arm& arm, const Benchmark& benchmark, const Footprint& trial) const {
   // The trial of a script also has the text of functions that didn't run, and those may have changed. Files outside of
   // the version have to be checked for each version.
-  if (!trial.is_full || !trial.functions.empty() || !trial.outside.empty()) return;
+  if (!trial.covers(TrialLength::survey) || !trial.functions.empty() || !trial.outside.empty()) return;
   Footprint own = trial;
   own.benchmarks = {benchmark.suite_name};
   store(arm, own);
@@ -462,8 +503,7 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
     const FootprintsByBenchmark& known = request.footprints->known_for(*request.arm);
     std::erase_if(request.benchmarks, [&](const Benchmark& benchmark) {
       const auto found = known.find(benchmark.suite_name);
-      return request.trapped == nullptr && found != known.end() &&
-             (found->second->is_full || length == TrialLength::brief);
+      return request.trapped == nullptr && found != known.end() && found->second->covers(length);
     });
     for (const Benchmark& benchmark : request.benchmarks) names.insert(benchmark.name);
     for (std::vector<Benchmark>& group : group_by_process(*request.arm, request.benchmarks, length))

@@ -18,9 +18,9 @@
 
 namespace harness {
 
-// A brief trial shows whether a benchmark stays within its version. Only a full trial, which lasts as long as a long
-// run, can show that the benchmark may be skipped.
-enum class TrialLength { brief, full };
+// A brief trial shows whether a benchmark stays within its version. A survey is as short, but also checks the results,
+// and can show that a benchmark may be skipped (impact/survey.h). A full trial lasts as long as a long run.
+enum class TrialLength { brief, full, survey };
 
 // Recording every call of a script's functions makes it several times slower, so full trials never do that.
 enum class RecordedCalls { all, first };
@@ -46,6 +46,11 @@ struct Footprint {
   std::set<std::string> rewritten = {};             // the files in `read` that the process also wrote, or replaced
   std::map<std::string, std::string> skipped = {};  // the suite's reasons, by benchmark; only known after a full trial
   std::map<std::string, double> operation_s = {};   // by benchmark, in a full trial; not stored
+  bool is_survey = false;                           // It has `skipped` and `operation_s`, too.
+
+  bool covers(TrialLength length) const {
+    return is_full || length == TrialLength::brief || (is_survey && length == TrialLength::survey);
+  }
 };
 
 // The folders of a version. Only `root` is required.

@@ -61,6 +61,7 @@ struct Request {
   // If the real base doesn't build, `base` is one of its ancestors, and this commit still provides the policy.
   std::string broken_base = {};
   bool skips_broken_commits = false;  // head is then `base` with only the changes since `broken_base`
+  bool is_thorough = false;           // Every benchmark gets at least eight pairs, and a long one.
 };
 
 // Returns the policy with the request's overrides applied. A requested tolerance replaces all others, even those that

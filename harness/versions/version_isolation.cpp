@@ -23,6 +23,7 @@
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/process/language.h"
 #include "harness/process/opened_files.h"
+#include "harness/process/step_log.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/file_footprints.h"
@@ -468,14 +469,17 @@ std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& r
   constexpr int max_rounds = 3;
   for (int round = 1, redirected = 1; redirected > 0; ++round) {
     std::vector<Footprints::TraceRequest> requests;
+    StepLog::begin("listing");
     list_side_by_side(commits, measuring.lanes, cores, launcher);
     for (IsolationCheck& version : versions) version.list(selection, measuring.lanes, launcher, requests);
     if (checks_again && !needs_all_trials_first(repository)) keep_one_of_each_suite(requests);
+    StepLog::begin("survey");
     trace_versions(requests, base.footprints.get(), is_first_full, cores, listener);
     redirected = 0;
     for (IsolationCheck& version : versions) redirected += version.check(requests, round < max_rounds) ? 1 : 0;
     if (redirected == 0) check_python_packages(requests, {base, head, repository, differing});
   }
+  StepLog::begin("builds");
   return versions.back().installed_self;
 }
 

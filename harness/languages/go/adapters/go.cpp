@@ -326,7 +326,9 @@ RUNTIME_HABITS({.kind = SuiteKind::go,
                 .has_random_alignment = true,
                 .keep_program = keep_test_program,
                 .why_no_clock = "swarmperf couldn't add its clock to the package \"testing\", so Go uses its own; let "
-                                "swarmperf build the benchmarks, with an installed Go from 1.16 to 1.27"});
+                                "swarmperf build the benchmarks, with an installed Go from 1.16 to 1.27",
+                .stays_in_step = true,
+                .has_sub_benchmarks = true});
 
 }  // namespace
 }  // namespace harness::go_suite

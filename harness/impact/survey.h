@@ -1,0 +1,29 @@
+// The survey runs benchmarks briefly under the tracer. It replaces their full trials if nothing has changed that they
+// could only open later, except compiled sources.
+#pragma once
+
+#include <set>
+#include <span>
+#include <string>
+
+#include "harness/versions/file_footprints.h"
+
+namespace harness {
+
+class Survey {
+ public:
+  Survey(Footprints& base, const Footprints& head, std::span<const Task> tasks);
+
+  // Whether a brief run shows all changed files that matter, provided that the benchmark's own code is equal.
+  bool replaces_trial(const Task& task) const;
+  // Runs the old version of the tasks that have no stored survey or trial.
+  void run(std::span<const Task* const> tasks, std::size_t cores, Listener& listener);
+  bool has_seen(const Task& task) const;
+
+ private:
+  Footprints& base_;
+  bool has_other_changes_ = false;  // A file differs that's neither a compiled source nor the code of a suite.
+  bool has_changed_program_ = false, has_changed_module_ = false;
+};
+
+}  // namespace harness
