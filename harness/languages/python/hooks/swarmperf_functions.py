@@ -121,7 +121,8 @@ class FirstCallsByCounters(Calls):
         return self.string_at(id(code) + header, CodeType.__basicsize__ - header)
 
     def load(self, code: CodeType) -> None:
-        if not os.path.realpath(code.co_filename).startswith(self.root):
+        # Generated code has a name such as "<string>". Looking that up would stop for the tracer each time.
+        if code.co_filename.startswith("<") or not os.path.realpath(code.co_filename).startswith(self.root):
             return
         self.ran.add(location_of(code))
         pending = [code]
