@@ -60,7 +60,7 @@ struct Thresholds {
   // it may be slower. A gate gives the others at most `max_harmless_doubt_s`.
   double cheap_pairs_s = 30, min_doubt_s = 5, max_harmless_doubt_s = 1;
   // All of them together get this long, plus some time for each benchmark of the session.
-  double all_doubts_s = 45, all_doubts_per_benchmark_s = 0.05;
+  double all_doubts_s = 45, all_doubts_per_benchmark_s = 0.2;
   // Suspects are confirmed in processes of their own, until starting those has cost this much.
   double own_processes_s = 60;
   // A gate spends about this long on confirming speed-ups, which can't change its result.
