@@ -25,7 +25,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from conftest import TOOL, Project
+from conftest import TOOL, Project  # type: ignore[attr-defined]  # mypy finds the top folder's conftest.py first.
 
 FORMS = Path(__file__).resolve().parent
 USES_NEWEST = os.environ.get("FORMS_NEWEST") == "1"
