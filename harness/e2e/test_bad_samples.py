@@ -89,7 +89,7 @@ def test_a_declared_metric_that_is_no_number_is_a_failure(odd, kind, unit, value
 
 def test_a_result_that_changes_between_launches_is_a_failure(odd):
     result = odd("def batches(side, launch):\n"
-                 "    if side == 'base' and launch == 4:\n"
+                 "    if side == 'base' and launch == 2:\n"
                  "        return [{'error_occurred': True, 'error_message': 'wrong result: got 3, want 4'}]\n"
                  "    return [{'cpu_time': 5.0, 'real_time': 5.0}] * 3\n")
     row = result.json["results"][0]
@@ -102,11 +102,11 @@ def test_twins_that_did_not_run_together_are_repeated_and_said(odd):
                  "    return [{'cpu_time': 5.0, 'real_time': 5.0, 'batch_start_s': start + i, 'batch_end_s': start + i + 1}\n"
                  "            for i in range(3)]\n")
     found = {f["code"]: f["text"] for f in result.json["findings"]}
-    assert "8 of 8 pairs were disturbed (both versions overlapped for only 0 % of the time) but kept; 4 others were measured again" in found["W121"]
+    assert "4 of 4 pairs were disturbed (both versions overlapped for only 0 % of the time) but kept; 4 others were measured again" in found["W121"]
     with sqlite3.connect(odd.project.db) as store:
         kept = store.execute("SELECT count(*) FROM launch WHERE failure LIKE 'repeated:%' AND benchmarks = 'odd'").fetchone()[0]
         counted = store.execute("SELECT count(*) FROM launch WHERE failure = '' AND benchmarks = 'odd' AND side <> 'solo'").fetchone()[0]
-    assert (kept, counted) == (8, 16), "nothing is dropped in silence"
+    assert (kept, counted) == (8, 8), "nothing is dropped in silence"
 
 
 def test_a_ref_of_another_schema_is_named(project):

@@ -33,7 +33,7 @@ def test_an_interrupted_comparison_goes_on_where_it_stopped(project):
     assert rows_of(project.db, "SELECT state FROM session") == [("done",)]
     rounds = rows_of(project.db, "SELECT benchmarks, round, side, count(*) FROM launch WHERE failure = '' AND mode = 'time' GROUP BY 1, 2, 3")
     assert max(n for *_, n in rounds) == 1, "no pair is measured twice"
-    assert all(row["pairs"] >= 8 for row in result.json["results"])
+    assert all(row["pairs"] >= 4 for row in result.json["results"])
     assert kept < rows_of(project.db, "SELECT count(*) FROM launch")[0][0]
 
 

@@ -202,3 +202,49 @@ def test_a_file_that_may_hold_code_under_test_has_to_pass_both_ways(theirs, chan
     commit(theirs, change)
     result = gate(theirs)
     assert result.code == 1 and result.json["results"][0]["edited"], result.out + result.err
+
+
+MANY_SIZES = """package shop
+
+import ("fmt"; "testing")
+
+var sink []byte
+
+func BenchmarkSizes(b *testing.B) {
+    for size := 1; size <= 41; size++ {
+        b.Run(fmt.Sprint(size), func(b *testing.B) {
+            for i := 0; i < b.N && size == 1; i++ { sink = make([]byte, Cost()) }
+            b.ReportMetric(float64(1000*size), "ns/op")
+        })
+    }
+}
+"""
+
+
+@needs_go
+def test_in_a_large_suite_a_benchmark_that_allocates_more_gets_a_long_pair(theirs):
+    commit(theirs, GO | {"shop.go": go_library(64), "shop_test.go": MANY_SIZES})
+    commit(theirs, {"shop.go": go_library(640)})
+    result = gate(theirs, "--all", "--fail-on", "slower", "--metrics", "time,allocations")
+    assert [note["facts"] for note in result.json["findings"] if note["code"] == "N056"] == [{"results": 39, "measured": 41}], result.err
+
+
+# An operation has a made-up time of 50 µs, so a long pair has 10,000. Under the tracer, it pretends to have time for only 6,000.
+BUSY_WITH_FILES = """import json, os, sys
+flags = dict(word[2:].split("=", 1) for word in sys.argv[1:])
+declared = {"protocol": 1, "flags": ["iterations", "batches"], "threads": "single", "benchmarks": [{"name": "files"}]}
+entries = []
+if "benchmark_list_tests" not in flags:
+    for i in range(int(flags.get("iterations", 6000)) * int(flags.get("batches", 1))):
+        os.stat("late.txt" if i == 9000 else "early.txt")
+    entries = [{"name": "files", "iterations": 1000, "real_time": 50, "cpu_time": 50, "time_unit": "us"}]
+json.dump({"context": {"swarmperf": json.dumps(declared)}, "benchmarks": entries}, open(flags["benchmark_out"], "w"))
+"""
+
+
+def test_a_suite_that_takes_iterations_gets_a_whole_trial_however_many_files_it_opens(theirs):
+    commit(theirs, {"files.py": BUSY_WITH_FILES, "early.txt": "", "late.txt": "", "bench.toml": toml(f"{sys.executable} -I files.py", "benchmark")})
+    for file, reason in ("other.txt", "unchanged code"), ("late.txt", None):
+        commit(theirs, {file: "new"})
+        result = gate(theirs, "--budget", "1s")
+        assert [row["reason"] for row in result.json["results"]] == [reason], result.out + result.err
