@@ -18,10 +18,9 @@ declared = {"protocol": 1, "lane": "native", "threads": "single", "flags": ["ite
             "benchmarks": [{"name": "odd", "clock": "cpu", "metrics": getattr(behaviour, "metrics", [])}]}
 entries = []
 if not flags.get("benchmark_list_tests"):
-    path = f"count-{side}"
-    count = int(open(path).read()) if os.path.exists(path) else 0
-    open(path + str(os.getpid()), "w").write(str(count + 1))
-    os.replace(path + str(os.getpid()), path)  # another core may read it now
+    counter = os.open(f"count-{side}", os.O_WRONLY | os.O_APPEND | os.O_CREAT)  # Appending is atomic, so no two cores get one number.
+    os.write(counter, b".")
+    count = os.lseek(counter, 0, os.SEEK_CUR) - 1
     if flags.get("iterations"):
         count -= 1  # the pilot was the first
     for batch in behaviour.batches(side, count):

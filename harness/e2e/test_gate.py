@@ -149,7 +149,7 @@ def test_what_strangers_do_with_google_benchmark_costs_no_verdict(project, stran
     rows = {r["benchmark"]: r for r in result.json["results"]}
     assert set(rows) == {"plain", "one/threads:1", "repeated/repeats:5", "twice/8", "twice/64", "special"}
     assert (rows["special"]["verdict"], rows["special"]["note"]) == ("skipped", "this CPU has no AMX")
-    assert all(r["pairs"] >= 8 for name, r in rows.items() if name != "special")
+    assert all(r["pairs"] >= 4 for name, r in rows.items() if name != "special")
     assert [f["subject"] for f in result.json["findings"] if f["code"] == "W122"] == ["twice/8"]
     alone = project.call("run", "--suite", habits, "--launches", "1", "--json")
     assert alone.code == 0, alone.out

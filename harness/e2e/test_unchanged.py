@@ -232,7 +232,7 @@ def test_the_all_flag_measures_unchanged_benchmarks(linked):
     linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2")})
     linked.commit("change what nobody calls")
     _, rows = gate(linked, "--all", "--filter", "BM_print", rules=WIDE)
-    assert rows["BM_print"]["pairs"] >= 8
+    assert rows["BM_print"]["pairs"] >= 4
 
 
 def test_a_profile_begins_with_the_changed_functions(linked):

@@ -60,13 +60,13 @@ function ofImpl(benchmarks, impl) {
   return found.map((one) => ({...one, declaration: {...one.declaration, name: one.declaration.name.replace(implPart, "")}}));
 }
 
-function declare(benchmarks, lane, {engine, about, flags = []}) {
+function declare(benchmarks, lane, {engine, about, find}) {
   const known = lane.supported.map((variant) => ({lane: `${engine.name}/${variant}`, arguments: [`--variant=${variant}`]}));
   return {
     protocol: 1,
     lane: lane.as || `${engine.name}/${lane.current}`,
     lanes: lane.as ? [{lane: lane.as, arguments: []}] : known,
-    flags: ["iterations", "batches", "lockstep", ...flags],
+    flags: ["iterations", "batches", "lockstep", ...(find === findBenchmarks ? ["sweep", "sandboxed-modules"] : [])],
     threads: "single", ...(about ? {about} : {}),
     runtime: {...engine.runtime, tier: engine.tier},
     benchmarks: benchmarks.map((one) => one.declaration),
@@ -127,7 +127,7 @@ async function run(folder, argv, program) {
 // Returns the exit code of the suite in `folder` for these arguments. A program of its own, such as a competitor's, says
 // how its benchmarks are found, what a reader of their numbers must know (version, chosen core, threads), in which engine
 // they run, and the name of its lane where it has but one.
-export async function main(folder, argv, program = {find: findBenchmarks, flags: ["sweep", "sandboxed-modules"]}) {
+export async function main(folder, argv, program = {find: findBenchmarks}) {
   try {
     return await run(folder, argv, {about: "", engine: thisNode(), lane: "", ...program});
   } catch (error) {
