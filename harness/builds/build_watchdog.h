@@ -20,8 +20,9 @@ class BuildWatchdog {
   }
 
   // Returns the line of shell code that starts it. The outer subshell hides it from a `wait` in the build command.
+  // The pipe is opened before the build begins, because that fails once swarmperf has been killed.
   std::string start() const {
-    return fmt::format("( {{ read -r line; kill -KILL 0; }} < /proc/{}/fd/{} & ) > /dev/null 2>&1\n", getpid(),
+    return fmt::format("( {{ read -r line; kill -KILL 0; }} <&9 & ) > /dev/null 2>&1 9< /proc/{}/fd/{}\n", getpid(),
                        pipe_[0]);
   }
 
