@@ -21,6 +21,7 @@ CODE = "W901"
 RELATIVE = 1e-6   # rounding of sums and medians in another order
 ABSOLUTE = 1e-9   # of a log ratio: a thousandth of a millionth
 CONFIRMATION_ERROR = 0.01
+AGREEING_PAIRS = 4
 LOOKS = (8, 12, 16, 24, 32, 40)
 JUDGED = ("slower", "faster", "same", "unsure")
 
@@ -34,7 +35,7 @@ def crosscheck(report: Report) -> tuple[int, list[Finding]]:
             continue
         checked += 1
         error = verdict.error if verdict.confirmed else CONFIRMATION_ERROR
-        own = _recompute(verdict, report.data, verdict.error, LOOKS[0])
+        own = _recompute(verdict, report.data, verdict.error, AGREEING_PAIRS if verdict.verdict == "same" else LOOKS[0])
         fresh = [answer for source in again for answer in _recompute(verdict, source, error, 1)]
         answers = [*own, *_after_confirmation(verdict, own, fresh)]
         if not own or own[0].pairs != verdict.pairs or not any(_agrees(verdict, answer) for answer in answers):
