@@ -102,15 +102,11 @@ def test_a_native_change_that_is_reached_late_is_measured(clocked, edit):
     assert measured(clocked, edit)[0] == {"BM_put"}
 
 
-def trial_processes(result):
-    return next(step["processes"] for step in result.json["steps"] if step["name"] == "trials")
-
-
 def test_equal_code_needs_no_trial_unless_the_benchmark_opens_the_changed_source(project):
     reader = '#include <fstream>\nint put() { static const int first = std::ifstream("parse.cpp").get(); return first; }\nint idle() { return 0; }\n'
     commit(project, NATIVE | {"parse.cpp": reader})
     names, result = measured(project, {"parse.cpp": "// a comment\n" + reader})
-    assert names == {"BM_put"} and trial_processes(result) == 0
+    assert names == {"BM_put"} and "survey  running" in result.err and "changed code" not in result.err, result.err
 
 
 def test_a_file_that_is_built_from_a_changed_source_and_opened_late_is_measured(clocked):

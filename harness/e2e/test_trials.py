@@ -6,6 +6,7 @@ import subprocess
 import sys
 
 import pytest
+from conftest import TOOL
 
 pytestmark = pytest.mark.extended
 
@@ -89,7 +90,9 @@ def go_library(cost, head=""):
 
 
 @needs_go
-def test_go_benchmarks_share_their_processes_and_a_crash_costs_only_one(theirs):
+def test_go_benchmarks_share_their_processes_and_a_crash_costs_only_one(theirs, tmp_path):
+    theirs.tool = shutil.copytree(theirs.tool.parent, tmp_path / "tool", symlinks=True) / "swarmperf"
+    shutil.copy(TOOL.parent / "swarmperf-clock.so", theirs.tool.parent)
     others = "".join(f'func BenchmarkIdle{i}(b *testing.B) {{ b.ReportMetric(1000, "ns/op") }}\n' for i in range(16))
     fragile = 'func BenchmarkFragile(b *testing.B) { if crashes && b.N > 1 { panic("full") }; b.ReportMetric(1000, "ns/op") }\n'
     commit(theirs, GO | {"shop.go": go_library(100, "var crashes = false"), "shop_test.go": GO_BENCHMARK + others + fragile})
@@ -232,7 +235,7 @@ def test_in_a_large_suite_a_benchmark_that_allocates_more_gets_a_long_pair(their
 # An operation has a made-up time of 50 µs, so a long pair has 10,000. Under the tracer, it pretends to have time for only 6,000.
 BUSY_WITH_FILES = """import json, os, sys
 flags = dict(word[2:].split("=", 1) for word in sys.argv[1:])
-declared = {"protocol": 1, "flags": ["iterations", "batches"], "threads": "single", "benchmarks": [{"name": "files"}]}
+declared = {"protocol": 1, "flags": ["iterations", "batches"], "threads": "single", "benchmarks": [{"name": "files", "tags": ["gate"]}]}
 entries = []
 if "benchmark_list_tests" not in flags:
     for i in range(int(flags.get("iterations", 6000)) * int(flags.get("batches", 1))):
@@ -247,4 +250,4 @@ def test_a_suite_that_takes_iterations_gets_a_whole_trial_however_many_files_it_
     for file, reason in ("other.txt", "unchanged code"), ("late.txt", None):
         commit(theirs, {file: "new"})
         result = gate(theirs, "--budget", "1s")
-        assert [row["reason"] for row in result.json["results"]] == [reason], result.out + result.err
+        assert [row["reason"] for row in result.json.get("results", [])] == [reason], result.out + result.err

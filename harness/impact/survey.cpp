@@ -6,8 +6,10 @@
 #include <filesystem>
 #include <vector>
 
+#include "harness/binary/code_record.h"
 #include "harness/binary/debug_sections.h"
 #include "harness/builds/committed_programs.h"
+#include "harness/builds/differing_code.h"
 #include "harness/git/file_kinds.h"
 #include "harness/impact/suite_files.h"
 #include "harness/process/started_program.h"
@@ -17,12 +19,11 @@
 namespace harness {
 namespace {
 
-// Only compilers, linkers and build systems read these files.
-bool is_intermediate_file(const std::filesystem::path& file) {
-  static const std::set<std::string> endings = {".a", ".d", ".gch", ".o", ".pch", ".rlib", ".rmeta"};
-  const std::string path = "/" + file.string();
-  return endings.contains(file.extension()) || file.filename().string().starts_with(".ninja_") ||
-         path.find("/CMakeFiles/") != std::string::npos || path.find("/.fingerprint/") != std::string::npos;
+// Only compilers, linkers, build systems and swarmperf itself read these files.
+bool is_intermediate_file(const std::string& path, const ManifestEntry& entry) {
+  static const std::set<std::string> endings = {".a", ".o", ".rlib", code_ending};
+  return endings.contains(std::filesystem::path(path).extension()) || path.find(".link.") != std::string::npos ||
+         is_bookkeeping(path, entry);
 }
 
 std::string program_in(const Footprints& version, const SuiteSpec& suite) {
@@ -39,7 +40,7 @@ Survey::Survey(Footprints& base, const Footprints& head, std::span<const Task> t
   for (const std::string& path : differing_paths(base.manifest(), head.manifest())) {
     const ManifestEntry& entry = (head.manifest().contains(path) ? head.manifest() : base.manifest()).at(path);
     if (entry.is_tracked) has_other_changes_ |= !is_compiled_source(path);
-    if (!entry.is_tracked && !is_intermediate_file(path)) built.push_back(path);
+    if (!entry.is_tracked && !is_intermediate_file(path, entry)) built.push_back(path);
   }
   // A plugin or a generated table is made from compiled sources, too, and may be loaded late.
   for (const std::string& path : built) {
