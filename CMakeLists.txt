@@ -24,9 +24,9 @@ find_program(CCACHE ccache)
 if(CCACHE)
   # Clones share what they compiled, so the compiler is given paths relative to the build; and headers that are made
   # beforehand do not keep a file out of the cache. What a file includes is learnt while it is compiled, not by
-  # preprocessing it before.
+  # preprocessing it before. The locale is ignored, because Python sets one for the builds that it starts where the shell has none.
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
-                                  CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
+                                  CCACHE_SLOPPINESS=locale,pch_defines,time_macros,include_file_mtime,include_file_ctime ${CCACHE})
   file(RELATIVE_PATH source_from_build ${PROJECT_BINARY_DIR} ${PROJECT_SOURCE_DIR})
   add_compile_options(-ffile-prefix-map=${source_from_build}=)
 endif()

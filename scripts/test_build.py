@@ -74,6 +74,16 @@ def test_a_strict_build_fails_on_a_warning_even_if_a_lenient_one_cached_it(tmp_p
     assert strict.returncode == code and strict.stderr.startswith(lenient.stderr)
 
 
+def test_builds_share_objects_whatever_their_locale(tmp_path):
+    rules = (SCRIPTS.parent / "build/release/CMakeFiles/rules.ninja").read_text() + (SCRIPTS.parent / "build/release/build.ninja").read_text()
+    sloppiness = next(word for word in rules.split() if word.startswith("CCACHE_SLOPPINESS="))
+    (tmp_path / "main.cpp").write_text("int main() {}")
+    for locale in ("C", "C.UTF-8"):
+        settings = [sloppiness, f"LC_CTYPE={locale}", f"CCACHE_DIR={tmp_path}/cache", f"CCACHE_STATSLOG={tmp_path}/log"]
+        subprocess.run(["env", *settings, "ccache", "c++", "-c", "main.cpp"], cwd=tmp_path, check=True)
+    assert (tmp_path / "log").read_text().split().count("cache_miss") == 1
+
+
 def test_a_gate_compiles_with_the_commands_of_the_tests_build_and_needs_no_googletest(tmp_path):
     """ccache only shares an object between two builds if their commands are equal."""
     def commands(root):
