@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <vector>
 
-#include "harness/binary/code_record.h"
 #include "harness/binary/debug_sections.h"
 #include "harness/builds/committed_programs.h"
 #include "harness/builds/differing_code.h"
@@ -19,11 +18,12 @@
 namespace harness {
 namespace {
 
-// Only compilers, linkers, build systems and swarmperf itself read these files.
+// Only compilers, linkers and build systems read these files. Git's files differ in every commit, and stand for the
+// tracked ones.
 bool is_intermediate_file(const std::string& path, const ManifestEntry& entry) {
-  static const std::set<std::string> endings = {".a", ".o", ".rlib", code_ending};
-  return endings.contains(std::filesystem::path(path).extension()) || path.find(".link.") != std::string::npos ||
-         is_bookkeeping(path, entry);
+  static const std::set<std::string> endings = {".a", ".o", ".rlib"};
+  return endings.contains(std::filesystem::path(path).extension()) || is_bookkeeping(path, entry) ||
+         ("/" + path).find("/.git/") != std::string::npos;
 }
 
 std::string program_in(const Footprints& version, const SuiteSpec& suite) {
