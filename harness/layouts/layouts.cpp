@@ -8,6 +8,7 @@
 #include <regex>
 
 #include "harness/layouts/function_order.h"
+#include "harness/layouts/go_offsets.h"
 #include "harness/layouts/libraries.h"
 #include "harness/layouts/linked_code.h"
 #include "harness/layouts/ninja_folder.h"
@@ -69,7 +70,7 @@ std::string layout_name(const std::string& kept, int number) { return fmt::forma
 // Debug information would double the time, and nothing reads it from a layout.
 constexpr const char* by_lld = R"(exec ld.lld --strip-debug @response.txt "@layout-$0" -o "$1")";
 constexpr const char* by_go =
-    R"(export order="$0" to="$1"; exec xargs -0 -a arguments sh -c 'exec "$0" "$@" -w "-randlayout=$order" -o "$to" -importcfg importcfg main.a')";
+    R"(export order="$0" to="$1"; cd $((($0 - 1) % 2 * 32)) && exec xargs -0 -a arguments sh -c 'exec "$0" "$@" -w "-randlayout=$order" -o "$to" -importcfg importcfg main.a')";
 
 // A layout has its own copies of the project's shared libraries in this folder.
 std::string libraries_of_layout(const std::string& layout) { return layout + ".libraries"; }
@@ -119,14 +120,28 @@ ShellResult prepare_for_lld(const std::string& inputs, const std::string& origin
   return result;
 }
 
+// Copies the linker's inputs into one subfolder of `folder` for each offset. The linker reports what's missing.
+void prepare_for_go(const std::string& inputs, const fs::path& folder) {
+  std::error_code removed;  // Another process may have linked the last layout meanwhile.
+  for (const fs::directory_entry& file : fs::directory_iterator(inputs, removed)) {
+    const std::string bytes = whole_file(file.path()).value_or("");
+    for (const std::uint32_t offset : {0U, 32U}) {
+      const fs::path copy = folder / std::to_string(offset) / file.path().filename();
+      fs::create_directory(copy.parent_path());
+      std::ofstream(copy, std::ios::binary) << with_go_functions_at(offset, bytes);
+    }
+  }
+}
+
 // Links copies of `original`. Each appears under its name only when it's complete.
 ShellResult link_copies(const std::string& inputs, Linker linker, const std::string& original,
                         const std::vector<LayoutFile>& files) {
   const TemporaryFolder unpacked;
   const bool is_go = linker == Linker::go;
-  if (!is_go) {
-    if (ShellResult prepared = prepare_for_lld(inputs, original, files, unpacked.path); prepared.exit != 0)
-      return prepared;
+  if (is_go) {
+    prepare_for_go(inputs, unpacked.path);
+  } else if (ShellResult prepared = prepare_for_lld(inputs, original, files, unpacked.path); prepared.exit != 0) {
+    return prepared;
   }
   // Containers that share a cache may link at once: each under names of its own.
   const std::string own = "." + fs::path(unpacked.path).filename().string();
@@ -135,10 +150,9 @@ ShellResult link_copies(const std::string& inputs, Linker linker, const std::str
     fs::create_directories(fs::path(file.path).parent_path());
     numbers += fmt::format(" {} {}", file.number, quoted(file.path + own));
   }
-  ShellResult linked =
-      shell(fmt::format("cd {} && printf '%s\\0'{} | xargs -0 -n 2 -P {} sh -c {}",
-                        quoted(is_go ? inputs : unpacked.path), numbers, links_at_once, quoted(is_go ? by_go : by_lld)),
-            unpacked.path);
+  ShellResult linked = shell(fmt::format("printf '%s\\0'{} | xargs -0 -n 2 -P {} sh -c {}", numbers, links_at_once,
+                                         quoted(is_go ? by_go : by_lld)),
+                             unpacked.path);
   if (linked.exit != 0) return linked;
   for (const LayoutFile& file : files) fs::rename(file.path + own, file.path);
   return linked;

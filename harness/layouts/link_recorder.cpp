@@ -27,9 +27,7 @@ namespace fs = std::filesystem;
 // part of its build ID, which stays the same when the go tool writes the final ID into the file. The linker's arguments
 // are saved together with the environment variables that it reads.
 //
-// Go's linker can't put functions at an offset in their cache lines. Layouts therefore keep the project's own
-// alignment, and shuffling the functions gives each one a random offset among those that its alignment allows. Only the
-// original program is aligned to 64 bytes.
+// Only the original program is aligned to 64 bytes. Layouts get their offsets from go_offsets.h.
 constexpr const char* go_script = R"(#!/bin/sh
 keep() {
   id= packages= left=$#

@@ -43,7 +43,7 @@ TEST(LinkRecorder, RelinksGoPrograms) {
   EXPECT_NE(whole_file(layout_names(saved_program)[0]), whole_file(layout_names(saved_program)[1]));
 }
 
-TEST(LinkRecorder, GoFunctionsKeepTheirAlignmentInLayouts) {
+TEST(LinkRecorder, GoFunctionsHaveTheOffsetOfTheirLayout) {
   if (shell("go tool link -help 2>&1 | grep -q -e -funcalign").exit != 0) GTEST_SKIP() << "Go 1.25 is not installed";
   const Project project;
   project.write("tree/go.mod", "module example.org/program\n\ngo 1.21\n");
@@ -52,15 +52,19 @@ TEST(LinkRecorder, GoFunctionsKeepTheirAlignmentInLayouts) {
 import ("fmt"; "reflect"; "strings")
 
 func main() {
-  var places uintptr
+  counts := map[uintptr]int{}
   for _, f := range []any{main, fmt.Sprint, fmt.Sprintf, fmt.Errorf, strings.Fields, strings.Repeat, strings.Join} {
-    places |= reflect.ValueOf(f).Pointer()
+    counts[reflect.ValueOf(f).Pointer() % 64]++
   }
-  fmt.Println(places % 64)
+  fmt.Println(counts[0] == 7, counts[32] >= 6) // One may come before the first anchor.
 }
 )");
-  EXPECT_NE(outputs_of_layouts(project, "go build -o program main.go", "program"), std::vector<std::string>(2, "0"));
-  EXPECT_EQ(shell("./program", project.root()).output, "0") << "a program without layouts is aligned";
+  const std::vector<std::string> outputs = outputs_of_layouts(project, "go build -o program main.go", "program");
+#if defined(__x86_64__)
+  EXPECT_EQ(outputs, (std::vector<std::string>{"true false", "false true"}));
+#endif
+  EXPECT_NE(outputs, std::vector<std::string>(2, "true false"));
+  EXPECT_EQ(shell("./program", project.root()).output, "true false") << "a program without layouts is aligned";
 }
 
 TEST(LinkRecorder, RelinksCargoPrograms) {

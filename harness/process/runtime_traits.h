@@ -20,7 +20,7 @@ struct RuntimeTraits {
   std::function<void(Command&)> let_spread = {};
   // The first pairs of a benchmark measure for this fraction of the usual time. It's 1 if shorter pairs are useless.
   double first_share = default_first_share;
-  // The runtime's linker can't put functions at a chosen offset, so running a separate process for each offset would
+  // The runtime's linker can't put functions at all four offsets, so running a separate process for each offset would
   // shorten the batches for no benefit.
   bool has_random_alignment = false;
   // For a command that builds its program, runs it and deletes it: makes it leave that program in `folder`, with debug
