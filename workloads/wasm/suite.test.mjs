@@ -50,7 +50,7 @@ test("declares the benchmarks of the module and those around it", {skip}, async 
 // Every benchmark's own check passes, on every lane that an engine offers. One tier only, so that no warm-up is needed:
 // the times of so few operations say nothing anyway.
 const engines = [
-  ["simd", ["--no-liftoff", "--single-threaded"]],
+  ["simd", ["--no-liftoff", "--single-threaded", "--wasm-lazy-compilation"]],
   ["scalar", ["--no-liftoff"], "^wasm/"],  // The next row runs the same module; only these benchmarks load others.
   ["scalar", ["--no-liftoff", "--no-enable-sse4-1"]],  // what a processor without SSE4.1 is to V8: no SIMD
   ["relaxed", ["--no-liftoff", ...relaxed]],
