@@ -381,7 +381,11 @@ std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPai
   std::vector<Cause> causes;
   std::vector<const Verdict*> searched;
   for (const Slowdown& slowdown : slowdowns) {
-    const auto is_related = [&](const Verdict* other) { return have_common_cause(*other, *slowdown.verdict); };
+    const auto is_related = [&](const Verdict* other) {
+      // A profile of WebAssembly has no lines, so the same slowdown in native code is worth another one.
+      const bool adds_line = is_webassembly(other->series.lane) && !is_webassembly(slowdown.verdict->series.lane);
+      return !adds_line && have_common_cause(*other, *slowdown.verdict);
+    };
     if (searched.size() == max_reported_causes || std::ranges::any_of(searched, is_related)) continue;
     searched.push_back(slowdown.verdict);
     const auto earlier = known_cause(slowdown);
