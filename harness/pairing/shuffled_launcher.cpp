@@ -1,7 +1,10 @@
 #include "harness/pairing/shuffled_launcher.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
+
+#include "harness/pairing/groups.h"
 
 namespace harness {
 namespace {
@@ -11,6 +14,19 @@ std::vector<const Task*> with_first_task(const Task& first, std::span<const Task
   std::vector<const Task*> all(tasks.begin(), tasks.end());
   all[0] = &first;
   return all;
+}
+
+// Runs the tasks that were dealt the same layout in one pair of processes.
+std::vector<std::array<Launch, 2>> pair_by_layout(Launcher& processes, const std::vector<Task>& dealt, Random& random,
+                                                  const Meanwhile& meanwhile) {
+  std::map<decltype(Task::held_layouts), std::vector<const Task*>> groups;
+  for (const Task& task : dealt) groups[task.held_layouts].push_back(&task);
+  std::vector<std::array<Launch, 2>> pairs(dealt.size());
+  for (const auto& [layouts, group] : groups) {
+    auto measured = processes.pair_together(group, random, meanwhile);
+    for (std::size_t i = 0; i < group.size(); ++i) pairs[std::size_t(group[i] - dealt.data())] = std::move(measured[i]);
+  }
+  return pairs;
 }
 
 }  // namespace
@@ -87,6 +103,15 @@ std::array<Launch, 2> ShuffledLauncher::pair_on(Launcher& processes, const Task&
 std::vector<std::array<Launch, 2>> ShuffledLauncher::pair_together_on(Launcher& processes,
                                                                       std::span<const Task* const> tasks,
                                                                       Random& random, const Meanwhile& meanwhile) {
+  // Some benchmarks of a sweep have had more pairs than others, so no single layout is the next one for all. If starts
+  // are cheap, each gets its own next one, and its first four pairs cover all alignments.
+  if (tasks[0]->grouping == Grouping::always && tasks[0]->is_plain && tasks[0]->parts == 1 &&
+      start_s(*tasks[0]) < slow_start_s) {
+    std::vector<Task> all;
+    all.reserve(tasks.size());
+    for (const Task* task : tasks) all.push_back(dealt(*task, random));
+    return pair_by_layout(processes, all, random, meanwhile);
+  }
   const auto has_failed = [](const std::array<Launch, 2>& pair) {
     return !pair[0].failure.empty() || !pair[1].failure.empty();
   };
