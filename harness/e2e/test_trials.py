@@ -2,6 +2,7 @@
 
 import platform
 import shutil
+import sqlite3
 import subprocess
 import sys
 
@@ -102,6 +103,24 @@ def test_go_benchmarks_share_their_processes_and_a_crash_costs_only_one(theirs, 
     assert [verdicts.count(word) for word in ("slower", "failed", "same")] == [1, 1, 17], result.out + result.err
     steps = gate(theirs, "--all", "--filter", "*Idle*").json["steps"]
     assert sum(step["processes"] for step in steps if step["name"] == "first pairs") < 2 * 4 * 16
+
+
+@needs_go
+def test_each_benchmark_of_a_sweep_gets_all_alignments_although_a_suspect_is_ahead(theirs, tmp_path):
+    theirs.tool = shutil.copytree(theirs.tool.parent, tmp_path / "tool", symlinks=True) / "swarmperf"
+    shutil.copy(TOOL.parent / "swarmperf-clock.so", theirs.tool.parent)
+    theirs.shares_machine = True
+    # BenchmarkTotal looks slower in the first layouts, so it gets further pairs before the others.
+    library = go_library("cost", 'import ("os"; "strings")\nvar cost = 100\nfunc init() { if strings.HasSuffix(os.Args[0], "-01") { cost = 300 } }')
+    others = "".join(f'func BenchmarkIdle{i}(b *testing.B) {{ b.ReportMetric(1000, "ns/op") }}\n' for i in range(4))
+    commit(theirs, GO | {"shop.go": go_library(100), "shop_test.go": GO_BENCHMARK + others})
+    commit(theirs, {"shop.go": library})
+    result = theirs.call("gate", "--base", "HEAD~1", "--all")
+    if "W113" in result.out:
+        pytest.skip("not installed: Go 1.23")
+    with sqlite3.connect(theirs.db) as store:
+        counts = store.execute("SELECT count(DISTINCT layout_seed % 4) FROM launch WHERE benchmarks LIKE '%Idle%' GROUP BY benchmarks").fetchall()
+    assert counts == [(4,)] * 4, result.out + result.err
 
 
 @needs_go
