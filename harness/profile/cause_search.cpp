@@ -376,7 +376,8 @@ std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPai
       return cause.benchmark == series.benchmark && cause.lane == series.lane;
     });
   };
-  std::ranges::stable_partition(slowdowns, [&](const Slowdown& s) { return known_cause(s) != known.end(); });
+  std::stable_partition(slowdowns.begin(), slowdowns.end(),
+                        [&](const Slowdown& s) { return known_cause(s) != known.end(); });
   CauseSearch search(sides, tools, limit_s);
   std::vector<Cause> causes;
   std::vector<const Verdict*> searched;
