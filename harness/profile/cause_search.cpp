@@ -110,6 +110,7 @@ std::vector<StackTimes> heaviest_stacks(const ComparedProfiles& profiles) {
   }
   const auto rounded = [](double fraction) { return std::round(1000 * fraction) / 1000; };
   std::vector<StackTimes> stacks;
+  stacks.reserve(times.size());
   for (const auto& [functions, time] : times) stacks.push_back({functions, rounded(time[0]), rounded(time[1])});
   std::ranges::stable_sort(stacks, std::greater(), [](const StackTimes& s) { return std::max(s.base, s.head); });
   stacks.resize(std::min(stacks.size(), max_stacks));
