@@ -78,7 +78,7 @@ def test_the_next_gate_reuses_the_build_and_the_trials_of_the_last_head(linked):
         linked.commit("change what nobody calls")
         logs.append(gate(linked)[0].err)
     assert [log.count("building ") for log in logs] == [2, 1]
-    assert ["changed code" in log for log in logs] == [True, False]
+    assert ["survey  running" in log for log in logs] == [True, False] and "changed code" not in "".join(logs)
     linked.write(**{"parse.cpp": PARSE.replace("h * 31", "h * 37")})
     linked.commit("change print")
     assert {name for name, row in gate(linked)[1].items() if row["changed_functions"]} == {"BM_print"}

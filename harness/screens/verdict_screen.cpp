@@ -42,7 +42,7 @@ using namespace harness;
 std::string commits_text(const Session& session) {
   const SessionDetails details = parse_session_details(session);
   if (details.commits == 0) return "";
-  const std::string count = ", " + number_of(details.commits, "commit");
+  std::string count = ", " + number_of(details.commits, "commit");
   if (details.commit_subject.empty()) return count;
   const std::string& author = details.commit_author;
   return count + ": " + visible(details.commit_subject) + (author.empty() ? "" : " (" + visible(author) + ")");

@@ -48,7 +48,7 @@ std::size_t count_shown_as(std::span<const Verdict> verdicts, Words... words) {
       .size();
 }
 
-std::string min_to_max_text(std::set<double> values, const char* pattern) {
+std::string min_to_max_text(const std::set<double>& values, const char* pattern) {
   const std::string least = fmt::format(fmt::runtime(pattern), *values.begin());
   return values.size() == 1 ? least : least + " to " + fmt::format(fmt::runtime(pattern), *values.rbegin());
 }
@@ -200,7 +200,7 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
     return benchmarks_are_text(count_shown_as(verdicts, words...), total);
   };
   const std::string unconfirmed = largest_unconfirmed_text(verdicts);
-  const auto with_unconfirmed = [&](std::string text) {
+  const auto with_unconfirmed = [&](const std::string& text) {
     return text + (unconfirmed.empty() ? "" : "; " + unconfirmed);
   };
   const bool is_pass = result == Result::passed || result == Result::accepted || result == Result::only_new;

@@ -243,7 +243,7 @@ class IsolationCheck {
     const std::string project_prefix = repository_.inside().empty() ? "" : repository_.inside() + "/";
     for (const std::string& start : {project_prefix, std::string()}) {
       for (const char* folder : {"", "src/", "lib/", "python/"}) {
-        std::string project_path = start + folder + package;
+        std::string project_path = fmt::format("{}{}{}", start, folder, package);
         if (manifest_.contains(project_path)) return project_path;
       }
     }
@@ -319,7 +319,7 @@ class PythonPackageCheck {
     bool uses_own_environment = false, uses_shared_environment = false;
     for (const std::string& file : footprint.read) {
       uses_own_environment = uses_own_environment || file.ends_with("/pyvenv.cfg") || !path_in_packages(file).empty();
-      refuse_copy_of_changed_folder(suite, root + "/" + file, root);
+      refuse_copy_of_changed_folder(suite, fs::path(root) / file, root);
     }
     for (const std::string& file : footprint.outside) {
       uses_shared_environment = uses_shared_environment || !path_in_packages(file).empty();
