@@ -71,14 +71,18 @@ def gate(project, *arguments, rules=A_SECOND):
     return result, {row["benchmark"]: row for row in result.json["results"]}
 
 
-def test_the_next_gate_reuses_the_build_and_the_trials_of_the_last_head(linked):
+@pytest.mark.parametrize("changes_data", [False, True], ids=["survey", "trials"])
+def test_the_next_gate_reuses_the_build_and_the_trials_of_the_last_head(linked, changes_data):
     logs = []
     for number in 2, 3:
+        if changes_data:
+            linked.write(**{"unused.conf": str(number)})
         linked.write(**{"parse.cpp": PARSE.replace("n + 1", f"n + {number}")})
         linked.commit("change what nobody calls")
         logs.append(gate(linked)[0].err)
     assert [log.count("building ") for log in logs] == [2, 1]
-    assert ["survey  running" in log for log in logs] == [True, False] and "changed code" not in "".join(logs)
+    assert ["survey  running" in log for log in logs] == [not changes_data, False]
+    assert ["changed code" in log for log in logs] == [changes_data, False]
     linked.write(**{"parse.cpp": PARSE.replace("h * 31", "h * 37")})
     linked.commit("change print")
     assert {name for name, row in gate(linked)[1].items() if row["changed_functions"]} == {"BM_print"}
