@@ -178,6 +178,16 @@ def project(tmp_path, quick_tool):
 
 
 @pytest.fixture
+def clocked(project, tmp_path):
+    """Puts the clock library next to the tool, so that versions share a core, and a busy machine doesn't shorten a trial."""
+    folder = shutil.copytree(project.tool.parent, tmp_path / "tool", symlinks=True)
+    for library in TOOL.parent.glob("*clock*.so"):
+        shutil.copy(library, folder)
+    project.tool = folder / "swarmperf"
+    return project
+
+
+@pytest.fixture
 def theirs(project):
     """A project without a bench.toml."""
     for name in "bench.toml", ".gitignore", "bench.cpp", "work.h":

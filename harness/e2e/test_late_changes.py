@@ -5,7 +5,7 @@ import sys
 
 import pytest
 import scripted
-from conftest import ROOT, TOOL
+from conftest import ROOT
 from test_unchanged import NINJA, TOML, WIDE, gate
 
 pytestmark = pytest.mark.extended
@@ -68,16 +68,6 @@ command = "node bench.mjs"
 READER = 'exports.read = (path) => require("fs").promises.open(path).then((file) => file.close());\n'
 NATIVE = {"build.ninja": NINJA, "bench.toml": TOML, "bench.cpp": BENCH_CPP, "parse.cpp": SHOP_CPP, "data.txt": "1", ".gitignore": "bench\n*.o\n.ninja*\n"}
 SCRIPT = {"bench.toml": NODE, "bench.mjs": BENCH_MJS, "shop.mjs": SHOP_MJS, "reader.cjs": READER, ".gitignore": "node_modules\n"}
-
-
-@pytest.fixture
-def clocked(project, tmp_path):
-    """Puts the clock library next to the tool, so that a probe does as much work on a busy machine as on a quiet one."""
-    folder = shutil.copytree(project.tool.parent, tmp_path / "tool", symlinks=True)
-    for library in TOOL.parent.glob("*clock*.so"):
-        shutil.copy(library, folder)
-    project.tool = folder / "swarmperf"
-    return project
 
 
 def commit(project, files):

@@ -7,7 +7,6 @@ import subprocess
 import sys
 
 import pytest
-from conftest import TOOL
 
 pytestmark = pytest.mark.extended
 
@@ -91,9 +90,7 @@ def go_library(cost, head=""):
 
 
 @needs_go
-def test_go_benchmarks_share_their_processes_and_a_crash_costs_only_one(theirs, tmp_path):
-    theirs.tool = shutil.copytree(theirs.tool.parent, tmp_path / "tool", symlinks=True) / "swarmperf"
-    shutil.copy(TOOL.parent / "swarmperf-clock.so", theirs.tool.parent)
+def test_go_benchmarks_share_their_processes_and_a_crash_costs_only_one(theirs, clocked):
     others = "".join(f'func BenchmarkIdle{i}(b *testing.B) {{ b.ReportMetric(1000, "ns/op") }}\n' for i in range(16))
     fragile = 'func BenchmarkFragile(b *testing.B) { if crashes && b.N > 1 { panic("full") }; b.ReportMetric(1000, "ns/op") }\n'
     commit(theirs, GO | {"shop.go": go_library(100, "var crashes = false"), "shop_test.go": GO_BENCHMARK + others + fragile})
@@ -106,9 +103,7 @@ def test_go_benchmarks_share_their_processes_and_a_crash_costs_only_one(theirs, 
 
 
 @needs_go
-def test_each_benchmark_of_a_sweep_gets_all_alignments_although_a_suspect_is_ahead(theirs, tmp_path):
-    theirs.tool = shutil.copytree(theirs.tool.parent, tmp_path / "tool", symlinks=True) / "swarmperf"
-    shutil.copy(TOOL.parent / "swarmperf-clock.so", theirs.tool.parent)
+def test_each_benchmark_of_a_sweep_gets_all_alignments_although_a_suspect_is_ahead(theirs, clocked):
     theirs.shares_machine = True
     # BenchmarkTotal looks slower in the first layouts, so it gets further pairs before the others.
     library = go_library("cost", 'import ("os"; "strings")\nvar cost = 100\nfunc init() { if strings.HasSuffix(os.Args[0], "-01") { cost = 300 } }')
