@@ -35,7 +35,8 @@ def measured_after(project, files):
     project.commit("an edit")
     result, rows = gate(project)
     print(result.err, result.out)  # pytest shows this if the test fails.
-    reasons = [finding["text"] for finding in result.json["findings"] if finding["code"] == "N050"]
+    # If a benchmark's input is edited and the first comparison passes in time, a second one with equal inputs gives the result.
+    reasons = [finding["text"] for finding in result.json["findings"] if finding["code"] in ("N050", "W134")]
     return {name.split("::")[-1] for name, row in rows.items() if row["reason"] != "unchanged code"}, reasons
 
 
@@ -48,7 +49,7 @@ def test_data_files_affect_the_benchmarks_that_open_or_list_them(project):
     assert measured_after(project, {"notes.txt": "2"}) == (set(), [])
     assert measured_after(project, {"texts/two": "2"})[0] == {"BM_list"}
     measured, reasons = measured_after(project, {"data.txt": "2", "notes.txt": "3", "parse.cpp": PARSE.replace("h * 31", "h * 33")})
-    assert measured == {"BM_read", "BM_print"} and ["data.txt differs" in reason for reason in reasons] == [True]
+    assert measured == {"BM_read", "BM_print"} and {"data.txt" in reason and "notes.txt" not in reason for reason in reasons} == {True}
     (project.folder / "data.txt").unlink()
     assert measured_after(project, {})[0] == {"BM_read"}
 
