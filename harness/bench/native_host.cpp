@@ -46,10 +46,15 @@ int native_main(int argc, char** argv, const NativeLanes& lanes) {
     return 2;
   }
   std::vector<Case> cases;
+  std::vector<ScheduledCase> scheduled;
   try {
     cases = filtered(options.filter, options.impl);
+    scheduled = schedule(cases, options);
   } catch (const std::regex_error& error) {
     std::cerr << "--benchmark_filter=" << options.filter << ": not a regular expression: " << error.what() << "\n";
+    return 2;
+  } catch (const std::exception& error) {
+    std::cerr << "--sweep: " << error.what() << "\n";
     return 2;
   }
   if (cases.empty() && !options.impl.empty()) {
@@ -65,13 +70,13 @@ int native_main(int argc, char** argv, const NativeLanes& lanes) {
   benchmark::AddCustomContext("swarmperf", declared.dump());
 
   std::vector<std::unique_ptr<Runner>> runners;
-  for (const Case& c : cases) {
-    runners.push_back(std::make_unique<Runner>(c, options));
+  for (const auto& [c, own] : scheduled) {
+    runners.push_back(std::make_unique<Runner>(c, own));
     auto* entry = benchmark::RegisterBenchmark(
         c.name.c_str(), [runner = runners.back().get()](benchmark::State& state) { runner->batch(state); });
     if (c.spec->clock == Clock::wall) entry->UseRealTime();
     if (c.spec->clock == Clock::process_cpu) entry->MeasureProcessCPUTime();
-    if (options.iterations > 0) entry->Iterations(options.iterations)->Repetitions(int(options.batches));
+    if (own.iterations > 0) entry->Iterations(own.iterations)->Repetitions(int(own.batches));
   }
   const auto shown = writer_of(options.shown_format), file = writer_of(options.out_format);
   benchmark::RunSpecifiedBenchmarks(shown.get(), options.out.empty() ? nullptr : file.get());

@@ -119,10 +119,14 @@ int plain_main(int argc, char** argv, const NativeLanes& lanes) {
   const bool is_format_supported = options.list || options.shown_format.empty() || options.shown_format == "json";
   if (!is_format_supported) problem = "--benchmark_format=" + options.shown_format + ": this suite writes json only";
   std::vector<Case> cases;
+  std::vector<ScheduledCase> scheduled;
   try {
     cases = filtered(options.filter, options.impl);
+    scheduled = schedule(cases, options);
   } catch (const std::regex_error& error) {
     problem = "--benchmark_filter=" + options.filter + ": not a regular expression: " + error.what();
+  } catch (const std::exception& error) {
+    problem = std::string("--sweep: ") + error.what();
   }
   if (!problem.empty()) {
     std::cerr << problem << "\n";
@@ -133,12 +137,12 @@ int plain_main(int argc, char** argv, const NativeLanes& lanes) {
 
   nlohmann::json entries = nlohmann::json::array();
   bool failed = false;
-  for (const Case& c : cases) {
-    Runner runner(c, options);
-    const bool has_fixed_iterations = options.iterations > 0;
-    const std::int64_t iterations = has_fixed_iterations ? options.iterations : calibrate_iterations(runner, timing);
-    for (std::int64_t i = has_fixed_iterations ? options.batches : timing.repetitions;
-         i > 0 && runner.problem().empty(); --i) {
+  for (const auto& [c, own] : scheduled) {
+    Runner runner(c, own);
+    const bool has_fixed_iterations = own.iterations > 0;
+    const std::int64_t iterations = has_fixed_iterations ? own.iterations : calibrate_iterations(runner, timing);
+    for (std::int64_t i = has_fixed_iterations ? own.batches : timing.repetitions; i > 0 && runner.problem().empty();
+         --i) {
       Batch batch(iterations, c.spec->clock);
       runner.batch(batch);
       entries.push_back(entry(c, batch));

@@ -6,6 +6,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/bench/bench.h"
@@ -27,7 +28,17 @@ struct SuiteArguments {
   std::string filter;
   std::string impl;  // if empty, all implementations run under their own names
   Token token;
+  std::string sweep;  // the JSON of --sweep
+  Token meeting;
 };
+
+struct ScheduledCase {
+  Case declared;
+  SuiteArguments options;
+};
+// Returns the cases in the order in which they run, each with its own options. Throws std::exception if --sweep is
+// wrong.
+std::vector<ScheduledCase> schedule(const std::vector<Case>& cases, const SuiteArguments& options);
 
 // Parses and removes the flags that all hosts share. Returns an error message, or "".
 std::string take_own_flags(std::vector<char*>& arguments, SuiteArguments& options, const NativeLanes& lanes);
@@ -48,7 +59,12 @@ class Runner {
   // State is benchmark::State, or a type with the same members.
   template <class State>
   void batch(State& state) {
-    if (!work_ && !prepare(state.max_iterations)) return state.SkipWithError(problem_.c_str());
+    const bool is_ready = work_ || prepare(state.max_iterations);
+    if (!std::exchange(has_met_, true)) {  // A case that has failed takes part, too, so that the versions stay in step.
+      options_.meeting.pass();
+      options_.meeting.wait();
+    }
+    if (!is_ready) return state.SkipWithError(problem_.c_str());
     std::int64_t done = 0;
     options_.token.wait();
     const double start_s = monotonic_s();
@@ -70,6 +86,7 @@ class Runner {
     if (work_->items_per_op > 0) state.SetItemsProcessed(std::int64_t(work_->items_per_op * double(done)));
     if (!last) return;
     for (const auto& [name, read] : work_->metrics) state.counters[name] = read();
+    if (!options_.sweep.empty()) work_.reset();  // Its memory and threads would disturb the next case.
   }
 
   const Case& declared() const { return case_; }
@@ -84,6 +101,7 @@ class Runner {
   std::unique_ptr<Work> work_;
   std::int64_t batch_ = 0;
   std::string problem_;
+  bool has_met_ = false;
 };
 
 }  // namespace bench

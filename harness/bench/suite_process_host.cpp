@@ -88,9 +88,12 @@ nlohmann::json declaration(const std::vector<Case>& cases, const NativeLanes& la
   for (const std::string& isa : lanes.supported) {
     lane_flags.push_back({{"lane", "native/" + isa}, {"arguments", {"--isa=" + isa}}});
   }
-  return {{"protocol", 1},       {"lane", "native/" + lanes.current()},
-          {"lanes", lane_flags}, {"flags", {"iterations", "batches", "lockstep", "pins-threads", "marked-batches"}},
-          {"threads", "single"}, {"about", lanes.about},
+  return {{"protocol", 1},
+          {"lane", "native/" + lanes.current()},
+          {"lanes", lane_flags},
+          {"flags", {"iterations", "batches", "lockstep", "pins-threads", "marked-batches", "sweep"}},
+          {"threads", "single"},
+          {"about", lanes.about},
           {"benchmarks", all}};
 }
 
@@ -105,11 +108,13 @@ std::string take_own_flags(std::vector<char*>& arguments, SuiteArguments& option
       const auto number = parse_positive(value);
       if (!number) return std::string(argument) + ": want a number from 1";
       (starts_with(argument, "--iterations=") ? options.iterations : options.batches) = *number;
-    } else if (starts_with(argument, "--lockstep=")) {
+    } else if (starts_with(argument, "--sweep=")) {
+      options.sweep = value;
+    } else if (starts_with(argument, "--lockstep=") || starts_with(argument, "--meet=")) {
       const auto in = parse_positive(value.substr(0, value.find(',')));
       const auto out = parse_positive(value.substr(std::min(value.size(), value.find(',') + 1)));
       if (!in || !out) return std::string(argument) + ": want two file descriptors, such as --lockstep=5,6";
-      options.token = Token(int(*in), int(*out));
+      (starts_with(argument, "--meet=") ? options.meeting : options.token) = Token(int(*in), int(*out));
     } else if (starts_with(argument, "--impl=")) {
       options.impl = value;
     } else {
@@ -139,6 +144,24 @@ std::vector<Case> filtered(const std::string& filter, const std::string& impl) {
   const std::regex pattern(filter.substr(exclude), std::regex::extended);
   std::erase_if(cases, [&](const Case& c) { return std::regex_search(c.name, pattern) == exclude; });
   return cases;
+}
+
+std::vector<ScheduledCase> schedule(const std::vector<Case>& cases, const SuiteArguments& options) {
+  std::vector<ScheduledCase> all;
+  if (options.sweep.empty()) {
+    for (const Case& c : cases) all.push_back({c, options});
+    return all;
+  }
+  for (const nlohmann::json& entry : nlohmann::json::parse(options.sweep)) {
+    const auto found = std::find_if(cases.begin(), cases.end(), [&](const Case& c) { return entry.at(0) == c.name; });
+    SuiteArguments own = options;
+    own.iterations = entry.at(1);
+    own.batches = entry.at(2);
+    if (found == cases.end() || own.iterations < 1 || own.batches < 1)
+      throw std::invalid_argument(entry.dump() + " needs a selected benchmark, and two numbers from 1");
+    all.push_back({*found, own});
+  }
+  return all;
 }
 
 int list(const std::vector<Case>& cases, const nlohmann::json& declared, const SuiteArguments& options) {

@@ -79,12 +79,14 @@ bool prefers_short_runs(const Task& task) {
 }
 
 // Other suites only share processes if they start slowly, because their versions drift apart. In our own suites,
-// benchmarks in JavaScript would share the state of the engine's compiler.
+// benchmarks in JavaScript would share the state of the engine's compiler, and a neighbour could change a metric such
+// as the size of the heap.
 bool joins_sweeps(const Task& task) {
   const std::string& source = task.base.source;
   const bool is_in_step = stays_in_step(task.base_arm->suite.kind) ||
                           (task.base_arm->listing.sweeps && !is_javascript_file(source.substr(0, source.rfind(':'))));
-  return is_in_step && task.pairing == Pairing::twin && task.operation_s < gate::thresholds.short_run_s;
+  return is_in_step && task.pairing == Pairing::twin && task.operation_s < gate::thresholds.short_run_s &&
+         std::ranges::all_of(task.base.metrics, &MetricInfo::exact);
 }
 
 void plan_short_runs(BenchmarkState& state) {
@@ -93,7 +95,7 @@ void plan_short_runs(BenchmarkState& state) {
   if (!prefers_short_runs(usual)) return;
   state.usual_task = usual;
   measured.task = as_short_run(usual, short_run_seconds(state));
-  if (joins_sweeps(usual)) measured.task.grouping = Grouping::always;
+  if (!state.is_control && joins_sweeps(usual)) measured.task.grouping = Grouping::always;
   measured.task.measured_s = usual.measured_s;  // The planned cost is still that of the usual task.
   set_run_length(measured, usual, short_run_seconds(state));
 }
