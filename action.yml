@@ -75,6 +75,12 @@ runs:
         [ "$(id -u)" = 0 ] && root=() || root=(sudo --non-interactive)
         { "${root[@]}" apt-get update && "${root[@]}" apt-get install --yes --no-install-recommends lld; } ||
           echo "::warning::lld couldn't be installed, so code layouts aren't shuffled; install it in an earlier step"
+    - name: keep the survey of the base for the next push
+      uses: actions/cache@v5
+      with:
+        path: ~/.cache/swarmperf/*/copies/*.traces
+        key: survey-${{ github.job }}-${{ github.run_id }}
+        restore-keys: survey-${{ github.job }}-
     - name: gate
       shell: bash
       working-directory: ${{ inputs.folder }}

@@ -45,6 +45,12 @@ jobs:
           dirname "$(find "$RUNNER_TEMP/swarmperf" -path '*/bin/swarmperf')" >> "$GITHUB_PATH"
       - name: install what the build needs
         run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends g++ cmake ninja-build lld
+      - name: keep the survey of the base for the next push
+        uses: actions/cache@v5
+        with:
+          path: ~/.cache/swarmperf/*/copies/*.traces
+          key: survey-${{ github.job }}-${{ github.run_id }}
+          restore-keys: survey-${{ github.job }}-
       - name: gate
         env:
           # What a merge queue puts the change on is no branch.

@@ -79,8 +79,8 @@ void remove_build(const Repository& repository, const std::string& key) {
   for (const char* part : {"copies", "source", "indices"}) {
     std::vector<fs::path> paths;
     for (const fs::directory_entry& entry : fs::directory_iterator(project_cache(repository) / part, ignored)) {
-      if (entry.path().filename().string().starts_with(key) && entry.path() != claim_file(folder))
-        paths.push_back(entry.path());
+      const bool is_kept = entry.path() == claim_file(folder) || entry.path().extension() == ".traces";
+      if (entry.path().filename().string().starts_with(key) && !is_kept) paths.push_back(entry.path());
     }
     for (const fs::path& path : paths) remove_tree(path);
   }
@@ -102,6 +102,7 @@ void prune_builds(const Repository& repository, const CacheLimit& limit) {
     const int file = lock_build(folder);
     if (file < 0) continue;
     remove_build(repository, key);
+    remove_tree(folder + ".traces");
     fs::remove(claim_file(folder), ignored);
     close(file);
   }

@@ -17,7 +17,6 @@
 #include "harness/pairing/launcher.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/missing_data.h"
-#include "harness/versions/version_isolation.h"
 
 namespace harness {
 namespace {
@@ -100,12 +99,7 @@ std::vector<Finding> run_late_checks(const LateCheckInput& input, Tools& tools) 
   const VersionPair& sides = input.sides;
   if (!sides.head.footprints || !sides.head.footprints->origin) return {};  // These aren't two different commits.
   const bool may_pass = !has_failing_slowdown(input.evidence, input.policy);
-  if (may_pass) {
-    const std::size_t cores = std::min(tools.launcher.untimed_places().size(), input.max_cores);
-    trace_briefly(sides, input.measured, cores, tools.listener);
-    refuse_missing_data_of_listings(sides);
-  }
-  check_isolation_again(sides, input.selected, may_pass);
+  if (may_pass) refuse_missing_data_of_listings(sides);
   refuse_missing_data(sides, input.base_arms, input.head_arms);
   keep_traced_code(tools.store, sides.base, input.selected, Side::base);
   keep_traced_code(tools.store, sides.head, input.selected, Side::head);

@@ -1,5 +1,4 @@
-// Only one benchmark of each suite is traced before the first measurement. The others follow afterwards, because a
-// comparison mustn't pass before it's known that each benchmark has run its own version's files.
+// Checks that run after the measurement, because only a comparison that may pass needs them.
 #pragma once
 
 #include <memory>
@@ -19,12 +18,10 @@ struct LateCheckInput {
   std::span<const Task> measured;  // those that weren't skipped as unchanged
   std::span<const gate::Evidence> evidence;
   const Policy& policy;
-  std::size_t max_cores;
 };
 
-// Traces the measured benchmarks that have had no trial, unless a slowdown already fails the comparison. Then checks
-// all trials, and stores the identities of their code. Returns notes about suites that start more slowly. Throws like
-// ensure_isolation() and refuse_missing_data().
+// Stores the identities of the benchmarks' code, and returns notes about suites that start more slowly. Throws like
+// refuse_missing_data().
 std::vector<Finding> run_late_checks(const LateCheckInput& input, Tools& tools);
 
 }  // namespace harness

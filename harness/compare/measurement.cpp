@@ -40,6 +40,7 @@
 #include "harness/versions/missing_data.h"
 #include "harness/versions/stale_builds.h"
 #include "harness/versions/unregistered_benchmarks.h"
+#include "harness/versions/version_isolation.h"
 
 namespace harness {
 namespace {
@@ -192,6 +193,9 @@ class Measurement {
     StepLog::begin("trials");
     run_trials(trials_start);
     note_uncovered_functions();
+    StepLog::begin("survey");
+    complete_survey();
+    reset_versions();
     prepare_measuring();
     if (counts_) count_instructions();
     timing_start_ = launcher_.now();
@@ -248,7 +252,23 @@ class Measurement {
     notes_.add(impact_.leave_out_unentered(tasks_, tools_, context_.random, TimeLimit::for_impact_trials_s(budget_s_),
                                            max_cores_));
     budget_s_ = TimeLimit::after_entering_s(budget_s_, seconds_since(launcher_, start));
-    reset_versions();
+  }
+
+  // Surveys the benchmarks that will be measured. The same runs show that each version keeps to its own files, and
+  // calibrate the pairs.
+  void complete_survey() {
+    if (!sides_.head.footprints || !sides_.head.footprints->origin) return;  // These aren't two different commits.
+    const std::size_t cores = std::min(launcher_.untimed_places().size(), max_cores_);
+    trace_briefly(sides_, is_timed_ ? tasks_ : selected_, cores, tools_.listener);
+    check_isolation_again(sides_, selected_, true);
+    const auto calibration_of = [](const Version& version, const Arm& arm, const Benchmark& benchmark) {
+      const Footprint* const run = version.footprints->known(arm, benchmark);
+      const bool has_one = run != nullptr && run->calibrations.contains(benchmark.suite_name);
+      return has_one ? &run->calibrations.at(benchmark.suite_name) : nullptr;
+    };
+    for (Task& task : tasks_)
+      task.surveyed = {calibration_of(sides_.base, *task.base_arm, task.base),
+                       calibration_of(sides_.head, *task.head_arm, task.head)};
   }
 
   // A benchmark that is new, or that a filter leaves out, may well run the functions that seem uncovered.
@@ -323,9 +343,9 @@ class Measurement {
       rule_out_stale_builds(sides_, verdicts, tools_.listener,
                             is_history || std::ranges::any_of(verdicts, blocks_if_unsure));
     StepLog::begin("checks");
-    notes_.add(run_late_checks({sides_, listed_.base_arms, listed_.head_arms, selected_, is_timed_ ? tasks_ : selected_,
-                                evidence_, policy_, max_cores_},
-                               tools_));
+    notes_.add(run_late_checks(
+        {sides_, listed_.base_arms, listed_.head_arms, selected_, is_timed_ ? tasks_ : selected_, evidence_, policy_},
+        tools_));
     check_repairs(evidence_, selected_, sides_);
     note_debug_builds();
     const bool has_slowdown = std::ranges::any_of(verdicts, [](auto& v) { return v.verdict == VerdictKind::slower; });

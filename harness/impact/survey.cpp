@@ -71,15 +71,12 @@ void Survey::run(std::span<const Task* const> tasks, std::size_t cores, Listener
     if (request == requests.end()) request = requests.insert(request, {&base_, task->base_arm, {}});
     request->benchmarks.push_back(task->base);
   }
-  Footprints::trace_all(requests, TrialLength::survey, cores, listener, [&](const std::set<std::string>& names) {
+  Footprints::trace_all(requests, TrialLength::brief, cores, listener, [&](const std::set<std::string>& names) {
     listener.say(
         fmt::format("survey  running {} briefly, to see which files are used", number_of(names.size(), "benchmark")));
   });
 }
 
-bool Survey::has_seen(const Task& task) const {
-  const Footprint* const footprint = base_.known(*task.base_arm, task.base);
-  return footprint != nullptr && footprint->covers(TrialLength::survey);
-}
+bool Survey::has_seen(const Task& task) const { return base_.known(*task.base_arm, task.base) != nullptr; }
 
 }  // namespace harness

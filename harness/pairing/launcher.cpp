@@ -2,16 +2,13 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sched.h>
 #include <sys/ioctl.h>
-#include <sys/prctl.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
 #include <cmath>
 #include <future>
-#include <thread>
 #include <utility>
 
 #include "harness/model/platforms.h"
@@ -22,6 +19,7 @@
 #include "harness/pairing/pairs.h"
 #include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
+#include "harness/pairing/short_slices.h"
 #include "harness/process/background_load.h"
 #include "harness/process/machine.h"
 #include "harness/process/pipe.h"
@@ -33,30 +31,6 @@
 
 namespace harness {
 namespace {
-
-// Two processes only share their noise if they change places more often than the core's speed changes, but the kernel
-// lets each run for milliseconds. A thread that keeps waking up on their core makes the scheduler choose again each
-// time. That needs no privilege, and if a scheduler ignores it, pairs are only noisier.
-
-// Processes on the core change places every quarter of a millisecond while this object lives.
-class ShortSlices {
- public:
-  explicit ShortSlices(int core);
-
- private:
-  std::jthread sleeper_;
-};
-
-ShortSlices::ShortSlices(int core)
-    : sleeper_([core](const std::stop_token& stop) {
-        constexpr std::chrono::microseconds slice(250);
-        cpu_set_t cores;
-        CPU_ZERO(&cores);
-        CPU_SET(std::size_t(core), &cores);
-        if (sched_setaffinity(0, sizeof cores, &cores) != 0) return;
-        prctl(PR_SET_TIMERSLACK, 1);
-        while (!stop.stop_requested()) std::this_thread::sleep_for(slice);
-      }) {}
 
 constexpr double calibration_time_s = 0.01;
 constexpr std::int64_t min_batches_per_launch = 3;
@@ -419,6 +393,10 @@ namespace {
 // Returns why this version can't share a core. Stores the results in `launches`, unless the process failed.
 NoSharingReason check_core_sharing(std::span<const Task* const> tasks, bool is_head, int core, Random& random,
                                    std::vector<Launch>& launches) {
+  if (std::ranges::all_of(tasks, [&](const Task* task) { return task->surveyed[is_head] != nullptr; })) {
+    for (const Task* task : tasks) launches.push_back(*task->surveyed[is_head]);
+    return NoSharingReason::nothing;
+  }
   const Arm& arm = is_head ? *tasks[0]->head_arm : *tasks[0]->base_arm;
   LaunchRequest request = request_for(tasks, is_head, core, random);
   request.compares_clocks = tasks[0]->compares_clocks;

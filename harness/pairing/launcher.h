@@ -72,6 +72,8 @@ struct Task {
   // The benchmark's own files are known to be equal in both versions. If it reports another number of bytes or items,
   // the code under test has caused that, so its times aren't scaled.
   bool has_equal_files = false;
+  // The survey's runs of base and head, if they can serve as the calibration. The versions' footprints own them.
+  std::array<const Launch*, 2> surveyed = {};
 };
 
 using Random = std::mt19937_64;

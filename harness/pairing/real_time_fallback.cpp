@@ -34,6 +34,12 @@ double cpu_share(const Launch& launch) {
   return std::min(1.0, stats::median(cpu.values) / stats::median(real.values));
 }
 
+bool has_waited_in_brief_run(const Launch& launch) {
+  if (launch.samples.size() < 2 || launch.samples[1].series.metric != "time") return false;
+  const double first_s = launch.samples[0].values.back(), second_s = launch.samples[1].values.back();
+  return shows_waiting({first_s / second_s, second_s / first_s});
+}
+
 double ratio_of_times(const Launch& base, const Launch& head) {
   if (!base.failure.empty() || !head.failure.empty()) return 1;
   const Sample &base_sample = primary_sample(base), &head_sample = primary_sample(head);

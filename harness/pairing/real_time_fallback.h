@@ -26,4 +26,7 @@ void judge_by_real_time(Task& task, std::array<double, 2> shares, NoSharingReaso
 // real time if necessary. Returns the launches of base, or an empty list if they can't serve as the calibration.
 std::vector<Launch> choose_clocks(std::span<Task* const> tasks, Launcher& launcher, Random& random);
 
+// Whether the launch reports both CPU time and real time, and they differ clearly.
+bool has_waited_in_brief_run(const Launch& launch);
+
 }  // namespace harness

@@ -20,6 +20,7 @@
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/predecessors.h"
+#include "harness/pairing/real_time_fallback.h"
 #include "harness/process/adapter.h"
 #include "harness/process/fair_clock/warm_up_jump.h"
 #include "harness/process/language.h"
@@ -73,14 +74,15 @@ bool has_all_results(const Adapter& adapter, const std::string& result_file, Foo
 }
 
 // A process that exits with 0 may still have failed to run a benchmark.
-bool ran_or_skipped_all(const PreparedLaunch& prepared, const std::vector<Benchmark>& benchmarks, const WatchedRun& run,
-                        Footprint& footprint) {
-  Outcome outcome;
-  outcome.output = run.output;
+bool ran_or_skipped_all(const PreparedLaunch& prepared, const std::vector<Benchmark>& benchmarks,
+                        const Outcome& outcome, bool can_calibrate, Footprint& footprint) {
   const std::vector<Launch> launches = prepared.finish_each(outcome);
   for (std::size_t i = 0; i < launches.size(); ++i) {
     if (launches[i].skipped) footprint.skipped[benchmarks[i].suite_name] = launches[i].failure;
     if (!launches[i].samples.empty()) note_operation_time(benchmarks[i].suite_name, launches[i].samples[0], footprint);
+    // A stop for the tracer looks like waiting, so such a benchmark is calibrated again without it.
+    if (can_calibrate && launches[i].failure.empty() && !has_waited_in_brief_run(launches[i]))
+      footprint.calibrations[benchmarks[i].suite_name] = launches[i];
   }
   return std::ranges::all_of(launches, [](const Launch& launch) { return launch.failure.empty() || launch.skipped; });
 }
@@ -146,11 +148,17 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     request.lane_arguments = arm.lane_arguments;
     request.min_time_s = is_long_run ? min_time_for(arm.suite, arm.suite.long_run_s) : brief_trial_s;
     request.is_plain = is_long_run;
+    if (!footprint.is_full && benchmarks[0].twin) {
+      request.core = 0;  // This selects the clock of the pairs, which also reports threads.
+      request.compares_clocks = arm.suite.kind == SuiteKind::benchmark && arm.listing.loads_libraries;
+    }
     if (operation_s > 0) {
       request.iterations = std::int64_t(std::ceil(Effort().lockstep_batch_s / operation_s));
       request.batches = std::int64_t(std::ceil(arm.suite.long_run_s / operation_s / double(request.iterations)));
     }
     command = prepared.emplace(arm.suite, arm.listing, std::move(request)).command();
+    command.cores.clear();
+    if (!footprint.is_full && benchmarks[0].twin) let_spread(arm.suite.kind, command);
   }
   record_functions(command, functions, folders.root);
   avoid_claimed_cores(command);
@@ -158,18 +166,26 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   if (is_long_run || calls == RecordedCalls::first) command.added["SWARMPERF_FIRST_CALLS"] = "1";
   // If timed by the wall clock, the benchmark would do fewer operations on a busy machine. Even Google Benchmark limits
   // the real time. A tool that only accepts whole seconds needs the clock to run briefly.
-  if ((is_long_run || command.added.contains(fair_clock::short_second_variable)) &&
+  if ((is_long_run || command.added.contains(fair_clock::short_second_variable)) && !loads_shared_core_clock(command) &&
       (arm.listing.loads_libraries || (benchmarks[0].twin && benchmarks[0].clock == wall_clock)))
     load_shared_core_clock(command, temporary.path);
   if (is_long_run) {
     limit_s += 3 * arm.suite.long_run_s * double(benchmarks.size());
-  } else if (!footprint.is_survey) {
+  } else if (!prepared || is_timed_as_a_whole) {
     command.output = Command::Keep::nothing;
   }
+  const Deadline start = Deadline::clock::now();
   WatchedRun run = watched_run(command, limit_s, watched);
+  Outcome outcome;
+  outcome.elapsed_ns = std::chrono::nanoseconds(Deadline::clock::now() - start).count();
+  outcome.output = run.output;
   if (adapter != nullptr && !has_all_results(*adapter, result_file, footprint)) run.has_succeeded = false;
-  if (run.has_succeeded && (is_long_run || footprint.is_survey) && prepared)
-    run.has_succeeded = ran_or_skipped_all(*prepared, benchmarks, run, footprint);
+  if (run.has_succeeded && !is_timed_as_a_whole && prepared) {
+    // Many programs only start threads if they see several cores.
+    const bool can_calibrate =
+        !is_long_run && !command.gives_way && no_sharing_reason(command) == NoSharingReason::nothing;
+    run.has_succeeded = ran_or_skipped_all(*prepared, benchmarks, outcome, can_calibrate, footprint);
+  }
   footprint.functions = whole_file(functions).value_or("");
   footprint.keeps_files = is_timed_as_a_whole && !left_in_own_folders(arm.suite).empty();
   return run;
@@ -242,9 +258,9 @@ void spread_over_cores(std::vector<Footprints::TraceRequest>& runs, std::size_t 
 // Any environment variable may affect what a benchmark reads. The variables that are excluded here only describe the
 // shell or the CI job, and differ from run to run.
 std::string stable_environment() {
-  constexpr std::string_view volatile_prefixes[] = {"_=",        "ACTIONS_", "CI_",       "COLUMNS=", "GITHUB_",
-                                                    "HOSTNAME=", "LINES=",   "OLDPWD=",   "PWD=",     "RUNNER_",
-                                                    "SHLVL=",    "SSH_",     "SWARMPERF_"};
+  constexpr std::string_view volatile_prefixes[] = {
+      "_=",     "ACTIONS_", "CI_",  "COLUMNS=", "GITHUB_", "HOSTNAME=", "INVOCATION_ID=", "JOURNAL_STREAM=",
+      "LINES=", "OLDPWD=",  "PWD=", "RUNNER_",  "SHLVL=",  "SSH_",      "SWARMPERF_",     "SYSTEMD_EXEC_PID="};
   std::set<std::string_view> variables;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view variable = *entry;
@@ -270,27 +286,50 @@ std::string installed_packages_hash(const Footprint& footprint) {
   return hash_text(state);
 }
 
+// A trace outlives its build, as in CI's cache. It holds for a new build of the commit if all that it touched is equal.
+std::string touched_files_hash(const Footprint& footprint, const Manifest& manifest) {
+  std::string state;
+  for (const auto* paths : {&footprint.read, &footprint.probed}) {
+    for (const std::string& path : *paths) {
+      if (const auto found = manifest.find(path); found != manifest.end()) state += path + '\0' + found->second.hash;
+    }
+  }
+  for (const std::string& folder : footprint.listed) {
+    const std::string prefix = folder.empty() ? "" : folder + "/";
+    for (auto at = manifest.lower_bound(prefix); at != manifest.end() && at->first.starts_with(prefix); ++at) {
+      if (at->first.find('/', prefix.size()) == std::string::npos) state += at->first + '\0';
+    }
+  }
+  return hash_text(state);
+}
+
 // This uses CBOR, because JSON text can't hold paths that aren't UTF-8.
-void store_footprint(const Footprint& footprint, const fs::path& file) {
-  const nlohmann::json stored = {
-      {"benchmarks", footprint.benchmarks},   {"read", footprint.read},
-      {"loaded", footprint.loaded},           {"listed", footprint.listed},
-      {"probed", footprint.probed},           {"outside", footprint.outside},
-      {"functions", footprint.functions},     {"is_full", footprint.is_full},
-      {"missing", footprint.missing},         {"created", footprint.created},
-      {"rewritten", footprint.rewritten},     {"skipped", footprint.skipped},
-      {"keeps_files", footprint.keeps_files}, {"packages", installed_packages_hash(footprint)},
-      {"is_survey", footprint.is_survey}};
+void store_footprint(const Footprint& footprint, const Manifest& manifest, const fs::path& file) {
+  const nlohmann::json stored = {{"benchmarks", footprint.benchmarks},
+                                 {"read", footprint.read},
+                                 {"loaded", footprint.loaded},
+                                 {"listed", footprint.listed},
+                                 {"probed", footprint.probed},
+                                 {"outside", footprint.outside},
+                                 {"functions", footprint.functions},
+                                 {"is_full", footprint.is_full},
+                                 {"missing", footprint.missing},
+                                 {"created", footprint.created},
+                                 {"rewritten", footprint.rewritten},
+                                 {"skipped", footprint.skipped},
+                                 {"keeps_files", footprint.keeps_files},
+                                 {"packages", installed_packages_hash(footprint)},
+                                 {"touched", touched_files_hash(footprint, manifest)}};
   std::error_code ignored;
   fs::create_directories(file.parent_path(), ignored);
   std::ofstream stream(file, std::ios::binary);
   nlohmann::json::to_cbor(stored, stream);
 }
 
-std::optional<Footprint> load_footprint(const fs::path& file) {
+std::optional<Footprint> load_footprint(const fs::path& file, const Manifest& manifest) {
   const auto stored = nlohmann::json::from_cbor(whole_file(file).value_or(""), true, false);
   // Another process may still be writing the file, or an older swarmperf may have written it.
-  if (!stored.is_object() || !stored.contains("rewritten")) return std::nullopt;
+  if (!stored.is_object() || !stored.contains("touched")) return std::nullopt;
   Footprint footprint;
   stored.at("benchmarks").get_to(footprint.benchmarks);
   stored.at("read").get_to(footprint.read);
@@ -305,7 +344,7 @@ std::optional<Footprint> load_footprint(const fs::path& file) {
   stored.at("functions").get_to(footprint.functions);
   stored.at("is_full").get_to(footprint.is_full);
   stored.at("keeps_files").get_to(footprint.keeps_files);
-  footprint.is_survey = stored.value("is_survey", false);
+  if (stored.at("touched") != touched_files_hash(footprint, manifest)) return std::nullopt;
   if (stored.at("packages") != installed_packages_hash(footprint)) return std::nullopt;
   return footprint;
 }
@@ -316,7 +355,6 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
                            TrialLength length, RecordedCalls calls) {
   Footprint footprint;
   footprint.is_full = length == TrialLength::full || is_whole_program(arm.suite.kind);
-  footprint.is_survey = length == TrialLength::survey;
   for (const Benchmark& benchmark : benchmarks) footprint.benchmarks.insert(benchmark.suite_name);
   if (!can_trace_files()) {
     footprint.blind_spot = "this system doesn't allow ptrace, so the files that benchmarks read are unknown";
@@ -407,7 +445,7 @@ Footprints::FootprintsByBenchmark& Footprints::known_for(const Arm& arm) {
   if (!is_new) return found->second;
   std::error_code ignored;
   for (const fs::directory_entry& file : fs::directory_iterator(folders_.root + ".traces/" + found->first, ignored)) {
-    std::optional<Footprint> loaded = load_footprint(file.path());
+    std::optional<Footprint> loaded = load_footprint(file.path(), manifest_);
     if (loaded) remember(found->second, std::make_shared<const Footprint>(std::move(*loaded)));
   }
   return found->second;
@@ -416,16 +454,14 @@ Footprints::FootprintsByBenchmark& Footprints::known_for(const Arm& arm) {
 void Footprints::remember(FootprintsByBenchmark& known, const std::shared_ptr<const Footprint>& footprint) {
   for (const std::string& name : footprint->benchmarks) {
     const auto [found, is_new] = known.try_emplace(name, footprint);
-    if (!is_new && (footprint->is_full || (footprint->is_survey && !found->second->is_full)))
-      replaced_.push_back(std::exchange(found->second, footprint));
+    if (!is_new && footprint->is_full) replaced_.push_back(std::exchange(found->second, footprint));
   }
 }
 
 void Footprints::store(const Arm& arm, const Footprint& footprint) const {
   if (!footprint.blind_spot.empty() || footprint.reaches_build_folder) return;
-  const std::string name =
-      hash_text(fmt::format("{} {} {}", footprint.benchmarks, footprint.is_full, footprint.is_survey));
-  store_footprint(footprint, folders_.root + ".traces/" + key_of(arm) + "/" + name);
+  const std::string name = hash_text(fmt::format("{} {}", footprint.benchmarks, footprint.is_full));
+  store_footprint(footprint, manifest_, folders_.root + ".traces/" + key_of(arm) + "/" + name);
 }
 
 void Footprints::add(const Arm& arm, Footprint footprint) {
@@ -437,7 +473,7 @@ void Footprints::add(const Arm& arm, Footprint footprint) {
 void Footprints::inherit(const Arm& arm, const Benchmark& benchmark, const Footprint& trial) const {
   // The trial of a script also has the text of functions that didn't run, and those may have changed. Files outside of
   // the version have to be checked for each version.
-  if (!trial.covers(TrialLength::survey) || !trial.functions.empty() || !trial.outside.empty()) return;
+  if (!trial.functions.empty() || !trial.outside.empty()) return;
   Footprint own = trial;
   own.benchmarks = {benchmark.suite_name};
   store(arm, own);
@@ -459,9 +495,9 @@ Footprint Footprints::of_listing(const SuiteSpec& suite) const {
   Arm arm;
   arm.suite = suite;
   const std::string file = folders_.root + ".traces/" + key_of(arm) + ".listing";
-  if (std::optional<Footprint> kept = load_footprint(file)) return std::move(*kept);
+  if (std::optional<Footprint> kept = load_footprint(file, manifest_)) return std::move(*kept);
   Footprint footprint = trace_benchmarks(arm, {}, folders_, TrialLength::brief, RecordedCalls::first);
-  if (!footprint.has_failed && !footprint.has_timed_out) store_footprint(footprint, file);
+  if (!footprint.has_failed && !footprint.has_timed_out) store_footprint(footprint, manifest_, file);
   return footprint;
 }
 
@@ -503,7 +539,8 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
     const FootprintsByBenchmark& known = request.footprints->known_for(*request.arm);
     std::erase_if(request.benchmarks, [&](const Benchmark& benchmark) {
       const auto found = known.find(benchmark.suite_name);
-      return request.trapped == nullptr && found != known.end() && found->second->covers(length);
+      return request.trapped == nullptr && found != known.end() &&
+             (found->second->is_full || length == TrialLength::brief);
     });
     for (const Benchmark& benchmark : request.benchmarks) names.insert(benchmark.name);
     for (std::vector<Benchmark>& group : group_by_process(*request.arm, request.benchmarks, length))

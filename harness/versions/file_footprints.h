@@ -18,9 +18,9 @@
 
 namespace harness {
 
-// A brief trial shows whether a benchmark stays within its version. A survey is as short, but also checks the results,
-// and can show that a benchmark may be skipped (impact/survey.h). A full trial lasts as long as a long run.
-enum class TrialLength { brief, full, survey };
+// The brief runs of a version are its survey: they show each benchmark's files, cost and threads. A full trial lasts as
+// long as a long run.
+enum class TrialLength { brief, full };
 
 // Recording every call of a script's functions makes it several times slower, so full trials never do that.
 enum class RecordedCalls { all, first };
@@ -44,13 +44,10 @@ struct Footprint {
   // The process looked for the `missing` paths in vain, and didn't make them itself.
   std::set<std::string> missing = {}, created = {};
   std::set<std::string> rewritten = {};             // the files in `read` that the process also wrote, or replaced
-  std::map<std::string, std::string> skipped = {};  // the suite's reasons, by benchmark; only known after a full trial
-  std::map<std::string, double> operation_s = {};   // by benchmark, in a full trial; not stored
-  bool is_survey = false;                           // It has `skipped` and `operation_s`, too.
-
-  bool covers(TrialLength length) const {
-    return is_full || length == TrialLength::brief || (is_survey && length == TrialLength::survey);
-  }
+  std::map<std::string, std::string> skipped = {};  // the suite's reasons, by benchmark
+  std::map<std::string, double> operation_s = {};   // by benchmark; not stored
+  // These brief runs used one thread and didn't wait, so they can serve as the calibration. They aren't stored.
+  std::map<std::string, Launch> calibrations = {};
 };
 
 // The folders of a version. Only `root` is required.
