@@ -59,8 +59,10 @@ struct Metric {
   std::string unit;  // ns, B, 1, items/s
   Better better = Better::less;
   Kind kind = Kind::count;
-  bool exact = false;    // repeats agree to the last digit
-  bool primary = false;  // judged instead of the time of one operation
+  bool exact = false;       // repeats agree to the last digit
+  bool primary = false;     // judged instead of the time of one operation
+  bool tail = false;        // A percentile or a pause; the versions then take turns instead of sharing a core.
+  double least_change = 0;  // in `unit`; a smaller change doesn't count
 };
 
 // What a benchmark says of itself: what BENCH takes.

@@ -2,6 +2,7 @@
 // benchmarks, and running the batches of a case. Each host provides its own loop and clocks.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -59,7 +60,12 @@ class Runner {
   // State is benchmark::State, or a type with the same members.
   template <class State>
   void batch(State& state) {
+    // The longest pause of a case may lie in its warm-up, so that mustn't run beside the other version either.
+    const bool prepares_in_turn = !work_ && std::any_of(case_.spec->metrics.begin(), case_.spec->metrics.end(),
+                                                        [](const Metric& m) { return m.tail; });
+    if (prepares_in_turn) options_.token.wait();
     const bool is_ready = work_ || prepare(state.max_iterations);
+    if (prepares_in_turn) options_.token.pass();
     if (!std::exchange(has_met_, true)) {  // A case that has failed takes part, too, so that the versions stay in step.
       options_.meeting.pass();
       options_.meeting.wait();
@@ -70,7 +76,9 @@ class Runner {
     const double start_s = monotonic_s();
     while (state.KeepRunningBatch(state.max_iterations)) done += swarmperf_batch(*work_, state.max_iterations);
     const double end_s = monotonic_s();
-    options_.token.pass();
+    // Reading a metric may measure something, so the turn lasts until this function returns.
+    const std::unique_ptr<const Token, void (*)(const Token*)> turn(&options_.token,
+                                                                    [](const Token* token) { token->pass(); });
     if (options_.iterations > 0) {  // the harness compares these times with the other arm's
       state.counters["batch_start_s"] = start_s;
       state.counters["batch_end_s"] = end_s;

@@ -75,7 +75,9 @@ nlohmann::json declaration(const std::vector<Case>& cases, const NativeLanes& la
                          {"better", m.better == Better::less ? "less" : "more"},
                          {"kind", protocol_name(m.kind)},
                          {"exact", m.exact},
-                         {"primary", m.primary}});
+                         {"primary", m.primary},
+                         {"tail", m.tail},
+                         {"least_change", m.least_change}});
     }
     all.push_back({{"name", c.name},
                    {"version", c.spec->version},

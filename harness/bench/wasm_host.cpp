@@ -4,6 +4,7 @@
 #include "harness/bench/wasm_host.h"
 
 #include <emscripten/emscripten.h>
+#include <malloc.h>
 
 #include <memory>
 #include <string>
@@ -46,7 +47,8 @@ std::string declaration(const Metric& metric) {
   constexpr const char* kinds[] = {"time", "bytes", "count", "share"};
   return "{\"name\":" + quoted(metric.name) + ",\"unit\":" + quoted(metric.unit) + ",\"better\":\"" +
          (metric.better == Better::less ? "less" : "more") + "\",\"kind\":\"" + kinds[int(metric.kind)] +
-         "\",\"exact\":" + word(metric.exact) + ",\"primary\":" + word(metric.primary) + "}";
+         "\",\"exact\":" + word(metric.exact) + ",\"primary\":" + word(metric.primary) +
+         ",\"tail\":" + word(metric.tail) + ",\"least_change\":" + std::to_string(metric.least_change) + "}";
 }
 
 // The entry of one benchmark in what docs/suite-protocol.md calls the declaration.
@@ -83,6 +85,7 @@ EMSCRIPTEN_KEEPALIVE double suite_run(double n) { return double(bench::work()->r
 EMSCRIPTEN_KEEPALIVE const char* suite_check() { return bench::text(bench::work()->check()); }
 EMSCRIPTEN_KEEPALIVE double suite_bytes_per_op() { return bench::work()->bytes_per_op; }
 EMSCRIPTEN_KEEPALIVE double suite_items_per_op() { return bench::work()->items_per_op; }
+EMSCRIPTEN_KEEPALIVE double suite_live_bytes() { return double(std::size_t(mallinfo().uordblks)); }
 EMSCRIPTEN_KEEPALIVE int suite_metric_count() { return int(bench::work()->metrics.size()); }
 EMSCRIPTEN_KEEPALIVE const char* suite_metric_name(int k) {
   return bench::work()->metrics[std::size_t(k)].first.c_str();

@@ -93,13 +93,14 @@ class BisectSearch {
   bool has_the_change(const Verdict& v) const {
     const Verdict& ends = *result_.ends.verdict;
     if (v.series.metric != ends.series.metric) return false;  // allocations are judged in calls or in bytes
-    return is_time() ? v.verdict == ends.verdict : *v.change / *ends.change > 0.5;
+    if (v.series.metric == retained_metric) return v.verdict == ends.verdict;
+    return is_time() || !v.change || !ends.change ? v.verdict == ends.verdict : *v.change / *ends.change > 0.5;
   }
   bool is_time() const { return request_.metric == Metric::time; }
 
   // Bisecting is pointless if the two ends can't be compared.
   void require_comparable_ends(const BisectStep& ends) const {
-    if (ends.verdict->change) return;
+    if (ends.verdict->change || (!is_time() && ends.why.empty())) return;
     const VerdictKind kind = ends.verdict->verdict;
     const bool did_not_run = kind == VerdictKind::failed || kind == VerdictKind::skipped;
     throw Error(
@@ -114,7 +115,9 @@ class BisectSearch {
 
   void narrow(gate::Bisection& search) {
     const std::optional<double> half_change =
-        is_time() ? std::optional(half_of_change(*result_.ends.verdict)) : std::nullopt;
+        is_time() || (request_.metric == Metric::declared && result_.ends.verdict->change)
+            ? std::optional(half_of_change(*result_.ends.verdict))
+            : std::nullopt;
     while (const auto next = search.next()) {
       BisectStep step = compare(request_.good, *next, half_change);
       if (step.why.empty()) {
@@ -152,6 +155,7 @@ class BisectSearch {
     step_request.kind = SessionKind::ab;
     step_request.own_only = true;
     step_request.metrics = {request_.metric};  // ignores the other metrics in bench.toml
+    step_request.metric_name = request_.metric_name;
     step_request.measuring = request_.measuring;
     step_request.measuring.filter = Filter({filter_for(request_.benchmark)});
     step_request.tolerance = tolerance;
@@ -234,6 +238,12 @@ class BisectSearch {
   void measure(BisectStep& step, const Request& step_request, const VersionPair& sides) {
     const ComparisonResult comparison = harness::compare(step_request, sides, tools_);
     step.session = comparison.session.id;
+    if (comparison.verdicts.empty()) {
+      throw Error(
+          Exit::usage,
+          fmt::format("{} declares no metric '{}'; name one of its own, or time, instructions, allocations or memory",
+                      request_.benchmark, request_.metric_name));
+    }
     step.verdict = comparison.verdicts[0];
     if (!is_slower_or_faster(*step.verdict) && step.verdict->verdict != VerdictKind::same) {
       step.why = step.verdict->verdict + (step.verdict->note.empty() ? "" : ": " + step.verdict->note);
@@ -246,7 +256,9 @@ class BisectSearch {
     const LineCommit& commit = result_.line[step.position];
     tools_.listener.say(fmt::format(
         "step    {} {}: {}; {} left", short_commit(commit.id), commit.subject,
-        step.why.empty() ? step.verdict->verdict + " " + change_text(*step.verdict->change, *step.verdict) : step.why,
+        step.why.empty() ? step.verdict->verdict + " " +
+                               (step.verdict->change ? change_text(*step.verdict->change, *step.verdict) : "")
+                         : step.why,
         number_of(search.last() - search.first() + 1, "commit")));
   }
 

@@ -17,7 +17,8 @@ struct BisectRequest {
   std::string benchmark = {}, good = {}, bad = "HEAD";
   std::optional<double> tolerance = {};  // of the two ends; else the policy's
   Metric metric = Metric::time;
-  bool resume = false;  // what an earlier bisect of the same builds told is not measured again
+  bool resume = false;           // what an earlier bisect of the same builds told is not measured again
+  std::string metric_name = {};  // with Metric::declared
 };
 
 // Throws Error where the question cannot be asked: no such benchmark, refs that are not on one line, ends that do not

@@ -19,11 +19,15 @@ bool has_acceptable_self_check(const Conclusion& conclusion) {
   return conclusion.self_check == SelfCheck::passed || conclusion.self_check == SelfCheck::none;
 }
 
-bool answers_request(const Verdict& v, const Policy& policy, Metric metric) {
+bool answers_request(const Verdict& v, const Policy& policy, const Request& request) {
+  const Metric metric = request.metrics.at(0);
+  const std::string name = metric == Metric::declared                                ? request.metric_name
+                           : v.series.mode == Mode::insn && metric == Metric::memory ? retained_metric
+                                                                                     : text_of(metric);
   const bool is_decided =
       v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster || v.verdict == VerdictKind::same;
   const bool is_requested_metric =
-      metric == Metric::time ? v.series.mode == Mode::time && v.series.primary : v.series.metric == text_of(metric);
+      metric == Metric::time ? v.series.mode == Mode::time && v.series.primary : v.series.metric == name;
   if (!is_decided || !is_requested_metric || v.series.impl != own_impl || !v.base_median) return false;
   if (metric != Metric::time) return true;  // counts have no tolerance to compare
   const double base[] = {*v.base_median};
@@ -43,7 +47,7 @@ std::optional<StoredAnswer> stored_answer(Store& store, const Request& request, 
       continue;
     for (Verdict& v : store.verdicts(s->id)) {
       const bool is_in_lanes = std::find(lanes.begin(), lanes.end(), v.series.lane) != lanes.end();
-      if (is_in_lanes && v.series.benchmark == benchmark && answers_request(v, policy, request.metrics.at(0)))
+      if (is_in_lanes && v.series.benchmark == benchmark && answers_request(v, policy, request))
         return StoredAnswer{s->id, std::move(v)};
     }
   }

@@ -47,7 +47,9 @@ void open_regressions(const Backfilled& filled, Store& store) {
   });
   if (patterns.empty()) return;
   BranchHistory history(store, BranchLine::of("", filled.newest));
-  trend::ScanResult scan = trend::scan_histories({.filter = Filter(patterns), .tolerance = tolerance}, history);
+  trend::ScanResult scan = trend::scan_histories(
+      {.filter = Filter(patterns), .tolerance = tolerance, .declared = gates_declared_metrics(find_project("."))},
+      history);
   trend::accept_by_trailers(scan, find_project("."));
   trend::store(scan, history);
 }
@@ -122,9 +124,7 @@ Exit backfill(BackfillOptions options) {
   const Backfilled filled = filled_in(options.request, *store, progress);
   progress.clear();
   open_regressions(filled, *store);
-  options.common.json
-      ? print_json(filled)
-      : print_text(filled, measures_time(options.request.metrics) || measures_memory(options.request.metrics));
+  options.common.json ? print_json(filled) : print_text(filled, needs_launches(options.request.metrics));
   return Exit::ok;
 }
 

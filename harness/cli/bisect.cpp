@@ -11,6 +11,7 @@
 #include "harness/engine.h"
 #include "harness/screens/bisect_screen.h"
 #include "harness/text/command_line.h"
+#include "harness/text/metric_direction.h"
 #include "harness/text/progress.h"
 
 namespace cli::bisect_verb {
@@ -25,6 +26,11 @@ struct BisectOptions {
   std::int64_t regression = 0;
 };
 
+void choose_metric(const std::string& name, BisectRequest& request) {
+  request.metric = Word<Metric>::find(name).value_or(Metric::declared);
+  if (request.metric == Metric::declared) request.metric_name = name;
+}
+
 // Takes benchmark, lane and blame range from a stored regression.
 void take_regression(BisectOptions& options, Store& store) {
   const Regression found = regression_of(store, options.regression);
@@ -36,13 +42,14 @@ void take_regression(BisectOptions& options, Store& store) {
   const std::vector<StoredSeries> series = store.history().series();
   const auto its =
       std::find_if(series.begin(), series.end(), [&](const StoredSeries& s) { return s.id == found.series; });
-  const bool is_counted = its != series.end() && its->series.mode == Mode::insn;
-  if (its == series.end() || !(its->series.primary || is_counted) || its->series.impl != own_impl) {
-    throw Error(Exit::usage, fmt::format("regression #{} cannot be bisected: bisect works on the main metric of your "
-                                         "own benchmarks, and on instructions and allocations",
-                                         found.id));
+  if (its == series.end() || !(its->series.primary || its->series.judged || its->series.mode == Mode::insn) ||
+      its->series.impl != own_impl) {
+    throw Error(
+        Exit::usage,
+        fmt::format("regression #{} cannot be bisected: bisect works on the judged metrics of your own benchmarks",
+                    found.id));
   }
-  if (is_counted) options.request.metric = Word<Metric>(its->series.unit == "B" ? "allocations" : its->series.metric);
+  choose_metric(metric_argument(its->series), options.request);
   options.request.benchmark = its->series.benchmark;
   options.request.good = found.commit_before;
   options.request.bad = found.commit_after;
@@ -70,14 +77,14 @@ void refuse_mistakes(const BisectOptions& o) {
   const bool is_time = o.request.metric == Metric::time;
   if (o.regression != 0 && !is_time)
     throw Error(Exit::usage, "--regression already sets the metric; leave out --metric");
-  if (!o.tolerance.empty() && !is_time)
+  if (!o.tolerance.empty() && (o.request.metric == Metric::instructions || o.request.metric == Metric::allocations))
     throw Error(Exit::usage,
                 "--tolerance applies to time only; for instructions the threshold is 1 %, for allocations 0; leave out "
                 "--tolerance");
 }
 
 Exit bisect(BisectOptions options) {
-  options.request.metric = Word<Metric>(options.metric);
+  choose_metric(options.metric, options.request);
   refuse_mistakes(options);
   if (!options.tolerance.empty()) options.request.tolerance = parse_share(options.tolerance, "--tolerance");
   options.common.measuring();  // refuses mistakes before the store is opened
@@ -102,9 +109,9 @@ VERB("bisect", "Find the commit that made it slower", [](App app) {
   app.add_option(
       "--tolerance", options->tolerance,
       "smallest difference between good and bad that counts (default: 5%, or bench.toml of the good commit)");
-  app.add_option("--metric", options->metric,
-                 "what changed: time, or the exact counts instructions and allocations (default: time)")
-      .one_of({"time", "instructions", "allocations"});
+  app.add_option(
+      "--metric", options->metric,
+      "what changed: time, instructions, allocations, memory, or the name of a declared metric (default: time)");
   app.add_flag("--resume", options->request.resume,
                "continue an interrupted bisect; steps that are stored are not measured again");
   app.add_option("--lanes", options->common.lanes,

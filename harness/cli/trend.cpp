@@ -349,7 +349,8 @@ Exit trend_verb(const Options& options) {
                                    .impls = options.impls,
                                    .reference = options.reference == no_reference ? "" : options.reference,
                                    .tolerance = parse_share(options.tolerance, "--tolerance"),
-                                   .secondary = options.secondary};
+                                   .secondary = options.secondary,
+                                   .declared = gates_declared_metrics(project)};
   BranchHistory history(*db, project, options.branch);
   trend::ScanResult looked = trend::scan_histories(request, history);
   if (looked.histories.empty()) {

@@ -307,7 +307,7 @@ AllocationResults compare_allocations(const AllocationInput& input, const Compar
   take_allocation_pairs(states, plan, launcher, context.random);
 
   std::vector<Finding> findings;
-  std::vector<Task> growing;
+  std::vector<Task> growing, retaining;
   AllocationVerdicts verdicts(context, evidence);
   std::size_t left_out = 0;
   for (const AllocationState& state : states) {
@@ -320,6 +320,7 @@ AllocationResults compare_allocations(const AllocationInput& input, const Compar
     if (!state.failure && (has_changed || plan.needs_verdicts)) store_allocation_pairs(state, context);
     if (!state.failure && (grew_in_every_pair(state.calls()) || grew_in_every_pair(state.bytes())))
       growing.push_back(state.task);
+    if (state.may_leak) retaining.push_back(state.task);
     if (plan.needs_verdicts) verdicts.add(state, plan.end);
     const bool is_undecided = state.pairs.empty() || state.calls().shift == gate::AllocationShift::open ||
                               state.bytes().shift == gate::AllocationShift::open;
@@ -327,7 +328,7 @@ AllocationResults compare_allocations(const AllocationInput& input, const Compar
   }
   if (left_out > 0 && !plan.needs_verdicts && input.left_s > 0) findings.push_back(allocations_left_out("", left_out));
   std::ranges::move(verdicts.findings(), std::back_inserter(findings));
-  return {std::move(findings), std::move(growing)};
+  return {std::move(findings), std::move(growing), std::move(retaining)};
 }
 
 }  // namespace harness

@@ -18,7 +18,8 @@ struct AllocationInput {
 
 struct AllocationResults {
   std::vector<Finding> findings;
-  std::vector<Task> growing;  // These benchmarks allocated more in every pair.
+  std::vector<Task> growing;    // These benchmarks allocated more in every pair.
+  std::vector<Task> retaining;  // These may leak.
 };
 
 // Adds the verdicts' evidence. If `evidence` has Valgrind's counts of allocations, they're

@@ -62,6 +62,8 @@ void add_allocation_pair(AllocationState& state, std::array<CountedAllocations, 
   state.has_first_look = true;
   state.failure = problem_in(pair);
   if (state.failure) return;
+  if (const std::optional<gate::LeakRun> run = leak_run_of(pair))
+    state.may_leak = gate::judge_leak({&*run, 1}, 0).call == gate::LeakCall::open;
   state.pairs.push_back(std::move(pair));
   // A rough pair only screens for changes. If it suggests one, discard it and count again precisely.
   if (is_rough && needs_allocation_pair(state, false)) state.pairs.clear();
@@ -80,13 +82,6 @@ std::vector<std::vector<AllocationState*>> counting_groups(const std::vector<All
     }
   }
   return groups;
-}
-
-AllocationRound new_allocation_round(Launcher& launcher, Random& random) {
-  AllocationRound round;
-  for (const Launcher* core_launcher : launcher.places()) round.cores.push_back(core_launcher->core());
-  round.seed = std::uint32_t(1 + random() % 0x7ffffffe);
-  return round;
 }
 
 // Counts one more pair for each benchmark, until time runs out.
@@ -165,6 +160,20 @@ JudgedAllocations AllocationState::bytes() const {
                              base.count.calls ? min_bytes_change_fraction * base.count.bytes : 0});
   }
   return judged_allocations(*this, std::move(contrast), true, least_change);
+}
+
+AllocationRound new_allocation_round(Launcher& launcher, Random& random) {
+  AllocationRound round;
+  for (const Launcher* core_launcher : launcher.places()) round.cores.push_back(core_launcher->core());
+  round.seed = std::uint32_t(1 + random() % 0x7ffffffe);
+  return round;
+}
+
+std::optional<gate::LeakRun> leak_run_of(const std::array<CountedAllocations, 2>& pair) {
+  const auto &base = pair[0].count.retention, &head = pair[1].count.retention;
+  if (!base || !head) return std::nullopt;
+  return gate::LeakRun{
+      {{base->bytes, base->operations, base->error_bytes}, {head->bytes, head->operations, head->error_bytes}}};
 }
 
 Task task_for_counting(Task task, double operation_s) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/gate/allocation_change.h"
+#include "harness/gate/leak_rule.h"
 #include "harness/pairing/allocation_round.h"
 #include "harness/stats/contrast.h"
 
@@ -29,6 +30,7 @@ struct AllocationState {
   std::optional<AllocationCount> failure = {};  // holds the reason why there are no more pairs
   bool has_first_look = false;
   bool judges_small_changes = false;  // A change of less than half a call counts, too.
+  bool may_leak = false;              // The new version retained more in the last pair.
 
   JudgedAllocations calls() const;
   JudgedAllocations bytes() const;
@@ -38,6 +40,10 @@ struct AllocationPlan {
   bool needs_verdicts = false;  // if false, counting stops as soon as a clear change is ruled out
   Deadline first_looks_end, end;
 };
+
+AllocationRound new_allocation_round(Launcher& launcher, Random& random);
+// Returns nothing unless the retention of both versions is known.
+std::optional<gate::LeakRun> leak_run_of(const std::array<CountedAllocations, 2>& pair);
 
 // Returns a copy of a calibrated task with the settings for counting.
 Task task_for_counting(Task task, double operation_s);

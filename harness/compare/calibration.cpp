@@ -78,6 +78,9 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
     if (!calibration.failure.empty() && !are_controls)
       return results.uncalibrated.push_back(
           unmeasured(task, why_not_run(task, calibration, effort, tools.launcher, random)));
+    if (!task.judged_metric.empty() && sample_of_metric(calibration, task.judged_metric) == nullptr)
+      return results.uncalibrated.push_back(
+          unmeasured(task, {VerdictKind::skipped, "it has no metric " + task.judged_metric}));
     if (task.prepared_s > notable_preparation_s) {
       const auto& notice = task.iterations == 0 ? notices::prepares_each_time : notices::prepares_for_long;
       const double launch_s = pair_s(task, calibration) * double(cores_of(task)) / 2;

@@ -95,7 +95,10 @@ void add_exit_or_report(ComparisonResult& result, Exit exit, bool blocks) {
   add_exit(blocks ? result.exits : result.reported, exit);
 }
 
-bool is_unjudged(const Verdict& v) { return v.verdict == VerdictKind::unsure && !is_too_noisy(v); }
+bool is_unjudged(const Verdict& v) {
+  // A noisy figure near zero has no bound as a ratio.
+  return v.verdict == VerdictKind::unsure && (is_secondary_metric(v.series) ? v.lacks_pairs : !is_too_noisy(v));
+}
 
 // Noise only withholds the verdict if the project wants that. Other reasons do unless the gate only reports.
 std::vector<bool> withholding(std::span<const Verdict> verdicts, const Policy& policy) {

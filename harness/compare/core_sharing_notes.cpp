@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "harness/compare/confirmation.h"
 #include "harness/model/notices.h"
 #include "harness/process/runtime_traits.h"
 
@@ -21,6 +22,8 @@ const char* reason(NoSharingReason why) {
       return "the program shares its work among threads or processes, or waits for theirs";
     case NoSharingReason::wrong_clock:
       return "swarmperf's clock for a shared core failed its self-check on this machine, or is missing";
+    case NoSharingReason::tail_metric:
+      return "the benchmark reports a percentile or a pause, which would include the other version's turns";
     case NoSharingReason::collision:
       return "two processes of the benchmark can't run at once, because they need the same port, file or lock";
   }
@@ -47,6 +50,28 @@ std::vector<Finding> core_sharing_notes(std::span<const BenchmarkState> states) 
                                               : notices::several_take_turns(benchmarks[0], benchmarks.size() - 1, why));
   }
   return findings;
+}
+
+std::optional<Finding> busy_cores_note(std::span<const BenchmarkState> states, double others_share) {
+  static constexpr Notice<double, std::string> cores_were_busy{
+      "W173",
+      "other programs used {:.0f} % of the processors, which can hide lost parallelism in {}; measure again when they "
+      "have ended",
+      {"percent", "benchmarks"},
+      Urgency::urgent};
+  constexpr double busy_share = 0.15;
+  std::vector<std::string> names;
+  for (const BenchmarkState& state : states) {
+    const Task& task = state.measured.task;
+    const bool has_threads =
+        task.turns_for == NoSharingReason::several_threads || (!task.base.twin && !task.base.single_threaded);
+    if (has_threads && !state.is_control && !state.measured.pairs.empty() && !is_confirmed_slower(state) &&
+        task.base_arm->suite.kind != SuiteKind::metric)
+      names.push_back(state.name());
+  }
+  if (others_share < busy_share || names.empty()) return std::nullopt;
+  return cores_were_busy("", 100 * others_share,
+                         names.size() == 1 ? names[0] : fmt::format("{} and {} more", names[0], names.size() - 1));
 }
 
 }  // namespace harness

@@ -11,6 +11,10 @@ namespace harness {
 
 std::vector<Finding> core_sharing_notes(std::span<const BenchmarkState> states);
 
+// Warns if other programs used the cores that benchmarks with threads needed. A version that has lost its parallelism
+// is then hardly slower than one that still has it.
+std::optional<Finding> busy_cores_note(std::span<const BenchmarkState> states, double others_share);
+
 }  // namespace harness
 
 #include "compat/names/core_sharing_notes.h"

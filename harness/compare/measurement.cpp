@@ -10,10 +10,14 @@
 
 #include "harness/compare/alignment_note.h"
 #include "harness/compare/allocation_comparison.h"
+#include "harness/compare/core_sharing_notes.h"
 #include "harness/compare/counting.h"
 #include "harness/compare/late_checks.h"
+#include "harness/compare/leak_check.h"
 #include "harness/compare/memory_comparison.h"
+#include "harness/compare/metric_comparison.h"
 #include "harness/compare/resume.h"
+#include "harness/compare/selected_benchmarks.h"
 #include "harness/compare/server_checks.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/compare/suspicious_speedups.h"
@@ -35,88 +39,16 @@
 #include "harness/runs/session_details.h"
 #include "harness/versions/debug_builds.h"
 #include "harness/versions/file_footprints.h"
-#include "harness/versions/likely_renames.h"
 #include "harness/versions/listed_versions.h"
 #include "harness/versions/missing_data.h"
 #include "harness/versions/stale_builds.h"
-#include "harness/versions/unregistered_benchmarks.h"
 #include "harness/versions/version_isolation.h"
 
 namespace harness {
 namespace {
 
-constexpr Notice<std::size_t, std::string> several_may_be_renamed{
-    "P409",
-    "{} benchmarks may have new names: {}; if they're the same ones, add this to bench.toml, so that they're compared: "
-    "a [[rename]] with from and to for each",
-    {"benchmarks", "renames"}};
-
 constexpr Notice<std::size_t, std::size_t> some_had_no_long_pair{
     "N056", "{} of {} measured results had no long pair, which looks for rare costs", {"results", "measured"}};
-
-// Returns one finding for each likely rename, or a single one if there are many.
-std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatched) {
-  constexpr std::size_t max_separate_findings = 2, max_listed = 10;
-  std::vector<std::string> removed, added;
-  for (const gate::Evidence& e : unmatched) {
-    const std::string& name = e.contrast.series.benchmark;
-    if (e.obstacle->kind == VerdictKind::missing) removed.push_back(name);
-    if (e.obstacle->kind == VerdictKind::added && e.obstacle->reason == Unmeasured::none) added.push_back(name);
-  }
-  const std::vector<Rename> renames = likely_renames(removed, added);
-  std::vector<Finding> findings;
-  std::vector<std::string> listed;
-  for (const Rename& rename : renames) {
-    findings.push_back(notices::may_be_renamed("", rename.from, rename.to));
-    if (listed.size() < max_listed) listed.push_back(rename.from + " is now " + rename.to);
-  }
-  if (renames.size() <= max_separate_findings) return findings;
-  const std::string more = renames.size() > max_listed ? fmt::format(" and {} more", renames.size() - max_listed) : "";
-  return {several_may_be_renamed("", renames.size(), fmt::format("{}{}", fmt::join(listed, ", "), more))};
-}
-
-// Lists the benchmarks of both sides, selects those that the request asks for, and adds the findings about them. Throws
-// Error(usage) if no benchmark matches, if one doesn't support the requested pairing, or if there's nothing to measure.
-ListedVersions select_benchmarks(const PlannedComparison& planned, const Policy& policy, Launcher& launcher) {
-  const VersionPair& sides = planned.sides;
-  ListedVersions listed;
-  try {
-    listed = list_versions(planned.request, sides, launcher);
-  } catch (const Error& error) {
-    if (!error.is_interrupt()) refuse_missing_data_of_listings(sides);  // That may be why nothing was listed.
-    throw;
-  }
-  std::vector<Task>& tasks = listed.matched.tasks;
-  for (Task& task : tasks) {
-    task.pairing = planned.request.pairing.value_or(task.pairing);
-    if (!planned.request.pairing || can_pair(task, task.pairing)) continue;
-    const char* const advice = "choose another, or leave the benchmark out; swarmperf list shows the pairings";
-    throw Error(Exit::usage,
-                fmt::format("{}: {} does not support this pairing; {}", task.pairing, task.base.name, advice),
-                Setting::pairing);
-  }
-  Diagnostics notes;
-  if (measures_time(policy.metrics) && !sides.unlike_layouts.empty())  // counts don't depend on layout
-    notes.add(notices::layouts_differ("", sides.unlike_layouts));
-  notes.add(sides.findings);
-  notes.add(listed.matched.findings);
-  if (listed.unlisted_in_head.empty())
-    notes.add(find_unregistered_benchmarks(sides.added_benchmarks, listed.head_arms));
-  notes.add(competitor_findings(listed.base_arms));
-  notes.add(competitor_findings(listed.head_arms));
-  notes.add(duplicate_name_findings(tasks));
-  if (measures_memory(policy.metrics) && std::ranges::none_of(tasks, is_program)) {
-    const Finding finding = notices::no_program_to_weigh("");
-    if (std::ranges::all_of(policy.metrics, [](Metric metric) { return metric == Metric::memory; }))
-      throw Error(Exit::usage, finding.text, Setting::metrics);
-    notes.add(finding);
-  }
-  notes.add(rename_findings(listed.matched.unmatched));
-  listed.matched.findings = std::move(notes.findings);
-  refuse_missing_data(sides, listed.base_arms, listed.head_arms);
-  apply_edits(listed.matched, planned.edited, sides);
-  return listed;
-}
 
 // Returns the JSON details that every session of the comparison stores.
 std::string details_of(const PlannedComparison& planned, std::span<const MeasuredComparison> earlier,
@@ -209,8 +141,12 @@ class Measurement {
       times.add_long_pairs(allocations_.growing);  // Short pairs hide much of the cost of garbage.
       times.finish();
     } else {
-      if (compares_memory_) paired_ = measure_peak_memory(tasks_, context_, *limit_);
+      if (needs_pairs_) paired_ = measure_without_times(tasks_, context_, *limit_);
       count_allocations();
+    }
+    if (options_.rule == nullptr && options_.history_role.empty()) {
+      unless_interrupted([&] { compare_other_metrics(); });
+      unless_interrupted([&] { look_for_leaks(); });
     }
     StepLog::begin("checks");
     collect_evidence();
@@ -230,7 +166,7 @@ class Measurement {
     if (!is_recorded) {  // Commits need trials for that, so run_late_checks() stores theirs.
       keep_code(tools_.store, sides_.base.build, base, tasks_, Side::base);
       keep_code(tools_.store, sides_.head.build, head, tasks_, Side::head);
-    } else if ((is_timed_ || compares_memory_) && !request_.all) {
+    } else if (needs_pairs_ && !request_.all) {
       notes_.add(impact_.leave_out(tasks_, {std::move(base), std::move(head)}));
     }
   }
@@ -238,9 +174,10 @@ class Measurement {
   // Shards are assigned before anything runs: a benchmark may run different functions on another machine, and all
   // machines have to reach the same assignment.
   void leave_to_other_shards() {
-    // If time isn't a metric, only whole programs need pairs, for their peak memory.
     if (options_.rule == nullptr && !is_timed_)
-      std::erase_if(tasks_, [&](const Task& task) { return !compares_memory_ || !is_program(task); });
+      std::erase_if(tasks_, [&](const Task& task) {
+        return !compares_memory_ && !(compares_declared_ && has_declared_metrics(task));
+      });
     if (options_.shard.of == 1) return;
     for (const Task& task : remove_other_shards(tasks_, options_.shard, tools_.store, sides_.head.build))
       evidence_.push_back(
@@ -318,9 +255,44 @@ class Measurement {
       if (const auto note = alignment_note(state, evidence.changed_functions)) notes_.add(*note);
     }
     if (compares_memory_) add(judge_memory(paired_.states, policy_));
+    for (MetricResults* results : {&metrics_, &leaks_}) {
+      add(std::move(results->evidence));
+      notes_.add(results->findings);
+    }
     add(impact_.evidence());
     add(std::move(counted_.evidence));
     notes_.add(allocations_.findings);
+    if (evidence_.empty() && compares_memory_ && !paired_.interruption)
+      throw Error(Exit::usage, (leaks_.findings.empty() ? notices::no_program_to_weigh("") : leaks_.findings[0]).text,
+                  Setting::metrics);
+    if (const auto busy = busy_cores_note(paired_.states, paired_.others_share)) notes_.add(*busy);
+  }
+
+  // What can fail the gate gets some time even if the pairs have used up the limit. A remark only gets a little.
+  double allowance_s(bool can_fail) const {
+    constexpr double min_remark_s = 5;
+    const double share_s = counting_share * seconds_since(launcher_, timing_start_);
+    if (paired_.has_failed_fast) return 0;
+    return can_fail ? std::max(limit_->left_s(), share_s) : std::min(limit_->left_s(), std::max(min_remark_s, share_s));
+  }
+
+  void compare_other_metrics() {
+    StepLog::begin("metrics");
+    if (is_timed_ && !request_.metric_name.empty()) return;
+    metrics_ = compare_metrics(paired_.states, options_.shard.number <= 1 ? selected_ : tasks_, context_,
+                               allowance_s(compares_declared_));
+  }
+
+  void look_for_leaks() {
+    std::vector<Task> tasks = compares_memory_ ? std::vector<Task>() : allocations_.retaining;
+    for (const BenchmarkState& state : paired_.states) {
+      const Task& task = state.measured.task;
+      const bool can_leak = !state.is_control && !is_program(task) && !task.base.is_fresh_process;
+      if (compares_memory_ && can_leak && state.measured.failure.empty()) tasks.push_back(task);
+    }
+    if (tasks.empty() || allowance_s(compares_memory_) <= 0) return;
+    StepLog::begin("leaks");
+    leaks_ = check_for_leaks(tasks, context_, allowance_s(compares_memory_));
   }
 
   void count_allocations() {
@@ -492,6 +464,8 @@ class Measurement {
   Tools& tools_ = context_.tools;
   Launcher& launcher_ = tools_.launcher;
   const bool is_timed_ = measures_time(policy_.metrics), compares_memory_ = measures_memory(policy_.metrics),
+             needs_pairs_ = needs_launches(policy_.metrics),
+             compares_declared_ = has_metric(policy_.metrics, Metric::declared),
              counts_ = has_metric(policy_.metrics, Metric::instructions);
   const bool is_whole_ = request_.pair.empty() && options_.shard.of == 1;  // two versions, and all their benchmarks
   const std::size_t max_cores_ = request_.measuring.cores.value_or(std::numeric_limits<std::size_t>::max());
@@ -507,6 +481,7 @@ class Measurement {
   double measuring_s_ = 0;
   CountResults counted_;
   AllocationResults allocations_;
+  MetricResults metrics_, leaks_;
   PairedResults paired_;
   std::vector<gate::Evidence> evidence_ = listed_.matched.unmatched;
   Diagnostics notes_{listed_.matched.findings};

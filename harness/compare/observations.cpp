@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/compare/long_runs.h"
+#include "harness/compare/memory_comparison.h"
 #include "harness/gate/policy.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/stats/contrast.h"
@@ -25,11 +26,15 @@ bool always_starts_first(const BenchmarkState& state, std::size_t side) {
          std::ranges::all_of(state.fresh.pairs, starts_first);
 }
 
+bool judges_peak_memory(const BenchmarkState& state, const SessionRule& rule) {
+  return measures_memory(rule.policy.metrics) && is_program(state.measured.task);
+}
+
 }  // namespace
 
 bool ends_if_pairs_agree(const BenchmarkState& state, const SessionRule& rule) {
   // Peak memory, self-checks and the checks of a server need the pairs of the first look.
-  return !rule.is_thorough && rule.precision <= 0 && !rule.custom_test && !measures_memory(rule.policy.metrics) &&
+  return !rule.is_thorough && rule.precision <= 0 && !rule.custom_test && !judges_peak_memory(state, rule) &&
          !state.is_control && !is_server(state.measured.task);
 }
 
@@ -62,7 +67,7 @@ gate::Observations observations_of(const BenchmarkState& state, const gate::Judg
       .long_run_counts = task.is_plain,
       .has_both_orders = !always_starts_first(state, 0) && !always_starts_first(state, 1),
       .is_confirmable = !state.is_control && !rule.custom_test,
-      .may_stop_early = rule.precision <= 0 && !measures_memory(rule.policy.metrics),
+      .may_stop_early = rule.precision <= 0 && !judges_peak_memory(state, rule),
       .is_too_imprecise = !judged.differences.empty() && excess_width(state, judged, rule) > 1,
       // A server has only a few turns in each pair, and noisy short runs get longer.
       .may_get_quieter = is_server(task) || state.usual_task.has_value(),

@@ -19,6 +19,8 @@
 #include "harness/compare/duration_estimate.h"
 #include "harness/compare/launch_buffer.h"
 #include "harness/compare/long_runs.h"
+#include "harness/compare/memory_comparison.h"
+#include "harness/compare/metric_comparison.h"
 #include "harness/compare/observations.h"
 #include "harness/compare/remembered.h"
 #include "harness/compare/resume.h"
@@ -300,7 +302,8 @@ SessionRule TimeComparison::rule_for(const TimeForPairs& time) const {
           .time_limit_s = time.usual_s,
           .planned_s = time.planned_s,
           .longest_s = time.longest_s,
-          .versions = context_.request.versions,
+          // Declared metrics get half of the error rate.
+          .versions = context_.request.versions * (has_metric(context_.policy.metrics, Metric::declared) ? 2 : 1),
           .precision = context_.request.precision.value_or(0),
           .is_gate = context_.request.kind == SessionKind::gate,
           .is_thorough = context_.request.is_thorough};
@@ -378,11 +381,17 @@ void TimeComparison::finish() {
   results_.diagnostics.add(add_noise_notes(states, context_.sides.is_one_build));
 }
 
-PairedResults measure_peak_memory(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {
+PairedResults measure_without_times(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {
   Tools& tools = context.tools;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_calibration_s(), tools, context.random);
   std::vector<PairedTask*> programs;
-  for (BenchmarkState& state : results.states) programs.push_back(&state.measured);
+  for (BenchmarkState& state : results.states) {
+    const Task& task = state.measured.task;
+    const bool needs_pairs =
+        is_program(task) || (has_metric(context.policy.metrics, Metric::declared) && has_declared_metrics(task));
+    if (!needs_pairs) state.measured.wanted = 1;  // This pair shows whether the new version runs.
+    programs.push_back(&state.measured);
+  }
   const Deadline end = after(tools.launcher, limit.left_s());
   const Deadline start = tools.launcher.now();
   take_pairs(programs, tools.launcher, context.random, end, [&](PairedTask& task, std::span<const Launch> pair) {

@@ -54,7 +54,7 @@ class TimeComparison {
   std::size_t pairs_so_far_ = 0;
 };
 
-// Launches whole programs only for their peak memory. The first look has enough pairs for that.
-PairedResults measure_peak_memory(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit);
+// Launches benchmarks only for their memory or their declared metrics. The first look has enough pairs for that.
+PairedResults measure_without_times(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit);
 
 }  // namespace harness

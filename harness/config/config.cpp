@@ -38,6 +38,22 @@ std::string misplaced_key(TomlReader& reader, SuiteKind kind) {
 // Both versions share a core, and tools run a benchmark for longer than they measure it.
 constexpr double long_runs_in_limit = 6;
 
+std::vector<MetricInfo> read_directions(TomlReader& reader) {
+  constexpr const char* usage = R"(metrics needs "less", "more" or "tail" for each counter, such as { hits = "more" })";
+  const toml::node* const node = reader.find("metrics");
+  if (node == nullptr) return {};
+  if (!node->is_table()) reader.fail(node->source(), usage);
+  std::vector<MetricInfo> metrics;
+  for (const auto& [name, value] : *node->as_table()) {
+    const std::string word = value.value_or(std::string());
+    if (word != "less" && word != "more" && word != "tail") reader.fail(value.source(), usage);
+    metrics.push_back({.name = std::string(name.str()),
+                       .better = word == "more" ? Better::more : Better::less,
+                       .is_tail = word == "tail"});
+  }
+  return metrics;
+}
+
 SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& build) {
   build = {reader.texts("build", {}), reader.texts("artefacts", {})};
   SuiteSpec suite;
@@ -59,6 +75,7 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
     reader.fail_here(fmt::format("suite {}: {}", suite.name, why));
   if (suite.kind == SuiteKind::server) suite.server = read_server_settings(reader);
   if (suite.kind == SuiteKind::metric) suite.numbers = read_printed_numbers(reader);
+  if (!is_whole_program(suite.kind)) suite.metrics = read_directions(reader);
   suite.clock = reader.text("clock", "wall");
   suite.tags = reader.texts("tags", {});
   suite.prefix = reader.text("prefix", "");
@@ -123,6 +140,7 @@ Override read_override(TomlReader& reader) {
   Override o;
   o.benchmarks = reader.text("benchmarks", "");
   o.lane = reader.text("lane", "");
+  o.metric = reader.text("metric", "");
   o.tolerance = reader.parsed("tolerance", parse_share);
   o.critical = reader.parsed("critical", parse_share);
   o.minimum = reader.parsed("minimum", parse_minimum);
@@ -206,6 +224,15 @@ std::string find_project(const std::string& start) {
   for (fs::path folder = fs::weakly_canonical(start);; folder = folder.parent_path()) {
     if (fs::exists(folder / "bench.toml")) return folder.string();
     if (folder == folder.parent_path()) return "";
+  }
+}
+
+bool gates_declared_metrics(const std::string& folder) {
+  try {
+    const std::optional<Config> config = folder.empty() ? std::nullopt : read_config(folder, WithoutSuites::accepted);
+    return config && has_metric(config->policy.metrics, Metric::declared);
+  } catch (const Error&) {
+    return false;
   }
 }
 

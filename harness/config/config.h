@@ -50,4 +50,7 @@ double parse_seconds(const std::string& text, const std::string& what);  // "90s
 // Returns the candidate nearest to `word` when it is near enough to be a slip, else "".
 std::string did_you_mean(const std::string& word, const std::vector<std::string>& candidates);
 
+// Whether the project in this folder judges declared metrics. A missing or broken bench.toml doesn't.
+bool gates_declared_metrics(const std::string& folder);
+
 }  // namespace harness

@@ -13,6 +13,7 @@ LoopRules read_loop_rules(TomlReader& reader) {
   rules.least = reader.unit("least", 0.005, parse_share);
   rules.protected_paths = reader.texts("protected", {});
   rules.editable_paths = reader.texts("editable", {});
+  rules.metric = reader.text("metric", "");
   reader.refuse_unknown_keys();
   return rules;
 }
@@ -23,6 +24,9 @@ LoopRules parse_loop_rules(const std::string& text, const std::string& shown_as)
   TomlReader top(shown_as, document, "bench.toml");
   auto section = top.section("try");
   LoopRules rules = section ? read_loop_rules(*section) : LoopRules();
+  for (const Metric metric : {Metric::declared, Metric::memory}) {
+    if (has_metric(config.policy.metrics, metric)) rules.guarded.emplace_back(metric);
+  }
   for (const SuiteSpec& suite : config.suites) {
     rules.suites.push_back({suite.kind, fmt::format("{}", fmt::join(suite.command, " "))});
     // Like a benchmark program, a load command exists only to measure, so all files that it names are protected.

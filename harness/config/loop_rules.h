@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/config/policy.h"
 #include "harness/process/suite.h"
 
 namespace harness {
@@ -24,6 +25,8 @@ struct LoopRules {
   // optimisation must not change.
   std::vector<std::string> protected_paths = {}, editable_paths = {};
   std::vector<SuiteCommand> suites = {};
+  std::string metric = {};                 // the declared metric to improve; "" is each benchmark's main one
+  std::vector<Word<Metric>> guarded = {};  // The gate also judges these, so no idea may make them worse.
 };
 
 LoopRules read_loop_rules(TomlReader& reader);  // reads only the section, so `suites` stays empty

@@ -32,6 +32,7 @@ struct Override {
   std::optional<Minimum> minimum = {};
   std::optional<double> critical = {};  // slowdowns from here on are critical; default: twice the tolerance
   std::optional<FailOn> fail_on = {};
+  std::string metric = {};  // a glob; "" is any
   bool operator==(const Override&) const = default;
 };
 
@@ -48,8 +49,10 @@ struct Acknowledgement {
 };
 
 // What can be measured of a benchmark.
-enum class Metric { time, instructions, allocations, memory };
-constexpr std::array<std::string_view, 4> words_of(Metric) { return {"time", "instructions", "allocations", "memory"}; }
+enum class Metric { time, instructions, allocations, memory, declared };
+constexpr std::array<std::string_view, 5> words_of(Metric) {
+  return {"time", "instructions", "allocations", "memory", "declared"};
+}
 
 struct Policy {
   double tolerance = 0.05;
@@ -85,8 +88,11 @@ std::string unknown_metric(const std::vector<std::string>& metrics);
 std::vector<Word<Metric>> parse_metrics(const std::vector<std::string>& metrics, const std::string& what);
 bool has_metric(std::span<const Word<Metric>> metrics, Metric metric);
 bool measures_time(std::span<const Word<Metric>> metrics);
-// Whether to compare the memory of whole programs, which each of their launches reports.
+// Whether to compare the peak memory of whole programs, and to check other benchmarks for leaks.
 bool measures_memory(std::span<const Word<Metric>> metrics);
+
+// Whether any of these metrics comes from ordinary launches.
+bool needs_launches(std::span<const Word<Metric>> metrics);
 
 std::string date_text(const Date& date);  // 2026-12-31
 Date today();                             // UTC

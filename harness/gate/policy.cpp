@@ -21,8 +21,8 @@ std::string fail_on_text(const std::optional<FailOn>& verdicts) {
 }
 
 std::string text_of(const Override& o) {
-  return fmt::format("override {}{}{}{}{}{}", o.benchmarks, o.lane.empty() ? "" : " in " + o.lane,
-                     o.tolerance ? ", tolerance " + percent(*o.tolerance) : "",
+  return fmt::format("override {}{}{}{}{}{}{}", o.benchmarks, o.metric.empty() ? "" : " [" + o.metric + "]",
+                     o.lane.empty() ? "" : " in " + o.lane, o.tolerance ? ", tolerance " + percent(*o.tolerance) : "",
                      o.critical ? ", critical " + percent(*o.critical) : "",
                      o.minimum ? ", minimum " + minimum_text(*o.minimum) : "",
                      o.fail_on ? ", fail_on " + fail_on_text(o.fail_on) : "");
@@ -56,11 +56,14 @@ bool fits(const std::string& benchmarks, const std::string& lane, const Series& 
 Override in_force(const Policy& policy, const Series& series) {
   Override sum;
   for (const Override& o : policy.overrides) {
-    if (!fits(o.benchmarks, o.lane, series)) continue;
+    if (!fits(o.benchmarks, o.lane, series) || !glob_matches(o.metric, series.metric)) continue;
     if (o.tolerance) sum.tolerance = o.tolerance;
     if (o.critical) sum.critical = o.critical;
     if (o.fail_on) sum.fail_on = o.fail_on;
-    if (o.minimum && o.minimum->kind == series.kind) sum.minimum = o.minimum;
+    // Bytes that may be zero or negative, such as a growth, are counts.
+    const MetricKind kind =
+        !o.metric.empty() && series.unit.starts_with('B') ? MetricKind::bytes : MetricKind(series.kind);
+    if (o.minimum && o.minimum->kind == kind) sum.minimum = o.minimum;
   }
   return sum;
 }

@@ -58,7 +58,7 @@ struct Thresholds {
 
   // Undecided benchmarks go on while their pairs are cheap. They share `cheap_pairs_s`, but each gets `min_doubt_s` if
   // it may be slower. A gate gives the others at most `max_harmless_doubt_s`.
-  double cheap_pairs_s = 30, min_doubt_s = 5, max_harmless_doubt_s = 1;
+  double cheap_pairs_s = 30, min_doubt_s = 5, max_harmless_doubt_s = 3;
   // All of them together get this long, plus some time for each benchmark of the session.
   double all_doubts_s = 45, all_doubts_per_benchmark_s = 0.2;
   // Suspects are confirmed in processes of their own, until starting those has cost this much.

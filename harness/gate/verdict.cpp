@@ -75,7 +75,7 @@ void ignore_change_below_minimum(const Policy& policy, Verdict& v) {
   const Override o = in_force(policy, v.series);
   const double share = std::abs(change_as_fraction(v));  // the minimum applies to speedups, too
   const double base = v.base_median.value_or(0);
-  const double absolute = v.change ? share * std::abs(base) : std::abs(v.head_median.value_or(0) - base);
+  const double absolute = v.change && base != 0 ? share * std::abs(base) : std::abs(v.head_median.value_or(0) - base);
   std::string why;
   if (o.minimum && absolute < o.minimum->value)
     why = "smaller than the least change that counts, " + minimum_text(*o.minimum);
@@ -274,6 +274,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
   v.note = joined(v.note, e.remark);
   v.source = e.source;
   v.pairing = e.pairing;
+  v.lacks_pairs = e.lacks_pairs;
   v.layout_spread = e.layout_spread;
   if (e.pairing != Pairing::none) v.spread = e.judged.judgement.spread;  // counts have no spread
   const char* const direction = e.judged.judgement.call == Call::suspect ? "slower" : "faster";

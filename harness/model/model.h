@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/model/outcome.h"
+#include "harness/model/platforms.h"
 #include "harness/support/words.h"
 
 namespace harness {
@@ -58,6 +59,8 @@ constexpr std::array<std::string_view, 3> words_of(Severity) { return {"", "warn
 inline constexpr std::string_view cpu_clock = "cpu", process_cpu_clock = "process_cpu", wall_clock = "wall";
 // The project's own implementation. Others are competitors and references.
 inline constexpr std::string_view own_impl = "own";
+// The bytes that each operation leaves alive.
+inline constexpr const char* retained_metric = "retained bytes";
 
 // Describes a series of values. Only values of the same series are compared or joined to a history.
 struct Series {
@@ -79,6 +82,12 @@ struct Series {
 
   bool operator==(const Series&) const = default;
 };
+
+// Whether a benchmark reports this metric beside its main one. The peak memory of a process isn't reported by it.
+inline bool is_secondary_metric(const Series& series) {
+  return !series.primary && series.mode == Mode::time && series.metric != "time" &&
+         (series.metric != "memory" || series.lane != process_platform);
+}
 
 // Whether changes are ratios. Those of other kinds are differences.
 constexpr bool has_ratios(MetricKind kind) { return kind == MetricKind::time || kind == MetricKind::bytes; }

@@ -9,6 +9,8 @@
 namespace harness {
 
 inline bool is_too_noisy(const Verdict& v) {
+  // Such a metric only gets more pairs if it looks worse.
+  if (is_secondary_metric(v.series)) return v.verdict == VerdictKind::unsure && v.hi && !v.lacks_pairs;
   constexpr std::int64_t first_look = 8;
   const double tolerance = has_ratios(v.series.kind) ? std::log1p(v.tolerance) : 0;
   const bool awaits_confirmation = v.lacks_pairs && v.lo && *v.lo > tolerance;

@@ -164,8 +164,7 @@ inline constexpr Notice<string, string> functions_of_runtime{
 inline constexpr Notice<string> not_counted{"W150", "not counted: {}", {"why"}};
 inline constexpr Notice<Count, string> several_not_counted{
     "W150", "not counted (and {} others): {}", {"others", "why"}};
-inline constexpr Notice<> no_program_to_weigh{
-    "W150", "memory was not compared: no benchmark is a whole program (kind = \"command\")"};
+inline constexpr Notice<> no_program_to_weigh{"W150", "memory was not compared: no benchmark's memory can be measured"};
 inline constexpr Notice<string, double> unsteady_counts{
     "W151", "its {} differ by {:.2g} % between two processes of the same build", {"metric", "spread_percent"}};
 

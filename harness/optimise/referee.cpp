@@ -15,6 +15,7 @@
 #include "harness/optimise/protected_files.h"
 #include "harness/process/last_words.h"
 #include "harness/support/error.h"
+#include "harness/text/metric_direction.h"
 
 namespace referee {
 
@@ -33,9 +34,11 @@ double time_in_seconds(const std::function<void()>& work) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
 }
 
-Request comparison_request(const std::string& base, const std::string& head, const MeasurementOptions& measuring) {
+Request comparison_request(const std::string& base, const std::string& head, const MeasurementOptions& measuring,
+                           const std::string& metric = "") {
   Request request{.base = {Source::Kind::ref, base}, .head = {Source::Kind::ref, head}, .measuring = measuring};
   request.metrics = {Metric::time};
+  request.metric_name = metric;
   request.own_only = true;
   return request;
 }
@@ -55,7 +58,9 @@ void set_total_gain(const Verdict& v, Idea& idea) {
   idea.total_hi = relative_change(v.hi, v);
 }
 
-const char* worse_word(const Verdict& v) { return v.series.kind == MetricKind::time ? "slower" : "worse"; }
+const char* worse_word(const Verdict& v) {
+  return v.series.kind == MetricKind::time && v.series.primary ? "slower" : "worse";
+}
 
 // Returns whether the change is significant and at least `min_change`, even if it's within the benchmark's tolerance.
 bool clearly_changed(const Verdict& v, double min_change) {
@@ -429,7 +434,8 @@ void Referee::check(const IdeaOptions& options, TryResult& result) {
 void Referee::compare(const IdeaOptions& options, TryResult& result) {
   Idea& idea = result.idea;
   const StoppingRule rule = stopping_rule_for_idea(idea.least, idea.error);
-  const ComparisonResult compared = compare_(comparison_request(idea.best, idea.commit, options.measuring), &rule);
+  const ComparisonResult compared =
+      compare_(comparison_request(idea.best, idea.commit, options.measuring, options.rules.metric), &rule);
   const Decision decision = decide(compared.verdicts, idea.least);
   result.verdict = decision.verdict;
   result.broken_by = Exit::benchmark;
@@ -444,12 +450,15 @@ void Referee::compare(const IdeaOptions& options, TryResult& result) {
   if (idea.answer == Answer::kept) check_other_benchmarks(options, compared, result);
 }
 
-// Applies the gate's rule to the other benchmarks: none may slow down by more than its tolerance.
+// Applies the gate's rule to the other benchmarks and metrics: none may get worse by more than its tolerance.
 void Referee::check_other_benchmarks(const IdeaOptions& options, const ComparisonResult& compared, TryResult& result) {
   const bool has_others = options.measuring.filter.includes() || compared.verdicts.size() > 1;
-  if (!has_others) return;
+  const bool has_other_metrics = !options.rules.guarded.empty() || !options.rules.metric.empty();
+  if (!has_others && !has_other_metrics) return;
   Request request = comparison_request(result.idea.best, result.idea.commit, options.measuring);
-  std::vector<std::string> excluded = {"!is:" + result.verdict.series.benchmark};
+  std::ranges::copy(options.rules.guarded, std::back_inserter(request.metrics));
+  std::vector<std::string> excluded;
+  if (!has_other_metrics) excluded = {"!is:" + result.verdict.series.benchmark};
   std::ranges::copy_if(options.measuring.filter.patterns(), std::back_inserter(excluded),
                        [](const std::string& pattern) { return pattern.starts_with('!'); });
   request.measuring.filter = Filter(excluded);
@@ -466,7 +475,8 @@ void Referee::check_other_benchmarks(const IdeaOptions& options, const Compariso
     if (!has_no_match) result.remarks.push_back(fmt::format("no other benchmark was compared: {}", error.what()));
   }
   for (const Verdict& v : others) {
-    const std::string& name = v.series.benchmark;
+    if (v.series == result.verdict.series) continue;
+    const std::string name = name_with_metric(v.series);
     if (const std::string failure = failure_caused_by_idea(v); !failure.empty()) {
       result.idea.answer = Answer::broken;
       result.idea.reason = failure;
@@ -521,9 +531,9 @@ void Referee::suggest_merge_commands(const std::string& files, bool is_faster, T
 }
 
 ComparisonResult Referee::compare_with_start(const std::string& start, const std::string& best,
-                                             const MeasurementOptions& measuring) {
+                                             const MeasurementOptions& measuring, const std::string& metric) {
   const StoppingRule rule = stopping_rule_for_total();
-  return compare_(comparison_request(start, best, measuring), &rule);
+  return compare_(comparison_request(start, best, measuring, metric), &rule);
 }
 
 void Referee::measure_total(const IdeaOptions& options, TryResult& result) {
@@ -535,7 +545,8 @@ void Referee::measure_total(const IdeaOptions& options, TryResult& result) {
     measuring.filter = Filter({"is:" + idea.benchmark});
     listener_.say("total  measuring what was gained since the start");
     try {
-      const std::vector<Verdict> verdicts = compare_with_start(idea.start, idea.commit, measuring).verdicts;
+      const std::vector<Verdict> verdicts =
+          compare_with_start(idea.start, idea.commit, measuring, options.rules.metric).verdicts;
       if (verdicts.empty()) return;
       set_total_gain(verdicts[0], idea);
     } catch (const Error& error) {
@@ -556,8 +567,9 @@ TotalGain Referee::total(const IdeaOptions& given_options) {
     remarks.emplace_back("nothing was kept yet, so there is no total; try an idea: swarmperf try");
     throw Error(Exit::usage, fmt::format("{}", fmt::join(remarks, "; ")));
   }
-  const MeasurementOptions measuring = with_rules_of(loop.based_on, given_options).measuring;
-  TotalGain total{loop.start, loop.based_on, compare_with_start(loop.start, loop.based_on, measuring).verdicts,
+  const IdeaOptions options = with_rules_of(loop.based_on, given_options);
+  TotalGain total{loop.start, loop.based_on,
+                  compare_with_start(loop.start, loop.based_on, options.measuring, options.rules.metric).verdicts,
                   remarks};
   for (Idea idea : loop.ideas) {
     if (idea.commit != loop.based_on) continue;

@@ -85,7 +85,7 @@ class Referee {
   void suggest_merge_commands(const std::string& files, bool is_faster, TryResult& result) const;
   void measure_total(const IdeaOptions& options, TryResult& result);
   harness::ComparisonResult compare_with_start(const std::string& start, const std::string& best,
-                                               const harness::MeasurementOptions& measuring);
+                                               const harness::MeasurementOptions& measuring, const std::string& metric);
 
   Compare compare_;
   LoopRepository& versions_;

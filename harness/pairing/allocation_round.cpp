@@ -6,7 +6,9 @@
 #include <string>
 #include <utility>
 
+#include "harness/pairing/batch_length.h"
 #include "harness/pairing/exclusive_runs.h"
+#include "harness/process/language.h"
 #include "harness/support/temporary.h"
 
 namespace harness {
@@ -16,7 +18,8 @@ using RoundResults = std::vector<std::array<CountedAllocations, 2>>;
 
 constexpr double longer_run_factor = 4;
 
-std::int64_t operations_to_count(const Task& task) {
+std::int64_t operations_to_count(const Task& task, double retention_s) {
+  if (retention_s > 0) return std::llround(std::clamp(retention_s / std::max(task.operation_s, 1e-9), 2.0, 2e9));
   constexpr double target_s = 0.002;
   const double max_operations = task.iterations > 0 ? 1e6 : 1e4;  // Native suites can run more, revealing rarer calls.
   return task.operation_s > 0 ? std::llround(std::clamp(target_s / task.operation_s, 1.0, max_operations)) : 1;
@@ -37,10 +40,16 @@ class CountingProcess {
     command_ = launch_.command();
     command_.added.erase("SWARMPERF_BESIDE");  // the two processes needn't wait for each other
     command_.cores = fits_one_core(*round.tasks[0]) ? round.cores : std::vector<int>();
+    if (round.retention_s > 0) command_.added["SWARMPERF_RETENTION_S"] = std::to_string(round.retention_s);
     return counter_.prepare(job_, command_);
   }
   const Command& command() const { return command_; }
-  Limits limits() const { return launch_.limits(); }
+  Limits limits() const {
+    constexpr double max_slowdown = 10;  // Counters and collections make a run longer.
+    Limits limits = launch_.limits();
+    limits.seconds += max_slowdown * job_.retention_s * double(job_.benchmarks.size());
+    return limits;
+  }
 
   std::vector<CountedAllocations> finish(const Outcome& outcome) {
     job_.output = outcome.output;
@@ -60,10 +69,10 @@ class CountingProcess {
 
  private:
   CountingJob job_of(const AllocationRound& round, bool is_head) const {
-    CountingJob job{arm_.suite, arm_.listing, {}, {}, round.finds_functions, folder_.path};
+    CountingJob job{arm_.suite, arm_.listing, {}, {}, round.finds_functions, folder_.path, "", round.retention_s};
     for (const Task* task : round.tasks) {
       job.benchmarks.push_back(is_head ? task->head : task->base);
-      job.operations.push_back(operations_to_count(*task));
+      job.operations.push_back(operations_to_count(*task, round.retention_s));
     }
     return job;
   }
@@ -78,6 +87,15 @@ class CountingProcess {
     request.batches = round.tasks.size() == 1 && task.prepared_s + task.operation_s > slow_batch_s ? 1 : 3;
     request.min_time_s = length_factor * counter_.seconds / double(request.batches);
     if (task.iterations > 0) request.iterations = job_.operations[0];
+    if (round.retention_s > 0) {
+      // A suite that keeps its state repeats one batch as a warm-up, so its batches should be short.
+      constexpr std::int64_t short_batches = 16;
+      request.batches = arm_.listing.fixed_iterations && request.iterations >= 2 * short_batches ? short_batches : 1;
+      request.is_plain =
+          tool_of(arm_.suite.kind).is_test_framework;  // Catch2's other runs have a limit on their samples.
+      request.iterations /= request.batches;
+      if (language_of(arm_.suite.kind).is_linked) request.min_time_s = min_time_for(arm_.suite, round.retention_s);
+    }
     request.told_by_time = task.iterations > 0 && !arm_.listing.fixed_iterations;
     if (task.pairing == Pairing::twin) request.core = 0;  // selects the clock and the settings of the timed pairs
     // Google Benchmark would cut a batch short if its clock included the time spent waiting for the CPU.

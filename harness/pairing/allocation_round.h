@@ -27,6 +27,7 @@ struct AllocationRound {
   bool finds_functions = false;
 
   std::vector<std::array<CountedAllocations, 2>> results = {};  // base and head, for each task
+  double retention_s = 0;  // asks for the retained memory of a run this long, instead of the counts
 };
 
 // Whether the tool of this task chooses how many operations are counted.

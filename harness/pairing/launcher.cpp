@@ -245,7 +245,16 @@ void apply_calibration(Task& task, Launch& launch, const Effort& effort, Launche
                              least_repetition_s(task.base_arm->suite.kind));
   task.batches = third_party_batches;
   if (!launch.failure.empty()) return;
-  const Sample& primary = primary_sample(launch);
+  const auto is_reported_tail = [&](const MetricInfo& m) {
+    return m.is_tail && sample_of_metric(launch, m.name) != nullptr;
+  };
+  if (task.pairing == Pairing::twin && task.head_arm != nullptr &&
+      (std::ranges::any_of(task.base.metrics, is_reported_tail) ||
+       std::ranges::any_of(task.base_arm->suite.metrics, is_reported_tail))) {
+    task.turns_for = NoSharingReason::tail_metric;
+    task.pairing = best_pairing(task);
+  }
+  const Sample& primary = judged_sample(task, launch);
   if (primary.series.exact) task.seen = stats::median(primary.values);
   if (is_whole_program(task.base_arm->suite.kind)) {  // its duration can't be adjusted
     task.batches = 1;

@@ -74,6 +74,7 @@ struct Task {
   bool has_equal_files = false;
   // The survey's runs of base and head, if they can serve as the calibration. The versions' footprints own them.
   std::array<const Launch*, 2> surveyed = {};
+  std::string judged_metric = {};  // If set, this metric is judged instead of the primary one.
 };
 
 using Random = std::mt19937_64;

@@ -104,6 +104,11 @@ GroupPairs measure_group_pairs(const Group& group, Launcher& launcher, Random& r
 void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) {
   // Concurrent pairs are numbered here, in order of completion. Only the first failure is reported.
   for (Launch& launch : pair) launch.round = std::int64_t(task.pairs.size());
+  for (Launch& launch : pair) {
+    const std::string& metric = task.task.judged_metric;
+    if (launch.failure.empty() && !metric.empty() && sample_of_metric(launch, metric) == nullptr)
+      launch.failure = "it did not report its metric " + metric;
+  }
   const bool ran_concurrently = cores > 1 || pair[0].pairing == Pairing::twin || pair[0].pairing == Pairing::lockstep;
   if (ran_concurrently && task.failure.empty() && separate_if_collided(task.task, pair)) {
     const std::string why = std::ranges::find_if(pair, has_collided)->failure;
@@ -339,11 +344,17 @@ const Sample& primary_sample(const Launch& launch) {
   return *found;  // samples_of() always creates one
 }
 
+const Sample& judged_sample(const Task& task, const Launch& launch) {
+  const Sample* const named = task.judged_metric.empty() ? nullptr : sample_of_metric(launch, task.judged_metric);
+  return named != nullptr ? *named : primary_sample(launch);
+}
+
 PairedValues primary_values(const PairedTask& task) {
   PairedValues values;
   for (const auto& pair : task.pairs) {
-    const Sample &base = primary_sample(pair[0]), &head = primary_sample(pair[1]);
+    const Sample &base = judged_sample(task.task, pair[0]), &head = judged_sample(task.task, pair[1]);
     values.series = head.series;
+    if (!task.task.judged_metric.empty()) values.series.better = base.series.better;
     values.base.push_back(stats::median(base.values));
     values.head.push_back(stats::median(head.values));
     const bool ran_together = pair[0].pairing == Pairing::twin || pair[0].pairing == Pairing::lockstep;

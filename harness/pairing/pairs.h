@@ -78,6 +78,8 @@ PairedValues primary_values(const PairedTask& task);
 using stats::comparable;
 // The sample of a launch's primary series.
 const Sample& primary_sample(const Launch& launch);
+// The sample of the task's judged metric if the launch has it, and otherwise the primary one.
+const Sample& judged_sample(const Task& task, const Launch& launch);
 
 }  // namespace harness
 

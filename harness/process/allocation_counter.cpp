@@ -69,8 +69,30 @@ std::vector<AllocationCount> counts_from_hook(const CountingJob& job) {
                  .bytes = result.value("bytes", 0.0),
                  .operations = double(job.operations[i]),
                  .calls_by_function = result.value("functions", std::map<std::string, double>())};
+    if (const nlohmann::json kept = result.value("retention", nlohmann::json()); !kept.empty()) {
+      counts[i].retention = {kept.value("bytes", 0.0), kept.value("operations", 1.0), kept.value("error_bytes", 0.0),
+                             parse_retaining_stacks(kept.value("stacks", nlohmann::json()).dump())};
+    }
   }
   return counts;
+}
+
+std::vector<RetainingStack> parse_retaining_stacks(const std::string& text) {
+  std::vector<RetainingStack> stacks;
+  const nlohmann::json all = nlohmann::json::parse(text, nullptr, false);
+  if (!all.is_array()) return stacks;
+  for (const nlohmann::json& stack : all) stacks.push_back({.bytes = stack.at("bytes"), .lines = stack.at("lines")});
+  return stacks;
+}
+
+AllocationCount reported_retention(const Launch& launch) {
+  constexpr double v8_error_bytes = 16 << 10;
+  for (const Sample& sample : launch.samples) {
+    const double operations = double(sample.iterations) * double(launch.samples[0].values.size());
+    if (sample.series.metric == retained_metric)
+      return {.retention = Retention{sample.values.back(), operations, v8_error_bytes}};
+  }
+  return {};
 }
 
 }  // namespace harness

@@ -29,6 +29,21 @@ struct AllocatingStack {
   double calls = 0;                     // per operation
 };
 
+// Where live memory was allocated. Native code has `callers`, and other code has files and lines, innermost first.
+struct RetainingStack {
+  double bytes = 0;
+  std::vector<CodePlace> callers = {};
+  std::vector<std::pair<std::string, int>> lines = {};
+};
+
+// By how much the live heap grew over so many operations, after a collection.
+struct Retention {
+  double bytes = 0, operations = 1;
+  double error_bytes = 0;                   // how much the runtime's own work may add
+  std::vector<RetainingStack> stacks = {};  // if functions were requested
+  double requested_fraction = 1;            // The rest of the stacks' bytes is malloc's padding.
+};
+
 // The allocations of one operation of a benchmark, in one process.
 struct AllocationCount {
   std::optional<double> calls = {};  // the JVM and V8 only count bytes
@@ -47,6 +62,7 @@ struct AllocationCount {
   };
   Problem problem = Problem::none;
   std::string why = {};  // describes the problem
+  std::optional<Retention> retention = {};
 
   static AllocationCount none_because(Problem problem, std::string why);
 };
@@ -60,6 +76,8 @@ struct CountingJob {
   bool finds_functions = false;
   std::string folder = {};  // an initially empty folder for the counter's files
   std::string output = {};  // stdout, once the process has ended, if the adapter keeps it
+  double retention_s =
+      0;  // If set, only the retention is wanted, of a run this long. SWARMPERF_RETENTION_S has it, too.
 };
 
 struct AllocationCounter {
@@ -91,9 +109,13 @@ void replace_option(Command& command, const std::string& name, const std::string
 // These two functions communicate with a hook inside the suite. SWARMPERF_ALLOCATIONS gives the hook the path of a file
 // with one line "OPERATIONS NAME" per benchmark. For each benchmark, the hook appends a line of JSON with "name",
 // "calls" and "bytes" to that path plus ".counts". If SWARMPERF_ALLOCATING_FUNCTIONS is set, the hook adds "functions",
-// an object with each function's number of calls.
+// an object with each function's number of calls. "retention" has the members of Retention.
 void ask_hook_to_count(const CountingJob& job, Command& command);
 std::vector<AllocationCount> counts_from_hook(const CountingJob& job);
+// Parses a JSON list of objects with "bytes" and "lines".
+std::vector<RetainingStack> parse_retaining_stacks(const std::string& text);
+// Reads the counter in which a suite under Node reports its retention.
+AllocationCount reported_retention(const Launch& launch);
 
 }  // namespace harness
 

@@ -1,7 +1,10 @@
 #include "harness/process/allocation_log.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cmath>
 #include <cstdlib>
 #include <cstring>
@@ -112,17 +115,42 @@ class MappedFiles {
   std::map<std::uint64_t, std::pair<std::uint64_t, CodePlace>> by_end_;
 };
 
+using ReturnAddresses = std::array<std::uint64_t, allocation_log::stack_depth>;
+
+// Adds the stacks of the blocks that were allocated between two readings, and outlived the second. The log may only
+// have the later ones.
+void add_live_stacks(const std::string& process, std::uint64_t total_calls, const Reading& first, const Reading& last,
+                     Retention& retention) {
+  const std::string ring = whole_file(process + ".stacks").value_or("");
+  const std::uint64_t oldest = std::max(first.calls, total_calls - ring.size() / sizeof(allocation_log::Stack));
+  std::map<ReturnAddresses, double> bytes;
+  double requested = 0, usable = 0;
+  for (std::uint64_t call = oldest; call < last.calls; ++call) {
+    allocation_log::Stack stack{};
+    std::memcpy(&stack, ring.data() + call % allocation_log::kept_stacks * sizeof stack, sizeof stack);
+    if (stack.freed_at != 0 && stack.freed_at <= last.number) continue;
+    bytes[std::bit_cast<ReturnAddresses>(stack.returns)] += double(stack.usable_bytes);
+    requested += double(stack.requested_bytes);
+    usable += double(stack.usable_bytes);
+  }
+  if (usable == 0) return;
+  retention.requested_fraction = requested / usable;
+  const MappedFiles files(process + ".maps");
+  for (const auto& [return_addresses, live] : bytes) {
+    retention.stacks.push_back({live * double(last.calls - first.calls) / double(last.calls - oldest)});
+    for (const std::uint64_t address : return_addresses) files.add_caller(address, retention.stacks.back().callers);
+  }
+}
+
 // Returns no stacks if later allocations have overwritten some of the stacks.
 std::vector<AllocatingStack> logged_stacks(const std::string& process, std::uint64_t total_calls,
                                            std::span<const Reading> readings, const TimedIntervals& intervals,
                                            double operations) {
-  using ReturnAddresses = std::array<std::uint64_t, allocation_log::stack_depth>;
-  static_assert(sizeof(ReturnAddresses) == sizeof(allocation_log::Stack));
   const std::string ring = whole_file(process + ".stacks").value_or("");
   std::map<ReturnAddresses, double> calls;
   for (const auto& [start, stop] : intervals) {
     for (std::uint64_t call = readings[start].calls; call < readings[stop].calls; ++call) {
-      const std::size_t at = call % allocation_log::kept_stacks * sizeof(ReturnAddresses);
+      const std::size_t at = call % allocation_log::kept_stacks * sizeof(allocation_log::Stack);
       if (at + sizeof(ReturnAddresses) > ring.size() || total_calls - call > allocation_log::kept_stacks) return {};
       ReturnAddresses return_addresses{};
       std::memcpy(return_addresses.data(), ring.data() + at, sizeof return_addresses);
@@ -142,7 +170,7 @@ std::vector<AllocatingStack> logged_stacks(const std::string& process, std::uint
 
 std::string load_allocation_counter(const CountingJob& job, Command& command) {
   if (std::getenv("LD_PRELOAD") != nullptr) return "LD_PRELOAD is set, so the counter can't be loaded";
-  if (!can_preload(counter_library)) return std::string(counter_library) + " isn't installed next to swarmperf";
+  if (!can_preload(counter_library)) return fmt::format("{} isn't installed next to swarmperf", counter_library);
   if (!job.listing.loads_libraries)
     return "the program can't load the counter, because it's linked statically or with a sanitizer";
   const auto other_preloads = command.added.extract("LD_PRELOAD");
@@ -185,7 +213,8 @@ TimedIntervals find_last_batch(std::span<const Reading> readings, std::span<cons
   return {};
 }
 
-AllocationLog::AllocationLog(const CountingJob& job) {
+AllocationLog::AllocationLog(const CountingJob& job)
+    : resets_state_(job.suite.kind == SuiteKind::benchmark && !job.listing.fixed_iterations) {
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(allocation_log_folder(job), ignored)) {
     if (entry.path().extension() != ".readings") continue;
@@ -209,7 +238,22 @@ AllocationCount AllocationLog::count(std::span<const ReportedBatch> batches, boo
     const int id = clock.readings[0].clock;
     if ((id == CLOCK_THREAD_CPUTIME_ID || id == CLOCK_PROCESS_CPUTIME_ID) != is_cpu_time) continue;
     const TimedIntervals intervals = find_last_batch(clock.readings, batches);
-    if (!intervals.empty()) return count_in(clock, intervals, batches.back().operations);
+    if (intervals.empty()) continue;
+    AllocationCount counted = count_in(clock, intervals, batches.back().operations);
+    if (counted.problem != AllocationCount::Problem::none) return counted;
+    // The first two batches are needed to recognise the third among the readings.
+    constexpr std::size_t skipped = 2;
+    if (resets_state_ || batches.size() <= skipped + 1) {
+      counted.retention = retention_in(clock, intervals[0].first, intervals.back().second, batches.back().operations,
+                                       &Reading::live_bytes);
+    } else if (const TimedIntervals early = find_last_batch(clock.readings, batches.first(skipped + 1));
+               !early.empty()) {
+      double operations = 0;
+      for (std::size_t i = skipped; i + 1 < batches.size(); ++i) operations += batches[i].operations;
+      counted.retention =
+          retention_in(clock, early[0].first, intervals[0].first, operations, &Reading::lowest_live_bytes);
+    }
+    return counted;
   }
   return not_found();
 }
@@ -222,6 +266,10 @@ AllocationCount AllocationLog::count_intervals(double operations, const Interval
   if (clock == clocks_.end() || steady_readings(*clock) < 2) return not_found();
   const TimedIntervals intervals = find(clock->readings);
   AllocationCount count = count_in(*clock, intervals, operations);
+  if (intervals.size() > 1 && count.problem == AllocationCount::Problem::none) {
+    count.retention = retention_in(*clock, intervals[0].first, intervals.back().first,
+                                   operations * (1 - 1 / double(intervals.size())), &Reading::lowest_live_bytes);
+  }
   return intervals.empty() && count.problem == AllocationCount::Problem::none ? not_found() : count;
 }
 
@@ -250,6 +298,16 @@ AllocationCount AllocationLog::count_in(const ClockReadings& clock, const TimedI
           .bytes = double(bytes) / operations,
           .operations = operations,
           .stacks = logged_stacks(clock.process, clock.header.calls, clock.readings, intervals, operations)};
+}
+
+// Some tools keep the inputs and results of a whole batch. Between two batches, the heap's lowest level has neither.
+std::optional<Retention> AllocationLog::retention_in(const ClockReadings& clock, std::size_t first, std::size_t last,
+                                                     double operations, std::int64_t Reading::*level) {
+  constexpr double error_bytes = 512;
+  if (clock.header.has_live_bytes == 0) return std::nullopt;
+  Retention retention{double(clock.readings[last].*level - clock.readings[first].*level), operations, error_bytes};
+  add_live_stacks(clock.process, clock.header.calls, clock.readings[first], clock.readings[last], retention);
+  return retention;
 }
 
 AllocationCount AllocationLog::not_found() const {

@@ -63,7 +63,10 @@ class AllocationLog {
   };
   static AllocationCount count_in(const ClockReadings& clock, const TimedIntervals& intervals, double operations);
   AllocationCount not_found() const;
+  static std::optional<Retention> retention_in(const ClockReadings& clock, std::size_t first, std::size_t last,
+                                               double operations, std::int64_t allocation_log::Reading::*level);
 
+  bool resets_state_;  // Google Benchmark calls the whole function for each batch, so its local variables start anew.
   std::vector<ClockReadings> clocks_;  // one for each thread and clock
 };
 

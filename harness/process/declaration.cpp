@@ -49,7 +49,10 @@ MetricInfo metric_of(const json& from, const std::string& benchmark) {
                              word_of(from, "better", Better::less, of),
                              word_of(from, "kind", MetricKind::count, of),
                              from.value("exact", false),
-                             from.value("primary", false)};
+                             from.value("primary", false),
+                             true,
+                             from.value("tail", false),
+                             from.value("least_change", 0.0)};
   name(metric.name, "a metric" + of + " called");
   return metric;
 }
@@ -69,6 +72,7 @@ Benchmark benchmark_of(const json& from, const std::string& threads) {
   b.single_threaded = one_of({"single", "multi"}, from.value("threads", threads), "threads" + of) == "single";
   // Threads that the benchmark starts by itself need cores of their own. Only its name tells of them.
   b.twin = b.single_threaded && !names_several_threads(b.name, "/threads=");
+  b.is_fresh_process = from.value("fresh_process", false);
   b.source = from.value("source", std::string());
   for (const json& metric : from.value("metrics", json::array())) b.metrics.push_back(metric_of(metric, b.suite_name));
   return b;
@@ -95,6 +99,7 @@ void read_declaration(const std::string& text, Listing& listing) {
   listing.lockstep = std::count(flags.begin(), flags.end(), "lockstep") > 0;
   listing.pins_threads = std::count(flags.begin(), flags.end(), "pins-threads") > 0;
   listing.marks_batches = std::count(flags.begin(), flags.end(), "marked-batches") > 0;
+  listing.reports_retention = std::count(flags.begin(), flags.end(), "retention") > 0;
   listing.sweeps = std::count(flags.begin(), flags.end(), "sweep") > 0;
   listing.has_sandboxed_modules = std::count(flags.begin(), flags.end(), "sandboxed-modules") > 0;
   const auto threads = declared.value("threads", std::string("multi"));

@@ -6,7 +6,7 @@
 
 namespace harness {
 
-enum class NoSharingReason { nothing, not_loaded, other_clock, several_threads, wrong_clock, collision };
+enum class NoSharingReason { nothing, not_loaded, other_clock, several_threads, wrong_clock, collision, tail_metric };
 
 }  // namespace harness
 

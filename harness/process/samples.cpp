@@ -114,4 +114,21 @@ std::vector<Sample> samples_of(const Benchmark& benchmark, const std::string& la
   return out;
 }
 
+void apply_directions(const SuiteSpec& suite, std::vector<Sample>& samples) {
+  for (const MetricInfo& metric : suite.metrics) {
+    for (Sample& sample : samples) {
+      if (sample.series.metric != metric.name || sample.series.judged) continue;
+      sample.series.judged = true;
+      sample.series.better = metric.better;
+    }
+  }
+}
+
+const Sample* sample_of_metric(const Launch& launch, const std::string& metric) {
+  for (const Sample& sample : launch.samples) {
+    if (sample.series.metric == metric && !sample.values.empty()) return &sample;
+  }
+  return nullptr;
+}
+
 }  // namespace harness

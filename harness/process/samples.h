@@ -25,4 +25,10 @@ std::vector<Launch::Batch> take_batches(std::vector<Entry>& entries);
 // number, or a counter that is called as the time is.
 std::vector<Sample> samples_of(const Benchmark& benchmark, const std::string& lane, const std::vector<Entry>& entries);
 
+// Turns the counters that have a direction in bench.toml into declared metrics.
+void apply_directions(const SuiteSpec& suite, std::vector<Sample>& samples);
+
+// Returns null if the launch has no value of this metric.
+const Sample* sample_of_metric(const Launch& launch, const std::string& metric);
+
 }  // namespace harness

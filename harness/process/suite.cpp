@@ -476,6 +476,7 @@ void PreparedLaunch::read_all(const Outcome& outcome, std::span<const Benchmark>
   if (question_) {
     try {
       launch.samples = adapted_samples(adapter_of(suite_.kind), *question_, benchmarks, outcome);
+      apply_directions(suite_, launch.samples);
     } catch (const SkippedBenchmark& skipped) {
       launch.failure = skipped.what();
       launch.skipped = true;
@@ -495,6 +496,7 @@ void PreparedLaunch::read_all(const Outcome& outcome, std::span<const Benchmark>
   }
   try {
     read_results(benchmarks, launch);
+    apply_directions(suite_, launch.samples);
     launch.failure = ended;
   } catch (const WrittenError& error) {
     launch.failure = error.what();  // its own words for what went wrong

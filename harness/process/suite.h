@@ -68,6 +68,16 @@ struct ServerSettings {
   double warm_up_s = 0;                 // the least time for which each server is loaded before it's measured
 };
 
+struct MetricInfo {
+  std::string name, unit = "1";
+  Word<Better> better = Better::less;
+  Word<MetricKind> kind = MetricKind::count;
+  bool exact = false, primary = false;
+  bool judged = true;       // false: nobody said which way is better
+  bool is_tail = false;     // A percentile or a pause would include the other version's turns on a shared core.
+  double least_change = 0;  // in `unit`; a smaller change doesn't count
+};
+
 // How to start a suite.
 struct SuiteSpec {
   std::string name = {};
@@ -84,20 +94,13 @@ struct SuiteSpec {
   std::string prepare = {};  // a shell command that runs before each process, untimed
   double long_run_s = 0.5;   // how long a plain run of a benchmark lasts, so that it includes rare costs
   ServerSettings server = {};
-  bool has_explicit_long_run = false;  // Every benchmark then gets a long pair, however large the suite is.
+  bool has_explicit_long_run = false;    // Every benchmark then gets a long pair, however large the suite is.
+  std::vector<MetricInfo> metrics = {};  // bench.toml gives these counters a direction.
 
   void limit_to(double seconds) {
     limit_s = seconds;
     limit_from = "--timeout";
   }
-};
-
-struct MetricInfo {
-  std::string name, unit = "1";
-  Word<Better> better = Better::less;
-  Word<MetricKind> kind = MetricKind::count;
-  bool exact = false, primary = false;
-  bool judged = true;  // false: nobody said which way is better
 };
 
 struct Benchmark {
@@ -111,8 +114,9 @@ struct Benchmark {
   bool twin = false;             // both versions can share a core
   std::string source;
   std::vector<MetricInfo> metrics;
-  std::size_t times = 1;  // how many benchmarks of the suite have this name (duplicate_names.h)
-  double about_s = 0;     // how long an operation took while listing; 0 if unknown
+  std::size_t times = 1;          // how many benchmarks of the suite have this name (duplicate_names.h)
+  double about_s = 0;             // how long an operation took while listing; 0 if unknown
+  bool is_fresh_process = false;  // Each operation is a process, so it can't retain memory.
 };
 
 // A benchmark that skipped itself while the suite was listed.
@@ -137,6 +141,7 @@ struct Listing {
   std::vector<ListedSkip> skipped = {};  // these aren't among `benchmarks`, and are never launched
   bool sweeps = false;                   // takes --sweep and --meet
   bool has_sandboxed_modules = false;    // Benchmarks in its WebAssembly modules can't open files.
+  bool reports_retention = false;        // It watches its own heap if SWARMPERF_RETENTION_S is set.
 };
 
 // Lists the suite's benchmarks. Throws Error(benchmark) if it can't be started, fails, or prints something else.

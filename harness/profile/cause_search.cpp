@@ -82,16 +82,6 @@ bool lacks_line_numbers(const std::filesystem::path& file, Cause& cause) {
   return true;
 }
 
-ProjectSources project_sources_of(const Version& version) {
-  if (!version.footprints) return {};
-  std::vector<std::string> tracked;
-  for (const auto& [path, entry] : version.footprints->manifest()) {
-    if (entry.is_tracked) tracked.push_back(path);
-  }
-  const VersionFolders& folders = version.footprints->folders();
-  return {folders.root, folders.cache + "/source", tracked};
-}
-
 // Returns the stacks that take the most time, for a flame graph.
 std::vector<StackTimes> heaviest_stacks(const ComparedProfiles& profiles) {
   constexpr std::size_t max_stacks = 30, max_depth = 12, max_name_columns = 100;
@@ -352,6 +342,16 @@ class CauseSearch {
 };
 
 }  // namespace
+
+ProjectSources project_sources_of(const Version& version) {
+  if (!version.footprints) return {};
+  std::vector<std::string> tracked;
+  for (const auto& [path, entry] : version.footprints->manifest()) {
+    if (entry.is_tracked) tracked.push_back(path);
+  }
+  const VersionFolders& folders = version.footprints->folders();
+  return {folders.root, folders.cache + "/source", tracked};
+}
 
 bool needs_cause(const Verdict& verdict) {
   const Series& series = verdict.series;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "harness/pairing/pairs.h"
+#include "harness/profile/project_sources.h"
 #include "harness/text/cause_finding.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/version_pair.h"
@@ -28,5 +29,7 @@ double cause_allowance_s(double spent_s);
 // core.
 std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s,
                                const std::vector<Cause>& known = {});
+
+ProjectSources project_sources_of(const Version& version);
 
 }  // namespace harness

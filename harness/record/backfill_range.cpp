@@ -63,7 +63,7 @@ class Backfill {
   Backfill(const BackfillRequest& request, Tools& tools)
       : request_(request),
         tools_(tools),
-        is_timed_(measures_time(request.metrics) || measures_memory(request.metrics)),
+        is_timed_(needs_launches(request.metrics)),
         is_counted_(counts_something(tools.launcher, request.metrics)),
         repository_(repository_here(tools.store.path())),
         stored_(tools.store, backfill_key(request)),

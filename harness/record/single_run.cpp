@@ -163,8 +163,7 @@ void warn_about_untracked_files(const Build& build, Tools& tools) {
 
 RunResult run_alone(const RunRequest& request, Tools& tools) {
   const MeasurementOptions& measuring = request.measuring;
-  const bool timed = measures_time(request.metrics) || measures_memory(request.metrics),
-             should_count = counts_something(tools.launcher, request.metrics);
+  const bool timed = needs_launches(request.metrics), should_count = counts_something(tools.launcher, request.metrics);
   const std::uint64_t seed = measuring.seed.value_or(drawn_seed());
   Random random(seed);
   const Effort effort{.batches = 6};                    // more batches wouldn't help: most noise is between processes

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "harness/config/config.h"
 #include "harness/config/policy.h"
 #include "harness/runs/branch_history.h"
 #include "harness/support/error.h"
@@ -105,8 +106,10 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
     report.run = load(*before);
   }
   report.history = std::make_shared<BranchHistory>(store, options.project, options.branch);
-  report.trends =
-      trend::scan_histories({.reference = default_reference, .tolerance = Policy().tolerance}, *report.history);
+  report.trends = trend::scan_histories({.reference = default_reference,
+                                         .tolerance = Policy().tolerance,
+                                         .declared = gates_declared_metrics(find_project("."))},
+                                        *report.history);
   trend::accept_by_trailers(report.trends, options.project);
   report.commits = trend::commits_of(report.trends, store.path(), options.project);
   report.now_ns = session.ended_ns.value_or(session.started_ns);

@@ -18,7 +18,7 @@
 namespace harness {
 namespace {
 
-constexpr std::string_view exact_mark = "exact";  // the last word of a series that repeats itself
+constexpr std::string_view exact_mark = "exact";  // marks a series that repeats itself
 
 namespace fs = std::filesystem;
 
@@ -77,15 +77,17 @@ std::string blessed_text(const StoredRun& run) {
       quoted_toml(run.machine_class), quoted_toml(run.commit));
   std::vector<std::string> lines;
   for (const SeriesSummary& s : summarise(run.launches)) {
-    if (!s.series.primary || !s.series.judged) continue;
+    if (!s.series.judged || !(s.series.primary || is_secondary_metric(s.series))) continue;
     std::string values;
-    for (const double v : s.per_launch) values += fmt::format("{}{:.5g}", values.empty() ? "" : ", ", v);
+    for (const double v : s.per_launch)
+      values += fmt::format("{}{:.{}g}", values.empty() ? "" : ", ", v, s.series.exact ? 17 : 5);
     const Series& e = s.series;
-    lines.push_back(fmt::format(
-        "[[series]]\nbenchmark = {}\nwhat = {}\nlaunches = [{}]\n", quoted_toml(e.benchmark),
-        quoted_toml(fmt::format("{} {} {} {} {} {} {} v{}{}", word(e.impl), word(e.lane), word(e.metric), word(e.unit),
-                                e.kind, e.better, word(e.clock), e.version, e.exact ? " exact" : "")),
-        values));
+    lines.push_back(
+        fmt::format("[[series]]\nbenchmark = {}\nwhat = {}\nlaunches = [{}]\n", quoted_toml(e.benchmark),
+                    quoted_toml(fmt::format("{} {} {} {} {} {} {} v{}{}{}", word(e.impl), word(e.lane), word(e.metric),
+                                            word(e.unit), e.kind, e.better, word(e.clock), e.version,
+                                            e.exact ? " exact" : "", e.primary ? "" : " secondary")),
+                    values));
   }
   std::sort(lines.begin(), lines.end());
   for (const std::string& line : lines) out += "\n" + line;
@@ -108,9 +110,9 @@ StoredRun parse_blessed(const std::string& text, const std::string& shown_as) {
     reader.refuse_unknown_keys();
     s.benchmark = needed(reader, "benchmark");
     std::istringstream what(needed(reader, "what"));
-    std::string kind, better, version, exact;
+    std::string kind, better, version;
     what >> std::quoted(s.impl) >> std::quoted(s.lane) >> std::quoted(s.metric) >> std::quoted(s.unit);
-    what >> kind >> better >> std::quoted(s.clock) >> version >> exact;
+    what >> kind >> better >> std::quoted(s.clock) >> version;
     const auto known_kind = Word<MetricKind>::find(kind);
     const auto known_better = Word<Better>::find(better);
     if (version.size() < 2 || version[0] != 'v' || !known_kind || !known_better)
@@ -118,7 +120,10 @@ StoredRun parse_blessed(const std::string& text, const std::string& shown_as) {
     s.version = std::strtoll(version.c_str() + 1, nullptr, 10);
     s.kind = *known_kind;
     s.better = *known_better;
-    s.exact = exact == exact_mark;
+    for (std::string mark; what >> mark;) {
+      s.exact |= mark == exact_mark;
+      s.primary &= mark != "secondary";
+    }
     const toml::array* launches = reader.find("launches") == nullptr ? nullptr : reader.find("launches")->as_array();
     if (launches == nullptr || launches->empty()) reader.fail_here("launches must be a list of numbers");
     for (std::size_t i = 0; i < launches->size(); ++i) {

@@ -10,6 +10,7 @@
 #include "harness/text/command_line.h"
 #include "harness/text/effect_text.h"
 #include "harness/text/json.h"
+#include "harness/text/metric_direction.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
@@ -53,25 +54,25 @@ bool ends_differ(const BisectStep& ends) {
 std::string next_command_text(const Bisected& result) {
   const Verdict& ends = *result.ends.verdict;
   const std::string& name = ends.series.benchmark;
-  const bool is_counted = ends.series.mode == Mode::insn;
+  const bool is_other_metric = metric_argument(ends.series) != "time";
   const std::string good = stable_commit_name(result.good, result.good_commit),
                     bad = stable_commit_name(result.bad, result.line.back().id);
   const auto bisect = [&](const std::string& from, const std::string& to, std::vector<std::string> options = {}) {
-    if (is_counted) options.insert(options.begin(), {"--metric", ends.series.metric});
+    if (is_other_metric) options.insert(options.begin(), {"--metric", metric_argument(ends.series)});
     return command_line("swarmperf bisect", {name, from, to}, command_line(options));
   };
   const bool is_native = is_native_platform(ends.series.lane);
   if (!result.ends.why.empty()) {
     if (gate::more_time_helps(ends))
       return fmt::format("to measure longer: {}\n", bisect(good, bad, {"--budget", "10m"}));
-    const bool is_noisy = ends.verdict == VerdictKind::unsure && is_native && !is_counted;
+    const bool is_noisy = ends.verdict == VerdictKind::unsure && is_native && !is_other_metric;
     return is_noisy
                ? fmt::format("to search almost without noise: {}\n", bisect(good, bad, {"--metric", "instructions"}))
                : fmt::format("to measure again: {}\n", bisect(good, bad));
   }
   if (!ends_differ(result.ends)) {
     std::string older = fmt::format("to search earlier commits: {}\n", bisect("OLDER_COMMIT", good));
-    if (is_counted || runs_unchanged_code(ends)) return older;
+    if (is_other_metric || runs_unchanged_code(ends)) return older;
     return fmt::format("to find a smaller change: {}\n",
                        bisect(good, bad, {"--tolerance", fmt::format("{:.2g}%", 100 * ends.tolerance / 2)})) +
            older;
@@ -79,7 +80,7 @@ std::string next_command_text(const Bisected& result) {
   if (result.first != result.last)
     return fmt::format("to read these commits: git log --patch {}..{}\n",
                        short_commit(result.line[result.first].parent), short_commit(result.line[result.last].id));
-  if (!is_native || is_counted) return "";
+  if (!is_native || is_other_metric) return "";
   return fmt::format("to find the functions that changed: {}\n",
                      command_line("swarmperf profile", {name}, command_line({"--base", good, "--head", bad})));
 }

@@ -12,6 +12,7 @@
 #include "harness/runs/session_details.h"
 #include "harness/text/cause_finding.h"
 #include "harness/text/command_line.h"
+#include "harness/text/metric_direction.h"
 
 namespace screens {
 namespace {
@@ -41,9 +42,9 @@ void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bo
   // CI builds a pull request as a merge commit that nobody else has. The author has the change in the work tree.
   const bool is_ci_merge_commit = for_pull_request && head.label == "HEAD" && std::getenv("CI") != nullptr;
   const std::string to = head.dirty || is_ci_merge_commit ? "" : stable_commit_name(head.label, head.commit);
-  const bool is_counted = worst.series.mode == Mode::insn;
   const Cause cause = cause_for(worst, compared.findings).value_or(Cause());
-  if (is_native_platform(worst.series.lane) && !is_counted && cause.function.empty()) {
+  if (is_native_platform(worst.series.lane) && worst.series.primary && worst.series.mode != Mode::insn &&
+      cause.function.empty()) {
     std::vector<std::string> options = {"--base", from};
     if (!to.empty()) options.insert(options.end(), {"--head", to});
     steps.push_back({"Find the function", command_line("swarmperf profile", {name}, command_line(options))});
@@ -52,9 +53,8 @@ void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bo
     return;  // a single commit needs no bisection
   std::vector<std::string> arguments = {name, from};
   if (!to.empty()) arguments.push_back(to);
-  // A count with the unit "B" is a number of allocated bytes.
-  const std::string metric = worst.series.unit == "B" ? "allocations" : worst.series.metric;
-  const std::string options = is_counted ? command_line({"--metric", metric}) : "";
+  const std::string metric = metric_argument(worst.series);
+  const std::string options = metric != "time" ? command_line({"--metric", metric}) : "";
   steps.push_back({"Find the commit", command_line("swarmperf bisect", arguments, options)});
 }
 
@@ -81,6 +81,12 @@ NextStep accept_step(const std::vector<const Verdict*>& slowdowns, bool accepts_
   const std::vector<std::string> names = names_or_pattern(slowdowns);
   double limit = 0;
   for (const Verdict* v : slowdowns) limit = std::max(limit, limit_to_accept(*v).value_or(0));
+  if (const Series& series = slowdowns[0]->series;
+      limit == 0 && has_own_words(series)) {  // No percentage of 0 is enough.
+    return {"If intended, first merge this into bench.toml",
+            fmt::format("[[override]]\nbenchmarks = {:?}\nmetric = {:?}\nfail_on = []",
+                        names.size() == 1 ? names[0] : common_prefix_pattern(names), series.metric)};
+  }
   if (accepts_trailers && limit > 0) {
     std::string line = "git commit --allow-empty -m 'Accept a slowdown'";
     for (const std::string& name : names) line += " -m " + harness::quoted(trailer_text(name, limit, "WHY"));

@@ -16,6 +16,7 @@
 #include "harness/text/allocation_text.h"
 #include "harness/text/effect_text.h"
 #include "harness/text/log_detection.h"
+#include "harness/text/metric_direction.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
@@ -158,8 +159,8 @@ std::string verdict_table(const ComparisonResult& result, const std::vector<Verd
     const Direction direction = direction_of_row(v);
     const std::string impl = v.series.impl == own_impl ? "" : " (" + v.series.impl + ")";
     const std::string word = is_repaired(v) ? repaired_row_word : verdict_word(shown_as(v));
-    rows.push_back({coloured(word, direction), v.series.benchmark + impl + others_text(group), v.series.lane,
-                    values.base.text(), values.head.text(),
+    rows.push_back({coloured(in_words_of(v.series, word), direction), row_name(v.series) + impl + others_text(group),
+                    v.series.lane, values.base.text(), values.head.text(),
                     v.change ? coloured(change_text(*v.change, v), direction) : "-",
                     (level.empty() ? "" : "*") + interval_text(v), pairs_text(v), is_repeated ? "as above" : v.note});
   }

@@ -31,10 +31,10 @@ Budget read_one(TomlReader& reader) {
   Budget b;
   // All keys are known before any complaint, so that a misspelt one is called unknown, and its neighbour not missing.
   for (const char* key :
-       {"id",           "section",      "title",         "definition", "method", "group",   "strategy",
-        "tier",         "target",       "benchmark",     "lane",       "impl",   "metric",  "versus",
-        "reduction_of", "differs_from", "overhead_over", "reach",      "source", "missing", "unmeasurable",
-        "bound",        "cores",        "limited_by",    "bound_title"})
+       {"id",           "section",      "title",         "definition",  "method",   "group",   "strategy",
+        "tier",         "target",       "benchmark",     "lane",        "impl",     "metric",  "versus",
+        "reduction_of", "differs_from", "overhead_over", "reach",       "source",   "missing", "unmeasurable",
+        "bound",        "cores",        "limited_by",    "bound_title", "not_gated"})
     reader.find(key);
   reader.refuse_unknown_keys();
   b.id = reader.text("id", "");

@@ -6,7 +6,9 @@
 #include <cmath>
 #include <limits>
 #include <optional>
+#include <regex>
 
+#include "harness/text/quantity.h"
 #include "harness/text/rate.h"
 #include "harness/text/text.h"
 
@@ -70,9 +72,34 @@ std::string effect_on_count(double ratio, const std::string& metric) {
   return fmt::format("needs {} {} {}", percent_change_text(ratio), ratio > 1 ? "more" : "fewer", metric);
 }
 
+std::string effect_on_retention(const Verdict& v) {
+  const auto bytes = [](double value) { return value < 1000 ? fmt::format("{:.3g} B", value) : with_unit(value, "B"); };
+  const double base = v.base_median.value_or(0), head = v.head_median.value_or(0);
+  return fmt::format("retains {} per call{}", bytes(head), base > head / 100 ? " instead of " + bytes(base) : "");
+}
+
+// The caller names the metric. Its words come from its kind and its name, because a percentile isn't "slower".
+std::string effect_on_secondary_metric(const Verdict& v) {
+  static const std::regex memory("memory|resident|heap|rss|in_use|committed|linear");
+  const std::optional<double> ratio = ratio_of(v);
+  const Series& series = v.series;
+  if (!ratio && !v.head_median) return v.verdict == VerdictKind::faster ? "is better" : "is worse";
+  if (!ratio) {
+    return fmt::format("goes from {} to {}", with_unit(v.base_median.value_or(0), shown_unit(series)),
+                       with_unit(v.head_median.value_or(0), shown_unit(series)));
+  }
+  if (series.kind == MetricKind::bytes)
+    return std::regex_search(series.metric, memory) ? effect_on_memory(*ratio) : effect_on_size(*ratio);
+  if (series.kind != MetricKind::time) return effect_on_number(*ratio);
+  if (*ratio >= min_ratio_as_factor) return fmt::format("is {} as long", times_factor_text(*ratio));
+  return fmt::format("is {} {}", percent_change_text(*ratio), *ratio > 1 ? "longer" : "shorter");
+}
+
 }  // namespace
 
 std::string effect_text(const Verdict& v) {
+  if (v.series.metric == retained_metric && v.head_median) return effect_on_retention(v);
+  if (is_secondary_metric(v.series)) return effect_on_secondary_metric(v);
   const std::optional<double> ratio = ratio_of(v);
   const bool is_generic_number = v.series.mode != Mode::insn && !has_ratios(v.series.kind) && !is_rate(v.series.unit);
   if (!ratio) {

@@ -14,6 +14,7 @@
 #include "harness/model/uncompared.h"
 #include "harness/model/warm_up.h"
 #include "harness/text/effect_text.h"
+#include "harness/text/metric_direction.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/utf8.h"
 
@@ -58,7 +59,8 @@ std::string name_of(const Verdict& v) {
   std::string_view rest = name;
   for (std::size_t i = 0; i < max_headline_name_length && !rest.empty(); ++i)
     rest.remove_prefix(first_character(rest).bytes);
-  return name.substr(0, name.size() - rest.size()) + (rest.empty() ? "" : "…");
+  return name.substr(0, name.size() - rest.size()) + (rest.empty() ? "" : "…") +
+         (is_secondary_metric(v.series) ? " [" + visible_name(v.series.metric) + "]" : "");
 }
 
 // Names the largest change with this verdict, and counts the rest: "BM_A takes 2.9 times as long, 2 more are slower".
@@ -70,10 +72,13 @@ std::string largest_change_text(std::span<const Verdict> verdicts, Shown word) {
   }
   if (largest_change == nullptr) return "";
   const std::size_t others = count_shown_as(verdicts, word) - 1;
+  const bool are_times =
+      std::ranges::none_of(verdicts, [&](const Verdict& v) { return shown_as(v) == word && has_own_words(v.series); });
   return name_of(*largest_change) + " " + effect_text(*largest_change) +
          (others == 0 ? ""
                       : fmt::format(", {} more {} {}", others, others == 1 ? "is" : "are",
-                                    word == Shown::faster ? "faster" : "slower"));
+                                    word == Shown::faster ? (are_times ? "faster" : "better")
+                                                          : (are_times ? "slower" : "worse")));
 }
 
 // Returns whether an unsure benchmark seems to have changed a lot. It must have changed by twice its tolerance, with an
@@ -187,6 +192,24 @@ std::string caveats_text(std::span<const Verdict> verdicts) {
          (removed == 0 ? "" : fmt::format("; {} {} removed", removed, removed == 1 ? "was" : "were"));
 }
 
+bool is_metric_edit(const Verdict& v) {
+  return is_secondary_metric(v.series) && (v.verdict == VerdictKind::missing || v.verdict == VerdictKind::incomparable);
+}
+
+// Returns a text such as "the change drops desk [tokens] and 2 more".
+std::string metric_edits_text(std::span<const Verdict> verdicts) {
+  std::string text;
+  for (const VerdictKind kind : {VerdictKind::missing, VerdictKind::incomparable}) {
+    const auto matches = [&](const Verdict& v) { return is_metric_edit(v) && v.verdict == kind; };
+    const auto edits = std::ranges::count_if(verdicts, matches);
+    if (edits == 0) continue;
+    text += fmt::format(
+        "{} {} {}{}", text.empty() ? "the change" : ", and", kind == VerdictKind::missing ? "drops" : "redefines",
+        name_of(*std::ranges::find_if(verdicts, matches)), edits == 1 ? "" : fmt::format(" and {} more", edits - 1));
+  }
+  return text;
+}
+
 struct HeadlineParts {
   const char* outcome;
   std::string why;
@@ -195,6 +218,14 @@ struct HeadlineParts {
 HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts,
                                 std::span<const Verdict> since_release) {
   static constexpr const char *passed = "Gate passed", *failed = "Gate failed", *no_verdict = "No verdict";
+  if (const std::string edits = metric_edits_text(verdicts); !edits.empty()) {
+    std::vector<Verdict> rest(verdicts.begin(), verdicts.end());
+    std::erase_if(rest, is_metric_edit);
+    const HeadlineParts parts = headline_parts_of(result, rest, since_release);
+    const bool is_only_reason =
+        result == Result::incomparable && count_shown_as(rest, Shown::missing, Shown::incomparable) == 0;
+    return {parts.outcome, is_only_reason ? edits : parts.why + "; " + edits};
+  }
   const std::size_t total = names_of(verdicts, [](const Verdict&) { return true; }).size();
   const auto subject_for = [&](auto... words) {
     return benchmarks_are_text(count_shown_as(verdicts, words...), total);

@@ -13,6 +13,7 @@
 #include "harness/text/bidi_control.h"
 #include "harness/text/cause_finding.h"
 #include "harness/text/effect_text.h"
+#include "harness/text/metric_direction.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
 #include "harness/text/row_values.h"
@@ -35,7 +36,7 @@ constexpr const char* table_head =
     "|---|---|---|--:|--:|--:|--:|--:|---|\n";
 
 std::string name_of(const Verdict& v) {
-  return code(v.series.benchmark) + (v.series.impl == own_impl ? "" : " " + code(v.series.impl));
+  return code(row_name(v.series)) + (v.series.impl == own_impl ? "" : " " + code(v.series.impl));
 }
 
 // "82.19 → 89.40 µs"
@@ -56,7 +57,7 @@ struct ChangedTable {
   static std::string head() { return "| | Benchmark | Change | Before → after |\n|---|---|--:|--:|\n"; }
   std::string row(const Verdict& v) const {
     const std::string change = change_of(v);
-    return fmt::format("| {} | {}{} | {} | {} |\n", verdict_word(shown_as(v), true), name_of(v),
+    return fmt::format("| {} | {}{} | {} | {} |\n", in_words_of(v.series, verdict_word(shown_as(v), true)), name_of(v),
                        has_lanes ? " " + code(v.series.lane) : "",
                        shown_as(v) == Shown::slower ? "**" + change + "**" : change, before_after(v));
   }
@@ -97,8 +98,8 @@ bool is_changed(const Verdict& v) {
 std::string row(const Verdict& v) {
   const RowValues values = row_values(v, "-", true);
   return fmt::format("| {} | {} | {} | {} | {} | {} | {} | {} | {} |\n",
-                     is_repaired(v) ? repaired_row_word : verdict_word(shown_as(v), true), name_of(v),
-                     code(v.series.lane), markdown_text(values.base.text(), name_characters),
+                     is_repaired(v) ? repaired_row_word : in_words_of(v.series, verdict_word(shown_as(v), true)),
+                     name_of(v), code(v.series.lane), markdown_text(values.base.text(), name_characters),
                      markdown_text(values.head.text(), name_characters), change_of(v),
                      markdown_text(range_text(v), name_characters), pairs_text(v),
                      markdown_text(v.note, note_characters));

@@ -35,4 +35,18 @@ std::string name_with_metric(const Series& series) {
   return series.benchmark + " [" + (is_time ? series.clock + " time" : series.metric) + "]";
 }
 
+std::string in_words_of(const Series& series, std::string word) {
+  for (const auto& [usual, own] : {std::pair<std::string, std::string>{"slower", "worse"}, {"faster", "better"}}) {
+    if (const std::size_t at = word.find(usual); at != word.npos && has_own_words(series))
+      word.replace(at, usual.size(), own);
+  }
+  return word;
+}
+
+std::string metric_argument(const Series& series) {
+  if (series.metric == retained_metric) return "memory";
+  if (series.mode == Mode::insn) return series.unit == "B" ? "allocations" : series.metric;
+  return series.primary ? "time" : series.metric;
+}
+
 }  // namespace harness

@@ -19,4 +19,18 @@ Series with_direction(Series series);
 // Returns "BM_Parse" for the primary metric, and "BM_Parse [allocs_per_iter]" for a secondary one.
 std::string name_with_metric(const Series& series);
 
+// Whether a row of this series names its metric, and says "worse" instead of "slower".
+inline bool has_own_words(const Series& series) {
+  return is_secondary_metric(series) || series.metric == retained_metric;
+}
+// Returns the name of a verdict's row.
+inline std::string row_name(const Series& series) {
+  return has_own_words(series) ? name_with_metric(series) : series.benchmark;
+}
+// Replaces "slower" and "faster" in the word of a verdict, if the metric has words of its own.
+std::string in_words_of(const Series& series, std::string word);
+
+// Returns the value of `bisect --metric` that selects this series.
+std::string metric_argument(const Series& series);
+
 }  // namespace harness

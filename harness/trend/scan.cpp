@@ -37,8 +37,8 @@ constexpr Notice<std::string> unlinked_point{
 
 bool is_requested(const ScanRequest& request, const Series& s) {
   const auto& lanes = request.lanes;
-  return (s.primary || request.secondary) && (s.mode == Mode::time || s.mode == Mode::insn) &&
-         request.filter.matches(s.benchmark) &&
+  return (s.primary || request.secondary || (request.declared && s.judged && is_secondary_metric(s))) &&
+         (s.mode == Mode::time || s.mode == Mode::insn) && request.filter.matches(s.benchmark) &&
          std::find(request.impls.begin(), request.impls.end(), s.impl) != request.impls.end() &&
          (lanes.empty() || std::any_of(lanes.begin(), lanes.end(), [&](const std::string& glob) {
             return glob_matches(glob, plain_lane(s.lane));

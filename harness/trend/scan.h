@@ -19,6 +19,7 @@ struct ScanRequest {
   std::string reference = {};  // a frozen implementation that values are divided by, or ""
   double tolerance = 0.05;     // a larger relative change opens a regression
   bool secondary = false;      // also scan each benchmark's secondary metrics
+  bool declared = false;       // also scan the declared metrics
 };
 
 struct ScanResult {

@@ -62,6 +62,8 @@ struct Request {
   std::string broken_base = {};
   bool skips_broken_commits = false;  // head is then `base` with only the changes since `broken_base`
   bool is_thorough = false;           // Every benchmark gets at least eight pairs, and a long one.
+  // Only this declared metric is judged. With the metric `time`, it takes the place of the time.
+  std::string metric_name = {};
 };
 
 // Returns the policy with the request's overrides applied. A requested tolerance replaces all others, even those that

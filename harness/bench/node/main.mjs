@@ -66,7 +66,7 @@ function declare(benchmarks, lane, {engine, about, find}) {
     protocol: 1,
     lane: lane.as || `${engine.name}/${lane.current}`,
     lanes: lane.as ? [{lane: lane.as, arguments: []}] : known,
-    flags: ["iterations", "batches", "lockstep", ...(find === findBenchmarks ? ["sweep", "sandboxed-modules"] : [])],
+    flags: ["iterations", "batches", "lockstep", ...(find === findBenchmarks ? ["sweep", "sandboxed-modules", "retention"] : [])],
     threads: "single", ...(about ? {about} : {}),
     runtime: {...engine.runtime, tier: engine.tier},
     benchmarks: benchmarks.map((one) => one.declaration),
@@ -113,6 +113,7 @@ async function run(folder, argv, program) {
     return 0;
   }
   if (benchmarks.length === 0) console.error(`no benchmark matches --benchmark_filter=${options.filter}`);
+  if (process.env.SWARMPERF_RETENTION_S) options.liveBytes = (await import("./live_heap.mjs")).liveBytes;
   const entries = [];
   for (const [index, [one, work]] of schedule(benchmarks, options.sweep).entries()) {
     const measured = await measure(one, index, {...options, ...work}, tier);

@@ -152,6 +152,7 @@ export async function measure(benchmark, index, options, tier) {
     const stopProfile = await startProfile();
     // swarmperf chooses batches by their timed part, which may be a tenth of what a new process costs.
     const batches = options.iterations > 0 ? Math.min(options.batches, benchmark.maxBatches ?? Infinity) : options.batches;
+    const liveBytes = options.liveBytes && (work.liveBytes ?? options.liveBytes), liveBefore = liveBytes?.();
     for (let batch = 0; batch < batches; ++batch) {
       let batch_start_s, batch_end_s;
       const {realNs, cpuNs} = await inTurn(token, async () => {
@@ -167,6 +168,7 @@ export async function measure(benchmark, index, options, tier) {
       });
     }
     stopProfile();
+    if (liveBytes) entries.at(-1)["retained bytes"] = liveBytes() - liveBefore;
     await inTurn(token, async () => {
       await check(work);
       Object.assign(entries.at(-1), await metrics(work));

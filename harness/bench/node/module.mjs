@@ -27,6 +27,7 @@ function makeWork(module, index, variant) {
     run: (n) => exports.suite_run(n),
     check: () => text(exports.suite_check()),
     metrics,
+    liveBytes: exports.suite_live_bytes,
     bytesPerOp: exports.suite_bytes_per_op(),
     itemsPerOp: exports.suite_items_per_op(),
   };

@@ -24,6 +24,7 @@ export function scriptBenchmark(spec, source, context) {
   const {name, version = 1, tags = [], clock = "cpu", metrics = [], threads, freshProcess = false, maxBatches, impl = "own", make} = spec;
   const declaration = {
     name: impl === "own" ? name : `${name}/impl=${impl}`, version, tags, clock, source, ...(threads ? {threads} : {}),
+    ...(freshProcess ? {fresh_process: true} : {}),
     metrics: metrics.map((metric) => ({better: "less", kind: "count", exact: false, primary: false, ...metric})),
   };
   return {declaration, freshProcess, maxBatches, script: true, make: () => make(context)};

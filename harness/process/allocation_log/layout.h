@@ -15,6 +15,7 @@ struct Header {
   std::uint64_t calls = 0;  // in the whole process
   // The calls after the first reading that didn't come from the C library. A program with its own allocator has none.
   std::uint64_t program_calls = 0;
+  std::uint64_t has_live_bytes = 0;  // 0 if the allocator can't tell the size of a block
 };
 
 // The totals of all threads at the moment when one of them read a clock.
@@ -22,12 +23,18 @@ struct Reading {
   std::int32_t thread = 0, clock = 0;
   std::int64_t ns = 0;
   std::uint64_t calls = 0, bytes = 0;
+  std::int64_t live_bytes = 0;
+  std::int64_t lowest_live_bytes = 0;  // since the reading before this one
+  std::uint64_t number = 0;            // counts the readings of all threads and clocks
 };
 
 // PID.stacks is a ring buffer: the stack of call number n, counted from 0, is at the position n % kept_stacks.
 inline constexpr std::size_t stack_depth = 16, kept_stacks = std::size_t(1) << 18;
 struct Stack {
   void* returns[stack_depth];  // innermost first; unused ones are null
+  void* block;
+  std::uint64_t requested_bytes, usable_bytes;
+  std::uint64_t freed_at;  // the number of the first reading after the block was freed; 0 if it wasn't
 };
 
 }  // namespace allocation_log

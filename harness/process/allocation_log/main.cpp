@@ -23,6 +23,7 @@ int backtrace(void** returns, int most) __attribute__((weak));  // musl doesn't 
 EXPORTED std::uint64_t swarmperf_allocation_calls = 0;
 EXPORTED std::uint64_t swarmperf_allocation_bytes = 0;
 EXPORTED int swarmperf_allocations_paused = 0;
+EXPORTED std::int64_t swarmperf_live_bytes = 0;  // This one goes on during a pause.
 }
 
 namespace {
@@ -42,7 +43,14 @@ AddressRange c_library_ranges[8];
 std::size_t c_library_range_count = 0;
 
 char log_folder[4000];
+// CPU clocks have a ring of their own, because a benchmark that reads the steady clock may fill the other one.
 Reading* readings = nullptr;
+std::uint64_t ring_counts[2] = {};
+std::int64_t lowest_live_bytes = 0;
+std::size_t (*usable_size)(void*) = nullptr;
+// This cache finds the stack of a block. If two blocks need one slot, the older one counts as freed.
+constexpr std::size_t block_slots = 4194301;
+Stack** stacks_by_block = nullptr;
 Stack* stacks = nullptr;
 std::uint64_t reading_count = 0, program_calls = 0;
 thread_local bool is_in_nested_call = false;  // dlsym() and backtrace() allocate
@@ -56,18 +64,39 @@ bool is_in_c_library(const void* code) {
   return false;
 }
 
-void count_allocation(std::size_t bytes, const void* caller) {
-  if (is_in_nested_call || swarmperf_allocations_paused != 0) return;
+std::size_t slot_of(const void* block) { return reinterpret_cast<std::uintptr_t>(block) / 8 % block_slots; }
+
+void release_slot(const void* block) {
+  Stack* const stack = __atomic_exchange_n(&stacks_by_block[slot_of(block)], nullptr, __ATOMIC_RELAXED);
+  if (stack != nullptr && slot_of(stack->block) == slot_of(block)) stack->freed_at = reading_count;
+}
+
+std::size_t size_of(void* block) { return block == nullptr || usable_size == nullptr ? 0 : usable_size(block); }
+
+void count_free(const void* block, std::size_t usable_bytes) {
+  const std::int64_t live = __atomic_sub_fetch(&swarmperf_live_bytes, std::int64_t(usable_bytes), __ATOMIC_RELAXED);
+  if (live < __atomic_load_n(&lowest_live_bytes, __ATOMIC_RELAXED))
+    __atomic_store_n(&lowest_live_bytes, live, __ATOMIC_RELAXED);
+  if (stacks != nullptr && block != nullptr) release_slot(block);
+}
+
+void* count_allocation(void* block, std::size_t bytes, const void* caller) {
+  const std::size_t usable_bytes = size_of(block);
+  __atomic_fetch_add(&swarmperf_live_bytes, std::int64_t(usable_bytes), __ATOMIC_RELAXED);
+  if (is_in_nested_call || swarmperf_allocations_paused != 0) return block;
   const std::uint64_t number = __atomic_fetch_add(&swarmperf_allocation_calls, 1, __ATOMIC_RELAXED);
   __atomic_fetch_add(&swarmperf_allocation_bytes, bytes, __ATOMIC_RELAXED);
-  if (__atomic_load_n(&reading_count, __ATOMIC_RELAXED) == 0) return;
+  if (__atomic_load_n(&reading_count, __ATOMIC_RELAXED) == 0) return block;
   if (!is_in_c_library(caller)) __atomic_fetch_add(&program_calls, 1, __ATOMIC_RELAXED);
-  if (stacks == nullptr) return;
+  if (stacks == nullptr) return block;
+  release_slot(block);
   Stack& stack = stacks[number % allocation_log::kept_stacks];
-  stack = {};
+  stack = {{}, block, bytes, usable_bytes, 0};
+  stacks_by_block[slot_of(block)] = &stack;
   is_in_nested_call = true;
   backtrace(stack.returns, int(allocation_log::stack_depth));
   is_in_nested_call = false;
+  return block;
 }
 
 // Returns null if it's called from within the lookup itself. Older versions of dlsym() call calloc(), and tolerate a
@@ -110,7 +139,17 @@ Item* reserve(std::size_t items) {
   return memory == MAP_FAILED ? nullptr : static_cast<Item*>(memory);
 }
 
+// Another library's malloc_usable_size() would misread the allocator's blocks.
+void find_usable_size() {
+  void* const function = dlsym(RTLD_NEXT, "malloc_usable_size");
+  Dl_info own, allocator;
+  if (dladdr(function, &own) != 0 && dladdr(dlsym(RTLD_NEXT, "malloc"), &allocator) != 0 &&
+      own.dli_fbase == allocator.dli_fbase)
+    usable_size = reinterpret_cast<std::size_t (*)(void*)>(function);
+}
+
 __attribute__((constructor)) void start_log() {
+  find_usable_size();
   const char* const requested_folder = std::getenv(allocation_log::folder_variable);
   if (requested_folder == nullptr || std::strlen(requested_folder) >= sizeof log_folder) return;
   std::memcpy(log_folder, requested_folder, std::strlen(requested_folder) + 1);
@@ -118,9 +157,10 @@ __attribute__((constructor)) void start_log() {
   if (std::getenv(allocation_log::stacks_variable) != nullptr && backtrace != nullptr) {
     void* first[1];
     backtrace(first, 1);  // the first call loads a library, which isn't safe inside malloc
-    stacks = reserve<Stack>(allocation_log::kept_stacks);
+    stacks_by_block = reserve<Stack*>(block_slots);
+    if (stacks_by_block != nullptr) stacks = reserve<Stack>(allocation_log::kept_stacks);
   }
-  readings = reserve<Reading>(max_readings);
+  readings = reserve<Reading>(2 * max_readings);
   // Touch the first pages now. Page faults during the first readings would keep the fair clock from detecting Catch2's
   // resolution trials (fair_clock/clock_readings.h), which take seconds unless it shortens them.
   constexpr std::size_t prefaulted_readings = std::size_t(1) << 16;
@@ -155,12 +195,15 @@ void write_stacks(std::uint64_t calls) {
 
 __attribute__((destructor)) void write_log() {
   if (readings == nullptr || reading_count == 0) return;
-  const allocation_log::Header header{swarmperf_allocation_calls, program_calls};
+  const allocation_log::Header header{swarmperf_allocation_calls, program_calls, usable_size != nullptr};
   const long file = create_log(".readings");
   write_all(file, &header, sizeof header);
-  const std::size_t next = reading_count % max_readings;
-  if (reading_count >= max_readings) write_all(file, readings + next, sizeof(Reading) * (max_readings - next));
-  write_all(file, readings, sizeof(Reading) * next);
+  for (std::size_t ring = 0; ring < 2; ++ring) {
+    const Reading* const first = readings + ring * max_readings;
+    const std::size_t next = ring_counts[ring] % max_readings;
+    if (ring_counts[ring] >= max_readings) write_all(file, first + next, sizeof(Reading) * (max_readings - next));
+    write_all(file, first, sizeof(Reading) * next);
+  }
   system_call(SYS_close, file);
   if (stacks != nullptr) write_stacks(header.calls);
 }
@@ -176,48 +219,64 @@ EXPORTED int clock_gettime(clockid_t clock, timespec* time) noexcept {
       function != nullptr ? function(clock, time) : int(system_call(SYS_clock_gettime, clock, address_of(time)));
   if (result != 0 || readings == nullptr || is_in_nested_call) return result;
   if (thread_id == 0) thread_id = std::int32_t(system_call(SYS_gettid));
-  const std::uint64_t position = __atomic_fetch_add(&reading_count, 1, __ATOMIC_RELAXED);
-  readings[position % max_readings] = {thread_id, clock, time->tv_sec * 1'000'000'000 + time->tv_nsec,
-                                       __atomic_load_n(&swarmperf_allocation_calls, __ATOMIC_RELAXED),
-                                       __atomic_load_n(&swarmperf_allocation_bytes, __ATOMIC_RELAXED)};
+  const std::size_t ring = clock == CLOCK_THREAD_CPUTIME_ID || clock == CLOCK_PROCESS_CPUTIME_ID ? 1 : 0;
+  const std::uint64_t position = __atomic_fetch_add(&ring_counts[ring], 1, __ATOMIC_RELAXED);
+  const std::int64_t live = __atomic_load_n(&swarmperf_live_bytes, __ATOMIC_RELAXED);
+  readings[ring * max_readings + position % max_readings] = {
+      thread_id,
+      clock,
+      time->tv_sec * 1'000'000'000 + time->tv_nsec,
+      __atomic_load_n(&swarmperf_allocation_calls, __ATOMIC_RELAXED),
+      __atomic_load_n(&swarmperf_allocation_bytes, __ATOMIC_RELAXED),
+      live,
+      __atomic_exchange_n(&lowest_live_bytes, live, __ATOMIC_RELAXED),
+      __atomic_fetch_add(&reading_count, 1, __ATOMIC_RELAXED)};
   return result;
 }
 
 EXPORTED void* malloc(std::size_t size) noexcept {
   static void* (*cached)(std::size_t) = nullptr;
-  count_allocation(size, __builtin_return_address(0));
-  return allocate(cached, "malloc", size);
+  return count_allocation(allocate(cached, "malloc", size), size, __builtin_return_address(0));
 }
 
 EXPORTED void* calloc(std::size_t nmemb, std::size_t size) noexcept {
   static void* (*cached)(std::size_t, std::size_t) = nullptr;
-  count_allocation(nmemb * size, __builtin_return_address(0));
-  return allocate(cached, "calloc", nmemb, size);
+  return count_allocation(allocate(cached, "calloc", nmemb, size), nmemb * size, __builtin_return_address(0));
 }
 
 EXPORTED void* realloc(void* ptr, std::size_t size) noexcept {
   static void* (*cached)(void*, std::size_t) = nullptr;
-  count_allocation(size, __builtin_return_address(0));
-  return allocate(cached, "realloc", ptr, size);
+  const std::size_t old_bytes = size_of(ptr);
+  void* const block = allocate(cached, "realloc", ptr, size);
+  // The lowest level mustn't dip by the size of an array that only moves.
+  if (block != nullptr || size == 0)
+    __atomic_fetch_sub(&swarmperf_live_bytes, std::int64_t(old_bytes), __ATOMIC_RELAXED);
+  if (block != nullptr && ptr != nullptr && stacks != nullptr) release_slot(ptr);
+  return count_allocation(block, size, __builtin_return_address(0));
 }
 
 EXPORTED void* memalign(std::size_t alignment, std::size_t size) noexcept {
   static void* (*cached)(std::size_t, std::size_t) = nullptr;
-  count_allocation(size, __builtin_return_address(0));
-  return allocate(cached, "memalign", alignment, size);
+  return count_allocation(allocate(cached, "memalign", alignment, size), size, __builtin_return_address(0));
 }
 
 EXPORTED void* aligned_alloc(std::size_t alignment, std::size_t size) noexcept {
   static void* (*cached)(std::size_t, std::size_t) = nullptr;
-  count_allocation(size, __builtin_return_address(0));
-  return allocate(cached, "aligned_alloc", alignment, size);
+  return count_allocation(allocate(cached, "aligned_alloc", alignment, size), size, __builtin_return_address(0));
 }
 
 EXPORTED int posix_memalign(void** memptr, std::size_t alignment, std::size_t size) noexcept {
   static int (*cached)(void**, std::size_t, std::size_t) = nullptr;
-  count_allocation(size, __builtin_return_address(0));
   const auto function = find_original(cached, "posix_memalign");
-  return function == nullptr ? ENOMEM : function(memptr, alignment, size);
+  const int error = function == nullptr ? ENOMEM : function(memptr, alignment, size);
+  count_allocation(error == 0 ? *memptr : nullptr, size, __builtin_return_address(0));
+  return error;
+}
+
+EXPORTED void free(void* ptr) noexcept {
+  static void (*cached)(void*) = nullptr;
+  count_free(ptr, size_of(ptr));
+  if (const auto function = find_original(cached, "free")) function(ptr);
 }
 
 }  // extern "C"

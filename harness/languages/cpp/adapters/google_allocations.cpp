@@ -28,13 +28,18 @@ std::vector<AllocationCount> read_counts(const CountingJob& job, const Command& 
                                          std::span<const Launch> launches) {
   const AllocationLog log(job);
   std::vector<AllocationCount> counts;
-  for (const Launch& launch : launches) counts.push_back(count_launch(log, launch));
+  for (const Launch& launch : launches)
+    counts.push_back(job.listing.reports_retention ? reported_retention(launch) : count_launch(log, launch));
   return counts;
+}
+
+std::string prepare_counting(const CountingJob& job, Command& command) {
+  return job.listing.reports_retention ? "" : start_allocation_log(job, command);
 }
 
 ALLOCATION_COUNTER({.kind = SuiteKind::benchmark,
                     .seconds = 0.003,
-                    .prepare = start_allocation_log,
+                    .prepare = prepare_counting,
                     .read = read_counts,
                     .chooses_operations = true,
                     .library_prefixes = cpp_library_prefixes()});

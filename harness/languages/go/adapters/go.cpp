@@ -277,6 +277,13 @@ bool has_counting_hook(const SuiteSpec& suite, const Listing& listing) {
 std::string prepare_counting(const CountingJob& job, Command& command) {
   constexpr std::int64_t benchmem_factor = 10;
   const bool has_hook = has_counting_hook(job.suite, job.listing);
+  if (job.retention_s > 0) {
+    if (!has_hook) return "swarmperf has to build the benchmarks, each package as a suite, and without a list for -cpu";
+    // Objects that are allocated during a concurrent collection would count as live.
+    const char* const inherited = std::getenv("GODEBUG");
+    std::string& settings = command.added.try_emplace("GODEBUG", inherited != nullptr ? inherited : "").first->second;
+    settings += settings.empty() ? "gcstoptheworld=1" : ",gcstoptheworld=1";
+  }
   Command original;
   original.arguments = job.suite.command;
   const std::string users_time = users_option(original, "benchtime");

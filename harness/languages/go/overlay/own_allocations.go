@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // ownCounts holds the totals of one run.
@@ -67,13 +68,18 @@ func (b *B) ownRun(n int, findsFunctions bool) ownCounts {
 // ownCount returns the JSON members with the counts of one operation.
 func (b *B) ownCount(n int) string {
 	findsFunctions := os.Getenv("SWARMPERF_ALLOCATING_FUNCTIONS") != ""
+	if length, failure := time.ParseDuration(os.Getenv("SWARMPERF_RETENTION_S") + "s"); failure == nil {
+		return b.ownRetention(n, length, findsFunctions)
+	}
 	var before map[string]int64
 	if findsFunctions {
 		runtime.MemProfileRate = 1
 		before = b.ownRun(n, true).functions
 	}
 	once := b.ownRun(n, findsFunctions)
+	live := ownLiveBytes()
 	twice := b.ownRun(2*n, findsFunctions)
+	retention := fmt.Sprintf(`{"bytes": %g, "operations": %d, "error_bytes": 1024}`, ownLiveBytes()-live, 2*n)
 	if b.failed {
 		return `"error": "it failed while it was counted"`
 	}
@@ -88,8 +94,8 @@ func (b *B) ownCount(n int) string {
 		calls := each(uint64(once.functions[name]-before[name]), uint64(total-once.functions[name]))
 		functions = append(functions, fmt.Sprintf("%q: %g", name, calls))
 	}
-	return fmt.Sprintf(`"calls": %g, "bytes": %g, "functions": {%s}`, each(once.calls, twice.calls), each(once.bytes, twice.bytes),
-		strings.Join(functions, ", "))
+	return fmt.Sprintf(`"calls": %g, "bytes": %g, "functions": {%s}, "retention": %s`, each(once.calls, twice.calls),
+		each(once.bytes, twice.bytes), strings.Join(functions, ", "), retention)
 }
 
 // ownCountAllocations is called when a benchmark has ended, and does nothing unless swarmperf asks for its allocations.

@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -103,6 +104,7 @@ func (r *ownRoundState) begin(n int) {
 func (r *ownRoundState) endSetup() {
 	if r.setups < ownMaxSetups {
 		r.setups++
+		atomic.AddInt32(&ownEndedSetups, 1)
 		ownFinishCollection()
 		r.meet(r.setups, 0, 0)
 		r.began = time.Now()

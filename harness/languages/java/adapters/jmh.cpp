@@ -11,6 +11,7 @@
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/languages/java/adapters/jmh_hook.h"
+#include "harness/languages/java/adapters/jmh_retention.h"
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_counter.h"
 #include "harness/process/fair_clock/summary.h"
@@ -224,6 +225,7 @@ constexpr double counted_iteration_s = 0.2;
 // versions sleeps for half a second after each.
 std::string prepare_counting(const CountingJob& job, Command& command) {
   unload_hook(command);
+  if (job.retention_s > 0) return add_jvm_option(command, prepare_jmh_retention(job, command)), "";
   const auto is_given = [&](const char* word) { return std::ranges::count(job.suite.command, word) > 0; };
   if (!is_given("-wi") && !is_given("-w")) {
     replace_option(command, "-wi", "1", ' ');
@@ -256,6 +258,7 @@ bool has_repeated_fixture(const std::string& benchmark, const std::string& folde
 
 std::vector<AllocationCount> read_allocations(const CountingJob& job, const Command& /*command*/,
                                               std::span<const Launch> launches) {
+  if (job.retention_s > 0) return {read_jmh_retention(job)};
   constexpr double overhead_bytes = 1000;  // JMH itself allocates about half this much in each iteration
   const std::vector<Sample>& samples = launches[0].samples;
   const auto bytes =

@@ -6,11 +6,13 @@
 #include <vector>
 
 #include "harness/process/allocation_counter.h"
+#include "harness/support/whole_file.h"
 
 namespace harness::node_allocations {
 namespace {
 
-std::string prepare_counting(const CountingJob& /*job*/, Command& command) {
+std::string prepare_counting(const CountingJob& job, Command& command) {
+  if (job.retention_s > 0 && job.finds_functions) command.added["SWARMPERF_RETAINING_STACKS"] = job.folder + "/stacks";
   command.added["SWARMPERF_HEAP_BYTES"] = "1";
   return "";
 }
@@ -28,11 +30,16 @@ AllocationCount count_launch(const Launch& launch) {
           .bytes_error = std::max(block_bytes / operations, overhead_share * bytes)};
 }
 
-std::vector<AllocationCount> read_counts(const CountingJob& /*job*/, const Command& /*command*/,
+std::vector<AllocationCount> read_counts(const CountingJob& job, const Command& /*command*/,
                                          std::span<const Launch> launches) {
   std::vector<AllocationCount> counts;
   counts.reserve(launches.size());
-  for (const Launch& launch : launches) counts.push_back(count_launch(launch));
+  for (const Launch& launch : launches) {
+    AllocationCount& count =
+        counts.emplace_back(job.retention_s > 0 ? reported_retention(launch) : count_launch(launch));
+    if (count.retention)
+      count.retention->stacks = parse_retaining_stacks(whole_file(job.folder + "/stacks").value_or(""));
+  }
   return counts;
 }
 

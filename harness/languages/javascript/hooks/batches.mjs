@@ -8,6 +8,7 @@ import {median} from "./median.mjs";
 import {PlainRun} from "./plain_run.mjs";
 import {startProfile} from "./profile.mjs";
 import {isPlain, isQuick, isShort, seconds} from "./question.mjs";
+import {RetentionBatches, retentionSeconds} from "./retention.mjs";
 import {startSummary} from "./shared_core.mjs";
 import {warmUpLimit} from "./warm_up.mjs";
 
@@ -87,7 +88,7 @@ class SteadyBatches {
 // the seconds of that batch. `askedWarmUp` is the suite's own warm-up, in seconds.
 export function startBatches(askedWarmUp = 0) {
   const limit = warmUpLimit(askedWarmUp), timed = isPlain ? new PlainRun(seconds, now, limit) : new SteadyBatches(limit);
-  const batches = isCounting ? new CountedBatches(timed) : timed;
+  const batches = retentionSeconds > 0 ? new RetentionBatches() : isCounting ? new CountedBatches(timed) : timed;
   const stopFunctions = [startFunctions(), startProfile(), startSummary(now)].reverse();
   return {
     next: () => batches.next(),

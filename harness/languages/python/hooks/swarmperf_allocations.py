@@ -8,10 +8,11 @@ import gc
 import json
 import os
 import sys
-from typing import Any, Callable, Dict
+from typing import Any, Callable, Dict, List
 
 JOB = os.environ.pop("SWARMPERF_ALLOCATIONS", "")  # removed, so that the benchmark's child processes don't inherit it
 FINDS_FUNCTIONS = "SWARMPERF_ALLOCATING_FUNCTIONS" in os.environ
+MEASURES_RETENTION = "SWARMPERF_RETENTION_S" in os.environ
 WARM_UP_CALLS = 100  # fills Python's free lists
 
 
@@ -32,6 +33,18 @@ def name_of(frame: Any) -> str:
     return ""
 
 
+def live_stacks(run: Callable[[], Any]) -> List[Dict[str, Any]]:
+    """Returns where the objects were allocated that a run leaves alive."""
+    import tracemalloc
+    tracemalloc.start(12)
+    run()
+    gc.collect()
+    statistics = tracemalloc.take_snapshot().statistics("traceback")[:1000]
+    tracemalloc.stop()
+    order = -1 if sys.version_info >= (3, 7) else 1  # The innermost frame has to come first.
+    return [{"bytes": one.size, "lines": [[frame.filename, frame.lineno] for frame in one.traceback][::order]} for one in statistics]
+
+
 class Counter:
     """Counts the allocations between start() and stop(). Both methods only set a flag in the library, so they allocate nothing."""
 
@@ -39,11 +52,13 @@ class Counter:
         self.name, self.operations, self.error = name, requested_operations().get(name, 1), ""
         self.functions: Dict[str, float] = collections.defaultdict(float)
         self.charged = self.frame_calls = 0
+        self.retention: Dict[str, Any] = {}
         try:
             import ctypes
             library = ctypes.CDLL(None)
             self.calls = ctypes.c_uint64.in_dll(library, "swarmperf_allocation_calls")
             self.bytes = ctypes.c_uint64.in_dll(library, "swarmperf_allocation_bytes")
+            self.live = ctypes.c_int64.in_dll(library, "swarmperf_live_bytes")
             self.paused = ctypes.c_int.in_dll(library, "swarmperf_allocations_paused")
         except (ImportError, OSError, ValueError) as error:
             self.error = "this Python can't use the counter: %s" % error
@@ -73,7 +88,9 @@ class Counter:
         self.paused.value = was_paused
 
     def start(self) -> None:
-        if FINDS_FUNCTIONS:
+        if MEASURES_RETENTION:
+            gc.enable()  # timeit turns it off, and the garbage of a long run could fill the memory.
+        elif FINDS_FUNCTIONS:
             sys.setprofile(self.charge)
         self.paused.value = 0
 
@@ -93,7 +110,7 @@ class Counter:
 
     def report(self, operations: int) -> None:
         result: Dict[str, Any] = {"error": self.error} if self.error else {
-            "calls": self.calls.value / operations, "bytes": self.bytes.value / operations,
+            "calls": self.calls.value / operations, "bytes": self.bytes.value / operations, "retention": self.retention,
             "functions": {name: calls / operations for name, calls in self.functions.items()}}
         with open(JOB + ".counts", "a") as file:
             file.write(json.dumps({"name": self.name, **result}) + "\n")
@@ -101,20 +118,36 @@ class Counter:
     def count(self, run: Callable[[int], Any], fixed_operations: int = 0) -> None:
         """Warms up, counts and reports. `run` does a number of operations, and calls start() and stop() around them."""
         operations = fixed_operations or self.operations
-        if not self.error:
+        if MEASURES_RETENTION and not self.error:
+            self.measure_retention(run, operations)
+        elif not self.error:
             was_enabled = gc.isenabled()
             gc.disable()  # a collection would empty the free lists, at a moment that depends on earlier benchmarks
             try:
                 run(fixed_operations or min(operations, WARM_UP_CALLS))
+                gc.collect(0)  # Unlike a full collection, this keeps the free lists.
                 self.reset()
+                before = self.live.value
                 run(operations)
+                gc.collect(0)  # All new objects are still in the youngest generation.
+                self.retention = {"bytes": self.live.value - before, "operations": operations, "error_bytes": 1024}
             finally:
                 if was_enabled:
                     gc.enable()
         self.report(operations)
 
+    def measure_retention(self, run: Callable[[int], Any], operations: int) -> None:
+        run(1)
+        gc.collect()
+        before = self.live.value
+        run(operations)
+        gc.collect()
+        self.retention = {"bytes": self.live.value - before, "operations": operations, "error_bytes": 4096}
+        if FINDS_FUNCTIONS:
+            self.retention["stacks"] = live_stacks(lambda: run(operations))
+
     def count_function(self, function: Callable[..., Any], args: Any, kwargs: Any) -> None:
-        counted = self.wrap(function)
+        counted = function if MEASURES_RETENTION else self.wrap(function)
 
         def run(operations: int) -> None:
             for _ in range(operations):

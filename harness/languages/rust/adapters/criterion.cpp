@@ -223,9 +223,19 @@ std::vector<AllocationCount> read_allocations(const CountingJob& job, const Comm
   return counts;
 }
 
+std::string prepare_counting(const CountingJob& job, Command& command) {
+  // criterion may keep all results of a sample, so a long run needs its usual number of samples.
+  constexpr std::int64_t many_operations = 10'000;
+  if (job.retention_s > 0) {
+    std::erase(command.arguments, "--quick");
+    replace_option(command, "--sample-size", std::ranges::min(job.operations) > many_operations ? "100" : "10", ' ');
+  }
+  return start_allocation_log(job, command);
+}
+
 ALLOCATION_COUNTER({.kind = SuiteKind::criterion,
                     .seconds = 0.003,
-                    .prepare = start_allocation_log,
+                    .prepare = prepare_counting,
                     .read = read_allocations,
                     .chooses_operations = true,
                     .library_prefixes = rust_library_prefixes()});

@@ -133,13 +133,21 @@ std::vector<ListedSkip> unmeasured_benchmarks(const AdapterRequest&, const Outco
 
 std::string version(const Command& command) { return cargo_program(command).version_of({"divan"}); }
 
+// divan keeps all results of a sample until its end, so a long run needs many small ones.
+std::int64_t counted_samples(const CountingJob& job) {
+  return job.retention_s > 0 ? std::clamp<std::int64_t>(job.operations[0], 2, 200) : 2;
+}
+std::int64_t sample_size(const CountingJob& job) {
+  return job.retention_s > 0 ? (job.operations[0] - 1) / counted_samples(job) + 1 : job.operations[0];
+}
+
 // divan rounds its times, so samples can't be identified by their duration. Instead, each process runs one benchmark,
 // and the last timed interval is that benchmark's last sample.
 std::string prepare_counting(const CountingJob& job, Command& command) {
   replace_option(command, "--min-time", "0");
   replace_option(command, "--max-time", fmt::format("{:.0f}", job.suite.limit_s));
-  replace_option(command, "--sample-count", "2");
-  replace_option(command, "--sample-size", std::to_string(job.operations[0]));
+  replace_option(command, "--sample-count", std::to_string(counted_samples(job)));
+  replace_option(command, "--sample-size", std::to_string(sample_size(job)));
   return start_allocation_log(job, command);
 }
 
@@ -149,8 +157,16 @@ std::vector<AllocationCount> read_allocations(const CountingJob& job, const Comm
     return {AllocationCount::none_because(AllocationCount::Problem::unsupported, "it runs in several threads")};
   // The median of two samples is their mean, minus divan's estimate of its own overhead.
   constexpr double max_overhead_s = 1e-6;
-  const auto operations = double(job.operations[0]);
+  const auto operations = double(sample_size(job));
   const double median_s = launches[0].samples.at(0).values.at(0);
+  if (job.retention_s > 0) {
+    const auto samples = std::size_t(counted_samples(job));
+    return {AllocationLog(job).count_intervals(operations * double(samples), [&](auto readings) {
+      TimedIntervals last;
+      for (std::size_t i = readings.size() - 2 * samples; i < readings.size(); i += 2) last.emplace_back(i, i + 1);
+      return last;
+    })};
+  }
   return {AllocationLog(job).count_last_interval(operations, 2.1 * (median_s + max_overhead_s) * operations)};
 }
 

@@ -1,0 +1,23 @@
+// Compares the metrics that benchmarks report beside their times (docs/metrics.md). If the policy has the metric
+// `declared`, each one that the base declares gets a verdict. Any other clear change becomes a finding.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "harness/compare/paired_measurement.h"
+
+namespace harness {
+
+struct MetricResults {
+  std::vector<gate::Evidence> evidence;
+  std::vector<Finding> findings;
+};
+
+bool has_declared_metrics(const Task& task);
+
+// `selected` also has the benchmarks that weren't measured. Suspects get new pairs for at most `limit_s`.
+MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<const Task> selected,
+                              const ComparisonContext& context, double limit_s);
+
+}  // namespace harness
