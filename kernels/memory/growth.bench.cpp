@@ -91,7 +91,8 @@ std::unique_ptr<Work> growth(double collect_below) {
       });
 }
 
-const std::vector<Metric> of_growth = {{.name = "growth_bytes", .unit = "B", .kind = Kind::bytes, .exact = true}};
+const std::vector<Metric> of_growth = {
+    {.name = "growth_bytes", .unit = "B", .kind = Kind::bytes, .exact = true, .least_change = 4096}};
 
 BENCH({.name = "memory/pool/growth", .metrics = of_growth, .make = [](const Params&) {
          return growth(kernels::memory::collect_for_coordination);

@@ -83,7 +83,7 @@ std::unique_ptr<Work> access(std::size_t values, Found from) {
       });
 }
 
-const Metric p99 = {.name = "access_p99_ns", .unit = "ns", .kind = Kind::time};
+const Metric p99 = {.name = "access_p99_ns", .unit = "ns", .kind = Kind::time, .tail = true};
 BENCH({.name = "memory/tiers/hot", .clock = Clock::wall, .metrics = {p99}, .make = [](const Params&) {
          return access(hot_values, Found::hot);
        }});

@@ -36,10 +36,12 @@ std::unique_ptr<Work> routing_case(bool is_routed) {
       .expect([](double saved) -> std::string { return saved > 0 && saved < 1 ? "" : "it saves nothing"; });
 }
 
-const std::vector<Metric> metrics = {{.name = "saved", .unit = "1"}};
+const std::vector<Metric> metrics = {{.name = "saved", .unit = "1", .better = Better::more, .exact = true}};
 
-BENCH({.name = "daa/prompts", .metrics = metrics, .make = [](const Params&) { return routing_case(true); }});
-BENCH({.name = "daa/prompts", .metrics = metrics, .impl = "random", .make = [](const Params&) {
+BENCH({.name = "daa/prompts", .version = 2, .metrics = metrics, .make = [](const Params&) {
+         return routing_case(true);
+       }});
+BENCH({.name = "daa/prompts", .version = 2, .metrics = metrics, .impl = "random", .make = [](const Params&) {
          return routing_case(false);
        }});
 

@@ -94,8 +94,8 @@ std::unique_ptr<Work> latency(const Params&) {
 BENCH({.name = "daa/token/operations", .version = 2, .make = own});
 BENCH({.name = "daa/token/operations", .version = 2, .impl = "decimal", .make = decimal});
 BENCH({.name = "daa/token/latency",
-       .metrics = {{.name = "latency_p99_ns", .unit = "ns", .kind = Kind::time},
-                   {.name = "latency_p50_ns", .unit = "ns", .kind = Kind::time}},
+       .metrics = {{.name = "latency_p99_ns", .unit = "ns", .kind = Kind::time, .tail = true},
+                   {.name = "latency_p50_ns", .unit = "ns", .kind = Kind::time, .tail = true}},
        .make = latency});
 
 }  // namespace

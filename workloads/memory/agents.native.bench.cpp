@@ -76,7 +76,7 @@ double hot_of_quota(Usage usage) {
 
 BENCH({.name = "memory/agents",
        .clock = Clock::wall,
-       .metrics = {{.name = "pause_max_ns", .unit = "ns", .kind = Kind::time},
+       .metrics = {{.name = "pause_max_ns", .unit = "ns", .kind = Kind::time, .tail = true},
                    {.name = "pressure", .unit = "1", .kind = Kind::share},
                    {.name = "kept", .unit = "1", .better = Better::more, .kind = Kind::share},
                    {.name = "burst_hot_of_quota", .unit = "1", .better = Better::more, .kind = Kind::share},

@@ -55,7 +55,7 @@ std::unique_ptr<Work> degraded(const Params&) {
 BENCH({.name = "scalability/recovery",
        .version = 2,
        .params = grid("agents", {10, 50}),
-       .metrics = {{.name = "recovery_ns", .unit = "ns", .kind = Kind::time}},
+       .metrics = {{.name = "recovery_ns", .unit = "ns", .kind = Kind::time, .tail = true}},
        .make = recovery});
 BENCH({.name = "scalability/degraded",
        .version = 2,

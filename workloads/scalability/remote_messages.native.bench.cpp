@@ -128,8 +128,8 @@ BENCH({.name = "scalability/messages/paced",
        .params = grid("agents", {10, 50}) * grid("rate", {100, 200}),
        .tags = {"two-cores"},  // The latency depends on whether the server finds a free core.
        .clock = Clock::wall,
-       .metrics = {{.name = "latency_p99_ns", .unit = "ns", .kind = bench::Kind::time, .primary = true},
-                   {.name = "latency_p50_ns", .unit = "ns", .kind = bench::Kind::time},
+       .metrics = {{.name = "latency_p99_ns", .unit = "ns", .kind = bench::Kind::time, .primary = true, .tail = true},
+                   {.name = "latency_p50_ns", .unit = "ns", .kind = bench::Kind::time, .tail = true},
                    {.name = "written", .unit = "B/s", .kind = bench::Kind::bytes},
                    {.name = "letters_of_an_agent", .unit = "1/s", .better = Better::more}},
        .make = paced});

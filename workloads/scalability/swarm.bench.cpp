@@ -57,8 +57,8 @@ double median_share(Share share) {
   return shares[turns / 2];
 }
 
-const Metric latency_p50 = {.name = "latency_p50_ns", .unit = "ns", .kind = Kind::time};
-const Metric latency_p99 = {.name = "latency_p99_ns", .unit = "ns", .kind = Kind::time};
+const Metric latency_p50 = {.name = "latency_p50_ns", .unit = "ns", .kind = Kind::time, .tail = true};
+const Metric latency_p99 = {.name = "latency_p99_ns", .unit = "ns", .kind = Kind::time, .tail = true};
 
 BENCH({.name = "scalability/swarm",
        .version = version,
@@ -152,25 +152,30 @@ double swarm_memory_bytes(int agents, int workers) {
   return allocated_heap_bytes() - before;
 }
 
-BENCH({.name = "scalability/swarm",
-       .version = version,
-       .params = grid("agents", {1, 5, 10, 20, 50}) * grid("workers", {2}),
-       .tags = {"two-cores"},
-       .clock = Clock::wall,
-       .metrics = {latency_p50,
-                   latency_p99,
-                   {.name = "efficiency", .unit = "1", .better = Better::more, .kind = Kind::share},
-                   {.name = "efficiency_from_rest", .unit = "1", .better = Better::more, .kind = Kind::share},
-                   {.name = "working", .unit = "1", .better = Better::more, .kind = Kind::share},
-                   {.name = "memory_bytes", .unit = "B", .kind = Kind::bytes}},
-       .make = [](const Params& p) -> std::unique_ptr<Work> {
-         const int agents = int(p["agents"]), workers = int(p["workers"]);
-         return swarm_op(p)
-             .metric("efficiency", [=] { return efficiency(agents, workers, From::work); })
-             .metric("efficiency_from_rest", [=] { return efficiency(agents, workers, From::rest); })
-             .metric("working", [=] { return working(agents, workers); })
-             .metric("memory_bytes", [=] { return swarm_memory_bytes(agents, workers); });
-       }});
+Spec parallel_spec(const std::vector<std::int64_t>& agent_counts, std::vector<std::string> tags) {
+  return {.name = "scalability/swarm",
+          .version = version,
+          .params = grid("agents", agent_counts) * grid("workers", {2}),
+          .tags = std::move(tags),
+          .clock = Clock::wall,
+          .metrics = {latency_p50,
+                      latency_p99,
+                      {.name = "efficiency", .unit = "1", .better = Better::more, .kind = Kind::share},
+                      {.name = "efficiency_from_rest", .unit = "1", .better = Better::more, .kind = Kind::share},
+                      {.name = "working", .unit = "1", .better = Better::more, .kind = Kind::share},
+                      {.name = "memory_bytes", .unit = "B", .kind = Kind::bytes}},
+          .make = [](const Params& p) -> std::unique_ptr<Work> {
+            const int agents = int(p["agents"]), workers = int(p["workers"]);
+            return swarm_op(p)
+                .metric("efficiency", [=] { return efficiency(agents, workers, From::work); })
+                .metric("efficiency_from_rest", [=] { return efficiency(agents, workers, From::rest); })
+                .metric("working", [=] { return working(agents, workers); })
+                .metric("memory_bytes", [=] { return swarm_memory_bytes(agents, workers); });
+          }};
+}
+
+BENCH(parallel_spec({20}, {}));  // The gate measures this one, so that it notices lost parallelism.
+BENCH(parallel_spec({1, 5, 10, 50}, {"two-cores"}));
 #endif
 
 }  // namespace

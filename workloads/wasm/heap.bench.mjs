@@ -6,7 +6,7 @@ import {processes} from "./ordinary_node.mjs";
 const benchmark = (arm, argv, flags, names) => ({
   name: "wasm/heap", ...arm, clock: "wall", freshProcess: true, maxBatches: 1,
   make: (context) => processes(context, "heap_churn.mjs", argv, {check: ({problem}) => problem, names, flags}),
-  metrics: names.map((name) => ({name, unit: "ns", kind: "time"})),
+  metrics: names.map((name) => ({name, unit: "ns", kind: "time", tail: true})),
 });
 
 export default [

@@ -6,11 +6,11 @@
 // wasm/memory/growth: by how much memory grows in an hour of load, which is run as fast as it goes.
 import {processes} from "./ordinary_node.mjs";
 
-const benchmark = ({figures, unit, kind, script, argv = [], ...declared}) => ({
+const benchmark = ({figures, unit, kind, leastChanges = {}, script, argv = [], ...declared}) => ({
   clock: "wall", freshProcess: true, maxBatches: 3, ...declared,
   make: (context) => processes(context, script, [context.folder.href ?? context.folder, context.variant, ...argv],
     {check: ({problem}) => problem, names: figures}),
-  metrics: figures.map((name) => ({name, unit, kind})),
+  metrics: figures.map((name) => ({name, unit, kind, least_change: leastChanges[name] ?? 0})),
 });
 
 const start = {name: "wasm/memory/start", figures: ["memory_bytes", "resident_bytes", "linear_bytes"], unit: "B", kind: "bytes", script: "memory_start.mjs"};
@@ -18,5 +18,6 @@ const start = {name: "wasm/memory/start", figures: ["memory_bytes", "resident_by
 export default [
   benchmark({...start, argv: ["lazy"]}),
   benchmark({...start, impl: "eager", argv: ["eager"]}),
-  benchmark({name: "wasm/memory/growth", figures: ["resident_growth", "live_growth"], unit: "B/h", kind: "count", script: "memory_soak.mjs", maxBatches: 1}),
+  benchmark({name: "wasm/memory/growth", figures: ["resident_growth", "live_growth"], unit: "B/h", kind: "count", script: "memory_soak.mjs", maxBatches: 1,
+    leastChanges: {resident_growth: 2e6, live_growth: 1e5}}),
 ];

@@ -22,4 +22,7 @@ const benchmark = ({name, module}) => ({
   metrics: [{name: "module_bytes", unit: "B", kind: "bytes", exact: true, primary: true}],
 });
 
-export default [benchmark({name: "wasm/size", module: "neural"}), benchmark({name: "wasm/size/mlp", module: "mlp"})];
+export default [
+  benchmark({name: "wasm/size", module: "neural"}),
+  ...["mlp", "coordination", "crypto", "daa", "economics"].map((module) => benchmark({name: `wasm/size/${module}`, module})),
+];
