@@ -38,19 +38,20 @@ struct LeakState {
   double tolerance = 0;
   std::string problem = {};  // why there are no more runs
   std::vector<gate::LeakRun> runs = {};
-  double proof_s = gate::leak_proof_s;  // A quick leak gets shorter runs.
+  double last_run_s = 0;
   double stretch = 1;
   RetainingLine line = {};
 
   gate::LeakJudgement judgement() const {
     return runs.empty() ? gate::LeakJudgement{LeakCall::open} : gate::judge_leak(runs, tolerance);
   }
-  // Even a slow benchmark has to do more operations in each run.
+  // A quick leak gets shorter runs, and even a slow benchmark has to do more operations in each.
   double run_s(std::size_t run) const {
-    constexpr double step = 2.1, proving_run = 2;
+    constexpr double step = 2.1;
+    if (run == 0) return std::max(gate::leak_run_seconds[0], step * task.operation_s);
+    const double bytes_per_s = judgement().head * runs.back()[1].operations / last_run_s;
     return stretch *
-           std::max(std::min(gate::leak_run_seconds.at(run), proof_s * std::pow(step, double(run) - proving_run)),
-                    task.operation_s * std::pow(step, double(run + 1)));
+           std::max(step * last_run_s, std::min(gate::leak_run_seconds.at(run), gate::leak_proof_bytes / bytes_per_s));
   }
   bool is_open() const { return problem.empty() && judgement().call == LeakCall::open; }
 };
@@ -85,7 +86,6 @@ class LeakCheck {
   MetricResults run() {
     screen();
     for (LeakState& state : states_) {
-      if (state.is_open()) fit_lengths(state);
       while (state.is_open() && state.runs.size() < 2) add_run({&state});
     }
     // Long runs are expensive, so they end when the answer is known.
@@ -94,14 +94,14 @@ class LeakCheck {
     });
     bool is_first = true, is_answer_known = false;
     for (LeakState& state : states_) {
-      if (!state.is_open()) continue;
-      if (!std::exchange(is_first, false) && (is_answer_known || !has_time())) {
+      if (!state.is_open() && state.judgement().call != LeakCall::leak) continue;
+      if (state.is_open() && !std::exchange(is_first, false) && (is_answer_known || !has_time())) {
         state.problem = is_answer_known ? other_leak_came_first : no_time_for_leaks;
         continue;
       }
       follow_up(state);
       const bool is_leak = shown_as(gate::decide(evidence(state), context_.policy, today())) == Shown::slower;
-      is_answer_known = is_leak && gate::fails_on(context_.policy, state.series, Shown::slower);
+      is_answer_known |= is_leak && gate::fails_on(context_.policy, state.series, Shown::slower);
     }
     return results();
   }
@@ -134,17 +134,6 @@ class LeakCheck {
     }
   }
 
-  void fit_lengths(LeakState& state) const {
-    const double bytes_per_s = state.judgement().head / std::max(state.task.operation_s, 1e-12);
-    state.proof_s = std::min(gate::leak_proof_s, gate::leak_proof_bytes / bytes_per_s);
-    if (state.run_s(0) >= gate::leak_run_seconds[0]) return;
-    const std::vector<gate::LeakRun> first = std::exchange(state.runs, {});
-    add_run({&state});
-    if (state.is_open()) return;
-    state.runs = first;
-    if (state.problem.empty()) state.problem = "that didn't show, perhaps because it grows too quickly to follow";
-  }
-
   AllocationRound launch(const std::vector<LeakState*>& group, std::size_t run, bool finds_line) const {
     Launcher& launcher = context_.tools.launcher;
     AllocationRound round = new_allocation_round(launcher, context_.random);
@@ -166,6 +155,9 @@ class LeakCheck {
         if (group[i]->judgement().call == LeakCall::fixed_length && group[i]->stretch < max_stretch) {
           group[i]->runs.pop_back();
           group[i]->stretch *= 1.5;
+        } else {
+          group[i]->last_run_s = round.retention_s;
+          group[i]->stretch = 1;
         }
         continue;
       }
@@ -175,8 +167,9 @@ class LeakCheck {
   }
 
   void follow_up(LeakState& state) const {
-    context_.tools.listener.say(
-        fmt::format("confirm  running {} longer, to see whether its memory stops growing", state.series.benchmark));
+    if (state.is_open())
+      context_.tools.listener.say(
+          fmt::format("confirm  running {} longer, to see whether its memory stops growing", state.series.benchmark));
     while (state.is_open()) add_run({&state});
     if (state.judgement().call != LeakCall::leak) return;
     const auto [base, head] = launch({&state}, 0, true).results.at(0);

@@ -13,7 +13,7 @@ double retained_per_operation(const HeapGrowth& shorter, const HeapGrowth& longe
 }  // namespace
 
 LeakJudgement judge_leak(std::span<const LeakRun> runs, double tolerance) {
-  constexpr double min_lengthening = 1.2, max_rate_ratio = 4;
+  constexpr double min_lengthening = 1.2, max_rate_ratio = 4, nearly = 0.85;
   constexpr std::size_t steady_steps = 3;
   LeakJudgement judgement;
   std::vector<double> excesses;
@@ -27,6 +27,10 @@ LeakJudgement judge_leak(std::span<const LeakRun> runs, double tolerance) {
     // The first run includes one-time costs, whose tolerance could hide a leak.
     const double allowed = excesses.empty() ? error : std::max(error, tolerance * judgement.base);
     if (excesses.emplace_back(judgement.head - judgement.base) <= allowed) return judgement;
+    const double excess_so_far = before[1].bytes - std::max(0.0, before[0].bytes);
+    if (excess_so_far > nearly * leak_proof_bytes &&
+        max_rate_ratio * excesses.back() * before[1].operations > excess_so_far)
+      return {LeakCall::leak, judgement.base, judgement.head};
     before = run;
   }
   judgement.call = runs.size() < leak_run_seconds.size() ? LeakCall::open : LeakCall::unsteady;

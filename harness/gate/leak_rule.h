@@ -10,7 +10,7 @@ namespace gate {
 // The last length is only needed if the earlier runs disagree. Each is more than twice the one before it, so an array
 // that doubles its capacity grows in each step.
 inline constexpr std::array<double, 5> leak_run_seconds = {0.1, 0.5, 5, 10.5, 22};
-inline constexpr double leak_proof_s = 5, leak_proof_bytes = 256e6;  // Memory that stops growing by then is no leak.
+inline constexpr double leak_proof_bytes = 256e6;  // What still grows after so many bytes needn't run for 5 s.
 
 // By how much the live heap grew over so many operations.
 struct HeapGrowth {

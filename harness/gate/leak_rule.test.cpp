@@ -42,6 +42,13 @@ TEST(LeakRule, ACacheThatFillsWithinFiveSecondsIsNone) {
               LeakCall::none);
 }
 
+TEST(LeakRule, AQuickLeakNeedsOnlyTwoRuns) {
+  std::vector<LeakRun> runs = {{{{0, 100}, {3e8, 100}}}, {{{0, 200}, {6e8, 200}}}};
+  EXPECT_EQ(judge_leak(runs, 0.05).call, LeakCall::leak);
+  runs[1][1].bytes = 3.01e8;
+  EXPECT_EQ(judge_leak(runs, 0.05).call, LeakCall::open);
+}
+
 TEST(LeakRule, OnlyMoreThanTheBaseCounts) {
   const HeapModel base = [](double n) { return 64 * n; };
   EXPECT_EQ(follow_heaps(base, base).call, LeakCall::none);
