@@ -1,4 +1,4 @@
-"""Only one benchmark of a suite is traced before the first measurement. A fault in another one still prevents a pass."""
+"""One benchmark of a suite is traced before the others. A fault in another one still prevents a pass."""
 
 import sys
 

@@ -33,6 +33,17 @@ def test_standard_output_has_the_format_that_is_asked_for():
     assert "odd/good" in printed("console") and "{" not in printed("console")
 
 
+def test_a_sweep_gives_each_benchmark_its_work_and_meets_the_other_version_for_each(tmp_path):
+    sweep = json.dumps([["odd/wrong", 1, 1], ["odd/good", 7, 2]])
+    with open(tmp_path / "met", "wb") as sent, open("/dev/zero", "rb") as received:
+        ends = received.fileno(), sent.fileno()
+        done = subprocess.run([ODD, "--benchmark_format=json", f"--sweep={sweep}", "--meet={},{}".format(*ends)], capture_output=True, pass_fds=ends)
+    entries = [(e["name"], e["iterations"]) for e in json.loads(done.stdout)["benchmarks"] if e["run_type"] == "iteration"]
+    assert entries == [("odd/wrong", 0), ("odd/good", 7), ("odd/good", 7)] and (tmp_path / "met").stat().st_size == 2
+    for wrong in '[["odd/none", 1, 1]]', '[["odd/good", 0, 1]]', "{":
+        assert subprocess.run([ODD, f"--sweep={wrong}"], capture_output=True).returncode == 2
+
+
 @pytest.mark.skipif(not COMPARE.exists(), reason="needs Debian's libbenchmark-tools")
 def test_compare_py_reads_error_and_nan_entries(tmp_path):
     written = []

@@ -88,6 +88,19 @@ def test_the_next_gate_reuses_the_build_and_the_trials_of_the_last_head(linked, 
     assert {name for name, row in gate(linked)[1].items() if row["changed_functions"]} == {"BM_print"}
 
 
+def test_a_survey_outlives_its_build_unless_the_new_build_differs(linked, tmp_path):
+    linked.write(**{"bench.toml": TOML.replace('"ninja bench"', f"'ninja bench && cat {tmp_path}/padding >> bench'") + SHORT_TRIALS})
+    linked.commit("pad the program")
+    linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2")})
+    linked.commit("change what nobody calls")
+    logs = []
+    for padding in "", "", "more":
+        (tmp_path / "padding").write_text(padding)
+        logs.append(gate(linked)[0].err)
+        subprocess.run("tar cf kept cache/*/copies/*.traces && rm -rf cache && tar xf kept", shell=True, cwd=tmp_path, check=True)  # as in CI
+    assert [(log.count("building "), "survey  running" in log) for log in logs] == [(2, True), (2, False), (2, True)]
+
+
 def test_a_change_that_no_benchmark_runs_is_not_measured(linked):
     linked.write(**{"parse.cpp": "// A comment.\n" + PARSE.replace("n + 1", "n + 2")})
     linked.commit("change what nobody calls")

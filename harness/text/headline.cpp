@@ -86,7 +86,7 @@ std::string largest_change_text(std::span<const Verdict> verdicts, Shown word) {
 // refuted the change.
 bool seems_changed(const Verdict& v) {
   constexpr double min_ratio_without_interval = 1.5;
-  const bool is_refuted = v.confirmed == false && !v.lacks_pairs;
+  const bool is_refuted = (v.confirmed == false || is_secondary_metric(v.series)) && !v.lacks_pairs;
   if (shown_as(v) != Shown::unsure || !v.change || is_refuted) return false;
   if (*v.change < 0 && may_not_be_warm(v.series.lane)) return false;  // A possible slowdown is still worth a warning.
   const bool has_interval = v.lo && v.hi, is_one_sided = has_interval && *v.lo * *v.hi > 0;
