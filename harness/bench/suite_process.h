@@ -12,6 +12,7 @@
 
 #include "harness/bench/bench.h"
 #include "harness/bench/native_host.h"
+#include "harness/bench/thread_cores.h"
 #include "harness/bench/token.h"
 
 // This is a separate function so that instruction counters can find the timed code by name (docs/suite-protocol.md).
@@ -93,6 +94,7 @@ class Runner {
     if (work_->bytes_per_op > 0) state.SetBytesProcessed(std::int64_t(work_->bytes_per_op * double(done)));
     if (work_->items_per_op > 0) state.SetItemsProcessed(std::int64_t(work_->items_per_op * double(done)));
     if (!last) return;
+    unpin_this_thread();  // A metric may start threads, which would all get this thread's core.
     for (const auto& [name, read] : work_->metrics) state.counters[name] = read();
     if (!options_.sweep.empty()) work_.reset();  // Its memory and threads would disturb the next case.
   }

@@ -7,5 +7,7 @@ namespace bench {
 // Gives every thread of this process a core of those that the process may use: the oldest thread the last core, the
 // next one the core before it, round and round. Threads started later inherit the core of the one that starts them.
 void pin_threads();
+// Gives the calling thread back the cores that it had before pin_threads().
+void unpin_this_thread();
 
 }  // namespace bench

@@ -38,5 +38,14 @@ TEST(PinThreads, GivesEachThreadOneCoreRoundAndRound) {
   }
 }
 
+TEST(ThreadCores, UnpinningRestoresTheCores) {
+  cpu_set_t before, after;
+  ASSERT_EQ(sched_getaffinity(0, sizeof before, &before), 0);
+  bench::pin_threads();
+  bench::unpin_this_thread();
+  ASSERT_EQ(sched_getaffinity(0, sizeof after, &after), 0);
+  EXPECT_TRUE(CPU_EQUAL(&before, &after));
+}
+
 }  // namespace
 }  // namespace bench

@@ -11,6 +11,8 @@
 namespace bench {
 namespace {
 
+cpu_set_t allowed;  // before pin_threads()
+
 // In the order in which they were started.
 std::vector<pid_t> threads() {
   std::vector<pid_t> found;
@@ -27,7 +29,6 @@ std::vector<pid_t> threads() {
 }  // namespace
 
 void pin_threads() {
-  cpu_set_t allowed;
   CPU_ZERO(&allowed);
   if (sched_getaffinity(0, sizeof allowed, &allowed) != 0) return;
   std::vector<std::size_t> cores;
@@ -41,6 +42,10 @@ void pin_threads() {
     CPU_SET(cores[next++ % cores.size()], &one);
     sched_setaffinity(thread, sizeof one, &one);
   }
+}
+
+void unpin_this_thread() {
+  if (CPU_COUNT(&allowed) > 0) sched_setaffinity(0, sizeof allowed, &allowed);
 }
 
 }  // namespace bench

@@ -21,5 +21,18 @@ TEST(CoreSharingNotes, ReportEachReasonOnce) {
                          AllOf(Field(&Finding::subject, "d"), Field(&Finding::text, HasSubstr("self-check")))));
 }
 
+TEST(CoreSharingNotes, BusyCoresOnlyMatterToBenchmarksWithThreads) {
+  const Arm arm;
+  std::vector<BenchmarkState> states(1);
+  Task& task = states[0].measured.task;
+  task.base_arm = &arm;
+  task.base.twin = true;
+  states[0].measured.pairs.emplace_back();
+  EXPECT_FALSE(busy_cores_note(states, 0.4));
+  task.turns_for = NoSharingReason::several_threads;
+  EXPECT_FALSE(busy_cores_note(states, 0.02));
+  EXPECT_EQ(busy_cores_note(states, 0.4).value_or(Finding()).code, "W173");
+}
+
 }  // namespace
 }  // namespace harness

@@ -14,6 +14,7 @@
 #include "harness/model/notices.h"
 #include "harness/model/uncompared.h"
 #include "harness/stats/contrast.h"
+#include "harness/text/metric_direction.h"
 
 namespace gate {
 namespace {
@@ -208,8 +209,9 @@ std::vector<harness::Finding> advice_for_unsure(std::span<const Verdict> verdict
     const Verdict& v = verdicts[i];
     if (!withholds[i] || is_told_together(remedy_of(v))) continue;
     const Remedy remedy = remedy_of(v);
-    const std::string open =
-        v.hi && *v.hi > 0 ? "it may be " + share_text(*v.hi, v) + " slower" : std::string("it is unsure");
+    const std::string open = has_own_words(v.series) ? "its metric " + v.series.metric + " may be worse"
+                             : v.hi && *v.hi > 0     ? "it may be " + share_text(*v.hi, v) + " slower"
+                                                     : std::string("it is unsure");
     tell(v.series.benchmark, open + "; " + text_of(remedy, v, by_remedy[remedy]), remedy);
   }
   const auto all_unsure =

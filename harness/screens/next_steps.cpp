@@ -81,12 +81,6 @@ NextStep accept_step(const std::vector<const Verdict*>& slowdowns, bool accepts_
   const std::vector<std::string> names = names_or_pattern(slowdowns);
   double limit = 0;
   for (const Verdict* v : slowdowns) limit = std::max(limit, limit_to_accept(*v).value_or(0));
-  if (const Series& series = slowdowns[0]->series;
-      limit == 0 && has_own_words(series)) {  // No percentage of 0 is enough.
-    return {"If intended, first merge this into bench.toml",
-            fmt::format("[[override]]\nbenchmarks = {:?}\nmetric = {:?}\nfail_on = []",
-                        names.size() == 1 ? names[0] : common_prefix_pattern(names), series.metric)};
-  }
   if (accepts_trailers && limit > 0) {
     std::string line = "git commit --allow-empty -m 'Accept a slowdown'";
     for (const std::string& name : names) line += " -m " + harness::quoted(trailer_text(name, limit, "WHY"));
@@ -146,6 +140,14 @@ std::vector<NextStep> next_steps(const ComparisonResult& compared, const std::ve
     for (const Verdict* v : confirmed_slowdowns(since.verdicts)) all.push_back(v);
   }
   const bool accepts_trailers = parse_session_details(compared.session).blocking.accepts_trailers;
+  // No percentage of 0 is enough to accept such a change.
+  const auto is_from_zero = [](const Verdict* v) { return has_own_words(v->series) && !limit_to_accept(*v); };
+  if (const auto first = std::ranges::find_if(all, is_from_zero); first != all.end()) {
+    steps.push_back({"To allow that growth, first merge this into bench.toml",
+                     fmt::format("[[override]]\nbenchmarks = {:?}\nmetric = {:?}\nfail_on = []",
+                                 (*first)->series.benchmark, (*first)->series.metric)});
+  }
+  std::erase_if(all, is_from_zero);
   if (!all.empty()) steps.push_back(accept_step(all, accepts_trailers));
   add_steps_for_blocked(compared, steps);
   return steps;

@@ -66,12 +66,12 @@ std::vector<Verdict> worst_first(std::vector<Verdict> verdicts) {
   return verdicts;
 }
 
-// Formats one tolerance, or the range that the policy's patterns span. Tolerances of exact metrics count only if there
-// are no others. Returns "" if nothing was judged.
+// Formats one tolerance, or the range that the policy's patterns span. Tolerances of exact or secondary metrics count
+// only if there are no others. Returns "" if nothing was judged.
 std::string tolerance_text(const std::vector<Verdict>& verdicts) {
   std::set<double> inexact, exact;
   for (const Verdict& v : verdicts) {
-    if (v.error) (*v.error > 0 ? inexact : exact).insert(v.tolerance);
+    if (v.error) (*v.error > 0 && !is_secondary_metric(v.series) ? inexact : exact).insert(v.tolerance);
   }
   if (inexact.empty()) inexact = exact;
   if (inexact.empty()) return "";

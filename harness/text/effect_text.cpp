@@ -10,6 +10,7 @@
 
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/row_values.h"
 #include "harness/text/text.h"
 
 namespace harness {
@@ -86,7 +87,7 @@ std::string effect_on_secondary_metric(const Verdict& v) {
   if (!ratio && !v.head_median) return v.verdict == VerdictKind::faster ? "is better" : "is worse";
   if (!ratio) {
     return fmt::format("goes from {} to {}", with_unit(v.base_median.value_or(0), shown_unit(series)),
-                       with_unit(v.head_median.value_or(0), shown_unit(series)));
+                       with_unit(estimated_head(v).value_or(*v.head_median), shown_unit(series)));
   }
   if (series.kind == MetricKind::bytes)
     return std::regex_search(series.metric, memory) ? effect_on_memory(*ratio) : effect_on_size(*ratio);

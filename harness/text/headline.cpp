@@ -107,10 +107,18 @@ std::string largest_unconfirmed_text(std::span<const Verdict> verdicts) {
 
 // Counts the benchmarks with each verdict: "1 slower", "2 faster", "2 same".
 std::vector<std::string> verdict_count_texts(std::span<const Verdict> verdicts, std::optional<Shown> without = {}) {
+  // A benchmark that's slower doesn't also count as the same because it leaks no more than before.
+  const Names others = names_of(verdicts, [](const Verdict& v) { return shown_as(v) != Shown::same; });
+  const Names with_metrics = names_of(verdicts, [](const Verdict& v) { return has_own_words(v.series); });
+  std::vector<Verdict> counted(verdicts.begin(), verdicts.end());
+  std::erase_if(counted, [&](const Verdict& v) {
+    return shown_as(v) == Shown::same && others.contains(v.series.benchmark) &&
+           with_metrics.contains(v.series.benchmark);
+  });
   std::vector<std::string> counts;
   for (const Shown word : {Shown::slower, Shown::acknowledged, Shown::failed, Shown::missing, Shown::incomparable,
                            Shown::faster, Shown::same, Shown::unsure, Shown::added, Shown::skipped}) {
-    const std::size_t matching = count_shown_as(verdicts, word);
+    const std::size_t matching = count_shown_as(counted, word);
     if (matching > 0 && word != without)
       counts.push_back(fmt::format("{} {}", matching, word == Shown::acknowledged ? "accepted" : text_of(word)));
   }
@@ -368,12 +376,15 @@ std::string grounds(std::span<const Verdict> verdicts) {
   std::set<double> confirmation_pairs, pairs, tolerances;
   std::vector<double> detectable;
   bool is_timed = false, is_confirmed = false, is_exact = true;
+  const bool has_main_metric = std::ranges::any_of(judged, [](const Verdict* v) { return !has_own_words(v->series); });
   for (const Verdict* v : judged) {
     is_timed = is_timed || v->pairing != Pairing::none;
     const bool needs_no_interval = v->series.exact && v->error.value_or(0) == 0;
     is_exact = is_exact && needs_no_interval;
-    tolerances.insert(100 * v->tolerance);
-    pairs.insert(double(v->pairs));
+    if (!has_main_metric || !has_own_words(v->series)) {
+      tolerances.insert(100 * v->tolerance);
+      pairs.insert(double(v->pairs));
+    }
     if (v->verdict == VerdictKind::slower && v->confirmed.value_or(false) && !needs_no_interval) {
       is_confirmed = true;
       if (v->fresh_pairs) confirmation_pairs.insert(double(*v->fresh_pairs));

@@ -100,6 +100,12 @@ Quantity change_quantity(double change, const Series& series, double base) {
     const double points = 100 * change;
     return {fmt::format("{:+.1f}", points == 0 || std::abs(points) < 0.05 ? 0.0 : points), " %"};
   }
+  if (series.judged && (is_secondary_metric(series) || series.metric == retained_metric)) {
+    if (base > 0 && base + change > 0) return ratio_quantity(1 + change / base, series.kind);
+    Quantity size = quantity(std::abs(change), shown_unit(series), false);
+    size.number.insert(0, 1, change < 0 ? '-' : '+');
+    return size;
+  }
   if (!is_long_unit(series.unit)) return {fmt::format("{:+g}", change)};
   if (series.unit != "instructions" && series.mode == Mode::time)
     return {fmt::format("{:+.4g}", change == 0 ? 0.0 : change), " " + series.unit};

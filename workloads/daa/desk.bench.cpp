@@ -42,7 +42,7 @@ std::unique_ptr<Work> desk_case(const Params& p, DeskPlan plan) {
 }
 
 const std::vector<Params> laws = grid("zipf", {0, 70, 100});
-const std::vector<Metric> metrics = {{.name = "tokens", .unit = "1"}};
+const std::vector<Metric> metrics = {{.name = "tokens", .unit = "1", .exact = true}};
 
 BENCH({.name = "daa/desk", .params = laws, .metrics = metrics, .make = [](const Params& p) {
          return desk_case(p, {});
