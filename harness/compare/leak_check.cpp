@@ -56,16 +56,6 @@ struct LeakState {
   bool is_open() const { return problem.empty() && judgement().call == LeakCall::open; }
 };
 
-std::string why_no_leak_check(const Task& task) {
-  for (const Arm* arm : {task.base_arm, task.head_arm}) {
-    if (allocation_counter_of(arm->suite.kind) == nullptr || arm->suite.kind != task.base_arm->suite.kind)
-      return fmt::format("swarmperf can't watch the heap of a suite of kind = \"{}\"", arm->suite.kind);
-    if (arm->listing.declared && !is_native_platform(arm->listing.lane) && !arm->listing.reports_retention)
-      return "its suite doesn't report retained memory";
-  }
-  return "";
-}
-
 class LeakCheck {
  public:
   LeakCheck(std::span<const Task> tasks, const ComparisonContext& context, double limit_s)
@@ -255,6 +245,16 @@ class LeakCheck {
 };
 
 }  // namespace
+
+std::string why_no_leak_check(const Task& task) {
+  for (const Arm* arm : {task.base_arm, task.head_arm}) {
+    if (allocation_counter_of(arm->suite.kind) == nullptr || arm->suite.kind != task.base_arm->suite.kind)
+      return fmt::format("swarmperf can't watch the heap of a suite of kind = \"{}\"", arm->suite.kind);
+    if (arm->listing.declared && !is_native_platform(arm->listing.lane) && !arm->listing.reports_retention)
+      return "its suite doesn't report retained memory";
+  }
+  return "";
+}
 
 MetricResults check_for_leaks(std::span<const Task> calibrated, const ComparisonContext& context, double limit_s) {
   return LeakCheck(calibrated, context, limit_s).run();

@@ -6,6 +6,8 @@
 #include <algorithm>
 
 #include "harness/compare/diagnostics.h"
+#include "harness/compare/leak_check.h"
+#include "harness/compare/memory_comparison.h"
 #include "harness/compare/metric_comparison.h"
 #include "harness/model/notices.h"
 #include "harness/versions/likely_renames.h"
@@ -75,7 +77,13 @@ ListedVersions select_benchmarks(const PlannedComparison& planned, const Policy&
   notes.add(duplicate_name_findings(tasks));
   if (policy.metrics == std::vector<Word<Metric>>{Metric::declared} && !tasks.empty() &&
       std::ranges::none_of(tasks, has_declared_metrics))
-    throw Error(Exit::usage, "no benchmark declares a metric beside its time; see docs/metrics.md", Setting::metrics);
+    throw Error(
+        Exit::usage,
+        "no benchmark declares a metric beside its time; give a counter a direction with metrics in its [[suite]]",
+        Setting::metrics);
+  const auto has_memory = [](const Task& task) { return is_program(task) || why_no_leak_check(task).empty(); };
+  if (policy.metrics == std::vector<Word<Metric>>{Metric::memory} && std::ranges::none_of(tasks, has_memory))
+    throw Error(Exit::usage, notices::no_program_to_weigh("").text, Setting::metrics);
   notes.add(rename_findings(listed.matched.unmatched));
   listed.matched.findings = std::move(notes.findings);
   refuse_missing_data(sides, listed.base_arms, listed.head_arms);

@@ -414,8 +414,9 @@ TEST_F(Sessions, StoreNothingIfNoBenchmarkHasAPeakMemory) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   VersionPair sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::memory};
+  sides.base.suites[0].kind = sides.head.suites[0].kind = SuiteKind::metric;
   EXPECT_THAT([&] { compare({.kind = SessionKind::gate}, sides); },
-              testing::ThrowsMessage<Error>(HasSubstr("no benchmark is a whole program")));
+              testing::ThrowsMessage<Error>(HasSubstr("no benchmark's memory can be measured")));
   EXPECT_TRUE(store_->sessions().empty()) << "it could be resumed, and ended the same way";
 }
 

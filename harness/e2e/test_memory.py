@@ -30,10 +30,10 @@ def test_a_program_that_needs_more_memory_fails_the_gate(project):
     assert {r["metric"]: r["verdict"] for r in same.json["results"] if r["metric"] == "memory"} == {"memory": "same"}, same.out
 
 
-def test_without_whole_programs_there_is_nothing_to_compare(project):
-    result = project.call("ab", "--base", "HEAD", "--head", "HEAD", "--metrics", "memory")
+def test_memory_alone_is_refused_if_none_can_be_measured(project):
+    result = project.call("ab", "--base", "HEAD", "--head", "HEAD", "--metrics", "memory", "--all")
     assert result.code == 2
-    assert 'kind = "command"' in result.err
+    assert "the memory of first, second wasn't compared: swarmperf-allocations.so isn't installed" in result.err
 
 
 def test_compare_shows_peak_memory_from_result_files(project, tmp_path):
