@@ -87,6 +87,8 @@ def keys() -> dict[str, tuple[str, str]]:
     for function, section in sections.items():
         body = re.split(rf"^\S.*\b{function}\([^{{]*\{{$", text, flags=re.MULTILINE)[1].split("\n}\n")[0]
         body = body.replace("read_fail_on(reader)", 'reader.texts("fail_on")')  # Two tables share this function.
+        if "read_directions(reader)" in body:
+            found[f"{section}.metrics"] = "table", ""
         for method, key, value, parse in re.findall(calls, body):
             kind = KINDS[parse or method]
             found[f"{section}.{key}"] = kind, default(kind, value)
