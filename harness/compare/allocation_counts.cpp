@@ -188,7 +188,8 @@ Task task_for_counting(Task task, double operation_s) {
   counting.turns_for = task.turns_for;
   counting.operation_s = std::max(operation_s, task.operation_s);
   counting.measured_s = task.measured_s;
-  counting.grouping = task.prepared_s > 0 ? Grouping::never : Grouping::always;
+  // A counting process has one number of iterations for all of its benchmarks.
+  counting.grouping = task.prepared_s > 0 || task.iterations > 0 ? Grouping::never : Grouping::always;
   return counting;
 }
 
