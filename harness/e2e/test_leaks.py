@@ -66,7 +66,8 @@ TEST_CASE("b") { BENCHMARK("cache") { cache(); }; }
 
 def go():
     return "go", 'command = "./shop.test"', ["go test -c -o shop.test ."], {"go.mod": "module example.org/shop\n\ngo 1.18\n", "shop.go": """package shop
-func block() *[4096]byte { return new([4096]byte) } // here
+var mixed int
+func block() *[4096]byte { for i := 0; i < 2000; i++ { mixed = mixed*31 + i }; return new([4096]byte) } // here
 type Log struct{ all []*[4096]byte }
 func (log *Log) Add() { log.all = append(log.all[:NEW*len(log.all)], block()) }
 var Global Log

@@ -15,6 +15,9 @@ import (
 
 var ownEndedSetups int32 // Samples from before the end of a setup don't count.
 
+// ownHeapSample has the live bytes after a collection, and all bytes that were allocated before it.
+type ownHeapSample struct{ live, allocated float64 }
+
 func ownLiveBytes() float64 {
 	runtime.GC() // A sync.Pool keeps its objects for one more collection.
 	runtime.GC()
@@ -38,8 +41,8 @@ func ownNoteLiveStacks(most map[[32]uintptr]int64) {
 }
 
 // ownSampleHeap samples until `stop` is closed. Before Go 1.21, it returns no samples.
-func ownSampleHeap(interval time.Duration, stop chan bool, stacks map[[32]uintptr]int64) []float64 {
-	samples, live := make([]float64, 0, 100), []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+func ownSampleHeap(interval time.Duration, stop chan bool, stacks map[[32]uintptr]int64) []ownHeapSample {
+	samples, heap := make([]ownHeapSample, 0, 100), []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/frees:bytes"}}
 	var setups int32
 	for pause := interval; ; {
 		select {
@@ -52,8 +55,9 @@ func ownSampleHeap(interval time.Duration, stop chan bool, stacks map[[32]uintpt
 		}
 		start := time.Now()
 		runtime.GC()
-		if metrics.Read(live); live[0].Value.Kind() == metrics.KindUint64 {
-			samples = append(samples, float64(live[0].Value.Uint64()))
+		if metrics.Read(heap); heap[0].Value.Kind() == metrics.KindUint64 {
+			live := float64(heap[0].Value.Uint64())
+			samples = append(samples, ownHeapSample{live, live + float64(heap[1].Value.Uint64())})
 		}
 		if stacks != nil {
 			ownNoteLiveStacks(stacks)
@@ -64,18 +68,19 @@ func ownSampleHeap(interval time.Duration, stop chan bool, stacks map[[32]uintpt
 	}
 }
 
-// ownSampledGrowth compares the highest of the first samples with the lowest of the last, because each includes a running call's
-// temporary objects. The very last one may have been taken after the benchmark.
-func ownSampledGrowth(samples []float64) float64 {
+// ownRetainedShare returns the share of the allocated bytes that stayed alive, which doesn't depend on when the samples were taken. It
+// compares the highest of the first samples with the lowest of the last, because each includes a running call's temporary objects.
+// The very last one may have been taken after the benchmark.
+func ownRetainedShare(samples []ownHeapSample) float64 {
 	last := len(samples) - 2
 	if last < 1 {
 		return 0
 	}
 	few, early, late := last/5, 0.0, math.Inf(1)
 	for i := 0; i <= few; i++ {
-		early, late = math.Max(early, samples[i]), math.Min(late, samples[last-i])
+		early, late = math.Max(early, samples[i].live), math.Min(late, samples[last-i].live)
 	}
-	return (late - early) * float64(len(samples)) / float64(last-2*few)
+	return (late - early) / math.Max(1, samples[last-few].allocated-samples[few].allocated)
 }
 
 func ownStacksJSON(stacks map[[32]uintptr]int64) string {
@@ -104,13 +109,17 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 		runtime.MemProfileRate, stacks = 1, map[[32]uintptr]int64{}
 	}
 	metrics.Read(make([]metrics.Sample, 1)) // The first call allocates tables.
-	before, stop, sampled := ownLiveBytes(), make(chan bool), make(chan float64)
-	go func() { sampled <- ownSampledGrowth(ownSampleHeap(length/20, stop, stacks)) }()
-	b.ownRun(n, false)
-	close(stop)
-	local := <-sampled
-	growth := ownLiveBytes() - before
-	if local > 2*growth { // Otherwise, the figure from after the run is more precise.
+	var growth float64
+	var samples []ownHeapSample
+	for tries := 0; tries == 0 || (tries < 4 && len(samples) > 0 && len(samples) < 3); tries++ { // A busy machine may starve the sampler.
+		before, stop, sampled := ownLiveBytes(), make(chan bool), make(chan []ownHeapSample)
+		go func() { sampled <- ownSampleHeap(length/30, stop, stacks) }()
+		b.ownRun(n, false)
+		close(stop)
+		samples = <-sampled
+		growth = ownLiveBytes() - before
+	}
+	if local := ownRetainedShare(samples) * float64(b.netBytes); local > 2*growth { // Otherwise, the figure from after the run is more precise.
 		growth = local
 	}
 	if b.failed {
