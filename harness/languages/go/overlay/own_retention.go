@@ -108,10 +108,19 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 	if findsStacks {
 		runtime.MemProfileRate, stacks = 1, map[[32]uintptr]int64{}
 	}
-	metrics.Read(make([]metrics.Sample, 1)) // The first call allocates tables.
+	probe := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(probe) // This first call also allocates tables, which mustn't count.
 	var growth float64
 	var samples []ownHeapSample
-	for tries := 0; tries == 0 || (tries < 4 && len(samples) > 0 && len(samples) < 3); tries++ { // A busy machine may starve the sampler.
+	const errorBytes, minSamples, maxTries = 16384, 4, 6
+	// A busy machine may starve the sampler, which only matters if a leak could hide in the benchmark's variables.
+	isBlind := func() bool {
+		return probe[0].Value.Kind() == metrics.KindUint64 && len(samples) < minSamples && b.netBytes > errorBytes && growth < errorBytes && !b.failed
+	}
+	for tries := 0; tries == 0 || isBlind(); tries++ {
+		if tries == maxTries {
+			return `"error": "it ended before its heap could be sampled"`
+		}
 		before, stop, sampled := ownLiveBytes(), make(chan bool), make(chan []ownHeapSample)
 		go func() { sampled <- ownSampleHeap(length/30, stop, stacks) }()
 		b.ownRun(n, false)
@@ -128,5 +137,6 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 	if findsStacks {
 		ownNoteLiveStacks(stacks)
 	}
-	return fmt.Sprintf(`"retention": {"bytes": %g, "operations": %d, "error_bytes": 16384, "stacks": [%s]}`, growth, n, ownStacksJSON(stacks))
+	return fmt.Sprintf(`"retention": {"bytes": %g, "operations": %d, "error_bytes": %d, "stacks": [%s]}`, growth, n, errorBytes,
+		ownStacksJSON(stacks))
 }
