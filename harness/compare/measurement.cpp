@@ -268,7 +268,7 @@ class Measurement {
     if (const auto busy = busy_cores_note(paired_.states, paired_.others_share)) notes_.add(*busy);
   }
 
-  // What can fail the gate gets some time even if the pairs have used up the limit. A remark only gets a little.
+  // A check that can fail the gate gets time even after the limit. One that only adds a remark gets a little.
   double allowance_s(bool can_fail) const {
     constexpr double min_remark_s = 5;
     const double share_s = counting_share * seconds_since(launcher_, timing_start_);

@@ -29,7 +29,7 @@ struct AllocatingStack {
   double calls = 0;                     // per operation
 };
 
-// Where live memory was allocated. Native code has `callers`, and other code has files and lines, innermost first.
+// This stack allocated live memory. Native code has `callers`, and other code has files and lines, innermost first.
 struct RetainingStack {
   double bytes = 0;
   std::vector<CodePlace> callers = {};
