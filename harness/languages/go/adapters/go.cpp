@@ -139,7 +139,7 @@ bool starts_go_tool(const Command& command) { return names_program(command.argum
 // pairs have a quarter of the noise, but they hide the cost of write barriers, and of pages that are returned to the
 // kernel and fetched again. Later settings win, so the user's own come last.
 void quieten_collector(Command& command) {
-  const std::string ours = "gcstoptheworld=2,madvdontneed=0", assignment = "GODEBUG=";
+  const std::string ours = "gcstoptheworld=1,madvdontneed=0", assignment = "GODEBUG=";
   const char* inherited = std::getenv("GODEBUG");
   command.added["GODEBUG"] = inherited == nullptr ? ours : ours + "," + inherited;
   for (std::string& argument : command.arguments) {
