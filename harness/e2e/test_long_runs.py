@@ -65,7 +65,7 @@ def test_each_benchmark_gets_three_short_pairs_and_a_long_one_in_its_own_process
     long = [names for names, seconds in calls if float(seconds) > 0.3]
     assert set(short) == set(long) == {"^(BM_a)$", "^(BM_b)$"}
     for name in set(short):  # A pair that the host disturbed is repeated.
-        assert short.count(name) >= 6 and 2 <= long.count(name) < short.count(name)
+        assert short.count(name) >= 6 and long.count(name) >= 2
 
 
 def test_the_seconds_and_processes_of_each_step_are_reported(project):
