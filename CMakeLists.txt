@@ -78,7 +78,7 @@ if(with_bench OR with_harness OR with_runtime)
   add_subdirectory(harness/bench)
 endif()
 # Of the kernels, all that agents need.
-set(base_of_agents isa/check.cpp memory/cold_files.cpp memory/tiers.cpp)
+set(base_of_agents isa/check.cpp memory/cold_files.cpp memory/gaps.cpp memory/pool.cpp memory/tiers.cpp)
 list(TRANSFORM base_of_agents PREPEND ${PROJECT_SOURCE_DIR}/kernels/)
 if((with_agents OR with_training) AND NOT EMSCRIPTEN)
   add_subdirectory(workloads/runtime)

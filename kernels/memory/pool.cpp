@@ -371,11 +371,17 @@ PoolStatistics Pool::statistics() {
   return now;
 }
 
-void Pool::trim() {
+void Pool::move_to_this_thread() { owner_ = this_thread(); }
+
+void Pool::release_free_blocks() {
   collect();
   while (void* empty = gaps_.take_empty_chunk()) release(chunk_of(empty));
   while (void* block = pop_largest()) release(chunk_of(block));
   if (guard_ != nullptr) guard_->remove();
+}
+
+void Pool::trim() {
+  release_free_blocks();
 #ifdef __GLIBC__
   malloc_trim(0);  // what was given back would stay with the process
 #endif

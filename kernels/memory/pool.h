@@ -65,6 +65,12 @@ class Pool {
   PoolStatistics statistics();
   // Gives the free large blocks back to the system, and chunks of medium ones if the pool collects. Owner only.
   void trim();
+  // Like trim(), but only returns the memory to malloc, which takes much less time.
+  void release_free_blocks();
+  // Returns what the pool has obtained from the system. Owner only.
+  std::size_t committed_bytes() const { return committed_bytes_; }
+  // Makes the calling thread the owner. No other thread may use the pool meanwhile.
+  void move_to_this_thread();
 
   // True in builds that end the program on a double free, a wrong size, a foreign block, or an owner's call elsewhere.
   static bool detects_misuse();

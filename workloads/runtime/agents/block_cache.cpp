@@ -7,7 +7,7 @@ namespace workloads::agents::detail {
 namespace {
 
 // The size classes are 8, 24, 40 ... bytes, like those of glibc's malloc, so rounding up costs no memory.
-constexpr std::size_t size_classes = 64;
+constexpr std::size_t size_classes = 65;
 constexpr std::size_t size_class_of(std::size_t bytes) { return (bytes + 7) / 16; }
 constexpr std::size_t bytes_of_class(std::size_t size_class) { return size_class * 16 + 8; }
 
@@ -15,9 +15,9 @@ constexpr std::size_t bytes_of_class(std::size_t size_class) { return size_class
 #if defined(__SANITIZE_ADDRESS__)
 constexpr std::uint8_t blocks_per_class = 0;
 #elif defined(__has_feature)
-constexpr std::uint8_t blocks_per_class = __has_feature(address_sanitizer) ? 0 : 8;
+constexpr std::uint8_t blocks_per_class = __has_feature(address_sanitizer) ? 0 : 32;
 #else
-constexpr std::uint8_t blocks_per_class = 8;
+constexpr std::uint8_t blocks_per_class = 32;
 #endif
 
 struct FreeBlock {

@@ -6,6 +6,7 @@
 // possible. Exceeding the quota throws OutOfQuota. If the agent doesn't catch it, only that agent ends.
 #pragma once
 
+#include <memory>
 #include <memory_resource>
 #include <mutex>
 #include <new>
@@ -49,10 +50,14 @@ class Quotas {
   swarm::AgentMemory memory_;
 };
 
+namespace detail {
+class LargeBlocks;  // See large_blocks.h.
+}
+
 // May be used only while its agent is running.
 class Heap : public std::pmr::memory_resource {
  public:
-  Heap(Quotas& quotas, swarm::AgentId agent) : quotas_(quotas), agent_(agent) {}
+  Heap(Quotas& quotas, swarm::AgentId agent);
   ~Heap() override;
   // Returns the number of bytes that are allocated now.
   std::size_t used_bytes() const { return used_bytes_; }
@@ -63,6 +68,10 @@ class Heap : public std::pmr::memory_resource {
   // The first `free_bytes` aren't counted, so an agent that only waits is never registered with the quotas.
   static constexpr std::size_t free_bytes = 4096, step_bytes = 32 * 1024;
 
+  void reserve_quota(std::size_t missing_bytes);
+  void release_spare_quota();
+  void* allocate_uncached(std::size_t bytes, std::size_t alignment);
+  void free_uncached(void* memory, std::size_t bytes, std::size_t alignment);
   void* do_allocate(std::size_t bytes, std::size_t alignment) override;
   void do_deallocate(void* memory, std::size_t bytes, std::size_t alignment) override;
   bool do_is_equal(const memory_resource& other) const noexcept override { return this == &other; }
@@ -71,6 +80,7 @@ class Heap : public std::pmr::memory_resource {
   const swarm::AgentId agent_;
   bool has_used_quota_ = false;
   std::size_t used_bytes_ = 0, reserved_bytes_ = 0;
+  std::unique_ptr<detail::LargeBlocks> large_blocks_;  // It's created on first use.
 };
 
 }  // namespace workloads::agents
