@@ -23,7 +23,26 @@ struct AgentSpec {
   bool is_internal = false;  // Set for the runtime's own agents, whose exit isn't reported.
 };
 
-class AgentSlot : public swarm::Receiver, public Alarm {
+// Counts a slot's messages. As a base class, it shares the mailbox's cache line, which senders need anyway.
+class MessageCounts {
+ public:
+  std::atomic<std::uint64_t> sent_to{0};  // How many messages for receive() were sent to this slot.
+
+  // Returns the number of unread messages. The read count is loaded first: every message is counted as sent before it's
+  // read, so the difference can't be negative.
+  std::uint64_t unread_messages() const {
+    const std::uint64_t read = read_.load(std::memory_order_acquire);
+    return sent_to.load(std::memory_order_relaxed) - read;
+  }
+  void count_read(std::uint64_t messages) {  // Call it only during this slot's turn.
+    read_.store(read_.load(std::memory_order_relaxed) + messages, std::memory_order_release);
+  }
+
+ protected:
+  std::atomic<std::uint64_t> read_{0};
+};
+
+class alignas(64) AgentSlot : public swarm::Receiver, public MessageCounts, public Alarm {
  public:
   explicit AgentSlot(Core& core) : core_(core) {
     set_kind(alarm_message_, Kind::alarm);
@@ -58,17 +77,6 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   Address next = 0;      // The next agent's address: the slot index and a generation counter.
   Address now = nobody;  // The current agent.
   AgentSpec spec;
-  std::atomic<std::uint64_t> sent_to{0};  // How many messages for receive() were sent to this slot.
-
-  // Returns the number of unread messages. The read count is loaded first: every message is counted as sent before it's
-  // read, so the difference can't be negative.
-  std::uint64_t unread_messages() const {
-    const std::uint64_t read = read_.load(std::memory_order_acquire);
-    return sent_to.load(std::memory_order_relaxed) - read;
-  }
-  void count_read(std::uint64_t messages) {  // Call it only during this slot's turn.
-    read_.store(read_.load(std::memory_order_relaxed) + messages, std::memory_order_release);
-  }
 
  private:
   void handle(swarm::MessageHeader& message);
@@ -92,7 +100,6 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   void notify_parent(Address parent, const AgentExit& exit);
 
   Core& core_;
-  std::atomic<std::uint64_t> read_{0};
   std::unique_ptr<Context> context_;
   Address address_ = nobody;  // Unlike `now`, it changes only in this slot's turn.
   unsigned incarnations_ = 0;

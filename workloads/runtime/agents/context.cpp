@@ -120,7 +120,11 @@ Context::~Context() {
 
 SendResult Context::send(Address to, std::string body) {
   own(body);
-  if (!post(life_, std::make_unique<TextMessage>(Kind::message, address(), to, 0, &body))) throw MailboxFull();
+  return send(std::make_unique<TextMessage>(Kind::message, address(), to, 0, &body));
+}
+
+SendResult Context::send(std::unique_ptr<TextMessage> message) {
+  if (!post(life_, std::move(message))) throw MailboxFull();
   return {};
 }
 

@@ -108,11 +108,15 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   }
   template <Typed T>
   SendResult send(Address to, const T& value) {
-    return send(to, pack(value));
+    // Packs in place, because moving a short string right after writing it stalls the processor.
+    auto message = std::make_unique<TextMessage>(address(), to);
+    typed::write_tagged(message->body, value);
+    return send(std::move(message));
   }
   template <Typed T>
   SendResult send(Address to, T&& value) {
-    return send(to, pack(std::move(value)));
+    if (braces::is_in_frame(&value)) typed::own(const_cast<std::remove_const_t<T>&>(value));
+    return send(to, std::as_const(value));
   }
   template <Typed T>
   SendResult reply(Message& message, const T& value) {
@@ -200,6 +204,7 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   template <class Work>
   Task<detail::WorkResult<Work>> run_elsewhere(Work work, OnCancel on_cancel);
   Task<> offer(Address to, std::string body, Duration timeout);
+  SendResult send(std::unique_ptr<TextMessage> message);
   Task<> write(std::string state);
   Task<> join_elsewhere(std::function<void(const std::stop_token&)> call, OnCancel on_cancel);
 

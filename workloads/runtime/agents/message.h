@@ -71,6 +71,7 @@ struct TicketMessage : swarm::MessageHeader, detail::CacheAllocated {
 };
 
 struct TextMessage : TicketMessage {
+  TextMessage(Address sender, Address recipient) : TicketMessage(Kind::message, sender, recipient, 0) {}
   TextMessage(Kind message_kind, Address sender, Address recipient, std::uint64_t number, std::string text)
       : TicketMessage(message_kind, sender, recipient, number), body(std::move(text)) {}
   // Moves the text out of `*text`. This saves the runtime an extra move, which would copy the bytes of a short string.
@@ -118,8 +119,8 @@ class Message {
   const std::string& body() const { return received().body; }
   // Returns the value that was sent, or nothing if the message has a different type (typed.h).
   template <Typed T>
-  std::optional<T> as() const {
-    return received_ ? unpack<T>(received_->body) : std::nullopt;
+  [[gnu::always_inline]] std::optional<T> as() const {
+    return unpack<T>(received_ ? std::string_view(received_->body) : std::string_view());
   }
   // Moves the bytes out of the message.
   std::string take() { return std::move(received().body); }

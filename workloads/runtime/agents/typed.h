@@ -44,7 +44,7 @@ template <Typed T>
 std::string pack(T&& value);
 // Parses a message or saved state. Returns nothing if it has a different type, or is damaged.
 template <Typed T>
-std::optional<T> unpack(std::string_view bytes);
+inline std::optional<T> unpack(std::string_view bytes);
 
 // Thrown if saved state exists, but its type differs from the requested one.
 struct StateMismatch : std::runtime_error {
@@ -282,15 +282,19 @@ inline std::uint64_t hash_of(std::string_view text) {
   return hash;
 }
 
+// This runs once for each type, so it stays out of the code that sends and reads messages.
+template <class T>
+[[gnu::noinline]] std::uint64_t compute_number_of(bool with_member_names) {
+  std::string text;
+  std::vector<std::string_view> visited;
+  describe<T>(text, visited, with_member_names);
+  return hash_of(text);
+}
+
 // Returns the hash of a type's description.
 template <class T, bool with_member_names = false>
 std::uint64_t number_of() {
-  static const std::uint64_t number = [] {
-    std::string text;
-    std::vector<std::string_view> visited;
-    describe<T>(text, visited, with_member_names);
-    return hash_of(text);
-  }();
+  static const std::uint64_t number = compute_number_of<T>(with_member_names);
   return number;
 }
 
@@ -322,6 +326,13 @@ void write(std::string& bytes, const T& value) {
   } else if constexpr (check_members<T>()) {
     with_members(value, [&](const auto&... each) { (write(bytes, each), ...); });
   }
+}
+
+// Appends the hash of the value's type, and then the value.
+template <class T>
+void write_tagged(std::string& bytes, const T& value) {
+  write(bytes, number_of<T>());
+  write(bytes, value);
 }
 
 // The read functions consume their input from the front of `bytes`, and return false if it's too short.
@@ -408,9 +419,8 @@ void own(T& value) {
 
 template <Typed T>
 std::string pack(const T& value) {
-  const std::uint64_t type = typed::number_of<T>();
-  std::string bytes(reinterpret_cast<const char*>(&type), sizeof type);
-  typed::write(bytes, value);
+  std::string bytes;
+  typed::write_tagged(bytes, value);
   return bytes;
 }
 
@@ -420,13 +430,14 @@ std::string pack(T&& value) {
   return pack(std::as_const(value));
 }
 
+// A call would return a small optional through memory, which stalls the caller's first read.
 template <Typed T>
-std::optional<T> unpack(std::string_view bytes) {
+[[gnu::always_inline]] inline std::optional<T> unpack(std::string_view bytes) {
   std::uint64_t type = 0;
   if (!typed::read(bytes, type)) return std::nullopt;
   if (type != typed::number_of<T>() && type != typed::number_of<T, true>()) return std::nullopt;
-  std::optional<T> value(std::in_place);
-  if (!typed::read(bytes, *value) || !bytes.empty()) return std::nullopt;
+  T value{};
+  if (!typed::read(bytes, value) || !bytes.empty()) return std::nullopt;
   return value;
 }
 
