@@ -4,13 +4,13 @@
 //
 // The files are in memory, so the speed of the disk doesn't matter.
 #include <atomic>
-#include <cstdlib>
 #include <filesystem>
 
 #include "harness/bench/bench.h"
 #include "workloads/peak_memory.h"
 #include "workloads/runtime/llm/conversation.h"
 #include "workloads/runtime/llm/testing.h"
+#include "workloads/tools/in_memory_folder.h"
 
 namespace {
 
@@ -75,18 +75,6 @@ class FastModelServer {
   }
   System system_{{.workers = 1, .agents = 1024}};
   Listener listener_{system_};
-};
-
-struct InMemoryFolder {
-  InMemoryFolder() {
-    for (const fs::path& parent : {fs::path("/dev/shm"), fs::temp_directory_path()}) {
-      std::string name = parent / "tools-XXXXXX";
-      if (path.empty() && mkdtemp(name.data()) != nullptr) path = name;
-    }
-  }
-  ~InMemoryFolder() { fs::remove_all(path); }
-  InMemoryFolder(const InMemoryFolder&) = delete;
-  fs::path path;
 };
 
 // The program that runs the agents.
