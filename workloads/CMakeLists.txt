@@ -29,7 +29,7 @@ if(NOT EMSCRIPTEN)  # what programs written for an earlier version still use
   list(APPEND sources ${older_sources})
 endif()
 if(EMSCRIPTEN)  # no sockets, LZ4, libsodium, SQLite or JSON there
-  list(FILTER sources EXCLUDE REGEX "/scalability/(cycle|round|wire/)|/monitor/alerts/|/state/(compression|sqlite_file|step_log|store|tensor)|/signatures/")
+  list(FILTER sources EXCLUDE REGEX "/scalability/(cycle|round|task_routes|wire/)|/monitor/alerts/|/state/(compression|sqlite_file|step_log|store|tensor)|/signatures/")
 endif()
 add_library(swarmperf_workloads STATIC ${sources})
 target_link_libraries(swarmperf_workloads PUBLIC swarmperf_kernels Threads::Threads)

@@ -43,5 +43,8 @@ foreach(source ${peers})
   target_compile_options(peer_${name} PRIVATE -O3 -march=native -Wno-maybe-uninitialized -Wno-uninitialized ${peer_flags})
   target_link_libraries(peer_${name} PRIVATE swarmperf_bench swarmperf_kernels ${libraries} Threads::Threads ${CMAKE_DL_LIBS})
 endforeach()
+if(TARGET peer_asio)  # Its swarm runs the same compiled tasks as ours.
+  target_link_libraries(peer_asio PRIVATE swarmperf_workloads)
+endif()
 file(WRITE ${CMAKE_BINARY_DIR}/peers.txt "${present}${absent}")
 message(STATUS "Peers:\n${present}${absent}")

@@ -10,7 +10,9 @@
 #include <memory>
 #include <thread>
 
+#include "workloads/peers/asio_swarm.h"
 #include "workloads/peers/peer.h"
+#include "workloads/scalability/agent_swarm.cases.h"
 #include "workloads/scalability/letters.cases.h"
 
 namespace {
@@ -127,9 +129,23 @@ BENCH(cases::letters_spec("asio", scenario_case<PingPongScenario>));
 BENCH({.name = "scalability/asks", .clock = Clock::wall, .impl = "asio", .make = scenario_case<RequestReplyScenario>});
 BENCH({.name = "scalability/starts", .clock = Clock::wall, .impl = "asio", .make = scenario_case<SpawnChainScenario>});
 
+bool declare_swarms() {
+  for (const auto pattern : cases::swarm_patterns) {
+    for (const auto weight : {cases::TaskWeight::light, cases::TaskWeight::medium}) {
+      const Registration one(
+          cases::swarm_spec<peers::AsioSwarm<peers::PlainChannel>>({pattern, weight, 50, 1}, "asio"));
+      const Registration two(
+          cases::swarm_spec<peers::AsioSwarm<peers::LockedChannel>>({pattern, weight, 50, 2}, "asio"));
+    }
+  }
+  return true;
+}
+
+[[maybe_unused]] const bool are_swarms_declared = declare_swarms();
+
 }  // namespace
 
 std::string peers::about() {
   return "Asio " + std::to_string(ASIO_VERSION / 100000) + "." + std::to_string(ASIO_VERSION / 100 % 1000) + "." +
-         std::to_string(ASIO_VERSION % 100) + ", one thread";
+         std::to_string(ASIO_VERSION % 100) + ", one thread unless the name says more";
 }

@@ -25,7 +25,7 @@ from scripts.eaters import eaters  # noqa: E402
 NODE = "node --single-threaded --no-liftoff"
 RELAXED = " --experimental-wasm-relaxed-simd"  # Node 20 needs it, newer ones refuse it
 
-OURS = "naive", "general", "fma_peak", "one_thread", "read_limit", "copy_limit", "malloc"  # implementations of the suite itself
+OURS = "naive", "general", "fma_peak", "one_thread", "read_limit", "copy_limit", "malloc", "bare"  # implementations of the suite itself
 TAKEN = "/core_taken"  # such a peer is measured while another process has the last core
 
 

@@ -1,9 +1,8 @@
-// The swarm: one operation is 200 tasks, whose outcome must be the one that doing them serially has. On one worker, the
-// calling thread, it shows what agents, mailboxes and scheduling cost on top of the tasks; on two, what a second core
-// gains. Each agent has one task under way, and the tasks are the same whatever the number of agents.
+// Callbacks on the bare scheduler, as a reference for scalability/agents: one operation is 200 tasks, whose outcome
+// must be the one that doing them serially has. On one worker, the calling thread, it shows what agents, mailboxes and
+// scheduling cost on top of the tasks; on two, what a second core gains. Each agent has one task under way, and the
+// tasks are the same whatever the number of agents.
 #include "workloads/scalability/swarm.h"
-
-#include <malloc.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -14,6 +13,9 @@
 
 #include "harness/bench/bench.h"
 #include "workloads/runtime/latency.h"
+#ifndef __EMSCRIPTEN__
+#include "workloads/allocated_bytes.h"
+#endif
 
 namespace {
 
@@ -135,21 +137,12 @@ double working(int agents, int workers) {
   return (used_ns - double(swarm.waited() - waited_before_ns)) / (cores(workers) * wall_ns);
 }
 
-double allocated_heap_bytes() {
-#if __GLIBC_PREREQ(2, 33)
-  const auto heap = mallinfo2();
-#else
-  const auto heap = mallinfo();
-#endif
-  return double(heap.uordblks) + double(heap.hblkhd);
-}
-
 // Returns the heap that a swarm holds after some work. The peak of the process would include other benchmarks.
 double swarm_memory_bytes(int agents, int workers) {
-  const double before = allocated_heap_bytes();
+  const double before = workloads::allocated_bytes();
   Swarm swarm(agents, workers, seed, now_ns);
   swarm.run(tasks_per_op);
-  return allocated_heap_bytes() - before;
+  return workloads::allocated_bytes() - before;
 }
 
 Spec parallel_spec(const std::vector<std::int64_t>& agent_counts, std::vector<std::string> tags) {
