@@ -89,7 +89,7 @@ void print_text(const Looked& c) {
     const std::string word = r.status == TargetStatus::unmeasured     ? "not measured yet"
                              : r.status == TargetStatus::unmeasurable ? "not measurable here"
                                                                       : r.status.text();
-    ++counts[word];
+    if (r.repeats.empty()) ++counts[word];
     rows.push_back({is_wide ? r.section : "", std::to_string(r.tier), r.title, r.target,
                     r.value ? value_text(*r.value, r.unit) : "", is_wide ? interval : "",
                     coloured(is_wide || r.value ? word : "no value", r.status == TargetStatus::missed ? Direction::worse
@@ -111,7 +111,7 @@ void print_text(const Looked& c) {
                          rows));
   std::string summary;
   for (const auto& [word, n] : counts) summary += fmt::format("{}{} {}", summary.empty() ? "" : ", ", n, word);
-  fmt::print("\n{} of {} targets\n", summary, c.card.budgets.size());
+  fmt::print("\n{} of {} targets\n", summary, std::ranges::count(c.card.budgets, "", &BudgetResult::repeats));
   if (const MissCauses causes = miss_causes(c.budgets, c.card); causes.others.size() < causes.missed)
     fmt::print("{}\n", causes.text());
   if (!c.card.scores.empty()) print_scores(c.card);

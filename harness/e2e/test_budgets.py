@@ -20,7 +20,8 @@ def read(name):
 def listed():
     """Returns what the native suite, the npm package's and that of the source declare."""
     entries = []
-    for suite in (str(BINARIES / "suite"), f"node '{ROOT}/workloads/wasm/npm_suite.mjs'", f"'{sys.executable}' '{ROOT}/ci/studies/quality.py'"):
+    for suite in (*map(str, BINARIES.glob("suite_models")), str(BINARIES / "suite"),
+                  f"node '{ROOT}/workloads/wasm/npm_suite.mjs'", f"'{sys.executable}' '{ROOT}/ci/studies/quality.py'"):
         done = swarmperf("list", "--suite", suite, "--json")
         assert done.returncode == 0, done.stderr
         entries += json.loads(done.stdout)["results"]

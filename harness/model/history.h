@@ -120,6 +120,7 @@ struct BudgetResult {
   // Why a missed target can't be reached here, such as "limited by memory: as fast as copying", or "". `note` begins
   // with it.
   std::string limited_by = {};
+  std::string repeats = {};  // the id of the equal target that counts instead of this one, or ""
 };
 
 struct MetricValue {

@@ -138,7 +138,7 @@ std::string must_haves_summary(const std::vector<budget::Budget>& targets, const
   const std::vector<const BudgetResult*> distinct = budget::missed_must_haves(card);
   for (std::size_t i = 0; i < targets.size(); ++i) {
     const BudgetResult& result = card.budgets[i];
-    if (targets[i].tier != must_have || !result.value) continue;
+    if (targets[i].tier != must_have || !result.value || !result.repeats.empty()) continue;
     ++all;
     reached += result.status == TargetStatus::met;
     const std::string text = fmt::format("{} ({})", result.title, result.target);

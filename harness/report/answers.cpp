@@ -1,4 +1,5 @@
-// Answers the questions at the top of the report: the score, the must-haves, and the questions of declared charts.
+// Answers the questions at the top of the report: the must-haves, and those of declared charts. The score isn't among
+// them, because a mean stays high even if many targets are missed.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -9,7 +10,6 @@
 #include "harness/report/json_helpers.h"
 #include "harness/report/plan.h"
 #include "harness/screens/advice.h"
-#include "harness/targets/target_tally.h"
 #include "harness/text/printable_text.h"
 
 namespace page {
@@ -31,36 +31,25 @@ std::string nonzero_counts(const std::vector<std::pair<std::size_t, const char*>
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-// Scores are rounded down, so a score of 100 appears only if every target is reached.
-json score_answer(const ScorePart& overall, const Scorecard& card) {
-  const auto rounded_down = [](double score) { return fmt::format("{:.0f}", std::floor(score + 1e-9)); };
-  const std::string low = rounded_down(overall.lo), high = rounded_down(overall.hi);
-  std::string text = "Grade " + budget::grade_text(overall, card);
-  if (!overall.value) text += ". The score is a range because some targets have no value";
-  const auto is_lower = [](const ScorePart& a, const ScorePart& b) { return a.hi < b.hi; };
-  const ScorePart& weakest = *std::ranges::min_element(card.scores, is_lower);
-  if (overall.value && weakest.hi < 100) text += ". The weakest part is " + weakest.part;
-  return answer_facts("Score, out of 100", low == high ? low : low + " to " + high, "", text, "score");
-}
-
 std::optional<json> must_have_answer(const Scorecard& card) {
-  const auto count = [&](TargetStatus status) {
-    return std::size_t(
-        std::ranges::count_if(card.budgets, [&](const BudgetResult& r) { return r.tier == 1 && r.status == status; }));
-  };
-  if (std::ranges::none_of(card.budgets, [](const BudgetResult& r) { return r.tier == 1; })) return std::nullopt;
-  const std::size_t missed = budget::missed_must_haves(card).size();
-  const std::string undecided =
-      nonzero_counts({{count(TargetStatus::unsure), "unsure"},
-                      {count(TargetStatus::unmeasured) + count(TargetStatus::unmeasurable), "not measured"}});
-  if (missed > 0) {
-    const std::string others_text = !undecided.empty()             ? "Of the others: " + undecided
-                                    : count(TargetStatus::met) > 0 ? "The others are reached"
-                                                                   : "";
-    return answer_facts("Must-haves", fmt::format("{} missed", missed), worse, others_text, "must-haves");
+  if (std::ranges::count(card.budgets, 1, &BudgetResult::tier) == 0) return std::nullopt;
+  std::vector<std::string> missed, unsure, unmeasured, sentences;
+  for (const BudgetResult& r : card.budgets) {
+    if (r.tier != 1 || r.status == TargetStatus::met || !r.repeats.empty()) continue;
+    (r.status == TargetStatus::missed   ? missed
+     : r.status == TargetStatus::unsure ? unsure
+                                        : unmeasured)
+        .push_back(r.title);
   }
-  if (undecided.empty()) return answer_facts("Must-haves", "All reached", better, "", "targets");
-  return answer_facts("Must-haves", "None missed", "", "But " + undecided, "targets");
+  for (const auto& [label, titles] :
+       {std::pair{"Missed", &missed}, {"Unsure", &unsure}, {"Not measured", &unmeasured}}) {
+    if (!titles->empty()) sentences.push_back(fmt::format("{}: {}", label, fmt::join(*titles, "; ")));
+  }
+  const std::string text = fmt::format("{}", fmt::join(sentences, ". "));
+  if (!missed.empty())
+    return answer_facts("Must-haves", fmt::format("{} missed", missed.size()), worse, text, "must-haves");
+  if (text.empty()) return answer_facts("Must-haves", "All reached", better, "", "targets");
+  return answer_facts("Must-haves", "None missed", "", text, "targets");
 }
 
 json answer_by_target(const std::string& question, const BudgetResult& r, const std::string& anchor) {
@@ -113,9 +102,6 @@ json answer_by_ratios(const budget::Chart& chart, const std::vector<ChartValue>&
 void add_answers(const Plan& plan, json& page) {
   json answers = json::array();
   const Scorecard& card = plan.card;
-  if (const auto overall = std::ranges::find(card.scores, "overall", &ScorePart::part); overall != card.scores.end())
-    answers.push_back(score_answer(*overall, card));
-  const std::size_t must_have_position = answers.size();
   for (std::size_t i = 0; i < plan.charts.size(); ++i) {
     const budget::Chart& chart = plan.charts[i];
     if (chart.question.empty()) continue;
@@ -130,9 +116,8 @@ void add_answers(const Plan& plan, json& page) {
                        page);
     }
   }
-  if (answers.empty()) return;  // the headline already shows whether the must-haves are reached
-  if (const std::optional<json> must_haves = must_have_answer(card))
-    answers.insert(answers.begin() + std::ptrdiff_t(must_have_position), *must_haves);
+  if (answers.empty() && card.scores.empty()) return;  // the headline already shows whether the must-haves are reached
+  if (const std::optional<json> must_haves = must_have_answer(card)) answers.insert(answers.begin(), *must_haves);
   page["answers"] = std::move(answers);
 }
 

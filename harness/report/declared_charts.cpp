@@ -1,5 +1,6 @@
 // Shows the charts that a project declares in baselines/charts.toml, as bars or as lines.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -13,6 +14,7 @@
 #include "harness/report/plan.h"
 #include "harness/targets/places.h"
 #include "harness/targets/target.h"
+#include "harness/text/metric_direction.h"
 #include "harness/text/printable_text.h"
 
 namespace page {
@@ -122,6 +124,8 @@ json chart_lines(const budget::Chart& chart, const std::vector<ChartValue>& valu
       json& point = points_by_line[base_name][platform_order(value.series.lane)][x] =
           chart_value_facts(value, chart.rows[i]);
       point["x"] = x;
+      if (value.result.lo && value.result.hi)
+        point["interval"] = {rounded(*value.result.lo), rounded(*value.result.hi)};
       axis_values.push_back(*value.result.value);
     }
     for (auto& [base_name, platforms] : points_by_line) {
@@ -134,6 +138,32 @@ json chart_lines(const budget::Chart& chart, const std::vector<ChartValue>& valu
     }
   }
   return lines;
+}
+
+// Returns a text such as "Best: ring at 5, 10; ring or mesh at 50". Lines tie if their intervals overlap.
+std::string best_lines_text(const budget::Chart& chart, const std::vector<ChartValue>& values) {
+  std::map<double, std::vector<const ChartValue*>> columns;
+  for (const ChartValue& value : values)
+    columns[split_at_parameter(value.series.benchmark, chart.across).first].push_back(&value);
+  const bool more_is_better = values[0].result.unit == "x" || with_direction(values[0].series).better == Better::more;
+  std::string text, previous;
+  for (const auto& [x, column] : columns) {
+    std::vector<std::string> unbeaten;
+    for (const ChartValue* value : column) {
+      const auto beats_it = [&](const ChartValue* other) {
+        const BudgetResult &high = (more_is_better ? other : value)->result,
+                           &low = (more_is_better ? value : other)->result;
+        return high.lo && low.hi && *high.lo > *low.hi;
+      };
+      if (std::ranges::none_of(column, beats_it)) unbeaten.push_back(chart.rows[value->row].title);
+    }
+    const std::string names =
+        unbeaten.size() == column.size() ? "none clearly" : fmt::format("{}", fmt::join(unbeaten, " or "));
+    text += names == previous ? fmt::format(", {:g}", x)
+                              : fmt::format("{}{} at {:g}", text.empty() ? "Best: " : "; ", names, x);
+    previous = names;
+  }
+  return visible(text);
 }
 
 json declared_chart(const budget::Chart& chart, std::vector<ChartValue> values, const Plan& plan, json& page) {
@@ -152,6 +182,7 @@ json declared_chart(const budget::Chart& chart, std::vector<ChartValue> values, 
     out["rows"] = chart_bars(chart, values, plan, axis_values);
   } else {
     out["lines"] = chart_lines(chart, values, axis_values);
+    if (chart.names_best) out["best"] = best_lines_text(chart, values);
   }
   if (!axis_values.empty()) out["axis"] = chart_axis(axis_values, unit, chart.across.empty());
   return out;

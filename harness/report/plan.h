@@ -17,7 +17,7 @@ struct Plan {
 };
 
 void add_declared_charts(const Plan& plan, json& page);  // the key `charts`
-void add_answers(const Plan& plan, json& page);          // the key `answers`: the score, must-haves and questions
+void add_answers(const Plan& plan, json& page);          // the key `answers`: must-haves and questions
 
 // Adds a warning about a file of the plan. The rest of the page is still built without that file.
 void add_plan_warning(const std::string& subject, const std::string& text, json& page);

@@ -143,18 +143,31 @@ TEST_F(PlanPage, PlotsLinesOverAParameterAndAnswersFromATarget) {
   EXPECT_THAT(as_markdown(page), HasSubstr("**No** (50 agents: 50.00 ms"));
 }
 
-TEST_F(PlanPage, ShowsTheScoreFirstAndCountsEachMissedBenchmarkOnce) {
+TEST_F(PlanPage, NamesMissedMustHavesAndCountsEachTargetOnce) {
   measure("dot", "own", 5e-6);
   const json page = report("", R"(target = [
     {id = "a", title = "a", tier = 1, target = "< 4 us", benchmark = "dot", group = "execution", bound = "memory is slow"},
     {id = "b", title = "b", tier = 1, target = "< 4 us", benchmark = "dot"},
-    {id = "c", title = "c", tier = 1, target = "< 4 us", benchmark = "sum"}])");
-  EXPECT_EQ(page["answers"][0]["answer"], "27 to 92") << "35 % of almost 80, and four parts are unknown";
-  EXPECT_EQ(page["answers"][1]["answer"], "1 missed");
-  EXPECT_EQ(page["answers"][1]["text"], "Of the others: 1 not measured");
+    {id = "c", title = "c", tier = 1, target = "< 4 us", benchmark = "sum"},
+    {id = "d", title = "d", target = "< 9 us", benchmark = "dot", caveat = "one size"},
+    {id = "e", title = "e", target = "< 9 us", benchmark = "dot"}])");
+  EXPECT_EQ(page["answers"][0]["answer"], "1 missed");
+  EXPECT_EQ(page["answers"][0]["text"], "Missed: a. Not measured: c");
   EXPECT_EQ(page["targets"]["missed_must_haves"], json::array({0}));
-  EXPECT_THAT(page["answers"][0]["text"].get<std::string>(), HasSubstr("Grade withheld: a must-have is missed"));
+  EXPECT_EQ(page["targets"]["text"], "1 of 2 targets are reached");
+  EXPECT_EQ(page["targets"]["list"][3]["note"], "one size");
   EXPECT_FALSE(page.contains("charts"));
+}
+
+TEST_F(PlanPage, NamesTheBestLineOnlyWhereIntervalsAreApart) {
+  for (const int n : {1, 5, 50}) {
+    measure("ring/n=" + std::to_string(n), "own", 1e-3);
+    measure("star/n=" + std::to_string(n), "own", n * 1e-3);
+  }
+  const json page = report(R"(chart = [{title = "Time", across = "n", names_best = true, rows = [
+    {title = "ring", benchmark = "ring/n=*"}, {title = "star", benchmark = "star/n=*"}]}])");
+  EXPECT_EQ(page["charts"][0]["best"], "Best: none clearly at 1; ring at 5, 50");
+  EXPECT_EQ(page["charts"][0]["lines"][0]["points"][0]["interval"].size(), 2U);
 }
 
 TEST_F(PlanPage, CountsLimitsOfTheMachineAndListsEveryOtherCauseOnce) {
@@ -162,7 +175,7 @@ TEST_F(PlanPage, CountsLimitsOfTheMachineAndListsEveryOtherCauseOnce) {
   measure("dot", "copy", 0.5e-6);
   const json page = report("", R"(target = [
     {id = "a", title = "a", tier = 2, target = "< 100 ns", benchmark = "dot", bound = "impl=copy"},
-    {id = "b", title = "b", tier = 2, target = "< 100 ns", benchmark = "dot", bound = "slow", limited_by = "memory"},
+    {id = "b", title = "b", tier = 2, target = "< 200 ns", benchmark = "dot", bound = "slow", limited_by = "memory"},
     {id = "c", title = "c", tier = 3, target = "< 800 ns", benchmark = "dot", bound = "impl=copy"},
     {id = "d", title = "d", tier = 2, target = "< 900 ns", benchmark = "dot", bound = "nobody tuned it"},
     {id = "e", title = "e", tier = 2, target = "> 3x", benchmark = "dot", versus = "impl=eigen"}])");

@@ -50,6 +50,7 @@ json result_of(const Budget& b, const BudgetResult& r) {
           {"benchmark", visible(r.benchmark)},
           {"limited_by", visible(r.limited_by)},
           {"note", visible(r.note)},
+          {"repeats", !r.repeats.empty()},
           {"advice", visible(with_command_in_backticks(screens::advice(b, r)))}};
 }
 

@@ -51,6 +51,7 @@ struct Budget {
   std::string unmeasurable;  // why it cannot be measured here
   // Words for the row if even `bound` misses the target: the resource ("memory"), and what that arm does ("copying").
   std::string limited_by = {}, bound_title = {};
+  std::string caveat = {};  // what the value leaves out
 };
 
 // baselines/targets.toml from its text. Throws Error(usage): strict keys, line and column.

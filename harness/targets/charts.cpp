@@ -50,7 +50,8 @@ Chart read_chart(TomlReader& reader) {
               .note = reader.text("note", ""),
               .across = reader.text("across", ""),
               .question = reader.text("question", ""),
-              .answered_by = reader.text("answered_by", "")};
+              .answered_by = reader.text("answered_by", ""),
+              .names_best = reader.flag("names_best", false)};
   const Budget defaults = read_chart_selection(reader, Budget());
   std::vector<TomlReader> rows = reader.tables("rows");
   reader.refuse_unknown_keys();

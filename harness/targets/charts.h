@@ -19,6 +19,7 @@ struct Chart {
   // Each row is a group of bars, or a line. It sets `id`, `title`, `benchmark`, `lane`, `impl`, `metric`, `versus` and
   // `bound`. Its target is ">= 1x" if it has `versus`; otherwise it has no limits and no unit.
   std::vector<Budget> rows = {};
+  bool names_best = false;  // whether to say which line is best at each value of `across`
 };
 
 // Throws Error(usage), with the line and column of the problem.

@@ -517,7 +517,7 @@ BudgetResult evaluate(const Budget& written, const Sources& sources) {
   const std::string others = left.count == 0 ? ""
                              : left.has_hole ? left.why
                                              : fmt::format("{} more without {}", left.count, compared_with(b));
-  r.note = joined({r.limited_by, of_many, r.note, others});
+  r.note = joined({r.limited_by, b.caveat, of_many, r.note, others});
   if (left.has_hole && r.status == harness::TargetStatus::met) {
     r.status = harness::TargetStatus::unsure;
     r.doubt = left.why;

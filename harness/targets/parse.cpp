@@ -31,10 +31,10 @@ Budget read_one(TomlReader& reader) {
   Budget b;
   // All keys are known before any complaint, so that a misspelt one is called unknown, and its neighbour not missing.
   for (const char* key :
-       {"id",           "section",      "title",         "definition",  "method",   "group",   "strategy",
-        "tier",         "target",       "benchmark",     "lane",        "impl",     "metric",  "versus",
-        "reduction_of", "differs_from", "overhead_over", "reach",       "source",   "missing", "unmeasurable",
-        "bound",        "cores",        "limited_by",    "bound_title", "not_gated"})
+       {"id",           "section",      "title",         "definition",  "method",    "group",   "strategy",
+        "tier",         "target",       "benchmark",     "lane",        "impl",      "metric",  "versus",
+        "reduction_of", "differs_from", "overhead_over", "reach",       "source",    "missing", "unmeasurable",
+        "bound",        "cores",        "limited_by",    "bound_title", "not_gated", "caveat"})
     reader.find(key);
   reader.refuse_unknown_keys();
   b.id = reader.text("id", "");
@@ -77,6 +77,7 @@ Budget read_one(TomlReader& reader) {
   b.bound = reader.text("bound", "");
   if (b.bound.find('=') != std::string::npos) check_arm(reader, "bound", b.bound);
   b.limited_by = reader.text("limited_by", "");
+  b.caveat = reader.text("caveat", "");
   b.bound_title = reader.text("bound_title", "");
   if (const toml::node* cores = reader.find("cores"); cores != nullptr) {
     b.cores = int(cores->value_or(std::int64_t{0}));

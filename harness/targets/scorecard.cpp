@@ -16,6 +16,7 @@
 #include "harness/targets/score.h"
 #include "harness/targets/session_values.h"
 #include "harness/targets/skipped_benchmarks.h"
+#include "harness/targets/target_tally.h"
 
 namespace budget {
 namespace {
@@ -146,6 +147,7 @@ Scorecard scorecard(const Targets& targets, Store& store, const std::string& mac
                                       : launches_ok(store, machine_class);
   };
   for (const budget::Budget& b : targets.budgets) card.budgets.push_back(budget::evaluate(b, sources));
+  mark_repeated_targets(targets.budgets, card);
   card.at_ns = now_ns();
   card.metrics = budget::metrics_of(targets.budgets, card.budgets);
   card.scores = budget::scores_of(card.metrics);

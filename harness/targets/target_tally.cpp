@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 
 #include "harness/targets/places.h"
@@ -31,14 +32,29 @@ std::string TargetTally::open() const {
   return text + (text.empty() ? "" : ", and ") + others + " can't be measured here.";
 }
 
+void mark_repeated_targets(std::span<const Budget> targets, Scorecard& card) {
+  const auto key_of = [](const Budget& b) {
+    return std::tuple(b.benchmark, b.source, b.lane, b.impl, b.metric, b.versus, b.reduction_of, b.differs_from,
+                      b.overhead_over, b.reach.value_or(Target()).hi, b.target.lo, b.target.hi, b.target.unit);
+  };
+  std::map<decltype(key_of(Budget())), const Budget*> counted;
+  for (const Budget& b : targets) {
+    const Budget*& first = counted[key_of(b)];
+    if (first == nullptr || b.tier < first->tier) first = &b;
+  }
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    const Budget &b = targets[i], &first = *counted.at(key_of(b));
+    if (&first == &b || (b.benchmark.empty() && b.source.empty())) continue;
+    BudgetResult& r = card.budgets[i];
+    r.repeats = first.id;
+    r.note += fmt::format("{}counted as \"{}\"", r.note.empty() ? "" : "; ", first.title);
+  }
+}
+
 std::vector<const BudgetResult*> missed_must_haves(const Scorecard& card) {
   std::vector<const BudgetResult*> missed;
   for (const BudgetResult& r : card.budgets) {
-    if (r.status != TargetStatus::missed || r.tier != 1) continue;
-    const bool is_listed = std::ranges::any_of(missed, [&](const BudgetResult* earlier) {
-      return !r.benchmark.empty() && earlier->benchmark == r.benchmark && earlier->value == r.value;
-    });
-    if (!is_listed) missed.push_back(&r);
+    if (r.status == TargetStatus::missed && r.tier == 1 && r.repeats.empty()) missed.push_back(&r);
   }
   return missed;
 }
@@ -60,7 +76,7 @@ MissCauses miss_causes(std::span<const Budget> targets, const Scorecard& card) {
   };
   for (std::size_t i = 0; i < targets.size(); ++i) {
     const Budget& b = targets[i];
-    if (card.budgets[i].status != TargetStatus::missed) continue;
+    if (card.budgets[i].status != TargetStatus::missed || !card.budgets[i].repeats.empty()) continue;
     ++causes.missed;
     // A reason that is only a text may be anything, such as a flaw in the plan.
     if (!card.budgets[i].limited_by.empty() && card.budgets[i].limited_by != b.bound) {
@@ -85,6 +101,7 @@ std::optional<TargetTally> reached(const Scorecard& card) {
   tally.missed_musts = missed_must_haves(card).size();
   bool has_benchmark_result = false;
   for (const BudgetResult& r : card.budgets) {
+    if (!r.repeats.empty()) continue;
     const TargetStatus status = r.status;
     tally.met += status == TargetStatus::met;
     tally.measured += status == TargetStatus::met || status == TargetStatus::missed || status == TargetStatus::unsure;

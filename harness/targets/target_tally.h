@@ -20,8 +20,11 @@ struct TargetTally {
   std::string open() const;  // "31 targets aren't measured yet, and 16 can't be measured here.", or ""
 };
 
-// Returns the missed targets of tier 1, in their original order. If the same value of one benchmark misses several
-// targets, only the first is returned, because there's only one thing to fix.
+// A plan may state one limit for one figure in several places. This sets `repeats` for all but the first of the lowest
+// tier, so that each target counts once, whether it's reached or missed.
+void mark_repeated_targets(std::span<const Budget> targets, harness::Scorecard& card);
+
+// Returns the missed targets of tier 1, in their original order.
 std::vector<const harness::BudgetResult*> missed_must_haves(const harness::Scorecard& card);
 
 // Sorts missed targets by cause. Targets have one cause if they compare the same metric of a benchmark in the same way.

@@ -1,13 +1,16 @@
 // Draws values against a parameter, such as the number of agents. The colour shows the platform, and the dash pattern shows the benchmark.
+// Several lines of one platform get a colour each. A vertical stroke is a 95 % interval.
 function lineChart({id, title, lines, axis, across}) {
   const dashes = lineDashes(lines, lines.map(({name}) => name)), height = 200;
-  const stroke = (i, d) => make(`path.${platformClass(lines[i].platform)}`, {d, "stroke-dasharray": dashes[i].join(" ")});
-  const legend = chartLegend([...lines.map(({name, platform}, i) => [stroke(i, "M0 5h18"), `${name}, ${platform}`]), fromEarlierRun(lines.flatMap(({points}) => points))]);
+  const hasOnePlatform = lines.every(({platform}) => platform === lines[0].platform), colours = ["native", "node", "browser", "ink"];
+  const paint = (line) => (hasOnePlatform && lines.length > 2 ? `platform.${colours[lines.indexOf(line) % colours.length]}` : platformClass(line.platform));
+  const stroke = (i, d) => make(`path.${paint(lines[i])}`, {d, "stroke-dasharray": dashes[i].join(" ")});
+  const legend = chartLegend([...lines.map(({name, platform}, i) => [stroke(i, "M0 5h18"), hasOnePlatform && i < lines.length - 1 ? name : `${name}, ${platform}`]), fromEarlierRun(lines.flatMap(({points}) => points))]);
   const says = `${title}: ${lines.map(({name, platform, points}) => `${name}, ${platform}: ${points.map(({x, text}) => `${text} at ${x}`).join(", ")}`).join("; ").slice(0, 4000)}`;
-  return figure({address: id, title, says, legend, height}, (width) => drawLines({lines, axis, across, stroke}, width, height));
+  return figure({address: id, title, says, legend, height}, (width) => drawLines({lines, axis, across, stroke, paint}, width, height));
 }
 
-function drawLines({lines, axis, across, stroke}, width, height) {
+function drawLines({lines, axis, across, stroke, paint}, width, height) {
   const stops = [...new Set(lines.flatMap(({points}) => points.map(({x}) => x)))].sort((a, b) => a - b), first = stops[0], last = stops.at(-1);
   const endOf = ({points}) => `${points.at(-1).text}${points.some(({old}) => old) ? "*" : ""}`, longest = (texts) => 6.5 * Math.max(...texts.map(({length}) => length));
   const left = longest(axis.ticks.map(([, text]) => text)) + 10, right = width - longest(lines.map(endOf)) - 10, top = 8, bottom = height - 20;
@@ -18,7 +21,7 @@ function drawLines({lines, axis, across, stroke}, width, height) {
   const ends = [...lines].sort((a, b) => a.points.at(-1).value - b.points.at(-1).value).map((line) => {
     const at = Math.min(free, y(line.points.at(-1).value) + 4);
     free = at - 12;
-    return make(`text.${platformClass(line.platform)}`, {x: right + 8, y: at}, endOf(line));
+    return make(`text.${paint(line)}`, {x: right + 8, y: at}, endOf(line));
   });
   let taken = -Infinity;
   const stopTexts = stops.map((stop) => {
@@ -31,6 +34,8 @@ function drawLines({lines, axis, across, stroke}, width, height) {
     axis.ticks.map(([value, text]) => [make(`line.${value === 0 ? "zero" : "grid"}`, {x1: left, x2: right, y1: y(value), y2: y(value)}),
       make("text", {x: left - 8, y: y(value) + 4, "text-anchor": "end"}, text)]),
     stopTexts, make("text", {x: right + 12, y: height - 4}, across), ends,
-    lines.map(({name, platform, points}, i) => [stroke(i, `M${points.map((point) => `${x(point.x)} ${y(point.value)}`).join("L")}`),
-      points.map((point) => make(`circle.${platformClass(platform)}`, {cx: x(point.x), cy: y(point.value), r: 3}, make("title", `${name}: ${point.text}\n${point.details}`)))]));
+    lines.map((line) => line.points.map(({x: stop, interval}) => interval && make(`path.interval.${paint(line)}`,
+      {d: `M${x(stop)} ${y(Math.max(interval[0], axis.from))}V${y(Math.min(interval[1], axis.to))}`}))),
+    lines.map(({name, points}, i) => [stroke(i, `M${points.map((point) => `${x(point.x)} ${y(point.value)}`).join("L")}`),
+      points.map((point) => make(`circle.${paint(lines[i])}`, {cx: x(point.x), cy: y(point.value), r: 3}, make("title", `${name}: ${point.text}\n${point.details}`)))]));
 }

@@ -29,7 +29,7 @@ function eachTarget() {
   const legend = make("span", "Each point is a target: ", make("span.better", "● reached"), ", ", make("span.worse", "● missed"),
     list.some(({status}) => status === "unsure") && ", ● unsure", ", ○ not measured yet");
   return list.length > 0 && make("section.card", {id: "targets"}, make("h2", "Each target"),
-    figure({address: "targets", title, says: `${title}; the table below lists them`, legend, height: 300}, (width) => pointsOf(list, width)),
+    figure({address: "targets", title, says: `${title}; the table below lists them`, legend, height: 300}, (width) => pointsOf(list.filter(({repeats}) => !repeats), width)),
     part("every-target", "All targets as a table", counted(list.length, "target"), () => targetTable(list), false));
 }
 
