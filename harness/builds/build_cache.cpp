@@ -100,11 +100,11 @@ void prune_builds(const Repository& repository, const CacheLimit& limit) {
     bytes += manifest_bytes(folder) * (fs::exists(repository.source_folder(key)) ? 2 : 1);
     if (++count <= limit.builds && bytes <= limit.bytes) continue;
     const int file = lock_build(folder);
-    if (file < 0) continue;
+    if (file < 0 && !(limit.includes_own && claim_build(folder))) continue;
     remove_build(repository, key);
     remove_tree(folder + ".traces");
     fs::remove(claim_file(folder), ignored);
-    close(file);
+    if (file >= 0) close(file);
   }
 }
 

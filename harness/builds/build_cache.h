@@ -20,6 +20,7 @@ void remove_build(const Repository& repository, const std::string& key);
 struct CacheLimit {
   std::uint64_t bytes = std::uint64_t{10} << 30;
   std::size_t builds = 64;
+  bool includes_own = false;  // This process is done with the builds that it has claimed.
 };
 
 // Removes the least recently used builds until the cache is within `limit`. Claimed builds are kept.

@@ -1,5 +1,5 @@
-// accept: records an intended slowdown in baselines/acknowledged.toml, with its owner, limit and expiry date. The
-// gate passes once its base contains that entry.
+// accept: records an intended slowdown. With --this-change, it writes a file for the change itself. Otherwise it adds
+// an entry to baselines/acknowledged.toml, which counts once the base has it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,10 +7,13 @@
 #include <filesystem>
 #include <memory>
 
+#include "harness/builds/builder.h"
+#include "harness/cli/accepted_file_writer.h"
 #include "harness/cli/verb.h"
 #include "harness/config/acknowledgement_toml.h"
 #include "harness/config/config.h"
 #include "harness/git/git.h"
+#include "harness/screens/acceptance_advice.h"
 #include "harness/screens/next_steps.h"
 #include "harness/store/store.h"
 #include "harness/support/whole_file.h"
@@ -27,10 +30,15 @@ constexpr int default_days = 90;  // long enough to fix the slowdown, short enou
 
 struct Options {
   Common common;
-  std::vector<std::string> benchmarks;
-  std::string reason, owner, limit, until, lane;
-  bool is_removal = false;
+  std::vector<std::string> benchmarks, limits, metrics, lanes;
+  std::string reason, owner, until, base;
+  bool is_removal = false, is_for_this_change = false;
 };
+
+// An option is given once for all benchmarks, or once for each.
+std::string value_for(const std::vector<std::string>& values, std::size_t benchmark, const char* fallback = "") {
+  return values.empty() ? fallback : values[values.size() == 1 ? 0 : benchmark];
+}
 
 // Derives the limit from the newest comparison that judged the benchmark.
 double measured_limit(const std::string& benchmark, const std::string& lane, Store& store) {
@@ -96,17 +104,85 @@ Date parse_date(const std::string& text) {
   return date;
 }
 
+// Takes the slowdowns and the base from the newest gate.
+AcceptedFile measured_slowdowns(const Options& o) {
+  const auto store = open_sqlite(store_path(o.common), Access::read);
+  std::vector<Session> gates = store->sessions();
+  std::erase_if(gates, [](const Session& s) { return s.kind != SessionKind::gate || s.parent || !s.base; });
+  AcceptedFile file{.base = gates.empty() ? "" : gates.back().base->commit};
+  std::vector<AcceptedSlowdown> measured;
+  if (!gates.empty())
+    measured = screens::slowdowns_to_accept(gates.back(), store->verdicts(gates.back().id), file.base);
+  for (std::size_t i = 0; i < o.benchmarks.size(); ++i) {
+    const std::size_t before = file.slowdowns.size();
+    for (const AcceptedSlowdown& entry : measured) {
+      if (glob_matches(o.benchmarks[i], entry.benchmark) && glob_matches(value_for(o.metrics, i), entry.metric) &&
+          glob_matches(value_for(o.lanes, i), entry.platform))
+        file.slowdowns.push_back(entry);
+    }
+    if (file.slowdowns.size() == before)
+      throw Error(Exit::usage, o.benchmarks[i] +
+                                   " doesn't fail the newest gate of this database; copy the command that the failing "
+                                   "gate printed, or give the size: --limit 12%");
+  }
+  return file;
+}
+
+// A hash needn't be in this clone, because CI may have compared with a commit that wasn't fetched yet.
+std::string base_commit(const Options& o) {
+  if (is_hash(o.base)) return o.base;
+  Repository repository = repository_here(store_path(o.common));
+  return repository.resolve(o.base.empty() ? repository.default_base().ref : o.base).commit;
+}
+
+Exit accept_this_change(const Options& o, const std::string& project) {
+  if (o.is_removal || !o.until.empty() || !o.owner.empty())
+    throw Error(Exit::usage, "--this-change has no --removed, --until or --owner; leave them out");
+  AcceptedFile file = o.limits.empty() ? measured_slowdowns(o) : AcceptedFile();
+  if (file.base.empty() || !o.base.empty()) file.base = base_commit(o);
+  for (std::size_t i = 0; i < o.benchmarks.size() && !o.limits.empty(); ++i) {
+    file.slowdowns.push_back({o.benchmarks[i], value_for(o.lanes, i, "*"), value_for(o.metrics, i, "time"),
+                              parse_slowdown_limit(value_for(o.limits, i), "--limit")});
+  }
+  nlohmann::json entries = nlohmann::json::array();
+  std::string summary;
+  for (AcceptedSlowdown& s : file.slowdowns) {
+    s.reason = o.reason;
+    entries.push_back({{"benchmarks", s.benchmark},
+                       {"lane", s.platform},
+                       {"metric", s.metric},
+                       {"limit", s.limit.fraction},
+                       {"amount", s.limit.amount},
+                       {"reason", s.reason}});
+    summary += visible(fmt::format("{} on {}: up to {} in {}", s.benchmark, s.platform, slowdown_limit_text(s.limit),
+                                   s.metric)) +
+               "\n";
+  }
+  const std::string path = write_accepted_file(project, file);
+  if (!o.limits.empty()) warn_about_unknown_benchmarks(o.benchmarks, o.common);
+  if (git("check-ignore --quiet " + harness::quoted(path), project).exit == 0)
+    fmt::print(stderr, "swarmperf: warning: git ignores this file; add it anyway: git add --force {}\n", visible(path));
+  fmt::print("{}", o.common.json ? json_text({{"schema", 1}, {"file", project + "/" + path}, {"results", entries}})
+                                 : summary + "wrote " + visible(path) + "; commit it with your change\n");
+  return Exit::ok;
+}
+
 Exit accept(const Options& o) {
+  for (const std::size_t given : {o.limits.size(), o.metrics.size(), o.lanes.size()}) {
+    if (given > 1 && given != o.benchmarks.size())
+      throw Error(Exit::usage, "give --limit, --metric and --platforms once, or once for each benchmark");
+  }
   if (o.reason.empty()) throw Error(Exit::usage, "no reason was given: --reason 'bounds checks, issue 118'");
-  if (o.is_removal && !o.limit.empty()) throw Error(Exit::usage, "a removal has no --limit; leave out one of them");
+  if (o.is_removal && !o.limits.empty()) throw Error(Exit::usage, "a removal has no --limit; leave out one of them");
   const std::string project = find_project(".");
   if (project.empty())
     throw Error(
         Exit::usage,
         "accepted slowdowns are kept next to bench.toml, and no bench.toml was found here or in a parent folder; "
         "create one: swarmperf init");
+  if (o.is_for_this_change) return accept_this_change(o, project);
+  if (!o.metrics.empty() || !o.base.empty()) throw Error(Exit::usage, "--metric and --base need --this-change");
   Acknowledgement entry;
-  entry.lane = o.lane;
   entry.is_removal = o.is_removal;
   entry.reason = o.reason;
   entry.owner = o.owner.empty() ? default_owner() : o.owner;
@@ -116,13 +192,15 @@ Exit accept(const Options& o) {
   std::string text = whole_file(path).value_or("");
   if (!text.empty() && text.back() != '\n') text += '\n';
   const std::unique_ptr<Store> store =
-      o.limit.empty() && !o.is_removal ? open_sqlite(store_path(o.common), Access::read) : nullptr;
+      o.limits.empty() && !o.is_removal ? open_sqlite(store_path(o.common), Access::read) : nullptr;
   nlohmann::json entries_json = nlohmann::json::array();
   std::string summary;
-  for (const std::string& benchmark : o.benchmarks) {
-    entry.benchmarks = benchmark;
+  for (std::size_t i = 0; i < o.benchmarks.size(); ++i) {
+    const std::string& benchmark = entry.benchmarks = o.benchmarks[i];
+    entry.lane = value_for(o.lanes, i);
     if (!o.is_removal)
-      entry.limit = store ? measured_limit(benchmark, o.lane, *store) : parse_share(o.limit, "--limit");
+      entry.limit =
+          store ? measured_limit(benchmark, entry.lane, *store) : parse_share(value_for(o.limits, i), "--limit");
     text += (text.empty() ? "" : "\n") + entry_text(entry);
     entries_json.push_back({{"benchmarks", benchmark},
                             {"lane", entry.lane},
@@ -146,8 +224,8 @@ Exit accept(const Options& o) {
     return Exit::ok;
   }
   fmt::print(
-      "{}wrote {}; commit this file and merge it first, then rebase your branch: a change can't accept its own "
-      "slowdown\n",
+      "{}wrote {}; commit this file and merge it first, then rebase your branch; to accept it in the change itself, "
+      "use --this-change\n",
       summary, acknowledgements_path);
   return Exit::ok;
 }
@@ -158,13 +236,20 @@ VERB("accept", "Accept a slowdown that is intended", [](App app) {
       .required();
   app.add_option("--reason", options->reason, "why it may be slower, such as 'bounds checks, issue 118'").required();
   app.add_option("--owner", options->owner, "person who looks after the slowdown (default: your name in git)");
-  app.add_option(
-      "--limit", options->limit,
-      "largest slowdown that is accepted, such as 12% (default: what the last comparison found, and a little more)");
+  app.add_option("--limit", options->limits,
+                 "largest accepted slowdown, such as 12%; once, or for each name (default: a little more than was last "
+                 "measured)")
+      .repeatable();
+  app.add_flag("--this-change", options->is_for_this_change,
+               "write a file in baselines/accepted/ that only counts for the change that adds it");
+  app.add_option("--metric", options->metrics, "with --this-change: the metric that may be worse (default: time)")
+      .repeatable();
+  app.add_option("--base", options->base,
+                 "with --this-change: the commit that it's slower than (default: as for gate)");
   app.add_flag("--removed", options->is_removal, "accept that they are removed, instead of slower");
   app.add_option("--until", options->until,
                  "last day on which it is accepted, such as 2027-03-31 (default: in 90 days)");
-  app.add_option("--lanes", options->lane, "only on this platform, such as native/* (default: all)");
+  app.add_option("--lanes", options->lanes, "only on this platform, such as native/* (default: all)").repeatable();
   options->common.add_store(app);
   app.add_flag("--json", options->common.json, "print the new entries as JSON");
   return [options] { return accept(*options); };

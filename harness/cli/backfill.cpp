@@ -5,6 +5,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "harness/builds/build_cache.h"
+#include "harness/builds/builder.h"
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
@@ -15,6 +17,7 @@
 #include "harness/text/cause_finding.h"
 #include "harness/text/effect_text.h"
 #include "harness/text/json.h"
+#include "harness/text/metric_direction.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/progress.h"
@@ -32,7 +35,8 @@ using screens::summary_json;
 void for_each_step(const Backfilled& filled, const auto& visit) {
   for (const ComparisonResult& step : filled.steps) {
     for (const Verdict& verdict : step.verdicts) {
-      if (verdict.confirmed.value_or(false)) visit(step, verdict, cause_for(verdict, step.findings));
+      if (verdict.confirmed.value_or(false) && verdict.verdict != VerdictKind::same)
+        visit(step, verdict, cause_for(verdict, step.findings));
     }
   }
 }
@@ -40,17 +44,15 @@ void for_each_step(const Backfilled& filled, const auto& visit) {
 // A confirmed step doesn't have to wait for the next `trend`.
 void open_regressions(const Backfilled& filled, Store& store) {
   std::vector<std::string> patterns;
-  double tolerance = 0;
+  double tolerance = 1;
   for_each_step(filled, [&](const ComparisonResult&, const Verdict& verdict, const auto&) {
     patterns.push_back("is:" + verdict.series.benchmark);
-    tolerance = std::max(tolerance, verdict.tolerance);
+    tolerance = std::min(tolerance, verdict.series.exact ? Policy().tolerance : verdict.tolerance);
   });
   if (patterns.empty()) return;
   BranchHistory history(store, BranchLine::of("", filled.newest));
-  trend::ScanResult scan = trend::scan_histories(
-      {.filter = Filter(patterns), .tolerance = tolerance, .declared = gates_declared_metrics(find_project("."))},
-      history);
-  trend::accept_by_trailers(scan, find_project("."));
+  trend::ScanResult scan =
+      trend::scan_project({.filter = Filter(patterns), .tolerance = tolerance}, history, find_project("."));
   trend::store(scan, history);
 }
 
@@ -66,8 +68,8 @@ void print_text(const Backfilled& filled, bool is_timed) {
   fmt::print("{} measured, {} skipped (measured before), {} failed\n", number_of(measured, "commit"), filled.known,
              rows.size() - measured);
   for_each_step(filled, [](const ComparisonResult& step, const Verdict& verdict, const std::optional<Cause>& cause) {
-    fmt::print("{}  {} {} since {}\n", verdict_word(shown_as(verdict)), visible(verdict.series.benchmark),
-               effect_text(verdict), short_commit(step.head.commit));
+    fmt::print("{}  {} {} since {}\n", in_words_of(verdict.series, verdict_word(shown_as(verdict))),
+               visible(name_with_metric(verdict.series)), effect_text(verdict), short_commit(step.head.commit));
     if (cause) fmt::print("    {}\n", visible(cause_text(*cause)));
   });
   // Counts are never the first metric of a benchmark.
@@ -90,6 +92,7 @@ void print_json(const Backfilled& filled) {
   for_each_step(filled, [&](const ComparisonResult& step, const Verdict& verdict, const std::optional<Cause>& cause) {
     out["steps"].push_back({{"benchmark", verdict.series.benchmark},
                             {"lane", verdict.series.lane},
+                            {"metric", verdict.series.metric},
                             {"commit_before", step.base.commit},
                             {"commit_after", step.head.commit},
                             {"change", change_value(verdict.change.value_or(0), verdict.series)},
@@ -113,6 +116,7 @@ struct BackfillOptions {
   Common common;
   BackfillRequest request;
   std::vector<std::string> metrics = {"time"};
+  std::size_t kept_builds = 0;
 };
 
 Exit backfill(BackfillOptions options) {
@@ -123,6 +127,8 @@ Exit backfill(BackfillOptions options) {
   const auto store = open_store_for_writing(options.common);
   const Backfilled filled = filled_in(options.request, *store, progress);
   progress.clear();
+  if (options.kept_builds > 0)
+    prune_builds(repository_here(store->path()), {.builds = options.kept_builds, .includes_own = true});
   open_regressions(filled, *store);
   options.common.json ? print_json(filled) : print_text(filled, needs_launches(options.request.metrics));
   return Exit::ok;
@@ -147,6 +153,13 @@ VERB("backfill", "Measure earlier commits", [](App app) {
       "compiler flags and the interpreter)");
   app.add_flag("--all", options->request.all,
                "measure every commit in full (default: commits that run the same code share processes)");
+  app.add_option("--paths", options->request.paths,
+                 "only commits that change these files: a pathspec of git; repeatable")
+      .repeatable();
+  app.add_flag("--own-only", options->request.own_only, "leave out competitors and reference implementations");
+  app.add_option("--keep-builds", options->kept_builds,
+                 "afterwards, remove all but this many recently used builds from the cache")
+      .within(1, 1000);
   options->common.add_selection(app);
   options->common.add_measuring(app);
   options->common.add_store(app);

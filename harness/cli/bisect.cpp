@@ -89,6 +89,7 @@ Exit bisect(BisectOptions options) {
   if (!options.tolerance.empty()) options.request.tolerance = parse_share(options.tolerance, "--tolerance");
   options.common.measuring();  // refuses mistakes before the store is opened
   Progress progress(options.common.quiet);
+  if (options.regression != 0) add_team_regressions(options.common);
   const auto store = open_store_for_writing(options.common);
   if (options.regression != 0) take_regression(options, *store);
   options.request.measuring = options.common.measuring();

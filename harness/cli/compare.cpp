@@ -13,9 +13,11 @@
 #include <set>
 #include <tuple>
 
+#include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/compare/recorded_pairs.h"
 #include "harness/config/config.h"
+#include "harness/git/commits.h"
 #include "harness/model/notices.h"
 #include "harness/process/machine.h"
 #include "harness/runs/across_machines.h"
@@ -246,6 +248,10 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
   options->common.add_output(app);
   return [options, app] {
     const gate::Tolerance limit(parse_share(options->tolerance, "--tolerance"), app.is_given("--tolerance"));
+    // The team's runs would change which run is @last.
+    if (app.is_given("head") && !named_commit(".", options->base).id.empty() &&
+        !named_commit(".", options->head).id.empty())
+      add_team_history(options->common);
     const std::string db = store_path(options->common);
     const Filter filter(options->common.filter);
     const Metrics metrics = options->all_metrics ? Metrics::all : Metrics::changed;

@@ -49,8 +49,6 @@ Exit measure_part(const PairedOptions& options, const Parts& parts) {
   if (options.resume) throw Error(Exit::usage, "--shard always measures its whole part again; leave out --resume");
   const Request request = options.request();
   Progress progress(options.common.quiet);
-  constexpr std::size_t runs_for_durations = 40;
-  add_team_history(options.common, runs_for_durations);
   const auto store = open_store_for_writing(options.common);
   const ComparisonResult compared = measure_shard(request, shard, *store, progress);
   progress.clear();

@@ -143,6 +143,7 @@ std::string compare_command(const std::vector<Session>& sessions) {
 }
 
 Exit log_verb(const LogOptions& options) {
+  add_team_history(options.common);
   const auto store = open_sqlite(store_path(options.common), Access::read);
   const std::vector<Session> sessions = wanted(store->sessions(), options);
   std::map<std::string, StoredName> commits;

@@ -8,6 +8,8 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "harness/cli/accepted_file_writer.h"
+#include "harness/cli/shared_store.h"
 #include "harness/cli/trend_screen.h"
 #include "harness/cli/verb.h"
 #include "harness/compare/regression_tracker.h"
@@ -16,7 +18,10 @@
 #include "harness/git/commits.h"
 #include "harness/process/machine.h"
 #include "harness/runs/branch_history.h"
+#include "harness/screens/acceptance_advice.h"
+#include "harness/stats/summary.h"
 #include "harness/store/liveness.h"
+#include "harness/store/shared/address.h"
 #include "harness/store/store.h"
 #include "harness/text/json.h"
 #include "harness/text/metric_direction.h"
@@ -34,7 +39,7 @@ struct Options {
   Common common;
   std::int64_t id = 0;
   std::string action, owner, note, branch;
-  bool all = false;
+  bool all = false, writes_file = false;
 };
 
 Series series_of(const Regression& r, const std::vector<StoredSeries>& all) {
@@ -115,6 +120,25 @@ json json_of(const Regression& r, const Series& what, History& history, const Pr
           {"events", events}};
 }
 
+// The file only counts in comparisons that span the regression's commit, so it can't excuse a later change.
+std::string write_acceptance(const Regression& r, BranchHistory& history, const std::string& reason) {
+  const std::string project = find_project(".");
+  if (project.empty() || r.commit_before.empty() || r.commit_before == r.commit_after)
+    throw Error(Exit::usage, "--write-file needs a bench.toml, and a regression with a range of commits; leave it out");
+  Verdict v;
+  v.series = series_of(r, history.series());
+  for (const Point& point : history.points(r.series)) {
+    if (point.commit == r.commit_before) v.base_median = stats::median(point.launches);
+    if (point.commit == r.commit_after) v.head_median = stats::median(point.launches);
+  }
+  v.change = r.change;
+  return write_accepted_file(
+      project,
+      {.base = r.commit_before,
+       .commit = r.commit_after,
+       .slowdowns = {{v.series.benchmark, plain_lane(v.series.lane), v.series.metric, screens::limit_for(v), reason}}});
+}
+
 Exit change(const Options& options) {
   const auto store = open_sqlite(store_path(options.common), Access::write);
   BranchHistory history(*store, find_project("."), options.branch);
@@ -129,10 +153,12 @@ Exit change(const Options& options) {
                                                           : RegressionState(r.state);
   if (accepts && options.note.empty())
     throw Error(Exit::usage, "to accept a regression, give a reason: --note 'bounds checks, issue 118'");
-  if (state == r.state && !owns) throw Error(Exit::usage, fmt::format("regression #{} is already {}", r.id, r.state));
+  if (state == r.state && !owns && !options.writes_file)
+    throw Error(Exit::usage, fmt::format("regression #{} is already {}", r.id, r.state));
   if (reopens && r.state == RegressionState::open)
     throw Error(Exit::usage, fmt::format("regression #{} is still open, so it cannot be reopened", r.id));
   if (owns && options.owner.empty()) throw Error(Exit::usage, "no owner was given: --owner NAME");
+  const std::string file = options.writes_file ? write_acceptance(r, history, options.note) : "";
   r.state = state;
   r.changed_ns = now_ns();
   if (!options.owner.empty()) r.owner = options.owner;
@@ -143,9 +169,15 @@ Exit change(const Options& options) {
     json out = json_head(this_machine());
     out["results"] =
         json::array({json_of(r, series_of(r, history.series()), history, Present(*store, history), find_project("."))});
+    if (!file.empty()) out["file"] = file;
     fmt::print("{}", json_text(out));
   } else {
     fmt::print("regression #{}: {}{}\n", r.id, r.state, r.owner.empty() ? "" : ", owner " + r.owner);
+    if (!file.empty()) {
+      fmt::print("wrote {}; commit it\n", file);
+    } else if (accepts && !is_shared(store_name(options.common))) {
+      fmt::print("only this database knows that; to tell the team's history, add --write-file, and commit the file\n");
+    }
   }
   return Exit::ok;
 }
@@ -196,7 +228,7 @@ Exit show(const Options& options) {
                             {"note"}},
                            rows));
   if (hidden > 0) fmt::print("{} fixed; show them with --all\n", hidden);
-  if (const std::size_t others = store->history().regressions().size() - regressions.size(); others > 0)
+  if (const std::size_t others = history.count_regressions_elsewhere(); others > 0)
     fmt::print("{} of other commits; to see a branch: swarmperf regressions --branch NAME\n", others);
   if (can_bisect) fmt::print("to find the commit: swarmperf bisect --regression ID\n");
   return Exit::ok;
@@ -210,6 +242,8 @@ VERB("regressions", "List what became slower and still is", [](App app) {
   app.add_option("--owner", options->owner, "person who looks after the regression");
   app.add_option("--note", options->note, "reason, such as 'bounds checks, issue 118'");
   app.add_option("--branch", options->branch, "branch whose history to show (default: the one that is checked out)");
+  app.add_flag("--write-file", options->writes_file,
+               "with accept: also write a file in baselines/accepted/, for you to commit");
   app.add_flag("--all", options->all, "also list fixed regressions");
   app.add_option("--filter,-f", options->common.filter,
                  "only benchmarks that match: part of a name, a glob or re:REGEX; repeatable")
@@ -219,6 +253,9 @@ VERB("regressions", "List what became slower and still is", [](App app) {
   return [options] {
     if (!options->action.empty() && options->id == 0)
       throw Error(Exit::usage, fmt::format("no regression was given: swarmperf regressions {} ID", options->action));
+    if (options->writes_file && options->action != "accept")
+      throw Error(Exit::usage, "--write-file belongs to: swarmperf regressions accept ID");
+    add_team_regressions(options->common, options->branch);
     return options->action.empty() ? show(*options) : change(*options);
   };
 });

@@ -22,9 +22,11 @@ std::string writable_store_path(const Common& common);
 // Like store_path(), but for commands that write. If the server is unreachable, this may start with an empty copy.
 std::string store_path_allowing_empty(const Common& common);
 
-// Adds the `newest` runs of the team's branch (runs/history_branch.h) to the database. A server, a read-only file and
-// one that --db names stay as they are.
-void add_team_history(const Common& common, std::size_t newest = SIZE_MAX);
+// Adds the runs of the team's branch (runs/history_branch.h) to the database. A server, a read-only file and
+// one that --db names stay as they are. Returns whether it has read the branch.
+bool add_team_history(const Common& common);
+// Also updates the regressions, which the branch doesn't store.
+void add_team_regressions(const Common& common, const std::string& branch = "");
 
 // Makes Ctrl-C interrupt transfers to and from a server.
 void make_transfers_interruptible();

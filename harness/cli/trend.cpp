@@ -166,9 +166,10 @@ class Named {
 std::string p_text(const ChangePoint& c) { return c.kind == ChangeKind::spike ? "" : fmt::format("{:.1g}", c.p); }
 
 // The command that measures earlier commits of the project here; "" where there are none.
-std::string backfill_command(const std::string& project) {
+std::string backfill_command(const std::string& project, std::size_t points = 0) {
   if (project.empty()) return "";
   for (const int commits : {20, 10, 5, 2, 1}) {
+    if (std::size_t(commits) <= points) break;  // It would measure nothing new.
     const std::string first = fmt::format("HEAD~{}", commits);
     if (!named_commit(project, first).id.empty()) return fmt::format("swarmperf backfill {}..HEAD", first);
   }
@@ -185,7 +186,12 @@ bool are_apart(const trend::ScanResult& looked) {
 // How much history there was to look at.
 std::string extent(const trend::ScanResult& looked, const std::string& project) {
   const std::size_t all = looked.histories.size(), skipped = looked.short_ones;
-  std::string more = backfill_command(project);
+  std::set<std::string> commits;
+  for (const SeriesHistory& h : looked.histories) {
+    for (const Point& p : h.points) commits.insert(p.commit);
+  }
+  commits.erase("");
+  std::string more = backfill_command(project, commits.size());
   if (!more.empty()) more = "; to measure earlier commits: " + more;
   if (skipped == all && are_apart(looked))
     return fmt::format(
@@ -299,6 +305,7 @@ void print_json(const trend::ScanResult& looked, const std::vector<ResultsByMach
   }
   out["series"] = looked.histories.size();
   out["too_noisy"] = looked.noisy;
+  out["far_off"] = looked.far_off;
   out["machines"] = screens::machines_as_json(machines);
   out["turns"] = nlohmann::json::array();
   for (const trend::Turn& t : looked.turns)
@@ -349,10 +356,9 @@ Exit trend_verb(const Options& options) {
                                    .impls = options.impls,
                                    .reference = options.reference == no_reference ? "" : options.reference,
                                    .tolerance = parse_share(options.tolerance, "--tolerance"),
-                                   .secondary = options.secondary,
-                                   .declared = gates_declared_metrics(project)};
+                                   .secondary = options.secondary};
   BranchHistory history(*db, project, options.branch);
-  trend::ScanResult looked = trend::scan_histories(request, history);
+  trend::ScanResult looked = trend::scan_project(request, history, project);
   if (looked.histories.empty()) {
     const bool selects = !options.common.filter.empty() || !options.common.lanes.empty();
     if (selects) throw Error(Exit::usage, "no stored benchmark matches; " + stored_names(db->history()));
@@ -365,7 +371,6 @@ Exit trend_verb(const Options& options) {
                     (command.empty() ? "" : "; measure earlier commits: " + command));
   }
   trend::find_rewritten(looked, project);
-  trend::accept_by_trailers(looked, project);
   // What was found is worth knowing also where it cannot be kept: in a copy that is read-only, or on a full disk.
   std::string not_stored;
   try {

@@ -18,19 +18,23 @@ namespace {
 
 using OpenSessions = std::vector<std::unique_ptr<OpenSession>>;  // one for each measured comparison; it may be null
 
+std::vector<PlannedComparison> plan_with_release(PlannedComparison with_base, Tools& tools) {
+  const std::optional<Release> release = release_of(with_base.request, with_base.sides, tools);
+  std::vector<PlannedComparison> plan = plan_comparisons(std::move(with_base), tools);
+  if (!release) return plan;
+  const PlannedComparison since{release->request, release->sides, release->request.base.text, {}, release->problem};
+  for (PlannedComparison& comparison : plan_comparisons(since, tools)) plan.push_back(std::move(comparison));
+  return plan;
+}
+
 // Everything is built before anything is measured.
 std::vector<PlannedComparison> build_and_plan(const Request& asked, Tools& tools, const ComparisonOptions& options) {
+  Request request = asked;
   try {
-    Request request = asked;
     VersionPair sides = prepare_with_working_base(request, tools);
     if (options.on_built) options.on_built(sides);
     if (options.rule != nullptr) return {{request, std::move(sides)}};
-    const std::optional<Release> release = release_of(request, sides, tools);
-    std::vector<PlannedComparison> plan = plan_comparisons({request, std::move(sides)}, tools);
-    if (!release) return plan;
-    const PlannedComparison since{release->request, release->sides, release->request.base.text, {}, release->problem};
-    for (PlannedComparison& comparison : plan_comparisons(since, tools)) plan.push_back(std::move(comparison));
-    return plan;
+    return plan_with_release({request, std::move(sides)}, tools);
   } catch (const NeedsIsolation&) {
     throw;
   } catch (const Error& error) {
@@ -42,7 +46,9 @@ std::vector<PlannedComparison> build_and_plan(const Request& asked, Tools& tools
     failed.sides.policy = policy;
     failed.sides.base.build.label = asked.base.text;
     failed.sides.head.build.label = asked.head.text;
-    return {failed};
+    if (request.broken_base.empty()) return {failed};
+    failed.sides.base.build.commit = request.broken_base;
+    return plan_with_release(failed, tools);
   }
 }
 

@@ -89,13 +89,17 @@ bool has_failed_self_check(const ComparisonResult& result) {
   return result.session.conclusion.self_check == SelfCheck::failed;
 }
 
-bool blocks_nothing(const Policy& policy) { return policy.fail_on && policy.fail_on->empty() && !policy.strict; }
+bool blocks_nothing(const Policy& policy) {
+  const auto blocks = [](const Override& one) { return one.fail_on && !one.fail_on->empty(); };
+  return policy.fail_on && policy.fail_on->empty() && !policy.strict && std::ranges::none_of(policy.overrides, blocks);
+}
 
 void add_exit_or_report(ComparisonResult& result, Exit exit, bool blocks) {
   add_exit(blocks ? result.exits : result.reported, exit);
 }
 
 bool is_unjudged(const Verdict& v) {
+  if (is_unattributed(v)) return false;
   // A noisy figure near zero has no bound as a ratio.
   return v.verdict == VerdictKind::unsure && (is_secondary_metric(v.series) ? v.lacks_pairs : !is_too_noisy(v));
 }
@@ -108,6 +112,7 @@ std::vector<bool> withholding(std::span<const Verdict> verdicts, const Policy& p
     if (const std::optional<FailOn> fail_on = gate::fail_on_of(policy, v.series))
       withholds[i] =
           (withholds[i] && gate::fails_on(policy, v.series, Shown::unsure)) || (is_unjudged(v) && !fail_on->empty());
+    if (is_unattributed(v)) withholds[i] = gate::fails_on(policy, v.series, Shown::unsure);
   }
   return withholds;
 }
@@ -129,6 +134,7 @@ void add_exits_of_verdicts(ComparisonResult& result, const Policy& policy, bool 
     const bool blocks =
         gate::fails_on(policy, v.series, word == Shown::failed && fails_in_base ? Shown::incomparable : word);
     if (withholds[i] || (has_list && is_unjudged(v))) add_exit_or_report(result, Exit::no_verdict, withholds[i]);
+    if (lacks_shard(v)) add_exit_or_report(result, Exit::incomparable, !blocks_nothing(policy));
     if (word == Shown::failed) add_exit_or_report(result, Exit::benchmark, blocks);
     if (word == Shown::slower && is_trustworthy) add_exit_or_report(result, Exit::regression, blocks);
     if (word == Shown::incomparable || (word == Shown::missing && (blocks || !is_removal_clear)))
@@ -191,12 +197,27 @@ ComparisonResult judge_alone(const MeasuredComparison& measured) {
   return result;
 }
 
+// A benchmark that one comparison left in doubt isn't cleared by the other.
+void keep_doubts(const std::vector<Verdict>& from, std::vector<Verdict>& verdicts) {
+  for (const Verdict& doubt : from) {
+    if (doubt.verdict != VerdictKind::unsure || !gate::may_be_slower(doubt)) continue;
+    for (Verdict& v : verdicts) {
+      const bool is_same_row = v.series.benchmark == doubt.series.benchmark && v.series.lane == doubt.series.lane &&
+                               v.series.metric == doubt.series.metric && v.series.impl == doubt.series.impl;
+      if (is_same_row && (v.verdict == VerdictKind::same || v.verdict == VerdictKind::faster)) v = doubt;
+    }
+  }
+}
+
 // Takes the comparisons with one old version.
-const MeasuredComparison& deciding(std::span<const MeasuredComparison> comparisons) {
+MeasuredComparison deciding(std::span<const MeasuredComparison> comparisons) {
   const auto failed = std::ranges::find_if_not(comparisons, passes);
   if (failed != comparisons.end()) return *failed;
-  return *std::find_if(comparisons.begin(), comparisons.end() - 1,
-                       [](const MeasuredComparison& one) { return any_shown_as(one.result.verdicts, Shown::slower); });
+  MeasuredComparison chosen =
+      *std::find_if(comparisons.begin(), comparisons.end() - 1,
+                    [](const MeasuredComparison& one) { return any_shown_as(one.result.verdicts, Shown::slower); });
+  for (const MeasuredComparison& other : comparisons) keep_doubts(other.result.verdicts, chosen.result.verdicts);
+  return chosen;
 }
 
 }  // namespace
@@ -206,12 +227,26 @@ ComparisonResult conclude(std::span<const MeasuredComparison> comparisons) {
       comparisons, [&](const MeasuredComparison& one) { return one.release != comparisons.front().release; });
   ComparisonResult result = judge_alone(deciding({comparisons.begin(), release}));
   if (release == comparisons.end()) return result;
-  const MeasuredComparison& since = deciding({release, comparisons.end()});
+  const Policy& policy = comparisons.front().policy;
+  const MeasuredComparison since = deciding({release, comparisons.end()});
+  const std::vector<Exit> against_base = result.exits;
   if (!since.result.verdicts.empty()) add_release_result(judge_alone(since), since.release, result);
-  const std::vector<Exit> exits = result.exits;
+  const auto has_lost_rows = [](const MeasuredComparison& one) {
+    return std::ranges::any_of(one.result.verdicts, lacks_shard);
+  };
   if (const std::optional<Error>& problem = comparisons.back().problem) {
-    add_release_error(since.release, *problem, result);
-    if (blocks_nothing(comparisons.front().policy)) add_exit(result.reported, problem->exit), result.exits = exits;
+    result.findings.push_back(notices::release_lost(since.release, problem->what()));
+    // No change can mend a release that no longer builds.
+    const bool is_excused = problem->setting == Setting::old_version &&
+                            only_reports(policy, {Exit::incomparable, "", Setting::old_version});
+    add_exit_or_report(result, problem->exit, !is_excused);
+  } else if (comparisons.front().absent_shards.empty() && std::any_of(release, comparisons.end(), has_lost_rows)) {
+    add_release_error(since.release, {Exit::incomparable, "no part measured some of its benchmarks"}, result);
+  }
+  if (blocks_nothing(policy)) {
+    for (const Exit exit : std::exchange(result.exits, against_base)) {
+      if (exit != Exit::ok && !is_signal(exit)) add_exit(result.reported, exit);
+    }
   }
   if (comparisons.back().signal) add_exit(result.exits, comparisons.back().signal->exit);
   result.session.conclusion = conclusion_of(result);

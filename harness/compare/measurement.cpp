@@ -144,9 +144,10 @@ class Measurement {
       if (needs_pairs_) paired_ = measure_without_times(tasks_, context_, *limit_);
       count_allocations();
     }
-    if (options_.rule == nullptr && options_.history_role.empty()) {
-      unless_interrupted([&] { compare_other_metrics(); });
-      unless_interrupted([&] { look_for_leaks(); });
+    if (options_.rule == nullptr) {
+      const bool is_history = !options_.history_role.empty();
+      if (!is_history || compares_declared_) unless_interrupted([&] { compare_other_metrics(); });
+      if (!is_history) unless_interrupted([&] { look_for_leaks(); });
     }
     StepLog::begin("checks");
     collect_evidence();
@@ -179,7 +180,7 @@ class Measurement {
         return !compares_memory_ && !(compares_declared_ && has_declared_metrics(task));
       });
     if (options_.shard.of == 1) return;
-    for (const Task& task : remove_other_shards(tasks_, options_.shard, tools_.store, sides_.head.build))
+    for (const Task& task : remove_other_shards(tasks_, options_.shard))
       evidence_.push_back(
           unmeasured(task, {VerdictKind::missing, "the part that has it did not report", Unmeasured::no_time}));
   }
@@ -500,7 +501,7 @@ MeasuredComparison measure_comparison(const PlannedComparison& planned, std::spa
   NewSession wanted{request.kind, options.parent, planned.sides.base.build, planned.sides.head.build,
                     request.measuring.seed.value_or(drawn_seed())};
   for (const MeasuredComparison& gate : earlier) {
-    if (gate.release.empty() && !planned.release.empty()) wanted.parent = gate.result.session.id;
+    if (gate.release.empty() && !gate.problem && !planned.release.empty()) wanted.parent = gate.result.session.id;
   }
   const Deadline start = tools.launcher.now();
   ListedVersions listed;
@@ -514,7 +515,8 @@ MeasuredComparison measure_comparison(const PlannedComparison& planned, std::spa
     throw;
   }
   Random random(wanted.seed);
-  const StoppingRule fixed = rule_of_fixed_pairs(options.fixed_pairs, policy.tolerance);
+  StoppingRule fixed = rule_of_fixed_pairs(options.fixed_pairs, policy.tolerance);
+  fixed.tolerance_if_heavy = [&](const Series& series) { return gate::tolerance_of(policy, series, {}).share; };
   ComparisonOptions with_rule = options;
   if (options.fixed_pairs > 0) with_rule.rule = &fixed;
   const ComparisonContext context{request, planned.sides, policy, tools, random, wanted, *session};

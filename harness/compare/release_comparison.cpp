@@ -2,6 +2,7 @@
 
 #include "harness/builds/builder.h"
 #include "harness/model/notices.h"
+#include "harness/versions/accepted_by_files.h"
 #include "harness/versions/accepted_by_trailers.h"
 
 namespace harness {
@@ -37,8 +38,9 @@ std::optional<Release> release_of(const Request& request, VersionPair& sides, To
   }
   if (release.sides.base.build.key == sides.base.build.key) return std::nullopt;
   release.sides.policy = sides.policy;
-  add_trailers(release.sides.policy, release.sides.base.build.commit, sides.head.build.commit);
-  release.sides.policy.adds_up_trailers = true;
+  const Checkout tag = repository.resolve(ref), head = repository.resolve(request.head.text);
+  add_accepted_files(release.sides.policy, repository, tag, head);
+  add_trailers_since_release(release.sides.policy, tag.commit, sides.base.build.commit, head.commit);
   release.sides.findings.clear();  // already reported for base
   return release;
 }

@@ -17,10 +17,13 @@ struct Shard {
 // Parses text such as "2/5". Throws Error(usage).
 Shard parse_shard(const std::string& text);
 
-// Removes the tasks of other shards, and returns them. Shards are balanced by the durations in earlier comparisons.
-// Comparisons that began after `head` was committed are ignored, so that all machines agree, no matter which one stores
-// its results first.
-std::vector<Task> remove_other_shards(std::vector<Task>& tasks, const Shard& shard, Store& store, const Build& head);
+// Removes the tasks of other shards, and returns them. They're dealt out in the order of their names, because machines
+// may know different durations.
+std::vector<Task> remove_other_shards(std::vector<Task>& tasks, const Shard& shard);
+// This form is for programs that were written for an earlier version.
+inline std::vector<Task> remove_other_shards(std::vector<Task>& tasks, const Shard& shard, Store&, const Build&) {
+  return remove_other_shards(tasks, shard);
+}
 
 }  // namespace harness
 

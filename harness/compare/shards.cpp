@@ -9,6 +9,7 @@
 
 #include "harness/compare/comparison.h"
 #include "harness/model/notices.h"
+#include "harness/model/uncompared.h"
 #include "harness/pairing/shuffled_launcher.h"
 #include "harness/runs/session_details.h"
 #include "harness/text/plural.h"
@@ -47,10 +48,13 @@ std::map<std::size_t, Session> newest_shard_sessions(const std::vector<Session>&
 // instructions. So a benchmark stays missing unless a shard has rows for it, and none of those is missing.
 std::vector<Verdict> merge_shard_verdicts(const std::vector<std::vector<Verdict>>& parts) {
   const auto series_key = [](const Verdict& v) { return SeriesKey{v.series.benchmark, v.series.lane, v.series.impl}; };
+  const auto is_absent = [](const Verdict& v) {
+    return v.verdict == VerdictKind::missing && !is_secondary_metric(v.series);
+  };
   std::set<SeriesKey> present;
   for (const auto& verdicts : parts) {
     std::map<SeriesKey, bool> is_missing;
-    for (const Verdict& v : verdicts) is_missing[series_key(v)] |= v.verdict == VerdictKind::missing;
+    for (const Verdict& v : verdicts) is_missing[series_key(v)] |= is_absent(v);
     for (const auto& [key, lacks_it] : is_missing) {
       if (!lacks_it) present.insert(key);
     }
@@ -58,8 +62,17 @@ std::vector<Verdict> merge_shard_verdicts(const std::vector<std::vector<Verdict>
   std::vector<Verdict> merged;
   std::map<std::pair<SeriesKey, std::string>, std::size_t> index_of;
   for (const auto& verdicts : parts) {
+    std::set<std::string> own_lanes;
+    for (const Verdict& v : verdicts) own_lanes.insert(v.series.lane);
     for (Verdict v : verdicts) {
-      if (v.verdict == VerdictKind::missing && present.contains(series_key(v))) continue;
+      // Another machine may have another instruction set.
+      const auto stands_in = [&](const SeriesKey& key) {
+        const auto& [benchmark, lane, impl] = key;
+        return benchmark == v.series.benchmark && impl == v.series.impl && !own_lanes.contains(lane) &&
+               platform_family(lane) == platform_family(v.series.lane);
+      };
+      if (is_absent(v) && present.contains(series_key(v))) continue;
+      if (lacks_shard(v) && std::ranges::any_of(present, stands_in)) continue;
       v.lacks_pairs = v.pairs > 0 && v.unmeasured == Unmeasured::no_time;
       if (v.lacks_pairs) v.unmeasured = Unmeasured::none;
       v.lacks_pairs |= v.fresh_pairs == 0;  // Shards of earlier versions stored only this.
@@ -133,7 +146,9 @@ void add_release(Store& store, const std::vector<Session>& all, const std::vecto
     if (against_release.empty()) comparisons.push_back({.release = problem->subject});
     const nlohmann::json facts = nlohmann::json::parse(problem->facts, nullptr, false);
     const int exit = facts.is_object() ? facts.value("exit", 0) : 0;  // Shards of earlier versions stored none.
-    comparisons.back().problem = Error(exit == 0 ? Exit::incomparable : Exit(exit), problem->text);
+    comparisons.back().problem =
+        Error(exit == 0 ? Exit::incomparable : Exit(exit), problem->text,
+              exit != 0 && facts.value("old_version", 0) != 0 ? Setting::old_version : Setting::none);
   } else if (const std::size_t lacking = parts.size() - against_release.size(); lacking > 0 && lacking < parts.size()) {
     comparisons.back().problem = Error(
         Exit::incomparable, number_of(lacking, "part") + " found no such release; fetch all tags on every machine");
@@ -177,7 +192,10 @@ ComparisonResult shard_result(std::span<const MeasuredComparison> measured, cons
   result.findings.insert(result.findings.end(), last.causes.begin(), last.causes.end());
   if (const std::optional<Error>& problem = measured.back().problem) {
     result.findings.push_back(notices::release_lost(measured.back().release, problem->what()));
-    result.findings.back().facts = facts_json({{"why", problem->what()}, {"exit", std::int64_t(problem->exit)}});
+    result.findings.back().facts =
+        facts_json({{"why", problem->what()},
+                    {"exit", std::int64_t(problem->exit)},
+                    {"old_version", std::int64_t(problem->setting == Setting::old_version)}});
   }
   return result;
 }

@@ -44,6 +44,25 @@ void judge(BenchmarkState& state, const StoppingRule& rule, std::size_t benchmar
                                            .is_first_look = true};
 }
 
+// Returns how many pairs a benchmark needs for now, while it may still end early. The rule only looks at the interval's
+// width, and so doesn't bias the estimate.
+std::optional<std::size_t> pairs_if_heavy(BenchmarkState& state, const StoppingRule& rule) {
+  constexpr double heavy_pair_s = 0.4;
+  constexpr std::size_t pairs_for_interval = 6;
+  const PairedTask& task = state.measured;
+  const std::size_t pairs = task.pairs.size();
+  if (!rule.tolerance_if_heavy || pairs == 0 || pairs >= rule.fewest_pairs) return std::nullopt;
+  const auto& [base, head] = task.pairs.back();
+  if (1e-9 * double(base.elapsed_ns + head.elapsed_ns) < heavy_pair_s * double(task.together)) return std::nullopt;
+  judge(state, rule, 1, true);
+  gate::Judgement& j = state.judged.judgement;
+  if (j.error == 0) return std::nullopt;
+  if (pairs >= pairs_for_interval && j.hi - j.lo <= std::log1p(rule.tolerance_if_heavy(primary_sample(head).series)))
+    return pairs;
+  j.call = gate::Call::open;
+  return std::min(rule.fewest_pairs, std::max(pairs_for_interval, pairs + 2));
+}
+
 // Adds one pair per core, or an eighth of the pairs so far if that's more, because by then a single pair changes
 // little.
 std::size_t next_pairs(std::size_t pairs_done, std::size_t min_pairs, std::size_t cores) {
@@ -73,10 +92,13 @@ void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& r
   const auto test = [&](BenchmarkState& state, bool final) {
     const PairedTask& task = state.measured;
     const std::size_t pairs = task.pairs.size();
-    const std::size_t min_pairs = task.task.is_plain ? rule.fewest_pairs : task.task.seen ? 1 : exact_pairs;
+    const std::size_t min_pairs = task.task.is_plain && !rule.tolerance_if_heavy ? rule.fewest_pairs
+                                  : task.task.seen                               ? 1
+                                                                                 : exact_pairs;
     const bool is_decided = state.judged.differences.size() == pairs && state.judged.judgement.call != gate::Call::open;
     if (is_decided) return pairs;
     state.recheck.reset();
+    if (const auto wanted = final ? std::nullopt : pairs_if_heavy(state, rule)) return *wanted;
     judge(state, rule, states.size(), final);
     if (pairs < min_pairs && !final) {
       state.judged.judgement.call = gate::Call::open;

@@ -20,6 +20,8 @@ struct StoppingRule {
   std::size_t fewest_pairs = 6;  // pairs to take before `judge` is first called
   double tolerance = 0;          // a fraction; only for exact metrics
   std::size_t usual_pairs = 0;   // for the time estimate; 0: always fewest_pairs
+  // If set, a benchmark with slow pairs ends before `fewest_pairs`, once its interval is narrower than this tolerance.
+  std::function<double(const Series&)> tolerance_if_heavy = {};
 };
 
 // Returns a rule that only estimates each change, with a 95 % interval. A sequential test would bias the estimates.

@@ -48,6 +48,25 @@ struct Acknowledgement {
   bool operator==(const Acknowledgement&) const = default;
 };
 
+// How much worse a figure may become. An entry of a file has either a fraction or an amount.
+struct SlowdownLimit {
+  double fraction = 0;  // 0.12 is +12 %
+  double amount = 0;    // in `unit`, for a figure that was zero
+  std::string unit = {};
+  bool operator==(const SlowdownLimit&) const = default;
+};
+
+// An entry of a file in baselines/accepted/.
+struct AcceptedSlowdown {
+  std::string benchmark, platform, metric;  // Only the platform may be a glob.
+  SlowdownLimit limit = {};
+  std::string reason = {};
+  std::string base = {}, file = {};  // its file's base commit and path
+  // Whether both entries can apply to one figure.
+  bool overlaps(const AcceptedSlowdown& other) const;
+  bool operator==(const AcceptedSlowdown&) const = default;
+};
+
 // What can be measured of a benchmark.
 enum class Metric { time, instructions, allocations, memory, declared };
 constexpr std::array<std::string_view, 5> words_of(Metric) {
@@ -65,9 +84,10 @@ struct Policy {
   std::vector<Acknowledgement> acknowledgements = {};  // of baselines/acknowledged.toml
   bool is_tolerance_written = false;           // in bench.toml: then it also applies to exact numbers that suites print
   std::optional<FailOn> fail_on = {};          // without it, every verdict that can fail a gate does
-  bool accepts_trailers = false;               // A commit message may accept the slowdown of its own change.
+  bool accepts_trailers = false;               // A change may accept its own slowdown, in a file or a trailer.
   std::vector<Acknowledgement> trailers = {};  // those of the judged commits, oldest first; they don't expire
   bool adds_up_trailers = false;               // Since a release, each trailer is that of another change.
+  std::vector<AcceptedSlowdown> accepted_slowdowns = {};  // of the files that only the head has
   bool operator==(const Policy&) const = default;
 };
 

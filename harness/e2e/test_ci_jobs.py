@@ -91,7 +91,7 @@ def test_a_sharded_gate_on_gitlab(theirs, gitlab, way):
     main.write_text({"copied before": parts + job, "copied behind": job + parts, "included": job + "include:\n  - local: parts.yml\n"}[way])
     jobs = gitlab(theirs)
     measuring = [name for name, job in jobs.items() if isinstance(job, dict) and "--shard" in str(job.get("script"))]
-    assert measuring == ["performance part"] and "performance" not in jobs
+    assert measuring == ["performance part"] and jobs["performance"]["rules"] == [{"when": "never"}]
     assert jobs["performance part"]["parallel"] == 5 and jobs["performance verdict"]["stage"] == ".post"
     for name in "performance part", "performance verdict":
         assert jobs[name]["image"] and "swarmperf" in str(jobs[name]["before_script"]), "it's installed"
@@ -102,8 +102,9 @@ def test_the_history_job_on_gitlab_installs_what_the_gate_does(theirs, gitlab):
     main = theirs.folder / ".gitlab-ci.yml"
     main.write_text(main.read_text() + (ROOT / "ci/gitlab_history.yml").read_text())
     jobs = gitlab(theirs)
-    assert jobs["pages"]["before_script"] == jobs["performance"]["before_script"]
-    assert "swarmperf backfill" in str(jobs["pages"]["script"]) and jobs["pages"]["artifacts"]["paths"] == ["public/", "swarmperf-results/"]
+    history = jobs["performance history"]
+    assert history["before_script"] == jobs["performance"]["before_script"]
+    assert "swarmperf backfill" in str(history["script"]) and history["artifacts"]["paths"] == ["public/", "swarmperf-results/"]
 
 
 DOCKER = """#!/bin/sh

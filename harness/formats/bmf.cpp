@@ -82,7 +82,9 @@ json without_parameters(json document) {
       const json parameters = variant.value("parameters", json::object());
       for (const auto& [key, value] : parameters.items())
         name += "/" + key + "=" + (value.is_string() ? value.get<std::string>() : value.dump());
-      for (json& metrics : converted[name] = member(variant, "measures", name + ": ")) {
+      for (const auto& [measure, given] : member(variant, "measures", name + ": ").items()) {
+        json& metrics = converted[name][measure];  // Like Bencher, this merges entries with equal parameters.
+        metrics.merge_patch(given);
         for (const char* typical : {"median", "typical", "mean"}) {
           if (metrics.contains(typical) && !metrics.contains("value")) metrics["value"] = metrics[typical];
         }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cmath>
 #include <optional>
+#include <set>
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
@@ -111,13 +112,17 @@ void read_result(std::size_t number, const json& result, Record& record) {
 }
 
 // hyperfine 2 has an object for each run, and the command's name apart from the command. This converts that.
-void convert_from_schema_2(json& result) {
+void convert_from_schema_2(json& result, std::set<std::string>& other_metrics) {
   if (!result.contains("measurements") || !result["measurements"].is_array()) return;
   const auto value_of = [](const json& run, const char* key) {
     return run.contains(key) && run[key].contains("value") ? run[key]["value"] : json();
   };
   json times = json::array(), memory = json::array(), codes = json::array();
   for (const json& run : result["measurements"]) {
+    for (const auto& [key, value] : run.items()) {
+      if (value.contains("value") && !key.starts_with("time_") && key != "memory_peak_resident")
+        other_metrics.insert(key);
+    }
     times.push_back(value_of(run, "time_wall_clock"));
     memory.push_back(value_of(run, "memory_peak_resident"));
     codes.push_back(run.contains("exit_code") ? run["exit_code"] : json(0));
@@ -133,13 +138,21 @@ void convert_from_schema_2(json& result) {
 std::vector<Record> read(const Input& input) {
   Record record = import_record(input.path, "unknown machine (hyperfine)");
   SkippedRecords left_out;
-  parse_records(input.text, "results", [&](std::size_t number, json& result) {
+  std::set<std::string> other_metrics;
+  const json rest = parse_records(input.text, "results", [&](std::size_t number, json& result) {
     left_out.attempt(fmt::format("record {}: ", number), [&] {
-      convert_from_schema_2(result);
+      convert_from_schema_2(result, other_metrics);
       read_result(number, result, record);
     });
   });
   left_out.tell(record, !record.launches.empty());
+  if (const json primary = rest.value("primary_metric", json()); primary.is_string() && primary != "time_wall_clock")
+    other_metrics.insert(primary.get<std::string>());
+  for (const std::string& metric : other_metrics)
+    record.findings.push_back(notices::not_imported("", metric.substr(0, 60) + "; only the wall time is compared"));
+  if (const json metadata = rest.value("metadata", json());
+      metadata.contains("start_time") && metadata["start_time"].is_string())
+    record.session.started_ns = parse_time(metadata["start_time"]).value_or(0);
   return only(std::move(record));
 }
 

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <limits>
 
+#include "harness/config/accepted_file.h"
 #include "harness/gate/policy.h"
 #include "harness/gate/settle.h"
 #include "harness/gate/unsure.h"
@@ -110,7 +111,30 @@ std::optional<Acceptance> acceptance_by_file(const Policy& policy, Date today, c
   return last;
 }
 
+// Returns whether the files that the change adds accept the slowdown.
+bool accept_by_new_files(const Policy& policy, Verdict& v) {
+  const auto first =
+      std::ranges::find_if(policy.accepted_slowdowns, [&](const auto& a) { return covers(a, v.series); });
+  if (first == policy.accepted_slowdowns.end()) return false;
+  SlowdownLimit limit = total_limit(policy.accepted_slowdowns, v.series);
+  const double base = v.base_median.value_or(0);
+  if (const auto by_trailers = acceptance_by_trailers(policy, v); policy.adds_up_trailers)
+    limit.fraction += (1 + limit.fraction) * (by_trailers ? by_trailers->limit : base == 0 ? 0 : v.tolerance);
+  const bool is_within = v.change
+                             ? *v.change <= allowed_change(limit, v.series, base)
+                             : v.head_median && std::abs(*v.head_median - base) <= limit.amount * (1 + limit.fraction);
+  if (!is_within) {
+    v.note = joined("more than the " + slowdown_limit_text(limit) + " that was accepted", v.note);
+    return false;
+  }
+  v.accepted = {first->file, "", limit.amount > 0 ? 0 : limit.fraction, first->reason};
+  v.acknowledged = v.accepted.text();
+  v.note = joined("accepted " + v.acknowledged, v.note);
+  return true;
+}
+
 void acknowledge(const Policy& policy, Date today, Verdict& v) {
+  if (accept_by_new_files(policy, v)) return;
   std::optional<Acceptance> widest = acceptance_by_file(policy, today, v.series, false);
   const std::optional<Acceptance> by_trailers = acceptance_by_trailers(policy, v);
   if (by_trailers && (!widest || by_trailers->limit > widest->limit)) widest = by_trailers;
@@ -133,7 +157,7 @@ std::string recorded_note(const Verdict& v, const ConfirmationResult& recheck, c
 Unmeasured reason_of(const Obstacle& obstacle) {
   switch (obstacle.kind) {
     case VerdictKind::missing:
-      return Unmeasured::only_in_base;
+      return obstacle.reason == Unmeasured::no_time ? Unmeasured::no_time : Unmeasured::only_in_base;
     case VerdictKind::added:
       return obstacle.reason == Unmeasured::none ? Unmeasured::only_in_head : obstacle.reason;
     case VerdictKind::incomparable:
@@ -304,6 +328,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.lacks_pairs = true;
   } else if (needs_confirmation(e.judged)) {
     v.note = fmt::format("looks {}, but was not confirmed", direction);
+    v.lacks_pairs |= e.judged.judgement.call == Call::suspect;
   }
   if (v.verdict == VerdictKind::unsure && e.does_same_work) {
     v.verdict = VerdictKind::same;

@@ -45,8 +45,10 @@ class Repository {
   // `what` with these files and folders as `other` has them. Paths or patterns of git, from the
   // folder the repository was opened with.
   Checkout with_files_of(const Checkout& what, const Checkout& other, const std::vector<std::string>& paths);
-  // Returns `onto` with the changes from `before` to `after`. If both change the same lines, those of `after` win.
-  Checkout with_changes(const Checkout& onto, const Checkout& before, const Checkout& after);
+  // Returns `onto` with the changes from `before` to `after`. If both change the same lines, those of `after` win,
+  // unless `skips_conflicts` is set.
+  Checkout with_changes(const Checkout& onto, const Checkout& before, const Checkout& after,
+                        bool skips_conflicts = false);
   // The settings that change files when git checks them out, or "". `git lfs install` writes such settings for all
   // clones. Builds depend on them.
   const std::string& conversions() const { return conversions_; }

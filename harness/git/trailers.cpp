@@ -4,17 +4,51 @@
 
 #include <cstdlib>
 #include <regex>
+#include <set>
 #include <sstream>
+#include <utility>
 
 #include "harness/git/git.h"
 #include "harness/support/lower_case.h"
 #include "harness/support/trimmed.h"
 
 namespace harness {
+namespace {
 
-std::string trailer_text(const std::string& benchmarks, double limit, const std::string& reason) {
-  return fmt::format("Accept-Slowdown: {} up to +{:g}%: {}", benchmarks, 100 * limit, reason);
+std::vector<std::string> log_records(const std::string& options, const std::string& range, const std::string& folder) {
+  const std::string log = fmt::format("log -z --topo-order --no-show-signature {} {} --", options, range);
+  return split_at_nul(git(log, folder, not_fetching, 60, Command::Keep::whole).output);
 }
+
+// Returns Trailer::change for each commit of the range.
+std::map<std::string, std::string> changes_by_commit(const std::string& range, const std::string& folder) {
+  std::map<std::string, std::string> changes;
+  std::string change, previous_tree;
+  for (const std::string& record : log_records("--reverse --first-parent --format='%H %T %P'", range, folder)) {
+    std::string commit, tree, parent, merged;
+    std::istringstream(record) >> commit >> tree >> parent >> merged;
+    if (std::exchange(previous_tree, tree) != tree) change = commit;
+    changes[commit] = change;
+    if (merged.empty()) continue;
+    for (const std::string& brought : log_records("--format=%H", fmt::format("{}..{}", parent, commit), folder))
+      changes[brought] = change;
+  }
+  return changes;
+}
+
+// A revert that was itself reverted doesn't count.
+std::set<std::string> reverted_commits(const std::string& range, const std::string& folder) {
+  constexpr std::string_view phrase = "This reverts commit ";
+  std::set<std::string> reverted;
+  for (const std::string& record : log_records(fmt::format("--grep='{}' --format=%H%n%B", phrase), range, folder)) {
+    const std::string commit = record.substr(0, record.find('\n'));
+    for (std::size_t at = 0; !reverted.contains(commit) && (at = record.find(phrase, at)) != std::string::npos;)
+      reverted.insert(record.substr(at += phrase.size(), commit.size()));
+  }
+  return reverted;
+}
+
+}  // namespace
 
 std::vector<Trailer> parse_trailers(const std::string& message) {
   constexpr std::string_view key = "accept-slowdown:";
@@ -38,11 +72,10 @@ std::vector<Trailer> parse_trailers(const std::string& message) {
 
 std::vector<Trailer> trailers_between(const std::string& folder, const std::string& base, const std::string& head) {
   if (!is_hash(base) || !is_hash(head)) return {};
-  const std::string log = fmt::format(
-      "log -z --reverse --topo-order --no-show-signature -i --grep=Accept-Slowdown: --format=%H%n%an%n%B {}..{} --",
-      base, head);
+  const std::string range = base + ".." + head;
   std::vector<Trailer> all;
-  for (const std::string& record : split_at_nul(git(log, folder, not_fetching, 60, Command::Keep::whole).output)) {
+  for (const std::string& record :
+       log_records("--reverse -i --grep=Accept-Slowdown: --format=%H%n%an%n%B", range, folder)) {
     std::string commit, author;
     std::istringstream lines(record);
     std::getline(std::getline(lines, commit), author);
@@ -52,6 +85,11 @@ std::vector<Trailer> trailers_between(const std::string& folder, const std::stri
       all.push_back(std::move(trailer));
     }
   }
+  if (all.empty()) return all;
+  std::map<std::string, std::string> changes = changes_by_commit(range, folder);
+  for (Trailer& trailer : all) trailer.change = changes[trailer.commit];
+  const std::set<std::string> reverted = reverted_commits(range, folder);
+  std::erase_if(all, [&](const Trailer& t) { return reverted.contains(t.commit) || reverted.contains(t.change); });
   return all;
 }
 

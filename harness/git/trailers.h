@@ -14,14 +14,13 @@ struct Trailer {
   std::string benchmarks;  // a glob
   double limit = 0;        // a fraction
   std::string reason = {}, author = {}, commit = {};
+  std::string change = {};  // the merge that brought the commit, or else the last commit with edits up to it
 };
-
-std::string trailer_text(const std::string& benchmarks, double limit, const std::string& reason);
 
 // Returns the trailers of one message. A line that begins like one, but can't be read, has no reason.
 std::vector<Trailer> parse_trailers(const std::string& message);
 
-// Returns those of the commits that `head` has and `base` doesn't, oldest first.
+// Returns those of the commits that `head` has and `base` doesn't, oldest first, unless they were reverted.
 std::vector<Trailer> trailers_between(const std::string& folder, const std::string& base, const std::string& head);
 
 }  // namespace harness

@@ -13,7 +13,8 @@
 
 namespace harness {
 
-Checkout Repository::with_changes(const Checkout& onto, const Checkout& before, const Checkout& after) {
+Checkout Repository::with_changes(const Checkout& onto, const Checkout& before, const Checkout& after,
+                                  bool skips_conflicts) {
   const TemporaryFolder folder;
   Environment environment = borrowing(clone_, objects_);
   environment["GIT_INDEX_FILE"] = folder.path + "/index";
@@ -35,16 +36,20 @@ Checkout Repository::with_changes(const Checkout& onto, const Checkout& before, 
     conflicts[record.substr(record.find('\t') + 1)].at(stage - 1) = entry;
   }
   for (const auto& [path, entries] : conflicts) {
-    Entry merged = entries[2];
-    if (entries[0].mode.starts_with("100") && entries[1].mode.starts_with("100") && merged.mode.starts_with("100")) {
+    Entry merged = entries[skips_conflicts ? 1 : 2];
+    if (entries[0].mode.starts_with("100") && entries[1].mode.starts_with("100") &&
+        entries[2].mode.starts_with("100")) {
       std::array<std::string, 3> files;
       for (std::size_t i = 0; i < files.size(); ++i) {
         const std::string file = fmt::format("{}/{}", folder.path, i);
         std::ofstream(file, std::ios::binary) << run_git("cat-file blob " + entries[i].blob) << '\n';
         files[i] = harness::quoted(file);
       }
-      // Git cannot merge binary files, so we take them from `after`.
-      if (git(fmt::format("merge-file --theirs {} {} {}", files[1], files[0], files[2]), root_).exit == 0)
+      // Git cannot merge binary files, so we take them from the side that wins.
+      if (git(fmt::format("merge-file --{} {} {} {}", skips_conflicts ? "ours" : "theirs", files[1], files[0],
+                          files[2]),
+              root_)
+              .exit == 0)
         merged.blob = run_git("hash-object -w --no-filters " + files[1]);
     }
     run_git("update-index --force-remove -- " + harness::quoted(path));

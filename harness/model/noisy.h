@@ -2,8 +2,6 @@
 // has a bound, and only the second always blocks a merge.
 #pragma once
 
-#include <cmath>
-
 #include "harness/model/model.h"
 
 namespace harness {
@@ -12,8 +10,8 @@ inline bool is_too_noisy(const Verdict& v) {
   // Such a metric only gets more pairs if it looks worse.
   if (is_secondary_metric(v.series)) return v.verdict == VerdictKind::unsure && v.hi && !v.lacks_pairs;
   constexpr std::int64_t first_look = 8;
-  const double tolerance = has_ratios(v.series.kind) ? std::log1p(v.tolerance) : 0;
-  const bool awaits_confirmation = v.lacks_pairs && v.lo && *v.lo > tolerance;
+  const bool looked_faster = v.confirmed == false && v.change.value_or(0) < 0;
+  const bool awaits_confirmation = v.lacks_pairs && !looked_faster;
   return v.verdict == VerdictKind::unsure && v.pairs >= first_look && v.hi && !awaits_confirmation;
 }
 

@@ -20,8 +20,18 @@ inline bool is_refused(const Verdict& v) {
   return v.verdict == VerdictKind::skipped && v.unmeasured == Unmeasured::incomparable;
 }
 
+// Whether it's slower than the last commit that builds, and nobody can tell whose slowdown that is.
+inline bool is_unattributed(const Verdict& v) {
+  return v.verdict == VerdictKind::unsure && v.unmeasured == Unmeasured::incomparable;
+}
+
+// Whether the benchmark belongs to a shard that didn't report it.
+inline bool lacks_shard(const Verdict& v) {
+  return v.verdict == VerdictKind::missing && v.unmeasured == Unmeasured::no_time;
+}
+
 // A gate with such a benchmark may exit with 0, but doesn't say PASS.
-inline bool is_uncompared(const Verdict& v) { return only_runs_in_head(v) || is_refused(v); }
+inline bool is_uncompared(const Verdict& v) { return only_runs_in_head(v) || is_refused(v) || is_unattributed(v); }
 
 // Screens show this word instead of "new".
 inline constexpr const char *repaired_word = "not compared", *repaired_row_word = "? not compared";

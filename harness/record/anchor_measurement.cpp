@@ -11,8 +11,10 @@
 
 #include "harness/compare/comparison.h"
 #include "harness/compare/edited_benchmarks.h"
+#include "harness/gate/policy.h"
 #include "harness/git/git.h"
 #include "harness/record/backfill_stored.h"
+#include "harness/record/metric_suspects.h"
 #include "harness/runs/anchored_history.h"
 #include "harness/runs/branch_history.h"
 #include "harness/runs/open_session.h"
@@ -83,13 +85,15 @@ class AnchorMeasurement {
           results.push_back(std::move(*result));
       }
       if (checked_steps_.contains({commit_of(i - 1), commit_of(i)})) continue;
-      const std::set<std::string> suspects = jumps_at(histories, i);
+      const std::set<std::string> jumps = jumps_at(histories, i);
+      std::set<std::string> suspects = metric_jumps_at(i);
+      suspects.insert(jumps.begin(), jumps.end());
       if (suspects.empty()) continue;
       std::optional<ComparisonResult> result =
           compare_with(commit_of(i - 1), i, HistoryRole::step, filter_of(suspects));
       if (!result) continue;
       const bool is_refuted = std::ranges::any_of(result->verdicts, [&](const Verdict& v) {
-        return v.verdict == VerdictKind::same && suspects.contains(v.series.benchmark);
+        return v.verdict == VerdictKind::same && v.series.primary && jumps.contains(v.series.benchmark);
       });
       // The new machine sees another ratio to the anchor, so later points need an anchor that's closer.
       if (is_refuted && points_[i].machine.machine_class != points_[i - 1].machine.machine_class)
@@ -238,6 +242,8 @@ class AnchorMeasurement {
                     .head_files = new_benchmark_files_[point],
                     .find_causes = role == HistoryRole::step};
     request.measuring.filter = filter;
+    if (role == HistoryRole::step && has_metric(policy_.metrics, Metric::declared))
+      request.metrics.emplace_back(Metric::declared);
     if (end_) request.measuring.time_limit_s = std::max(1.0, seconds_until(tools_.launcher, *end_));
     const std::size_t pairs = role == HistoryRole::point ? point_pairs : role == HistoryRole::link ? link_pairs : 0;
     const ComparisonOptions options{
@@ -285,22 +291,38 @@ class AnchorMeasurement {
         return std::nullopt;
       };
       const std::optional<double> before = value_of(commit_of(point - 1)), now = value_of(commit_of(point));
-      if (before && now && std::abs(std::log(*now / *before)) >= suspicious_fraction * std::log1p(tolerance_))
+      if (before && now && std::abs(std::log(*now / *before)) >= suspicious_fraction * std::log1p(tolerance_of(h)))
         names.insert(h.stored.series.benchmark);
     }
     return names;
   }
 
-  static double project_tolerance() {
+  double tolerance_of(const SeriesHistory& h) const {
+    Series series = h.stored.series;
+    series.lane = plain_lane(series.lane);
+    return gate::tolerance_of(policy_, series, h.values).share;
+  }
+
+  std::set<std::string> metric_jumps_at(std::size_t point) const {
+    const std::optional<std::set<std::string>> changed = changed_benchmarks(point);
+    if (!changed) return {};
+    std::set<std::string> names =
+        suspect_metrics(tools_.store.launches(points_[point - 1].id), tools_.store.launches(points_[point].id), policy_,
+                        least_changes_of(*points_[point].head), suspicious_fraction);
+    std::erase_if(names, [&](const std::string& name) { return !changed->empty() && !changed->contains(name); });
+    return names;
+  }
+
+  static Policy project_policy() {
     const std::string project = find_project(".");
-    return (project.empty() ? Policy() : read_config(project, WithoutSuites::accepted)->policy).tolerance;
+    return project.empty() ? Policy() : read_config(project, WithoutSuites::accepted)->policy;
   }
 
   const BackfillRequest& request_;
   Tools& tools_;
   const BranchLine line_;
   const std::optional<Deadline> end_;
-  const double tolerance_ = project_tolerance();
+  const Policy policy_ = project_policy();
   std::vector<Session> points_;                      // the runs of the branch's commits, oldest first
   std::map<std::string, std::string> next_anchors_;  // for each commit with ratios, the anchor of the one after it
   std::set<std::pair<std::string, std::string>> checked_steps_;

@@ -3,12 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "harness/compare/counting.h"
+#include "harness/git/git.h"
 #include "harness/impact/benchmark_dependencies.h"
 #include "harness/impact/code_identities.h"
 #include "harness/pairing/evenly.h"
@@ -16,12 +17,14 @@
 #include "harness/record/anchor_measurement.h"
 #include "harness/record/backfill_stored.h"
 #include "harness/record/detected_configuration.h"
-#include "harness/record/shared_code.h"
+#include "harness/record/metric_suspects.h"
+#include "harness/record/solo_timing.h"
 #include "harness/runs/configuration.h"
 #include "harness/support/hash_text.h"
 #include "harness/text/plural.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/commit_version.h"
+#include "harness/versions/needed_suites.h"
 #include "harness/versions/preflight.h"
 #include "harness/versions/unlisted_suites.h"
 #include "harness/versions/version_isolation.h"
@@ -54,7 +57,6 @@ struct PreparedCommit {
   std::vector<std::unique_ptr<Arm>> arms = {};
   std::vector<UnlistedSuite> unlisted = {};  // suites that couldn't be listed
   std::vector<Task> tasks = {};
-  std::map<std::pair<const Arm*, std::string>, std::string> code = {};  // keyed by arm and benchmark name
   std::unique_ptr<OpenSession> session = nullptr;
 };
 
@@ -71,6 +73,7 @@ class Backfill {
         random_(seed_),
         limit_s_(request.measuring.time_limit_s.value_or(0) / (measures_time(request.metrics) ? 2 : 1)) {
     selection_.filter = request.measuring.filter;
+    selection_.own_only = request.own_only;
     if (const std::string project = find_project("."); !project.empty())
       current_config_ = read_config(project, WithoutSuites::accepted);
   }
@@ -80,6 +83,7 @@ class Backfill {
     const std::string first = before.empty() ? "" : repository_.resolve(before).commit;
     commits_ = first_parents(repository_.root(), first, repository_.resolve(after).commit);
     result_.newest = commits_.back().id;
+    if (!request_.paths.empty()) keep_commits_with_paths();
     std::vector<bool> is_stored;
     for (const LineCommit& commit : commits_) is_stored.push_back(stored_.has(commit.id));
     result_.known = std::size_t(std::count(is_stored.begin(), is_stored.end(), true));
@@ -87,47 +91,54 @@ class Backfill {
     say_(fmt::format("backfill  {}: {}, {} already measured, {} to build and measure",
                      lane_with_configuration(request_.range, request_.configuration),
                      number_of(commits_.size(), "commit"), result_.known, chosen.size()));
-    if (!chosen.empty()) measure_runs(chosen);
-    prepared_.clear();
-    result_.steps = measure_against_anchors(commits_, request_, backfill_key(request_), limit_s_, tools_);
+    if (!chosen.empty()) measure_commits(chosen);
+    measure_ratios(commits_.size() - 1);
     return result_;
   }
 
  private:
-  void measure_runs(const std::vector<std::size_t>& chosen) {
-    warn_if_filter_matches_nothing(request_.measuring, "", tools_);
-    build_all(chosen);
-    if (!prepared_.empty()) measure();
-    const auto is_measured = [](const BackfilledCommit& c) { return c.session != 0; };
-    if (result_.known == 0 && std::none_of(result_.commits.begin(), result_.commits.end(), is_measured))
-      throw Error(first_error_->exit, fmt::format("nothing was measured: {}", first_error_->what()));
-    std::sort(result_.commits.begin(), result_.commits.end(),
-              [](const BackfilledCommit& a, const BackfilledCommit& b) { return a.position < b.position; });
+  void keep_commits_with_paths() {
+    std::string arguments = "rev-list --first-parent " + commits_.back().id + " --";
+    for (const std::string& path : request_.paths) arguments += " " + harness::quoted(path);
+    const ShellResult listed = git(arguments, "", {}, 600, Command::Keep::whole);
+    if (listed.exit != 0) throw Error(Exit::usage, "cannot select commits by their paths: " + git_reason(listed));
+    std::erase_if(commits_,
+                  [&](const LineCommit& commit) { return listed.output.find(commit.id) == std::string::npos; });
+    if (commits_.empty())
+      throw Error(Exit::usage, "no commit of " + request_.range + " changes these paths; name a longer range");
   }
 
-  // Builds the newest commits first, because they're the most likely to build and to be of interest.
-  void build_all(const std::vector<std::size_t>& chosen) {
-    const std::size_t count = chosen.size(), newest = commits_.size() - 1;
-    for (std::size_t done = 0; done < count; ++done) {
-      const std::size_t position = chosen[count - 1 - done];
-      if (done > 0)
-        tools_.listener.show(double(done) / double(count), building_s_ / double(done) * double(count - done),
-                             "building " + short_commit(commits_[position].id));
-      build(position);
+  void measure_commits(std::vector<std::size_t> chosen) {
+    warn_if_filter_matches_nothing(request_.measuring, "", tools_);
+    if (current_config_) unneeded_ = needless_suites(*current_config_, request_.measuring, tools_);
+    const auto has_measured = [&] { return std::ranges::any_of(result_.commits, &BackfilledCommit::session); };
+    const std::size_t newest = commits_.size() - 1;
+    for (std::size_t i = 0; i < chosen.size(); ++i) {
+      const LineCommit& commit = commits_[chosen[i]];
+      say_(fmt::format("commit {} of {}  {} {}", i + 1, chosen.size(), short_commit(commit.id), commit.subject));
+      if (std::optional<PreparedCommit> prepared = build(chosen[i])) {
+        measure(*prepared, limit_s_ > 0 ? std::max(0.01, limit_s_ - runs_s_) / double(chosen.size() - i) : 0);
+        prepared.reset();
+        measure_ratios(chosen[i]);
+      }
+      // Targets and reports use the latest measurement, which shouldn't be a commit from the middle of the range.
+      if (i + 1 == chosen.size() && chosen[i] != newest && has_measured()) chosen.push_back(newest);
     }
-    // Targets and reports use the latest measurement, which shouldn't be a commit from the middle of the range. A
-    // resumed session keeps its position.
-    const bool has_new_session = std::any_of(prepared_.begin(), prepared_.end(), [&](const PreparedCommit& prepared) {
-      return !stored_.left_of(prepared.side.build);
-    });
-    if (has_new_session && chosen.back() != newest) build(newest);
-    std::sort(prepared_.begin(), prepared_.end(),
-              [](const PreparedCommit& a, const PreparedCommit& b) { return a.position < b.position; });
-    std::vector<PreparedCommit> isolated;
-    for (PreparedCommit& prepared : prepared_) {
-      if (isolate_files(prepared)) isolated.push_back(std::move(prepared));
-    }
-    prepared_ = std::move(isolated);
+    if (result_.known == 0 && !has_measured())
+      throw Error(last_error_->exit, fmt::format("nothing was measured: {}", last_error_->what()));
+  }
+
+  // Covers the commits up to this position that it hasn't covered yet.
+  void measure_ratios(std::size_t position) {
+    if (position < with_ratios_ || (limit_s_ > 0 && ratios_s_ >= limit_s_)) return;
+    const Deadline start = tools_.launcher.now();
+    const std::vector<LineCommit> commits(commits_.begin() + std::ptrdiff_t(with_ratios_),
+                                          commits_.begin() + std::ptrdiff_t(position + 1));
+    for (ComparisonResult& step : measure_against_anchors(commits, request_, backfill_key(request_),
+                                                          limit_s_ > 0 ? limit_s_ - ratios_s_ : 0, tools_))
+      result_.steps.push_back(std::move(step));
+    with_ratios_ = position + 1;
+    ratios_s_ += seconds_since(tools_.launcher, start);
   }
 
   void list(PreparedCommit& prepared) {
@@ -136,45 +147,26 @@ class Backfill {
     prepared.tasks = tasks_of(prepared.arms, selection_);
   }
 
-  // Call this after all builds, because the shared build folder then holds the last commit.
-  bool isolate_files(PreparedCommit& prepared) {
-    try {
-      const BuiltCommit commit{&prepared.side, &prepared.checkout};
-      ensure_isolation({&commit, 1}, repository_, selection_, request_.measuring, tools_.launcher, tools_.listener);
-      list(prepared);
-      return true;
-    } catch (const Error& error) {
-      if (!is_commit_specific(error)) throw;
-      say_(fmt::format("skipped  {} {}: {}", short_commit(commits_[prepared.position].id),
-                       commits_[prepared.position].subject, error.what()));
-      record_skipped(prepared.position, error, error.what());
-      return false;
-    }
-  }
-
-  void build(std::size_t position) {
+  std::optional<PreparedCommit> build(std::size_t position) {
     PreparedCommit prepared{.position = position};
-    // The builder logs a line when it begins. Time spent waiting for another build before that doesn't predict how long
-    // the next build takes.
-    Deadline build_start = tools_.launcher.now();
-    const auto say = [&](const std::string& line) {
-      say_(line);
-      build_start = tools_.launcher.now();
-    };
     try {
       Checkout& checkout = prepared.checkout = repository_.resolve(commits_[position].id);
       checkout.label = short_commit(checkout.commit);
       bool was_absent = false;
-      const Config config = config_of(repository_, checkout, current_config_, was_absent);
+      const Config config = without(config_of(repository_, checkout, current_config_, was_absent), unneeded_);
       prepared.side =
-          built_version(repository_, checkout, config, is_timed_ ? Layout::shuffled : Layout::as_built, say);
+          built_version(repository_, checkout, config, is_timed_ ? Layout::shuffled : Layout::as_built, say_);
       // The cache identifies a build by its tree, but a reverted tree is a different point in the history.
       prepared.side.build.key += "-" + checkout.commit.substr(0, 12);
       if (!request_.configuration.empty())
         prepared.side.build.key += "-" + hash_text(request_.configuration).substr(0, 8);
       limit_launches(request_.measuring, prepared.side.suites);
       list(prepared);
-      prepared_.push_back(std::move(prepared));
+      const BuiltCommit commit{&prepared.side, &checkout};
+      ensure_isolation({&commit, 1}, repository_, selection_, request_.measuring, tools_.launcher, tools_.listener);
+      list(prepared);
+      store_least_changes(prepared.tasks, prepared.side.build);
+      return prepared;
     } catch (const Error& error) {
       // A problem with one commit only skips that commit. Any other error ends the backfill.
       if (!is_commit_specific(error)) throw;
@@ -182,69 +174,48 @@ class Backfill {
       const std::string why = lacks_benchmark ? "the commit has no such benchmark" : commit_failure_reason(error);
       say_(fmt::format("skipped  {} {}: {}", short_commit(commits_[position].id), commits_[position].subject, why));
       record_skipped(position, error, why);
+      return std::nullopt;
     }
-    building_s_ += seconds_since(tools_.launcher, build_start);
   }
 
   void record_skipped(std::size_t position, const Error& error, const std::string& why) {
-    if (!first_error_) first_error_ = error;
+    last_error_ = error;
     result_.commits.push_back({position, commits_[position], 0, why, {}});
   }
 
-  void measure() {
+  void measure(PreparedCommit& prepared, double limit_s) {
     const auto claim = tools_.launcher.claim_machine(say_);
-    // Open the sessions in commit order, because the history orders commits with the same timestamp by when their
-    // sessions started.
-    for (PreparedCommit& prepared : prepared_) {
-      prepared.session = stored_.open(prepared.side.build, seed_);
-      record_code_identities(prepared);
-    }
+    prepared.session = stored_.open(prepared.side.build, seed_);
+    BuildCode code(prepared.side);
+    keep_code(tools_.store, prepared.side.build, code, prepared.tasks, Side::solo);
     const Deadline start = tools_.launcher.now();
     std::vector<BenchmarkFailure> failures;
     if (is_timed_) {
-      std::vector<TimedTask> tasks;
-      for (const PreparedCommit& prepared : prepared_) {
-        for (TimedTask& task : stored_.tasks_of(*prepared.session, prepared.tasks)) {
-          task.code = prepared.code.at({task.task.base_arm, task.task.base.suite_name});
-          tasks.push_back(std::move(task));
-        }
-      }
-      if (!request_.all) share_identical_code(tasks);
-      failures =
-          time_alone({tools_, effort_, random_, seed_, is_counted_ ? 0.5 * limit_s_ : limit_s_, request_.launches},
-                     std::move(tasks))
-              .failures;
+      failures = time_alone({tools_, effort_, random_, seed_, is_counted_ ? 0.5 * limit_s : limit_s, request_.launches},
+                            timed_tasks(prepared, code))
+                     .failures;
     }
-    // Counting comes afterwards, commit by commit, because counts don't drift with the machine's state.
-    for (std::size_t i = 0; i < prepared_.size(); ++i) {
-      const double left_s = (limit_s_ - seconds_since(tools_.launcher, start)) / double(prepared_.size() - i);
-      std::string why = is_counted_ ? count(prepared_[i], limit_s_ > 0 ? std::max(1.0, left_s) : 0) : "";
-      const auto failed = std::find_if(failures.begin(), failures.end(), [&](const BenchmarkFailure& f) {
-        return f.session == prepared_[i].session->id();
-      });
-      if (failed != failures.end()) why = failed->benchmark + ": " + failed->why;
-      const std::vector<Finding> left_out = findings_of(prepared_[i].unlisted, "");
-      for (const Finding& f : left_out) tools_.store.add(prepared_[i].session->id(), f);
-      if (why.empty() && !left_out.empty()) why = left_out[0].text;
-      finish(prepared_[i], why);
-    }
+    const double left_s = limit_s > 0 ? std::max(1.0, limit_s - seconds_since(tools_.launcher, start)) : 0;
+    std::string why = is_counted_ ? count(prepared, left_s) : "";
+    if (!failures.empty()) why = failures[0].benchmark + ": " + failures[0].why;
+    const std::vector<Finding> left_out = findings_of(prepared.unlisted, "");
+    for (const Finding& f : left_out) tools_.store.add(prepared.session->id(), f);
+    if (why.empty() && !left_out.empty()) why = left_out[0].text;
+    finish(prepared, why);
+    runs_s_ += seconds_since(tools_.launcher, start);
   }
 
-  void record_code_identities(PreparedCommit& prepared) {
-    BuildCode code(prepared.side);
-    for (const Task& task : prepared.tasks)
-      prepared.code[{task.base_arm, task.base.suite_name}] = code.identity(*task.base_arm, task.base);
-    keep_code(tools_.store, prepared.side.build, code, prepared.tasks, Side::solo);
-  }
-
-  // The newest commit keeps all of its launches, because targets and reports use the latest measurement.
-  void share_identical_code(std::vector<TimedTask>& tasks) {
-    const std::size_t distinct = share_launches(tasks, prepared_.back().session->id());
-    if (distinct == tasks.size()) return;
-    say_(
-        fmt::format("code   {} commits have {} different versions of the benchmarks' code; those with the same version "
-                    "share processes",
-                    prepared_.size(), distinct));
+  // Code that an earlier commit has run gets one process. The newest commit keeps all, because targets use its values.
+  std::vector<TimedTask> timed_tasks(const PreparedCommit& prepared, BuildCode& code) {
+    std::vector<TimedTask> tasks = stored_.tasks_of(*prepared.session, prepared.tasks);
+    for (TimedTask& t : tasks) {
+      const Benchmark& benchmark = t.task.base;
+      t.code = code.identity(*t.task.base_arm, benchmark);
+      const bool is_new = timed_code_.insert(benchmark.suite_name + t.task.base_arm->listing.lane + t.code).second;
+      if (!is_new && !t.code.empty() && !request_.all && prepared.position + 1 < commits_.size())
+        t.turns = usual_launches;
+    }
+    return tasks;
   }
 
   // Returns why something couldn't be counted, or "".
@@ -260,7 +231,7 @@ class Backfill {
       return counted.findings.empty() ? "" : counted.findings[0].subject + ": " + counted.findings[0].text;
     } catch (const Error& error) {
       if (error.exit != Exit::usage) throw;
-      if (!first_error_) first_error_ = error;
+      last_error_ = error;
       return error.what();
     }
   }
@@ -284,13 +255,15 @@ class Backfill {
   const std::uint64_t seed_;
   Random random_;
   const Effort effort_;
-  double limit_s_;         // for the runs, and as much for the ratios; 0: no limit
-  double building_s_ = 0;  // total so far, excluding waits for other builds
+  double limit_s_;                    // for the runs, and as much for the ratios; 0: no limit
+  double runs_s_ = 0, ratios_s_ = 0;  // spent so far
+  std::size_t with_ratios_ = 0;       // the number of commits that measure_ratios() has covered
   Selection selection_;
   std::optional<Config> current_config_;  // for commits without a bench.toml
   std::vector<LineCommit> commits_;
-  std::vector<PreparedCommit> prepared_;
-  std::optional<Error> first_error_;
+  std::set<std::string> unneeded_;    // suites without a requested benchmark
+  std::set<std::string> timed_code_;  // each benchmark's name, platform and hash
+  std::optional<Error> last_error_;
   Backfilled result_;
 };
 

@@ -1,6 +1,5 @@
-// Gives the commits of a range their runs, and then their ratios (anchor_measurement.h). For the runs, every commit is
-// built before the first is timed, and launches go round over all of them in a new random order each time, so that a
-// slow phase of the machine affects them alike.
+// Gives the commits of a range their runs and their ratios (anchor_measurement.h). One commit is finished and stored
+// before the next is built, so that a job that runs out of time gets further next time.
 #pragma once
 
 #include <cstdint>
@@ -21,8 +20,10 @@ struct BackfillRequest {
   std::size_t points = 0;  // of the range that are to have a run; 0: all
   std::int64_t launches = 0;
   std::vector<Word<Metric>> metrics = {Metric::time};
-  bool all = false;                // time every commit as often, also where several run the same code
-  std::string configuration = {};  // "": by the environment (detected_configuration.h)
+  bool all = false;                     // time every commit as often, also where several run the same code
+  std::string configuration = {};       // "": by the environment (detected_configuration.h)
+  std::vector<std::string> paths = {};  // pathspecs; if given, only the commits that change them are measured
+  bool own_only = false;
 };
 
 struct BackfilledCommit {

@@ -19,6 +19,7 @@
 #include "harness/runs/across_machines.h"
 #include "harness/runs/anchored_history.h"
 #include "harness/runs/branch_history.h"
+#include "harness/stats/contrast.h"
 #include "harness/stats/summary.h"
 #include "harness/text/command_line.h"
 #include "harness/text/effect_text.h"
@@ -29,6 +30,7 @@
 #include "harness/text/row_values.h"
 #include "harness/trend/anchored_changes.h"
 #include "harness/trend/changed_functions.h"
+#include "harness/trend/recoveries.h"
 
 namespace page {
 namespace {
@@ -165,6 +167,9 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
   const std::vector<double> values = medians_of(newest);
   json out = {{"better", direction_of(series) ? json(series.better) : json("")},
               {"value", value_text(values.back(), shown_unit(series))},
+              {"platform", visible(series.lane)},
+              {"metric", visible(series.metric)},
+              {"primary", series.primary},
               {"noise", noise_of(values, series)},
               {"lines", json::array()},
               {"changes", json::array()}};
@@ -173,20 +178,29 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
     out["difference"] = {{"times", rounded(displayed_difference(encoder.step(), series))},
                          {"unit", visible(change_quantity(1, series, 0).unit)}};
   }
-  constexpr double max_limit_factor = 3;  // a limit above this multiple of the largest value would flatten the line
   for (const TargetLimit& limit : report.limits) {
-    const bool applies = limit.benchmark == series.benchmark && limit.lane == series.lane && series.impl == own_impl;
-    if (applies && limit.maximum <= max_limit_factor * *std::max_element(all_medians.begin(), all_medians.end()))
-      out["limits"].push_back({encoder.of(limit.maximum), limit.text});
+    if (limit.series == newest.stored.id)
+      out["limits"].push_back({rounded(limit.maximum / encoder.step()), limit.text});
   }
   const ChangePoint* last_lasting_change = nullptr;
   for (const SeriesHistory* h : histories) {
     out["lines"].push_back(line_of(*h, axis, encoder));
     if (h->anchored) add_anchored_facts(*h, axis, encoder, out);
-    for (const ChangePoint& c : report.trends.changes) {
-      if (c.series != h->stored.id) continue;
-      out["changes"].push_back(change_of(c, *h, axis, encoder));
-      if (h == &newest && (c.kind == ChangeKind::step || c.kind == ChangeKind::drift)) last_lasting_change = &c;
+    // A scan lists the changes of each series together.
+    const auto is_own = [&](const ChangePoint& c) { return c.series == h->stored.id; };
+    const auto first = std::ranges::find_if(report.trends.changes, is_own);
+    const std::span<const ChangePoint> changes(first, std::find_if_not(first, report.trends.changes.end(), is_own));
+    const std::vector<trend::Recovery> recoveries = trend::recoveries_of(changes);
+    for (std::size_t i = 0; i < changes.size(); ++i) {
+      const ChangePoint& c = changes[i];
+      json& shown = out["changes"].emplace_back(change_of(c, *h, axis, encoder));
+      if (c.kind != ChangeKind::step && c.kind != ChangeKind::drift) continue;
+      if (h == &newest) last_lasting_change = &c;
+      const double limit =
+          stats::tolerance_on_scale(Policy().tolerance, series.kind, std::max(std::abs(c.before), std::abs(c.after)));
+      shown["counts"] = std::abs(c.change) >= limit && direction_of(series);
+      if (recoveries[i].last != nullptr && recoveries[i].remaining < limit)
+        shown["fixed"] = axis.position(recoveries[i].last->session).value_or(0);
     }
   }
   std::stable_sort(out["changes"].begin(), out["changes"].end(),
@@ -375,6 +389,7 @@ void add_history(const ReportData& report, json& page) {
     }
   }
   std::map<std::string, std::size_t> positions;
+  page["is_backfill"] = report.history->is_backfill(report.trends.newest);
   page["runs"] = axis.columns(report);
   page["benchmarks"] = charts.list(positions);
   for (const Section& section : sections) {

@@ -106,11 +106,7 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
     report.run = load(*before);
   }
   report.history = std::make_shared<BranchHistory>(store, options.project, options.branch);
-  report.trends = trend::scan_histories({.reference = default_reference,
-                                         .tolerance = Policy().tolerance,
-                                         .declared = gates_declared_metrics(find_project("."))},
-                                        *report.history);
-  trend::accept_by_trailers(report.trends, options.project);
+  report.trends = trend::scan_project({.reference = default_reference}, *report.history, options.project);
   report.commits = trend::commits_of(report.trends, store.path(), options.project);
   report.now_ns = session.ended_ns.value_or(session.started_ns);
   for (const SeriesHistory& h : report.trends.histories) {

@@ -39,11 +39,12 @@ struct SessionData {
   std::vector<harness::Launch> launches = {};  // includes failed and discarded ones
 };
 
-// A target that sets an upper limit on the values of one benchmark.
+// A target that sets a limit on the values of one benchmark.
 struct TargetLimit {
   std::string benchmark, lane;
   double maximum = 0;
   std::string text;  // "target < 50 ms"
+  std::int64_t series = 0;
 };
 
 struct ReportData {

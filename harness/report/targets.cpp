@@ -7,6 +7,7 @@
 #include "harness/report/json_helpers.h"
 #include "harness/report/plan.h"
 #include "harness/report/sections.h"
+#include "harness/runs/branch_history.h"
 #include "harness/screens/advice.h"
 #include "harness/support/error.h"
 #include "harness/targets/places.h"
@@ -58,14 +59,24 @@ std::string score_text(const ScorePart& s) {
   return s.value ? fmt::format("{:.1f}", *s.value) : fmt::format("{:.0f} to {:.0f}", s.lo, s.hi);
 }
 
-// Returns the limit to draw in the benchmark's chart. Only an absolute upper bound on the primary metric is drawn.
-std::optional<TargetLimit> limit_of(const Budget& b, const BudgetResult& r) {
-  const std::size_t space = r.benchmark.rfind(' ');
-  const bool is_absolute =
-      b.metric.empty() && budget::compared_with(b).empty() && !b.reach && b.target.hi && !b.target.lo;
-  if (!r.value || !is_absolute || space == std::string::npos) return std::nullopt;
-  return TargetLimit{r.benchmark.substr(0, space), r.benchmark.substr(space + 1), *budget::in_unit(b.target, r.unit).hi,
-                     "target " + visible(r.target)};
+// Finds the limits to draw in each history. A target for a ratio of two benchmarks has no place there.
+void add_target_limits(const std::vector<Budget>& targets, ReportData& report) {
+  for (const SeriesHistory& h : report.trends.histories) {
+    const Series& s = h.stored.series;
+    const std::string unit = s.kind == MetricKind::share ? "share" : s.unit;
+    std::set<double> drawn;
+    for (const Budget& b : targets) {
+      const bool is_absolute = !b.benchmark.empty() && budget::compared_with(b).empty() && !b.reach;
+      if (!is_absolute || !(b.metric.empty() ? s.primary : b.metric == s.metric) ||
+          !budget::fits(b, {s.benchmark, s.impl, plain_lane(s.lane)}))
+        continue;
+      const budget::Target limits = budget::in_unit(b.target, unit);
+      for (const std::optional<double>& end : {limits.lo, limits.hi}) {
+        if (end && limits.unit == unit && drawn.insert(*end).second)
+          report.limits.push_back({s.benchmark, s.lane, *end, "target " + visible(limits.text), h.stored.id});
+      }
+    }
+  }
 }
 
 void add_target_results(const Plan& plan, const budget::TargetTally& tally, ReportData& report, json& page) {
@@ -74,7 +85,6 @@ void add_target_results(const Plan& plan, const budget::TargetTally& tally, Repo
   for (std::size_t i = 0; i < card.budgets.size(); ++i) {
     const BudgetResult& r = card.budgets[i];
     list.push_back(result_of(plan.targets[i], r));
-    if (auto limit = limit_of(plan.targets[i], r)) report.limits.push_back(std::move(*limit));
   }
   json must_haves = json::array();
   for (const BudgetResult* r : budget::missed_must_haves(card)) must_haves.push_back(r - card.budgets.data());
@@ -129,6 +139,10 @@ void add_plan_warning(const std::string& subject, const std::string& text, json&
 void add_targets(ReportData& report, json& page) {
   if (report.options.project.empty()) return;
   const Plan plan = read_plan(report, page);
+  add_target_limits(plan.targets, report);
+  // A backfill of a few benchmarks would leave most targets and charts empty.
+  const RunPurpose purpose = run_purpose_of(report.measured.session.details);
+  if (!purpose.backfill.empty() && !purpose.is_whole_suite && report.has_history()) return;
   const std::optional<budget::TargetTally> tally = budget::reached(plan.card);
   if (tally) add_target_results(plan, *tally, report, page);
   add_declared_charts(plan, page);

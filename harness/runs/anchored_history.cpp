@@ -182,6 +182,8 @@ std::vector<SeriesHistory> join_benchmark(std::vector<SeriesHistory> histories, 
   for (const auto& [point, index, code] : all) {
     const auto found = point->dirty ? anchored.end() : anchored.find(point->commit);
     if (found == anchored.end()) {
+      if (index == main && !facts->points.empty() && facts->points.back())
+        continue;  // It's only among the absolute times.
       const double value = histories[index].values[std::size_t(point - histories[index].points.data())];
       joined[index].points.push_back(*point);
       joined[index].values.push_back(index == main ? stats::median(point->launches) : value);

@@ -35,8 +35,8 @@ struct AnchoredLine {
 };
 
 // Replaces the points that have ratios by one history for each benchmark, scaled to the times of the machine that
-// measured most of them. That machine's other points stay in the line; those of other machines keep their own
-// histories.
+// measured most of them. That machine's earlier points begin the line, but no absolute time follows a ratio. Points of
+// other machines keep their own histories.
 std::vector<SeriesHistory> join_by_anchors(std::vector<SeriesHistory> histories, History& history);
 
 // Returns the confirmed step at this session of the history, or null.

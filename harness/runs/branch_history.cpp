@@ -25,6 +25,7 @@ std::string commit_of(const Session& session) { return session.head ? session.he
 BranchHistory::BranchHistory(Store& store, BranchLine line)
     : store_(store), all_(store.history()), line_(std::move(line)) {
   select(store.sessions());
+  follow_renames("");
 }
 
 BranchHistory::BranchHistory(Store& store, const std::string& folder, const std::string& branch)
@@ -40,10 +41,12 @@ BranchHistory::BranchHistory(Store& store, const std::string& folder, const std:
                             !knows_any(folder.empty() ? "." : folder, {commits.begin(), commits.end()});
   if (is_unrelated) line_ = BranchLine();
   select(sessions);
+  follow_renames(folder);
 }
 
 void BranchHistory::select(const std::vector<Session>& sessions) {
-  const std::map<std::int64_t, RunPurpose> requests = run_purposes_of(sessions);
+  std::map<std::int64_t, RunPurpose> requests = run_purposes_of(sessions);
+  follow_configurations(sessions, requests);
   std::map<std::size_t, std::vector<const Session*>> by_position;
   std::set<std::string> seen_commits;
   for (const Session& session : sessions) {
@@ -84,7 +87,16 @@ const std::string& BranchHistory::configuration_of(std::int64_t series) const {
   return configurations_.at(std::size_t(configuration_index(series)));
 }
 
+std::vector<std::int64_t> BranchHistory::stored_parts(std::int64_t series) const {
+  std::vector<std::int64_t> parts = {stored_id(series)};
+  for (const auto& [old, current] : continued_by_) {
+    if (current == parts[0]) parts.push_back(old);
+  }
+  return parts;
+}
+
 std::int64_t BranchHistory::series_in(std::int64_t stored, std::int64_t session) const {
+  if (continued_by_.contains(stored)) stored = continued_by_.at(stored);
   const auto run = runs_.find(session);
   return run == runs_.end() ? stored : stored | run->second.configuration << configuration_shift;
 }
@@ -95,6 +107,7 @@ std::string BranchHistory::shown_lane(const std::string& lane, std::int64_t conf
 }
 
 std::optional<std::int64_t> BranchHistory::removal_of(const StoredSeries& series, const Point& last) {
+  if (retired_.contains(configuration_of(series.id)) && is_backfill(last.session)) return last.session;
   const auto found = whole_runs_.find(configuration_index(series.id));
   const auto last_run = runs_.find(last.session);
   if (found == whole_runs_.end() || last_run == runs_.end() || last_run->second.backfill.empty()) return std::nullopt;
@@ -116,9 +129,11 @@ std::optional<std::int64_t> BranchHistory::removal_of(const StoredSeries& series
 std::vector<StoredSeries> BranchHistory::series() {
   std::vector<StoredSeries> all;
   for (const StoredSeries& stored : all_.series()) {
+    if (continued_by_.contains(stored.id)) continue;
     for (std::int64_t configuration = 0; configuration < std::ssize(configurations_); ++configuration) {
       StoredSeries& own = all.emplace_back(stored);
       own.id |= configuration << configuration_shift;
+      own.series.benchmark = current_name(own.series.benchmark);
       own.series.lane = shown_lane(own.series.lane, configuration);
     }
   }
@@ -126,9 +141,10 @@ std::vector<StoredSeries> BranchHistory::series() {
 }
 
 std::vector<Point> BranchHistory::points(std::int64_t series) {
-  std::vector<Point> points;
+  std::vector<Point> stored, points;
+  for (const std::int64_t part : stored_parts(series)) std::ranges::move(all_.points(part), std::back_inserter(stored));
   std::set<std::pair<std::int64_t, std::string_view>> backfilled;
-  for (Point& point : all_.points(stored_id(series))) {
+  for (Point& point : stored) {
     const auto found = runs_.find(point.session);
     if (found == runs_.end() || found->second.configuration != configuration_index(series)) continue;
     const Run& run = found->second;
@@ -145,7 +161,7 @@ std::vector<Point> BranchHistory::points(std::int64_t series) {
 
 void BranchHistory::replace(std::span<const std::int64_t> series, std::span<const ChangePoint> changes) {
   std::vector<std::int64_t> ids;
-  for (const std::int64_t id : series) ids.push_back(stored_id(id));
+  for (const std::int64_t id : series) std::ranges::copy(stored_parts(id), std::back_inserter(ids));
   std::vector<ChangePoint> stored(changes.begin(), changes.end());
   for (ChangePoint& change : stored) change.series = stored_id(change.series);
   all_.replace(ids, stored);
@@ -187,7 +203,13 @@ std::vector<Regression> BranchHistory::regressions() {
     }
     own.push_back(std::move(regression));
   }
+  merge_nested(own);
   return own;
+}
+
+std::size_t BranchHistory::count_regressions_elsewhere() {
+  return std::size_t(std::ranges::count_if(all_.regressions(),
+                                           [&](const Regression& r) { return other_sessions_.contains(r.session); }));
 }
 
 std::vector<RegressionEvent> BranchHistory::events(std::int64_t regression) {
@@ -201,7 +223,9 @@ void BranchHistory::keep_code(const Build& build, std::span<const CodeIdentity> 
 }
 
 std::map<std::int64_t, std::string> BranchHistory::codes(std::int64_t series) {
-  return code_history(all_).codes(stored_id(series));
+  std::map<std::int64_t, std::string> all;
+  for (const std::int64_t part : stored_parts(series)) all.merge(code_history(all_).codes(part));
+  return all;
 }
 
 std::vector<HistoryComparison> BranchHistory::history_comparisons() {
@@ -209,14 +233,14 @@ std::vector<HistoryComparison> BranchHistory::history_comparisons() {
   if (anchors == nullptr) return {};
   std::vector<HistoryComparison> comparisons = anchors->history_comparisons();
   std::erase_if(comparisons, [&](const HistoryComparison& comparison) { return !runs_.contains(comparison.run); });
-  if (configurations_.size() == 1) return comparisons;
+  if (configurations_.size() == 1 && new_names_.empty()) return comparisons;
   for (HistoryComparison& comparison : comparisons) {
     // A key has the benchmark, the lane and the version, each on a line.
     for (const auto& [key, ratio] : std::exchange(comparison.ratios, {})) {
-      const std::size_t version = key.rfind('\n');
-      comparison
-          .ratios[shown_lane(key.substr(0, version), runs_.at(comparison.run).configuration) + key.substr(version)] =
-          ratio;
+      const std::size_t version = key.rfind('\n'), lane = key.rfind('\n', version - 1);
+      comparison.ratios[current_name(key.substr(0, lane)) +
+                        shown_lane(key.substr(lane, version - lane), runs_.at(comparison.run).configuration) +
+                        key.substr(version)] = ratio;
     }
   }
   return comparisons;

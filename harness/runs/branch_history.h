@@ -32,6 +32,14 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
   // Returns the id that the database has for a series of this history.
   static std::int64_t stored_id(std::int64_t series);
   const std::string& configuration_of(std::int64_t series) const;
+  bool is_backfill(std::int64_t session) const {
+    return runs_.contains(session) && !runs_.at(session).backfill.empty();
+  }
+  // Returns false if the line went on in another configuration between these runs.
+  bool have_one_configuration(std::int64_t session, std::int64_t other) const;
+  // Drops a gate's regression if the history has one whose commits nest with it.
+  void merge_nested(std::vector<Regression>& regressions);
+  std::size_t count_regressions_elsewhere();
 
   std::vector<StoredSeries> series() override;
   std::int64_t id_of(const Series& series) override { return all_.id_of(series); }
@@ -72,6 +80,12 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
   };
 
   void select(const std::vector<Session>& sessions);
+  void follow_renames(const std::string& folder);
+  void follow_configurations(const std::vector<Session>& sessions, std::map<std::int64_t, RunPurpose>& purposes);
+  std::vector<std::int64_t> stored_parts(std::int64_t series) const;
+  const std::string& current_name(const std::string& name) const {
+    return new_names_.contains(name) ? new_names_.at(name) : name;
+  }
   std::int64_t series_in(std::int64_t stored, std::int64_t session) const;
   std::string shown_lane(const std::string& lane, std::int64_t configuration) const;
 
@@ -82,6 +96,10 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
   std::set<std::int64_t> other_sessions_;  // Their commits aren't on the line.
   std::vector<std::string> other_commits_, configurations_;
   std::map<std::int64_t, WholeRun> whole_runs_;  // by configuration
+  std::map<std::string, std::string> new_names_;
+  std::map<std::int64_t, std::int64_t> continued_by_;  // the series with the new name, by that with the old one
+  std::map<std::int64_t, int> configuration_ages_;     // how often each run's configuration was replaced since
+  std::set<std::string> retired_;                      // configurations that are no longer measured
 };
 
 }  // namespace harness

@@ -43,7 +43,18 @@ SessionDetails parse_session_details(const Session& session) {
   for (const nlohmann::json& one : member(stored, "overrides")) {
     details.blocking.overrides.push_back({.benchmarks = text(one, "benchmarks").value_or(""),
                                           .lane = text(one, "lane").value_or(""),
-                                          .fail_on = fail_on(one)});
+                                          .fail_on = fail_on(one),
+                                          .metric = text(one, "metric").value_or("")});
+  }
+  for (const nlohmann::json& one : member(stored, "accepted")) {
+    const auto word = [&](const char* key) { return text(one, key).value_or(""); };
+    const auto number = [&](const char* key) { return member(one, key).is_number() ? one[key].get<double>() : 0; };
+    details.blocking.accepted_slowdowns.push_back({word("benchmark"),
+                                                   word("platform"),
+                                                   word("metric"),
+                                                   {number("fraction"), number("amount"), word("unit")},
+                                                   "",
+                                                   word("base")});
   }
 
   const nlohmann::json judged = member(stored, "judged"), commit = member(judged, "commit");
@@ -62,7 +73,17 @@ std::string with_blocking_details(const std::string& details, const Policy& poli
   if (policy.accepts_trailers) all["accept_trailers"] = true;
   for (const Override& one : policy.overrides) {
     if (!one.fail_on) continue;
-    all["overrides"].push_back({{"benchmarks", one.benchmarks}, {"lane", one.lane}, {"fail_on", texts(*one.fail_on)}});
+    all["overrides"].push_back(
+        {{"benchmarks", one.benchmarks}, {"lane", one.lane}, {"metric", one.metric}, {"fail_on", texts(*one.fail_on)}});
+  }
+  for (const AcceptedSlowdown& one : policy.accepted_slowdowns) {
+    all["accepted"].push_back({{"benchmark", one.benchmark},
+                               {"platform", one.platform},
+                               {"metric", one.metric},
+                               {"fraction", one.limit.fraction},
+                               {"amount", one.limit.amount},
+                               {"unit", one.limit.unit},
+                               {"base", one.base}});
   }
   return all.dump();
 }

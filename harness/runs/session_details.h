@@ -22,7 +22,7 @@ struct SessionDetails {
   std::string branch = {};                              // head's branch
   std::size_t commits = 0;                              // in head but not in base; 0 if that's unknown
   std::string commit_subject = {}, commit_author = {};  // set if there is exactly one commit
-  Policy blocking = {};                                 // only has fail_on, the overrides of that, and accepts_trailers
+  Policy blocking = {};  // only has fail_on with its overrides, and what a change accepts
 };
 
 // A fact that is missing or malformed keeps its default, because older and imported sessions don't have them all.

@@ -1,15 +1,14 @@
 #include "harness/screens/next_steps.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
 
 #include "harness/git/stable_commit_name.h"
-#include "harness/git/trailers.h"
 #include "harness/model/platforms.h"
+#include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
+#include "harness/screens/acceptance_advice.h"
 #include "harness/text/cause_finding.h"
 #include "harness/text/command_line.h"
 #include "harness/text/metric_direction.h"
@@ -18,8 +17,6 @@ namespace screens {
 namespace {
 
 using namespace harness;
-
-constexpr std::size_t max_listed_names = 5;  // beyond this, a command matches benchmarks by their common prefix
 
 std::vector<const Verdict*> confirmed_slowdowns(const std::vector<Verdict>& verdicts) {
   std::vector<const Verdict*> slowdowns;
@@ -58,51 +55,22 @@ void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bo
   steps.push_back({"Find the commit", command_line("swarmperf bisect", arguments, options)});
 }
 
-// Returns a glob pattern for the common prefix of the names.
-std::string common_prefix_pattern(const std::vector<std::string>& names) {
-  std::string prefix = names.front();
-  for (const std::string& name : names)
-    prefix.resize(
-        std::size_t(std::mismatch(prefix.begin(), prefix.end(), name.begin(), name.end()).first - prefix.begin()));
-  return prefix + "*";
-}
-
-std::vector<std::string> names_or_pattern(const std::vector<const Verdict*>& verdicts) {
-  std::vector<std::string> names;
-  for (const Verdict* v : verdicts) {
-    if (std::find(names.begin(), names.end(), v->series.benchmark) == names.end()) names.push_back(v->series.benchmark);
-  }
-  if (names.size() > max_listed_names) names = {common_prefix_pattern(names)};
-  return names;
-}
-
-// Suggests a trailer if the project takes those, and otherwise `swarmperf accept`. The user has to fill in the reason.
-NextStep accept_step(const std::vector<const Verdict*>& slowdowns, bool accepts_trailers) {
-  const std::vector<std::string> names = names_or_pattern(slowdowns);
-  double limit = 0;
-  for (const Verdict* v : slowdowns) limit = std::max(limit, limit_to_accept(*v).value_or(0));
-  if (accepts_trailers && limit > 0) {
-    std::string line = "git commit --allow-empty -m 'Accept a slowdown'";
-    for (const std::string& name : names) line += " -m " + harness::quoted(trailer_text(name, limit, "WHY"));
-    return {"If intended", line};
-  }
-  const std::string limit_option = limit > 0 ? fmt::format("--limit {:.0f}% ", 100 * limit) : "";
-  return {"If intended", command_line("swarmperf accept", names, limit_option + "--reason 'WHY'")};
-}
-
 // The gate takes its rules from the base commit, so both remedies have to be merged first.
 void add_steps_for_blocked(const ComparisonResult& compared, std::vector<NextStep>& steps) {
   if (compared.needs_fail_on)
     steps.push_back(
         {"To let this pass, first merge this line under [gate] in bench.toml", R"(fail_on = ["slower", "failed"])"});
-  std::vector<const Verdict*> removed;
+  std::vector<std::string> removed;
   for (const Verdict& v : compared.verdicts) {
-    if (v.verdict == VerdictKind::missing) removed.push_back(&v);
+    if (v.verdict == VerdictKind::missing && !lacks_shard(v) && std::ranges::count(removed, v.series.benchmark) == 0)
+      removed.push_back(v.series.benchmark);
   }
   const bool is_incomparable = !compared.exits.empty() && compared.exits.front() == Exit::incomparable;
   if (!is_incomparable || removed.empty() || !compared.doubts.empty()) return;
+  constexpr std::size_t max_names = 100;  // The command has to fit into a comment; the next gate names the rest.
+  removed.resize(std::min(removed.size(), max_names));
   steps.push_back({"To allow the removal, first merge what this writes",
-                   command_line("swarmperf accept", names_or_pattern(removed), "--removed --reason 'WHY'")});
+                   command_line("swarmperf accept", removed, "--removed --reason 'WHY'")});
 }
 
 }  // namespace
@@ -135,20 +103,7 @@ std::vector<NextStep> next_steps(const ComparisonResult& compared, const std::ve
   // Results of a session whose self-check failed shouldn't be accepted.
   const bool is_trusted = compared.session.conclusion.self_check != SelfCheck::failed;
   if (compared.session.kind != SessionKind::gate || !is_trusted) return steps;
-  std::vector<const Verdict*> all = against_base;
-  for (const ComparisonResult& since : compared.since_release) {
-    for (const Verdict* v : confirmed_slowdowns(since.verdicts)) all.push_back(v);
-  }
-  const bool accepts_trailers = parse_session_details(compared.session).blocking.accepts_trailers;
-  // No percentage of 0 is enough to accept such a change.
-  const auto is_from_zero = [](const Verdict* v) { return has_own_words(v->series) && !limit_to_accept(*v); };
-  if (const auto first = std::ranges::find_if(all, is_from_zero); first != all.end()) {
-    steps.push_back({"To allow that growth, first merge this into bench.toml",
-                     fmt::format("[[override]]\nbenchmarks = {:?}\nmetric = {:?}\nfail_on = []",
-                                 (*first)->series.benchmark, (*first)->series.metric)});
-  }
-  std::erase_if(all, is_from_zero);
-  if (!all.empty()) steps.push_back(accept_step(all, accepts_trailers));
+  for (NextStep& step : acceptance_steps(compared, worst_first, for_pull_request)) steps.push_back(std::move(step));
   add_steps_for_blocked(compared, steps);
   return steps;
 }

@@ -280,8 +280,9 @@ GatePage as_page(const ComparisonResult& result) {
   if (!page.next.empty())
     page.next_title = !can_accept || result.exits.front() == Exit::incomparable || result.needs_fail_on
                           ? page.next.back().first
-                      : page.next.size() > 2 ? "Find the commit, or accept the slowdown"
-                                             : "Accept the slowdown";
+                      : page.next.size() > 2 && page.next[1].second.starts_with("swarmperf bisect")
+                          ? "Find the commit, or accept the slowdown"
+                          : "Accept the slowdown";
   page.summary = fmt::format("{}{}; exit {}", gate::counts(page.verdicts), tolerance_text(page.verdicts),
                              exit_text(exits_of(result)));
   page.blocks = result.exits.front() != Exit::ok;

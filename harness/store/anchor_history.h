@@ -23,18 +23,24 @@ enum class HistoryRole {
 };
 constexpr std::array<std::string_view, 4> words_of(HistoryRole) { return {"point", "link", "step", "kept build"}; }
 
-// Identifies a benchmark's time on every kind of machine, whichever clock measured it.
-inline std::string ratio_key(const Series& series) {
-  return series.benchmark + '\n' + series.lane + '\n' + std::to_string(series.version);
-}
 inline bool has_anchored_ratio(const Series& series) {
   return series.primary && series.impl == own_impl && series.mode == Mode::time && series.kind == MetricKind::time &&
          series.better == Better::less && !series.exact;
 }
+// Other judged figures keep their measured values, and pairs only confirm their steps.
+inline bool has_confirmed_steps_only(const Series& series) {
+  return !has_anchored_ratio(series) && series.judged && series.impl == own_impl && series.mode == Mode::time &&
+         (series.primary || is_secondary_metric(series));
+}
+// Identifies a benchmark's figure on every kind of machine, whichever clock measured it.
+inline std::string ratio_key(const Series& series) {
+  return series.benchmark + '\n' + series.lane + '\n' + std::to_string(series.version) +
+         (has_anchored_ratio(series) ? "" : " " + series.metric);
+}
 
 struct PairedRatio {
   Word<VerdictKind> verdict;
-  double change = 0, lo = 0, hi = 0;  // log ratios
+  double change = 0, lo = 0, hi = 0;  // as in a Verdict; 0 for a metric that rose from zero
   bool is_confirmed = false;
 };
 

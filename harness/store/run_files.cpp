@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <set>
 
 #include "harness/store/connection.h"
 #include "harness/store/readable_file.h"
@@ -21,8 +22,8 @@ namespace fs = std::filesystem;
 
 constexpr std::string_view ending = ".db";
 
-// Rows keep their ids. Of a comparison's pairs, only one launch of each benchmark stays, without values, because its
-// duration decides how shards are split.
+// Rows keep their ids. Of a comparison's pairs, only one launch of each benchmark stays, with its duration and no
+// values.
 constexpr const char* copy_rows = R"(
   INSERT INTO machine SELECT * FROM other.machine WHERE id IN (SELECT machine FROM other.session WHERE id IN ({0}));
   INSERT INTO build SELECT * FROM other.build WHERE id IN (SELECT base FROM other.session WHERE id IN ({0})
@@ -67,6 +68,30 @@ std::string uuid_in(const std::string& name) {
   const std::size_t dash = name.find('-', name.rfind('/') + 1);
   if (dash == std::string::npos || !name.ends_with(ending)) return "";
   return name.substr(dash + 1, name.size() - ending.size() - dash - 1);
+}
+
+void check_run_file(const std::string& path) try {
+  static const std::set<std::string> own_tables = [] {
+    const TemporaryFolder folder;
+    Connection fresh(folder.path + "/empty.db", Access::write);
+    std::set<std::string> names;
+    for (SQLite::Statement& row = fresh.query("SELECT name FROM sqlite_master WHERE type = 'table'");
+         row.executeStep();)
+      names.insert(row.getColumn(0).getString());
+    return names;
+  }();
+  const SQLite::Database file(path);
+  SQLite::Statement object(
+      file,
+      "SELECT lower(name), sql LIKE 'CREATE VIEW %' FROM sqlite_master WHERE sql NOT LIKE 'CREATE TABLE %' "
+      "AND sql NOT LIKE 'CREATE INDEX %' AND sql NOT LIKE 'CREATE UNIQUE INDEX %'");
+  while (object.executeStep()) {
+    const std::string name = object.getColumn(0).getString();
+    if (object.getColumn(1).getInt() == 0 || own_tables.contains(name))
+      throw Error(Exit::store, fmt::format("it has a foreign schema: {} isn't a plain table", name.substr(0, 60)));
+  }
+} catch (const SQLite::Exception& error) {
+  throw Error(Exit::store, error.what());
 }
 
 void write_run_file(const std::string& from, const RunFile& file, const std::string& folder) try {

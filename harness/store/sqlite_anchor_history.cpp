@@ -26,13 +26,14 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
                      text(session.getColumn(3))});
     }
     // A long history has hundreds of thousands of verdicts, but few series.
-    std::map<std::int64_t, std::pair<std::string, std::string>> names;  // the benchmark, and its ratio_key() or ""
+    std::map<std::int64_t, std::tuple<std::string, std::string, bool>> names;  // the benchmark, its key, and is_metric
     SQLite::Statement& stored = connection_.query(fmt::format("SELECT id, {} FROM series", columns<Series>("series.")));
     while (stored.executeStep()) {
       std::int64_t id = 0;
       Series series;
       read_row(stored, id, series);
-      names[id] = {series.benchmark, has_anchored_ratio(series) ? ratio_key(series) : ""};
+      const bool is_metric = has_confirmed_steps_only(series);
+      names[id] = {series.benchmark, is_metric || has_anchored_ratio(series) ? ratio_key(series) : "", is_metric};
     }
     for (HistoryComparison& comparison : all) {
       SQLite::Statement& row = connection_.query(
@@ -45,12 +46,14 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
         std::optional<bool> is_confirmed;
         Word<Unmeasured> unmeasured;
         read_row(row, series, verdict, change, lo, hi, is_confirmed, unmeasured);
-        const auto& [benchmark, key] = names[series];
+        const auto& [benchmark, key, is_metric] = names[series];
+        if (is_metric && !change) change = 0;
         const bool is_unconfirmed =
             verdict == VerdictKind::slower && is_confirmed == false && comparison.role == HistoryRole::step;
         const bool has_no_pair = verdict == VerdictKind::unsure && !change && unmeasured == Unmeasured::none;
         if (unmeasured == Unmeasured::no_time || is_unconfirmed || has_no_pair) comparison.unfinished.insert(benchmark);
-        if (key.empty() || !change || !std::isfinite(*change)) continue;
+        if (key.empty() || (is_metric && comparison.role != HistoryRole::step) || !change || !std::isfinite(*change))
+          continue;
         comparison.ratios[key] = {verdict, *change, lo.value_or(*change), hi.value_or(*change),
                                   is_confirmed.value_or(false)};
       }

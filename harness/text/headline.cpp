@@ -157,6 +157,8 @@ std::string coverage_suffix(std::span<const Verdict> verdicts) {
 // Returns a text such as "BM_Parse and 2 more only run in the new version", or "".
 std::string uncompared_text(std::span<const Verdict> verdicts) {
   std::string text;
+  if (const auto first = std::ranges::find_if(verdicts, is_unattributed); first != verdicts.end())
+    text = name_of(*first) + " " + effect_text(*first) + ", which may come from earlier commits that don't build";
   for (const auto matches : {only_runs_in_head, is_refused}) {
     const auto first = std::ranges::find_if(verdicts, matches);
     if (first == verdicts.end()) continue;
@@ -247,7 +249,8 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
   if (!uncompared.empty() && (is_pass || result == Result::unsure)) {
     std::vector<Verdict> rest(verdicts.begin(), verdicts.end());
     std::erase_if(rest, is_uncompared);
-    const bool says_more = is_pass ? result != Result::only_new : std::ranges::any_of(rest, &Verdict::withholds);
+    const bool says_more =
+        is_pass ? result != Result::only_new && !rest.empty() : std::ranges::any_of(rest, &Verdict::withholds);
     const std::string more = says_more ? "; of the rest, " + headline_parts_of(result, rest, since_release).why : "";
     if (is_pass || std::ranges::any_of(verdicts, &Verdict::withholds))
       return {is_pass ? "Not compared" : no_verdict, uncompared + more};
@@ -289,6 +292,8 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
               fmt::format("{} of {} benchmarks did not run{}", broken, total, slower.empty() ? "" : ", " + slower)};
     }
     case Result::incomparable:
+      if (const Names lost = names_of(verdicts, lacks_shard); !lost.empty())
+        return {failed, fmt::format("no part measured {} of {} benchmarks", lost.size(), total)};
       if (total > 0 && count_shown_as(verdicts, Shown::missing, Shown::incomparable) == 0)
         return {failed, "a part of it did not report"};
       return {failed, total == 0 ? "the two versions cannot be compared"

@@ -22,9 +22,12 @@
 #include "harness/text/metric_direction.h"
 #include "harness/text/rate.h"
 #include "harness/text/text.h"
+#include "harness/trend/accepted_steps.h"
 #include "harness/trend/anchored_changes.h"
 #include "harness/trend/known_noise.h"
 #include "harness/trend/located.h"
+#include "harness/trend/metric_steps.h"
+#include "harness/trend/recoveries.h"
 #include "harness/trend/sensitivity.h"
 
 namespace trend {
@@ -34,6 +37,9 @@ using namespace harness;
 
 constexpr Notice<std::string> unlinked_point{
     "H606", "commit {} couldn't be compared with an earlier one, so a change at that commit doesn't show", {"commit"}};
+
+constexpr Notice<std::size_t> runs_are_left_out{
+    "H607", "runs without pairs that follow the ratios of backfill are left out of their lines: {}", {"runs"}};
 
 bool is_requested(const ScanRequest& request, const Series& s) {
   const auto& lanes = request.lanes;
@@ -117,6 +123,70 @@ double newest_level(const SeriesHistory& h) {
   return newest.empty() ? 0 : stats::median(newest);
 }
 
+// A plain run has other compiler flags than a backfill, and may be of an old build.
+void drop_plain_runs(SeriesHistory& h, const BranchHistory& branch) {
+  const auto is_backfill = [&](const Point& p) { return branch.is_backfill(p.session); };
+  if (std::ranges::count_if(h.points, is_backfill) < 2) return;
+  const std::ptrdiff_t first = std::ranges::find_if(h.points, is_backfill) - h.points.begin();
+  for (std::ptrdiff_t i = std::ssize(h.points); i-- > first;) {
+    if (is_backfill(h.points.begin()[i])) continue;
+    h.points.erase(h.points.begin() + i);
+    h.values.erase(h.values.begin() + i);
+  }
+}
+
+void note_runs_left_out(ScanResult& scan) {
+  std::set<std::int64_t> left_out;
+  for (const SeriesHistory& h : scan.histories) {
+    if (!h.anchored) continue;
+    std::set<std::string> commits;
+    for (const Point& p : h.points) commits.insert(p.commit);
+    for (const SeriesHistory& measured : h.anchored->absolute) {
+      if (measured.stored.series.machine_class != h.stored.series.machine_class) continue;
+      for (const Point& p : measured.points) {
+        if (!commits.contains(p.commit)) left_out.insert(p.session);
+      }
+    }
+  }
+  if (!left_out.empty()) scan.findings.push_back(runs_are_left_out("", left_out.size()));
+}
+
+// Returns whether a backfill has looked for this metric's steps in pairs. Its values move with the machine, so then
+// only those steps count. No figure's step counts where the configuration changed.
+bool drop_unconfirmed_changes(std::vector<Change>& changes, const SeriesHistory& h, const BranchHistory& branch,
+                              const ScanRequest& request) {
+  const Series& series = h.stored.series;
+  if (!has_confirmed_steps_only(series)) return false;
+  const bool needs_pairs =
+      !series.primary && !series.exact && !request.secondary && branch.is_backfill(h.points[0].session);
+  std::erase_if(changes, [&](const Change& c) {
+    if (c.kind == Class::drift) return needs_pairs && series.kind == MetricKind::time;
+    return needs_pairs ||
+           (c.lo > 0 && !branch.have_one_configuration(h.points[c.lo - 1].session, h.points[c.hi].session));
+  });
+  return needs_pairs;
+}
+
+// A confirmed slowdown is listed as fixed even if it was over before anybody looked.
+void add_fixed_slowdowns(std::span<const ChangePoint> changes, double limit, std::vector<Regression>& known,
+                         std::vector<Turn>& turns) {
+  const std::vector<Recovery> recoveries = recoveries_of(changes);
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    const ChangePoint& c = changes[i];
+    const auto is_it = [&](const Regression& r) { return r.session == c.session || r.commit_after == c.commit_after; };
+    if (c.kind != ChangeKind::step || c.change < limit || recoveries[i].last == nullptr ||
+        recoveries[i].remaining >= limit || std::ranges::any_of(known, is_it))
+      continue;
+    for (Turn& t : after_trend({}, {&c, 1}, {}, limit, now_ns(), {})) {
+      t.regression.state = t.event.state = RegressionState::fixed;
+      t.event.session = recoveries[i].last->session;
+      t.event.note = "the level is back";
+      known.push_back(t.regression);
+      turns.push_back(std::move(t));
+    }
+  }
+}
+
 // Returns the requested histories. A merged history takes the id of the series that already has regressions.
 std::vector<SeriesHistory> histories_of(const ScanRequest& request, History& history,
                                         const std::map<std::int64_t, std::vector<Regression>>& stored_regressions) {
@@ -127,6 +197,8 @@ std::vector<SeriesHistory> histories_of(const ScanRequest& request, History& his
     if (!is_requested(request, s.series)) continue;
     SeriesHistory h = history_of(history, s, index, request.reference);
     if (h.points.empty()) continue;
+    if (const auto* branch = dynamic_cast<BranchHistory*>(&history); branch != nullptr && !s.series.primary)
+      drop_plain_runs(h, *branch);
     h.stored.series = with_direction(std::move(h.stored.series));
     found.push_back(std::move(h));
   }
@@ -168,21 +240,33 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
   const std::int64_t now = now_ns();
   auto* const branch = dynamic_cast<BranchHistory*>(&history);
   std::vector<SeriesHistory> histories = histories_of(request, history, stored_regressions);
-  const std::vector<Analysis> analyses = analyse(histories);
+  std::vector<Analysis> analyses = analyse(histories);
+  const bool has_metrics =
+      std::ranges::any_of(histories, [](const SeriesHistory& h) { return has_confirmed_steps_only(h.stored.series); });
+  const auto comparisons =
+      branch != nullptr && has_metrics ? branch->history_comparisons() : std::vector<HistoryComparison>();
   for (std::size_t index = 0; index < histories.size(); ++index) {
     SeriesHistory& h = histories[index];
-    const auto& [noise, found] = analyses[index];
+    auto& [noise, found] = analyses[index];
+    const bool needs_pairs = !comparisons.empty() && drop_unconfirmed_changes(found, h, *branch, request);
+    const bool has_confirmed_step =
+        h.anchored ? !h.anchored->steps.empty() : add_confirmed_metric_steps(h, comparisons, found) > 0;
     const StoredSeries& s = h.stored;
     const bool has_direction = direction_of(s.series).has_value();
     check_history(h, out.findings);
-    const bool is_short = h.points.size() < fewest_points && (!h.anchored || h.anchored->steps.empty());
+    const bool is_short = h.points.size() < fewest_points && !has_confirmed_step;
     out.short_ones += is_short;
     // Pairs would have confirmed a large step among ratios, however noisy they are.
     const bool ends_with_ratio = h.anchored && h.anchored->points.back();
     const std::vector<std::string> codes = code_hashes_of(history, h);
     const bool has_one_code = !codes[0].empty() && std::ranges::count(codes, codes[0]) == std::ssize(codes);
-    if (has_direction && !ends_with_ratio && !has_one_code && could_miss_large_change(h.values, noise, found))
-      out.noisy.insert(s.series.benchmark);
+    if (has_direction && !ends_with_ratio && !has_one_code && !needs_pairs && !has_confirmed_step) {
+      if (ends_far_off(h.values, s.series.better == Better::more, found)) {
+        out.far_off.insert(s.series.benchmark);
+      } else if (could_miss_large_change(h.values, noise, found)) {
+        out.noisy.insert(s.series.benchmark);
+      }
+    }
     std::vector<ChangePoint> changes = located(found, s, h.points, codes);
     if (branch != nullptr) narrow_to_known_commits(changes, h, branch->line());
     std::vector<std::int64_t> order;
@@ -208,6 +292,7 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
       series_regressions.push_back(t.regression);
       out.turns.push_back(std::move(t));
     }
+    if (has_confirmed_step) add_fixed_slowdowns(directed_changes, limit, series_regressions, out.turns);
     out.regressions.insert(out.regressions.end(), series_regressions.begin(), series_regressions.end());
     for (ChangePoint& c : changes) {
       c.reference = h.reference;
@@ -220,6 +305,8 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
     }
     out.histories.push_back(std::move(h));
   }
+  if (branch != nullptr) branch->merge_nested(out.regressions);
+  note_runs_left_out(out);
   std::map<std::int64_t, const Point*> by_session;
   for (const SeriesHistory& h : out.histories) {
     for (const Point& p : h.points) by_session.emplace(p.session, &p);
@@ -279,6 +366,14 @@ void accept_by_trailers(ScanResult& scan, const std::string& project) {
       if (r.id == 0 && r.series == opened.series && r.session == opened.session) r = opened;
     }
   }
+}
+
+ScanResult scan_project(ScanRequest request, BranchHistory& history, const std::string& project) {
+  request.declared = gates_declared_metrics(project);
+  ScanResult scan = scan_histories(request, history);
+  accept_by_trailers(scan, project);
+  accept_by_files(scan, project, history.line());
+  return scan;
 }
 
 void store(ScanResult& scan, History& history) {

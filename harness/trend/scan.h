@@ -10,6 +10,10 @@
 #include "harness/trend/changes.h"
 #include "harness/trend/life.h"
 
+namespace harness {
+class BranchHistory;
+}
+
 namespace trend {
 
 struct ScanRequest {
@@ -29,8 +33,9 @@ struct ScanResult {
   std::vector<harness::Regression> regressions;  // the regressions of `histories`, with `turns` applied
   std::int64_t newest = 0;                       // the session of the latest point in any history
   std::vector<harness::Finding> findings;
-  std::size_t short_ones = 0;   // the number of histories with too few points
-  std::set<std::string> noisy;  // benchmarks in which a slowdown by a third could go unnoticed
+  std::size_t short_ones = 0;          // the number of histories with too few points
+  std::set<std::string> noisy;         // benchmarks in which a slowdown by a third could go unnoticed
+  std::set<std::string> far_off = {};  // benchmarks whose newest runs are much worse, but too few for a step
 };
 
 ScanResult scan_histories(const ScanRequest& request, harness::History& history);
@@ -40,6 +45,9 @@ void find_rewritten(ScanResult& scan, const std::string& project);
 
 // Marks each new regression as accepted if a commit of its range says so (git/trailers.h), and the project allows that.
 void accept_by_trailers(ScanResult& scan, const std::string& project);
+
+// Scans the metrics that the project judges, and marks what it has accepted. All commands read the history this way.
+ScanResult scan_project(ScanRequest request, harness::BranchHistory& history, const std::string& project);
 
 // Stores the changes, the regressions' new states and the time of the scan. Gives new regressions their ids.
 void store(ScanResult& scan, harness::History& history);

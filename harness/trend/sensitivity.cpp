@@ -14,6 +14,23 @@ constexpr std::size_t max_recent_runs = 3 * few_points;  // older runs only cost
 
 }  // namespace
 
+bool ends_far_off(std::span<const double> values, bool more_is_better, std::span<const Change> changes) {
+  constexpr std::size_t max_new_runs = 2, steady_runs = 5;
+  constexpr double min_share = 0.25, min_ranges = 3;
+  const auto is_new_step = [&](const Change& c) {
+    return c.kind == Class::step && c.hi + max_new_runs >= values.size();
+  };
+  if (std::ranges::any_of(changes, is_new_step)) return false;
+  for (std::size_t count = 1; count <= max_new_runs && count + steady_runs <= values.size(); ++count) {
+    const auto earlier = values.first(values.size() - count);
+    const auto [low, high] = std::ranges::minmax(earlier.last(std::min(earlier.size(), 4 * steady_runs)));
+    const double gap =
+        more_is_better ? low - std::ranges::max(values.last(count)) : std::ranges::min(values.last(count)) - high;
+    if (low > 0 && gap > std::max(min_share * high, min_ranges * (high - low))) return true;
+  }
+  return false;
+}
+
 // This works by injection: it makes the newest runs slower, then faster, and runs the detector on each result. Both
 // injected changes must be detected, because a real but hidden slowdown would strengthen one and weaken the other.
 bool could_miss_large_change(std::span<const double> all_values, std::optional<double> noise,

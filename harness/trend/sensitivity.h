@@ -13,4 +13,7 @@ namespace trend {
 bool could_miss_large_change(std::span<const double> values, std::optional<double> noise,
                              std::span<const Change> changes);
 
+// Whether the last one or two runs are much worse than the steady ones before, and no step says so yet.
+bool ends_far_off(std::span<const double> values, bool more_is_better, std::span<const Change> changes);
+
 }  // namespace trend

@@ -75,6 +75,7 @@ std::string headline(const ScanResult& scan, std::span<const Block> slower) {
   std::set<std::string> benchmark_names;
   for (const harness::SeriesHistory& h : scan.histories) benchmark_names.insert(h.stored.series.benchmark);
   if (slower_count == 0) {
+    if (!scan.far_off.empty()) return number_of(scan.far_off.size(), "benchmark") + " may have just become slower";
     if (noisy == 0) return "No benchmark is slower";
     if (noisy < benchmark_names.size())
       return fmt::format("{} of {} {} too noisy to tell; no other is slower", noisy,
@@ -82,9 +83,14 @@ std::string headline(const ScanResult& scan, std::span<const Block> slower) {
     return fmt::format("The runs differ too much to tell whether {} slower",
                        noisy == 1 ? "the benchmark is" : "a benchmark is");
   }
-  if (benchmark_names.size() == 1) return "The benchmark became slower and still is";
-  return fmt::format("{} of {} became slower and still {}", slower_count,
-                     number_of(benchmark_names.size(), "benchmark"), slower_count == 1 ? "is" : "are");
+  const bool are_times = std::ranges::all_of(slower, [](const Block& block) {
+    return std::ranges::none_of(block.entries,
+                                [](const CurrentChange& c) { return is_secondary_metric(c.history->stored.series); });
+  });
+  const char* const word = are_times ? "slower" : "worse";
+  if (benchmark_names.size() == 1) return fmt::format("The benchmark became {} and still is", word);
+  return fmt::format("{} of {} became {} and still {}", slower_count, number_of(benchmark_names.size(), "benchmark"),
+                     word, slower_count == 1 ? "is" : "are");
 }
 
 std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> slower) {
@@ -100,8 +106,13 @@ std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> 
     return r.session == scan.newest && r.state != harness::RegressionState::fixed &&
            r.state != harness::RegressionState::acknowledged;
   });
-  out.push_back(new_regressions == 0 ? "The newest run shows nothing new."
-                                     : fmt::format("{} of them since the newest run.", new_regressions));
+  if (const std::size_t count = scan.far_off.size(); count > 0)
+    out.push_back(fmt::format("The newest runs of {}{} are far off, but it's too early to call that a step.",
+                              harness::visible(*scan.far_off.begin()),
+                              count == 1 ? "" : fmt::format(" and {} more", count - 1)));
+  if (new_regressions > 0 || scan.far_off.empty())
+    out.push_back(new_regressions == 0 ? "The newest run shows nothing new."
+                                       : fmt::format("{} of them since the newest run.", new_regressions));
   if (!scan.noisy.empty()) {
     const std::size_t others = scan.noisy.size() - 1;
     out.push_back(fmt::format(

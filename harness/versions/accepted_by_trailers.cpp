@@ -1,5 +1,8 @@
 #include "harness/versions/accepted_by_trailers.h"
 
+#include <map>
+#include <set>
+
 #include "harness/git/trailers.h"
 #include "harness/model/review_notices.h"
 
@@ -14,8 +17,8 @@ std::vector<Finding> add_trailers(Policy& policy, const std::string& base, const
       findings.push_back(notices::trailer_is_ignored(trailer.benchmarks, commit,
                                                      "first merge accept_trailers = true under [gate] in bench.toml"));
     } else if (trailer.reason.empty()) {
-      findings.push_back(
-          notices::trailer_is_ignored(trailer.benchmarks, commit, "write it as " + trailer_text("NAME", 0.12, "WHY")));
+      findings.push_back(notices::trailer_is_ignored(
+          trailer.benchmarks, commit, "it lacks a limit or a reason; use swarmperf accept --this-change instead"));
     } else {
       policy.trailers.push_back({trailer.benchmarks, "", trailer.reason, trailer.author, trailer.limit});
       findings.push_back(
@@ -23,6 +26,22 @@ std::vector<Finding> add_trailers(Policy& policy, const std::string& base, const
     }
   }
   return findings;
+}
+
+void add_trailers_since_release(Policy& policy, const std::string& release, const std::string& base,
+                                const std::string& head) {
+  policy.trailers.clear();
+  policy.adds_up_trailers = true;
+  if (!policy.accepts_trailers) return;
+  std::set<std::string> own_commits;
+  for (const Trailer& trailer : trailers_between(".", base, head)) own_commits.insert(trailer.commit);
+  std::map<std::pair<std::string, std::string>, Trailer> last;  // by change and benchmarks
+  for (const Trailer& trailer : trailers_between(".", release, head)) {
+    if (!trailer.reason.empty())
+      last[{own_commits.contains(trailer.commit) ? "" : trailer.change, trailer.benchmarks}] = trailer;
+  }
+  for (const auto& [key, trailer] : last)
+    policy.trailers.push_back({trailer.benchmarks, "", trailer.reason, trailer.author, trailer.limit});
 }
 
 }  // namespace harness

@@ -4,6 +4,7 @@
 
 #include "harness/builds/builder.h"
 #include "harness/git/commits.h"
+#include "harness/git/git.h"
 #include "harness/git/unfetched_submodules.h"
 #include "harness/model/notice.h"
 
@@ -39,6 +40,12 @@ VersionPair prepare_with_working_base(Request& request, Tools& tools) {
   for (int steps = 1; steps <= max_ancestors; ++steps) {
     Request earlier = request;
     earlier.base.text = short_commit(named_commit(".", fmt::format("{}~{}", request.broken_base, steps)).id);
+    if (earlier.base.text.empty() && git("rev-parse --is-shallow-repository", ".").output == "true")
+      throw Error(
+          Exit::incomparable,
+          fmt::format(
+              "base {} doesn't build, and this clone lacks its ancestors; fetch them: git fetch --deepen={}\n{}", base,
+              max_ancestors, failure));
     if (earlier.base.text.empty()) break;
     tools.listener.say(fmt::format("note: base {} doesn't build; trying {}", base, earlier.base.text));
     try {

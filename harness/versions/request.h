@@ -64,6 +64,7 @@ struct Request {
   bool is_thorough = false;           // Every benchmark gets at least eight pairs, and a long one.
   // Only this declared metric is judged. With the metric `time`, it takes the place of the time.
   std::string metric_name = {};
+  bool skips_conflicts = false;  // With `skips_broken_commits`, head also lacks its edits of those commits' lines.
 };
 
 // Returns the policy with the request's overrides applied. A requested tolerance replaces all others, even those that

@@ -27,6 +27,7 @@
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
+#include "harness/versions/accepted_by_files.h"
 #include "harness/versions/accepted_by_trailers.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/cache_in_project.h"
@@ -306,7 +307,7 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
       request.base.text.empty() ? repository.default_base() : DefaultBase{request.base.text, ""};
   const Checkout base = repository.resolve(chosen_base.ref);
   const Checkout real_base = request.broken_base.empty() ? base : repository.resolve(request.broken_base);
-  if (request.skips_broken_commits) head = repository.with_changes(base, real_base, head);
+  if (request.skips_broken_commits) head = repository.with_changes(base, real_base, head, request.skips_conflicts);
   if (const std::string settings = changed_settings_above_cache(repository, base, head); !settings.empty()) {
     Repository outside = with_cache_outside(repository, tools.store.path(), settings);
     say(
@@ -337,6 +338,8 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
   sides.policy.acknowledgements = acknowledgements_of(repository, real_base);
   sides.findings = gate::policy_edits(sides.policy, head_policy);
   if (request.kind == SessionKind::gate) {
+    for (Finding& total : add_accepted_files(sides.policy, repository, real_base, head))
+      sides.findings.push_back(std::move(total));
     for (Finding& trailer : add_trailers(sides.policy, real_base.commit, head.commit))
       sides.findings.push_back(std::move(trailer));
   }
@@ -497,7 +500,9 @@ Policy policy_of_base(const Request& request, Tools& tools) try {
   bool is_absent = false;
   const Config head_config = config_of(repository, repository.resolve(request.head.text),
                                        read_config(find_project("."), WithoutSuites::accepted), is_absent);
-  return in_force(config_of(repository, base, head_config, is_absent).policy, request);
+  Policy policy = config_of(repository, base, head_config, is_absent).policy;
+  policy.acknowledgements = acknowledgements_of(repository, base);
+  return in_force(policy, request);
 } catch (const Error& error) {
   if (error.is_interrupt()) throw;
   return in_force({}, request);

@@ -45,9 +45,10 @@ function historyChart(benchmark, {height = 230} = {}) {
       pen.write(benchmark.unit.trim() || "count", left - gap, top - 2 * gap, "muted", {align: "right"});
       for (const [limit, words] of limits) {
         const y = pen.y(limit);
-        if (y < top || y > bottom) continue;
-        pen.line("muted", [6, 3], left, y, right, y);
-        pen.write(words, (left + right) / 2, y - gap, "muted", {align: "center"});
+        // A target that's far away would flatten the line, so it stays at the edge, with an arrow.
+        const shown = Math.max(top, Math.min(bottom, y));
+        pen.line("muted", [6, 3], left, shown, right, shown);
+        pen.write(`${y < top ? "↑ " : y > bottom ? "↓ " : ""}${words}`, left + gap, shown - gap, "muted");
       }
       if (tolerance) {
         const now = lines.at(-1).points.at(-1).value, isBelow = now < tolerance.low;

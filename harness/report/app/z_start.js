@@ -44,9 +44,10 @@ const overview = make("div",
   !isComparison && [answers(), missedMustHaves()],
   notes(true).length > 0 && make("section.notice", noted(notes(true))),
   isComparison ? [allResults(), queue(), failures(), answers(), missedMustHaves(), declaredCharts(), otherMisses()]
-    : [queue(), declaredCharts(), otherMisses(), failures(), sinceTheRunBefore(), blocks("slower"), !facts.slower?.length && steps(facts.steps, "", "flat")],
+    : [queue(), timeline(), declaredCharts(), otherMisses(), failures(), !facts.is_backfill && sinceTheRunBefore(), blocks("slower"),
+      !facts.slower?.length && steps(facts.steps, "", "flat"), historyByCategory()],
   // A project that declares its charts doesn't need the charts that are inferred from benchmark names.
-  eachTarget(), make("div.half", !facts.charts && [peers(), platforms(), growth()], score()),
+  eachTarget(), make("div.half", !facts.charts && !hasCategories() && [peers(), platforms(), growth()], score()),
   whereTimeGoes(),
   benchmarks.length > 0 && allBenchmarks(),
   isComparison && listOf("slower", "Slower since earlier commits"),

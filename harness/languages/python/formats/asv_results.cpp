@@ -123,17 +123,22 @@ std::vector<Record> read(const Input& input) {
   }
   if (!fs::is_directory(path)) return only(read_file(input.text, declarations));
   std::vector<Record> records;
+  SkippedRecords left_out;
   for (const fs::path& file : fs::recursive_directory_iterator(path, fs::directory_options::skip_permission_denied)) {
     if (file.extension() != ".json" || file.filename() == benchmarks_file || file.filename() == machine_file) continue;
     try {
       Record record = read_file(whole_file(file).value_or(""), declarations);
       if (!record.launches.empty()) records.push_back(std::move(record));
     } catch (const BadFormat& error) {
-      throw BadFormat(fmt::format("{}: {}", file.lexically_relative(path).string(), error.what()));
+      left_out.add(fmt::format("{}: {}", file.lexically_relative(path).string(), error.what()));
+    } catch (const json::exception& error) {
+      left_out.add(fmt::format("{}: {}", file.lexically_relative(path).string(), error.what()));
     }
   }
   std::ranges::sort(records, {},
                     [](const Record& record) { return std::pair(record.session.started_ns, record.session.details); });
+  Record none;
+  left_out.tell(records.empty() ? none : records.back(), !records.empty());
   return records;
 }
 

@@ -1,0 +1,129 @@
+#include "harness/config/accepted_file.h"
+
+#include <cctype>
+#include <cmath>
+#include <cstdlib>
+
+#include "harness/config/acknowledgement_toml.h"
+#include "harness/config/toml_reader.h"
+#include "harness/support/trimmed.h"
+
+namespace harness {
+namespace {
+
+std::string required_text(TomlReader& reader, const char* key) {
+  std::string text = reader.text(key, "");
+  if (text.empty()) reader.fail_here(fmt::format("{} is missing", key));
+  return text;
+}
+
+std::string parse_commit_hash(const std::string& text, const std::string& what) {
+  if (text.size() >= 7 && text.find_first_not_of("0123456789abcdef") == std::string::npos) return text;
+  throw Error(Exit::usage, what + " must be the hash of a commit");
+}
+
+AcceptedSlowdown read_accepted_slowdown(TomlReader& reader) {
+  for (const char* key : {"benchmark", "platform", "metric", "limit", "reason"}) reader.find(key);
+  reader.refuse_unknown_keys();
+  required_text(reader, "limit");
+  return {.benchmark = required_text(reader, "benchmark"),
+          .platform = required_text(reader, "platform"),
+          .metric = required_text(reader, "metric"),
+          .limit = reader.parsed("limit", parse_slowdown_limit).value_or(SlowdownLimit()),
+          .reason = required_text(reader, "reason")};
+}
+
+}  // namespace
+
+bool AcceptedSlowdown::overlaps(const AcceptedSlowdown& other) const {
+  return benchmark == other.benchmark && metric == other.metric &&
+         (glob_matches(platform, other.platform) || glob_matches(other.platform, platform));
+}
+
+AcceptedFile parse_accepted_file(const std::string& text, const std::string& path) {
+  const toml::table document = parse_toml(text, path);
+  TomlReader top(path, document, "this file");
+  AcceptedFile file{.id = top.text("id", ""),
+                    .base = top.parsed("base", parse_commit_hash).value_or(""),
+                    .commit = top.parsed("commit", parse_commit_hash).value_or("")};
+  std::vector<TomlReader> entries = top.tables("slowdown");
+  top.refuse_unknown_keys();
+  if (file.id.empty() || file.base.empty() || entries.empty()) top.fail_here("it needs id, base and a [[slowdown]]");
+  for (TomlReader& reader : entries) {
+    AcceptedSlowdown entry = read_accepted_slowdown(reader);
+    for (const AcceptedSlowdown& earlier : file.slowdowns) {
+      if (earlier.overlaps(entry)) reader.fail_here("an earlier entry has the same benchmark, platform and metric");
+    }
+    entry.base = file.base;
+    entry.file = path;
+    file.slowdowns.push_back(std::move(entry));
+  }
+  return file;
+}
+
+std::string accepted_file_text(const AcceptedFile& file) {
+  std::string text = fmt::format("id = {}\nbase = {}\n", quoted_toml(file.id), quoted_toml(file.base));
+  if (!file.commit.empty()) text += fmt::format("commit = {}\n", quoted_toml(file.commit));
+  for (const AcceptedSlowdown& s : file.slowdowns) {
+    text += fmt::format("\n[[slowdown]]\nbenchmark = {}\nplatform = {}\nmetric = {}\nlimit = {}\nreason = {}\n",
+                        quoted_toml(s.benchmark), quoted_toml(s.platform), quoted_toml(s.metric),
+                        quoted_toml(slowdown_limit_text(s.limit)), quoted_toml(s.reason));
+  }
+  return text;
+}
+
+std::string accepted_file_path(const AcceptedFile& file) {
+  std::string name;
+  for (const char c : file.slowdowns.at(0).benchmark.substr(0, 40) + "-") {
+    if (c > ' ' && c <= 'z' && std::isalnum(c) != 0) {
+      name += c;
+    } else if (!name.empty() && name.back() != '-') {
+      name += '-';
+    }
+  }
+  return fmt::format("{}/{}{}.toml", accepted_folder, name, file.id);
+}
+
+SlowdownLimit parse_slowdown_limit(const std::string& text, const std::string& what) {
+  char* end = nullptr;
+  const double number = std::strtod(text.c_str(), &end);
+  const std::string unit = trimmed(end, " ");
+  if (!std::isfinite(number) || number <= 0 || unit.empty())
+    throw Error(Exit::usage,
+                fmt::format("{} '{}': expected a percentage or an amount, such as 12% or '288 B'", what, text));
+  return unit == "%" ? SlowdownLimit{.fraction = number / 100} : SlowdownLimit{.amount = number, .unit = unit};
+}
+
+std::string slowdown_limit_text(const SlowdownLimit& limit) {
+  const std::string percent = fmt::format("+{:g}%", 100 * limit.fraction);
+  const std::string amount = fmt::format("+{:g} {}", limit.amount, limit.unit);
+  return limit.amount == 0 ? percent : limit.fraction == 0 ? amount : amount + " and " + percent;
+}
+
+std::string limit_unit_of(const Series& series) {
+  return series.unit.empty() || series.unit == "1" || series.unit == "%" ? "units" : series.unit;
+}
+
+bool covers(const AcceptedSlowdown& accepted, const Series& series) {
+  return accepted.benchmark == series.benchmark && accepted.metric == series.metric &&
+         glob_matches(accepted.platform, series.lane) &&
+         (accepted.limit.amount == 0 || accepted.limit.unit == limit_unit_of(series));
+}
+
+SlowdownLimit total_limit(std::span<const AcceptedSlowdown> all, const Series& series) {
+  SlowdownLimit total{.unit = limit_unit_of(series)};
+  for (const AcceptedSlowdown& accepted : all) {
+    if (!covers(accepted, series)) continue;
+    total.fraction += accepted.limit.fraction * (series.kind == MetricKind::share ? 1 : 1 + total.fraction);
+    total.amount += accepted.limit.amount;
+  }
+  return total;
+}
+
+double allowed_change(const SlowdownLimit& limit, const Series& series, double base) {
+  if (series.kind == MetricKind::share) return limit.fraction + limit.amount;
+  if (!has_ratios(series.kind)) return limit.amount + (std::abs(base) + limit.amount) * limit.fraction;
+  return std::log1p(limit.fraction) + (base > 0 ? std::log1p(limit.amount / base) : 0);
+}
+
+}  // namespace harness

@@ -1,0 +1,135 @@
+// The parts of BranchHistory that keep a line and its regressions together: through a rename, into the next
+// configuration, and if both a gate and a backfill saw one slowdown.
+#include <algorithm>
+#include <limits>
+#include <tuple>
+
+#include "harness/config/config.h"
+#include "harness/runs/branch_history.h"
+#include "harness/support/error.h"
+
+namespace harness {
+namespace {
+
+std::vector<Rename> renames_of_project(const std::string& folder) try {
+  const std::string project = find_project(folder.empty() ? "." : folder);
+  return project.empty() ? std::vector<Rename>()
+                         : read_config(project, WithoutSuites::accepted).value_or(Config()).renames;
+} catch (const Error&) {
+  return {};  // A mistake in bench.toml needn't hide the history.
+}
+
+// When a configuration was backfilled, and at which positions of the line.
+struct ConfigurationUse {
+  std::int64_t first_ns = std::numeric_limits<std::int64_t>::max(), last_ns = 0;
+  std::set<std::size_t> positions;
+
+  std::ptrdiff_t commits_beyond(const ConfigurationUse& other) const {
+    return std::distance(positions.upper_bound(*other.positions.rbegin()), positions.end());
+  }
+};
+
+}  // namespace
+
+void BranchHistory::follow_renames(const std::string& folder) {
+  const std::vector<Rename> renames = renames_of_project(folder);
+  if (renames.empty()) return;
+  std::map<std::string, std::vector<StoredSeries>> by_name;
+  for (const StoredSeries& s : all_.series()) by_name[s.series.benchmark].push_back(s);
+  const auto sessions_of = [&](const std::string& name) {
+    std::set<std::int64_t> sessions;
+    for (const StoredSeries& s : by_name.at(name)) {
+      for (const Point& point : s.series.primary ? all_.points(s.id) : std::vector<Point>())
+        sessions.insert(point.session);
+    }
+    return sessions;
+  };
+  for (const auto& [name, all] : by_name) {
+    std::string last = name;
+    std::optional<std::string> next = name;
+    for (std::size_t i = 0; i < renames.size() && (next = new_name(renames, *next)); ++i) {
+      if (by_name.contains(*next)) last = *next;
+    }
+    if (last == name || new_names_.contains(last)) continue;
+    // If one run has both names, the old one belongs to another benchmark by now.
+    const std::set<std::int64_t> later = sessions_of(last);
+    if (std::ranges::any_of(sessions_of(name), [&](std::int64_t id) { return later.contains(id); })) continue;
+    new_names_[name] = last;
+    for (StoredSeries old : all) {
+      old.series.benchmark = last;
+      const auto same = std::ranges::find(by_name.at(last), old.series, &StoredSeries::series);
+      if (same != by_name.at(last).end()) continued_by_[old.id] = same->id;
+    }
+  }
+}
+
+// A configuration replaces one that ended before it began. The jobs of a matrix overlap in time instead, and one of
+// them may be a commit ahead.
+void BranchHistory::follow_configurations(const std::vector<Session>& sessions,
+                                          std::map<std::int64_t, RunPurpose>& purposes) {
+  constexpr std::ptrdiff_t commits_to_replace = 2, commits_to_retire = 20;
+  std::map<std::string, ConfigurationUse> uses;
+  for (const Session& s : sessions) {
+    const auto position = s.head ? line_.position_of(s.head->commit) : std::nullopt;
+    if (!position || !purposes.contains(s.id) || purposes.at(s.id).backfill.empty()) continue;
+    ConfigurationUse& use = uses[purposes.at(s.id).configuration];
+    use.first_ns = std::min(use.first_ns, s.started_ns);
+    use.last_ns = std::max(use.last_ns, s.started_ns);
+    use.positions.insert(*position);
+  }
+  // Of several candidates, the one that follows most closely wins, and then the one with the most similar name.
+  std::set<std::tuple<std::size_t, std::ptrdiff_t, std::string, std::string>> candidates;
+  for (const auto& [name, old] : uses) {
+    for (const auto& [other, later] : uses) {
+      if (later.commits_beyond(old) >= commits_to_retire) retired_.insert(name);
+      if (later.first_ns <= old.last_ns || later.commits_beyond(old) < commits_to_replace) continue;
+      candidates.emplace(*later.positions.rbegin() - *old.positions.rbegin(),
+                         name.begin() - std::ranges::mismatch(name, other).in1, name, other);
+    }
+  }
+  std::map<std::string, std::string> successors;
+  std::set<std::string> taken;
+  for (const auto& [distance, difference, name, other] : candidates) {
+    if (!successors.contains(name) && taken.insert(other).second) successors[name] = other;
+  }
+  for (auto& [session, purpose] : purposes) {
+    while (!purpose.backfill.empty() && successors.contains(purpose.configuration)) {
+      purpose.configuration = successors.at(purpose.configuration);
+      ++configuration_ages_[session];
+    }
+  }
+}
+
+bool BranchHistory::have_one_configuration(std::int64_t session, std::int64_t other) const {
+  const auto age = [&](std::int64_t id) { return configuration_ages_.contains(id) ? configuration_ages_.at(id) : 0; };
+  return age(session) == age(other);
+}
+
+void BranchHistory::merge_nested(std::vector<Regression>& regressions) {
+  if (std::ranges::none_of(regressions, [](const Regression& r) { return r.opened_by == Finder::gate; })) return;
+  std::map<std::int64_t, std::string> keys;
+  for (const StoredSeries& s : all_.series()) keys[s.id] = ratio_key(s.series);
+  const auto contains = [&](const Regression& outer, const Regression& inner) {
+    const auto at = [&](const std::string& commit) { return line_.position_of(commit); };
+    return at(outer.commit_before) && at(outer.commit_before) <= at(inner.commit_before) &&
+           at(inner.commit_before) < at(inner.commit_after) && at(inner.commit_after) <= at(outer.commit_after);
+  };
+  std::set<std::int64_t> merged;
+  for (const Regression& of_gate : regressions) {
+    if (of_gate.opened_by != Finder::gate) continue;
+    for (Regression& r : regressions) {
+      if (r.opened_by == Finder::gate || r.kind == ChangeKind::drift ||
+          keys[stored_id(r.series)] != keys[stored_id(of_gate.series)] ||
+          !(contains(of_gate, r) || contains(r, of_gate)))
+        continue;
+      merged.insert(of_gate.id);
+      if (r.owner.empty()) r.owner = of_gate.owner;
+      if (r.note.empty()) r.note = of_gate.note;
+      if (r.state == RegressionState::open && of_gate.state == RegressionState::acknowledged && contains(of_gate, r))
+        r.state = of_gate.state;
+    }
+  }
+  std::erase_if(regressions, [&](const Regression& r) { return merged.contains(r.id); });
+}
+
+}  // namespace harness

@@ -1,0 +1,133 @@
+#include "harness/screens/acceptance_advice.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/config/accepted_file.h"
+#include "harness/runs/session_details.h"
+#include "harness/support/hash_text.h"
+#include "harness/text/command_line.h"
+
+namespace screens {
+namespace {
+
+using namespace harness;
+using AcceptedSlowdowns = std::vector<AcceptedSlowdown>;
+
+// A benchmark that's slower than both the base and the release gets the larger limit.
+AcceptedSlowdowns with_release(const ComparisonResult& compared, const std::vector<Verdict>& verdicts,
+                               const std::string& replaced_base) {
+  AcceptedSlowdowns all = slowdowns_to_accept(compared.session, verdicts, replaced_base);
+  for (const ComparisonResult& since : compared.since_release) {
+    for (const AcceptedSlowdown& entry : slowdowns_to_accept(since.session, since.verdicts, replaced_base)) {
+      const auto known =
+          std::ranges::find_if(all, [&](const AcceptedSlowdown& other) { return other.overlaps(entry); });
+      if (known == all.end()) {
+        all.push_back(entry);
+      } else if (std::pair(entry.limit.amount, entry.limit.fraction) >
+                 std::pair(known->limit.amount, known->limit.fraction)) {
+        *known = entry;
+      }
+    }
+  }
+  return all;
+}
+
+// An option stands once if all benchmarks share its value, and otherwise once for each.
+std::string accept_command(const AcceptedSlowdowns& entries, const std::string& base) {
+  std::vector<std::string> names, limits, metrics, platforms, options;
+  for (const AcceptedSlowdown& entry : entries) {
+    names.push_back(entry.benchmark);
+    limits.push_back(slowdown_limit_text(entry.limit).substr(1));
+    metrics.push_back(entry.metric);
+    platforms.push_back(entry.platform);
+  }
+  const auto add = [&](const char* option, std::vector<std::string> values) {
+    if (std::ranges::count(values, values[0]) == std::ssize(values)) values.resize(1);
+    for (const std::string& value : values) options.insert(options.end(), {option, value});
+  };
+  add("--limit", limits);
+  if (!base.empty()) {
+    add("--metric", metrics);
+    add("--platforms", platforms);
+    options.insert(options.end(), {"--base", base, "--this-change"});
+  }
+  return command_line("swarmperf accept", names, command_line(options) + " --reason 'WHY'");
+}
+
+// If a change may not accept its own slowdown, acknowledged.toml has to be merged first. It only has percentages, and
+// one limit for each benchmark.
+std::vector<NextStep> steps_to_merge_first(const AcceptedSlowdowns& entries) {
+  std::vector<NextStep> steps;
+  AcceptedSlowdowns relative;
+  for (const AcceptedSlowdown& entry : entries) {
+    const auto known = std::ranges::find(relative, entry.benchmark, &AcceptedSlowdown::benchmark);
+    if (entry.limit.amount > 0) {
+      steps = {{"To let a change accept that growth, first merge this line under [gate] in bench.toml",
+                "accept_trailers = true"}};
+    } else if (known == relative.end()) {
+      relative.push_back(entry);
+    } else {
+      known->limit.fraction = std::max(known->limit.fraction, entry.limit.fraction);
+    }
+  }
+  if (!relative.empty()) steps.push_back({"If intended", accept_command(relative, "")});
+  return steps;
+}
+
+}  // namespace
+
+SlowdownLimit limit_for(const Verdict& v) {
+  constexpr double margin = 1.25, max_count_fraction = 10;
+  const std::optional<double> fraction = limit_to_accept(v);
+  const bool was_about_zero = v.series.metric == retained_metric ||
+                              (v.series.kind == MetricKind::count && !v.series.exact && fraction > max_count_fraction);
+  const double amount = margin * std::abs(v.head_median.value_or(0) - v.base_median.value_or(0));
+  if ((fraction && !was_about_zero) || amount == 0) return {.fraction = fraction.value_or(v.tolerance)};
+  const double last_digit = std::pow(10, std::floor(std::log10(amount)) - 1);
+  return {.amount = std::ceil(amount / last_digit) * last_digit, .unit = limit_unit_of(v.series)};
+}
+
+AcceptedSlowdowns slowdowns_to_accept(const Session& session, const std::vector<Verdict>& verdicts,
+                                      const std::string& replaced_base) {
+  AcceptedSlowdowns kept = parse_session_details(session).blocking.accepted_slowdowns, entries;
+  std::erase_if(kept, [&](const AcceptedSlowdown& entry) { return is_same_commit(entry.base, replaced_base); });
+  for (const Verdict& v : verdicts) {
+    if (shown_as(v) != Shown::slower || v.series.impl != own_impl) continue;
+    SlowdownLimit limit = limit_for(v);
+    const SlowdownLimit given = total_limit(kept, v.series);
+    if (limit.amount > given.amount) limit.amount -= given.amount;
+    if (given.fraction > 0 && limit.fraction > given.fraction) {
+      const double scale = v.series.kind == MetricKind::share ? 1 : 1 + given.fraction;
+      limit.fraction = std::ceil(100 * (limit.fraction - given.fraction) / scale) / 100;
+    }
+    entries.push_back({v.series.benchmark, v.series.lane, v.series.metric, limit, "WHY"});
+  }
+  return entries;
+}
+
+std::vector<NextStep> acceptance_steps(const ComparisonResult& compared, const std::vector<Verdict>& verdicts,
+                                       bool for_pull_request) {
+  constexpr std::size_t max_comment_bytes = 12'000;  // A comment has to leave room for its table.
+  const std::string base = short_commit(compared.base.commit);
+  const AcceptedSlowdowns entries = with_release(compared, verdicts, base);
+  if (entries.empty()) return {};
+  const bool takes_files = parse_session_details(compared.session).blocking.accepts_trailers && are_refs(compared);
+  std::vector<NextStep> steps = takes_files ? std::vector<NextStep>{{"If intended", accept_command(entries, base)}}
+                                            : steps_to_merge_first(entries);
+  if (!for_pull_request) return steps;
+  if (steps.back().command.size() > max_comment_bytes)
+    return {{"If intended, copy the command from the job's log, or let the gate print it", "swarmperf gate"}};
+  const AcceptedFile file{.id = hash_text(compared.session.uuid + compared.head.commit).substr(0, 10),
+                          .base = base,
+                          .slowdowns = with_release(compared, verdicts, "")};
+  if (std::string text = accepted_file_text(file); takes_files && text.size() <= max_comment_bytes) {
+    text.pop_back();
+    steps.push_back({"Or commit this as " + accepted_file_path(file), text});
+  }
+  return steps;
+}
+
+}  // namespace screens

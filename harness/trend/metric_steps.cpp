@@ -1,0 +1,42 @@
+#include "harness/trend/metric_steps.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+namespace trend {
+
+std::size_t add_confirmed_metric_steps(const harness::SeriesHistory& history,
+                                       std::span<const harness::HistoryComparison> comparisons,
+                                       std::vector<Change>& changes) {
+  using namespace harness;
+  constexpr double confirmation_error = 0.01;
+  const Series& series = history.stored.series;
+  if (!has_confirmed_steps_only(series)) return 0;
+  const std::string key = ratio_key(series);
+  std::map<std::size_t, double> steps;
+  for (const HistoryComparison& comparison : comparisons) {
+    const auto ratio = comparison.ratios.find(key);
+    if (ratio == comparison.ratios.end() || !ratio->second.is_confirmed || ratio->second.verdict == VerdictKind::same)
+      continue;
+    // On a pool of machines, this one's previous point may be older than the comparison's base.
+    const auto head = std::ranges::find(history.points, comparison.head, &Point::commit);
+    if (head != history.points.begin() && head != history.points.end())
+      steps[std::size_t(head - history.points.begin())] =
+          (series.better == Better::more ? -1 : 1) * ratio->second.change;
+  }
+  std::erase_if(changes, [&](const Change& c) {
+    return c.kind != Class::drift && steps.lower_bound(c.lo) != steps.upper_bound(c.hi);
+  });
+  for (const auto& [at, change] : steps) {
+    const double before = history.values[at - 1];
+    const double after = change == 0               ? history.values[at]
+                         : has_ratios(series.kind) ? before * std::exp(change)
+                                                   : before + change;
+    changes.push_back({Class::step, at, at, at, history.values.size(), before, after, change, confirmation_error});
+  }
+  std::ranges::stable_sort(changes, {}, &Change::position);
+  return steps.size();
+}
+
+}  // namespace trend
