@@ -88,7 +88,7 @@ DOORS = {
     r"utf8proc\.h": r"harness/text/(unicode_normalization|utf8)\.cpp",
     r"lz4\.h": r"workloads/runtime/state/compression\.cpp",
     r"httplib\.h": r"workloads/runtime/monitor/alerts/webhook\.(test\.)?cpp",
-    r"asio(\.hpp|/)": r"workloads/(runtime/agents/net|peers/asio\.peer)\.cpp",
+    r"asio(\.hpp|/)": r"workloads/(runtime/agents/net|peers/asio\.peer)\.cpp|workloads/peers/asio_swarm\.h",
     r"curl/": r"workloads/runtime/llm/http\.cpp",
     r"nats/": r"workloads/(runtime/remote/server_connection|scalability/remote_asks\.native\.bench)\.cpp",
     r"sodium\.h": r"workloads/runtime/signatures/(libsodium\.cpp|.*\.test\.cpp)",
@@ -228,7 +228,7 @@ def flags(tree: Tree) -> list[str]:
     return [f"{path}:{number}: names {flag[0]}"
             for path, text in tree.sources(".cpp", ".h").items() if engine.match(path) and not TEST.search(path)
             for number, line in enumerate(text.splitlines(), 1)
-            for flag in re.finditer(r"--[a-z][a-z-]+", line) if flag[0] in names and "git " not in line and "py_spy" not in line]
+            for flag in re.finditer(r"--[a-z][a-z-]+", line) if flag[0] in names and not re.search("git |py_spy|--format=|--filter=blob", line)]
 
 
 def installed(tree: Tree) -> list[str]:

@@ -4,12 +4,14 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 #include <set>
 
 #include "harness/bisect/bisect_stored.h"
 #include "harness/bisect/limited_bisection.h"
 #include "harness/builds/builder.h"
 #include "harness/compare/comparison.h"
+#include "harness/config/config.h"
 #include "harness/gate/bisection.h"
 #include "harness/impact/benchmark_dependencies.h"
 #include "harness/process/machine.h"
@@ -92,6 +94,7 @@ class BisectSearch {
   // its tolerance is half of the change.
   bool has_the_change(const Verdict& v) const {
     const Verdict& ends = *result_.ends.verdict;
+    if (has_timed_out(ends)) return has_timed_out(v);
     if (v.series.metric != ends.series.metric) return false;  // allocations are judged in calls or in bytes
     if (v.series.metric == retained_metric) return v.verdict == ends.verdict;
     return is_time() || !v.change || !ends.change ? v.verdict == ends.verdict : *v.change / *ends.change > 0.5;
@@ -100,7 +103,7 @@ class BisectSearch {
 
   // Bisecting is pointless if the two ends can't be compared.
   void require_comparable_ends(const BisectStep& ends) const {
-    if (ends.verdict->change || (!is_time() && ends.why.empty())) return;
+    if (ends.verdict->change || has_timed_out(*ends.verdict) || (!is_time() && ends.why.empty())) return;
     const VerdictKind kind = ends.verdict->verdict;
     const bool did_not_run = kind == VerdictKind::failed || kind == VerdictKind::skipped;
     throw Error(
@@ -110,12 +113,15 @@ class BisectSearch {
         fmt::format("{}: {} compared with {} is {}", request_.benchmark, request_.bad, request_.good,
                     ends.why.empty()
                         ? text_of(kind) + "; one end is zero, so half of the change cannot be used as a threshold"
-                        : ends.why));
+                        : ends.why),
+        kind == VerdictKind::added ? Setting::only_in_head : Setting::none);
   }
 
   void narrow(gate::Bisection& search) {
+    constexpr double tolerance_for_timeouts = 1;  // Only a timeout matters then, so a rough measurement is enough.
     const std::optional<double> half_change =
-        is_time() || (request_.metric == Metric::declared && result_.ends.verdict->change)
+        has_timed_out(*result_.ends.verdict) ? std::optional(tolerance_for_timeouts)
+        : is_time() || (request_.metric == Metric::declared && result_.ends.verdict->change)
             ? std::optional(half_of_change(*result_.ends.verdict))
             : std::nullopt;
     while (const auto next = search.next()) {
@@ -162,6 +168,12 @@ class BisectSearch {
     step_request.pairing = limits_.pairing;
     step_request.tags = limits_.tags;
     step_request.all = limits_.all;
+    step_request.head_files = request_.head_files;
+    const auto is_here = [](const std::string& path) {
+      return std::filesystem::exists(std::filesystem::path(find_project(".")) / path);
+    };
+    if (!request_.head_files.empty())
+      step_request.head_files_from = std::ranges::all_of(request_.head_files, is_here) ? "" : request_.bad;
     step_request.base.text = base;
     step_request.head.text =
         position + 1 == result_.line.size() ? request_.bad : short_commit(result_.line[position].id);
@@ -235,6 +247,19 @@ class BisectSearch {
     return true;
   }
 
+  bool only_head_timed_out(std::int64_t session, const VersionPair& sides) const {
+    const double limit_s = std::ranges::min(sides.head.suites, {}, &SuiteSpec::limit_s).limit_s;
+    bool base_ran = false, head_timed_out = false;
+    for (const Launch& launch : tools_.store.launches(session)) {
+      if (launch.side == Side::head) {
+        head_timed_out |= !launch.failure.empty() && 1e-9 * double(launch.elapsed_ns) >= 0.99 * limit_s;
+      } else if (launch.failure.empty()) {
+        base_ran |= std::ranges::count(launch.benchmarks, request_.benchmark) > 0;
+      }
+    }
+    return base_ran && head_timed_out;
+  }
+
   void measure(BisectStep& step, const Request& step_request, const VersionPair& sides) {
     const ComparisonResult comparison = harness::compare(step_request, sides, tools_);
     step.session = comparison.session.id;
@@ -245,6 +270,10 @@ class BisectSearch {
                       request_.benchmark, request_.metric_name));
     }
     step.verdict = comparison.verdicts[0];
+    if (is_time() && step.verdict->verdict == VerdictKind::failed && only_head_timed_out(step.session, sides)) {
+      step.verdict->verdict = VerdictKind::slower;
+      step.verdict->unmeasured = Unmeasured::failed;
+    }
     if (!is_slower_or_faster(*step.verdict) && step.verdict->verdict != VerdictKind::same) {
       step.why = step.verdict->verdict + (step.verdict->note.empty() ? "" : ": " + step.verdict->note);
     } else if (comparison.session.conclusion.self_check == SelfCheck::failed) {

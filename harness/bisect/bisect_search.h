@@ -5,6 +5,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "harness/bisect/bisected.h"
 #include "harness/versions/measurement_tools.h"
@@ -17,8 +18,9 @@ struct BisectRequest {
   std::string benchmark = {}, good = {}, bad = "HEAD";
   std::optional<double> tolerance = {};  // of the two ends; else the policy's
   Metric metric = Metric::time;
-  bool resume = false;           // what an earlier bisect of the same builds told is not measured again
-  std::string metric_name = {};  // with Metric::declared
+  bool resume = false;                       // Stored steps with the same builds are reused.
+  std::string metric_name = {};              // with Metric::declared
+  std::vector<std::string> head_files = {};  // Every commit takes these from the work tree, or else from `bad`.
 };
 
 // Throws Error where the question cannot be asked: no such benchmark, refs that are not on one line, ends that do not

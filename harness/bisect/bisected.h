@@ -13,6 +13,11 @@
 
 namespace harness {
 
+// Whether the new version reached its time limit. A bisection counts that as slower, by an unknown amount.
+inline bool has_timed_out(const Verdict& verdict) {
+  return verdict.verdict == VerdictKind::slower && verdict.unmeasured == Unmeasured::failed;
+}
+
 // One commit beside the good one.
 struct BisectStep {
   std::size_t position = 0;  // in the line

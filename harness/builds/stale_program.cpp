@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <vector>
 
@@ -154,6 +155,7 @@ class StalenessCheck {
     if (!units_) {
       units_ = folder.empty() ? units_from_depfiles(program_, bytes()) : units_from_ninja_log(folder, program_);
     }
+    if (units_->empty()) return may_be_compiled_from(path, modified_ns);
     const fs::path full_path = fs::path(root_) / path;
     std::int64_t newest = 0;
     bool is_outdated = false;
@@ -164,6 +166,27 @@ class StalenessCheck {
     }
     // cargo also keeps the dependency files of other profiles, so only the newest one counts.
     return path.ends_with(".rs") ? newest > 0 && newest < modified_ns : is_outdated;
+  }
+
+  // This decides for a build that left no list of its inputs. A symbol table names sources, but not headers.
+  bool may_be_compiled_from(const fs::path& source, std::int64_t modified_ns) {
+    static const std::set<std::string> sources = {".c", ".cc", ".cpp", ".cxx"}, scripts = {".js", ".mjs", ".cjs"},
+                                       unlisted = {".h", ".hh", ".hpp", ".rs", ".zig"};
+    const std::string extension = source.extension();
+    if (scripts.contains(program_.extension())) {
+      if (extension != ".ts" && extension != ".mts" && extension != ".tsx") return false;
+      // An incremental compiler only writes the files that changed.
+      std::error_code error;
+      return !contains_text(program_.string(), "/node_modules/") &&
+             git("check-ignore " + quoted(program_.string()), root_).exit == 0 &&
+             std::ranges::none_of(
+                 fs::recursive_directory_iterator(program_.parent_path(), error),
+                 [&](const fs::directory_entry& file) { return changed_ns(file.path()) > modified_ns; });
+    }
+    if (!bytes().starts_with("\177ELF")) return false;
+    return unlisted.contains(extension) ||
+           (sources.contains(extension) &&
+            (!contains_text(bytes(), ".symtab") || contains_text(bytes(), source.filename().string() + '\0')));
   }
 
   // Whether the unit lists the file, by its absolute path or relative to a folder where the compiler may have run.

@@ -113,6 +113,9 @@ VERB("bisect", "Find the commit that made it slower", [](App app) {
   app.add_option(
       "--metric", options->metric,
       "what changed: time, instructions, allocations, memory, or the name of a declared metric (default: time)");
+  app.add_option("--head-files", options->request.head_files,
+                 "files or folders that every commit takes from your checkout, such as a new benchmark")
+      .list();
   app.add_flag("--resume", options->request.resume,
                "continue an interrupted bisect; steps that are stored are not measured again");
   app.add_option("--lanes", options->common.lanes,

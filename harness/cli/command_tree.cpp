@@ -33,7 +33,7 @@ std::string value_name_of(const std::string& long_name) {
       {"LIST", " better fail-on metrics platforms tags "},
       {"N", " cores nights pairs points port processes regression seed sessions tier "},
       {"OLD,NEW", " pair "},
-      {"PATH", " head-files out output "},
+      {"PATH", " folded head-files out output "},
       {"PATTERN", " filter "},
       {"PERCENT", " least limit precision tolerance "},
       {"REF", " base commit head release "},

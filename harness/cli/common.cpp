@@ -2,6 +2,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "harness/cli/installation.h"
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
@@ -9,6 +10,7 @@
 #include "harness/config/server_settings.h"
 #include "harness/optimise/loop_repository.h"
 #include "harness/process/printed_numbers.h"
+#include "harness/process/typed_command.h"
 #include "harness/store/shared/address.h"
 
 namespace cli {
@@ -84,6 +86,7 @@ void Common::add_kind(App app) {
 }
 
 harness::MeasurementOptions Common::measuring() const {
+  warn_if_installation_is_incomplete();
   if (!better.empty() && kind != harness::text_of(harness::SuiteKind::metric))
     throw harness::Error(harness::Exit::usage,
                          "--better needs --kind metric. For a suite of bench.toml, write better = \"less\" or "
@@ -93,7 +96,7 @@ harness::MeasurementOptions Common::measuring() const {
     throw harness::Error(harness::Exit::usage,
                          "--load, --ready, --pattern and --warm-up need --kind server. For a suite of bench.toml, "
                          "write them there");
-  const std::vector<std::string> load_command = harness::split_arguments(load);
+  const std::vector<std::string> load_command = harness::command_arguments(load);
   if (is_server && load_command.empty())
     throw harness::Error(
         harness::Exit::usage,
@@ -112,7 +115,7 @@ harness::MeasurementOptions Common::measuring() const {
           .numbers = {.all = harness::parse_number_directions(better)},
           .prepare = prepare,
           .server = {.loads = {{.command = load_command}},
-                     .ready = harness::split_arguments(ready),
+                     .ready = harness::command_arguments(ready),
                      .pattern = pattern,
                      .warm_up_s = seconds(warm_up, "--warm-up").value_or(0)}};
 }

@@ -128,7 +128,7 @@ std::vector<OptionGroup> option_groups(const std::string& command) {
        {"timeout", "precision", "fail-fast", "fail-on", "strict", "no-cause", "resume", "cores", "pairing", "layout",
         "seed"}},
       {"Commands and servers", {"kind", "better", "prepare", "load", "ready", "pattern", "warm-up"}},
-      {"Output", {"summary", "annotations", "junit", "sarif", "db", "quiet"}},
+      {"Output", {command == "ab" ? "markdown" : "summary", "annotations", "junit", "sarif", "db", "quiet"}},
       {"Several machines", {"shard", "join"}}};
 }
 

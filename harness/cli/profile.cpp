@@ -8,6 +8,7 @@
 #include "harness/cli/shared_store.h"
 #include "harness/engine.h"
 #include "harness/screens/profile_screen.h"
+#include "harness/text/file_writer.h"
 #include "harness/text/progress.h"
 
 namespace cli::profile_verb {
@@ -18,6 +19,7 @@ using namespace harness;
 struct ProfileOptions {
   PairedOptions sides;  // none named: this build alone
   ProfileRequest request;
+  std::string folded_path;
 };
 
 Exit profile(ProfileOptions options) {
@@ -35,6 +37,7 @@ Exit profile(ProfileOptions options) {
   const ProfileResult profiled = Engine(*store, progress).profile(request);
   progress.clear();
   fmt::print("{}", common.json ? screens::as_json(profiled) : screens::as_text(profiled));
+  if (!options.folded_path.empty()) write_file(options.folded_path, screens::as_folded_stacks(profiled));
   return Exit::ok;
 }
 
@@ -44,8 +47,9 @@ VERB("profile", "Find the functions that became slower", [](App app) {
   app.add_option("--suite", options->request.suite,
                  "a suite of bench.toml, or any benchmark command (default: all suites)");
   app.add_option("--launches", options->request.launches, "number of processes per build (default: 8)").within(1, 1000);
-  options->sides.add_sides(app,
-                           "none, so only your last build is profiled; if --head is given: where this branch started");
+  app.add_option("--folded", options->folded_path,
+                 "write folded stacks to this file, for speedscope and other viewers");
+  options->sides.add_sides(app, "none, so only your files are profiled; if --head is given: where this branch started");
   app.add_option("--lanes", options->sides.common.lanes,
                  "platform to run on, such as native/avx2 (default: the fastest that this machine supports)")
       .list();

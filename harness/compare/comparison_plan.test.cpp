@@ -161,7 +161,7 @@ TEST_F(GatePaths, NeverPassWithoutAShardEvenIfTheOthersCountEverything) {
   };
   const ComparisonResult timed = join_first_shard({Metric::time, Metric::instructions});
   EXPECT_EQ(timed.exits, std::vector{Exit::incomparable});
-  EXPECT_EQ(timed.session.conclusion.headline, "Gate failed: 1 of 2 benchmarks cannot be compared");
+  EXPECT_EQ(timed.session.conclusion.headline, "Gate failed: no part measured 1 of 2 benchmarks");
   const ComparisonResult counted = join_first_shard({Metric::instructions});
   EXPECT_EQ(counted.exits, std::vector{Exit::incomparable});
   EXPECT_EQ(counted.session.conclusion.headline, "Gate failed: a part of it did not report");

@@ -16,6 +16,7 @@
 #include "harness/compare/leak_check.h"
 #include "harness/compare/memory_comparison.h"
 #include "harness/compare/metric_comparison.h"
+#include "harness/compare/requested_precision.h"
 #include "harness/compare/resume.h"
 #include "harness/compare/selected_benchmarks.h"
 #include "harness/compare/server_checks.h"
@@ -360,6 +361,9 @@ class Measurement {
 
   MeasuredComparison judge_benchmarks(const PlannedComparison& planned) {
     std::vector<Verdict>& verdicts = result_.verdicts = decide_each();
+    if (request_.precision) {
+      if (const auto missed = apply_precision(*request_.precision, evidence_, verdicts)) notes_.add(*missed);
+    }
     if (paired_.interruption) {
       mark_as_stopped(verdicts, "at a signal");
       for (const Cause& cause : paired_.causes) notes_.add(finding_of(cause));

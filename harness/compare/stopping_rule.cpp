@@ -44,7 +44,7 @@ void judge(BenchmarkState& state, const StoppingRule& rule, std::size_t benchmar
                                            .is_first_look = true};
 }
 
-// Returns how many pairs a benchmark needs for now, while it may still end early. The rule only looks at the interval's
+// Returns how many pairs a benchmark needs next, while it may still end early. The rule only looks at the interval's
 // width, and so doesn't bias the estimate.
 std::optional<std::size_t> pairs_if_heavy(BenchmarkState& state, const StoppingRule& rule) {
   constexpr double heavy_pair_s = 0.4;

@@ -11,6 +11,7 @@
 #include "harness/config/server_settings.h"
 #include "harness/config/toml_reader.h"
 #include "harness/process/built_by.h"
+#include "harness/process/typed_command.h"
 #include "harness/support/error.h"
 #include "harness/support/lower_case.h"
 #include "harness/support/whole_file.h"
@@ -108,7 +109,7 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
     reader.fail_here(
         fmt::format("suite {}: folder works only with built_by; begin the command with env -C FOLDER", suite.name));
   }
-  suite.command = split_arguments(command);
+  suite.command = command_arguments(command, !is_whole_program(suite.kind));
   if (suite.command.empty()) reader.fail_here(fmt::format("suite {} needs a command", suite.name));
   return suite;
 }

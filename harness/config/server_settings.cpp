@@ -4,6 +4,7 @@
 
 #include "harness/config/number_pattern.h"
 #include "harness/config/toml_reader.h"
+#include "harness/process/typed_command.h"
 
 namespace harness {
 
@@ -13,7 +14,7 @@ ServerSettings read_server_settings(TomlReader& reader) {
       "a table with a name for each of several";
   ServerSettings settings;
   const auto add_load = [&](const std::string& name, const toml::node& node) {
-    settings.loads.push_back({name, split_arguments(node.value_exact<std::string>().value_or(""))});
+    settings.loads.push_back({name, command_arguments(node.value_exact<std::string>().value_or(""))});
     if (settings.loads.back().command.empty()) reader.fail(node.source(), missing_load_message);
   };
   if (const toml::node* const load = reader.find("load"); load != nullptr && load->is_table()) {
@@ -22,7 +23,7 @@ ServerSettings read_server_settings(TomlReader& reader) {
     add_load("", *load);
   }
   if (settings.loads.empty()) reader.fail_here(missing_load_message);
-  settings.ready = split_arguments(reader.text("ready", ""));
+  settings.ready = command_arguments(reader.text("ready", ""));
   settings.warm_up_s = reader.unit("warm_up", 0, parse_seconds);
   settings.pattern = reader.text("pattern", "");
   if (const std::string problem = pattern_problem(settings.pattern, request_pattern_example); !problem.empty())

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/process/built_by.h"
+#include "harness/process/typed_command.h"
 #include "harness/support/error.h"
 
 namespace setup {
@@ -15,7 +16,7 @@ SuiteSpec spec_of(const FoundSuite& suite) {
   SuiteSpec spec;
   spec.name = suite.name;
   spec.kind = suite.kind;
-  spec.command = split_arguments(suite.command);
+  spec.command = command_arguments(suite.command, !is_whole_program(suite.kind));
   spec.prefix = suite.prefix;
   return spec;
 }

@@ -159,6 +159,9 @@ def pytest_runtest_setup(item):
         pytest.skip("no time was left; scripts/test runs all")
 
 
+os.environ["SWARMPERF_PARTIAL_INSTALL"] = "1"  # quick_tool leaves out the libraries.
+
+
 @pytest.fixture(scope="session")
 def quick_tool(tmp_path_factory):
     """The tool beside a control suite whose times are scripted: most tests ask what is made of a session, and not whether

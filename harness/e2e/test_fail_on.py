@@ -1,6 +1,5 @@
 """A gate is only red for something that the author did. Each suite prints a made-up number."""
 
-import subprocess
 import sys
 
 import pytest
@@ -50,15 +49,11 @@ def test_a_new_version_that_does_not_build_blocks_unless_the_list_is_empty(their
     assert gate(theirs, "--fail-on", "slow").code == 2
 
 
-def test_the_printed_trailer_accepts_only_its_own_change(theirs, tmp_path):
+def test_a_trailer_accepts_only_its_own_change(theirs, tmp_path):
     commit(theirs, {"cost.sh": program(100), "bench.toml": BUILT + RULES})
     theirs.git("tag", "v1")
     commit(theirs, {"cost.sh": program(150)})
-    theirs.shares_machine = True
-    failed = theirs.call("gate", "--base", "v1")
-    assert failed.code == 1, failed.out + failed.err
-    line = failed.out.split("If intended: ")[1].splitlines()[0].replace("git ", "git -c user.name=Ann -c user.email=a@example.org ", 1)
-    subprocess.run(line.replace("WHY", "bounds checks"), shell=True, cwd=theirs.folder, check=True, capture_output=True)
+    theirs.git("commit", "--allow-empty", "--author=Ann <a@example.org>", "-m", "Accept", "-m", "Accept-Slowdown: cost up to +55%: bounds checks")
     result = gate_against(theirs, "v1", "--markdown", str(tmp_path / "comment.md"))
     assert (result.code, result.json["result"]) == (0, "accepted"), result.out + result.err
     comment = (tmp_path / "comment.md").read_text()

@@ -25,6 +25,7 @@
 #include "harness/process/last_words.h"
 #include "harness/process/printed_numbers.h"
 #include "harness/process/process.h"
+#include "harness/process/typed_command.h"
 #include "harness/support/error.h"
 
 namespace setup {
@@ -132,7 +133,7 @@ std::string without_numbers(const std::string& text) {
 
 Outcome run_with_arguments(const std::string& command, const std::vector<std::string>& extra_arguments) {
   Command invocation;
-  invocation.arguments = split_arguments(command);
+  invocation.arguments = command_arguments(command, !extra_arguments.empty());
   invocation.arguments.insert(invocation.arguments.end(), extra_arguments.begin(), extra_arguments.end());
   invocation.output = Command::Keep::whole;
   Limits limits;
@@ -281,7 +282,7 @@ std::optional<SuiteKind> tool_in(const std::vector<std::string>& words) {
 Recipe recipe_for_command(const std::string& given, const std::vector<std::string>& build, Search search) {
   const std::string script_command = command_run_by(split_arguments(given)),
                     command = script_command.empty() ? given : script_command;
-  const std::vector<std::string> words = split_arguments(command);
+  const std::vector<std::string> words = command_arguments(command);
   if (words.empty()) throw Error(Exit::usage, "--suite: give a command, such as './my_bench'");
   if (found_in_path(words[0]).empty())
     throw Error(Exit::usage,

@@ -183,7 +183,10 @@ CoreSharingCheck ProcessLauncher::try_sharing(std::span<const Task* const> tasks
   if (is_clock_wrong && !first.compares_clocks) return {NoSharingReason::wrong_clock};
   if (std::ranges::all_of(tasks, is_calibrated_by_listing)) return {.base = launches_of_listing(tasks)};
   CoreSharingCheck sharing = launch_each_alone(tasks, core_, random);
-  if (is_clock_wrong) sharing.why = NoSharingReason::wrong_clock;
+  // Without either helper, the time that a twin waits for the core would look like waiting of its own.
+  const bool lacks_helpers =
+      first.compares_clocks && !loads_clock && beside_this_executable("swarmperf-launch").empty();
+  if (is_clock_wrong || lacks_helpers) sharing.why = NoSharingReason::wrong_clock;
   return sharing;
 }
 

@@ -1,10 +1,13 @@
 // The result of a profile: launches whose time is attributed to functions.
 #pragma once
 
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "harness/model/cause.h"
 #include "harness/model/model.h"
 
 namespace harness {
@@ -18,7 +21,9 @@ struct ProfileResult {
   // If two refs were compared: the changed functions that the benchmark reaches, the likeliest cause first.
   std::vector<std::string> changed_functions = {};
   bool runs_unchanged_code = false;
-  std::string doubt = {};  // why the changed functions are unknown, or ""
+  std::string doubt = {};                                 // why the changed functions are unknown, or ""
+  std::map<std::string, std::string> hottest_lines = {};  // "file:line" by function, for machine code
+  std::optional<Cause> cause = {};                        // if the new version is slower, and a function is to blame
 };
 
 // The prefix of the stored metric for a function's self time.

@@ -12,6 +12,7 @@
 #include "harness/profile/self_time.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
+#include "harness/text/cause_finding.h"
 #include "harness/text/quantity.h"
 #include "harness/text/short_names.h"
 
@@ -135,6 +136,10 @@ std::string describe_profile_difference(const ProfileResult& result, const Funct
   const char* const direction = change > 0 ? "longer" : "less";
   const auto contribution = [&](const RoundTimes& times) { return times.change() * (change > 0 ? 1 : -1); };
   const std::string cause = cause_of(functions, result.changed_functions, change);
+  // Only the search for the cause sees inlined functions.
+  if (result.cause && cause.find(last_name(result.cause->function)) == std::string::npos)
+    return fmt::format("It takes {} longer; {} {}.", time_text(change, utf8), share_text(*result.cause),
+                       shown_name(result.cause->function));
   if (cause.empty()) {
     const auto* const largest = largest_by(functions.self, contribution);
     return fmt::format("It takes {} {}{}.", time_text(change, utf8), direction,

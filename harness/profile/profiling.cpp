@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <memory>
 
@@ -13,6 +14,8 @@
 #include "harness/pairing/extrapolation.h"
 #include "harness/process/language.h"
 #include "harness/profile/call_stacks.h"
+#include "harness/profile/cause_search.h"
+#include "harness/profile/hottest_lines.h"
 #include "harness/profile/profile_summary.h"
 #include "harness/profile/python_profile.h"
 #include "harness/profile/script_profile.h"
@@ -23,6 +26,7 @@
 #include "harness/support/error.h"
 #include "harness/versions/benchmark_lookup.h"
 #include "harness/versions/benchmark_selection.h"
+#include "harness/versions/in_place_build.h"
 #include "harness/versions/local_build.h"
 #include "harness/versions/local_rebuild.h"
 #include "harness/versions/unlisted_suites.h"
@@ -38,8 +42,12 @@ constexpr Effort profiling_effort{.batch_s = 0.005, .batches = 200};  // one sec
 // Script code is compiled at run time, and only the JavaScript engine knows its names.
 bool runs_scripts(const Task& task) { return is_self_profiling(task.base_arm->listing.lane); }
 
-[[noreturn]] void refuse_webassembly(const std::string& lane) {
-  throw Error(Exit::usage, fmt::format("{} is WebAssembly, which profile cannot read; choose a native platform", lane));
+bool runs_webassembly(const Task& task) { return is_webassembly(task.base_arm->listing.lane); }
+
+[[noreturn]] void refuse_browser(const std::string& lane) {
+  throw Error(
+      Exit::usage,
+      fmt::format("profile cannot look into a browser ({}); choose a platform of Node, such as node/simd", lane));
 }
 
 class Profiling {
@@ -52,9 +60,9 @@ class Profiling {
         random_(seed_) {}
 
   ProfileResult run() {
-    // Check this before any suite is started, because Node's suite may not be built.
+    // Check this before any suite is started, because the browser's suite may not be built.
     const std::vector<std::string>& lanes = request_.measuring.lanes;
-    if (!lanes.empty() && std::all_of(lanes.begin(), lanes.end(), is_webassembly)) refuse_webassembly(lanes.front());
+    if (!lanes.empty() && std::all_of(lanes.begin(), lanes.end(), is_browser_platform)) refuse_browser(lanes.front());
     NewSession new_session{.kind = SessionKind::profile, .parent = {}, .base = {}, .head = {}, .seed = seed_};
     Task task = request_.sides ? prepare_two_builds(new_session) : prepare_one_build(new_session);
     const auto claim = tools_.launcher.claim_machine([this](const std::string& line) { tools_.listener.say(line); });
@@ -63,6 +71,8 @@ class Profiling {
     result_.benchmark = task.base.name;
     result_.lane = task.base_arm->listing.lane;
     profile_all_rounds(task, session.id());
+    result_.hottest_lines = hottest_lines_.by_function();
+    if (request_.sides) find_cause(task, session.id());
     report_limitations(session.id());
     tools_.store.conclude(
         session.id(), {.result = Result::none, .headline = profile_summary(result_, true)});  // for the report's page
@@ -80,12 +90,19 @@ class Profiling {
   }
 
   Task prepare_one_build(NewSession& new_session) {
-    rebuild_suites_here(request_.suite, Rebuild::always, tools_.listener);
-    suites_ = suites_here(request_.suite, request_.measuring);
+    MeasurementOptions measuring = request_.measuring;
+    measuring.filter = Filter({benchmark_});
+    const std::optional<Version> built = build_work_tree(request_.suite, measuring, tools_);
+    suites_ = built ? built->suites : suites_here(request_.suite, request_.measuring);
     limit_launches(request_.measuring, suites_);
     base_arms_ = arms_for(benchmark_, tools_, suites_, request_.measuring.lanes);
     benchmark_ = resolve_benchmark_name(benchmark_, base_arms_);
-    new_session.head = build_here(suites_, tools_.store.path());
+    Build& build = new_session.head.emplace(built ? built->build : build_here(suites_, tools_.store.path()));
+    if (built) {
+      sources_ = project_sources_of(*built);
+    } else if (const auto stale = leave_out_doubtful_commit(suites_, tools_.store, build)) {
+      result_.findings.push_back(*stale);
+    }
     return single_task(tasks_of(base_arms_, selection()));
   }
 
@@ -95,6 +112,9 @@ class Profiling {
     sides.measuring = request_.measuring;
     sides.measuring.filter = Filter({benchmark_});
     sides_ = prepare_versions(sides, tools_);
+    sources_ = project_sources_of(sides_.head);
+    std::ranges::copy_if(sides_.findings, std::back_inserter(result_.findings),
+                         [](const Finding& finding) { return finding.code == notices::stale_program.code; });
     auto [base_arms, head_arms] =
         arms_for(benchmark_, tools_, sides_.base.suites, sides_.head.suites, request_.measuring.lanes);
     base_arms_ = std::move(base_arms);
@@ -103,7 +123,10 @@ class Profiling {
     // Lockstep is off, because the time spent waiting for a turn would be sampled, too. Lockstep stays off even if
     // calibration finds that the versions can't share a core.
     for (const auto* arms : {&base_arms_, &head_arms_}) {
-      for (const auto& arm : *arms) arm->listing.lockstep = false;
+      for (const auto& arm : *arms) {
+        arm->listing.lockstep = false;
+        arm->suite.layouts.clear();  // Only the program as it was built has debug information.
+      }
     }
     new_session.base = sides_.base.build;
     new_session.head = sides_.head.build;
@@ -133,8 +156,10 @@ class Profiling {
 
   Task single_task(std::vector<Task> tasks) const {
     const std::string lane = tasks.at(0).base_arm->listing.lane;
-    std::erase_if(tasks, [](const Task& task) { return is_webassembly(task.base_arm->listing.lane); });
-    if (tasks.empty()) refuse_webassembly(lane);
+    std::erase_if(tasks, [](const Task& task) { return is_browser_platform(task.base_arm->listing.lane); });
+    // Native code is preferred, because it has lines.
+    if (!std::ranges::all_of(tasks, runs_webassembly)) std::erase_if(tasks, runs_webassembly);
+    if (tasks.empty()) refuse_browser(lane);
     std::vector<std::string> lanes;
     lanes.reserve(tasks.size());
     for (const Task& task : tasks) lanes.push_back(task.base_arm->listing.lane);
@@ -148,9 +173,10 @@ class Profiling {
 
   std::vector<Launch> profile_round(Task& task, std::int64_t round) {
     try {
-      return runs_scripts(task) ? sample_scripts(task, round)
-             : py_spy_.empty()  ? sample_native(task, round)
-                                : sample_python(task, round);
+      return runs_webassembly(task) ? sample_scripts<HostProfile>(task, round)
+             : runs_scripts(task)   ? sample_scripts<ScriptProfile>(task, round)
+             : py_spy_.empty()      ? sample_native(task, round)
+                                    : sample_python(task, round);
     } catch (const Error& error) {
       Launch failed;
       failed.failure = error.what();
@@ -161,7 +187,7 @@ class Profiling {
     }
   }
 
-  void profile_all_rounds(Task task, std::int64_t session) {
+  void profile_all_rounds(Task& task, std::int64_t session) {
     const Deadline start = tools_.launcher.now();
     const double limit_s = request_.measuring.time_limit_s.value_or(std::numeric_limits<double>::infinity());
     for (std::int64_t round = 0; round < request_.launches; ++round) {
@@ -194,6 +220,7 @@ class Profiling {
       stacks_.name_by_calls(watched);
       const SelfTime found = self_time(watched, launches[side].batches, names_);
       if (found.hits == 0) throw_no_samples(launches[side], why_no_hits(watched, launches[side]));
+      if (side + 1 == launches.size()) hottest_lines_.add(watched, launches[side], names_, sources_);
       lost_ += watched.lost;
       whole_process_ = whole_process_ || launches[side].batches.empty();
       add_function_times(launches[side], found, stacks_.shares(watched, launches[side].batches, found));
@@ -201,8 +228,9 @@ class Profiling {
     return launches;
   }
 
+  template <class Profile>
   std::vector<Launch> sample_scripts(const Task& task, std::int64_t round) {
-    std::array<ScriptProfile, 2> profiles;
+    std::array<Profile, 2> profiles;
     std::vector<Launch> launches = tools_.launcher.watched(task, round, random_, {&profiles[0], &profiles[1]});
     std::for_each(launches.rbegin(), launches.rend(), throw_if_failed);
     for (std::size_t side = launches.size(); side-- > 0;) {  // head first, so that line numbers are the new version's
@@ -258,6 +286,27 @@ class Profiling {
     for (Sample& sample : launch.samples) sample.series.mode = Mode::profile;
   }
 
+  // Searches as a failing gate does, so that both blame the same line.
+  void find_cause(const Task& task, std::int64_t session) {
+    constexpr double min_slowdown = 0.03;
+    PairedTask measured{task};
+    std::vector<double> changes;
+    for (std::size_t i = 0; i + 1 < result_.launches.size(); i += 2) {
+      const auto& [base, head] = measured.pairs.emplace_back(std::array{result_.launches[i], result_.launches[i + 1]});
+      changes.push_back(std::log(stats::median(time_sample(head).values) / stats::median(time_sample(base).values)));
+    }
+    const auto faster_rounds = std::ranges::count_if(changes, [](double change) { return change <= 0; });
+    if (stats::median(changes) < min_slowdown || 8 * faster_rounds > std::ssize(changes)) return;
+    Verdict verdict;
+    verdict.series = time_sample(result_.launches[0]).series;
+    verdict.change = stats::median(changes);
+    for (const Cause& cause : find_causes({{&verdict, &measured}}, sides_, tools_, cause_allowance_s(0))) {
+      if (cause.missing != NoCause::none) continue;
+      result_.cause = cause;
+      tools_.store.add(session, finding_of(cause));
+    }
+  }
+
   // Returns advice on how to see the program's functions instead of its runtime's.
   const char* remedy() const {
     if (!runtime_->is_python) return "use Java 17 or newer";
@@ -285,6 +334,8 @@ class Profiling {
   FunctionNames names_;
   CallStacks stacks_{names_};
   ScriptNames script_names_;
+  ProjectSources sources_;  // These are the new version's.
+  HottestLines hottest_lines_;
   std::optional<Runtime> runtime_;
   std::string py_spy_;  // the path of py-spy, if the program is written in Python
   bool has_py_spy_failed_ = false;

@@ -1,5 +1,7 @@
 #include "harness/profile/script_profile.h"
 
+#include <fmt/format.h>
+
 #include <sstream>
 
 #include "harness/profile/stack_sampler.h"
@@ -71,6 +73,27 @@ Command ScriptProfile::instead_of(const Command& command) {
 
 ScriptTime ScriptProfile::take(ScriptNames& names) const {
   return script_time(whole_file(folder_.path + "/profile").value_or(""), names);
+}
+
+Command HostProfile::instead_of(const Command& command) {
+  Command profiled = sampler_.instead_of(command);
+  profiled.added["SWARMPERF_FUNCTION_LINES"] = "1";
+  return profiled;
+}
+
+ScriptTime HostProfile::take(ScriptNames& names) {
+  std::string lines;
+  for (const StackSample& sample : sampler_.take({}, 0).samples) {
+    std::string chain;
+    for (auto frame = sample.frames.rbegin(); frame != sample.frames.rend(); ++frame) {
+      if (frame->function.empty()) continue;
+      chain += (chain.empty() ? "" : ";") + frame->function;
+      if (frame->line > 0)
+        chain += fmt::format(" ({}:{})", frame->file.substr(frame->file.rfind('/') + 1), frame->line);
+    }
+    if (!chain.empty()) lines += fmt::format("{} {}\n", sample.count, chain);
+  }
+  return script_time(lines, names);
 }
 
 }  // namespace harness

@@ -8,6 +8,7 @@
 
 #include "harness/pairing/launcher.h"
 #include "harness/profile/self_time.h"
+#include "harness/profile/stack_sampler.h"
 #include "harness/support/temporary.h"
 
 namespace harness {
@@ -41,7 +42,17 @@ class ScriptProfile final : public Tap {
   const TemporaryFolder folder_;
 };
 
-class StackSampler;
+// Profiles a suite that our host for Node runs, with its WebAssembly.
+class HostProfile final : public Tap {
+ public:
+  Command instead_of(const Command& command) override;
+  void started() override {}
+  ScriptTime take(ScriptNames& names);
+
+ private:
+  HookStackSampler sampler_;
+};
+
 std::unique_ptr<StackSampler> make_script_stack_sampler();
 
 }  // namespace harness

@@ -10,6 +10,7 @@
 
 #include "harness/profile/profiling.h"
 #include "harness/profile/self_time.h"
+#include "harness/report/extra_time_graph.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/stats/signed_rank.h"
@@ -123,7 +124,22 @@ class Profile {
     return out;
   }
 
-  json calls() const {
+  // As in the graph of a cause, a box's width is its part of the change, if there is one.
+  bool shows_change() const {
+    return is_paired() && std::abs(total_.change()) > min_highlighted_change * total_.size();
+  }
+  const char* width_meaning() const {
+    return !shows_change() ? "time" : total_.change() > 0 ? "extra time" : "saved time";
+  }
+
+  json calls(const std::vector<Finding>& findings) const {
+    for (const Finding& finding : findings) {
+      const std::optional<Cause> cause = cause_in(finding);
+      if (!cause || !shows_change()) continue;
+      json graph = extra_time_graph(*cause, row_values(total_.before(), total_.after(),
+                                                       std::log(total_.after() / total_.before()), series(), true));
+      if (!graph.is_null()) return graph;
+    }
     if (calls_.empty()) return nullptr;
     Box root{.name = "all", .inclusive = total_, .self = zero_times()};
     for (const auto& [chain, times] : calls_) {
@@ -139,9 +155,7 @@ class Profile {
       }
       node->self.add(times);
     }
-    double width = 0;
-    for (const auto& [name, box] : root.children) width += box.inclusive.size();
-    return box_to_json(root, std::max(width, total_.size()));
+    return box_to_json(root, 1);
   }
 
  private:
@@ -162,28 +176,35 @@ class Profile {
     return {std::vector<double>(total_.base.size()), std::vector<double>(total_.head.size())};
   }
 
-  json box_to_json(const Box& box, double total) const {
+  double width_s(const Box& box) const {
+    return shows_change() ? std::max(0.0, box.inclusive.change() * (total_.change() > 0 ? 1 : -1))
+                          : box.inclusive.size();
+  }
+
+  json box_to_json(const Box& box, double share) const {
+    double callees_s = 0;
+    for (const auto& [name, callee] : box.children) callees_s += width_s(callee);
+    const double share_per_s = share / std::max(callees_s, width_s(box));  // The callees must fit into their caller.
     const double change = box.inclusive.change(), self = box.self.change(), size = total_.size();
     // The colour follows a function's self time, so that only the cause stands out, and not its callers.
     const double full_scale = std::abs(total_.change()) > 0 ? std::abs(total_.change()) : size;
     const int strength = std::clamp(int(std::lround(3 * std::abs(self) / full_scale)), 1, 3);
     std::vector<const Box*> order;
     for (const auto& [name, b] : box.children) {
-      if (b.inclusive.size() >= min_box_width * total) order.push_back(&b);
+      if (width_s(b) * share_per_s >= min_box_width) order.push_back(&b);
     }
-    std::stable_sort(order.begin(), order.end(),
-                     [](const Box* a, const Box* b) { return a->inclusive.size() > b->inclusive.size(); });
+    std::stable_sort(order.begin(), order.end(), [&](const Box* a, const Box* b) { return width_s(*a) > width_s(*b); });
     json children = json::array();
     // Each box has an estimate of its own, so the label says how much of it the labels below don't have.
     const auto is_labelled = [&](double seconds) { return std::abs(seconds) > min_highlighted_change * size; };
     double below = 0;
     for (const Box* b : order) {
-      children.push_back(box_to_json(*b, total));
+      children.push_back(box_to_json(*b, width_s(*b) * share_per_s));
       if (const double part = b->inclusive.change(); is_labelled(part)) below += part;
     }
     const std::string rest = below != 0 && below != change ? " (rest " + signed_time(change - below) + ")" : "";
     return {{"name", visible(box.name)},
-            {"share", rounded(std::min(1.0, box.inclusive.size() / total))},
+            {"share", rounded(share)},
             {"text", box.inclusive.text()},
             {"change", is_labelled(change) ? signed_time(change) + rest : ""},
             {"shade", std::abs(self) <= min_highlighted_change * size ? 0
@@ -212,7 +233,8 @@ void add_profiles(const ReportData& report, json& page) {
                   {"answer", visible(s->conclusion.headline)},
                   {"versions", versions_of(*s)},
                   {"functions", profile.functions()},
-                  {"calls", profile.calls()}});
+                  {"width", profile.width_meaning()},
+                  {"calls", profile.calls(report.store->findings(s->id))}});
     page["profiles"].push_back(std::move(entry));
   }
 }

@@ -161,6 +161,22 @@ std::string metric_label(const Series& s) {
 
 std::string benchmark_and_lane(const Series& s) { return s.benchmark + "\n" + s.lane; }
 
+std::optional<Finding> other_metric_finding(const std::vector<Series>& only_base,
+                                            const std::vector<Series>& only_head) {
+  static constexpr Notice<std::string, std::string> other_metric{
+      "W175",
+      "its metric is {} in base, but {} in head, so it isn't compared; measure both in one mode",
+      {"base", "head"}};
+  std::unordered_map<std::string, std::string> base_metrics;
+  for (const Series& series : only_base) base_metrics.emplace(benchmark_and_lane(series), metric_label(series));
+  for (const Series& series : only_head) {
+    const auto base = base_metrics.find(benchmark_and_lane(series));
+    if (base != base_metrics.end() && base->second != metric_label(series))
+      return other_metric(series.benchmark, base->second, metric_label(series));
+  }
+  return std::nullopt;
+}
+
 // Names the series that only one side has. If the other side has the same benchmark, the name includes the part that
 // differs: metric, clock or implementation.
 std::vector<std::string> unmatched_names(const std::vector<Series>& only, const std::vector<Series>& other_side,
@@ -239,6 +255,7 @@ ComparedRuns compare_runs(StoredRun base, StoredRun head, const Filter& filter, 
   for (const auto& [key, s] : base_by_key) {
     if (is_main_metric(s.series)) only_base.push_back(s.series);
   }
+  if (const auto finding = other_metric_finding(only_base, only_head)) c.findings.push_back(*finding);
   c.only_base = unmatched_names(only_base, only_head, c.rows);
   c.only_head = unmatched_names(only_head, only_base, c.rows);
   std::stable_sort(c.rows.begin(), c.rows.end(), [](const ComparedSeries& a, const ComparedSeries& b) {

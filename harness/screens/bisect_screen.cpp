@@ -30,6 +30,7 @@ std::string ref_text(const std::string& label, const std::string& commit) {
 }
 
 std::string change_with_interval_text(const Verdict& v) {
+  if (has_timed_out(v)) return "(it reaches its time limit)";
   const auto range = change_range(v);
   return fmt::format("{} {}", v.change ? change_text(*v.change, v) : "-",
                      range && range->is_exact ? "(exact)" : interval_text(v));
@@ -40,7 +41,9 @@ std::vector<std::string> bisect_table_row(const LineCommit& commit, const std::o
   return {short_commit(commit.id),
           v ? verdict_word(v->verdict.text()) : "-",
           v && v->change ? change_text(*v->change, *v) : "-",
-          v ? interval_text(*v) : "",
+          !v                  ? ""
+          : has_timed_out(*v) ? "timed out"
+                              : interval_text(*v),
           v ? pairs_text(*v) : "",
           commit.subject + (why.empty() ? "" : "  (" + why + ")")};
 }
@@ -97,9 +100,10 @@ std::string outcome_text(const Bisected& result) {
   const Verdict& v = result.against_parent && result.against_parent->verdict ? *result.against_parent->verdict : ends;
   std::string out;
   if (result.exit == Exit::ok) {
-    out = fmt::format("FOUND  {} {}\n       {}, {}\n       {} {} compared with its parent {}, {} pairs{}\n",
+    out = fmt::format("FOUND  {} {}\n       {}, {}\n       {} {} compared with its parent {}{}{}\n",
                       short_commit(last.id), visible(last.subject), visible(last.author), last.date, v.verdict,
-                      change_with_interval_text(v), short_commit(last.parent), pairs_text(v),
+                      change_with_interval_text(v), short_commit(last.parent),
+                      has_timed_out(v) ? "" : ", " + pairs_text(v) + " pairs",
                       v.confirmed.value_or(false) ? ", confirmed" : "");
   } else if (result.first == result.last) {
     out = fmt::format(

@@ -21,8 +21,8 @@ std::string coverage_text(const harness::ChangedFile& file) {
     case FileCoverage::untraced:
       return fmt::format("{} may use it, and {} measured", names, was_or_were);
     case FileCoverage::built:
-      return fmt::format("no benchmark touches it; {} use{} something that was built differently, and {} measured",
-                         names, verb_ending, was_or_were);
+      return fmt::format("the build may read it; {} use{} something that was built differently, and {} measured", names,
+                         verb_ending, was_or_were);
     case FileCoverage::same_functions:
       return fmt::format("{} load{} it, but run{} none of its changed code", names, verb_ending, verb_ending);
     case FileCoverage::unused:

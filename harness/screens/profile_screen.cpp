@@ -13,6 +13,7 @@
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
 #include "harness/text/build_label.h"
+#include "harness/text/cause_finding.h"
 #include "harness/text/json.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
@@ -190,9 +191,20 @@ std::string as_text(const ProfileResult& s) {
     for (std::vector<std::string>& row : rows) row.resize(columns.size());
   }
   std::string out = heading(s) + "\n" + table(columns, rows) + "\n";
+  std::vector<std::vector<std::string>> lines;
+  for (std::size_t i = 0; i < found.rows.size() && lines.size() < most_named; ++i) {
+    if (const auto line = s.hottest_lines.find(found.rows[i].function); line != s.hottest_lines.end())
+      lines.push_back({line->second, names[i]});
+  }
+  if (!lines.empty()) out += table({{"hottest line"}, {"of"}}, lines) + "\n";
   if (found.left_out > 0)
     out += fmt::format("{} below {:.0f} % left out\n", number_of(found.left_out, "function"), 100 * least_share);
   for (const Finding& f : s.findings) out += fmt::format("{}  {}\n", f.code, visible(f.text));
+  out += "to see the flame graph: swarmperf report\n";
+  if (s.cause) {
+    out += "\nCause: " + visible(cause_text(*s.cause)) + "\n";
+    if (!s.cause->line_text.empty()) out += "    " + visible(s.cause->line_text) + "\n";
+  }
   // The answer stands alone at the end, where the terminal stands still.
   if (const std::string answer = profile_summary(s, utf8_locale()); !answer.empty())
     out += "\n" + visible(answer) + "\n";
@@ -208,13 +220,34 @@ std::string as_json(const ProfileResult& s) {
   out["lane"] = s.lane;
   out["samples"] = s.samples;
   out["results"] = json::array();
-  for (const Row& row : found.rows) out["results"].push_back(numbers(row, found.all));
+  for (const Row& row : found.rows) {
+    const auto line = s.hottest_lines.find(row.function);
+    out["results"].emplace_back(numbers(row, found.all))["line"] =
+        line == s.hottest_lines.end() ? json() : json(line->second);
+  }
+  out["cause"] = s.cause ? harness::json_of(*s.cause) : json();
   out["all"] = numbers(found.all, found.all);
   out["left_out"] = found.left_out;
   out["answer"] = profile_summary(s, true);
   out["changed_functions"] = s.changed_functions;
   out["findings"] = json_of(s.findings);
   return json_text(out);
+}
+
+std::string as_folded_stacks(const ProfileResult& result) {
+  const double samples_per_launch = double(result.samples) / double(result.launches.size());
+  std::map<std::string, double> samples;
+  for (const Launch& launch : result.launches) {
+    for (const Sample& sample : launch.samples) {
+      if (launch.side != Side::base && sample.series.metric.starts_with(call_time))
+        samples[sample.series.metric.substr(call_time.size())] +=
+            samples_per_launch * sample.values.at(0) / stats::median(time_sample(launch).values);
+    }
+  }
+  std::string text;
+  for (const auto& [stack, count] : samples)
+    text += fmt::format("{} {}\n", visible(stack), std::max(1L, std::lround(count)));
+  return text;
 }
 
 }  // namespace screens

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/text/metric_direction.h"
 #include "harness/text/quantity.h"
 #include "harness/text/text.h"
 
@@ -13,15 +14,17 @@ std::string summary_table(const std::vector<SeriesSummary>& summaries) {
   std::vector<std::vector<std::string>> rows;
   for (const SeriesSummary& s : summaries) {
     const bool counted = s.series.mode == Mode::insn;
-    if (!s.series.primary && !counted) continue;
+    const bool is_declared = s.series.judged && is_secondary_metric(s.series);
+    if (!s.series.primary && !counted && !is_declared) continue;
     const auto value = [&](double x) { return with_unit(x, shown_unit(s.series)); };
-    rows.push_back({s.series.benchmark, s.series.impl == own_impl ? "" : s.series.impl, s.series.lane, value(s.median),
+    rows.push_back({is_declared ? name_with_metric(s.series) : s.series.benchmark,
+                    s.series.impl == own_impl ? "" : s.series.impl, s.series.lane, value(s.median),
                     s.series.exact && s.between == 0 ? "exact"
                     : s.interval ? fmt::format("[{}, {}]", value(s.interval->lo), value(s.interval->hi))
                                  : "too few processes",
                     s.per_launch.size() > 1 ? fmt::format("{:.1f} %", 100 * s.between) : "",
-                    s.items_per_s ? with_unit(*s.items_per_s, "/s") : "",
-                    counted || s.peak_rss_bytes == 0 ? "" : with_unit(double(s.peak_rss_bytes), "B")});
+                    s.items_per_s && !is_declared ? with_unit(*s.items_per_s, "/s") : "",
+                    counted || is_declared || s.peak_rss_bytes == 0 ? "" : with_unit(double(s.peak_rss_bytes), "B")});
   }
   return table({{"benchmark"},
                 {"implementation", false, true},

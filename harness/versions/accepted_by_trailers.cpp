@@ -17,8 +17,8 @@ std::vector<Finding> add_trailers(Policy& policy, const std::string& base, const
       findings.push_back(notices::trailer_is_ignored(trailer.benchmarks, commit,
                                                      "first merge accept_trailers = true under [gate] in bench.toml"));
     } else if (trailer.reason.empty()) {
-      findings.push_back(notices::trailer_is_ignored(
-          trailer.benchmarks, commit, "it lacks a limit or a reason; use swarmperf accept --this-change instead"));
+      findings.push_back(notices::trailer_is_ignored(trailer.benchmarks, commit,
+                                                     "it lacks a limit or a reason; use swarmperf accept instead"));
     } else {
       policy.trailers.push_back({trailer.benchmarks, "", trailer.reason, trailer.author, trailer.limit});
       findings.push_back(

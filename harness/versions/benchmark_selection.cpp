@@ -166,13 +166,19 @@ BenchmarksByKey select_family(const BenchmarksByKey& all, const std::string& nam
   BenchmarksByKey family;
   for (const auto& [key, entry] : all) {
     auto [arm, benchmark] = entry;
-    const std::string full_name =
-        benchmark.impl == own_impl ? benchmark.name : benchmark.name + "/impl=" + benchmark.impl;
-    if (full_name != name && !full_name.starts_with(name + "/") && !full_name.starts_with(name + "<")) continue;
+    std::string full_name = benchmark.impl == own_impl ? benchmark.name : benchmark.name + "/impl=" + benchmark.impl;
+    // A test may be named without its file.
+    const std::size_t scope_end = full_name.starts_with(name) ? std::string::npos : full_name.find("::" + name);
+    if (scope_end != std::string::npos) full_name.erase(0, scope_end + 2);
+    const bool has_parameters = full_name.find_first_of("/<[(", name.size()) == name.size();
+    if (!full_name.starts_with(name) || (full_name != name && !has_parameters)) continue;
     benchmark.name = shared_name + full_name.substr(name.size());
     benchmark.impl = own_impl;
     benchmark.version = 1;  // The versions of two different benchmarks needn't match.
-    family.emplace(BenchmarkKey{std::get<0>(key), benchmark.name, benchmark.impl}, std::pair{arm, benchmark});
+    if (!family.emplace(BenchmarkKey{std::get<0>(key), benchmark.name, benchmark.impl}, std::pair{arm, benchmark})
+             .second)
+      throw Error(Exit::usage, fmt::format("several benchmarks are called {}; give the full name, such as {}", name,
+                                           std::get<1>(key)));
   }
   return family;
 }

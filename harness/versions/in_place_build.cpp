@@ -4,9 +4,11 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <set>
+#include <span>
 #include <sstream>
 
 #include "harness/builds/stale_program.h"
+#include "harness/config/config.h"
 #include "harness/git/artefacts.h"
 #include "harness/git/commit_names.h"
 #include "harness/git/commits.h"
@@ -69,10 +71,38 @@ std::optional<Finding> other_commit_warning(const std::vector<SuiteSpec>& suites
   return std::nullopt;
 }
 
+// Returns what the build made for a suite that an interpreter or a shell starts: its artefacts, and the ignored files
+// that its command names.
+std::vector<std::string> other_built_files(const SuiteSpec& suite) {
+  std::vector<std::string> patterns;
+  for (const std::string& argument : std::span(suite.command).subspan(1)) {
+    std::istringstream words(argument);
+    std::error_code error;
+    for (std::string word; words >> word;) {
+      if (fs::is_regular_file(fs::path(suite.folder) / word, error)) patterns.push_back(word);
+    }
+  }
+  const std::optional<Config> config =
+      suite.folder.empty() ? std::nullopt : read_config(suite.folder, WithoutSuites::accepted);
+  if (config && config->of_suite.contains(suite.name))
+    std::ranges::copy_if(config->of_suite.at(suite.name).artefacts, std::back_inserter(patterns),
+                         [](const std::string& pattern) { return fs::path(pattern).has_extension(); });
+  if (patterns.empty()) return {};
+  std::string arguments = "ls-files -z --others --ignored --exclude-standard --";
+  for (const std::string& pattern : patterns) arguments += " " + harness::quoted(":(glob)" + pattern);
+  const ShellResult listed = git(arguments, suite.folder, {}, 60, Command::Keep::whole);
+  return listed.exit == 0 ? split_at_nul(listed.output) : std::vector<std::string>();
+}
+
 std::optional<Finding> stale_program_warning(const std::vector<SuiteSpec>& suites) {
   for (const SuiteSpec& suite : suites) {
     const std::string changed = changed_since_built(executable_of(suite));
     if (!changed.empty()) return notices::stale_program(program_path(suite.command), changed);
+    if (fs::is_regular_file(executable_of(suite))) continue;
+    for (const std::string& file : other_built_files(suite)) {
+      const std::string source = changed_since_built(fs::path(suite.folder) / file);
+      if (!source.empty()) return notices::stale_program(file, source);
+    }
   }
   return std::nullopt;
 }

@@ -8,6 +8,7 @@
 #include "harness/config/config.h"
 #include "harness/process/process.h"
 #include "harness/process/started_program.h"
+#include "harness/process/typed_command.h"
 #include "harness/support/error.h"
 #include "harness/versions/in_place_build.h"
 #include "harness/versions/target_suites.h"
@@ -48,7 +49,7 @@ SuiteSpec suite_of(const std::string& command, const char* whose, const Measurem
   suite.numbers = measuring.numbers;
   suite.prepare = measuring.prepare;
   suite.server = measuring.server;
-  suite.command = split_arguments(command);
+  suite.command = command_arguments(command, !is_whole_program(suite.kind));
   if (suite.command.empty())
     throw Error(Exit::usage, fmt::format("the {} command is empty; give one, such as './my_bench'", whose),
                 Setting::commands);

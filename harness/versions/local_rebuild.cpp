@@ -6,14 +6,20 @@
 #include <string>
 #include <vector>
 
+#include "harness/builds/builder.h"
 #include "harness/config/config.h"
 #include "harness/config/toml_reader.h"
+#include "harness/git/git.h"
 #include "harness/process/build_errors.h"
 #include "harness/process/built_by.h"
 #include "harness/process/shell.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
+#include "harness/versions/commit_version.h"
+#include "harness/versions/needed_suites.h"
+#include "harness/versions/target_suites.h"
+#include "harness/versions/version_isolation.h"
 
 namespace harness {
 namespace {
@@ -51,6 +57,44 @@ void rebuild_suites_here(const std::string& command, Rebuild when, Listener& lis
     const SuiteCommands commands = expand_built_by(suite.kind, built_by);
     if (when == Rebuild::always || !std::filesystem::exists(std::filesystem::path(project) / commands.output))
       run_suite_build(built_by, commands.build, project, listener);
+  }
+}
+
+std::optional<Version> build_work_tree(const std::string& command, const MeasurementOptions& measuring, Tools& tools) {
+  const std::string project = find_project(".");
+  if (project.empty()) return std::nullopt;
+  Config config = read_config(project, WithoutSuites::accepted).value_or(Config());
+  std::set<std::string> unneeded;
+  for (const SuiteSpec& suite : config.suites) {
+    if (is_for_targets(suite) || (!command.empty() && command != suite.name)) unneeded.insert(suite.name);
+  }
+  if (command.empty() && !config.build.commands.empty()) unneeded.merge(needless_suites(config, measuring, tools));
+  config = without(std::move(config), unneeded);
+  if (config.build.commands.empty() || config.suites.empty()) return std::nullopt;
+  if (git("rev-parse --verify HEAD", project).exit != 0) {
+    for (const std::string& line : config.build.commands)
+      run_suite_build({config.suites[0].name, line, "."}, {line}, project, tools.listener);
+    return std::nullopt;
+  }
+  const auto build = [&] {
+    Repository repository = repository_here(tools.store.path());
+    const Checkout checkout = repository.resolve("");
+    Version version = built_version(repository, checkout, config, Layout::shuffled,
+                                    [&](const std::string& line) { tools.listener.say(line); });
+    const BuiltCommit built{&version, &checkout};
+    Selection selection;
+    selection.filter = measuring.filter;
+    ensure_isolation({&built, 1}, repository, selection, measuring, tools.launcher, tools.listener);
+    for (SuiteSpec& suite : version.suites) {
+      suite.layouts.clear();  // Only the program as it was built has debug information.
+      if (!measuring.prepare.empty()) suite.prepare = measuring.prepare;
+    }
+    return version;
+  };
+  try {
+    return build();
+  } catch (const NeedsSeparateFolders&) {
+    return build();
   }
 }
 

@@ -65,6 +65,8 @@ struct Request {
   // Only this declared metric is judged. With the metric `time`, it takes the place of the time.
   std::string metric_name = {};
   bool skips_conflicts = false;  // With `skips_broken_commits`, head also lacks its edits of those commits' lines.
+  // Both versions take `head_files` from this ref; "" is the work tree.
+  std::optional<std::string> head_files_from = {};
 };
 
 // Returns the policy with the request's overrides applied. A requested tolerance replaces all others, even those that

@@ -36,6 +36,7 @@
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/in_place_build.h"
 #include "harness/versions/local_build.h"
+#include "harness/versions/local_rebuild.h"
 #include "harness/versions/needed_suites.h"
 #include "harness/versions/pinned_runtimes.h"
 #include "harness/versions/preflight.h"
@@ -307,6 +308,8 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
       request.base.text.empty() ? repository.default_base() : DefaultBase{request.base.text, ""};
   const Checkout base = repository.resolve(chosen_base.ref);
   const Checkout real_base = request.broken_base.empty() ? base : repository.resolve(request.broken_base);
+  if (request.head_files_from)
+    head = repository.with_files_of(head, repository.resolve(*request.head_files_from), request.head_files);
   if (request.skips_broken_commits) head = repository.with_changes(base, real_base, head, request.skips_conflicts);
   if (const std::string settings = changed_settings_above_cache(repository, base, head); !settings.empty()) {
     Repository outside = with_cache_outside(repository, tools.store.path(), settings);
@@ -450,6 +453,7 @@ VersionPair from_existing_builds(const Request& request, Tools& tools) {
   const std::string project = find_project("."), store = tools.store.path();
   const bool are_commands = request.base.kind == Source::Kind::command;
   if (!project.empty()) read_policy_here(project, sides);
+  std::optional<Version> built;
   if (are_commands) {
     sides.base = from_command(request.base.text, "base", request.measuring, store);
     sides.head = from_command(request.head.text, "head", request.measuring, store);
@@ -463,8 +467,9 @@ VersionPair from_existing_builds(const Request& request, Tools& tools) {
                   "one: swarmperf init",
                   Setting::builds);
     const Config config = *read_config(project);
-    sides.base = from_folder(request.base.text, config, "base", store);
-    sides.head = from_folder(request.head.text, config, "head", store);
+    if (!request.pair.empty() && request.head.text == project) built = build_work_tree("", request.measuring, tools);
+    sides.base = built ? Version{built->build, built->suites} : from_folder(request.base.text, config, "base", store);
+    sides.head = built ? sides.base : from_folder(request.head.text, config, "head", store);
     sides.unlike_layouts = "build";
   }
   const Build &base = sides.base.build, &head = sides.head.build;
@@ -473,6 +478,13 @@ VersionPair from_existing_builds(const Request& request, Tools& tools) {
   const bool is_any_linked = std::any_of(sides.head.suites.begin(), sides.head.suites.end(), is_linked);
   if ((sides.is_one_build && request.pair.empty()) || !is_any_linked) sides.unlike_layouts.clear();
   sides.layout = any_shuffled(sides.base) && any_shuffled(sides.head) ? "shuffled" : "as-built";
+  for (Version* side : {&sides.base, &sides.head}) {
+    if (built) break;
+    const std::string label = side->build.label;
+    const std::optional<Finding> stale = leave_out_doubtful_commit(side->suites, tools.store, side->build);
+    side->build.label = label;
+    if (stale && side == &sides.head) sides.findings.push_back(*stale);  // The old version is meant to be old.
+  }
   // Identical executables have the same key, but the sides must remain two distinct builds.
   sides.base.build.key += "-base";
   sides.head.build.key += "-head";

@@ -15,9 +15,11 @@ export const isProfiling = file !== "";
  * @param {ProfileNode} node
  * @returns {[string, string, number][]}
  */
-function frameOf({callFrame: {functionName, url}}) {
+function frameOf({callFrame: {functionName, url, lineNumber}}) {
   if (url.startsWith("wasm:")) return [[functionName, url, 0]];
-  return url.startsWith("file:") && !url.startsWith(hostFolder) ? [[functionName || "an anonymous function", fileURLToPath(url), 0]] : [];
+  // A gate would take the line of a function's declaration for the line that is slow.
+  const line = process.env.SWARMPERF_FUNCTION_LINES ? lineNumber + 1 : 0;
+  return url.startsWith("file:") && !url.startsWith(hostFolder) ? [[functionName || "an anonymous function", fileURLToPath(url), line]] : [];
 }
 
 /** @param {ProfileNode[]} nodes */

@@ -39,15 +39,16 @@ function causeOf(cause, name) {
     calls && [flame(calls), make("p.legend", "A box is as wide as the extra time in a function and its callees. ", make("span.worse", "Colour"), ": in the function itself.")]);
 }
 
-function profileOf({answer, versions, functions, calls, paired}) {
+function profileOf({answer, versions, functions, calls, paired, width}) {
   const rows = functions.map(([name, share, before, after, change, tone]) => {
     const bar = make("span.bar");
     bar.style.width = `${Math.max(1, 100 * share)}%`;
     return [[make("span.name", nameOf(name, 160)), name], make("span.bars", bar), ...paired ? [before] : [], after, [change, undefined, tone]];
   });
   return [make("p", make("b", prose(answer)), make("small", versions)),
-    calls && [flame(calls), make("p.legend", paired && ["Colour: the function itself takes ", make("span.worse", "longer"), " or ",
-      make("span.better", "less"), ". The rest is what the boxes below don't show. "], "Click a box to widen it.")],
+    calls && [flame(calls), make("p.legend", `A box is as wide as the ${width} in a function and its callees. `,
+      paired && ["Colour: the function itself takes ", make("span.worse", "longer"), " or ",
+      make("span.better", "less"), ". "], "Click a box to widen it.")],
     functions.length > 0 && table([["Function", "name"], ["Share", "share"], ...paired ? [["Before", "number"]] : [],
       [paired ? "After" : "Time", "number"], ["Change", "number"]], rows, {label: "Functions"})];
 }

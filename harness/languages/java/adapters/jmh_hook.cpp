@@ -58,7 +58,7 @@ bool compile_hook(const StartedProgram& java, const std::string& class_path, con
   javac.insert(javac.end(), {"-implicit:none", "-cp", class_path, "-d", folder.path});
   for (const auto& [name, text] : java_hook_sources)
     std::ofstream(javac.emplace_back(folder.path + "/" + name)) << text;
-  std::ofstream(folder.path + "/manifest") << "Premain-Class: swarmperf.Hook\n";
+  std::ofstream(folder.path + "/manifest") << "Premain-Class: swarmperf.Hook$Agent\n";
   return run_jdk_tool(java, javac) &&
          run_jdk_tool(java, {"jar", "cfm", jar, folder.path + "/manifest", "-C", folder.path, "swarmperf"});
 }

@@ -42,8 +42,11 @@ public final class Hook implements ExternalProfiler, InternalProfiler {
   private boolean isWarm;
   private long warmUpStartNs, iterationStartMs, timedStartMs;
 
-  // The hook is only an agent because that adds it to the class path of `java -jar`.
-  public static void premain(String ignored) {}
+  // The hook is only an agent because that adds it to the class path of `java -jar`. Every JVM that a benchmark starts
+  // loads this class, so it must not need JMH.
+  public static final class Agent {
+    public static void premain(String ignored) {}
+  }
 
   public Hook(String folder) {
     request = new Request(folder);
