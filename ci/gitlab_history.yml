@@ -2,13 +2,17 @@
 # with Pages, which replaces the project's site. Include it next to the job `performance` that `swarmperf init` wrote.
 # The results are added to the branch swarmperf-history. That needs an access token with the scope write_repository in the
 # variable SWARMPERF_TOKEN. Protect it, and limit it to the environment swarmperf-history, so that no other job gets it.
-pages:
+performance history:
   extends: performance
+  pages: true # Remove this line if the project has a site of its own. It needs GitLab 17.6.
+  stage: .post # No deployment waits for this job, or is skipped because of it.
+  allow_failure: true
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   interruptible: false
   resource_group: swarmperf # Two at once would measure the same commits.
   variables:
+    RUNNER_SCRIPT_TIMEOUT: 38m # This leaves time to save the commits that are finished.
     SWARMPERF_DB: $CI_PROJECT_DIR/swarmperf.db
     SWARMPERF_CACHE: /tmp/swarmperf-cache-$CI_PROJECT_ID # It has the anchor's build.
   cache:
@@ -29,27 +33,39 @@ pages:
       mkdir -p public
       cd "$PROJECT"
       first=$(git rev-list --first-parent --max-count=11 HEAD | tail -n 1)
-      swarmperf backfill "$first..HEAD"
+      swarmperf backfill "$first..HEAD" --keep-builds 3
       swarmperf trend
       swarmperf report --repository "$CI_PROJECT_URL" --out "$CI_PROJECT_DIR/public/index.html"
   after_script:
     - if [ -d "$SWARMPERF_CACHE" ]; then mv "$SWARMPERF_CACHE" "$CI_PROJECT_DIR/.swarmperf-cache"; fi
     - PATH=$(dirname "$(find /tmp/swarmperf -path '*/bin/swarmperf')"):$PATH # This shell is a new one.
-    - swarmperf export --format history --out "$CI_PROJECT_DIR/swarmperf-results"
+    - cd "$PROJECT" && swarmperf export --format history --out "$CI_PROJECT_DIR/swarmperf-results"
   artifacts:
     when: always
     paths: [public/, swarmperf-results/]
+
+# GitLab starts no pipeline that only has jobs in the stage .post. Remove this job if the default branch has others.
+performance history start:
+  extends: performance
+  rules:
+    - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  allow_failure: true
+  variables:
+    GIT_STRATEGY: none
+  before_script: []
+  script: ["true"]
 
 # Only this job may write, and it runs none of the project's code.
 save performance history:
   image: debian:12
   stage: .post
-  needs: [pages]
+  needs: [performance history]
+  allow_failure: true
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
       when: always
   inherit:
-    default: false
+    default: [tags]
   environment:
     name: swarmperf-history
     action: access
@@ -70,7 +86,8 @@ save performance history:
         fi
         git -C "$branch" --work-tree="$results" ls-files -z --others |
           git -C "$branch" --work-tree="$results" update-index --add -z --stdin
-        git -C "$branch" -c user.name=swarmperf -c user.email=swarmperf@invalid commit --quiet --allow-empty --message "Add results of $COMMIT"
+        git -C "$branch" -c "user.name=${SWARMPERF_AUTHOR:-swarmperf}" -c "user.email=${SWARMPERF_EMAIL:-swarmperf@invalid}" \
+          commit --quiet --allow-empty --message "Add results of $COMMIT"
         if git -C "$branch" push --quiet origin swarmperf-history; then exit 0; fi
         sleep "$attempt"
       done

@@ -1,6 +1,13 @@
 # The performance gate of merge requests on several machines at once. The job that `swarmperf init` wrote has the image, the
 # installation and the variables: rename it from `performance` to `.performance`, which GitLab doesn't run by itself. Then
 # include this file or copy it, in any order. docs/team.md explains it.
+
+# This job never runs. It keeps the name that ci/gitlab_history.yml extends.
+performance:
+  extends: .performance
+  rules:
+    - when: never
+
 performance part:
   extends: .performance
   parallel: 5

@@ -1,11 +1,14 @@
 # A history for `swarmperf trend`: every push to the default branch adds its commit. Copy to
 # .github/workflows/performance_history.yml, with ARCHIVE and SHA256 of your performance.yml.
 # The results are added to the branch swarmperf-history, where `swarmperf trend` finds them after a `git fetch`.
-# Only the builds are kept in a cache.
+# Only the builds are kept in a cache. If rules protect all branches, exempt that one: docs/trend.md.
 name: performance history
 on: push
 permissions:
   contents: read
+defaults:
+  run:
+    shell: bash # This also sets pipefail.
 concurrency:
   # Two at once would measure the same commits. GitHub lets one run wait and cancels those before it; what they would have
   # measured, the next one does. Pushes to other branches must not cancel any.
@@ -15,6 +18,8 @@ jobs:
     if: github.ref_name == github.event.repository.default_branch
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    outputs:
+      page: page-${{ github.run_attempt }}
     env:
       SWARMPERF_DB: ${{ github.workspace }}/swarmperf.db
     steps:
@@ -61,11 +66,13 @@ jobs:
           key: swarmperf-builds-none # A key that begins a saved one would match it, instead of the newest.
           restore-keys: swarmperf-builds-
       - name: measure this commit and those that were skipped, and look at the history
+        timeout-minutes: 50 # This leaves time to save the commits that are finished.
         run: |
           git submodule --quiet foreach --recursive 'git fetch --quiet --unshallow 2> /dev/null || true' # for older commits
           first=$(git rev-list --first-parent --max-count=11 HEAD | tail -n 1)
-          swarmperf backfill "$first..HEAD"
-          swarmperf trend | tee -a "$GITHUB_STEP_SUMMARY"
+          swarmperf backfill "$first..HEAD" --keep-builds 3
+          # The summary is Markdown, in which indented lines stay text.
+          swarmperf trend | sed 's/^/    /' | tee -a "$GITHUB_STEP_SUMMARY"
           mkdir -p "$RUNNER_TEMP/page"
           swarmperf report --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --out "$RUNNER_TEMP/page/index.html"
       - name: write the new results
@@ -86,6 +93,7 @@ jobs:
       - uses: actions/upload-pages-artifact@v4
         if: strategy.job-index == 0
         with:
+          name: page-${{ github.run_attempt }}
           path: ${{ runner.temp }}/page
           retention-days: 30
       - uses: actions/cache/save@v5
@@ -111,6 +119,8 @@ jobs:
         env:
           ADDRESS: ${{ github.server_url }}/${{ github.repository }}
           COMMIT: ${{ github.sha }}
+          SWARMPERF_AUTHOR: ${{ vars.SWARMPERF_AUTHOR }}
+          SWARMPERF_EMAIL: ${{ vars.SWARMPERF_EMAIL }}
           TOKEN: ${{ github.token }}
         run: |
           results=$RUNNER_TEMP/results branch=$(mktemp -d)
@@ -127,7 +137,8 @@ jobs:
             fi
             git -C "$branch" --work-tree="$results" ls-files -z --others |
               git -C "$branch" --work-tree="$results" update-index --add -z --stdin
-            git -C "$branch" -c user.name=swarmperf -c user.email=swarmperf@invalid commit --quiet --allow-empty --message "Add results of $COMMIT"
+            git -C "$branch" -c "user.name=${SWARMPERF_AUTHOR:-swarmperf}" -c "user.email=${SWARMPERF_EMAIL:-swarmperf@invalid}" \
+              commit --quiet --allow-empty --message "Add results of $COMMIT"
             if git -C "$branch" push --quiet origin swarmperf-history; then exit 0; fi
             sleep "$attempt"
           done
@@ -143,3 +154,5 @@ jobs:
     environment: github-pages
     steps:
       - uses: actions/deploy-pages@v4
+        with:
+          artifact_name: ${{ needs.history.outputs.page }}

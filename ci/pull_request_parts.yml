@@ -44,7 +44,6 @@ jobs:
           dirname "$(find "$RUNNER_TEMP/swarmperf" -path '*/bin/swarmperf')" >> "$GITHUB_PATH"
       - name: install what the build needs
         run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends g++ cmake ninja-build lld
-      # The branch that ci/history.yml writes says how long each benchmark takes, and so what makes equal parts.
       - name: measure
         env:
           PART: ${{ matrix.part }}/${{ strategy.job-total }}

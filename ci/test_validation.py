@@ -116,3 +116,11 @@ def test_whatever_is_faster_than_our_way_is_listed_and_limits_are_none(says):
     assert validation.other_ways(OPTIONS).well
     says(0, head)
     assert not validation.other_ways(OPTIONS).well, "a store without times shows nothing"
+
+
+@pytest.mark.parametrize("status, passes", [("met", True), ("unsure", True), ("missed", False)])
+def test_a_must_have_that_was_met_must_not_be_clearly_missed(says, status, passes):
+    was_met = json.loads(validation.REFERENCE.read_text())["met_must_haves"][0]
+    says(0, {"results": [{"budget": was_met, "status": status, "recommendation": ""},
+                         {"budget": "never met", "status": "missed", "recommendation": ""}]})
+    assert validation.must_haves(OPTIONS).well is passes

@@ -7,7 +7,8 @@ tests          every runner, side by side (scripts/run_tests.py): correctness ne
 compatibility  the kernels' benchmarks in every lane of every suite, one launch each: each checks its result first
 stress         agents under load of which twenty a second are killed, for --soak seconds
 other ways     benchmarks of the newest run in which another implementation, such as the plain loop, is faster than ours
-regressions    what got slower in the store's history and still is
+regressions    what got slower and still is, in the store and on the branch swarmperf-history
+must-haves     those that baselines/reference.json lists as met, and that are clearly missed now
 grade          the scorecard of the newest measurements
 
 What is timed runs alone, one after the other. Exit 1 where a step fails; the grade is shown and decides nothing.
@@ -26,6 +27,7 @@ from statistics import median
 ROOT = Path(__file__).resolve().parent.parent
 TOOL = ROOT / "build/release/swarmperf"
 SUITE = ROOT / "build/release/suite"
+REFERENCE = ROOT / "baselines/reference.json"
 LANES = "native/avx512,native/avx2,native/sse4,native/scalar,node/simd,node/scalar"
 SOAK_RATE = 5  # operations of scalability/soak a second
 LIMITS = {"fma_peak", "read_limit", "copy_limit"}  # what the machine can do at most is no implementation
@@ -110,11 +112,21 @@ def other_ways(options) -> Step:
 
 
 def regressions(options) -> Step:
-    done = run(TOOL, "regressions", "--json", "--db", options.db)
+    done = run("env", f"SWARMPERF_DB={options.db}", TOOL, "regressions", "--json")  # With --db, the branch wouldn't be read.
     if done.returncode != 0:
         return Step("regressions", False, last_line(done))
     still = [r for r in json.loads(done.stdout)["results"] if r["state"] in ("open", "reopened")]
     return Step("regressions", not still, f"{len(still)} open", [f"{r['benchmark']}: swarmperf regressions" for r in still])
+
+
+def must_haves(options: argparse.Namespace) -> Step:
+    done = run(TOOL, "budget", "--json", "--dry-run", "--db", options.db)
+    if done.returncode != 0:
+        return Step("must-haves", False, last_line(done), ["scripts/bench measures"])
+    were_met = json.loads(REFERENCE.read_text())["met_must_haves"]
+    lost = [row for row in json.loads(done.stdout)["results"] if row["budget"] in were_met and row["status"] == "missed"]
+    return Step("must-haves", not lost, f"{len(lost)} of the {len(were_met)} that were met are missed",
+                [f"{row['budget']}: {row['recommendation']}" for row in lost])
 
 
 def grade(options) -> Step:
@@ -128,7 +140,7 @@ def grade(options) -> Step:
                 [row["recommendation"] for row in missed])
 
 
-STEPS = (tests, compatibility, stress, other_ways, regressions, grade)
+STEPS = (tests, compatibility, stress, other_ways, regressions, must_haves, grade)
 
 
 def main() -> int:

@@ -21,8 +21,8 @@ KEEP_BUILD = "--keep-build", "build/last-bench"
 @pytest.fixture
 def bench(tmp_path):
     """Calls the script where nothing is built, and returns its exit code and the lines that the tool wrote."""
-    for name, text in {"scripts/build": "#!/bin/sh\ntouch built called\n", "build/release/swarmperf": TOOL}.items():
-        (tmp_path / name).parent.mkdir(parents=True)
+    for name, text in {"scripts/build": "#!/bin/sh\ntouch built called\n", "scripts/baseline.py": "#!/bin/sh\n", "build/release/swarmperf": TOOL}.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
         (tmp_path / name).chmod(0o755)
     for name in ("scripts/bench", "harness/cli/run.cpp", "harness/cli/common.cpp"):

@@ -89,6 +89,15 @@ jobs:
         run: build/release/swarmperf validate --statistics --sessions 400 --markdown validation.md
       - name: judge the referee of loops
         run: build/release/swarmperf validate --loops --nights 200 --seed 1
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: report-${{ github.run_attempt }}
+          path: |
+            report.html
+            validation.md
+            swarmperf.db
+          retention-days: 90
   slow_tests:
     runs-on: ubuntu-latest
     container:

@@ -1,0 +1,27 @@
+"""Tests which figures scripts/bench compares with the baseline."""
+import json
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).parent))
+import baseline  # noqa: E402
+
+SAVED = """series = [
+  {benchmark = "ask", what = "own native/avx2 tokens count count less none v1 exact secondary", launches = [100]},
+  {benchmark = "ask", what = "own native/avx2 time s time less cpu v1", launches = [1]},
+  {benchmark = "size", what = "own node/simd bytes B bytes less none v1 exact", launches = [500]},
+]"""
+NOW = [{"benchmark": name, "impl": "own", "lane": lane, "metric": metric, "version": "1", "value": value} for name, lane, metric, value in
+       [("ask", "native/avx512", "tokens", "120"), ("ask", "native/avx512", "time", "3"), ("size", "node/simd", "bytes", "600")]]
+
+
+def test_counts_are_always_compared_and_sizes_only_with_the_same_compiler():
+    tokens = "  ask tokens (native): 100 -> 120"
+    assert baseline.comparison(baseline.portable_values(SAVED, set()), NOW)[1:] == [tokens]
+    assert baseline.comparison(baseline.portable_values(SAVED, {"node"}), NOW)[1:] == [tokens, "  size bytes (node): 500 -> 600"]
+
+
+def test_the_saved_baseline_has_tokens_and_sizes():
+    text = (baseline.ROOT / json.loads(baseline.REFERENCE.read_text())["baseline"]).read_text()
+    assert {"daa/model_tokens", "wasm/size"} <= {key.benchmark for key in baseline.portable_values(text, {"node"})}
+    assert "wasm/size" not in {key.benchmark for key in baseline.portable_values(text, set())}
