@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+"""Do two versions on one core disturb each other? Compares sharing a core, taking turns, and Google Benchmark's compare.py, with equal time.
+
+Both versions are one executable, which repeats its work ten or eleven times, so the true change is known.
+"""
+from __future__ import annotations
+
+import argparse
+import itertools
+import json
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from statistics import median
+
+import study
+
+NAMES = "BM_count", "BM_math", "BM_sort", "BM_tree", "BM_cache"
+PATTERN = f"^({'|'.join(NAMES)})$"
+SECONDS, REPETITIONS, TOLERANCE = 12, 9, 0.05
+METHODS = {"sharing a core": "twin", "taking turns": "alternate", "compare.py": ""}
+# One process's chain fits into the second-level cache, but two don't.
+MORE_SOURCE = """
+#include <unistd.h>
+int repeats() { return atoi(getenv("REPEATS")); }
+struct alignas(64) Link { size_t next; };
+static const std::vector<Link> chain = [] {
+  std::vector<Link> all(sysconf(_SC_LEVEL2_CACHE_SIZE) * 3 / 4 / sizeof(Link));
+  for (size_t i = 0; i < all.size(); ++i) all[i].next = i;
+  for (size_t i = all.size() - 1; i > 0; --i) std::swap(all[i], all[rng() % i]);
+  return all;
+}();
+WORK(cache, size_t at = 0; benchmark::DoNotOptimize(at); for (size_t n = chain.size(); n--;) at = chain[at].next; return at;)
+"""
+COMPILE = "c++ -O2 -std=c++20 work.cpp -lbenchmark -o"
+Results = dict[str, tuple[bool, float | None]]  # For each benchmark: whether it was called slower, and its change.
+
+
+def with_swarmperf(options: argparse.Namespace, folder: Path, pairing: str, repeats: int) -> Results:
+    with tempfile.TemporaryDirectory() as scratch:
+        answer = study.call(options, folder, "ab", "--base-suite", "REPEATS=10 ./work", "--head-suite", f"REPEATS={repeats} NEW=1 ./work", "--no-cause",
+                            "--pairing", pairing, "--cores", "1", "--budget", f"{SECONDS}s", "--filter", f"re:{PATTERN}", "--db", f"{scratch}/study.db")
+    return {row["benchmark"]: (row["verdict"] == "slower", row["change"]) for row in answer["results"]}
+
+
+def with_compare_py(options: argparse.Namespace, folder: Path, repeats: int) -> Results:
+    """compare.py gives no verdict, so this asks for its default p of 5 %, and a median CPU time beyond the tolerance."""
+    run_s = SECONDS / (2 * len(NAMES) * REPETITIONS * 1.5)  # Google Benchmark runs for about 1.5 times its minimum.
+    for name, count in ("old", 10), ("new", repeats):
+        subprocess.run(["env", f"REPEATS={count}", "./work", f"--benchmark_filter={PATTERN}", f"--benchmark_repetitions={REPETITIONS}",
+                        f"--benchmark_min_time={run_s}", f"--benchmark_out={name}.json"], cwd=folder, check=True, capture_output=True)
+    subprocess.run([sys.executable, options.compare_py, "-d", "both.json", "benchmarks", "old.json", "new.json"], cwd=folder, check=True, capture_output=True)
+    rows = {row["name"]: row for row in json.loads((folder / "both.json").read_text())}
+    changes = {name: rows[f"{name}_median"]["measurements"][0]["cpu"] for name in NAMES}
+    return {name: (change >= TOLERANCE and rows[name]["utest"]["cpu_pvalue"] < 0.05, change) for name, change in changes.items()}
+
+
+def print_table(runs: list[dict]) -> None:
+    print("\n| machine | method | false alarms | 10 % found | error of the size | with a full cache | seconds |\n|---|---|--:|--:|--:|--:|--:|")
+    for machine, method in itertools.product(("quiet", "busy"), METHODS):
+        own = [run for run in runs if run["kind"].startswith(f"{machine}/{method}/")]
+        calls = [[is_slower for run in own if run["repeats"] == repeats for is_slower, _ in run["results"].values()] for repeats in (10, 11)]
+        errors = [median(abs(100 * change - 10 * (run["repeats"] - 10)) for run in own for name, (_, change) in run["results"].items()
+                         if change is not None and (name == "BM_cache") == is_cache) for is_cache in (False, True)]
+        cells = [*(f"{sum(one)} of {len(one)}" for one in calls), *(f"{error:.1f}" for error in errors), f"{median(run['seconds'] for run in own):.0f}"]
+        print(f"| {machine} | {method} | {' | '.join(cells)} |")
+
+
+def main() -> None:
+    parser = study.arguments(__doc__, 4)
+    parser.add_argument("--compare-py", default="/usr/share/benchmark/compare.py", help="Debian's libbenchmark-tools has it")
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        (folder / "work.cpp").write_text((study.ROOT / "ci/studies/fixture/ordinary/work.cpp").read_text() + MORE_SOURCE)
+        subprocess.run(f"{COMPILE} work", shell=True, cwd=folder, check=True)
+        for machine, builds in ("quiet", 0), ("busy", 2):
+            # These loops end when the source is removed.
+            for _ in range(builds):
+                subprocess.Popen(f"while {COMPILE} /dev/null; do :; done", shell=True, cwd=folder, stderr=subprocess.DEVNULL)
+            for number, repeats, (method, pairing) in itertools.product(range(options.runs), (10, 11), METHODS.items()):
+                kind, start_s = f"{machine}/{method}/{repeats}", time.monotonic()
+                if number in study.runs_left(options, kind):
+                    results = with_swarmperf(options, folder, pairing, repeats) if pairing else with_compare_py(options, folder, repeats)
+                    study.keep(options, kind=kind, repeats=repeats, results=results, seconds=time.monotonic() - start_s)
+    print_table(study.read(options))
+
+
+if __name__ == "__main__":
+    main()
