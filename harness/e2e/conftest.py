@@ -159,7 +159,9 @@ def pytest_runtest_setup(item):
         pytest.skip("no time was left; scripts/test runs all")
 
 
-os.environ["SWARMPERF_PARTIAL_INSTALL"] = "1"  # quick_tool leaves out the libraries.
+@pytest.fixture(scope="session", autouse=True)
+def allow_partial_install(isolate_from_caller):
+    os.environ["SWARMPERF_PARTIAL_INSTALL"] = "1"  # quick_tool leaves out the libraries.
 
 
 @pytest.fixture(scope="session")

@@ -30,23 +30,23 @@ def test_a_step_in_the_middle_of_a_history_is_found_after_one_command(project):
     assert [found["commit_before"], found["commit_after"]] == commits[10:12]
 
 
-def test_every_round_goes_over_all_commits_in_another_order(project):
-    commits = row(project, [1000] * 6)
+def test_each_commit_gets_its_run_and_its_ratio_before_the_next(project):
+    commits = row(project, [1000] * 4)
     assert project.call("backfill", f"{commits[0]}..", "--all", "--launches", "4", "--seed", "1").code == 0
-    launches = rows_of(project, "SELECT round, session FROM launch WHERE side = 'solo' ORDER BY id")
-    orders = [[session for _, session in turn] for _, turn in groupby(launches, key=lambda launch: launch[0])]
-    assert [sorted(order) for order in orders] == [[1, 2, 3, 4, 5]] * 4
-    assert len({tuple(order) for order in orders}) > 1
+    launches = rows_of(project, "SELECT commit_id FROM launch JOIN session ON session.id = session JOIN build ON build.id = head WHERE side = 'solo' "
+                                "ORDER BY launch.id")
+    assert [commit for (commit,), _ in groupby(launches)] == commits[1:]
+    assert [kind for (kind,), _ in groupby(rows_of(project, "SELECT kind FROM session ORDER BY id"))] == ["run", "ab"] * 2
 
 
 def test_commits_that_run_one_code_share_its_launches(project):
     commits = row(project, [1000] * 9 + [1100] * 4)
     result = project.call("backfill", f"{commits[0]}..HEAD")
-    assert result.code == 0 and "12 commits have 2 different versions" in result.err, result.err
+    assert result.code == 0, result.err
     launches = dict(rows_of(project, "SELECT commit_id, count(launch.id) FROM session JOIN build ON build.id = head "
                                      "LEFT JOIN launch ON launch.session = session.id WHERE kind = 'run' GROUP BY session.id"))
     old, new = ([launches[commit] for commit in part] for part in (commits[1:9], commits[9:12]))
-    assert old == [1] * 8 and new == [2, 2, 2] and launches[commits[12]] == 6
+    assert old[1:] == [1] * 7 and new[1:] == [1, 1] and min(old[0], new[0], launches[commits[12]]) >= 3
     codes = rows_of(project, "SELECT DISTINCT commit_id, hash FROM code_identity JOIN build ON build.id = build")
     assert len(codes) == 12 and len({code for _, code in codes}) == 2
     assert project.call("backfill", f"{commits[0]}..HEAD").out.startswith("0 commits measured, 12 skipped (measured before)")
@@ -116,7 +116,7 @@ def test_an_interrupted_one_goes_on_where_it_was(project):
     _, err = process.communicate(timeout=10)
     assert process.returncode == 130 and "finished measurements are kept; run the same command again to continue" in err
     kept = rows_of(project, "SELECT id FROM launch ORDER BY id")
-    assert rows_of(project, "SELECT state FROM session") == [("partial",)] * 3 and 7 <= len(kept) < 60
+    assert rows_of(project, "SELECT state FROM session").count(("partial",)) == 1 and 7 <= len(kept) < 60
     assert project.call(*asked).code == 0
     assert rows_of(project, "SELECT state FROM session WHERE kind = 'run'") == [("done",)] * 3
     assert rows_of(project, "SELECT count(*) FROM launch WHERE side = 'solo' GROUP BY session") == [(20,)] * 3

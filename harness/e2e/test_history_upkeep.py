@@ -44,7 +44,7 @@ def test_a_fix_in_a_new_configuration_closes_the_regression(slower):
     slower.environment["CFLAGS"] = "-O2"
     backfill(slower)
     slower.environment["CFLAGS"] = "-O2 -Wall"
-    scripted.state(slower, "fixed", 1000)
+    scripted.row(slower, [1000, 1001])
     backfill(slower)
     assert "still is" not in slower.call("trend").out and not open_regressions(slower)
 

@@ -109,13 +109,13 @@ def test_the_joined_gate_does_not_pass_if_a_part_lacks_the_release(project):
     assert joined.code == 4 and "P408" in {f["code"] for f in joined.json["findings"]}
 
 
-def test_parts_are_balanced_by_duration(changed):
-    """Shards are balanced by the durations of an earlier gate. Here, one benchmark takes as long as all the others combined."""
+def test_parts_split_alike_whatever_history_they_have(changed):
+    """In this part's history, one benchmark takes as long as all the others combined."""
     assert changed.call("gate", "--base", "HEAD~1", "--head", "HEAD~1", "--all", "--db", "1.db").code in (0, 3)
     with sqlite3.connect(changed.folder / "1.db") as store:
         store.execute("UPDATE session SET started_ns = 1")
         store.execute("UPDATE launch SET elapsed_ns = CASE WHEN benchmarks = 'f' THEN 5000000000 ELSE 1000000000 END")
-    assert "1 of 6 benchmarks" in measure(changed, "1/2").out
+    assert "3 of 6 benchmarks" in measure(changed, "1/2").out
 
 
 @pytest.mark.parametrize("arguments, says", [(("--shard", "0/2"), "2/5"), (("--shard", "3/2"), "2/5"), (("--shard", "x"), "2/5"),

@@ -48,7 +48,7 @@ def test_the_function_that_a_change_made_slower_comes_first(both):
     result = both.call("profile", "first", "--base", "HEAD~1", "--json", "-q", "--launches", "6")
     assert result.code == 0, result.err
     found = rows(result)
-    holds("profile", result.out)
+    holds("profile", result.out, "gate")
     assert result.json["results"][0]["function"] == "work::changing"
     slower, steady = found["work::changing"], found["work::steady"]
     assert slower["lo"] > 0.5 * slower["base"] and slower["change"] < 1.5 * slower["base"]
@@ -64,7 +64,7 @@ def test_the_function_that_a_change_made_slower_comes_first(both):
 def test_one_build_is_told_by_shares_and_kept_by_itself(both, built):
     result = both.call("profile", "second", "--suite", f"'{built}'", "--json", "-q", "--launches", "2")
     assert result.code == 0, result.err
-    holds("profile", result.out)
+    holds("profile", result.out, "gate")
     assert rows(result)["work::steady"]["share"] > 0.7
     assert "work::changing" not in rows(result)
     session = result.json["session"]["id"]
@@ -101,9 +101,11 @@ def test_mistakes_are_named(both, arguments, code, words):
     assert result.code == code and words in result.err, result.err
 
 
-def test_webassembly_is_refused_by_name(both):
-    result = both.call("profile", "core/gemm/f32/n=64", "--lanes", "node/simd", folder=ROOT)
-    assert result.code == 2 and "node/simd is WebAssembly" in result.err
+def test_webassembly_is_profiled_under_node_but_not_in_a_browser(both):
+    result = both.call("profile", "core/gemm/f32/n=64", "--suite", f"node '{ROOT}/build/wasm/suite.mjs'", "--processes", "1", "--json")
+    assert result.code == 0 and result.json["lane"].startswith("node/") and "kernels::" in result.json["results"][0]["function"], result.out + result.err
+    result = both.call("profile", "core/gemm/f32/n=64", "--lanes", "chromium/simd")
+    assert result.code == 2 and "cannot look into a browser" in result.err
 
 
 def test_a_benchmark_that_only_one_version_has_is_not_compared(project):

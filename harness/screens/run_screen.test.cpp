@@ -128,7 +128,7 @@ TEST_F(RunScreen, CountsABenchmarkOnceIfItMissesSeveralMustHaves) {
         id);
   write_file(folder_.path + "/baselines/targets.toml", targets);
   const std::string text = screen_text(run({{"parse", 5e-6}}));
-  EXPECT_THAT(text, HasSubstr("0 of 2 targets are reached, 1 must-have is not\n"));
+  EXPECT_THAT(text, HasSubstr("0 of 1 target is reached, 1 must-have is not\n"));
   EXPECT_THAT(text, HasSubstr("the disk is slower; parse native"));
   EXPECT_THAT(text, Not(HasSubstr("acceptance")));
 }

@@ -39,7 +39,7 @@ function causeOf(cause, name) {
     calls && [flame(calls), make("p.legend", "A box is as wide as the extra time in a function and its callees. ", make("span.worse", "Colour"), ": in the function itself.")]);
 }
 
-function profileOf({answer, versions, functions, calls, paired, width}) {
+function profileOf({answer, versions, functions, calls, paired, width = "time"}) {
   const rows = functions.map(([name, share, before, after, change, tone]) => {
     const bar = make("span.bar");
     bar.style.width = `${Math.max(1, 100 * share)}%`;
