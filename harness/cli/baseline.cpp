@@ -46,7 +46,7 @@ Exit bless(const Options& options) {
             "cannot save {} as a baseline: the file does not name the machine it was measured on; give a stored run",
             run.label));
   for (const Launch& launch : run.launches) {
-    if (launch.failure.empty() || options.force) continue;
+    if (launch.failure.empty() || set_aside(launch) || options.force) continue;
     throw Error(Exit::usage,
                 fmt::format("cannot save {} as a baseline: {} failed in it ({}); run again, or use --force", run.label,
                             launch.benchmarks.empty() ? "a process" : launch.benchmarks.front(), launch.failure));

@@ -1,9 +1,11 @@
 """Tests the commands around the gate as people type them: without building first, and with the syntax of a shell."""
 import os
 import re
+import shutil
 import subprocess
 
 import scripted
+from conftest import TOOL
 from test_trials import commit, gate, toml
 
 PROGRAM = """#define LOOP unsigned long h = 1; for (long i = 0; i < 20000000; i++) h = (h ^ (h >> 7)) * 31 + i; return h == 42;
@@ -67,3 +69,12 @@ def test_an_incomplete_installation_is_named_first(project):
     scripted.commit(project, {"work": 1000})
     del project.environment["SWARMPERF_PARTIAL_INSTALL"]
     assert re.match(r"warning: this installation is incomplete.*swarmperf-clock\.so", project.call("run").err)
+
+
+def test_swarmperf_may_be_installed_inside_the_checkout(project):
+    project.write(_dot_gitignore="the suite\ntool/\n")
+    project.tool = shutil.copytree(project.tool.parent, project.folder / "tool", symlinks=True) / "swarmperf"
+    shutil.copy(TOOL.parent / "swarmperf-clock.so", project.tool.parent)
+    project.shares_machine = True
+    result = project.call("backfill", "HEAD", "--processes", "1")
+    assert result.code == 0, result.err

@@ -179,7 +179,8 @@ std::vector<Session> last_good(Store& store, const std::string& machine_class, s
       continue;
     if (s->id >= first_bad || (s->head && s->head->dirty)) continue;
     const std::vector<Launch> launches = store.launches(s->id);
-    const bool fine = std::all_of(launches.begin(), launches.end(), [](const Launch& l) { return l.failure.empty(); });
+    const bool fine = std::all_of(launches.begin(), launches.end(),
+                                  [](const Launch& l) { return l.failure.empty() || set_aside(l); });
     if (fine && !launches.empty()) out.push_back(*s);
   }
   return out;

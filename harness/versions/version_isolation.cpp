@@ -22,6 +22,7 @@
 #include "harness/git/file_kinds.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/process/language.h"
+#include "harness/process/machine.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/step_log.h"
 #include "harness/support/script_files.h"
@@ -198,6 +199,9 @@ class IsolationCheck {
 
   // Returns nothing if the file belongs to this version, or to no version at all.
   std::optional<ForeignFile> identify_foreign_file(const std::string& file) {
+    // swarmperf may be built or installed inside the checkout, and suites load its libraries.
+    const std::string name = fs::path(file).filename();
+    if (name.starts_with("swarmperf-") && file == beside_this_executable(name)) return std::nullopt;
     if (const std::string package = path_in_packages(file); !package.empty()) {
       const std::string project_path = project_path_of(package);
       if (project_path.empty()) return std::nullopt;

@@ -69,8 +69,9 @@ std::string damage_problem(std::optional<std::size_t> damaged) {
 }
 
 template <class Blocks>
-auto heap_operation(const cases::BlockPattern& pattern) {
+auto heap_operation(const cases::BlockPattern& pattern, int warm_ups = 0) {
   const auto agent = std::make_shared<AllocatingAgent<Blocks>>(pattern);
+  for (int i = 0; i < warm_ups; ++i) agent->replace_blocks();
   return bench::op([agent] { return agent->replace_blocks(); }).items(cases::steps_per_op).expect(damage_problem);
 }
 
@@ -82,7 +83,8 @@ BENCH({.name = "memory/heap/mixed",
          });
        }});
 BENCH({.name = "memory/heap/mixed", .impl = "malloc", .make = [](const bench::Params&) {
-         return heap_operation<AgentMallocBlocks>(cases::mixed_blocks());
+         // malloc takes three times as long until it has touched its pages, which would flatter the heap.
+         return heap_operation<AgentMallocBlocks>(cases::mixed_blocks(), 4000);
        }});
 BENCH({.name = "memory/heap/small",
        .make = [](const bench::Params&) { return heap_operation<AgentHeapBlocks>(cases::small_blocks()); }});
