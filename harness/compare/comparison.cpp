@@ -31,7 +31,9 @@ std::vector<PlannedComparison> plan_with_release(PlannedComparison with_base, To
 std::vector<PlannedComparison> build_and_plan(const Request& asked, Tools& tools, const ComparisonOptions& options) {
   Request request = asked;
   try {
+    request.measuring.filter = options.build_filter.value_or(asked.measuring.filter);
     VersionPair sides = prepare_with_working_base(request, tools);
+    request.measuring.filter = asked.measuring.filter;
     if (options.on_built) options.on_built(sides);
     if (options.rule != nullptr) return {{request, std::move(sides)}};
     return plan_with_release({request, std::move(sides)}, tools);

@@ -31,6 +31,8 @@ struct ComparisonOptions {
   bool has_code_records = false;  // both folders record their code like a commit's build, so unchanged code is skipped
   const StoppingRule* rule = nullptr;                     // replaces the gate's rule (stopping_rule.h)
   std::function<void(const VersionPair&)> on_built = {};  // build_and_compare() calls it before it measures
+  // The versions are built for these benchmarks, so that a narrower request finds the same builds in the cache.
+  std::optional<Filter> build_filter = {};
 };
 
 // A comparison throws this if a signal arrives after something was measured. The gate can be resumed.

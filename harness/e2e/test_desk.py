@@ -73,6 +73,7 @@ def test_an_incomplete_installation_is_named_first(project):
 
 def test_swarmperf_may_be_installed_inside_the_checkout(project):
     project.write(_dot_gitignore="the suite\ntool/\n")
+    project.commit("Ignore the tool")
     project.tool = shutil.copytree(project.tool.parent, project.folder / "tool", symlinks=True) / "swarmperf"
     shutil.copy(TOOL.parent / "swarmperf-clock.so", project.tool.parent)
     project.shares_machine = True

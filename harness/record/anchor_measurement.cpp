@@ -246,12 +246,12 @@ class AnchorMeasurement {
       request.metrics.emplace_back(Metric::declared);
     if (end_) request.measuring.time_limit_s = std::max(1.0, seconds_until(tools_.launcher, *end_));
     const std::size_t pairs = role == HistoryRole::point ? point_pairs : role == HistoryRole::link ? link_pairs : 0;
-    const ComparisonOptions options{
-        .parent = points_[point].id,
-        .history_role = text_of(role),
-        .history_base = base,
-        .fixed_pairs = pairs,
-        .on_built = [&](const VersionPair& sides) { edits_ = find_benchmark_edits(sides); }};
+    const ComparisonOptions options{.parent = points_[point].id,
+                                    .history_role = text_of(role),
+                                    .history_base = base,
+                                    .fixed_pairs = pairs,
+                                    .on_built = [&](const VersionPair& sides) { edits_ = find_benchmark_edits(sides); },
+                                    .build_filter = request_.measuring.filter};
     try {
       std::optional<ComparisonResult> result = build_and_compare(request, tools_, options);
       result->base.commit = base;
