@@ -80,7 +80,7 @@ def save() -> None:
         database = f"--db={folder}/baseline.db"
         swarmperf("run", database, "--processes=1", *(f"--filter=is:{name}" for name in sorted(names)))
         baseline = Path(json.loads(swarmperf("baseline", "bless", database, "--json"))["baseline"]).resolve().relative_to(ROOT)
-    met = sorted(row["budget"] for row in targets if (row["tier"], row["status"]) == ("must", "met"))
+    met = sorted(row["budget"] for row in targets if (row["tier"], row["status"]) == (1, "met"))
     REFERENCE.write_text(json.dumps({"baseline": str(baseline), "compilers": compilers(), "met_must_haves": met}, indent=2) + "\n")
     print(f"saved {baseline} and {REFERENCE.relative_to(ROOT)}; review and commit them")
 

@@ -182,6 +182,9 @@ class AnchorMeasurement {
   void measure_point(std::size_t point) {
     const std::optional<std::set<std::string>> changed = changed_benchmarks(point);
     if (!changed) return;
+    // A new benchmark needs a new anchor, so pairs with the old one would be wasted.
+    if (!std::ranges::includes(benchmarks_of(point - 1), benchmarks_of(point)))
+      return link(commit_of(point - 1), point);
     const std::string anchor = anchor_of(point);
     const std::optional<ComparisonResult> result = compare_with(
         anchor, point, HistoryRole::point, changed->empty() ? request_.measuring.filter : filter_of(*changed));

@@ -83,7 +83,7 @@ BENCH({.name = "memory/heap/mixed",
          });
        }});
 BENCH({.name = "memory/heap/mixed", .impl = "malloc", .make = [](const bench::Params&) {
-         // malloc takes three times as long until it has touched its pages, which would flatter the heap.
+         // malloc is much slower until it has touched its pages, which would flatter the heap.
          return heap_operation<AgentMallocBlocks>(cases::mixed_blocks(), 4000);
        }});
 BENCH({.name = "memory/heap/small",
