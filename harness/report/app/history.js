@@ -48,7 +48,7 @@ function historyChart(benchmark, {height = 230} = {}) {
         // A target that's far away would flatten the line, so it stays at the edge, with an arrow.
         const shown = Math.max(top, Math.min(bottom, y));
         pen.line("muted", [6, 3], left, shown, right, shown);
-        pen.write(`${y < top ? "↑ " : y > bottom ? "↓ " : ""}${words}`, left + gap, shown - gap, "muted");
+        pen.write(`${y < top ? "↑ " : y > bottom ? "↓ " : ""}${words}`, left + gap, y < top ? shown + 3 * gap : shown - gap, "muted");
       }
       if (tolerance) {
         const now = lines.at(-1).points.at(-1).value, isBelow = now < tolerance.low;
