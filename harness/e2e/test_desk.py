@@ -27,6 +27,8 @@ def test_run_warns_about_an_old_build_and_profile_builds(theirs, tmp_path):
     result = theirs.call("profile", ran.json["results"][0]["benchmark"], "--processes", "1", "--json", "--folded", str(tmp_path / "stacks"))
     assert (result.json["results"][0]["function"], result.json["results"][0]["line"]) == ("by_tree", "shop.c:3"), result.out
     assert re.search(r"by_tree \d+\n", (tmp_path / "stacks").read_text())
+    theirs.call("report", "--session", "2", "--out", str(tmp_path / "page.html"))
+    assert re.search("<h1>Profile of .*by_tree", (tmp_path / "page.html").read_text(), flags=re.DOTALL)
 
 
 def test_a_suite_reads_the_file_that_it_redirects(theirs):

@@ -283,6 +283,17 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
 
 json facts(Store& store, const ReportOptions& options) {
   std::optional<ReportData> found = load_report_data(store, options);
+  // A profile gets a page of its own if it's asked for, or if there's nothing else.
+  if (!found || found->measured.session.kind == SessionKind::profile) {
+    json page = common_facts("empty", options);
+    add_profiles({.store = &store, .sessions = found ? std::vector{found->measured.session} : store.sessions()}, page);
+    page["kicker"] = json::array({"swarmperf"});
+    page["entry"] = {{"kind", "empty"}};
+    if (page.contains("profiles")) {
+      append_headline(page, "Profile of " + page["profiles"][0]["name"].get<std::string>());
+      return page;
+    }
+  }
   if (!found) {
     json page = common_facts("empty", options);
     append_headline(page, "Nothing to report yet");

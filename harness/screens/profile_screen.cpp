@@ -200,7 +200,7 @@ std::string as_text(const ProfileResult& s) {
   if (found.left_out > 0)
     out += fmt::format("{} below {:.0f} % left out\n", number_of(found.left_out, "function"), 100 * least_share);
   for (const Finding& f : s.findings) out += fmt::format("{}  {}\n", f.code, visible(f.text));
-  out += "to see the flame graph: swarmperf report\n";
+  out += fmt::format("to see the flame graph: swarmperf report --session {}\n", s.session.id);
   if (s.cause) {
     out += "\nCause: " + visible(cause_text(*s.cause)) + "\n";
     if (!s.cause->line_text.empty()) out += "    " + visible(s.cause->line_text) + "\n";

@@ -74,7 +74,7 @@ def node(build: Path, peer: str) -> tuple[str, str]:
 
 def measure(build: Path, commands: tuple[str, str], names: list[str], seconds: float, extra: list[str]) -> tuple[dict, list, str]:
     """The results of one `swarmperf ab` by benchmark, what the peer says of itself, and what went wrong where nothing came out."""
-    command = [str(build / "release/swarmperf"), "ab", "--json", "--quiet", "--budget", f"{seconds * len(names):g}s",
+    command = [str(build / "release/swarmperf"), "ab", "--json", "--quiet", "--metrics", "time", "--budget", f"{seconds * len(names):g}s",
                *extra, "--base-suite", commands[0], "--head-suite", commands[1]]
     for name in names:
         command += ["--filter", f"re:^{name}$"]
@@ -82,7 +82,7 @@ def measure(build: Path, commands: tuple[str, str], names: list[str], seconds: f
     try:
         answer = json.loads(done.stdout)
         said = [finding["text"] for finding in answer["findings"] if finding["code"] == "N040"]
-        return {r["benchmark"]: r for r in answer["results"]}, said, ""
+        return {r["benchmark"]: r for r in answer["results"] if r["metric"] == "time"}, said, ""
     except (ValueError, KeyError):
         return {}, [], (done.stderr.strip().splitlines() or [f"exit code {done.returncode}"])[-1]
 
