@@ -54,8 +54,8 @@ def test_the_report_of_this_repository_answers_its_questions_and_draws_every_cha
     assert done.returncode == 0, done.stderr
     facts = json.loads(out.read_text().partition('id="facts">')[2].partition("</script>")[0])
     assert not facts.get("notes")
-    assert [answer["question"] for answer in facts["answers"]] == ["Must-haves", "Ahead of Eigen?", "Scales to 50 agents?"]
-    assert facts["answers"][2]["answer"] == "Yes"
+    assert [answer["question"] for answer in facts["answers"]] == ["Must-haves", "Ahead of Eigen?", "Ahead of OpenBLAS?", "Scales to 50 agents?"]
+    assert facts["answers"][3]["answer"] == "Yes"
     assert len({chart["category"] for chart in facts["charts"]}) == 6
     for chart in facts["charts"]:
         drawn = [row["bars"] for row in chart.get("rows", [])] + [line["points"] for line in chart.get("lines", [])]

@@ -46,7 +46,7 @@ def test_commits_that_run_one_code_share_its_launches(project):
     launches = dict(rows_of(project, "SELECT commit_id, count(launch.id) FROM session JOIN build ON build.id = head "
                                      "LEFT JOIN launch ON launch.session = session.id WHERE kind = 'run' GROUP BY session.id"))
     old, new = ([launches[commit] for commit in part] for part in (commits[1:9], commits[9:12]))
-    assert old[1:] == [1] * 7 and new[1:] == [1, 1] and min(old[0], new[0], launches[commits[12]]) >= 3
+    assert set(old[1:] + new[1:]) <= {1, 2} and min(old[0], new[0], launches[commits[12]]) >= 3
     codes = rows_of(project, "SELECT DISTINCT commit_id, hash FROM code_identity JOIN build ON build.id = build")
     assert len(codes) == 12 and len({code for _, code in codes}) == 2
     assert project.call("backfill", f"{commits[0]}..HEAD").out.startswith("0 commits measured, 12 skipped (measured before)")

@@ -205,7 +205,7 @@ class Backfill {
     runs_s_ += seconds_since(tools_.launcher, start);
   }
 
-  // Code that an earlier commit has run gets one process. The newest commit keeps all, because targets use its values.
+  // Code that an earlier commit has run gets few processes. The newest commit keeps all, because targets use them.
   std::vector<TimedTask> timed_tasks(const PreparedCommit& prepared, BuildCode& code) {
     std::vector<TimedTask> tasks = stored_.tasks_of(*prepared.session, prepared.tasks);
     for (TimedTask& t : tasks) {

@@ -40,7 +40,7 @@ class AllocatingAgent {
 
  private:
   static Agent serve(Context& self, AllocatingAgent* agent, cases::BlockPattern pattern) {
-    cases::LiveSet<Blocks> blocks(std::move(pattern), self);
+    cases::LiveSet<Blocks> blocks(pattern, self);
     agent->blocks_ = &blocks;
     while (const Message message = co_await self.receive()) {
       blocks.replace_all();
