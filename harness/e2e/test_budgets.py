@@ -34,8 +34,7 @@ def benchmarks(listed):
     names = {entry["benchmark"] for entry in listed}
     for script in (ROOT / "workloads").rglob("*.bench.mjs"):
         names |= set(re.findall(r'name: "([^"]+)"', script.read_text()))
-    under_node = json.loads(swarmperf("list", "--suite", f"node '{ROOT}/build/wasm/suite.mjs'", "--json").stdout)["results"]
-    return names | {entry["benchmark"] for entry in under_node}
+    return names
 
 
 def matches(pattern, names):

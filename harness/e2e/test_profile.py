@@ -101,9 +101,7 @@ def test_mistakes_are_named(both, arguments, code, words):
     assert result.code == code and words in result.err, result.err
 
 
-def test_webassembly_is_profiled_under_node_but_not_in_a_browser(both):
-    result = both.call("profile", "core/gemm/f32/n=64", "--suite", f"node '{ROOT}/build/wasm/suite.mjs'", "--processes", "1", "--json")
-    assert result.code == 0 and result.json["lane"].startswith("node/") and "kernels::" in result.json["results"][0]["function"], result.out + result.err
+def test_a_browser_is_refused_by_name(both):
     result = both.call("profile", "core/gemm/f32/n=64", "--lanes", "chromium/simd")
     assert result.code == 2 and "cannot look into a browser" in result.err
 

@@ -24,5 +24,9 @@ const benchmark = ({name, module}) => ({
 
 export default [
   benchmark({name: "wasm/size", module: "neural"}),
-  ...["mlp", "coordination", "crypto", "daa", "economics"].map((module) => benchmark({name: `wasm/size/${module}`, module})),
+  benchmark({name: "wasm/size/mlp", module: "mlp"}),
+  benchmark({name: "wasm/size/coordination", module: "coordination"}),
+  benchmark({name: "wasm/size/crypto", module: "crypto"}),
+  benchmark({name: "wasm/size/daa", module: "daa"}),
+  benchmark({name: "wasm/size/economics", module: "economics"}),
 ];
