@@ -124,7 +124,7 @@ class Profile {
     return out;
   }
 
-  // As in the graph of a cause, a box's width is its part of the change, if there is one.
+  // A box is as wide as its part of the change, so that this graph matches the cause's.
   bool shows_change() const {
     return is_paired() && std::abs(total_.change()) > min_highlighted_change * total_.size();
   }

@@ -77,7 +77,7 @@ void BranchHistory::follow_configurations(const std::vector<Session>& sessions,
     use.last_ns = std::max(use.last_ns, s.started_ns);
     use.positions.insert(*position);
   }
-  // Of several candidates, the one that follows most closely wins, and then the one with the most similar name.
+  // The closest successor wins, and the more similar name breaks a tie.
   std::set<std::tuple<std::size_t, std::ptrdiff_t, std::string, std::string>> candidates;
   for (const auto& [name, old] : uses) {
     for (const auto& [other, later] : uses) {
