@@ -88,7 +88,10 @@ def save() -> None:
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--save", action="store_true", help="replace the baseline")
-    if parser.parse_args().save:
+    options = parser.parse_args()
+    if not (ROOT / "build/release/swarmperf").exists():
+        parser.error("swarmperf isn't built yet; run scripts/bench first")
+    if options.save:
         save()
     else:
         compare()
