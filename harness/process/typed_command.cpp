@@ -71,6 +71,9 @@ std::vector<std::string> command_arguments(const std::string& line, bool takes_a
   }
   // The program replaces the shell, so that it's the process that is measured and stopped.
   if (used_separators.empty()) script.insert(0, sets_variable ? "exec env " : "exec ");
+  // A shell ignores a failure early in a pipeline, which would look like a speed-up. 141 only means a closed pipe.
+  if (!takes_arguments && used_separators.contains("|") && found_in_path("bash").starts_with('/'))
+    return {"bash", "-c", script + "\nfor s in ${PIPESTATUS[@]}; do ((s == 0 || s == 141)) || exit $s; done"};
   const std::string shell_name = needs_bash ? "bash" : "sh";
   if (!takes_arguments) return {shell_name, "-c", script};
   used_separators.erase("&&");

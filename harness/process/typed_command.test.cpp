@@ -10,9 +10,18 @@ namespace {
 TEST(TypedCommand, OnlyUnquotedOperatorsThatAreWordsNeedAShell) {
   for (const char* line : {"", "a --filter=A|B", "a '|' \"<\" \\;", "find . -exec wc {} ;", "a X=1", "a ''"})
     EXPECT_EQ(command_arguments(line), split_arguments(line));
-  for (const char* line : {"a | b", "a && b 'c d'", "a ; b", "X=1 a || b"})
+  for (const char* line : {"a && b 'c d'", "a ; b", "X=1 a || b"})
     EXPECT_THAT(command_arguments(line), ::testing::ElementsAre("sh", "-c", line));
   EXPECT_THAT(command_arguments("X='1 2' a"), ::testing::ElementsAre("env", "X=1 2", "a"));
+}
+
+TEST(TypedCommand, APipelineFailsIfAnyOfItsProgramsDoes) {
+  for (const auto& [line, exit] :
+       {std::pair("echo a | grep -q a", 0), {"false | cat", 1}, {"true | false", 1}, {"sh -c 'exit 141' | cat", 0}}) {
+    Command command;
+    command.arguments = command_arguments(line);
+    EXPECT_EQ(run(command, Limits()).exit, exit) << line;
+  }
 }
 
 TEST(TypedCommand, ArgumentsKeepTheirMeaningInTheShell) {
