@@ -7,9 +7,7 @@
 #include <limits>
 #include <optional>
 
-#include "harness/compare/calibration_forecast.h"
 #include "harness/compare/control_session.h"
-#include "harness/compare/time_limit.h"
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/groups.h"
@@ -95,28 +93,13 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
                               .is_control = are_controls});
   };
   for (Task& task : tasks) task.compares_clocks = !are_controls && may_need_real_time(task);
-  CalibrationForecast forecast;
-  for (const Task& task : tasks) forecast.expect(task);
   const std::vector<std::vector<std::size_t>> groups = groups_of(tasks, std::identity());
   std::vector<std::optional<GroupCalibration>> calibrations(groups.size());
   const auto has_time_left = [&] { return seconds_since(tools.launcher, start) <= limit_s; };
   const auto show_progress = [&](std::size_t group) {
-    const double elapsed_s = seconds_since(tools.launcher, start);
-    const double left_s = std::min(forecast.left_s(), limit_s / trying_share - elapsed_s);
-    // Self-checks calibrate almost instantly, so they don't predict how long the benchmarks take.
     if (!are_controls)
-      tools.listener.show(elapsed_s / (elapsed_s + left_s + 1e-9), left_s,
+      tools.listener.show(0, std::numeric_limits<double>::infinity(),
                           "trying " + calibration_group_label(tasks, groups[group]));
-  };
-  const auto record_calibration = [&](std::size_t group, GroupCalibration calibration) {
-    for (std::size_t i = 0; i < calibration.tasks.size(); ++i) {
-      const Task& task = calibration.tasks[i];
-      const double measuring_s = calibration.launches[i].failure.empty()
-                                     ? double(first_look_of(task)) * pair_s(task, calibration.launches[i])
-                                     : 0;
-      forecast.tried(task, calibration.seconds / double(calibration.tasks.size()), measuring_s);
-    }
-    calibrations[group] = std::move(calibration);
   };
 
   std::vector<std::size_t> parallel_groups;
@@ -135,15 +118,14 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
         },
         [&](std::size_t i, GroupCalibration calibration) {
           if (may_have_collided(calibration)) return;
-          calibration.seconds /= double(cores);
-          record_calibration(parallel_groups[i], std::move(calibration));
+          calibrations[parallel_groups[i]] = std::move(calibration);
           show_progress(parallel_groups[i]);
         });
   }
   for (std::size_t group = 0; group < groups.size(); ++group) {
     if (!calibrations[group] && has_time_left()) {
       show_progress(group);
-      record_calibration(group, calibrate_task_group(tasks, groups[group], effort, tools.launcher, random));
+      calibrations[group] = calibrate_task_group(tasks, groups[group], effort, tools.launcher, random);
     }
     for (std::size_t i = 0; i < groups[group].size(); ++i) {
       if (calibrations[group]) {

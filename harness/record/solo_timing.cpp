@@ -13,7 +13,6 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/compare/calibration_forecast.h"
 #include "harness/pairing/deferred.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/groups.h"
@@ -22,6 +21,7 @@
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/time_left.h"
 #include "harness/process/machine.h"
+#include "harness/record/calibration_forecast.h"
 #include "harness/record/launch_history.h"
 #include "harness/record/launch_rules.h"
 #include "harness/record/shared_code.h"

@@ -15,6 +15,7 @@
 #include "harness/git/file_kinds.h"
 #include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
+#include "harness/pairing/benchmark_function.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/predecessors.h"
@@ -220,20 +221,25 @@ std::vector<std::vector<Benchmark>> group_by_process(const Arm& arm, const std::
     return groups;
   }
   if (is_webassembly(arm.listing.lane)) return group_by_module(arm, benchmarks);
-  // In a shared process, a file counts for all benchmarks, which is only worth it in a large suite.
+  // In a shared process, files and threads count for all benchmarks. So only those of one function share it, and only
+  // in a large suite.
   constexpr std::size_t max_separate_trials = 40;
-  const bool shares =
-      length == TrialLength::brief && benchmarks.size() > max_separate_trials && stays_in_step(arm.suite.kind);
-  std::vector<Task> tasks(benchmarks.size());
-  for (std::size_t i = 0; i < tasks.size(); ++i) {
-    tasks[i].base = benchmarks[i];
-    tasks[i].base_arm = &arm;
-    if (shares) tasks[i].grouping = Grouping::always;
-    if (length == TrialLength::full) tasks[i].measured_s = arm.suite.long_run_s;
+  const bool shares = length == TrialLength::brief && benchmarks.size() > max_separate_trials &&
+                      has_sub_benchmarks(arm.suite.kind) && arm.listing.start_s < slow_start_s;
+  std::map<BenchmarkFunction, std::vector<Task>> functions;
+  for (const Benchmark& benchmark : benchmarks) {
+    Task task;
+    task.base = benchmark;
+    task.base_arm = &arm;
+    if (shares) task.grouping = Grouping::always;
+    if (length == TrialLength::full) task.measured_s = arm.suite.long_run_s;
+    functions[shares ? benchmark_function(task) : BenchmarkFunction()].push_back(task);
   }
-  for (const std::vector<std::size_t>& members : groups_of(tasks, std::identity())) {
-    groups.emplace_back();
-    for (const std::size_t i : members) groups.back().push_back(benchmarks[i]);
+  for (const auto& [function, tasks] : functions) {
+    for (const std::vector<std::size_t>& members : groups_of(tasks, std::identity())) {
+      groups.emplace_back();
+      for (const std::size_t i : members) groups.back().push_back(tasks[i].base);
+    }
   }
   return groups;
 }

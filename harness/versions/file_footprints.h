@@ -46,7 +46,7 @@ struct Footprint {
   std::set<std::string> rewritten = {};             // the files in `read` that the process also wrote, or replaced
   std::map<std::string, std::string> skipped = {};  // the suite's reasons, by benchmark
   std::map<std::string, double> operation_s = {};   // by benchmark; not stored
-  // These brief runs used one thread and didn't wait, so they can serve as the calibration. They aren't stored.
+  // These brief runs used one thread and didn't wait, so they can serve as the calibration.
   std::map<std::string, Launch> calibrations = {};
 };
 

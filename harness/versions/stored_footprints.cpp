@@ -5,6 +5,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "harness/process/machine.h"
 #include "harness/process/opened_files.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/whole_file.h"
@@ -47,6 +48,45 @@ std::string touched_files_hash(const Footprint& footprint, const Manifest& manif
   return hash_text(state);
 }
 
+// CI's cache may come from a machine on which calls have another cost, or use another number of threads.
+const std::string& calibration_key() {
+  static const std::string key =
+      fmt::format("calibrations {} {}", this_machine().machine_class, allowed_cores().size());
+  return key;
+}
+
+// Keeps the parts of each launch that calibration reads.
+nlohmann::json stored_calibrations(const Footprint& footprint) {
+  nlohmann::json all = nlohmann::json::object();
+  for (const auto& [name, launch] : footprint.calibrations) {
+    all[name]["elapsed_ns"] = launch.elapsed_ns;
+    for (const auto& [series, iterations, values] : launch.samples) {
+      all[name]["samples"].push_back({{"metric", series.metric},
+                                      {"is_time", series.kind == MetricKind::time},
+                                      {"exact", series.exact},
+                                      {"primary", series.primary},
+                                      {"clock", series.clock},
+                                      {"values", values}});
+    }
+  }
+  return all;
+}
+
+Launch loaded_calibration(const nlohmann::json& stored) {
+  Launch launch;
+  stored.at("elapsed_ns").get_to(launch.elapsed_ns);
+  for (const nlohmann::json& sample : stored.at("samples")) {
+    const Series series{.benchmark = "",
+                        .metric = sample.at("metric"),
+                        .kind = sample.at("is_time") == true ? MetricKind::time : MetricKind::count,
+                        .exact = sample.at("exact"),
+                        .primary = sample.at("primary"),
+                        .clock = sample.at("clock")};
+    launch.samples.push_back({series, 1, sample.at("values")});
+  }
+  return launch;
+}
+
 }  // namespace
 
 // This uses CBOR, because JSON text can't hold paths that aren't UTF-8.
@@ -64,6 +104,7 @@ void store_footprint(const Footprint& footprint, const Manifest& manifest, const
                                  {"rewritten", footprint.rewritten},
                                  {"skipped", footprint.skipped},
                                  {"keeps_files", footprint.keeps_files},
+                                 {calibration_key(), stored_calibrations(footprint)},
                                  {"packages", installed_packages_hash(footprint)},
                                  {"touched", touched_files_hash(footprint, manifest)}};
   std::error_code ignored;
@@ -90,6 +131,8 @@ std::optional<Footprint> load_footprint(const fs::path& file, const Manifest& ma
   stored.at("functions").get_to(footprint.functions);
   stored.at("is_full").get_to(footprint.is_full);
   stored.at("keeps_files").get_to(footprint.keeps_files);
+  for (const auto& [name, launch] : stored.value(calibration_key(), nlohmann::json::object_t()))
+    footprint.calibrations[name] = loaded_calibration(launch);
   if (stored.at("touched") != touched_files_hash(footprint, manifest)) return std::nullopt;
   if (stored.at("packages") != installed_packages_hash(footprint)) return std::nullopt;
   return footprint;

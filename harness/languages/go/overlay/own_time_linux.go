@@ -22,6 +22,8 @@ const (
 	// If reading the counters takes this much more than its CPU time, it was interrupted.
 	ownLongestInterruption = int64(50 * time.Microsecond)
 	ownMaxAttempts         = 10
+	// A stop for the survey's tracer would look like sleep, so the clock marks its own calls (fair_clock/tracing.h).
+	ownUntracedOpenMark = 0x5ca1c10c
 )
 
 // ownThreadTime holds how long a thread ran and waited, in nanoseconds.
@@ -63,7 +65,7 @@ func init() {
 // The clock uses raw system calls, because others would let the runtime wake up a thread.
 func ownOpen(path *byte) (file uintptr, isOpen bool) {
 	here := -100 // AT_FDCWD
-	file, _, failure := syscall.RawSyscall6(syscall.SYS_OPENAT, uintptr(here), uintptr(unsafe.Pointer(path)), syscall.O_CLOEXEC, 0, 0, 0)
+	file, _, failure := syscall.RawSyscall6(syscall.SYS_OPENAT, uintptr(here), uintptr(unsafe.Pointer(path)), syscall.O_CLOEXEC, 0, ownUntracedOpenMark, 0)
 	return file, failure == 0
 }
 

@@ -1,4 +1,4 @@
-#include "harness/compare/calibration_forecast.h"
+#include "harness/record/calibration_forecast.h"
 
 #include <limits>
 
