@@ -137,7 +137,9 @@ class Measurement {
     } else if (is_timed_ && !tasks_.empty()) {  // Without tasks, there's no need for a self-check.
       TimeComparison times(context_, *limit_, paired_);
       times.calibrate(tasks_);
-      times.sweep();
+      if (const BenchmarkState* slower = times.sweep_until_failure())
+        unless_interrupted([&] { times.profile_early(*slower); });
+      times.settle_doubts();
       count_allocations();
       times.add_long_pairs(allocations_.growing);  // Short pairs hide much of the cost of garbage.
       times.finish();

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <iterator>
 #include <limits>
 #include <optional>
@@ -17,7 +16,6 @@
 #include "harness/compare/control_session.h"
 #include "harness/compare/core_sharing_notes.h"
 #include "harness/compare/duration_estimate.h"
-#include "harness/compare/launch_buffer.h"
 #include "harness/compare/long_runs.h"
 #include "harness/compare/memory_comparison.h"
 #include "harness/compare/metric_comparison.h"
@@ -213,26 +211,6 @@ std::string failure_reason(const BenchmarkState& slower, std::span<const Benchma
   return fails && judge_controls(states).empty() ? reason(Result::slower, std::span(&verdict, 1)) : "";
 }
 
-// The causes are searched after all benchmarks. If that's a long wait, the first one is worth an extra profile.
-// Returns the cause if it's complete.
-std::vector<Cause> say_cause(const BenchmarkState& slower, const ComparisonContext& context, double left_s) {
-  constexpr double min_wait_s = 20, pairs_for_profile = 2;
-  const Request& request = context.request;
-  if (!request.find_causes || !request.pair.empty() || request.fail_fast || context.policy.budget_s) return {};
-  const Verdict verdict = gate::decide(evidence_of(slower), context.policy, today());
-  if (left_s < min_wait_s || !needs_cause(verdict)) return {};
-  StepLog::begin("causes");
-  const double profile_s = pairs_for_profile * pair_cost_s(slower.measured, 1) * double(slower.measured.cores);
-  std::vector<Cause> causes = find_causes({{&verdict, &slower.measured}}, context.sides, context.tools,
-                                          std::max(cause_allowance_s(left_s), profile_s));
-  for (const Cause& cause : causes) {
-    if (!cause.function.empty()) context.tools.listener.say("cause    " + cause_text(cause));
-  }
-  constexpr double clear_share = 0.9;
-  std::erase_if(causes, [](const Cause& cause) { return !cause.line && cause.share < clear_share; });
-  return causes;
-}
-
 // Judges the session's self-checks, and adds a blocking finding for each one that failed or didn't finish.
 SelfCheck self_check_of(std::span<const BenchmarkState> states, Diagnostics& diagnostics) {
   const std::vector<Finding> failed = judge_controls(states), unfinished = unfinished_controls(states);
@@ -248,18 +226,26 @@ std::pair<const Arm*, std::string> benchmark_key(const Task& task) { return {tas
 
 // Stores the pairs of a session. Confirmations get a session of their own, with new processes, layouts and start
 // orders.
-void TimeComparison::measure(std::span<BenchmarkState> states, const SessionRule& rule,
-                             const std::function<void(double)>& after_pair) {
+void TimeComparison::begin_session(std::span<BenchmarkState> states) {
   Tools& tools = context_.tools;
-  LaunchBuffer buffer(tools.store);
-  const auto on_pair = [&](std::int64_t session, const PairedTask& task, std::span<const Launch> pair, double done,
-                           double left_s) {
-    buffer.add(session, pair);
-    after_pair(left_s);
+  time_ = time_budget_for_pairs(states, limit_);
+  rule_ = {.policy = context_.policy,
+           .time_limit_s = time_.usual_s,
+           .planned_s = time_.planned_s,
+           .longest_s = time_.longest_s,
+           // Declared metrics get half of the error rate.
+           .versions = context_.request.versions * (has_metric(context_.policy.metrics, Metric::declared) ? 2 : 1),
+           .precision = context_.request.precision.value_or(0),
+           .is_gate = context_.request.kind == SessionKind::gate,
+           .is_thorough = context_.request.is_thorough};
+  const auto on_pair = [this, &tools](std::int64_t session, const PairedTask& task, std::span<const Launch> pair,
+                                      double done, double left_s) {
+    buffer_.add(session, pair);
+    update_plan(left_s);
     tools.launcher.will_take(left_s);
     tools.listener.show(done, left_s, fmt::format("pair {}  {}{}", ++pairs_so_far_, task.name(), change_so_far(task)));
   };
-  const auto will_recheck = [&](std::span<BenchmarkState* const> suspects) {
+  const auto will_recheck = [this, &tools](std::span<BenchmarkState* const> suspects) {
     std::set<std::string> names;
     for (const BenchmarkState* suspect : suspects) names.insert(suspect->measured.task.base.name);
     tools.listener.say(fmt::format("confirm  measuring {} again",
@@ -271,42 +257,57 @@ void TimeComparison::measure(std::span<BenchmarkState> states, const SessionRule
     confirm.seed = context_.random() >> 1;
     confirmation_session_.emplace(tools.store, confirm);
   };
-  const auto found_slower = [&](const BenchmarkState& state) {
-    const std::string why = failure_reason(state, results_.states, context_.policy);
-    if (why.empty() || !context_.request.broken_base.empty()) return false;  // Earlier commits may be the cause.
-    const bool is_gate = context_.request.kind == SessionKind::gate;
-    if (!std::exchange(has_said_failure_, true)) {
-      tools.listener.say(fmt::format("slower  {}{}", why, is_gate ? ", so the gate will fail" : ""));
-      results_.causes = say_cause(state, context_, estimated_duration_s(states, 0, rule));
+  session_ = start_session(
+      states, tools.launcher, context_.random, rule_,
+      {.looked = [this, on_pair](const auto&... pair) { on_pair(context_.session.id(), pair...); },
+       .rechecked = [this, on_pair](const auto&... pair) { on_pair(confirmation_session_->id(), pair...); },
+       .will_recheck = will_recheck});
+}
+
+// Measures until the first benchmark fails the gate, or else to the end.
+const BenchmarkState* TimeComparison::continue_session() {
+  const Request& request = context_.request;
+  const BenchmarkState* slower = nullptr;
+  const auto measure = [&] {
+    while ((slower = session_->next_slowdown()) != nullptr) {
+      const std::string why = failure_reason(*slower, results_.states, context_.policy);
+      // With a broken base, earlier commits may be the cause.
+      if (why.empty() || !request.broken_base.empty() || std::exchange(has_said_failure_, true)) continue;
+      context_.tools.listener.say(
+          fmt::format("slower  {}{}", why, request.kind == SessionKind::gate ? ", so the gate will fail" : ""));
+      results_.has_failed_fast = request.fail_fast;
+      return;
     }
-    return results_.has_failed_fast = context_.request.fail_fast;
   };
   Deferred final_flush;
-  final_flush.set([&] { buffer.store(); });
+  final_flush.set([&] { buffer_.store(); });
   try {
-    finishing(final_flush, [&] {
-      run_session(states, tools.launcher, context_.random, rule,
-                  {.looked = [&](const auto&... pair) { on_pair(context_.session.id(), pair...); },
-                   .rechecked = [&](const auto&... pair) { on_pair(confirmation_session_->id(), pair...); },
-                   .will_recheck = will_recheck,
-                   .found_slower = found_slower});
-    });
+    if (!results_.interruption) finishing(final_flush, measure);
   } catch (const Error& error) {
     if (!error.is_interrupt()) throw;
     results_.interruption = error;
   }
+  if (results_.interruption || results_.has_failed_fast) {
+    session_->stop(results_.interruption.has_value());
+    slower = nullptr;
+  }
+  if (slower == nullptr) session_.reset();
+  return slower;
 }
 
-SessionRule TimeComparison::rule_for(const TimeForPairs& time) const {
-  return {.policy = context_.policy,
-          .time_limit_s = time.usual_s,
-          .planned_s = time.planned_s,
-          .longest_s = time.longest_s,
-          // Declared metrics get half of the error rate.
-          .versions = context_.request.versions * (has_metric(context_.policy.metrics, Metric::declared) ? 2 : 1),
-          .precision = context_.request.precision.value_or(0),
-          .is_gate = context_.request.kind == SessionKind::gate,
-          .is_thorough = context_.request.is_thorough};
+// Announces the plan as soon as its duration is known, and corrects it if that has passed.
+void TimeComparison::update_plan(double left_s) {
+  constexpr double min_correction_s = 10;
+  Tools& tools = context_.tools;
+  const double spent_s = seconds_since(tools.launcher, start_);
+  if (!announced_s_ && (!session_ || can_estimate_duration(results_.states))) {
+    const double total_s = spent_s + estimated_duration_s(results_.states, background_load_.share().value_or(0), rule_);
+    announced_s_ = noisy_factor * total_s;
+    tools.listener.say(plan_text(results_.states, pairings_, total_s, time_, context_.wanted.seed));
+  } else if (announced_s_ && spent_s > *announced_s_ && left_s >= min_correction_s) {
+    tools.listener.say(fmt::format("plan   this takes longer than announced: about {} more", duration_text(left_s)));
+    announced_s_ = spent_s + left_s;
+  }
 }
 
 void TimeComparison::calibrate(std::vector<Task> tasks) {
@@ -320,7 +321,7 @@ void TimeComparison::calibrate(std::vector<Task> tasks) {
   if (!context_.request.is_thorough && !context_.request.precision) ration_long_pairs(results_.states, context_.policy);
 }
 
-void TimeComparison::sweep() {
+const BenchmarkState* TimeComparison::sweep_until_failure() {
   Tools& tools = context_.tools;
   std::vector<BenchmarkState>& states = results_.states;
   if (context_.request.resume) {
@@ -329,31 +330,33 @@ void TimeComparison::sweep() {
     for (const BenchmarkState& state : states) restored_pairs += state.measured.pairs.size();
     if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));
   }
-  const TimeForPairs time = time_budget_for_pairs(states, limit_);
-  const SessionRule rule = rule_for(time);
-  predict_pairs_from_history(states, RememberedSpreads(tools.store, context_.session.record().machine.machine_class),
-                             rule);
-  const std::string pairings = pairings_text(states, tools.launcher);  // places() mustn't be called while pairs run
-  const auto estimate_s = [&] { return estimated_duration_s(states, background_load_.share().value_or(0), rule); };
-  const Deadline start = tools.launcher.now();
-  std::optional<double> announced_s;
-  const auto announce = [&] {
-    if (announced_s || results_.interruption || results_.has_failed_fast) return;
-    const double total_s = seconds_since(tools.launcher, start) + estimate_s();
-    announced_s = noisy_factor * total_s;
-    tools.listener.say(plan_text(states, pairings, total_s, time, context_.wanted.seed));
-  };
-  const auto update_plan = [&](double left_s) {
-    constexpr double min_correction_s = 10;
-    if (!announced_s && can_estimate_duration(states)) announce();
-    const double spent_s = seconds_since(tools.launcher, start);
-    if (!announced_s || spent_s <= *announced_s || left_s < min_correction_s) return;
-    tools.listener.say(fmt::format("plan   this takes longer than announced: about {} more", duration_text(left_s)));
-    announced_s = spent_s + left_s;
-  };
+  const RememberedSpreads spreads(tools.store, context_.session.record().machine.machine_class);
+  pairings_ = pairings_text(states, tools.launcher);  // places() mustn't be called while pairs run
+  start_ = tools.launcher.now();
+  begin_session(states);
+  predict_pairs_from_history(states, spreads, rule_);
   update_plan(0);
-  measure(states, rule, update_plan);
-  announce();  // Time may have run out in the first round.
+  return continue_session();
+}
+
+void TimeComparison::profile_early(const BenchmarkState& slower) {
+  constexpr double min_wait_s = 20, pairs_for_profile = 2, clear_share = 0.9;
+  if (!context_.request.find_causes || !context_.request.pair.empty() || context_.policy.budget_s) return;
+  const Verdict verdict = gate::decide(evidence_of(slower), context_.policy, today());
+  const double left_s = estimated_duration_s(results_.states, 0, rule_);
+  if (left_s < min_wait_s || !needs_cause(verdict)) return;
+  StepLog::begin("causes");
+  const double profile_s = pairs_for_profile * pair_cost_s(slower.measured, 1) * double(slower.measured.cores);
+  for (const Cause& cause : find_causes({{&verdict, &slower.measured}}, context_.sides, context_.tools,
+                                        std::max(cause_allowance_s(left_s), profile_s))) {
+    if (!cause.function.empty()) context_.tools.listener.say("cause    " + cause_text(cause));
+    if (cause.line || cause.share >= clear_share) results_.causes.push_back(cause);  // It needs no second profile.
+  }
+}
+
+void TimeComparison::settle_doubts() {
+  while (session_) continue_session();
+  if (!results_.interruption && !results_.has_failed_fast) update_plan(0);  // Time may have run out in the first round.
   results_.others_share = background_load_.share().value_or(0);
 }
 
@@ -367,7 +370,8 @@ void TimeComparison::add_long_pairs(std::span<const Task> tasks) {
     require_long_pair(copies.emplace_back(state));
   }
   if (copies.empty() || results_.interruption || results_.has_failed_fast) return;
-  measure(copies, rule_for(time_budget_for_pairs(copies, limit_)), [](double) {});
+  begin_session(copies);
+  settle_doubts();
   for (std::size_t i = 0; i < copies.size(); ++i) *originals[i] = std::move(copies[i]);
 }
 

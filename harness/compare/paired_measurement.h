@@ -1,13 +1,14 @@
 // Calibrates the benchmarks of a comparison, and measures and stores their pairs.
 #pragma once
 
-#include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "harness/compare/calibration.h"
+#include "harness/compare/launch_buffer.h"
 #include "harness/compare/time_limit.h"
 #include "harness/process/background_load.h"
 #include "harness/runs/open_session.h"
@@ -33,23 +34,34 @@ class TimeComparison {
       : context_(context), limit_(limit), results_(results) {}
 
   void calibrate(std::vector<Task> tasks);
+  // Takes pairs until a benchmark fails the gate, and returns it. Returns null if none does.
+  const BenchmarkState* sweep_until_failure();
+  // The causes are searched after all benchmarks. If that's a long wait, the first one is worth an extra profile.
+  void profile_early(const BenchmarkState& slower);
   // Takes pairs until each benchmark is decided, or isn't worth more time.
-  void sweep();
+  void settle_doubts();
   // Measures these benchmarks further if they've had no long pair.
   void add_long_pairs(std::span<const Task> tasks);
   // Judges the self-checks, and adds notes about noise.
   void finish();
 
  private:
-  SessionRule rule_for(const TimeForPairs& time) const;
-  void measure(std::span<BenchmarkState> states, const SessionRule& rule,
-               const std::function<void(double left_s)>& after_pair);
+  void begin_session(std::span<BenchmarkState> states);
+  const BenchmarkState* continue_session();
+  void update_plan(double left_s);
 
   const ComparisonContext& context_;
   const TimeLimit& limit_;
   PairedResults& results_;
   const BackgroundLoad background_load_;
   std::optional<OpenSession> confirmation_session_;
+  LaunchBuffer buffer_{context_.tools.store};
+  TimeForPairs time_ = {};
+  SessionRule rule_;
+  std::unique_ptr<RunningSession> session_;  // null once it has ended
+  std::string pairings_;
+  Deadline start_;
+  std::optional<double> announced_s_;
   bool has_said_failure_ = false;
   std::size_t pairs_so_far_ = 0;
 };

@@ -67,11 +67,15 @@ std::string step_text(const BenchmarkState& state, const gate::Step& step) {
   return text;
 }
 
-// Returns by how many standard errors the estimate exceeds the tolerance.
-double slowdown_score(const gate::Judged& judged) {
-  const double standard_error = std::max(judged.judgement.spread, 1e-9) / std::sqrt(double(judged.differences.size()));
-  const double score = (judged.judgement.estimate - judged.tolerance) / standard_error;
-  return std::isnan(score) ? 0 : score;
+// The last pair's cost may include the linking of layouts, which wouldn't recur. Its processes show the rest.
+double next_pair_s(const PairedTask& task) {
+  constexpr double overhead_factor = 1.25;
+  const auto& [base, head] = task.pairs.back();
+  const std::int64_t elapsed_ns = task.task.pairing == Pairing::alternate ? base.elapsed_ns + head.elapsed_ns
+                                                                          : std::max(base.elapsed_ns, head.elapsed_ns);
+  const double processes_s = 1e-9 * double(elapsed_ns) / double(task.cores);
+  const bool has_layouts = base.layout_seed || head.layout_seed;
+  return has_layouts && processes_s > 0 ? std::min(task.pair_s, overhead_factor * processes_s) : task.pair_s;
 }
 
 // Pairs of several kinds may run together, and then count as the earliest kind.
@@ -86,11 +90,10 @@ const char* step_name_of(std::span<const PairRequest> requests) {
 }
 
 // Measures the pairs that the rule requests and the time budget grants, and reports them.
-class Runner {
+class Runner final : public RunningSession {
  public:
-  Runner(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,
-         const SessionEvents& events)
-      : states_(states), launcher_(launcher), random_(random), rule_(rule), events_(events) {
+  Runner(std::span<BenchmarkState> states, Launcher& launcher, Random& random, SessionRule rule, SessionEvents events)
+      : states_(states), launcher_(launcher), random_(random), rule_(std::move(rule)), events_(std::move(events)) {
     std::vector<const Task*> tasks;
     for (BenchmarkState& state : states_) {
       short_pairs_.push_back(&state.measured);
@@ -103,21 +106,23 @@ class Runner {
     if (launcher_.measures()) launches_ = std::max<std::size_t>(1, groups_of(tasks).size());
   }
 
-  void run() {
+  const BenchmarkState* next_slowdown() override {
     if (!launcher_.measures()) {
       for (BenchmarkState& state : states_) judge_pairs(state, rule_, true);
-      return settle_recorded_suspects(states_, rule_);
+      settle_recorded_suspects(states_, rule_);
+      return nullptr;
     }
-    try {
-      take_looks();
+    if (!are_tests_over_) {
+      if (const BenchmarkState* slower = take_looks()) return slower;
       finish_tests();
-      if (!has_stopped_ && !rule_.custom_test) confirm();
-    } catch (const Error& error) {
-      if (!error.is_interrupt()) throw;
-      finish_tests();
-      finish_confirmations(suspects_among(states_));
-      throw;
+      if (!rule_.custom_test) confirm();
     }
+    return unreported_slowdown();
+  }
+
+  void stop(bool is_interrupted) override {
+    finish_tests();
+    if (is_interrupted) finish_confirmations(suspects_among(states_));
   }
 
  private:
@@ -139,7 +144,8 @@ class Runner {
     return state.measured.failure.empty() && state.fresh.failure.empty();
   }
 
-  void take_looks() {
+  // Returns a new slowdown, or null once the tests need no more pairs.
+  const BenchmarkState* take_looks() {
     while (true) {
       rescale_planned_costs(short_pairs_);
       allot_cheap_pairs();
@@ -151,17 +157,17 @@ class Runner {
       if (std::exchange(are_requests_outdated_, false)) continue;
       const auto is_self_check = [](const PairRequest& request) { return request.state->is_control; };
       const bool are_self_checks_over = std::ranges::none_of(requests, is_self_check);
-      if (are_self_checks_over && report_slowdowns()) return;
+      if (const BenchmarkState* slower = are_self_checks_over ? unreported_slowdown() : nullptr) return slower;
       const bool is_answer_known = std::ranges::any_of(states_, is_confirmed_slower);
       if (is_answer_known && !are_self_checks_over) std::erase_if(requests, std::not_fn(is_self_check));
       const bool are_suspects = !rule_.custom_test && !suspects_among(states_).empty();
       const std::optional<TimeGrant> grant = budget_.grant(requests, are_suspects, is_answer_known);
-      if (!grant) return;
+      if (!grant) return nullptr;
       take(grant->requests, grant->until, grant->is_urgent);
     }
   }
 
-  // Divides the time for doubts among the undecided benchmarks, the most likely slowdown first.
+  // Sets how many pairs each undecided benchmark is worth. If time is short, the budget prefers likely slowdowns.
   void allot_cheap_pairs() {
     if (rule_.custom_test) return;
     std::vector<BenchmarkState*> undecided;
@@ -174,20 +180,15 @@ class Runner {
       if (is_open && !state.is_control && !state.judged.differences.empty() && state.measured.pair_s > 0)
         undecided.push_back(&state);
     }
-    std::ranges::stable_sort(undecided, std::greater(),
-                             [](const BenchmarkState* state) { return slowdown_score(state->judged); });
     const gate::Thresholds& limits = gate::thresholds;
-    double left_s = limits.all_doubts_s + limits.all_doubts_per_benchmark_s * double(benchmarks_) - doubts_s_;
     for (BenchmarkState* state : undecided) {
-      if (left_s <= 0) break;
       const bool is_harmless =
           rule_.is_gate && !rule_.policy.strict && state->judged.judgement.hi < state->judged.tolerance;
-      const double even_s = limits.cheap_pairs_s / double(undecided.size()), pair_s = state->measured.pair_s;
-      const double own_s =
-          is_harmless ? std::min(even_s, limits.max_harmless_doubt_s) : std::max(even_s, limits.min_doubt_s);
-      state->cheap_pairs = gate::looks.front().pairs + std::size_t(own_s / pair_s);
-      const std::size_t pairs = state->measured.pairs.size();
-      left_s -= pair_s * double(std::max(pairs, gate::next_cheap_look(observe(*state))) - pairs);
+      const auto pairs_in = [&](double seconds) { return std::size_t(seconds / next_pair_s(state->measured)); };
+      const std::size_t more = pairs_in(is_harmless ? limits.harmless_settling_s : limits.settling_s),
+                        shared = is_harmless ? 0 : pairs_in(limits.cheap_pairs_s / double(undecided.size()));
+      const std::size_t first = gate::looks.front().pairs;
+      state->cheap_pairs = std::max(first + shared, std::min(state->measured.pairs.size(), first + more) + more);
     }
   }
 
@@ -265,14 +266,11 @@ class Runner {
     return step;
   }
 
-  // Returns true if the session should end now.
-  bool report_slowdowns() {
+  const BenchmarkState* unreported_slowdown() {
     for (const BenchmarkState& state : states_) {
-      if (!events_.found_slower || !is_confirmed_slower(state) || std::exchange(reports_[&state].is_slower, true))
-        continue;
-      has_stopped_ |= events_.found_slower(state);
+      if (is_confirmed_slower(state) && !std::exchange(reports_[&state].is_slower, true)) return &state;
     }
-    return has_stopped_;
+    return nullptr;
   }
 
   void finish_tests() {
@@ -321,7 +319,6 @@ class Runner {
       } while (!requests.empty() && take(requests, end));
       finish_confirmations(suspects);
     }
-    report_slowdowns();
   }
 
   void finish_confirmations(std::vector<BenchmarkState*> suspects) {
@@ -392,7 +389,6 @@ class Runner {
         state->measured.pairs.push_back(state->long_pairs.pairs.front());
     }
     for (const auto& [state, step] : requests) {
-      if (step.is_cheap) doubts_s_ += double(step.pairs) * state->measured.pair_s;
       if (!state->long_pairs.failure.empty()) fail_with(state->long_pairs, " (in a long run)", state->measured);
     }
     return is_in_time;
@@ -402,14 +398,14 @@ class Runner {
   std::vector<PairedTask*> short_pairs_;
   Launcher& launcher_;
   Random& random_;
-  const SessionRule& rule_;
-  const SessionEvents& events_;
+  const SessionRule rule_;
+  const SessionEvents events_;
   std::map<const BenchmarkState*, Reports> reports_;
-  std::size_t benchmarks_ = 0;                 // without the self-checks
-  std::size_t launches_ = 1;                   // the pairs of processes that a round of these benchmarks needs
-  double faster_s_ = 0;                        // the planned time for confirming speed-ups
-  double doubts_s_ = 0, own_processes_s_ = 0;  // These have limits in gate::Thresholds.
-  bool are_tests_over_ = false, has_stopped_ = false, are_requests_outdated_ = false;
+  std::size_t benchmarks_ = 0;  // without the self-checks
+  std::size_t launches_ = 1;    // the pairs of processes that a round of these benchmarks needs
+  double faster_s_ = 0;         // the planned time for confirming speed-ups
+  double own_processes_s_ = 0;  // the planned time for starting the suspects' own processes
+  bool are_tests_over_ = false, are_requests_outdated_ = false;
   TimeBudget budget_{launcher_, rule_};
   ProgressForecast forecast_{states_, launcher_, rule_, budget_};
 };
@@ -428,7 +424,20 @@ gate::ChangedWork changed_work_of(const PairedTask& task) {
 
 void run_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,
                  const SessionEvents& events) {
-  Runner(states, launcher, random, rule, events).run();
+  Runner runner(states, launcher, random, rule, events);
+  try {
+    while (const BenchmarkState* slower = runner.next_slowdown()) {
+      if (events.found_slower && events.found_slower(*slower)) return runner.stop(false);
+    }
+  } catch (const Error& error) {
+    if (error.is_interrupt()) runner.stop(true);
+    throw;
+  }
+}
+
+std::unique_ptr<RunningSession> start_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random,
+                                              const SessionRule& rule, const SessionEvents& events) {
+  return std::make_unique<Runner>(states, launcher, random, rule, events);
 }
 
 gate::Evidence evidence_of(const BenchmarkState& state) {

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -74,6 +75,18 @@ struct SessionEvents {
   // Called as soon as a slowdown is confirmed and the self-checks are over. If it returns true, the session ends.
   std::function<bool(const BenchmarkState&)> found_slower = {};
 };
+
+// A session that returns to its caller at each slowdown, instead of calling `found_slower`.
+class RunningSession {
+ public:
+  virtual ~RunningSession() = default;
+  // Measures until another slowdown is confirmed and the self-checks are over. Returns null at the end.
+  virtual const BenchmarkState* next_slowdown() = 0;
+  // Ends the session early, and judges the pairs so far.
+  virtual void stop(bool is_interrupted) = 0;
+};
+std::unique_ptr<RunningSession> start_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random,
+                                              const SessionRule& rule, const SessionEvents& events);
 
 // If a signal interrupts the session, the states still get the judgement of the pairs that they have.
 void run_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,

@@ -111,7 +111,7 @@ class NoisyWallTimes final : public Launcher {
     const double noise = (starts % 2 == 0 ? 1 : -1) * (0.2 + 1e-3 * double(starts));
     std::vector<std::array<Launch, 2>> pairs;
     for (const Task* task : tasks) {
-      const double ratio = task->base.clock == wall_clock ? 1 + noise : 1.3 + noise / 100;
+      const double ratio = task->base.clock == wall_clock ? std::exp(noise) : 1.3 + noise / 100;
       auto& launches = pairs.emplace_back();
       for (const std::size_t side : {0u, 1u}) {
         launches[side].samples = {{series_of(task->base, "process"), 1, {side == 0 ? 0.05 : 0.05 * ratio}}};

@@ -90,6 +90,20 @@ TEST_F(Sweeps, AFewMoreSecondsSettleANoisyBenchmark) {
   for (const Verdict& v : result.verdicts) EXPECT_EQ(v.verdict, "same");
 }
 
+TEST_F(Sweeps, ManyDoubtsGetTheirSecondsToo) {
+  launcher_.takes_s = 0.1;
+  for (int i = 0; i < 80; ++i) launcher_.benchmarks["suite/noisy/" + std::to_string(i)] = scattered(1e-3, 1.01, 0.07);
+  for (const auto& [name, times] : launcher_.benchmarks) launcher_.plain[name] = scattered(1e-3, 1);
+  const ComparisonResult result = run_gate();
+  for (const Verdict& v : result.verdicts) EXPECT_EQ(v.verdict, "same");
+}
+
+TEST_F(Sweeps, NoTimeGoesToASpeedUpThatIsTooCloseToTheTolerance) {
+  launcher_.takes_s = 0.1;
+  launcher_.benchmarks["a"] = [](std::size_t pair) { return scattered(1e-3, pair % 2 == 0 ? 0.93 : 0.976)(pair); };
+  EXPECT_EQ(verdict(run_gate(), "a").pairs, 8);
+}
+
 TEST_F(Sweeps, ABenchmarkThatCannotBeSlowerIsNoDoubtInTheHeadline) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 0.96, 0.04)}, {"b", scattered(1e-3, 1)}};
   launcher_.plain["a"] = scattered(1e-3, 0.97);

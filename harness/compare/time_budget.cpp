@@ -69,7 +69,8 @@ double own_cost_of_request_s(const PairRequest& request, double pairs) {
 double urgency_of_request(const PairRequest& request) {
   const gate::Judged& judged = request.state->judged;
   if (is_essential(request) && gate::needs_confirmation(judged)) return std::abs(judged.judgement.estimate);
-  return urgency_of(*request.state, judged);
+  const bool may_be_slower = !is_essential(request) && judged.judgement.estimate >= judged.tolerance / 2;
+  return may_be_slower ? judged.judgement.estimate : urgency_of(*request.state, judged);
 }
 
 // Returns how much slower the benchmark looks, if that's enough to interrupt the others for; else 0.

@@ -34,6 +34,27 @@ std::size_t missing_early_pairs(const Observations& seen) {
   return std::max({early_new_pairs(large_change(seen)), in_all - counted, seen.fresh.size()}) - seen.fresh.size();
 }
 
+// Estimates the total number of pairs for a verdict by Noether's formula (JASA 82, 1987). Like the signed-rank test, it
+// counts the means of any two pairs, so it also works for outliers and two speeds.
+double pairs_to_settle(const Judged& judged) {
+  std::vector<double> sorted = judged.differences;
+  std::ranges::sort(sorted);
+  const double count = double(sorted.size()), estimate = judged.judgement.estimate, tolerance = judged.tolerance;
+  const auto excess_below = [&](double limit) {
+    double below = 0;
+    for (const double one : sorted) below += double(std::ranges::lower_bound(sorted, 2 * limit - one) - sorted.begin());
+    return below / (count * count) - 0.5;
+  };
+  double margin = std::min(excess_below(tolerance), -excess_below(-tolerance));
+  // An estimate below the tolerance may still turn out to be a slowdown.
+  if (estimate >= tolerance / 2 || estimate <= -tolerance) margin = std::max(margin, std::abs(excess_below(0)));
+  // Adds half a standard error, so that a few unlucky pairs don't end the test.
+  margin = std::max(margin, 0.0) + 0.5 / std::sqrt(3 * count);
+  const auto pairs_at = [&](double error) { return std::pow(stats::normal_quantile_above(error) / margin, 2) / 3; };
+  const double pairs = pairs_at(looks.back().error);
+  return pairs <= double(looks.back().pairs) ? pairs : pairs_at(late_look_error);
+}
+
 Step confirmation_step(const Observations& seen) {
   if (!seen.is_confirmable || !needs_confirmation(seen.judged)) return {};
   // While other tests are running, it only takes the pairs that it needs however many suspects there will be.
@@ -120,7 +141,9 @@ std::size_t pairs_for_test(const Observations& seen) {
   const bool retries = may_pass_unseen || ((seen.may_get_quieter || !seen.unsure_blocks) &&
                                            seen.pairs < thresholds.pairs_before_giving_up);
   const bool is_undecided = j.call == Call::open || (j.call == Call::unsure && retries);
-  const bool goes_on = (is_undecided && !is_bounded) || seen.is_too_imprecise;
+  const bool is_futile = is_undecided && !seen.unsure_blocks && !retries && j.estimate < tolerance / 2 &&
+                         pairs_to_settle(seen.judged) > double(looks.back().pairs);
+  const bool goes_on = (is_undecided && !is_bounded && !is_futile) || seen.is_too_imprecise;
   return goes_on ? std::max(seen.pairs, next_look(seen.pairs)) : seen.pairs;
 }
 
@@ -131,10 +154,7 @@ std::size_t next_cheap_look(const Observations& seen) {
   const auto late = std::ranges::upper_bound(late_looks, seen.pairs);
   if (late == late_looks.end()) return 0;
   const std::size_t look = seen.pairs < looks.back().pairs ? next_look(seen.pairs) : *late;
-  // An interval reaches about three and a half standard errors to each side.
-  const double last_half_width =
-      3.5 * judged.judgement.spread / std::sqrt(double(std::clamp(seen.cheap_pairs, look, late_looks.back())));
-  return look <= seen.cheap_pairs && last_half_width < judged.tolerance ? look : 0;
+  return std::max(double(look), pairs_to_settle(judged)) <= double(seen.cheap_pairs) ? look : 0;
 }
 
 // An early suspicion ends when a pair contradicts it, or when so many pairs agree that the exact test is just as quick.

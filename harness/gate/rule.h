@@ -56,11 +56,9 @@ struct Thresholds {
   // A few bad pairs can make a benchmark look hopeless, so it gets this many before the rule gives up.
   std::size_t pairs_before_giving_up = 24;
 
-  // Undecided benchmarks go on while their pairs are cheap. They share `cheap_pairs_s`, but each gets `min_doubt_s` if
-  // it may be slower. A gate gives the others at most `max_harmless_doubt_s`.
-  double cheap_pairs_s = 30, min_doubt_s = 5, max_harmless_doubt_s = 3;
-  // All of them together get this long, plus some time for each benchmark of the session.
-  double all_doubts_s = 45, all_doubts_per_benchmark_s = 0.2;
+  // An undecided benchmark goes on if `settling_s` more would probably settle it, up to twice that in all. A gate gives
+  // less to one that can't be slower. If only a few may be slower, they share `cheap_pairs_s` instead.
+  double settling_s = 5, harmless_settling_s = 2, cheap_pairs_s = 30;
   // Suspects are confirmed in processes of their own, until starting those has cost this much.
   double own_processes_s = 60;
   // A gate spends about this long on confirming speed-ups, which can't change its result.
