@@ -206,8 +206,9 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
   list(FILTER clock_sources EXCLUDE REGEX "\\.test\\.cpp$")
   add_library(swarmperf-clock MODULE ${clock_sources})
   add_library(swarmperf-heap MODULE process/heap_offset/main.cpp)
+  add_library(swarmperf-sweep MODULE process/sweep_barrier/main.cpp)
   add_library(swarmperf-allocations MODULE process/allocation_log/main.cpp)
-  foreach(library swarmperf-clock swarmperf-heap swarmperf-allocations)
+  foreach(library swarmperf-clock swarmperf-heap swarmperf-sweep swarmperf-allocations)
     set_target_properties(${library} PROPERTIES PREFIX "" CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
     target_compile_options(${library} PRIVATE -O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics -fno-stack-protector
                                               -ftls-model=initial-exec -nostdlib -fno-sanitize=all)
@@ -311,5 +312,5 @@ set_source_files_properties(impact/reachability.test.cpp binary/trapped_copy.tes
 add_dependencies(harness_tests stranger odd_names habits odd_suite swarmperf-control clock_probe
                  waits_first old_versions cannot_wait libjvm)
 if(TARGET swarmperf-clock)
-  add_dependencies(harness_tests swarmperf-clock swarmperf-heap)
+  add_dependencies(harness_tests swarmperf-clock swarmperf-heap swarmperf-sweep)
 endif()

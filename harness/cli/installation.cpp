@@ -17,8 +17,8 @@ void warn_if_installation_is_incomplete() {
   if (std::exchange(is_checked, true) || std::getenv("SWARMPERF_PARTIAL_INSTALL") != nullptr) return;
   std::vector<std::string> missing = {"swarmperf-control", "swarmperf-control-node"};
 #if defined(__x86_64__) || defined(__aarch64__)
-  missing.insert(missing.begin(),
-                 {"swarmperf-clock.so", "swarmperf-heap.so", "swarmperf-allocations.so", "swarmperf-launch"});
+  missing.insert(missing.begin(), {"swarmperf-clock.so", "swarmperf-heap.so", "swarmperf-allocations.so",
+                                   "swarmperf-sweep.so", "swarmperf-launch"});
 #endif
   std::erase_if(missing, [](const std::string& name) { return !harness::beside_this_executable(name).empty(); });
   if (missing.empty()) return;

@@ -16,6 +16,7 @@
 #include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/process/runtime_traits.h"
+#include "harness/process/sweep_barrier.h"
 #include "harness/stats/summary.h"
 #include "harness/support/script_files.h"
 
@@ -78,12 +79,18 @@ bool prefers_short_runs(const Task& task) {
          least_repetition_s(task.base_arm->suite.kind) > gate::thresholds.short_run_s;
 }
 
-// Other suites only share processes if they start slowly, because their versions drift apart. In our own suites,
+// One command line sets the warm-up and the time for all benchmarks, so those with special needs stay alone.
+bool sweeps_with_barrier(const Task& task) {
+  return can_use_sweep_barrier(task.base_arm->suite.kind, task.base_arm->listing) && task.prepared_s == 0 &&
+         !has_fixed_iterations(task.base);
+}
+
+// Suites that can't stay in step only share processes if they start slowly. In our own suites,
 // benchmarks in JavaScript would share the state of the engine's compiler, and a neighbour could change a metric such
 // as the size of the heap.
 bool joins_sweeps(const Task& task) {
   const std::string& source = task.base.source;
-  const bool is_in_step = stays_in_step(task.base_arm->suite.kind) ||
+  const bool is_in_step = stays_in_step(task.base_arm->suite.kind) || sweeps_with_barrier(task) ||
                           (task.base_arm->listing.sweeps && !is_javascript_file(source.substr(0, source.rfind(':'))));
   return is_in_step && task.pairing == Pairing::twin && task.operation_s < gate::thresholds.short_run_s &&
          std::ranges::all_of(task.base.metrics, &MetricInfo::exact);
@@ -197,6 +204,8 @@ void make_pairs_quieter(BenchmarkState& state) {
   // If the versions take turns, longer runs would only be further apart.
   if (!state.usual_task || state.usual_task->pairing != Pairing::twin) return;
   if (std::exchange(state.has_quieter_pairs, true)) return;
+  // The noise may be a sign that the barrier doesn't work with this program.
+  if (sweeps_with_barrier(*state.usual_task)) state.measured.task.grouping = state.usual_task->grouping;
   state.measured.task.parts = state.usual_task->parts;
   set_run_length(state.measured, *state.usual_task, short_run_seconds(state));
 }

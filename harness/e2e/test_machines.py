@@ -49,7 +49,7 @@ def programs_in(folder, **scripts):
 def test_one_core_is_enough_for_a_verdict(theirs, tmp_path, compiler):
     if not shutil.which(compiler):
         pytest.skip(f"{compiler} is missing")
-    for library in "swarmperf-clock.so", "swarmperf-heap.so":
+    for library in "swarmperf-clock.so", "swarmperf-heap.so", "swarmperf-sweep.so":
         shutil.copy(TOOL.parent / library, tmp_path)
     shutil.copytree(theirs.tool.parent, tmp_path, symlinks=True, dirs_exist_ok=True)
     theirs.tool = tmp_path / "swarmperf"

@@ -25,6 +25,7 @@
 #include "harness/impact/trapped_arm.h"
 #include "harness/impact/trial_plan.h"
 #include "harness/model/notices.h"
+#include "harness/model/warm_up.h"
 #include "harness/pairing/benchmark_function.h"
 #include "harness/process/adapter.h"
 #include "harness/process/language.h"
@@ -130,7 +131,8 @@ class FullTrials {
       // Without a long pair, the four pairs of a sweep take less time than a trial.
       const SuiteSpec& spec = task.base_arm->suite;
       if (!functions.insert(benchmark_function(task)).second && stays_in_step(spec.kind) &&
-          !spec.has_explicit_long_run && candidates_.size() > gate::thresholds.max_benchmarks_with_long_pairs)
+          warm_up_per_benchmark_s(task.base_arm->listing.lane) == 0 && !spec.has_explicit_long_run &&
+          candidates_.size() > gate::thresholds.max_benchmarks_with_long_pairs)
         all.back().measuring_cost = 0.8;
     }
     return all;

@@ -20,4 +20,10 @@ double long_run_s(const Task& plain);
 // Returns the time to ask a suite for, so that a run in which it chooses its own iterations takes `seconds`.
 double min_time_for(const SuiteSpec& suite, double seconds);
 
+// A warm-up ignores Iterations(), and a benchmark with a fixed count may have allocated data for only that many
+// iterations.
+inline bool has_fixed_iterations(const Benchmark& benchmark) {
+  return benchmark.suite_name.find("/iterations:") != std::string::npos;
+}
+
 }  // namespace harness

@@ -13,6 +13,7 @@
 
 #include "harness/model/platforms.h"
 #include "harness/pairing/alignment_parts.h"
+#include "harness/pairing/batch_length.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/overlap.h"
@@ -50,12 +51,6 @@ bool has_own_core(const Task& task, bool is_head) {
 // call.
 bool needs_warm_up(const Task* task) {
   return task->is_plain && !task->is_long && task->prepared_s == 0 && task->operation_s < task->min_time_s;
-}
-
-// A warm-up ignores Iterations(), and a benchmark with a fixed count may have allocated data for only that many
-// iterations.
-bool has_fixed_iterations(const Benchmark& benchmark) {
-  return benchmark.suite_name.find("/iterations:") != std::string::npos;
 }
 
 LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int core, Random& random,

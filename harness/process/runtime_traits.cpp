@@ -8,7 +8,8 @@ namespace harness {
 namespace {
 
 std::vector<RuntimeTraits>& registered_runtime_traits() {
-  static std::vector<RuntimeTraits> traits;
+  static std::vector<RuntimeTraits> traits = {
+      {.kind = SuiteKind::benchmark, .result_mark = {"\"time_unit\"", "\n    }"}}};
   return traits;
 }
 
@@ -29,6 +30,7 @@ double first_share(SuiteKind kind) { return runtime_traits_of(kind).first_share;
 bool has_random_alignment(SuiteKind kind) { return runtime_traits_of(kind).has_random_alignment; }
 bool stays_in_step(SuiteKind kind) { return runtime_traits_of(kind).stays_in_step; }
 bool has_sub_benchmarks(SuiteKind kind) { return runtime_traits_of(kind).has_sub_benchmarks; }
+ResultMark result_mark(SuiteKind kind) { return runtime_traits_of(kind).result_mark; }
 std::string_view why_no_clock(SuiteKind kind) { return runtime_traits_of(kind).why_no_clock; }
 
 void let_spread(SuiteKind kind, Command& command) {

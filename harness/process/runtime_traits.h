@@ -11,6 +11,11 @@ namespace harness {
 
 inline constexpr double default_first_share = 0.125;
 
+// Identifies the write() with which a tool reports a benchmark (sweep_barrier.h).
+struct ResultMark {
+  std::string_view text = {}, ending = {};
+};
+
 struct RuntimeTraits {
   SuiteKind kind;
   // The shortest repetition that gives steady times within a process.
@@ -32,6 +37,7 @@ struct RuntimeTraits {
   bool stays_in_step = false;
   // All benchmarks whose names are equal up to the first slash belong to one function.
   bool has_sub_benchmarks = false;
+  ResultMark result_mark = {};
 };
 
 // These look up the traits of a kind, and use the defaults if it registered none.
@@ -40,6 +46,7 @@ double first_share(SuiteKind kind);
 bool has_random_alignment(SuiteKind kind);
 bool stays_in_step(SuiteKind kind);
 bool has_sub_benchmarks(SuiteKind kind);
+ResultMark result_mark(SuiteKind kind);
 void let_spread(SuiteKind kind, Command& command);
 void keep_program(SuiteKind kind, Command& command, const std::string& folder);
 std::string_view why_no_clock(SuiteKind kind);

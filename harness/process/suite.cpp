@@ -28,6 +28,7 @@
 #include "harness/process/server/server_suite.h"
 #include "harness/process/shared_core.h"
 #include "harness/process/started_program.h"
+#include "harness/process/sweep_barrier.h"
 #include "harness/support/error.h"
 #include "harness/support/whole_file.h"
 
@@ -400,7 +401,12 @@ void PreparedLaunch::meet(int in, int out) {
 }
 
 void PreparedLaunch::run_beside(const PreparedLaunch& other) {
-  if (folder_ && other.folder_) command_.added["SWARMPERF_BESIDE"] = other.folder_->path;
+  if (folder_ && other.folder_) {
+    command_.added["SWARMPERF_BESIDE"] = other.folder_->path;
+    if (request_.benchmarks.size() > 1 && can_use_sweep_barrier(suite_.kind, listing_) &&
+        can_use_sweep_barrier(other.suite_.kind, other.listing_))
+      add_sweep_barrier(suite_.kind, command_, folder_->path, other.folder_->path);
+  }
   if (request_.is_head && command_.added["TMPDIR"] == other.command_.added.at("TMPDIR"))
     command_.added["TMPDIR"] = second_temporary_folder(suite_);
 }

@@ -2,6 +2,7 @@
 // These scripts have no standard arguments, so hooks inside the tool select the benchmarks.
 #include "harness/languages/javascript/adapters/node_hook.h"
 #include "harness/languages/javascript/adapters/node_options.h"
+#include "harness/process/runtime_traits.h"
 
 namespace harness::node_scripts {
 namespace {
@@ -21,6 +22,9 @@ Adapter adapter_for(SuiteKind kind, const char* oldest, const char* newest, cons
 const AdapterRegistration benchmarkjs(adapter_for(SuiteKind::benchmarkjs, "2", "2", "benchmark"));
 const AdapterRegistration mitata(adapter_for(SuiteKind::mitata, "1", "1", "mitata"));
 const AdapterRegistration tinybench(adapter_for(SuiteKind::tinybench, "2", "6", "tinybench"));
+const RuntimeTraitsRegistration benchmarkjs_traits({.kind = SuiteKind::benchmarkjs, .stays_in_step = true});
+const RuntimeTraitsRegistration mitata_traits({.kind = SuiteKind::mitata, .stays_in_step = true});
+const RuntimeTraitsRegistration tinybench_traits({.kind = SuiteKind::tinybench, .stays_in_step = true});
 
 }  // namespace
 }  // namespace harness::node_scripts

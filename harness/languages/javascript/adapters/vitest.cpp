@@ -12,6 +12,7 @@
 #include "harness/languages/javascript/adapters/node_options.h"
 #include "harness/process/last_words.h"
 #include "harness/process/refusal.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
 
@@ -135,6 +136,7 @@ ADAPTER({.kind = SuiteKind::vitest,
          .reason = first_error,
          .tested = tested_with_node("Vitest", "vitest", "1.6", "5"),
          .skipped = [](const AdapterRequest& request, const Outcome&) { return skips_of(vitest_results(request)); }});
+RUNTIME_HABITS({.kind = SuiteKind::vitest, .stays_in_step = true});
 
 }  // namespace
 }  // namespace harness::vitest_suite

@@ -11,6 +11,7 @@
 #include "harness/languages/python/adapters/python_allocations.h"
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/process/same_seed.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
@@ -85,6 +86,7 @@ ADAPTER({.kind = SuiteKind::asv,
          .read = parse_results,
          .names = parse_names,
          .tested = {{"asv", "0.5", "0.6", version}}});
+RUNTIME_HABITS({.kind = SuiteKind::asv, .stays_in_step = true});
 
 }  // namespace
 }  // namespace harness::asv_suite

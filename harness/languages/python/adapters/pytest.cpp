@@ -16,6 +16,7 @@
 #include "harness/languages/python/adapters/python_allocations.h"
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/process/same_seed.h"
 #include "harness/support/whole_file.h"
 
@@ -140,6 +141,7 @@ ADAPTER({.kind = SuiteKind::pytest,
          .tested = {{"pytest-benchmark", "3", "5", version<benchmark_version_pattern>},
                     {"pytest-codspeed", "3", "5", version<codspeed_version_pattern>}},
          .skipped = skipped_tests});
+RUNTIME_HABITS({.kind = SuiteKind::pytest, .stays_in_step = true});
 
 }  // namespace
 }  // namespace harness::pytest_suite

@@ -21,6 +21,7 @@
 #include "harness/process/allocation_log.h"
 #include "harness/process/fair_clock/warm_up_jump.h"
 #include "harness/process/last_words.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
 
@@ -250,6 +251,7 @@ ADAPTER({.kind = SuiteKind::criterion,
            const Dialect dialect = dialect_of(command);
            return !dialect.is_criterion2 && !dialect.takes_whole_seconds;  // The clock jumps once in a process.
          }});
+RUNTIME_HABITS({.kind = SuiteKind::criterion, .result_mark = {"time:   [", "s]\n"}});
 
 }  // namespace
 }  // namespace harness::criterion_suite

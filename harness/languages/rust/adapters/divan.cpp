@@ -16,6 +16,7 @@
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_log.h"
 #include "harness/process/refusal.h"
+#include "harness/process/runtime_traits.h"
 
 namespace harness::divan_suite {
 namespace {
@@ -183,6 +184,7 @@ ADAPTER({.kind = SuiteKind::divan,
          .read = parse_results,
          .tested = {{"divan", "0.1.20", "0.1.21", version}},
          .skipped = unmeasured_benchmarks});
+RUNTIME_HABITS({.kind = SuiteKind::divan, .result_mark = {" │ ", "\n"}});
 
 }  // namespace
 }  // namespace harness::divan_suite
