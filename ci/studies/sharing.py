@@ -19,7 +19,7 @@ import study
 
 NAMES = "BM_count", "BM_math", "BM_sort", "BM_tree", "BM_cache"
 PATTERN = f"^({'|'.join(NAMES)})$"
-SECONDS, REPETITIONS, TOLERANCE = 12, 9, 0.05
+SECONDS, REPETITIONS, TOLERANCE = 30, 9, 0.05
 METHODS = {"sharing a core": "twin", "taking turns": "alternate", "compare.py": ""}
 # One process's chain fits into the second-level cache, but two don't.
 MORE_SOURCE = """
@@ -35,14 +35,14 @@ static const std::vector<Link> chain = [] {
 WORK(cache, size_t at = 0; benchmark::DoNotOptimize(at); for (size_t n = chain.size(); n--;) at = chain[at].next; return at;)
 """
 COMPILE = "c++ -O2 -std=c++20 work.cpp -lbenchmark -o"
-Results = dict[str, tuple[bool, float | None]]  # For each benchmark: whether it was called slower, and its change.
+Results = dict[str, tuple[str, float | None]]  # Each benchmark has a verdict and a change.
 
 
 def with_swarmperf(options: argparse.Namespace, folder: Path, pairing: str, repeats: int) -> Results:
     with tempfile.TemporaryDirectory() as scratch:
         answer = study.call(options, folder, "ab", "--base-suite", "REPEATS=10 ./work", "--head-suite", f"REPEATS={repeats} NEW=1 ./work", "--no-cause",
                             "--pairing", pairing, "--cores", "1", "--budget", f"{SECONDS}s", "--filter", f"re:{PATTERN}", "--db", f"{scratch}/study.db")
-    return {row["benchmark"]: (row["verdict"] == "slower", row["change"]) for row in answer["results"]}
+    return {row["benchmark"]: (row["verdict"], row["change"]) for row in answer["results"]}
 
 
 def with_compare_py(options: argparse.Namespace, folder: Path, repeats: int) -> Results:
@@ -54,14 +54,15 @@ def with_compare_py(options: argparse.Namespace, folder: Path, repeats: int) -> 
     subprocess.run([sys.executable, options.compare_py, "-d", "both.json", "benchmarks", "old.json", "new.json"], cwd=folder, check=True, capture_output=True)
     rows = {row["name"]: row for row in json.loads((folder / "both.json").read_text())}
     changes = {name: rows[f"{name}_median"]["measurements"][0]["cpu"] for name in NAMES}
-    return {name: (change >= TOLERANCE and rows[name]["utest"]["cpu_pvalue"] < 0.05, change) for name, change in changes.items()}
+    return {name: ("slower" if change >= TOLERANCE and rows[name]["utest"]["cpu_pvalue"] < 0.05 else "unsure", change)
+            for name, change in changes.items()}
 
 
 def print_table(runs: list[dict]) -> None:
     print("\n| machine | method | false alarms | 10 % found | error of the size | with a full cache | seconds |\n|---|---|--:|--:|--:|--:|--:|")
     for machine, method in itertools.product(("quiet", "busy"), METHODS):
         own = [run for run in runs if run["kind"].startswith(f"{machine}/{method}/")]
-        calls = [[is_slower for run in own if run["repeats"] == repeats for is_slower, _ in run["results"].values()] for repeats in (10, 11)]
+        calls = [[verdict == "slower" for run in own if run["repeats"] == repeats for verdict, _ in run["results"].values()] for repeats in (10, 11)]
         errors = [median(abs(100 * change - 10 * (run["repeats"] - 10)) for run in own for name, (_, change) in run["results"].items()
                          if change is not None and (name == "BM_cache") == is_cache) for is_cache in (False, True)]
         cells = [*(f"{sum(one)} of {len(one)}" for one in calls), *(f"{error:.1f}" for error in errors), f"{median(run['seconds'] for run in own):.0f}"]

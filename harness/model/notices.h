@@ -87,7 +87,7 @@ inline constexpr Notice<string, Count, Count> self_check_unfinished{
 
 inline constexpr Notice<string> layouts_differ{
     "W110",
-    "the linker placed the code of each {} differently, which alone can change times by a few per cent; comparing "
+    "the linker placed the code of each {} differently, which alone can change times by tens of per cent; comparing "
     "commits avoids that",
     {"what"}};
 inline constexpr Notice<> one_build{"W111", "both versions are the same build, so any difference is noise"};

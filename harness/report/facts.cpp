@@ -135,7 +135,7 @@ void add_history_headline(const ReportData& report, json& page) {
   std::set<std::string> names;
   std::size_t longest = 0;
   for (const SeriesHistory& h : report.trends.histories) {
-    names.insert(machine_independent_key(h.stored.series));
+    names.insert(h.stored.series.benchmark);
     longest = std::max(longest, h.points.size());
   }
   if (!report.options.project.empty())

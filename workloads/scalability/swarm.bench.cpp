@@ -2,6 +2,12 @@
 // must be the one that doing them serially has. On one worker, the calling thread, it shows what agents, mailboxes and
 // scheduling cost on top of the tasks; on two, what a second core gains. Each agent has one task under way, and the
 // tasks are the same whatever the number of agents.
+//
+// - Two workers are timed by the wall clock, which depends on other programs, so the gate only judges 20 agents there.
+// - Latency lasts from assigning a task to collecting its result, so with many agents, it's mostly waiting.
+// - Efficiency is T1 / (cores * T2), from the times with one and two workers in the same process.
+// - memory_bytes is the swarm's heap, with the data of its tasks, but without the threads' stacks.
+// - No kernel takes more than about a quarter of a task's time, so a slower one shows in its own benchmark first.
 #include "workloads/scalability/swarm.h"
 
 #include <algorithm>
