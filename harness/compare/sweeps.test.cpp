@@ -98,6 +98,13 @@ TEST_F(Sweeps, ManyDoubtsGetTheirSecondsToo) {
   for (const Verdict& v : result.verdicts) EXPECT_EQ(v.verdict, "same");
 }
 
+TEST_F(Sweeps, ManyPairsDoNotExplainAwayASlowMinorityOfProcesses) {
+  launcher_.takes_s = 0.01;
+  launcher_.benchmarks["a"] = [](std::size_t pair) { return scattered(1e-3, pair % 6 == 1 ? 2 : 1)(pair); };
+  launcher_.plain["a"] = scattered(1e-3, 1);
+  EXPECT_EQ(verdict(run_gate(), "a").verdict, "unsure");
+}
+
 TEST_F(Sweeps, NoTimeGoesToASpeedUpThatIsTooCloseToTheTolerance) {
   launcher_.takes_s = 0.1;
   launcher_.benchmarks["a"] = [](std::size_t pair) { return scattered(1e-3, pair % 2 == 0 ? 0.93 : 0.976)(pair); };

@@ -46,6 +46,8 @@ double pairs_to_settle(const Judged& judged) {
     return below / (count * count) - 0.5;
   };
   double margin = std::min(excess_below(tolerance), -excess_below(-tolerance));
+  // With enough pairs, ranks would ignore a slow minority of processes, although it raises the mean.
+  if (sorted.size() >= looks.back().pairs && stats::mean(sorted) >= tolerance) margin = 0;
   // An estimate below the tolerance may still turn out to be a slowdown.
   if (estimate >= tolerance / 2 || estimate <= -tolerance) margin = std::max(margin, std::abs(excess_below(0)));
   // Adds half a standard error, so that a few unlucky pairs don't end the test.
