@@ -38,10 +38,11 @@ bool is_equal_for_its_language(const std::string& path, const fs::path& first_ro
 bool is_bookkeeping(const std::string& path, const ManifestEntry& entry) {
   static const std::set<std::string> endings = {".cmake", ".d",   ".gch",   ".log",
                                                 ".ninja", ".pch", ".rmeta", ".tsbuildinfo"};
-  static const std::set<std::string> names = {".fingerprint", ".gradle",          ".modules.yaml",    ".ninja_deps",
-                                              ".ninja_log",   ".rustc_info.json", "CMakeCache.txt",   "CMakeFiles",
-                                              "__pycache__",  "incremental",      "install-state.gz", "maven-archiver",
-                                              "maven-status", "meson-info",       "meson-logs",       "meson-private"};
+  static const std::set<std::string> names = {
+      ".fingerprint",   ".gradle",    ".modules.yaml", ".ninja_deps",   ".ninja_log",         ".rustc_info.json",
+      "CMakeCache.txt", "CMakeFiles", "__pycache__",   "incremental",   "install-state.gz",   "maven-archiver",
+      "maven-status",   "meson-info", "meson-logs",    "meson-private", ".package-lock.json", ".yarn-integrity",
+      ".yarn-state.yml"};
   if (entry.type == ManifestEntry::Type::folder) return true;
   if (is_object_or_archive(path) && path.find("incremental/") == std::string::npos) return false;
   const fs::path file = path;
