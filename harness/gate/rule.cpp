@@ -34,7 +34,7 @@ std::size_t missing_early_pairs(const Observations& seen) {
   return std::max({early_new_pairs(large_change(seen)), in_all - counted, seen.fresh.size()}) - seen.fresh.size();
 }
 
-// Estimates the total number of pairs for a verdict by Noether's formula (JASA 82, 1987). Like the signed-rank test, it
+// Estimates the total number of pairs for a verdict by Noether's formula. Like the signed-rank test, it
 // counts the means of any two pairs, so it also works for outliers and two speeds.
 double pairs_to_settle(const Judged& judged) {
   std::vector<double> sorted = judged.differences;
