@@ -55,6 +55,7 @@ import ("reflect"; "testing")
 func BenchmarkTiny(b *testing.B) {
     b.RunParallel(func(pb *testing.PB) {
         if b.N > 1e6 && reflect.ValueOf(pb).Elem().FieldByName("grain").Uint() < 10 { panic("too fine a grain") }
+        if reflect.TypeOf(*pb).Size() != 128 || reflect.ValueOf(pb).Pointer()%128 != 0 { panic("it shares a cache line") }
         for pb.Next() {}
     })
 }

@@ -32,9 +32,12 @@ constexpr Patch required_patches[] = {
     {"func (b *B) run() {\n", "func (b *B) run() { defer b.ownCountAllocations(); defer b.ownBenchmarkEnded()\n"},
     {"var bs []InternalBenchmark\n", "benchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n"}};
 
-// Without this one, only the threads' times show parallel work, and on a busy machine they may not.
-constexpr Patch parallel_patch = {"func (b *B) RunParallel(body func(*PB)) {\n",
-                                  "func (b *B) RunParallel(body func(*PB)) { ownNoteParallelRun()\n"};
+constexpr Patch parallel_patches[] = {
+    // Without this one, only the threads' times show parallel work, and on a busy machine they may not.
+    {"func (b *B) RunParallel(body func(*PB)) {\n", "func (b *B) RunParallel(body func(*PB)) { ownNoteParallelRun()\n"},
+    // Each iteration writes to its PB. The padding to 128 bytes prevents false sharing with the program's own objects,
+    // which would otherwise depend on unrelated allocations at startup.
+    {"type PB struct {\n", "type PB struct { _ [96]byte\n"}};
 
 // The added files wouldn't compile without these private names, or would mean something else.
 constexpr std::string_view required_texts[] = {
@@ -106,12 +109,15 @@ std::string with_own_schedule(std::string source) {
   }
   const auto apply = [&](const Patch& patch) { source.replace(source.find(patch.from), patch.from.size(), patch.to); };
   std::ranges::for_each(required_patches, apply);
-  if (fits(parallel_patch)) apply(parallel_patch);
+  for (const Patch& patch : parallel_patches) {
+    if (fits(patch)) apply(patch);
+  }
   return source;
 }
 
 std::string go_additions() {
-  std::string all(parallel_patch.to);
+  std::string all;
+  for (const Patch& patch : parallel_patches) all += patch.to;
   for (const Patch& patch : required_patches) all += patch.to;
   for (const Patch& patch : loop_patches) all += patch.to;
   for (const auto& [name, text] : go_clock_sources) all += text;
