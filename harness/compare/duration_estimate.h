@@ -1,4 +1,4 @@
-// Estimates how long a comparison without a change will take.
+// Estimates how long the rest of a comparison will take, for its plan and its progress line.
 #pragma once
 
 #include <span>

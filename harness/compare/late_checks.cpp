@@ -86,8 +86,8 @@ bool has_failing_slowdown(std::span<const gate::Evidence> evidence, const Policy
 void keep_traced_code(Store& store, const Version& version, std::span<const Task> tasks, Side side) {
   std::vector<Task> traced;
   std::ranges::copy_if(tasks, std::back_inserter(traced), [&](const Task& task) {
-    return side == Side::base ? version.footprints->known(*task.base_arm, task.base) != nullptr
-                              : version.footprints->known(*task.head_arm, task.head) != nullptr;
+    return side == Side::base ? version.footprints->surveyed(*task.base_arm, task.base) != nullptr
+                              : version.footprints->surveyed(*task.head_arm, task.head) != nullptr;
   });
   BuildCode code(version);
   keep_code(store, version.build, code, traced, side);

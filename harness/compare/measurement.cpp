@@ -195,12 +195,17 @@ class Measurement {
     budget_s_ = TimeLimit::after_entering_s(budget_s_, seconds_since(launcher_, start));
   }
 
-  // Surveys the benchmarks that will be measured. The same runs show that each version keeps to its own files, and
-  // calibrate the pairs.
+  // Surveys the benchmarks that will be measured, unless their listing has run them. The same runs show that each
+  // version keeps to its own files, and calibrate the pairs.
   void complete_survey() {
     if (!sides_.head.footprints || !sides_.head.footprints->origin) return;  // These aren't two different commits.
     const std::size_t cores = std::min(launcher_.untimed_places().size(), max_cores_);
-    trace_briefly(sides_, is_timed_ ? tasks_ : selected_, cores, tools_.listener);
+    std::vector<Task> unseen = is_timed_ ? tasks_ : selected_;
+    std::erase_if(unseen, [&](const Task& task) {
+      return sides_.base.footprints->surveyed(*task.base_arm, task.base) != nullptr &&
+             sides_.head.footprints->surveyed(*task.head_arm, task.head) != nullptr;
+    });
+    trace_briefly(sides_, unseen, cores, tools_.listener);
     check_isolation_again(sides_, selected_, true);
     const auto calibration_of = [](const Version& version, const Arm& arm, const Benchmark& benchmark) {
       const Footprint* const run = version.footprints->known(arm, benchmark);
@@ -500,7 +505,7 @@ class Measurement {
 MeasuredComparison measure_comparison(const PlannedComparison& planned, std::span<const MeasuredComparison> earlier,
                                       const ComparisonOptions& options, Tools& tools,
                                       std::unique_ptr<OpenSession>& session) {
-  StepLog::begin("listing");
+  StepLog::begin("survey");
   Request request = planned.request;
   request.is_thorough |= !options.history_role.empty();
   const Policy policy = in_force(planned.sides.policy, request);

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "harness/compare/confirmation.h"
+#include "harness/compare/duration_estimate.h"
 #include "harness/compare/long_runs.h"
 #include "harness/compare/observations.h"
-#include "harness/compare/progress_forecast.h"
 #include "harness/compare/time_budget.h"
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/settle.h"
@@ -97,6 +97,7 @@ class Runner final : public RunningSession {
     std::vector<const Task*> tasks;
     for (BenchmarkState& state : states_) {
       short_pairs_.push_back(&state.measured);
+      state.measured.wanted = 0;  // The rule asks for all pairs.
       reports_[&state] = {.round = std::int64_t(state.measured.pairs.size()),
                           .has_long_pair = !state.long_pairs.pairs.empty(),
                           .will_be_rechecked = !state.fresh.pairs.empty()};
@@ -186,7 +187,7 @@ class Runner final : public RunningSession {
           rule_.is_gate && !rule_.policy.strict && state->judged.judgement.hi < state->judged.tolerance;
       const auto pairs_in = [&](double seconds) { return std::size_t(seconds / next_pair_s(state->measured)); };
       const std::size_t more = pairs_in(is_harmless ? limits.harmless_settling_s : limits.settling_s),
-                        shared = is_harmless ? 0 : pairs_in(limits.cheap_pairs_s / double(undecided.size()));
+                        shared = pairs_in(limits.cheap_pairs_s / (is_harmless ? 2 : 1) / double(undecided.size()));
       const std::size_t first = gate::looks.front().pairs;
       state->cheap_pairs = std::max(first + shared, std::min(state->measured.pairs.size(), first + more) + more);
     }
@@ -305,7 +306,6 @@ class Runner final : public RunningSession {
       const Deadline end = budget_.likely_end(0);
       for (BenchmarkState* suspect : suspects) prepare_confirmation(*suspect);
       const std::vector<std::size_t> max_pairs = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
-      forecast_.expect_confirmation(suspects, max_pairs, end);
       std::vector<PairRequest> requests;
       do {
         requests.clear();
@@ -338,12 +338,28 @@ class Runner final : public RunningSession {
     measured.may_have_collided = failed.may_have_collided;
   }
 
+  void update_progress(const PairedTask& latest) {
+    // One process reports the pairs of many benchmarks at once, and each estimate looks at all of them.
+    constexpr double min_interval_s = 0.05;
+    if (estimated_at_ && seconds_since(launcher_, *estimated_at_) < min_interval_s) return;
+    rescale_planned_costs(short_pairs_);
+    for (BenchmarkState& state : states_) {
+      const bool is_new = state.measured.pairs.size() < gate::thresholds.agreeing_pairs && !state.recheck;
+      if (is_new && is_measurable(state) && !are_tests_over_ && !rule_.custom_test) judge_pairs(state, rule_, false);
+    }
+    const double needed_s = estimated_duration_s(states_, 0, rule_), spent_s = seconds_since(launcher_, start_);
+    const double launch_s =
+        latest.pair_s * double(latest.together * latest.cores);  // A running launch always finishes.
+    left_s_ = std::min(needed_s, std::max(seconds_until(launcher_, budget_.likely_end(needed_s)), launch_s));
+    done_ = std::max(done_, spent_s / (spent_s + left_s_ + 1e-9));
+    estimated_at_ = launcher_.now();
+  }
+
   void report(BenchmarkState& state, const PairedTask& task, std::span<const Launch> pair) {
     const PairEvent& event = &task == &state.fresh ? events_.rechecked : events_.looked;
     if (!event) return;
-    rescale_planned_costs(short_pairs_);
-    const auto [done, left_s] = forecast_.after_pair_of(task);
-    if (&task == &state.fresh) return event(task, pair, done, left_s);
+    update_progress(task);
+    if (&task == &state.fresh) return event(task, pair, done_, left_s_);
     Reports& reports = reports_[&state];
     const bool is_valid = pair[0].failure.empty() && pair[1].failure.empty();
     const bool is_check = &task == &state.long_pairs && (reports.has_long_pair || !state.measured.task.is_plain);
@@ -354,7 +370,7 @@ class Runner final : public RunningSession {
     }
     reports.round += is_valid && !is_check;
     reports.has_long_pair |= is_valid && &task == &state.long_pairs;
-    event(task, stored, done, left_s);
+    event(task, stored, done_, left_s_);
   }
 
   // Returns false if the deadline came first.
@@ -407,7 +423,9 @@ class Runner final : public RunningSession {
   double own_processes_s_ = 0;  // the planned time for starting the suspects' own processes
   bool are_tests_over_ = false, are_requests_outdated_ = false;
   TimeBudget budget_{launcher_, rule_};
-  ProgressForecast forecast_{states_, launcher_, rule_, budget_};
+  const Deadline start_ = launcher_.now();
+  std::optional<Deadline> estimated_at_;
+  double done_ = 0, left_s_ = 0;
 };
 
 // Checks whether an operation handles more or less data than in the old version. One pair suffices, because the amount

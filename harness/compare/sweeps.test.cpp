@@ -43,6 +43,13 @@ TEST_F(Sweeps, FourPairsEndABenchmarkOnlyIfTheyAgree) {
   EXPECT_EQ(verdict(run_gate({.is_thorough = true}), "clear").pairs, 8);
 }
 
+TEST_F(Sweeps, OneOutlierLeavesNoDoubtEvenIfPairsAreExpensive) {
+  launcher_.takes_s = 0.6;
+  for (const std::string name : {"a", "b", "c", "d"})
+    launcher_.benchmarks[name] = [](std::size_t pair) { return scattered(1e-3, pair == 1 ? 0.87 : 1)(pair); };
+  for (const Verdict& row : run_gate().verdicts) EXPECT_EQ(row.verdict, "same") << row.note;
+}
+
 TEST_F(Sweeps, BeyondFortyBenchmarksEachFunctionGetsOneLongPair) {
   add_benchmarks(40);
   EXPECT_THAT(run_gate().coverage_notes, testing::IsEmpty());

@@ -66,6 +66,19 @@ double own_cost_of_request_s(const PairRequest& request, double pairs) {
   return own_cost_s(main_task(request)) * pairs + request.state->long_pairs.pair_s * long_pairs;
 }
 
+// Returns the size of a benchmark's apparent change if that's at least twice the tolerance; else 0. Such a benchmark
+// goes first, because users most want to know about large changes. Until the benchmark has a pair, the change is
+// estimated from its calibration.
+double urgency_of(const BenchmarkState& state, const gate::Judged& judged) {
+  if (state.measured.pairs.empty()) {
+    constexpr double least_ratio = 1.5;  // between launches at different times, less is often noise
+    const double size = std::abs(std::log(state.measured.task.pilot_ratio));
+    return size >= std::log(least_ratio) ? size : 0;
+  }
+  const double size = std::abs(judged.judgement.estimate);
+  return judged.judgement.call == gate::Call::open && size >= 2 * judged.tolerance ? size : 0;
+}
+
 double urgency_of_request(const PairRequest& request) {
   const gate::Judged& judged = request.state->judged;
   if (is_essential(request) && gate::needs_confirmation(judged)) return std::abs(judged.judgement.estimate);
@@ -173,25 +186,6 @@ PairRequests cheap_suspicions(const PairRequests& requests) {
   return cost_of_requests_s(suspected) <= max_share * cost_of_requests_s(requests) ? suspected : PairRequests();
 }
 
-// A suspicion often ends with the next pair, and the rest of its first look would then need processes of its own. If
-// those start slowly, it's cheaper to take the whole look in the processes that other benchmarks start anyway.
-PairRequests with_whole_first_looks(PairRequests requests) {
-  for (const std::vector<std::size_t>& group : groups_of(requests, requested_task)) {
-    std::size_t shared_pairs = 0;
-    for (const std::size_t i : group) {
-      if (requests[i].step.phase == gate::Phase::testing) shared_pairs = std::max(shared_pairs, requests[i].step.pairs);
-    }
-    for (const std::size_t i : group) {
-      gate::Step& step = requests[i].step;
-      if (step.phase != gate::Phase::suspecting || step.pairs == 0) continue;
-      const std::size_t missing =
-          gate::looks.front().pairs - requests[i].state->measured.pairs.size() - step.long_pairs;
-      step.pairs = std::max(step.pairs, std::min(missing, shared_pairs));
-    }
-  }
-  return requests;
-}
-
 // Adds other benchmarks that the chosen processes can measure, because they cost little extra if starting a process
 // takes seconds.
 void add_benchmarks_to_chosen_processes(const PairRequests& candidates,
@@ -259,16 +253,6 @@ std::vector<std::pair<PairedTask*, std::size_t>> PairRequest::parts() const {
   return all;
 }
 
-double urgency_of(const BenchmarkState& state, const gate::Judged& judged) {
-  if (state.measured.pairs.empty()) {
-    constexpr double least_ratio = 1.5;  // between launches at different times, less is often noise
-    const double size = std::abs(std::log(state.measured.task.pilot_ratio));
-    return size >= std::log(least_ratio) ? size : 0;
-  }
-  const double size = std::abs(judged.judgement.estimate);
-  return judged.judgement.call == gate::Call::open && size >= 2 * judged.tolerance ? size : 0;
-}
-
 TimeBudget::TimeBudget(const Launcher& launcher, const SessionRule& rule)
     : launcher_(launcher),
       usual_s_(rule.time_limit_s),
@@ -312,7 +296,7 @@ std::optional<TimeGrant> TimeBudget::grant(PairRequests requests, bool are_suspe
     if (!is_urgent && !is_answer_known && confirms_) granted = cheap_suspicions(essential);
     if (granted.empty()) {
       const bool fits = cost_of_requests_s(requests) <= seconds_until(launcher_, looks_end_);
-      granted = fits ? with_whole_first_looks(requests) : affordable_requests(essential, left_s, false);
+      granted = fits ? requests : affordable_requests(essential, left_s, false);
     }
     if (!granted.empty()) return TimeGrant{std::move(granted), first_looks_end_, is_urgent};
   }

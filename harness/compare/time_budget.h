@@ -27,11 +27,6 @@ struct TimeGrant {
   bool is_urgent = false;  // These pairs only look for large changes.
 };
 
-// Returns the size of a benchmark's apparent change if that's at least twice the tolerance; else 0. Such a benchmark
-// goes first, because users most want to know about large changes. Until the benchmark has a pair, the change is
-// estimated from its calibration.
-double urgency_of(const BenchmarkState& state, const gate::Judged& judged);
-
 class TimeBudget {
  public:
   // The clock starts now.

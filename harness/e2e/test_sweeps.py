@@ -1,5 +1,6 @@
 """Tests that the survey calibrates, and that tools without a hook go through many benchmarks in step."""
 import shutil
+import sqlite3
 from collections import defaultdict
 
 import pytest
@@ -45,12 +46,47 @@ def test_google_benchmark_sweeps_in_step_and_a_crash_costs_one_benchmark(theirs,
     assert len(rows) == 6 and [row["benchmark"] for row in rows if row["verdict"] == "failed"] == ["BM_work/1"]
 
 
+# Each process logs its start and whether it's traced.
+GO_SUITE = """package shop
+import ("fmt"; "os"; "sync"; "testing")
+var sum int
+func init() {
+    log, _ := os.OpenFile(os.Getenv("STARTS"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0600)
+    fmt.Fprintln(log, os.Getenv("SWARMPERF_TRACER_SCHEDSTAT") != "")
+}
+func BenchmarkFanOut(b *testing.B) {
+    var group sync.WaitGroup
+    for k := 0; k < 2; k++ {
+        group.Add(1)
+        go func() { for i := 0; i < b.N; i++ { sum += i }; group.Done() }()
+    }
+    group.Wait()
+    b.ReportMetric(1000, "ns/op")
+}
+""" + "".join(f'func BenchmarkSum{i}(b *testing.B) {{ for i := 0; i < b.N; i++ {{ sum += i }}; b.ReportMetric(1000, "ns/op") }}\n' for i in range(COUNT))
+
+
+@pytest.fixture
+def starts(theirs, clocked, tmp_path):
+    commit(theirs, GO | {"shop_test.go": GO_SUITE, "shop.go": "package shop\n", "bench.toml": GO["bench.toml"] + 'long_run = "50ms"\n'})
+    theirs.environment["STARTS"] = str(tmp_path / "starts")
+    return tmp_path / "starts"
+
+
 @needs_go
-def test_the_survey_calibrates_go_benchmarks_also_for_the_next_gate(theirs, clocked):
-    body = '(b *testing.B) { for i := 0; i < b.N; i++ { sum += i }; b.ReportMetric(1000, "ns/op") }\n'
-    source = 'package shop\nimport "testing"\nvar sum int\n' + "".join(f"func BenchmarkSum{i}{body}" for i in range(COUNT))
-    commit(theirs, GO | {"shop_test.go": source, "bench.toml": GO["bench.toml"] + 'long_run = "50ms"\n'})
+def test_one_process_lists_traces_and_calibrates_a_version_of_a_go_suite(theirs, starts):
     commit(theirs, {"shop.go": "package shop\nfunc init() { println() }\n"})
-    first, second = ({step["name"]: step["processes"] for step in gate(theirs, *QUICK).json["steps"]} for _ in range(2))
-    assert second["survey"] <= first["survey"] - 2 * COUNT
-    assert max(first["calibration"], second["calibration"]) < 2 * COUNT
+    processes = {step["name"]: step["processes"] for step in gate(theirs, *QUICK).json["steps"]}
+    assert starts.read_text().count("true") == 2 and processes["calibration"] < 2 * COUNT
+    with sqlite3.connect(theirs.db) as store:
+        assert set(store.execute("SELECT pairing FROM launch WHERE benchmarks = 'BenchmarkFanOut' AND mode = 'time'")) == {("alternate",)}
+
+
+@needs_go
+def test_that_process_clears_a_comment_unless_a_benchmark_reads_it(theirs, starts):
+    commit(theirs, {"shop.go": "package shop // a comment\n"})
+    assert not any(row["pairs"] for row in gate(theirs).json["results"]) and starts.read_text().count("true") == 2
+    reader = 'func BenchmarkRead(b *testing.B) { text, _ := os.ReadFile("shop.go"); b.ReportMetric(float64(len(text)), "ns/op") }\n'
+    commit(theirs, {"shop_test.go": GO_SUITE + reader})
+    commit(theirs, {"shop.go": f"package shop // {'a comment' * 10}\n"})
+    assert {row["benchmark"]: row["verdict"] for row in gate(theirs, "--no-cause").json["results"] if row["pairs"]} == {"BenchmarkRead": "slower"}

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/gate/pairs_to_decide.h"
 #include "harness/gate/settle.h"
 #include "harness/stats/planning.h"
 #include "harness/stats/small_sample_intervals.h"
@@ -156,7 +157,14 @@ std::size_t next_cheap_look(const Observations& seen) {
   const auto late = std::ranges::upper_bound(late_looks, seen.pairs);
   if (late == late_looks.end()) return 0;
   const std::size_t look = seen.pairs < looks.back().pairs ? next_look(seen.pairs) : *late;
-  return std::max(double(look), pairs_to_settle(judged)) <= double(seen.cheap_pairs) ? look : 0;
+  // Among a few pairs, one outlier spoils the ranks, but the next looks forgive it. The spread predicts that better.
+  const Judgement& j = judged.judgement;
+  const std::size_t by_spread =
+      pairs_to_decide({j.lo, j.estimate, j.hi, j.error, j.spread}, seen.pairs, judged.tolerance);
+  const bool has_few_pairs = seen.pairs < looks[2].pairs;
+  const double needed =
+      has_few_pairs && by_spread > 0 ? std::min(double(by_spread), pairs_to_settle(judged)) : pairs_to_settle(judged);
+  return std::max(double(look), needed) <= double(seen.cheap_pairs) ? look : 0;
 }
 
 // An early suspicion ends when a pair contradicts it, or when so many pairs agree that the exact test is just as quick.

@@ -57,7 +57,8 @@ struct Thresholds {
   std::size_t pairs_before_giving_up = 24;
 
   // An undecided benchmark goes on if `settling_s` more would probably settle it, up to twice that in all. A gate gives
-  // less to one that can't be slower. If only a few may be slower, they share `cheap_pairs_s` instead.
+  // less to one that can't be slower. If only a few are undecided, they share `cheap_pairs_s` instead; those that can't
+  // be slower get half a share.
   double settling_s = 5, harmless_settling_s = 2, cheap_pairs_s = 30;
   // Suspects are confirmed in processes of their own, until starting those has cost this much.
   double own_processes_s = 60;

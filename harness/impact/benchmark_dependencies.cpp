@@ -51,7 +51,8 @@ BuildCode::BuildCode(const Version& version, const InPlaceBuild& in_place)
 
 BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark) {
   static const Footprint no_trial;
-  const Footprint& trial = footprints_ ? footprints_->of(arm, benchmark) : no_trial;
+  const Footprint* const seen = footprints_ ? footprints_->surveyed(arm, benchmark) : &no_trial;
+  const Footprint& trial = seen != nullptr ? *seen : footprints_->of(arm, benchmark);
   return of(arm, benchmark, trial, trial);
 }
 

@@ -21,8 +21,8 @@ class FileUsers {
       : base_(*base.footprints), head_(*head.footprints), paths_(differing_paths(base_.manifest(), head_.manifest())) {}
 
   void add(const Task& task, bool is_measured) {
-    const Footprint *const old_trial = base_.known(*task.base_arm, task.base), *const new_trial = head_.known(
-                                                                                   *task.head_arm, task.head);
+    const Footprint *const old_trial = base_.surveyed(*task.base_arm, task.base), *const new_trial = head_.surveyed(
+                                                                                      *task.head_arm, task.head);
     if (old_trial != nullptr) add(base_, *task.base_arm, *old_trial, task.head.name, is_measured);
     if (new_trial != nullptr) add(head_, *task.head_arm, *new_trial, task.head.name, is_measured);
     if (old_trial == nullptr && new_trial == nullptr) untraced_.insert(task.head.name);

@@ -17,11 +17,9 @@
 #include <vector>
 
 #include "harness/gate/rule.h"
-#include "harness/git/file_kinds.h"
 #include "harness/impact/breakpoint_probe.h"
 #include "harness/impact/code_comparison.h"
 #include "harness/impact/survey.h"
-#include "harness/impact/suspects.h"
 #include "harness/impact/trapped_arm.h"
 #include "harness/impact/trial_plan.h"
 #include "harness/model/notices.h"
@@ -46,7 +44,6 @@ enum class TrialOutcome { untried, spared, hit_trap, futile };
 struct TrialCandidate {
   const Task* task;
   CodeImpact* impact;  // The trials update it.
-  double suspicion;
   TrialOutcome outcome = TrialOutcome::untried;
 };
 
@@ -64,8 +61,7 @@ std::pair<const Arm*, std::string> loaded_part_of(const Task& task) {
 
 class FullTrials {
  public:
-  FullTrials(std::span<TrialCandidate> candidates, CodeComparison& code, Tools& tools, std::size_t max_cores,
-             bool has_suspect)
+  FullTrials(std::span<TrialCandidate> candidates, CodeComparison& code, Tools& tools, std::size_t max_cores)
       : candidates_(candidates),
         code_(code),
         base_(*code.footprints()[0]),
@@ -73,7 +69,7 @@ class FullTrials {
         tools_(tools),
         cores_(std::min(tools.launcher.untimed_places().size(), max_cores)),
         has_only_new_documents_(differ_only_in_documents(base_, head_)),
-        plan_(planned(), cores_, has_suspect) {}
+        plan_(planned(), cores_) {}
 
   // Uses what a trial has shown about one benchmark that has to be measured. An interpreter loads the same files for
   // all benchmarks of a part, so trials of the others would only show the same.
@@ -124,10 +120,11 @@ class FullTrials {
       const auto group =
           groups.try_emplace({loaded_part_of(task), uses_base(candidate), candidate.impact->altered}, groups.size());
       all.push_back({.suite = suite,
-                     .family = suite + '\n' + family_of_benchmark(task.head.suite_name),
+                     .family = suite + '\n' + benchmark_function(task).second,
                      .group = group.first->second,
-                     .suspicion = candidate.suspicion,
-                     .start_cost = task.head_arm->listing.start_s / std::max(task.head_arm->suite.long_run_s, 0.1)});
+                     .reaches_change = !candidate.impact->is_unchanged,
+                     .start_cost = task.head_arm->listing.start_s / std::max(task.head_arm->suite.long_run_s, 0.1),
+                     .is_slow = task.head.about_s > gate::thresholds.short_run_s});
       // Without a long pair, the four pairs of a sweep take less time than a trial.
       const SuiteSpec& spec = task.base_arm->suite;
       if (!functions.insert(benchmark_function(task)).second && stays_in_step(spec.kind) &&
@@ -323,26 +320,6 @@ void ImpactAnalysis::survey(std::span<const Task> tasks, Tools& tools, std::size
   }
 }
 
-std::vector<double> ImpactAnalysis::suspicions(std::span<const Task> tasks) const {
-  std::vector<std::string> names;
-  std::set<std::string> changed;
-  for (const Task& task : tasks) {
-    names.push_back(task.head.name);
-    // The nearest functions say the most, and a benchmark may reach thousands.
-    const std::vector<std::string>& functions = reached_.at(key_of(task)).changed;
-    changed.insert(functions.begin(), functions.begin() + std::min<std::ptrdiff_t>(std::ssize(functions), 3));
-  }
-  if (const auto [base, head] = code_->footprints(); base != nullptr && head != nullptr) {
-    for (const std::string& path : differing_paths(base->manifest(), head->manifest())) {
-      const auto entry = head->manifest().find(path);
-      if (entry != head->manifest().end() && entry->second.is_tracked && !is_document(path)) changed.insert(path);
-    }
-  }
-  std::vector<double> all = name_likeness(names, {changed.begin(), changed.end()});
-  for (std::size_t i = 0; i < tasks.size(); ++i) all[i] += reached_.at(key_of(tasks[i])).is_unchanged ? 0 : 1;
-  return all;
-}
-
 std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random,
                                                          double limit_s, std::size_t max_cores,
                                                          const std::function<bool(std::vector<Task>)>& /*unused*/) {
@@ -353,16 +330,15 @@ std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& task
     return is_left_out;
   });
   std::vector<TrialCandidate> candidates, measured;
-  std::vector<double> suspicion = suspicions(tasks);
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     CodeImpact& impact = reached_.at(key_of(tasks[i]));
-    (may_be_spared(tasks[i], impact) ? candidates : measured).push_back({&tasks[i], &impact, suspicion[i]});
+    (may_be_spared(tasks[i], impact) ? candidates : measured).push_back({&tasks[i], &impact});
   }
   constexpr const char* no_time = "time ran out before a trial could show it";
   std::map<Doubt, std::size_t> counts_by_doubt;
   bool had_time = true;
   if (const auto [base, head] = code_->footprints(); !candidates.empty() && base != nullptr && head != nullptr) {
-    FullTrials trials(candidates, *code_, tools, max_cores, !measured.empty());
+    FullTrials trials(candidates, *code_, tools, max_cores);
     for (const TrialCandidate& other : measured) trials.learn_from(*other.task, *other.impact);
     had_time = trials.run(limit_s);
   } else if (!candidates.empty()) {
@@ -371,7 +347,6 @@ std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& task
   }
   candidates.insert(candidates.end(), measured.begin(), measured.end());
   std::ranges::sort(candidates, {}, &TrialCandidate::task);
-  suspicion = suspicions(tasks);
   std::vector<std::pair<double, Task>> remaining;
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     CodeImpact& impact = *candidates[i].impact;
@@ -385,7 +360,7 @@ std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& task
     if (!impact.doubt.empty()) ++counts_by_doubt[{impact.doubt, impact.doubtful_file}];
     const bool enters_change =
         outcome == TrialOutcome::hit_trap || (!impact.changed.empty() && !impact.altered && impact.may_read.empty());
-    remaining.emplace_back(suspicion[i] + (enters_change ? 1 : 0), tasks[i]);
+    remaining.emplace_back((impact.is_unchanged ? 0 : 1) + (enters_change ? 1 : 0), tasks[i]);
   }
   std::ranges::stable_sort(remaining, std::greater(), &std::pair<double, Task>::first);
   tasks.clear();

@@ -48,8 +48,6 @@ class ImpactAnalysis {
 
  private:
   void take(const Task& task);
-  // Returns a value for each task. It's 1 or more if the task can reach a change, and its name decides the rest.
-  std::vector<double> suspicions(std::span<const Task> tasks) const;
 
   const double tolerance_;
   std::shared_ptr<CodeComparison> code_;

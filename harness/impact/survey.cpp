@@ -1,7 +1,5 @@
 #include "harness/impact/survey.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <filesystem>
 #include <vector>
@@ -11,9 +9,9 @@
 #include "harness/builds/differing_code.h"
 #include "harness/git/file_kinds.h"
 #include "harness/impact/suite_files.h"
+#include "harness/impact/touched_files.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
-#include "harness/text/plural.h"
 
 namespace harness {
 namespace {
@@ -33,11 +31,12 @@ std::string program_in(const Footprints& version, const SuiteSpec& suite) {
 
 }  // namespace
 
-Survey::Survey(Footprints& base, const Footprints& head, std::span<const Task> tasks) : base_(base) {
+Survey::Survey(Footprints& base, const Footprints& head, std::span<const Task> tasks)
+    : base_(base), differing_(differing_paths(base.manifest(), head.manifest())) {
   std::set<std::string> programs;
   for (const Task& task : tasks) programs.insert(program_in(head, task.head_arm->suite));
   std::vector<std::string> built;
-  for (const std::string& path : differing_paths(base.manifest(), head.manifest())) {
+  for (const std::string& path : differing_) {
     const ManifestEntry& entry = (head.manifest().contains(path) ? head.manifest() : base.manifest()).at(path);
     if (entry.is_tracked) has_other_changes_ |= !is_compiled_source(path);
     if (!entry.is_tracked && !is_intermediate_file(path, entry)) built.push_back(path);
@@ -71,12 +70,25 @@ void Survey::run(std::span<const Task* const> tasks, std::size_t cores, Listener
     if (request == requests.end()) request = requests.insert(request, {&base_, task->base_arm, {}});
     request->benchmarks.push_back(task->base);
   }
-  Footprints::trace_all(requests, TrialLength::brief, cores, listener, [&](const std::set<std::string>& names) {
-    listener.say(
-        fmt::format("survey  running {} briefly, to see which files are used", number_of(names.size(), "benchmark")));
-  });
+  Footprints::trace_all(requests, TrialLength::brief, cores, listener,
+                        [&](const std::set<std::string>& names) { listener.say(survey_line(names)); });
 }
 
-bool Survey::has_seen(const Task& task) const { return base_.known(*task.base_arm, task.base) != nullptr; }
+bool Survey::has_seen(const Task& task) {
+  const Footprint* const run = base_.surveyed(*task.base_arm, task.base);
+  if (run == nullptr || run == base_.known(*task.base_arm, task.base)) return run != nullptr;
+  const auto [is_unaffected, is_new] = unaffected_listings_.try_emplace(run);
+  if (!is_new) return is_unaffected->second;
+  const SuiteSpec& suite = task.base_arm->suite;
+  std::set<std::string> touched =
+      touched_files(*run, base_.manifest(), suite.folder.substr(base_.folders().root.size()));
+  if (const std::string program = program_in(base_, suite); run->loaded.contains(program)) touched.erase(program);
+  is_unaffected->second = std::ranges::none_of(differing_, [&](const std::string& path) {
+    const bool is_added = !base_.manifest().contains(path);
+    return touched.contains(path) || (is_added && run->probed.contains(path)) ||
+           run->listed.contains(std::filesystem::path(path).parent_path());
+  });
+  return is_unaffected->second;
+}
 
 }  // namespace harness

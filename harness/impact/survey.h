@@ -2,6 +2,7 @@
 // could only open later, except compiled sources.
 #pragma once
 
+#include <map>
 #include <set>
 #include <span>
 #include <string>
@@ -18,10 +19,13 @@ class Survey {
   bool replaces_trial(const Task& task) const;
   // Runs the old version of the tasks that have no stored survey or trial.
   void run(std::span<const Task* const> tasks, std::size_t cores, Listener& listener);
-  bool has_seen(const Task& task) const;
+  // A listing only counts if it touched nothing that differs, because it can't tell which benchmark did.
+  bool has_seen(const Task& task);
 
  private:
   Footprints& base_;
+  const std::set<std::string> differing_;
+  std::map<const Footprint*, bool> unaffected_listings_;
   bool has_other_changes_ = false;  // A file differs that's neither a compiled source nor the code of a suite.
   bool has_changed_program_ = false, has_changed_module_ = false;
 };

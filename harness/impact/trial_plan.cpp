@@ -1,7 +1,6 @@
 #include "harness/impact/trial_plan.h"
 
 #include <algorithm>
-#include <functional>
 #include <tuple>
 #include <utility>
 
@@ -20,8 +19,8 @@ constexpr std::size_t max_round_trials_per_core = 24;
 
 }  // namespace
 
-TrialPlan::TrialPlan(std::vector<Candidate> candidates, std::size_t cores, bool has_suspect)
-    : candidates_(std::move(candidates)), cores_(std::max<std::size_t>(cores, 1)), seeks_suspect_(!has_suspect) {
+TrialPlan::TrialPlan(std::vector<Candidate> candidates, std::size_t cores)
+    : candidates_(std::move(candidates)), cores_(std::max<std::size_t>(cores, 1)) {
   std::map<std::string, std::size_t> family_sizes;
   for (std::size_t i = 0; i < candidates_.size(); ++i) {
     waiting_.insert(i);
@@ -51,11 +50,9 @@ std::vector<TrialPlan::Batch> TrialPlan::next_round() {
   std::erase_if(queue, [&](std::size_t i) { return !is_worth_trying(candidates_[i]); });
   // One member of each family comes first, so that the first few trials stand for the whole suite.
   std::ranges::stable_sort(queue, {}, [&](std::size_t i) {
-    return std::tuple(futile_families_.contains(candidates_[i].family), candidates_[i].suspicion, rank_in_family_[i]);
+    return std::tuple(futile_families_.contains(candidates_[i].family), candidates_[i].reaches_change,
+                      candidates_[i].is_slow, rank_in_family_[i]);
   });
-  const auto suspicion_of = [&](std::size_t i) { return candidates_[i].suspicion; };
-  seeks_suspect_ = seeks_suspect_ && !queue.empty() && suspicion_of(queue.front()) < suspicion_of(queue.back());
-  if (seeks_suspect_) std::ranges::stable_sort(queue, std::greater(), suspicion_of);
   std::vector<Batch> round;
   running_.clear();
   double total_cost = 0, largest_cost = 0;  // in trials
@@ -81,7 +78,6 @@ std::vector<TrialPlan::Batch> TrialPlan::next_round() {
 }
 
 void TrialPlan::end_round(const std::set<std::size_t>& spared, double seconds) {
-  const bool was_expected_to_fail = std::exchange(seeks_suspect_, false);
   for (const std::size_t i : spared) {
     Tally& suite = suites_.at(candidates_[i].suite);
     ++suite.spared;
@@ -91,7 +87,6 @@ void TrialPlan::end_round(const std::set<std::size_t>& spared, double seconds) {
     is_group_spared_.try_emplace(candidates_[i].group, true).first->second &= spared.contains(i);
     if (spared.contains(i)) continue;
     futile_families_.insert(candidates_[i].family);
-    if (was_expected_to_fail) continue;
     Tally& suite = suites_.at(candidates_[i].suite);
     ++suite.futile;
     suite.streak = 0;

@@ -14,17 +14,16 @@ class TrialPlan {
  public:
   struct Candidate {
     std::string suite = {};
-    std::string family = {};    // Benchmarks that differ only in their parameters usually run the same code.
-    std::size_t group = 0;      // Only benchmarks of one group can run in the same process.
-    double suspicion = 0;       // how likely it runs changed code
-    double start_cost = 0;      // how many trials take as long as starting their process
-    double measuring_cost = 3;  // in trials; a long pair alone takes as long as two
+    std::string family = {};      // Benchmarks that differ only in their parameters usually run the same code.
+    std::size_t group = 0;        // Only benchmarks of one group can run in the same process.
+    bool reaches_change = false;  // It's less likely to be spared, so it comes later.
+    double start_cost = 0;        // how many trials take as long as starting their process
+    double measuring_cost = 3;    // in trials; a long pair alone takes as long as two
+    bool is_slow = false;         // Its calls are long, so its trial lasts longer than others.
   };
   using Batch = std::vector<std::size_t>;  // positions among the candidates
 
-  // `has_suspect` is whether some other benchmark has to be measured. If not, the first round looks for one among the
-  // likeliest candidates. All other rounds begin with the least likely ones.
-  TrialPlan(std::vector<Candidate> candidates, std::size_t cores, bool has_suspect);
+  TrialPlan(std::vector<Candidate> candidates, std::size_t cores);
 
   // Returns one batch for each core, or none if the trials are over. A suite gets extra batches while its trials keep
   // succeeding. No candidate is returned twice.
@@ -44,7 +43,6 @@ class TrialPlan {
 
   const std::vector<Candidate> candidates_;
   const std::size_t cores_;
-  bool seeks_suspect_;
   std::vector<std::size_t> rank_in_family_;
   std::set<std::size_t> waiting_;
   std::vector<std::size_t> running_;

@@ -1,13 +1,10 @@
-// Tests when trials go on, when they end, and which benchmarks count as suspects. The trials and their times are made
-// up.
+// Tests when trials go on, and when they end. The trials and their times are made up.
 #include "harness/impact/trial_plan.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <functional>
-
-#include "harness/impact/suspects.h"
 
 namespace harness {
 namespace {
@@ -19,9 +16,9 @@ std::vector<TrialPlan::Candidate> trial_candidates(std::size_t count) {
 }
 
 // Returns the candidates that were tried on two cores, in order. Each trial takes `trial_s`.
-std::vector<std::size_t> tried_candidates(const std::vector<TrialPlan::Candidate>& candidates, bool has_suspect,
-                                          double trial_s, const std::function<bool(std::size_t)>& is_spared) {
-  TrialPlan plan(candidates, 2, has_suspect);
+std::vector<std::size_t> tried_candidates(const std::vector<TrialPlan::Candidate>& candidates, double trial_s,
+                                          const std::function<bool(std::size_t)>& is_spared) {
+  TrialPlan plan(candidates, 2);
   std::vector<std::size_t> tried;
   for (auto round = plan.next_round(); !round.empty(); round = plan.next_round()) {
     std::set<std::size_t> spared;
@@ -42,20 +39,20 @@ bool spares_each(std::size_t) { return true; }
 bool spares_none(std::size_t) { return false; }
 
 TEST(TrialPlan, EndsIfTheFirstFewSpareNothing) {
-  EXPECT_EQ(tried_candidates(trial_candidates(70), false, 1, spares_none).size(), 4u);
-  EXPECT_EQ(tried_candidates(trial_candidates(70), false, 0.01, spares_none).size(), 70u) << "these cost nothing";
+  EXPECT_EQ(tried_candidates(trial_candidates(70), 1, spares_none).size(), 4u);
+  EXPECT_EQ(tried_candidates(trial_candidates(70), 0.01, spares_none).size(), 70u) << "these cost nothing";
 }
 
 TEST(TrialPlan, GoesOnWhileNothingHasToBeMeasured) {
   std::vector<TrialPlan::Candidate> candidates = trial_candidates(40);
   for (std::size_t i = 0; i < candidates.size(); ++i) candidates[i].group = i % 3;
-  EXPECT_EQ(tried_candidates(candidates, false, 1, spares_each).size(), 40u);
+  EXPECT_EQ(tried_candidates(candidates, 1, spares_each).size(), 40u);
 }
 
 TEST(TrialPlan, NeedsFewRoundsIfEveryTrialSucceeds) {
   std::vector<TrialPlan::Candidate> candidates = trial_candidates(200);
   for (std::size_t i = 0; i < candidates.size(); ++i) candidates[i].group = i;
-  TrialPlan plan(candidates, 2, false);
+  TrialPlan plan(candidates, 2);
   std::vector<std::size_t> sizes;
   for (auto round = plan.next_round(); !round.empty(); round = plan.next_round()) {
     std::set<std::size_t> spared;
@@ -70,7 +67,7 @@ TEST(TrialPlan, StartsASlowProcessOnlyAFewTimesIfItsTrialsSucceed) {
   std::vector<TrialPlan::Candidate> candidates = trial_candidates(80);
   for (TrialPlan::Candidate& candidate : candidates) candidate.start_cost = 10;
   const auto second_round = [&](const std::set<std::size_t>& spared) {
-    TrialPlan plan(candidates, 2, true);
+    TrialPlan plan(candidates, 2);
     EXPECT_THAT(plan.next_round(), testing::ElementsAre(testing::ElementsAre(0), testing::ElementsAre(1)));
     plan.end_round(spared, 1);
     return plan.next_round();
@@ -82,45 +79,24 @@ TEST(TrialPlan, StartsASlowProcessOnlyAFewTimesIfItsTrialsSucceed) {
 TEST(TrialPlan, GivesTheOtherCoresMoreBatchesBesideALargeOne) {
   std::vector<TrialPlan::Candidate> candidates = trial_candidates(50);
   for (std::size_t i = 0; i < candidates.size(); ++i) candidates[i] = {.group = i < 22 ? 0 : i, .start_cost = 5};
-  TrialPlan plan(candidates, 2, true);
+  TrialPlan plan(candidates, 2);
   plan.next_round();
   plan.end_round({0, 1}, 1);
   EXPECT_THAT(plan.next_round(), testing::SizeIs(4));
 }
 
-TEST(TrialPlan, LooksForASuspectFirstAndDoesNotCountThatAsAWaste) {
-  std::vector<TrialPlan::Candidate> candidates = trial_candidates(6);
-  candidates[3].suspicion = candidates[4].suspicion = 1;
-  EXPECT_THAT(tried_candidates(candidates, false, 10, [](std::size_t i) { return i != 3 && i != 4; }),
-              testing::ElementsAre(3, 4, 0, 1, 2, 5));
-}
-
 TEST(TrialPlan, JudgesEachSuiteByItself) {
   std::vector<TrialPlan::Candidate> candidates = trial_candidates(23);
   for (std::size_t i = 20; i < candidates.size(); ++i) candidates[i].suite = "other";
-  EXPECT_THAT(tried_candidates(candidates, false, 1, [](std::size_t i) { return i >= 20; }),
+  EXPECT_THAT(tried_candidates(candidates, 1, [](std::size_t i) { return i >= 20; }),
               testing::ElementsAre(0, 1, 2, 3, 20, 21, 22));
 }
 
 TEST(TrialPlan, BeginsWithTheLeastSuspectOfEachFamily) {
   std::vector<TrialPlan::Candidate> candidates = trial_candidates(5);
-  candidates[0].suspicion = 1;
+  candidates[0].reaches_change = true;
   candidates[2].family = candidates[1].family;
-  EXPECT_THAT(tried_candidates(candidates, true, 0.01, spares_each), testing::ElementsAre(1, 3, 4, 2, 0));
-}
-
-TEST(Suspects, ShareRareWordsWithTheChange) {
-  const std::vector<double> likeness =
-      name_likeness({"BM_JsonPrint", "BM_JsonParse/10", "BM_Hash"}, {"src/json/parser.cpp"});
-  EXPECT_GT(likeness[1], likeness[0]);
-  EXPECT_GT(likeness[0], likeness[2]);
-  EXPECT_LT(likeness[1], 1);
-}
-
-TEST(Suspects, FormFamiliesWithoutTheirParameters) {
-  EXPECT_EQ(family_of_benchmark("BM_parse/100/2"), "BM_parse");
-  EXPECT_EQ(family_of_benchmark("tests/a.py::test_b[c/d]"), "tests/a.py::test_b");
-  EXPECT_EQ(family_of_benchmark("src/a.bench.ts > parse"), "src/a.bench.ts > parse");
+  EXPECT_THAT(tried_candidates(candidates, 0.01, spares_each), testing::ElementsAre(1, 3, 4, 2, 0));
 }
 
 }  // namespace

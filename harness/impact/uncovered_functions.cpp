@@ -11,8 +11,8 @@
 
 #include "harness/git/source_functions.h"
 #include "harness/impact/entered_functions.h"
-#include "harness/impact/suspects.h"
 #include "harness/model/notice.h"
+#include "harness/pairing/benchmark_function.h"
 #include "harness/process/language.h"
 
 namespace harness {
@@ -77,7 +77,7 @@ std::vector<std::reference_wrapper<const Task>> one_of_each_family_first(std::sp
   std::vector<std::reference_wrapper<const Task>> ordered, others;
   std::set<std::string> families;
   for (const Task& task : tasks)
-    (families.insert(family_of_benchmark(task.head.suite_name)).second ? ordered : others).emplace_back(task);
+    (families.insert(benchmark_function(task).second).second ? ordered : others).emplace_back(task);
   ordered.insert(ordered.end(), others.begin(), others.end());
   return ordered;
 }

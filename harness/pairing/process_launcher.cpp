@@ -64,7 +64,8 @@ Listing list_among_others(const SuiteSpec& suite, const std::vector<std::string>
 
 bool is_calibrated_by_listing(const Task* task) {
   const auto is_known = [](const Benchmark& b) { return b.single_threaded && b.about_s > 0; };
-  return task->head_arm != nullptr && is_known(task->base) && is_known(task->head);
+  const bool needs_metrics = !task->judged_metric.empty() || !task->base_arm->suite.metrics.empty();
+  return task->head_arm != nullptr && is_known(task->base) && is_known(task->head) && !needs_metrics;
 }
 
 // Returns what the old version's listing showed, as if its benchmarks had been launched together.

@@ -12,7 +12,9 @@
 
 #include "harness/process/language.h"
 #include "harness/process/last_words.h"
+#include "harness/process/opened_files.h"
 #include "harness/process/private_folders.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/process/shared_core.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
@@ -163,7 +165,18 @@ Listing list_adapted(const SuiteSpec& suite) {
   Limits limits;
   limits.seconds = suite.limit_s;
   limits.from = suite.limit_from;
-  const RunWithClock listed = run_with_clock(command, limits);
+  const bool is_survey = !suite.surveyed_folders.empty() && stays_in_step(suite.kind);
+  if (is_survey) let_spread(suite.kind, command);
+  const RunWithClock listed =
+      is_survey ? trace_with_clock(command, limits, suite.surveyed_folders) : run_with_clock(command, limits);
+  // Only a run without the tracer shows why a listing fails, or how fast a benchmark is that keeps opening files.
+  if (is_survey && (!listed.trace || listed.trace->was_slowed || !listed.trace->blind_spot.empty())) {
+    SuiteSpec untraced = suite;
+    untraced.surveyed_folders.clear();
+    Listing listing = list_adapted(untraced);
+    listing.trace = listed.trace;
+    return listing;
+  }
   const Outcome& outcome = listed.outcome;
   const auto fail = [&](const std::string& reason) {
     const std::string message =
@@ -176,6 +189,7 @@ Listing list_adapted(const SuiteSpec& suite) {
   Listing listing;
   listing.lane = adapter.lane;
   listing.loads_libraries = listed.loads_clock;
+  listing.trace = listed.trace;
   listing.start_s = double(outcome.elapsed_ns) * 1e-9;
   // A listing may also run each benchmark once, so a hook can report how much of its time was the start, or wasn't.
   std::istringstream benchmarks_s(whole_file(request.answer + ".benchmarks_s").value_or(""));
@@ -215,8 +229,12 @@ Listing list_adapted(const SuiteSpec& suite) {
                                                listing.skipped[0].reason));
   }
   // Our hooks run each benchmark for a few milliseconds on all cores, which is all that a calibration would do.
-  for (Benchmark& b : listing.benchmarks)
-    b.single_threaded = !language_of(suite.kind).is_linked && listed.single_threaded == listing.benchmarks.size();
+  // A script may report its results in another order, so one benchmark with threads counts for all.
+  const std::size_t count = listing.benchmarks.size();
+  listing.has_run_all = listed.used_one_thread.size() == count;
+  for (std::size_t i = 0; i < count && listing.has_run_all; ++i)
+    listing.benchmarks[i].single_threaded =
+        language_of(suite.kind).is_linked ? is_survey && listed.used_one_thread[i] : listed.single_threaded == count;
   if (adapter.can_select_several && listing.benchmarks.size() > 1)
     listing.takes_several = adapter.can_select_several(command, limits);
   return listing;

@@ -450,6 +450,13 @@ struct MemoryFile {
   const int file = memfd_create("traced", MFD_CLOEXEC);
   ~MemoryFile() { close(file); }
 
+  // A program that prints endlessly would use up the memory.
+  bool is_full() const {
+    constexpr off_t max_bytes = 256 << 20;
+    struct stat status = {};
+    return fstat(file, &status) == 0 && status.st_size > max_bytes;
+  }
+
   std::string text() const {
     std::string all;
     std::array<char, 65536> part;
@@ -494,7 +501,7 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
   TracerProcess process(
       [&] { run_tracer(folders, breakpoints, records.file, [&] { exec_traced_command(portable, output.file); }); });
   const auto end = std::chrono::steady_clock::now() + std::chrono::duration<double>(limit_s);
-  while (!process.has_exited() && std::chrono::steady_clock::now() < end) {
+  while (!process.has_exited() && std::chrono::steady_clock::now() < end && !output.is_full()) {
     pollfd interrupt = {interrupt_fd(), POLLIN, 0};
     poll(&interrupt, 1, tick_ms);
     throw_if_interrupted();

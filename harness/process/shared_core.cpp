@@ -1,6 +1,7 @@
 #include "harness/process/shared_core.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cmath>
 #include <fstream>
 #include <optional>
@@ -8,6 +9,7 @@
 
 #include "harness/process/fair_clock/self_check.h"
 #include "harness/process/fair_clock/summary.h"
+#include "harness/process/opened_files.h"
 #include "harness/process/preloaded.h"
 #include "harness/support/temporary.h"
 
@@ -111,6 +113,15 @@ NoSharingReason no_sharing_reason(const Command& command) {
 
 namespace {
 
+RunWithClock with_clock_reports(const Command& command, Outcome outcome) {
+  const NoSharingReason reason = no_sharing_reason(command);
+  RunWithClock listed = {std::move(outcome), reason != NoSharingReason::not_loaded};
+  for (const auto& line : read_report_lines(command, fair_clock::summary_variable, 3, ".measured"))
+    listed.used_one_thread.push_back(is_single_threaded(line[0], line[1], line[2]));
+  if (reason == NoSharingReason::nothing) listed.single_threaded = listed.used_one_thread.size();
+  return listed;
+}
+
 // Returns the median ratio of clock time to CPU time in a few processes, or nothing if one of them failed.
 std::optional<double> clock_to_cpu_time_ratio(int core) {
   constexpr std::size_t processes = 3;
@@ -153,13 +164,24 @@ RunWithClock run_with_clock(const Command& command, const Limits& limits) {
     const TemporaryFolder folder;
     Command with_clock = command;
     load_shared_core_clock(with_clock, folder.path);
-    RunWithClock listed = {run(with_clock, limits), no_sharing_reason(with_clock) != NoSharingReason::not_loaded};
-    if (no_sharing_reason(with_clock) == NoSharingReason::nothing)
-      listed.single_threaded = read_report_lines(with_clock, fair_clock::summary_variable, 3, ".measured").size();
+    RunWithClock listed = with_clock_reports(with_clock, run(with_clock, limits));
     const bool has_succeeded = listed.outcome.failure.empty() && listed.outcome.exit == 0;
     if (has_succeeded || listed.outcome.took_too_long) return listed;
   }
   return {run(command, limits)};
+}
+
+RunWithClock trace_with_clock(Command command, const Limits& limits, const std::vector<std::string>& folders) {
+  const TemporaryFolder folder;
+  if (has_shared_core_clock()) load_shared_core_clock(command, folder.path);
+  const auto start = std::chrono::steady_clock::now();
+  WatchedRun trace = watched_run(command, limits.seconds, folders);
+  Outcome outcome;
+  outcome.elapsed_ns = std::chrono::nanoseconds(std::chrono::steady_clock::now() - start).count();
+  outcome.output = std::exchange(trace.output, "");
+  RunWithClock listed = with_clock_reports(command, std::move(outcome));
+  if (trace.has_succeeded) listed.trace = std::make_shared<const WatchedRun>(std::move(trace));
+  return listed;
 }
 
 }  // namespace harness

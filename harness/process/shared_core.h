@@ -2,7 +2,9 @@
 // and reports what their threads did. fair_clock/README.md explains how it works.
 #pragma once
 
+#include <memory>
 #include <string>
+#include <vector>
 
 #include "harness/process/no_sharing_reason.h"
 #include "harness/process/process.h"
@@ -30,13 +32,19 @@ inline NoSharingReason turns_for(const Command& command) { return no_sharing_rea
 // clock with their CPU time. It takes a tenth of a second, or ten seconds if a wait hangs.
 bool has_right_clock(int core);
 
+struct WatchedRun;
+
 // Runs a suite's listing command, and detects whether it loads the clock. If the command fails with the clock, it's
 // retried without the clock.
 struct RunWithClock {
   Outcome outcome;
   bool loads_clock = false;
-  std::size_t single_threaded = 0;  // how many benchmarks ran, if none of them used several threads
+  std::size_t single_threaded = 0;         // how many benchmarks ran, if none of them used several threads
+  std::vector<bool> used_one_thread = {};  // for each benchmark, in the order in which they ran
+  std::shared_ptr<const WatchedRun> trace = {};
 };
 RunWithClock run_with_clock(const Command& command, const Limits& limits);
+// Also traces the files in `folders`. The result has no trace if the command failed, and doesn't say why.
+RunWithClock trace_with_clock(Command command, const Limits& limits, const std::vector<std::string>& folders);
 
 }  // namespace harness

@@ -96,6 +96,8 @@ struct SuiteSpec {
   ServerSettings server = {};
   bool has_explicit_long_run = false;    // Every benchmark then gets a long pair, however large the suite is.
   std::vector<MetricInfo> metrics = {};  // bench.toml gives these counters a direction.
+  // If the listing runs the benchmarks, it also serves as their survey, and traces the files in these folders.
+  std::vector<std::string> surveyed_folders = {};
 
   void limit_to(double seconds) {
     limit_s = seconds;
@@ -124,6 +126,8 @@ struct ListedSkip {
   std::string name, reason;
 };
 
+struct WatchedRun;
+
 struct Listing {
   std::vector<Benchmark> benchmarks;
   std::string lane = "native";
@@ -142,6 +146,8 @@ struct Listing {
   bool sweeps = false;                   // takes --sweep and --meet
   bool has_sandboxed_modules = false;    // Benchmarks in its WebAssembly modules can't open files.
   bool reports_retention = false;        // It watches its own heap if SWARMPERF_RETENTION_S is set.
+  bool has_run_all = false;              // Each benchmark ran during the listing.
+  std::shared_ptr<const WatchedRun> trace = {};  // see SuiteSpec::surveyed_folders
 };
 
 // Lists the suite's benchmarks. Throws Error(benchmark) if it can't be started, fails, or prints something else.

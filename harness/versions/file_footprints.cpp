@@ -112,8 +112,7 @@ double untraced_operation_s(const Arm& arm, const Benchmark& benchmark) {
 // With `operation_s`, the benchmark does as many operations as in its long pair, however long that takes.
 WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
                       RecordedCalls calls, Footprint& footprint, double operation_s = 0) {
-  std::vector<std::string> watched = {folders.root, folders.cache, folders.checkout};
-  std::erase(watched, "");
+  const std::vector<std::string> watched = folders.watched();
   if (arm.suite.kind == SuiteKind::server) {
     return trace_server(arm.suite, benchmarks, [&](Command server) {
       avoid_claimed_cores(server);
@@ -275,28 +274,7 @@ std::string stable_environment() {
   return fmt::format("{}", fmt::join(variables, "\n"));
 }
 
-}  // namespace
-
-Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
-                           TrialLength length, RecordedCalls calls) {
-  Footprint footprint;
-  footprint.is_full = length == TrialLength::full || is_whole_program(arm.suite.kind);
-  for (const Benchmark& benchmark : benchmarks) footprint.benchmarks.insert(benchmark.suite_name);
-  if (!can_trace_files()) {
-    footprint.blind_spot = "this system doesn't allow ptrace, so the files that benchmarks read are unknown";
-    return footprint;
-  }
-  const fs::file_time_type began = fs::file_time_type::clock::now();
-  WatchedRun run = traced_run(arm, benchmarks, folders, calls, footprint);
-  const bool can_count = footprint.is_full && arm.listing.fixed_iterations && benchmarks.size() == 1;
-  if (const double operation_s = run.was_slowed && can_count ? untraced_operation_s(arm, benchmarks[0]) : 0;
-      operation_s > 0) {
-    const WatchedRun first = std::exchange(run, traced_run(arm, benchmarks, folders, calls, footprint, operation_s));
-    run.was_slowed = false;
-    // The first run may have filled a cache, which spares the second one some files.
-    for (const auto paths : {&WatchedRun::files, &WatchedRun::folders, &WatchedRun::probed})
-      std::ranges::copy(first.*paths, std::back_inserter(run.*paths));
-  }
+void add_trace(const WatchedRun& run, const Arm& arm, const VersionFolders& folders, Footprint& footprint) {
   const auto classify = [&](const std::string& path, std::set<std::string>& destination) {
     for (const std::string& own_folder : {folders.root, folders.own_build}) {
       if (own_folder.empty() || !lies_in(own_folder, path)) continue;
@@ -322,13 +300,6 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     if (!fs::exists(path, ignored)) classify(path, footprint.missing);  // A rename may have made it.
   }
   for (const std::string& path : footprint.created) footprint.missing.erase(path);
-  for (const std::string& path : footprint.read) {
-    // The trace doesn't show writes to an open file, or the target of a rename.
-    std::error_code removed;
-    const fs::file_time_type written = fs::last_write_time(fs::path(folders.root) / path, removed);
-    if (!removed && written > began - file_clock_lag && written <= fs::file_time_type::clock::now())
-      footprint.rewritten.insert(path);
-  }
   if (const Language& language = language_of(arm.suite.kind); !language.settings_files.empty()) {
     fs::path folder = (arm.suite.folder / without_env_prefix(arm.suite.command).entered).lexically_normal();
     for (; lies_in(folders.root, folder / language.settings_folder); folder = folder.parent_path()) {
@@ -356,7 +327,54 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
   } else if (run.was_slowed && footprint.is_full && !is_whole_program(arm.suite.kind)) {
     footprint.blind_spot = "it opens files or starts threads so often that a trial would end too early";
   }
+}
+
+}  // namespace
+
+Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
+                           TrialLength length, RecordedCalls calls) {
+  Footprint footprint;
+  footprint.is_full = length == TrialLength::full || is_whole_program(arm.suite.kind);
+  for (const Benchmark& benchmark : benchmarks) footprint.benchmarks.insert(benchmark.suite_name);
+  if (!can_trace_files()) {
+    footprint.blind_spot = "this system doesn't allow ptrace, so the files that benchmarks read are unknown";
+    return footprint;
+  }
+  const fs::file_time_type began = fs::file_time_type::clock::now();
+  WatchedRun run = traced_run(arm, benchmarks, folders, calls, footprint);
+  const bool can_count = footprint.is_full && arm.listing.fixed_iterations && benchmarks.size() == 1;
+  if (const double operation_s = run.was_slowed && can_count ? untraced_operation_s(arm, benchmarks[0]) : 0;
+      operation_s > 0) {
+    const WatchedRun first = std::exchange(run, traced_run(arm, benchmarks, folders, calls, footprint, operation_s));
+    run.was_slowed = false;
+    // The first run may have filled a cache, which spares the second one some files.
+    for (const auto paths : {&WatchedRun::files, &WatchedRun::folders, &WatchedRun::probed})
+      std::ranges::copy(first.*paths, std::back_inserter(run.*paths));
+  }
+  add_trace(run, arm, folders, footprint);
+  for (const std::string& path : footprint.read) {
+    // The trace doesn't show writes to an open file, or the target of a rename.
+    std::error_code removed;
+    const fs::file_time_type written = fs::last_write_time(fs::path(folders.root) / path, removed);
+    if (!removed && written > began - file_clock_lag && written <= fs::file_time_type::clock::now())
+      footprint.rewritten.insert(path);
+  }
   return footprint;
+}
+
+Footprint footprint_of_listing(const Arm& arm, const VersionFolders& folders) {
+  Footprint footprint;
+  for (const Benchmark& benchmark : arm.listing.benchmarks) {
+    if (arm.listing.has_run_all) footprint.benchmarks.insert(benchmark.suite_name);
+  }
+  add_trace(*arm.listing.trace, arm, folders, footprint);
+  return footprint;
+}
+
+std::vector<std::string> VersionFolders::watched() const {
+  std::vector<std::string> all = {root, cache, checkout};
+  std::erase(all, "");
+  return all;
 }
 
 std::string Footprints::key_of(const Arm& arm) const {
@@ -417,9 +435,20 @@ const Footprint* Footprints::known(const Arm& arm, const Benchmark& benchmark) {
   return found == all.end() ? nullptr : found->second.get();
 }
 
+void Footprints::add_listing(const Arm& arm, Footprint footprint) {
+  if (footprint.blind_spot.empty()) listings_.try_emplace(key_of(arm), std::move(footprint));
+}
+
+const Footprint* Footprints::surveyed(const Arm& arm, const Benchmark& benchmark) {
+  if (const Footprint* const own = known(arm, benchmark)) return own;
+  const auto found = listings_.find(key_of(arm));
+  return found != listings_.end() && found->second.benchmarks.contains(benchmark.suite_name) ? &found->second : nullptr;
+}
+
 Footprint Footprints::of_listing(const SuiteSpec& suite) const {
   Arm arm;
   arm.suite = suite;
+  if (const auto found = listings_.find(key_of(arm)); found != listings_.end()) return found->second;
   const std::string file = folders_.root + ".traces/" + key_of(arm) + ".listing";
   if (std::optional<Footprint> kept = load_footprint(file, manifest_)) return std::move(*kept);
   Footprint footprint = trace_benchmarks(arm, {}, folders_, TrialLength::brief, RecordedCalls::first);
@@ -430,6 +459,7 @@ Footprint Footprints::of_listing(const SuiteSpec& suite) const {
 std::vector<const Footprint*> Footprints::all_of(const Arm& arm) {
   std::set<const Footprint*> all;
   for (const auto& [name, footprint] : known_for(arm)) all.insert(footprint.get());
+  if (const auto found = listings_.find(key_of(arm)); found != listings_.end()) all.insert(&found->second);
   return {all.begin(), all.end()};
 }
 
@@ -526,6 +556,11 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
   // Retry failures one at a time, because parallel processes may have competed for a port or a file.
   for (const std::size_t run : failed_runs) record_result(runs[run], trace(run, 0));
   return result;
+}
+
+std::string survey_line(const std::set<std::string>& benchmarks) {
+  return fmt::format("survey  running {} briefly, to see which files are used",
+                     benchmarks.size() == 1 ? *benchmarks.begin() : fmt::format("{} benchmarks", benchmarks.size()));
 }
 
 bool differ_only_in_documents(const Footprints& first, const Footprints& last) {

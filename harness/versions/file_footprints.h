@@ -56,11 +56,17 @@ struct VersionFolders {
   std::string own_build = {};  // The folder in which only this version was built, if there is one.
   std::string cache = {}, checkout = {};
   std::set<std::string> data = {};  // The version got these files and folders of the checkout, by `[build] data`.
+
+  // Returns the folders that a trace has to cover.
+  std::vector<std::string> watched() const;
 };
 
 // Runs the benchmarks in one process, or lists the suite if there are none. The result isn't cached.
 Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
                            TrialLength length = TrialLength::brief, RecordedCalls calls = RecordedCalls::all);
+
+// The arm's listing must have a trace.
+Footprint footprint_of_listing(const Arm& arm, const VersionFolders& folders);
 
 class Footprints {
  public:
@@ -81,9 +87,13 @@ class Footprints {
   const Footprint& of(const Arm& arm, const Benchmark& benchmark);
   // The same, but returns null instead of running a trial.
   const Footprint* known(const Arm& arm, const Benchmark& benchmark);
+  // Like known(), but falls back on a listing that ran the benchmark. That has the files of the whole suite, and no
+  // functions.
+  const Footprint* surveyed(const Arm& arm, const Benchmark& benchmark);
+  void add_listing(const Arm& arm, Footprint footprint);
   // Traces how the suite lists its benchmarks, which may depend on files that no listed benchmark touches.
   Footprint of_listing(const SuiteSpec& suite) const;
-  // Returns the footprints from all recorded trials of the suite.
+  // Returns the footprints from all recorded trials of the suite, and from its listing.
   std::vector<const Footprint*> all_of(const Arm& arm);
 
   // Reuses each trial of another version if it touched none of the files that differ between the two versions. This
@@ -126,8 +136,11 @@ class Footprints {
   const VersionFolders folders_;
   const Manifest manifest_;
   std::map<std::string, FootprintsByBenchmark> known_;      // by key_of()
+  std::map<std::string, Footprint> listings_;               // by key_of()
   std::vector<std::shared_ptr<const Footprint>> replaced_;  // Callers may still refer to them.
 };
+
+std::string survey_line(const std::set<std::string>& benchmarks);
 
 // If only documents differ, hardly any benchmark will be measured.
 bool differ_only_in_documents(const Footprints& first, const Footprints& last);

@@ -85,6 +85,59 @@ void prepend_python_path(SuiteSpec& suite, const std::set<std::string>& folders)
       {"env", name + path + (inherited != nullptr && *inherited != 0 ? std::string(":") + inherited : "")});
 }
 
+// Checks the Python packages that a suite imported. `differing` has the tracked files in which the versions differ.
+class PythonPackageCheck {
+ public:
+  PythonPackageCheck(const Version& base, const Version& head, const Repository& repository,
+                     const std::set<std::string>& differing)
+      : base_(base), head_(head), repository_(repository), differing_(differing) {}
+
+  void check(const SuiteSpec& suite, const Footprint& footprint, const std::string& root) {
+    bool uses_own_environment = false, uses_shared_environment = false;
+    for (const std::string& file : footprint.read) {
+      uses_own_environment = uses_own_environment || file.ends_with("/pyvenv.cfg") || !path_in_packages(file).empty();
+      refuse_copy_of_changed_folder(suite, fs::path(root) / file, root);
+    }
+    for (const std::string& file : footprint.outside) {
+      uses_shared_environment = uses_shared_environment || !path_in_packages(file).empty();
+      refuse_copy_of_changed_folder(suite, file, root);
+    }
+    if (uses_shared_environment && !uses_own_environment && !std::exchange(has_compared_declarations_, true))
+      refuse_changed_python_packages(suite, base_, head_, repository_);
+  }
+
+ private:
+  // A package that was installed from the user's checkout is the same for both versions, whatever its sources say.
+  void refuse_copy_of_changed_folder(const SuiteSpec& suite, const std::string& file, const std::string& root) {
+    const std::string module = path_in_packages(file);
+    if (module.empty()) return;
+    const auto [installed, is_new] = sources_.try_emplace(file.substr(0, file.size() - module.size()));
+    if (is_new) installed->second = files_installed_from_paths(installed->first);
+    const auto source = installed->second.find(module);
+    if (source == installed->second.end() || !lies_in(repository_.root(), source->second)) return;
+    for (const std::string& path : differing_) {
+      const bool is_in_source = lies_in(source->second, fs::path(repository_.root()) / path);
+      if (!is_in_source || is_document(path) ||
+          is_own_copy(file, module, fs::path(root) / source->second.lexically_relative(repository_.root())))
+        continue;
+      ask_for_own_environment(suite, head_, fmt::format("it imports {}, a copy that doesn't follow {}", file, path));
+    }
+  }
+
+  // An installed module does no harm if the version has the same text.
+  static bool is_own_copy(const std::string& file, const std::string& module, const std::string& project) {
+    return std::ranges::any_of(std::array{"/", "/src/", "/lib/", "/python/"}, [&](const char* folder) {
+      return whole_file(project + folder + module) == whole_file(file);
+    });
+  }
+
+  const Version &base_, &head_;
+  const Repository& repository_;
+  const std::set<std::string>& differing_;
+  bool has_compared_declarations_ = false;
+  std::map<std::string, std::map<std::string, fs::path>> sources_;  // by site-packages folder
+};
+
 class IsolationCheck {
  public:
   IsolationCheck(const BuiltCommit& commit, Repository& repository)
@@ -98,27 +151,57 @@ class IsolationCheck {
   // A file that a suite read from an npm-installed copy of the project instead of from this version, or "".
   std::string installed_self;
 
-  // Lists the suites with their current commands, and adds the selected benchmarks to `requests`.
-  void list(const Selection& selection, const std::vector<std::string>& lanes, Launcher& launcher,
-            std::vector<Footprints::TraceRequest>& requests) {
+  // Lists the suites with their current commands, and returns the selected benchmarks.
+  std::vector<Footprints::TraceRequest> list(const Selection& selection, const std::vector<std::string>& lanes,
+                                             Launcher& launcher, bool is_survey) {
     arms_.clear();
+    std::vector<SuiteSpec> suites = version_.suites;
+    for (SuiteSpec& suite : suites) {
+      if (is_survey) suite.surveyed_folders = version_.footprints->folders().watched();
+    }
     try {
       std::vector<UnlistedSuite> reported_later;
-      arms_ = arms_of(launcher, version_.suites, lanes, &reported_later);
+      arms_ = arms_of(launcher, suites, lanes, &reported_later);
     } catch (const Error& error) {
       if (error.is_interrupt()) throw;  // The comparison reports other errors when it lists the suites.
     }
+    std::vector<Footprints::TraceRequest> requests;
     for (const std::unique_ptr<Arm>& arm : arms_) {
       std::vector<Benchmark> benchmarks = arm->listing.benchmarks;
       std::erase_if(benchmarks, [&](const Benchmark& benchmark) { return !selected(*arm, benchmark, selection); });
-      requests.push_back({version_.footprints.get(), arm.get(), std::move(benchmarks)});
+      if (!benchmarks.empty()) requests.push_back({version_.footprints.get(), arm.get(), std::move(benchmarks)});
+    }
+    return requests;
+  }
+
+  // Returns false if the listing used a wrong file. A benchmark that isn't selected may be to blame, so the selected
+  // ones then need their own traces.
+  bool check_listing(const Footprints::TraceRequest& request, PythonPackageCheck packages, bool may_redirect) {
+    const Arm& arm = *request.arm;
+    Footprint footprint = footprint_of_listing(arm, version_.footprints->folders());
+    try {
+      std::set<std::string> folders = check_trial(arm.suite, "suite " + arm.suite.name, footprint, may_redirect);
+      if (folders.empty()) {
+        packages.check(arm.suite, footprint, version_root_);
+        // A file that only an unselected benchmark uses mustn't count as measured.
+        if (request.benchmarks.size() == arm.listing.benchmarks.size())
+          version_.footprints->add_listing(arm, std::move(footprint));
+      } else {
+        python_folders_[arm.suite.name].merge(folders);
+      }
+      return true;
+    } catch (const NeedsIsolation&) {
+      throw;
+    } catch (const Error& error) {
+      if (error.is_interrupt()) throw;
+      return false;
     }
   }
 
   // Returns the folders that Python has to search first, so that the benchmark imports this version's modules.
-  std::set<std::string> check_trial(const SuiteSpec& suite, const Benchmark& benchmark, const Footprint& footprint,
+  std::set<std::string> check_trial(const SuiteSpec& suite, const std::string& name, const Footprint& footprint,
                                     bool may_redirect) {
-    check_build_folder(benchmark, footprint);
+    check_build_folder(name, footprint);
     const std::vector<ForeignFile> foreign = foreign_files(footprint);
     std::set<std::string> folders;
     for (const ForeignFile& found : foreign) {
@@ -130,14 +213,14 @@ class IsolationCheck {
 
   // Returns whether the check changed a suite's command, in which case the suite has to be traced again.
   bool check(std::span<const Footprints::TraceRequest> traced, bool may_redirect) {
-    std::map<std::string, std::set<std::string>> python_folders;  // by suite
+    auto python_folders = std::exchange(python_folders_, {});
     for (const Footprints::TraceRequest& request : traced) {
       if (request.footprints != version_.footprints.get()) continue;
       std::set<const Footprint*> seen;
       for (const Benchmark& benchmark : request.benchmarks) {
         const Footprint& footprint = request.footprints->of(*request.arm, benchmark);
         if (!seen.insert(&footprint).second) continue;
-        std::set<std::string> folders = check_trial(request.arm->suite, benchmark, footprint, may_redirect);
+        std::set<std::string> folders = check_trial(request.arm->suite, benchmark.name, footprint, may_redirect);
         if (!folders.empty()) python_folders[request.arm->suite.name].merge(folders);
       }
     }
@@ -164,13 +247,13 @@ class IsolationCheck {
     });
   }
 
-  void check_build_folder(const Benchmark& benchmark, const Footprint& footprint) const {
+  void check_build_folder(const std::string& name, const Footprint& footprint) const {
     if (!version_.footprints->folders().own_build.empty()) {
       if (!footprint.reaches_build_folder) return;
       throw Error(Exit::no_verdict,
                   fmt::format("{} of version {} uses the build folder of another version; remove what your build "
                               "keeps outside of the checkout, such as a cache with absolute paths, and try again",
-                              benchmark.name, checkout_.label));
+                              name, checkout_.label));
     }
     const bool has_built_files = std::ranges::any_of(manifest_, [](const auto& file) {
       return !file.second.is_tracked && file.second.type != ManifestEntry::Type::folder;
@@ -179,7 +262,7 @@ class IsolationCheck {
     if (!uses_build_folder && !(footprint.has_timed_out && has_built_files)) return;
     remember_separate_folders(repository_);
     throw NeedsSeparateFolders(
-        fmt::format("{} {} the build folder, so each version is now built in a folder of its own", benchmark.name,
+        fmt::format("{} {} the build folder, so each version is now built in a folder of its own", name,
                     uses_build_folder ? "uses" : "runs too long to see whether it uses"));
   }
 
@@ -292,6 +375,7 @@ class IsolationCheck {
   const Manifest& manifest_;
   const std::string builds_folder_, version_root_;  // the parent of all cached builds, and this version's build
   std::vector<std::unique_ptr<Arm>> arms_;
+  std::map<std::string, std::set<std::string>> python_folders_;        // Listings need these redirections, by suite.
   std::multimap<std::string, std::string> paths_by_file_name_;         // the version's paths, by file name
   std::map<std::string, std::optional<ForeignFile>> foreign_by_path_;  // by path; nothing if the file is harmless
   std::optional<std::string> npm_name_;                                // the name in its package.json, or ""
@@ -312,59 +396,6 @@ void refuse_untraced_python(std::span<const BuiltCommit> commits) {
   }
 }
 
-// Checks the Python packages that a suite imported. `differing` has the tracked files in which the versions differ.
-class PythonPackageCheck {
- public:
-  PythonPackageCheck(const Version& base, const Version& head, const Repository& repository,
-                     const std::set<std::string>& differing)
-      : base_(base), head_(head), repository_(repository), differing_(differing) {}
-
-  void check(const SuiteSpec& suite, const Footprint& footprint, const std::string& root) {
-    bool uses_own_environment = false, uses_shared_environment = false;
-    for (const std::string& file : footprint.read) {
-      uses_own_environment = uses_own_environment || file.ends_with("/pyvenv.cfg") || !path_in_packages(file).empty();
-      refuse_copy_of_changed_folder(suite, fs::path(root) / file, root);
-    }
-    for (const std::string& file : footprint.outside) {
-      uses_shared_environment = uses_shared_environment || !path_in_packages(file).empty();
-      refuse_copy_of_changed_folder(suite, file, root);
-    }
-    if (uses_shared_environment && !uses_own_environment && !std::exchange(has_compared_declarations_, true))
-      refuse_changed_python_packages(suite, base_, head_, repository_);
-  }
-
- private:
-  // A package that was installed from the user's checkout is the same for both versions, whatever its sources say.
-  void refuse_copy_of_changed_folder(const SuiteSpec& suite, const std::string& file, const std::string& root) {
-    const std::string module = path_in_packages(file);
-    if (module.empty()) return;
-    const auto [installed, is_new] = sources_.try_emplace(file.substr(0, file.size() - module.size()));
-    if (is_new) installed->second = files_installed_from_paths(installed->first);
-    const auto source = installed->second.find(module);
-    if (source == installed->second.end() || !lies_in(repository_.root(), source->second)) return;
-    for (const std::string& path : differing_) {
-      const bool is_in_source = lies_in(source->second, fs::path(repository_.root()) / path);
-      if (!is_in_source || is_document(path) ||
-          is_own_copy(file, module, fs::path(root) / source->second.lexically_relative(repository_.root())))
-        continue;
-      ask_for_own_environment(suite, head_, fmt::format("it imports {}, a copy that doesn't follow {}", file, path));
-    }
-  }
-
-  // An installed module does no harm if the version has the same text.
-  static bool is_own_copy(const std::string& file, const std::string& module, const std::string& project) {
-    return std::ranges::any_of(std::array{"/", "/src/", "/lib/", "/python/"}, [&](const char* folder) {
-      return whole_file(project + folder + module) == whole_file(file);
-    });
-  }
-
-  const Version &base_, &head_;
-  const Repository& repository_;
-  const std::set<std::string>& differing_;
-  bool has_compared_declarations_ = false;
-  std::map<std::string, std::map<std::string, fs::path>> sources_;  // by site-packages folder
-};
-
 std::set<std::string> differing_tracked_files(const Version& base, const Version& head) {
   const Manifest &before = base.footprints->manifest(), &now = head.footprints->manifest();
   std::set<std::string> files = differing_paths(before, now);
@@ -384,70 +415,24 @@ void check_python_packages(std::span<const Footprints::TraceRequest> traced, Pyt
   }
 }
 
-// Keeps one benchmark of each suite, which should be quick, and the same in all versions. That finds the usual faults,
-// since the benchmarks of a suite load the same libraries.
-void keep_one_of_each_suite(std::vector<Footprints::TraceRequest>& requests) {
-  std::map<std::string, std::string> chosen;  // by suite
-  for (Footprints::TraceRequest& request : requests) {
-    // One process reports all numbers of a whole program.
-    if (request.benchmarks.empty() || is_whole_program(request.arm->suite.kind)) continue;
-    std::string& name = chosen[request.arm->suite.name];
-    const Benchmark one = *std::ranges::min_element(request.benchmarks, {}, [&](const Benchmark& benchmark) {
-      const bool needs_trial = request.footprints->known(*request.arm, benchmark) == nullptr;
-      return std::tuple(benchmark.suite_name != name, needs_trial, benchmark.about_s);
-    });
-    name = one.suite_name;
-    request.benchmarks = {one};
-  }
-}
-
-// Lists all versions at once, because listing may run each benchmark. The launcher keeps the results.
-void list_side_by_side(std::span<const BuiltCommit> commits, const std::vector<std::string>& lanes, std::size_t cores,
-                       Launcher& launcher) {
-  const auto list = [&](std::size_t commit, std::size_t /*core*/) {
-    try {
-      std::vector<UnlistedSuite> reported_later;
-      return !arms_of(launcher, commits[commit].version->suites, lanes, &reported_later).empty();
-    } catch (const Error& error) {
-      if (error.is_interrupt()) throw;
-      return false;
-    }
-  };
-  if (cores > 1)
-    parallel_for_each<bool>(
-        commits.size(), commits.size(), [] { return true; }, list, [](std::size_t, bool) {});
-}
-
-std::string brief_trial_line(const std::set<std::string>& names) {
-  return names.size() == 1
-             ? fmt::format("trial  running {} once, to see which files it uses", *names.begin())
-             : fmt::format("trial  running {} benchmarks once, to see which files they use", names.size());
-}
-
-// The other versions reuse the first version's trials where possible, and only trace the remaining benchmarks.
-void trace_versions(std::span<const Footprints::TraceRequest> requests, const Footprints* first, bool is_first_full,
-                    std::size_t cores, Listener& listener) {
-  bool has_announced = false;
-  const auto announce = [&](const std::set<std::string>& names) {
-    if (!std::exchange(has_announced, true)) listener.say(brief_trial_line(names));
-  };
-  std::vector<Footprints::TraceRequest> first_requests;
-  std::ranges::copy_if(requests, std::back_inserter(first_requests),
-                       [&](const Footprints::TraceRequest& request) { return request.footprints == first; });
-  if (is_first_full) Footprints::trace_all(first_requests, TrialLength::full, cores, listener, announce);
+// A later version reuses the first one's stored traces where possible.
+void trace_versions(std::span<const Footprints::TraceRequest> requests, const Footprints* first, std::size_t cores,
+                    Listener& listener) {
   for (const Footprints::TraceRequest& request : requests) {
-    for (const Footprints::TraceRequest& other : first_requests) {
-      if (request.footprints != first) request.footprints->adopt(*request.arm, *other.footprints, *other.arm);
+    for (const Footprints::TraceRequest& other : requests) {
+      if (request.footprints != first && other.footprints == first)
+        request.footprints->adopt(*request.arm, *other.footprints, *other.arm);
     }
   }
-  Footprints::trace_all(requests, TrialLength::brief, cores, listener, announce);
+  Footprints::trace_all(requests, TrialLength::brief, cores, listener,
+                        [&](const auto& names) { listener.say(survey_line(names)); });
 }
 
 }  // namespace
 
 std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
                              const MeasurementOptions& measuring, Launcher& launcher, Listener& listener,
-                             bool skips_unchanged, bool checks_again) {
+                             bool /*skips_unchanged*/, bool checks_again) {
   const Version &base = *commits.front().version, &head = *commits.back().version;
   const std::set<std::string> differing = differing_tracked_files(base, head);
   for (const SuiteSpec& suite : head.suites) {
@@ -465,23 +450,30 @@ std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& r
     versions.emplace_back(commit, repository);
     commit.version->footprints->origin = std::make_shared<CommitOrigin>(CommitOrigin{repository, *commit.checkout});
   }
-  // A brief trial before the full one would be wasted.
-  const bool is_first_full =
-      skips_unchanged && commits.size() > 1 && differ_only_in_documents(*base.footprints, *head.footprints);
+  const bool is_survey = checks_again && !needs_all_trials_first(repository);
+  const PythonPackageCheck packages(base, head, repository, differing);
   const std::size_t cores = std::min(launcher.untimed_places().size(), measuring.cores.value_or(SIZE_MAX));
   // A package that's redirected may import another one that has to be redirected, too.
   constexpr int max_rounds = 3;
   for (int round = 1, redirected = 1; redirected > 0; ++round) {
-    std::vector<Footprints::TraceRequest> requests;
-    StepLog::begin("listing");
-    list_side_by_side(commits, measuring.lanes, cores, launcher);
-    for (IsolationCheck& version : versions) version.list(selection, measuring.lanes, launcher, requests);
-    if (checks_again && !needs_all_trials_first(repository)) keep_one_of_each_suite(requests);
     StepLog::begin("survey");
-    trace_versions(requests, base.footprints.get(), is_first_full, cores, listener);
+    std::vector<std::vector<Footprints::TraceRequest>> listed(versions.size());
+    parallel_for_each<std::vector<Footprints::TraceRequest>>(
+        versions.size(), std::clamp<std::size_t>(cores, 1, versions.size()), [] { return true; },
+        [&](std::size_t i, std::size_t) { return versions[i].list(selection, measuring.lanes, launcher, is_survey); },
+        [&](std::size_t i, std::vector<Footprints::TraceRequest> suites) { listed[i] = std::move(suites); });
+    std::vector<Footprints::TraceRequest> requests;
+    for (std::size_t i = 0; i < versions.size(); ++i) {
+      std::ranges::copy_if(listed[i], std::back_inserter(requests), [&](const Footprints::TraceRequest& request) {
+        const Arm& arm = *request.arm;
+        if (!is_survey || is_whole_program(arm.suite.kind)) return true;
+        return arm.listing.trace && !versions[i].check_listing(request, packages, round < max_rounds);
+      });
+    }
+    trace_versions(requests, base.footprints.get(), cores, listener);
     redirected = 0;
     for (IsolationCheck& version : versions) redirected += version.check(requests, round < max_rounds) ? 1 : 0;
-    if (redirected == 0) check_python_packages(requests, {base, head, repository, differing});
+    if (redirected == 0) check_python_packages(requests, packages);
   }
   StepLog::begin("builds");
   return versions.back().installed_self;
@@ -500,7 +492,7 @@ void trace_briefly(const VersionPair& sides, std::span<const Task> tasks, std::s
     add(*sides.head.footprints, task.head_arm, task.head);
   }
   Footprints::trace_all(requests, TrialLength::brief, cores, listener, [&](const std::set<std::string>& names) {
-    listener.say(brief_trial_line(names));
+    listener.say(survey_line(names));
     // A benchmark might not open a file if an earlier run has left its result in the tree.
     for (const Version* side : {&sides.base, &sides.head}) side->footprints->restore();
   });
@@ -521,7 +513,7 @@ void check_isolation_again(const VersionPair& sides, std::span<const Task> tasks
       const Footprint* const trial = own == nullptr && may_pass ? other : own;
       if (trial == nullptr || !seen.insert(trial).second) continue;
       const SuiteSpec& suite = (is_base ? task.base_arm : task.head_arm)->suite;
-      if (!isolation.check_trial(suite, task.head, *trial, !needs_all_trials_first(repository)).empty()) {
+      if (!isolation.check_trial(suite, task.head.name, *trial, !needs_all_trials_first(repository)).empty()) {
         remember_all_trials_first(repository);
         throw NeedsIsolation(task.head.name + " imports another copy of the project, so each version now gets its own");
       }

@@ -32,9 +32,8 @@ struct BuiltCommit {
 // prefer the version's own packages. Throws NeedsSeparateFolders if a benchmark uses the shared build folder, and
 // Error(usage) if it reads any other project file that differs from the version's own. Returns a file that the last
 // version read from an npm-installed copy of the project, or ""; such a comparison may be intentional. If
-// `skips_unchanged` is set, the trials may also be used to skip benchmarks. If `checks_again` is set, only one
-// benchmark of each suite is traced, and the caller has to use trace_briefly() and check_isolation_again() for the
-// others.
+// `checks_again` is set, only listings and whole programs are traced, and the caller has to use trace_briefly() and
+// check_isolation_again() for the rest. `skips_unchanged` has no effect.
 std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
                              const MeasurementOptions& measuring, Launcher& launcher, Listener& listener,
                              bool skips_unchanged = false, bool checks_again = false);

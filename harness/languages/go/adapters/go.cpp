@@ -104,6 +104,7 @@ std::string processors_of(const Command& command, bool shares_core) {
   return !given.empty() ? given : shares_core ? "1" : all_processors();
 }
 
+constexpr const char* listing_time = "-test.benchtime=1ms";
 constexpr const char* answer_variable = "SWARMPERF_ANSWER";
 
 // Go appends the number of processors to the names, so parse_results() has to know that number.
@@ -115,6 +116,8 @@ void set_processors(Command& command, const std::string& processors) {
 void prepare_thread_check(Command& command) {
   set_processors(command, processors_of(command, false));
   command.added["SWARMPERF_THREAD_CHECK"] = "1";  // overlay/own_thread_check.go
+  // A listing that checks for threads runs as long as those of the other languages.
+  std::ranges::replace(command.arguments, std::string(listing_time), std::string("-test.benchtime=3ms"));
 }
 
 // Returns the value that the user gave an option such as "benchtime", in any of Go's spellings, or "". The option may
@@ -170,7 +173,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   if (!is_listing || !has_users_pattern(command)) command.arguments.push_back("-test.bench=" + pattern);
   if (is_listing) {
     // A benchmark may have data for only as many iterations as the user asks for.
-    if (!users_time.ends_with('x')) command.arguments.push_back("-test.benchtime=1ms");
+    if (!users_time.ends_with('x')) command.arguments.push_back(listing_time);
     if (!users_count.empty()) command.arguments.push_back("-test.count=1");
     add_option(command, "-test.v", "true");  // Go doesn't report skipped benchmarks otherwise.
   } else {
