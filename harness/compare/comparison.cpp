@@ -162,6 +162,7 @@ ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools,
 ComparisonResult build_and_compare(Request request, Tools& tools, ComparisonOptions options) {
   constexpr int max_restarts = 3;  // Each restart removes its cause, so more would only hide a bug.
   StepLog log;
+  request.can_restart = true;
   for (int restarts = 0;; ++restarts) {
     try {
       StepLog::begin("builds");

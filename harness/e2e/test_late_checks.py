@@ -1,4 +1,4 @@
-"""One benchmark of a suite is traced before the others. A fault in another one still prevents a pass."""
+"""A benchmark that uses another version's files never passes, whether the listing shows that or only a later run."""
 
 import sys
 
@@ -8,7 +8,7 @@ from test_trials import GO, NO_VERDICT, commit, gate, needs_go, toml
 
 pytestmark = pytest.mark.extended
 
-# The times are made up. The first trial goes to the quickest benchmark, which reads nothing.
+# The times are made up.
 READING = """package shop
 
 import (
@@ -27,7 +27,9 @@ func BenchmarkRead(b *testing.B) {
     b.ReportMetric(float64(1000+1000*len(text)+0*len(built)), "ns/op")
 }
 """
-BOTH_WAYS = pytest.mark.parametrize("more", [(), ("--all",)], ids=["full trial", "trial after measuring"])
+# Only the listing is verbose.
+LATE_READING = READING % 'map[bool]string{false: built + "/size.txt"}[testing.Verbose()]'
+BOTH_WAYS = pytest.mark.parametrize("more", [(), ("--all",)], ids=["full trial", "no trial"])
 
 
 @needs_go
@@ -37,14 +39,24 @@ def test_a_later_benchmark_that_reads_the_build_folder_gets_its_own(theirs, more
     commit(theirs, {"size.txt": "xxxxx"})
     result = gate(theirs, *more)
     assert result.code == 1 and result.verdicts()["BenchmarkRead"] == "slower", result.out + result.err
-    assert "BenchmarkRead uses the build folder" in result.err and "begins again" in result.err
+    assert "suite cost uses the build folder" in result.err and "begins again" not in result.err
+
+
+@needs_go
+@pytest.mark.parametrize("command", ["gate", "bisect"])
+def test_it_also_gets_its_own_if_the_listing_does_not_show_that(theirs, command):
+    commit(theirs, GO | {"shop_test.go": LATE_READING, "size.txt": "x"})
+    commit(theirs, {"size.txt": "xxxxx"})
+    result = gate(theirs) if command == "gate" else theirs.call("bisect", "BenchmarkRead", "HEAD~1", "HEAD")
+    assert result.code == {"gate": 1, "bisect": 0}[command], result.out + result.err
+    assert "BenchmarkRead uses the build folder" in result.err and "separate_folders = true" in result.err
 
 
 @needs_go
 def test_a_shard_begins_again_too(theirs: Project) -> None:
-    commit(theirs, GO | {"shop_test.go": READING % 'built + "/size.txt"', "size.txt": "x"})
+    commit(theirs, GO | {"shop_test.go": LATE_READING, "size.txt": "x"})
     commit(theirs, {"size.txt": "xxxxx"})
-    shards = [gate(theirs, "--head", "HEAD", "--all", "--shard", shard) for shard in ("2/2", "1/2")]
+    shards = [gate(theirs, "--head", "HEAD", "--shard", shard) for shard in ("2/2", "1/2")]
     assert [shard.code for shard in shards] == [0, 0] and "begins again" in shards[0].err, shards[0].err
     joined = theirs.call("gate", "--join", "--json")
     assert joined.code == 1 and joined.verdicts()["BenchmarkRead"] == "slower", joined.out

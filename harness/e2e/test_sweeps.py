@@ -5,6 +5,7 @@ from collections import defaultdict
 
 import pytest
 from conftest import TOOL
+from test_each_language import javascript, needs, python, rust
 from test_trials import GO, commit, gate, needs_go, toml
 
 pytestmark = pytest.mark.extended
@@ -44,6 +45,24 @@ def test_google_benchmark_sweeps_in_step_and_a_crash_costs_one_benchmark(theirs,
     theirs.environment["CRASH"] = "1"
     rows = gate(theirs, *QUICK).json["results"]
     assert len(rows) == 6 and [row["benchmark"] for row in rows if row["verdict"] == "failed"] == ["BM_work/1"]
+
+
+@pytest.mark.parametrize("language, file, before, added", [
+    (python, "test_work.py", "def test_mix", "def test_NAME(benchmark):\n    benchmark(work)\n"),
+    (javascript, "bench.mjs", ".run()", '.add("NAME", () => x = work(x))'),
+    pytest.param(rust, "benches/speed.rs", "fn main", "#[divan::bench]\nfn NAME() -> u32 { work::work() }\n", marks=needs("cargo"))],
+    ids=["pytest", "tinybench", "divan"])
+def test_other_tools_measure_several_benchmarks_in_a_process(theirs, clocked, language, file, before, added):
+    shutil.copy(TOOL.with_name("swarmperf-sweep.so"), theirs.tool.parent)
+    kind, start, build, files = language()
+    files[file] = files[file].replace(before, "".join(added.replace("NAME", name) for name in "abcde") + before)
+    files["bench.toml"] = f'schema = 1\n[build]\ncommands = {build}\n[[suite]]\nname = "speed"\nkind = "{kind}"\n{start}\nlong_run = "50ms"\n'
+    for steps in "5000", "5001":
+        commit(theirs, {name: text.replace("STEPS", steps) for name, text in files.items()})
+    rows = gate(theirs, *QUICK).json["results"]
+    assert len(rows) == 6 and all(row["pairs"] for row in rows)
+    with sqlite3.connect(theirs.db) as store:
+        assert max(store.execute("SELECT count(*) FROM launch WHERE side = 'base' AND mode = 'time' GROUP BY started_ns"))[0] > 1
 
 
 # Each process logs its start and whether it's traced.

@@ -176,7 +176,7 @@ void BuildCode::add_scripts(const SuiteSpec& suite, const std::vector<std::strin
     const std::string& full_hash = files_.hash_of(file);
     const std::string& hash =
         is_code || (is_package && !needs_package && !reads_text) ? files_.hash_for_node(file) : full_hash;
-    code.inputs.push_back({"", file + '\n' + hash, false, file, is_code ? full_hash : ""});
+    code.inputs.push_back({"", fmt::format("{}\n{}", file, hash), false, file, is_code ? full_hash : ""});
   }
 }
 

@@ -84,6 +84,7 @@ std::array<Launch, 2> launch_after_predecessors(const Task& task, int core, Rand
                                                 const Meanwhile& meanwhile = {}, std::array<Tap*, 2> taps = {}) {
   const std::vector<Task> tasks = with_predecessors(task);
   std::vector<const Task*> group;
+  group.reserve(tasks.size());
   for (const Task& each : tasks) group.push_back(&each);
   return std::move(launch_pair_together(group, core, random, meanwhile, taps).back());
 }

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <fstream>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "harness/process/fair_clock/self_check.h"

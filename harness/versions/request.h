@@ -67,6 +67,8 @@ struct Request {
   bool skips_conflicts = false;  // With `skips_broken_commits`, head also lacks its edits of those commits' lines.
   // Both versions take `head_files` from this ref; "" is the work tree.
   std::optional<std::string> head_files_from = {};
+  // The caller begins again after NeedsIsolation, so benchmarks needn't all be traced while the versions are prepared.
+  bool can_restart = false;
 };
 
 // Returns the policy with the request's overrides applied. A requested tolerance replaces all others, even those that

@@ -262,8 +262,9 @@ class IsolationCheck {
     if (!uses_build_folder && !(footprint.has_timed_out && has_built_files)) return;
     remember_separate_folders(repository_);
     throw NeedsSeparateFolders(
-        fmt::format("{} {} the build folder, so each version is now built in a folder of its own", name,
-                    uses_build_folder ? "uses" : "runs too long to see whether it uses"));
+        fmt::format("{} {} the build folder, so each version is now built in a folder of its own; to skip the first "
+                    "attempt in CI, add separate_folders = true to [build] in bench.toml",
+                    name, uses_build_folder ? "uses" : "runs too long to see whether it uses"));
   }
 
   std::vector<ForeignFile> foreign_files(const Footprint& footprint) {

@@ -417,9 +417,8 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
       if (language.check_commits != nullptr) language.check_commits(sides, repository, base_to_build, head);
     }
     const BuiltCommit commits[] = {{&sides.base, &base_to_build}, {&sides.head, &head}};
-    const std::string installed =
-        ensure_isolation(commits, repository, selection_of(request, sides), request.measuring, tools.launcher,
-                         tools.listener, !request.all, request.kind != SessionKind::profile);
+    const std::string installed = ensure_isolation(commits, repository, selection_of(request, sides), request.measuring,
+                                                   tools.launcher, tools.listener, !request.all, request.can_restart);
     add_first_runs(sides.base, sides.head, tools.listener);
     for (const Finding& cache : find_caches_in_tree(sides.head)) sides.findings.push_back(cache);
     if (!can_trace_files()) sides.findings.push_back(untraced_versions(""));
@@ -441,8 +440,7 @@ VersionPair from_isolated_refs(const Request& request, Tools& tools) {
   try {
     return from_refs(request, repository_here(tools.store.path()), tools);
   } catch (const NeedsSeparateFolders& why) {
-    tools.listener.say(std::string("note: ") + why.what() +
-                       "; to skip the first attempt in CI, add separate_folders = true to [build] in bench.toml");
+    tools.listener.say(std::string("note: ") + why.what());
     return from_refs(request, repository_here(tools.store.path()), tools);
   }
 }
