@@ -65,7 +65,8 @@ function steps(list, title = "Next", way = "") {
     setTimeout(() => { target.textContent = "Copy"; }, 2000);
   };
   return make(`div.next.${way}`, title && make("p.head", title), list.map(([what, command]) =>
-    make("p", what, " ", make("button.copy", {type: "button", "aria-label": `Copy: ${what}`, click: copy(command)}, "Copy"), make("code", wordsOf(command)))));
+    make("p", what, " ", make("button.copy", {type: "button", "aria-label": `Copy: ${what}`, click: copy(command)}, "Copy"),
+      make("code", command.includes("\n") ? command : wordsOf(command)))));
 }
 
 // Creates a collapsible section. The content of a collapsed section is only built when it's opened, searched or printed.
