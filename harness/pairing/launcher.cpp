@@ -22,6 +22,7 @@
 #include "harness/pairing/server_turns.h"
 #include "harness/pairing/short_slices.h"
 #include "harness/process/background_load.h"
+#include "harness/process/language.h"
 #include "harness/process/machine.h"
 #include "harness/process/pipe.h"
 #include "harness/process/runtime_traits.h"
@@ -287,6 +288,12 @@ std::vector<Launch> decide_core_sharing(std::span<Task* const> tasks, Launcher& 
   }
   for (std::size_t i = 0; i < sharing.head.size(); ++i)
     tasks[i]->pilot_ratio = ratio_of_times(sharing.base[i], sharing.head[i]);
+  // A listing that replaced the calibration has the times, too. With a JIT compiler, they're too noisy.
+  for (Task* task : tasks) {
+    const bool has_times = task->base.about_s > 0 && task->head.about_s > 0;
+    if (sharing.head.empty() && has_times && language_of(task->base_arm->suite.kind).is_linked)
+      task->pilot_ratio = task->head.about_s / task->base.about_s;
+  }
   return std::move(sharing.base);
 }
 
