@@ -30,6 +30,16 @@ bool judges_peak_memory(const BenchmarkState& state, const SessionRule& rule) {
   return measures_memory(rule.policy.metrics) && is_program(state.measured.task);
 }
 
+// Returns the width of a decided benchmark's interval, divided by the width that the rule's precision allows; 0 if the
+// rule sets no precision.
+double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
+  const gate::Judgement& j = judged.judgement;
+  if (rule.precision <= 0 || state.is_control || j.error <= 0) return 0;
+  const gate::Contrast contrast = contrast_of(state.measured);
+  return 0.5 * (j.hi - j.lo) /
+         stats::tolerance_on_scale(rule.precision, contrast.series.kind, stats::median(contrast.base));
+}
+
 }  // namespace
 
 bool ends_if_pairs_agree(const BenchmarkState& state, const SessionRule& rule) {
@@ -75,14 +85,6 @@ gate::Observations observations_of(const BenchmarkState& state, const gate::Judg
       .unsure_blocks = state.is_control || state.measured.pairs.empty() ||
                        gate::fails_on(rule.policy, primary_sample(state.measured.pairs[0][1]).series, Shown::unsure),
       .ends_if_pairs_agree = ends_if_pairs_agree(state, rule)};
-}
-
-double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
-  const gate::Judgement& j = judged.judgement;
-  if (rule.precision <= 0 || state.is_control || j.error <= 0) return 0;
-  const gate::Contrast contrast = contrast_of(state.measured);
-  return 0.5 * (j.hi - j.lo) /
-         stats::tolerance_on_scale(rule.precision, contrast.series.kind, stats::median(contrast.base));
 }
 
 }  // namespace harness

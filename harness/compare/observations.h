@@ -15,8 +15,4 @@ void judge_pairs(BenchmarkState& state, const SessionRule& rule, bool final);
 // The result refers to `judged`, which has to be up to date. The caller adds what depends on other benchmarks.
 gate::Observations observations_of(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule);
 
-// Returns the width of a decided benchmark's interval, divided by the width that the rule's precision allows; 0 if the
-// rule sets no precision.
-double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule);
-
 }  // namespace harness

@@ -157,7 +157,7 @@ std::size_t next_cheap_look(const Observations& seen) {
   const auto late = std::ranges::upper_bound(late_looks, seen.pairs);
   if (late == late_looks.end()) return 0;
   const std::size_t look = seen.pairs < looks.back().pairs ? next_look(seen.pairs) : *late;
-  // Among a few pairs, one outlier spoils the ranks, but the next looks forgive it. The spread predicts that better.
+  // With few pairs, one outlier makes the rank-based estimate too pessimistic, so the robust spread counts, too.
   const Judgement& j = judged.judgement;
   const std::size_t by_spread =
       pairs_to_decide({j.lo, j.estimate, j.hi, j.error, j.spread}, seen.pairs, judged.tolerance);
