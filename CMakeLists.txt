@@ -19,6 +19,7 @@ endif()
 set(SWARMPERF_PARTS ${default_parts} CACHE STRING
     "what to build: all, or of these a list: tool (the program), agents, bench, harness, runtime, training (libraries), suites (our benchmarks)")
 include(cmake/parts.cmake)
+include(cmake/dependencies.cmake)
 
 find_program(CCACHE ccache)
 if(CCACHE)
@@ -38,8 +39,8 @@ endif()
 if(PROJECT_IS_TOP_LEVEL)  # what warns a project that takes this one in is not its fault
   # A build folder that CI began stays strict.
   option(SWARMPERF_STRICT "A warning is an error" OFF)
-  # Static builds are for users, whose compilers may give false alarms. The tests compile the same sources strictly.
-  if(DEFINED ENV{CI} AND NOT SWARMPERF_STATIC)
+  # Packages and the program alone are for users, whose compilers may give false alarms. The tests compile the same sources strictly.
+  if(DEFINED ENV{CI} AND NOT SWARMPERF_STATIC AND NOT SWARMPERF_PARTS STREQUAL "tool")
     set(SWARMPERF_STRICT ON CACHE BOOL "A warning is an error" FORCE)
   endif()
   if(SWARMPERF_STRICT)
@@ -60,7 +61,7 @@ if(with_tests AND NOT EMSCRIPTEN)
   enable_testing()
   find_package(GTest)
   if(NOT TARGET GTest::gmock)
-    message(FATAL_ERROR "The tests need GoogleTest and GoogleMock. Run scripts/setup, or as root: apt-get install libgtest-dev libgmock-dev")
+    message(FATAL_ERROR "The tests need GoogleTest and GoogleMock. Run scripts/setup, or install them and add their folder to CMAKE_PREFIX_PATH")
   endif()
   include(GoogleTest)
 endif()

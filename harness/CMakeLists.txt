@@ -1,10 +1,10 @@
 # One library of the engine, one executable of the command line, one of the tests.
 include(${PROJECT_SOURCE_DIR}/packaging/static/prefer.cmake)
 include(${PROJECT_SOURCE_DIR}/cmake/embed.cmake)
-find_package(nlohmann_json REQUIRED)
-find_package(fmt REQUIRED)
-find_package(tomlplusplus REQUIRED)
-find_package(SQLiteCpp REQUIRED)
+require_package(nlohmann_json)
+require_package(fmt)
+require_package(tomlplusplus)
+require_package(SQLiteCpp)
 find_package(Threads REQUIRED)
 include(${PROJECT_SOURCE_DIR}/packaging/static/replace.cmake)
 
@@ -35,10 +35,10 @@ endforeach()
 file(GLOB compat_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/compat/harness/*.cpp)
 set_source_files_properties(${compat_sources} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 add_library(harness STATIC ${compat_sources} engine.cpp ${sources})
-target_link_libraries(harness PUBLIC nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp sqlite3 tomlplusplus::tomlplusplus
-                                     xxhash Threads::Threads PRIVATE dw elf utf8proc z)
+target_link_libraries(harness PUBLIC nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp tomlplusplus::tomlplusplus Threads::Threads)
+link_system_libraries(harness sqlite3 xxhash dw elf utf8proc z)
 if(SWARMPERF_STATIC)
-  target_link_libraries(harness PRIVATE lzma bz2)  # of libdw
+  target_link_libraries(harness INTERFACE "$<BUILD_INTERFACE:${decompressors}>")
 endif()
 target_compile_definitions(harness PUBLIC SWARMPERF_VERSION="${PROJECT_VERSION}")
 
@@ -88,12 +88,12 @@ if(NOT with_tool)
   return()
 endif()
 
-find_package(CLI11 REQUIRED)
-find_package(pugixml REQUIRED)
+require_package(CLI11)
+require_package(pugixml)
 # Formats and commands announce themselves, so their objects go into the executables whole.
 role_sources(formats lib ${CMAKE_CURRENT_SOURCE_DIR}/formats)
 add_library(formats OBJECT ${formats} ${language_formats})
-target_link_libraries(formats PUBLIC harness pugixml::static)
+target_link_libraries(formats PUBLIC harness $<IF:$<TARGET_EXISTS:pugixml::static>,pugixml::static,pugixml::pugixml>)
 
 if(read_by_most)
   target_precompile_headers(formats REUSE_FROM harness)  # its options are the same
@@ -127,7 +127,7 @@ if(POSTGRESQL_HEADERS AND POSTGRESQL_LIBRARY)
     COMPILE_DEFINITIONS "SWARMPERF_WITH_POSTGRESQL;$<$<BOOL:${SWARMPERF_STATIC}>:SWARMPERF_WITHOUT_SHARED_LIBRARIES>")
   target_link_libraries(shared_store PRIVATE ${POSTGRESQL_LIBRARY})
 elseif(NOT SWARMPERF_STATIC)
-  message(STATUS "No databases on a server, because libpq is missing; on Debian, install libpq-dev")
+  message(STATUS "No databases on a server, because libpq is missing")
 endif()
 
 # What people look at: screens of the terminal, and the page of the report.
@@ -223,6 +223,20 @@ add_executable(swarmperf-control compare/control/main.cpp)
 target_link_libraries(swarmperf-control PRIVATE swarmperf_bench_plain Threads::Threads)
 add_dependencies(swarmperf swarmperf-control)
 
+# The libraries travel with the program, so it keeps working if it's installed, or copied to a machine that lacks them.
+option(SWARMPERF_BUNDLE_LIBRARIES "Copy the program's shared libraries into a folder beside it" OFF)
+set_target_properties(swarmperf swarmperf-control PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)
+if(SWARMPERF_BUNDLE_LIBRARIES)
+  foreach(program swarmperf swarmperf-control)
+    # Unlike RUNPATH, the older RPATH also applies to the libraries that other libraries need.
+    target_link_options(${program} PRIVATE LINKER:--disable-new-dtags)
+    set_target_properties(${program} PROPERTIES BUILD_RPATH $ORIGIN/swarmperf-libraries INSTALL_RPATH $ORIGIN/swarmperf-libraries)
+  endforeach()
+  add_custom_command(TARGET swarmperf POST_BUILD VERBATIM
+                     COMMAND ${CMAKE_COMMAND} -D PROGRAM=$<TARGET_FILE:swarmperf> -D FOLDER=${PROJECT_BINARY_DIR}/swarmperf-libraries
+                             -P ${PROJECT_SOURCE_DIR}/cmake/copy_libraries.cmake)
+endif()
+
 # Its part for Node: the host of our suites under Node, and the benchmarks.
 file(GLOB node_host CONFIGURE_DEPENDS bench/node/*.mjs)
 list(FILTER node_host EXCLUDE REGEX "\\.test\\.mjs$|/browser")
@@ -244,7 +258,7 @@ if(NOT with_tests)
   return()
 endif()
 
-find_package(benchmark REQUIRED)
+require_package(benchmark)
 role_tests(harness_tests ${CMAKE_CURRENT_SOURCE_DIR} screens setup formats harness shared_store swarmperf_bench)
 target_precompile_headers(harness_tests PRIVATE ${read_by_most})
 unoptimised(harness_tests)

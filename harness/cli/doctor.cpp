@@ -1,5 +1,6 @@
 // doctor: what this machine is, what swarmperf can do on it, and what stands in the way. Changes nothing.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>

@@ -1,5 +1,6 @@
 // Finds the verb, runs it, prints what went wrong in one or two lines, and returns the exit code.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cerrno>

@@ -1,6 +1,7 @@
 // Our own JSON: sessions with every launch, value, verdict and finding, exactly; what is written reads back as the
 // same.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

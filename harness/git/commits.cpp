@@ -1,6 +1,7 @@
 #include "harness/git/commits.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <iterator>

@@ -5,7 +5,7 @@
 //   findings.push_back(warmer("parse", 2.5));
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <cstdint>

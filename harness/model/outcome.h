@@ -2,7 +2,7 @@
 // must read the values, never the text.
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <array>
 #include <optional>

@@ -5,7 +5,7 @@
 //   constexpr std::array<std::string_view, 3> words_of(Side) { return {"base", "head", "solo"}; }
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>

@@ -47,6 +47,15 @@ static KERNEL_INLINE __m128i kernel_round(__m128 x) {
 // Nor does it use the instructions that are the same as SSE's, but compares and selects.
 static KERNEL_INLINE __m128 kernel_min(__m128 a, __m128 b) { return (__m128)wasm_f32x4_pmin((v128_t)b, (v128_t)a); }
 static KERNEL_INLINE __m128 kernel_max(__m128 a, __m128 b) { return (__m128)wasm_f32x4_pmax((v128_t)b, (v128_t)a); }
+#ifdef __wasm_relaxed_simd__
+static KERNEL_INLINE __m128 kernel_relaxed_madd(__m128 a, __m128 b, __m128 c) {
+#if __has_builtin(__builtin_wasm_relaxed_madd_f32x4)
+  return __builtin_wasm_relaxed_madd_f32x4(a, b, c);
+#else
+  return __builtin_wasm_fma_f32x4(a, b, c);  // This is its name in the draft that clang 14 knows.
+#endif
+}
+#endif
 #define _mm_min_ps kernel_min
 #define _mm_max_ps kernel_max
 #define _mm_cvttps_epi32 kernel_truncate
@@ -156,16 +165,23 @@ KERNEL_INLINE vec<float> fma(vec<float> a, vec<float> b, vec<float> c) {
 #ifdef __AVX512F__
   return _mm512_fmadd_ps(a, b, c);  // xsimd 8.1 multiplies and adds here
 #elif defined(__wasm_relaxed_simd__)
-  return (__m128)__builtin_wasm_fma_f32x4((__m128)a, (__m128)b, (__m128)c);  // fused where the processor fuses
+  return kernel_relaxed_madd(a, b, c);  // fused where the processor fuses
 #else
   return xsimd::fma(a, b, c);
 #endif
 }
+// The versions of xsimd add the lanes in different orders, which would round differently.
 KERNEL_INLINE float sum(vec<float> x) {
-#ifdef __AVX512F__
+#if defined(__AVX512F__)
   return _mm512_reduce_add_ps(x);
 #else
-  return xsimd::hadd(x);
+#ifdef __AVX__
+  const __m128 four = _mm_add_ps(_mm256_castps256_ps128(x), _mm256_extractf128_ps(x, 1));
+#else
+  const __m128 four = x;
+#endif
+  const __m128 two = _mm_hadd_ps(four, four);
+  return _mm_cvtss_f32(_mm_hadd_ps(two, two));
 #endif
 }
 // No lane may be NaN.
@@ -199,12 +215,25 @@ KERNEL_INLINE void stream_fence() {
   _mm_sfence();
 #endif
 }
-// Where either operand is NaN, min and max return the second one.
-KERNEL_INLINE vec<float> min(vec<float> a, vec<float> b) { return xsimd::min(a, b); }
-KERNEL_INLINE vec<float> max(vec<float> a, vec<float> b) { return xsimd::max(a, b); }
+// Where either operand is NaN, min and max return the second one. Those of xsimd don't in every version.
+#if defined(__AVX512F__)
+KERNEL_INLINE vec<float> min(vec<float> a, vec<float> b) { return _mm512_min_ps(a, b); }
+KERNEL_INLINE vec<float> max(vec<float> a, vec<float> b) { return _mm512_max_ps(a, b); }
+#elif defined(__AVX__)
+KERNEL_INLINE vec<float> min(vec<float> a, vec<float> b) { return _mm256_min_ps(a, b); }
+KERNEL_INLINE vec<float> max(vec<float> a, vec<float> b) { return _mm256_max_ps(a, b); }
+#else
+KERNEL_INLINE vec<float> min(vec<float> a, vec<float> b) { return _mm_min_ps(a, b); }
+KERNEL_INLINE vec<float> max(vec<float> a, vec<float> b) { return _mm_max_ps(a, b); }
+#endif
 KERNEL_INLINE vec<std::int32_t> max(vec<std::int32_t> a, vec<std::int32_t> b) { return xsimd::max(a, b); }
-KERNEL_INLINE vec<std::int32_t> bits(vec<float> x) { return xsimd::bitwise_cast<vec<std::int32_t>>(x); }
-KERNEL_INLINE vec<float> from_bits(vec<std::int32_t> x) { return xsimd::bitwise_cast<vec<float>>(x); }
+// xsimd's own bitwise_cast takes a different template argument in newer versions.
+template <class To, class From>
+KERNEL_INLINE vec<To> reinterpret_lanes(vec<From> x) {
+  return typename vec<To>::register_type(x.data);
+}
+KERNEL_INLINE vec<std::int32_t> bits(vec<float> x) { return reinterpret_lanes<std::int32_t>(x); }
+KERNEL_INLINE vec<float> from_bits(vec<std::int32_t> x) { return reinterpret_lanes<float>(x); }
 template <int count>
 KERNEL_INLINE vec<std::int32_t> shift_left(vec<std::int32_t> x) {
   return x << count;
@@ -322,7 +351,7 @@ KERNEL_INLINE vec<std::uint32_t> where_set(vec<std::uint32_t> word, vec<std::uin
 }
 // The sums of neighbouring lanes.
 KERNEL_INLINE vec<std::uint64_t> sums_of_two(vec<std::uint32_t> x) {
-  const auto both = xsimd::bitwise_cast<vec<std::uint64_t>>(x);
+  const auto both = reinterpret_lanes<std::uint64_t>(x);
   return (both & vec<std::uint64_t>(0xffffffff)) + shift_right<32>(both);
 }
 // Lane by lane: x > 0 ? yes : 0; 0 where x is NaN.

@@ -17,7 +17,7 @@ if(NOT with_agents)
   return()
 endif()
 
-find_package(nlohmann_json REQUIRED)
+require_package(nlohmann_json)
 set(monitor ${CMAKE_CURRENT_SOURCE_DIR}/monitor)
 set(state ${CMAKE_CURRENT_SOURCE_DIR}/state)
 role_sources(agent_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/agents)
@@ -28,31 +28,32 @@ set(plain_sources ${monitor}/monitor.cpp ${monitor}/alerts/channels.cpp ${monito
 set_source_files_properties(${plain_sources} PROPERTIES COMPILE_OPTIONS "-fno-exceptions;-fno-rtti")
 
 add_library(swarmperf_agents_alone STATIC ${agent_sources} ${plain_sources})
-target_link_libraries(swarmperf_agents_alone PUBLIC swarmperf_agents_base
-                      PRIVATE lz4 sqlite3 xxhash $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+target_link_libraries(swarmperf_agents_alone PUBLIC swarmperf_agents_base PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+link_system_libraries(swarmperf_agents_alone lz4 sqlite3 xxhash)
+require_headers(ASIO_INCLUDE_DIR Asio asio/io_context.hpp)
+target_include_directories(swarmperf_agents_alone SYSTEM PRIVATE ${ASIO_INCLUDE_DIR})
 # Where there is more of the runtime, this brings it along.
 add_library(swarmperf_agents INTERFACE)
 target_link_libraries(swarmperf_agents INTERFACE swarmperf_agents_alone)
 installed_library(agents swarmperf_agents_alone swarmperf_agents)
 
-# agents_library(<name> <folder> <header> <library> <package of Debian>): one that needs a library which may be missing
-function(agents_library name folder header library package)
+# agents_library(<name> <folder> <library>): one that needs a library which may be missing
+function(agents_library name folder library)
   set(target swarmperf_${name})
-  find_path(${name}_HEADERS ${header})
-  find_library(${name}_LIBRARY ${library})
-  mark_as_advanced(${name}_HEADERS ${name}_LIBRARY)
-  if(NOT ${name}_HEADERS OR NOT ${name}_LIBRARY)
-    message(STATUS "swarmperf::${name} is not built: ${package} is missing")
+  find_system_library(${library})
+  if(NOT TARGET swarmperf_system::${library})
+    message(STATUS "swarmperf::${name} is not built: lib${library} is missing")
     return()
   endif()
   role_sources(sources lib ${CMAKE_CURRENT_SOURCE_DIR}/${folder})
   add_library(${target} STATIC ${sources})
   target_link_libraries(${target} PUBLIC swarmperf_agents_alone INTERFACE swarmperf_agents
-                        PRIVATE ${library} $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+                        PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+  link_system_libraries(${target} ${library})
   installed_library(agents ${target})
   if(NOT PROJECT_IS_TOP_LEVEL)
     set_target_properties(${target} PROPERTIES EXCLUDE_FROM_ALL ON)  # built when somebody links it
   endif()
 endfunction()
-agents_library(agents_remote remote nats/nats.h nats libnats-dev)
-agents_library(agents_llm llm curl/curl.h curl libcurl4-openssl-dev)
+agents_library(agents_remote remote nats)
+agents_library(agents_llm llm curl)

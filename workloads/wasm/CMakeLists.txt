@@ -5,8 +5,13 @@
 # where they are used put every constant back into the loop that it was taken out of. V8 11 moves it out again; newer ones
 # keep a module's order and make it anew in each round, which cost tanh and sigmoid an eighth of their time (Chromium 156).
 set(wasm_link -O1 --no-entry -sSTANDALONE_WASM -sALLOW_MEMORY_GROWTH=1 -sMAXIMUM_MEMORY=2GB)
-find_program(WASM_OPT wasm-opt REQUIRED)
-set(wasm_opt ${WASM_OPT} --all-features --optimize-level=3 --duplicate-function-elimination --inlining --dce
+# Emscripten's own Binaryen is the one that knows its compiler's instructions.
+execute_process(COMMAND ${SWARMPERF_EM_CONFIG} BINARYEN_ROOT OUTPUT_VARIABLE binaryen OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+find_program(WASM_OPT wasm-opt HINTS ${binaryen}/bin NO_CMAKE_FIND_ROOT_PATH REQUIRED)
+# These are the features that the compilers use. With --all-features, a new Binaryen would add some that engines refuse.
+set(wasm_features simd relaxed-simd bulk-memory sign-ext mutable-globals nontrapping-float-to-int multivalue reference-types)
+list(TRANSFORM wasm_features PREPEND --enable-)
+set(wasm_opt ${WASM_OPT} ${wasm_features} --optimize-level=3 --duplicate-function-elimination --inlining --dce
              --remove-unused-names --remove-unused-brs --merge-blocks --vacuum --optimize-instructions --coalesce-locals
              --reorder-locals --vacuum --duplicate-function-elimination --reorder-functions)
 

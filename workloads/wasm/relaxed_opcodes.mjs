@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // Gives f32x4.relaxed_madd its number in a module that clang 14 wrote: 0xaf in the draft it knows, 0x105 in the standard.
-// Both take two bytes, so nothing moves. Instructions are walked one by one, since the same bytes may be a constant.
+// Newer compilers write the standard's number themselves. Both take two bytes, so nothing moves.
+// Instructions are walked one by one, since the same bytes may be a constant.
 // Usage: node relaxed_opcodes.mjs FILE   (build step of <name>_relaxed.wasm; rewrites it in place)
 import {readFileSync, writeFileSync} from "node:fs";
 import {fileURLToPath} from "node:url";
@@ -64,7 +65,7 @@ function rewriteBody(r, end) {
     }
     const at = r.at;
     const simd = r.number();
-    if (simd === draftMadd) {
+    if (simd === draftMadd || simd === 0x105) {
       if (r.at !== at + standardMadd.length) throw new Error(`byte ${at}: not two bytes long`);
       r.bytes.set(standardMadd, at);
       ++found;

@@ -1,6 +1,7 @@
 #include "harness/store/shared/copy_format.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <charconv>
 #include <cstring>

@@ -1,6 +1,7 @@
 // Downloads a server's results in one transaction on each side, so that a consistent snapshot appears in the file all
 // at once. The file assigns its own ids; the server's ids only link the rows.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,7 @@
 #include "harness/store/shared/id_map.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <xxhash.h>
 
 #include <algorithm>

@@ -2,6 +2,7 @@
 // Rows that several uploads may share, such as a series, are written at the end, one upload at a time. Uploads
 // therefore never deadlock, and their revisions are numbered in the order in which they become visible.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,7 @@
 #include "harness/languages/javascript/adapters/node_options.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <cstdlib>

@@ -1,0 +1,7 @@
+# shellcheck shell=bash
+# Puts the conda environment of environment.yml first on PATH, if scripts/setup has created it. The other scripts source this file.
+# All clones share the environment, so they also share their objects through ccache.
+environment_folder=${SWARMPERF_ENVIRONMENT:-${XDG_DATA_HOME:-${HOME:-}/.local/share}/swarmperf/environment}
+if [[ -e $environment_folder/swarmperf-environment.yml && $PATH != "$environment_folder/bin:"* ]]; then
+  export PATH=$environment_folder/bin:$PATH
+fi
