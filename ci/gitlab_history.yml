@@ -6,6 +6,8 @@ performance history:
   extends: performance
   pages: true # Remove this line if the project has a site of its own. It needs GitLab 17.6.
   stage: .post # No deployment waits for this job, or is skipped because of it.
+  # With needs, it doesn't wait for earlier stages, where a deployment may wait for approval. Add what your job `performance` needs.
+  needs: [{job: swarmperf, optional: true}]
   allow_failure: true
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH

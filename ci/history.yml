@@ -90,7 +90,7 @@ jobs:
           name: results-${{ strategy.job-index }}-${{ github.run_attempt }}
           path: ${{ runner.temp }}/results
           if-no-files-found: ignore
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         if: strategy.job-index == 0
         with:
           name: page-${{ github.run_attempt }}
@@ -153,6 +153,6 @@ jobs:
       id-token: write
     environment: github-pages
     steps:
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
         with:
           artifact_name: ${{ needs.history.outputs.page }}

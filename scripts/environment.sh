@@ -5,3 +5,6 @@ environment_folder=${SWARMPERF_ENVIRONMENT:-${XDG_DATA_HOME:-${HOME:-}/.local/sh
 if [[ -e $environment_folder/swarmperf-environment.yml && $PATH != "$environment_folder/bin:"* ]]; then
   export PATH=$environment_folder/bin:$PATH
 fi
+# scripts/install_tools.py puts the formatter here if the system has no package of its version.
+formatter_folder=$(cd "$(dirname "${BASH_SOURCE[0]:-$0}")/.." && pwd)/build/test-tools/clang-format/bin
+if [[ -d $formatter_folder && :$PATH: != *":$formatter_folder:"* ]]; then export PATH=$PATH:$formatter_folder; fi

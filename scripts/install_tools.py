@@ -23,6 +23,7 @@ class Tool:
     commands: list[list[str]]  # These run in a copy of the tool's folder of pins.
     is_extended: bool = True
     is_optional: bool = False  # If it can't be installed, its tests are skipped.
+    replaces: str = ""  # The tool isn't needed if the system has this program.
 
 
 PIP = [[sys.executable, "-m", "venv", "venv"], ["venv/bin/python", "-m", "pip", "install", "--quiet", "--requirement", "requirements.txt"]]
@@ -31,6 +32,9 @@ MAVEN = ["mvn", "--quiet", "--batch-mode", "org.apache.maven.plugins:maven-depen
 TOOLS = [
     Tool("crates", [["cargo", "vendor", "--quiet"]], is_extended=False),
     Tool("jmh", [MAVEN], is_extended=False),
+    # scripts/environment.sh adds this tool's bin/ to PATH.
+    Tool("clang-format", [*PIP, ["mkdir", "bin"], ["ln", "-s", "../venv/bin/clang-format", "bin/clang-format-14"]], is_extended=False, is_optional=True,
+         replaces="clang-format-14"),
     Tool("asv", PIP),
     Tool("pytest-codspeed", PIP),
     Tool("vitest", [["npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts"]]),
@@ -47,7 +51,7 @@ def install(tool: Tool, pins: Path = PINS, installed: Path = INSTALLED) -> str:
     if stamp.exists() and stamp.read_text() == digest:
         return ""
     shutil.rmtree(folder, ignore_errors=True)
-    if not shutil.which(tool.commands[0][0]):
+    if not shutil.which(tool.commands[0][0]) or shutil.which(tool.replaces):
         return ""
     print(f"setup: installing {tool.name} for the tests\n", end="", file=sys.stderr)
     folder.mkdir(parents=True)

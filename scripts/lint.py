@@ -13,6 +13,7 @@ import hashlib
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 from collections.abc import Callable
@@ -151,11 +152,14 @@ def main() -> int:
     parser.add_argument("--all", action="store_true", help="clang-tidy reads all new files, which takes minutes")
     arguments = parser.parse_args()
     try:
-        found = lint(arguments.all)
+        has_clang_tidy = shutil.which("clang-tidy-14") is not None
+        found = lint(arguments.all, lambda checker: checker != "clang-tidy" or has_clang_tidy)
     except (LookupError, FileNotFoundError) as missing:
         sys.exit(f"lint.py: {missing}")
     for name, problems in found.items():
         print(f"{'FAILED' if problems else 'ok':6} {name}\n{problems}", end="")
+    if not has_clang_tidy:
+        print(f"{'skip':6} clang-tidy: version 14 isn't installed; Debian 12 has it")
     return 1 if any(found.values()) else 0
 
 

@@ -25,7 +25,7 @@ def bench(tmp_path):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
         (tmp_path / name).chmod(0o755)
-    for name in ("scripts/bench", "harness/cli/run.cpp", "harness/cli/common.cpp"):
+    for name in ("scripts/bench", "scripts/environment.sh", "harness/cli/run.cpp", "harness/cli/common.cpp"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(SCRIPTS.parent / name, tmp_path / name)
 

@@ -28,11 +28,12 @@ def build(tmp_path):
         (tmp_path / name).write_text(text)
         (tmp_path / name).chmod(0o755)
     os.utime(tmp_path / "scripts/packages.txt", (1000, 1000))
-    shutil.copy(SCRIPTS / "build", tmp_path / "scripts")
+    for name in "build", "environment.sh":
+        shutil.copy(SCRIPTS / name, tmp_path / "scripts")
 
     def call(*arguments):
         (tmp_path / "called").write_text("")
-        subprocess.run([tmp_path / "scripts/build", *arguments], env=os.environ | {"PATH": f"{tmp_path}/bin:/usr/bin:/bin"}, check=True)
+        subprocess.run([tmp_path / "scripts/build", *arguments], env=os.environ | {"PATH": f"{tmp_path}/bin:{os.environ['PATH']}"}, check=True)
         return (tmp_path / "called").read_text().splitlines()
     return call
 
@@ -57,6 +58,14 @@ def test_the_build_is_reconfigured_if_the_package_list_changed(build, tmp_path):
     build("release")
     os.utime(tmp_path / "build/release/.configured", (999, 999))
     assert build("release") == ["setup build", "--preset release", "--build --preset release"]
+
+
+def test_other_tools_get_a_new_configuration(build, tmp_path):
+    build("wasm")
+    (tmp_path / "build/wasm/CMakeCache.txt").touch()
+    assert build("wasm") == ["setup build", WASM]
+    (tmp_path / "bin/em-config").touch(0o755)
+    assert build("wasm") == ["setup build", "--preset wasm", WASM] and not (tmp_path / "build/wasm/CMakeCache.txt").exists()
 
 
 def test_bench_adds_the_program_to_a_folder_that_a_gates_commands_configured(build, tmp_path):

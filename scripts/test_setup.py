@@ -9,24 +9,30 @@ import install_tools
 import pytest
 
 SCRIPTS = Path(__file__).resolve().parent
+PACKAGES = [line.split()[0] for line in (SCRIPTS / "packages.txt").read_text().splitlines() if line[:1].isalpha()]
+UTILITIES = "awk bash cat cmp cp dirname env grep head ls mkdir mktemp mv rm sed".split()
 
 
 @pytest.fixture
 def machine(tmp_path):
-    """A machine that has everything, in which no installer may be called; tests take things away."""
-    for name in ("setup", "packages.txt"):
+    """An ordinary user's Debian that has every package, and only stand-ins on PATH. Tests take things away."""
+    for name in ("scripts/setup", "scripts/missing_packages", "scripts/environment.sh", "scripts/activate", "scripts/packages.txt", "environment.yml"):
         (tmp_path / "scripts").mkdir(exist_ok=True)
-        shutil.copy(SCRIPTS / name, tmp_path / "scripts" / name)
+        shutil.copy(SCRIPTS.parent / name, tmp_path / name)
     (tmp_path / "package-lock.json").write_text("{}")
     (tmp_path / "node_modules").mkdir()
     (tmp_path / "node_modules/.installed-lock.json").write_text("{}")
-    says(tmp_path, "dpkg-query", "echo 'ii '")
+    lacks(tmp_path)
+    for name in UTILITIES:
+        (tmp_path / "bin" / name).symlink_to(shutil.which(name))
     says(tmp_path, "id", "echo 1000")
     says(tmp_path, "sudo", "exit 1")
+    for name in "cmake", "ninja", "c++":
+        says(tmp_path, name, "exit 1")  # The compiler finds no header.
     says(tmp_path, "node", "echo v20.1.0")
     says(tmp_path, "npm", "echo npm \"$@\" >> called; mkdir -p node_modules")
-    says(tmp_path, "apt-get", "echo apt-get \"$@\" >> called")
-    says(tmp_path, "python", "echo \"$@\" >> tools")
+    says(tmp_path, "apt-get", '[[ $1 == indextargets ]] || echo apt-get "$@" >> called')
+    says(tmp_path, "python", '[[ $1 != -c ]] && echo "$@" >> tools')
     (tmp_path / "scripts/find_python").write_text("#!/bin/sh\necho python\n")
     (tmp_path / "scripts/find_python").chmod(0o755)
     return tmp_path
@@ -34,15 +40,35 @@ def machine(tmp_path):
 
 def says(machine: Path, command: str, script: str):
     (machine / "bin").mkdir(exist_ok=True)
-    (machine / "bin" / command).write_text(f"#!/bin/bash\n{script}\n")
+    (machine / "bin" / command).write_text(f"#!{shutil.which('bash')}\n{script}\n")
     (machine / "bin" / command).chmod(0o755)
 
 
-def run_setup(machine: Path, *arguments: str):
-    environment = {**os.environ, "PATH": f"{machine}/bin:/usr/bin:/bin"}
-    done = subprocess.run([machine / "scripts/setup", *arguments], env=environment, capture_output=True, text=True)
+def lacks(machine: Path, *packages: str):
+    says(machine, "dpkg-query", "echo '" + "".join(f"<{name} {'un' if name in packages else 'ii'} >" for name in PACKAGES) + "'")
+
+
+def variables(machine: Path):
+    return {"PATH": f"{machine}/bin", "HOME": str(machine)}
+
+
+def run_setup(machine: Path, *arguments: str, **environment: str):
+    done = subprocess.run([machine / "scripts/setup", *arguments], env=variables(machine) | environment, capture_output=True, text=True)
     called = machine / "called"
     return done, called.read_text().splitlines() if called.exists() else []
+
+
+def installed_for(machine: Path, part: str) -> set[str]:
+    """Returns the packages that root installs on a bare system."""
+    lacks(machine, *PACKAGES)
+    says(machine, "id", "echo 0")
+    (machine / "called").unlink(missing_ok=True)
+    return set(run_setup(machine, part)[1][1].split()) & set(PACKAGES)
+
+
+def has_conda(machine: Path, name: str = "micromamba"):
+    says(machine, name, f'echo {name} "$@" >> called; mkdir -p "$5/bin" "$5/conda-meta"')
+    return machine / ".local/share/swarmperf/environment"
 
 
 def test_nothing_missing_calls_nothing(machine):
@@ -50,49 +76,124 @@ def test_nothing_missing_calls_nothing(machine):
     assert (done.returncode, called, done.stderr) == (0, [], "")
 
 
-def lacks_ninja(machine: Path):
-    says(machine, "dpkg-query", '[[ "$*" == *ninja-build* ]] && echo "un " || echo "ii "')
-
-
 def test_without_rights_the_package_and_the_command_are_named(machine):
-    lacks_ninja(machine)
+    lacks(machine, "libfmt-dev", "chromium")
     done, called = run_setup(machine)
     assert (done.returncode, called) == (2, [])
-    assert "missing Debian packages: ninja-build" in done.stderr
-    assert "apt-get update && apt-get install --yes --no-install-recommends ninja-build" in done.stderr
+    assert "  libfmt-dev (<fmt/format.h>)\n" in done.stderr and "install micromamba, mamba or conda" in done.stderr
+    assert "apt-get update && apt-get install --yes --no-install-recommends libfmt-dev\n" in done.stderr
 
 
 def test_root_installs_what_is_missing_and_only_that(machine):
-    lacks_ninja(machine)
+    lacks(machine, "libfmt-dev", "chromium")
     says(machine, "id", "echo 0")
     done, called = run_setup(machine)
     assert done.returncode == 0
     assert called == ["apt-get update --quiet",
-                      "apt-get install --yes --no-install-recommends ninja-build --option APT::Keep-Downloaded-Packages=false"]
+                      "apt-get install --yes --no-install-recommends libfmt-dev chromium --option APT::Keep-Downloaded-Packages=false"]
+
+
+def test_an_optional_package_that_the_release_lacks_is_left_out_without_the_network(machine):
+    says(machine, "id", "echo 0")
+    says(machine, "apt-get", '[[ $1 == indextargets ]] && echo lists || echo apt-get "$@" >> called')
+    says(machine, "apt-cache", 'for name; do case $name in chromium) version="(none)";; lld) version=1;; *) continue;; esac\n'
+                               'printf "%s:\\n  Candidate: %s\\n" $name "$version"; done')
+    lacks(machine, "clang-format-14", "chromium")
+    done, called = run_setup(machine)
+    assert (done.returncode, called) == (0, [])
+    lacks(machine, "clang-format-14", "chromium", "lld")
+    assert " --no-install-recommends lld --option " in run_setup(machine)[1][1]
+
+
+def test_optional_packages_stop_nobody(machine):
+    lacks(machine, "chromium", "nats-server", "libnats-dev", "libopenblas-pthread-dev", "clang-format-14", "clang-tidy-14")
+    has_conda(machine)
+    for arguments in [], ["bench"], ["--check", "gate"]:
+        done, called = run_setup(machine, *arguments)
+        assert (done.returncode, called) == (0, [])
+
+
+def test_dependencies_from_elsewhere_are_enough(machine):
+    for name in "dpkg-query", "apt-get":
+        (machine / "bin" / name).unlink()
+    says(machine, "git", "true")
+    done, _ = run_setup(machine, "tool")
+    assert done.returncode == 2 and "libfmt-dev" in done.stderr and "apt-get" not in done.stderr and "cmake" not in done.stderr
+    says(machine, "c++", '[[ $* == *"-I/my libraries/include"* ]]')
+    assert run_setup(machine, "tool", CMAKE_PREFIX_PATH="/other:/my libraries")[0].returncode == 0
+
+
+def test_the_sdk_of_emscripten_is_enough(machine):
+    lacks(machine, "emscripten")
+    assert run_setup(machine, "gate")[0].returncode == 2
+    says(machine, "emcc", "true")
+    (machine / "sdk/upstream/emscripten").mkdir(parents=True)
+    (machine / "bin/emcc").rename(machine / "sdk/upstream/emscripten/emcc")
+    assert run_setup(machine, "gate", EMSDK=str(machine / "sdk"))[0].returncode == 0
+
+
+@pytest.mark.parametrize("conda", ["micromamba", "mamba", "conda"])
+def test_without_rights_an_environment_is_created_once_and_follows_its_file(machine, conda):
+    lacks(machine, "libfmt-dev")
+    folder = has_conda(machine, conda)
+    expected = [f"{conda} env {action} --quiet --prefix {folder} --file environment.yml" for action in ("create", "update")]
+    for _ in range(2):
+        done, called = run_setup(machine, "tool")
+        assert (done.returncode, called) == (0, expected[:1])
+    (machine / "environment.yml").write_text("changed")
+    assert run_setup(machine, "tool")[1] == expected
+
+
+def test_an_environment_that_failed_is_not_used(machine):
+    lacks(machine, "libfmt-dev")
+    says(machine, "micromamba", 'mkdir -p "$5/bin" "$5/conda-meta"; exit 1')
+    done, _ = run_setup(machine, "tool")
+    assert done.returncode == 2 and "micromamba failed" in done.stderr
+    has_conda(machine)
+    assert " env create " in run_setup(machine, "tool")[1][0]
+
+
+def test_a_named_environment_is_used_even_by_root_but_replaces_no_other_files(machine):
+    says(machine, "id", "echo 0")
+    has_conda(machine)
+    done, called = run_setup(machine, "tool", SWARMPERF_ENVIRONMENT=str(machine / "scripts"))
+    assert (done.returncode, called) == (2, []) and "has other files" in done.stderr
+    assert f" --prefix {machine}/my tools " in run_setup(machine, "tool", SWARMPERF_ENVIRONMENT=str(machine / "my tools"))[1][0]
+
+
+def test_a_gate_says_how_to_get_the_environment_on_the_path(machine):
+    lacks(machine, "libfmt-dev")
+    folder = has_conda(machine)
+    run_setup(machine, "tool")
+    lacks(machine)
+    done, _ = run_setup(machine, "--check", "gate")
+    assert done.returncode == 2 and "error:" in done.stderr and "source scripts/activate" in done.stderr
+    done = subprocess.run(["bash", "-c", "source scripts/activate && scripts/setup --check gate && echo $PATH"], cwd=machine, env=variables(machine),
+                          capture_output=True, text=True)
+    assert done.stdout == f"{folder}/bin:{machine}/build/release:{machine}/bin\n"
+
+
+def test_the_environment_has_versions_and_no_addresses():
+    text = (SCRIPTS.parent / "environment.yml").read_text()
+    dependencies = [line for line in text.split("dependencies:")[1].splitlines() if line.startswith("  - ")]
+    assert dependencies and all("=" in line for line in dependencies) and "://" not in text
 
 
 def test_the_program_alone_needs_neither_node_nor_browsers(machine):
-    says(machine, "dpkg-query", "echo 'un '")
     says(machine, "node", "exit 1")
-    done, called = run_setup(machine, "tool")
-    assert (done.returncode, called) == (2, [])
-    assert " g++ " in done.stderr and "libfmt-dev" in done.stderr
-    assert not any(word in done.stderr for word in ("chromium", "nodejs", "emscripten", "libeigen3-dev"))
-    assert "docs/install.md" in done.stderr, "without root there is an archive"
+    wanted = installed_for(machine, "tool")
+    assert "libfmt-dev" in wanted and not {"chromium", "emscripten", "libeigen3-dev"} & wanted
+    assert run_setup(machine, "tool")[0].returncode == 0
 
 
 def test_packages_need_no_browser(machine):
-    says(machine, "dpkg-query", "echo 'un '")
-    done, called = run_setup(machine, "package")
-    assert (done.returncode, called) == (2, [])
-    assert " g++ " in done.stderr and "libsodium-dev" in done.stderr
-    assert not any(word in done.stderr for word in ("chromium", "valgrind", "libeigen3-dev"))
+    wanted = installed_for(machine, "package")
+    assert {"libsodium-dev", "libsimde-dev"} <= wanted and not {"chromium", "valgrind", "libeigen3-dev"} & wanted
 
 
 def test_the_benchmarks_need_no_tests_or_linters(machine):
-    says(machine, "dpkg-query", "echo 'un '")
-    wanted = set(run_setup(machine, "bench")[0].stderr.split())
-    assert {"g++", "ccache", "libsodium-dev", "emscripten", "chromium", "libeigen3-dev", "libopenblas-pthread-dev", "nats-server"} <= wanted
+    wanted = installed_for(machine, "bench")
+    assert {"ccache", "libsodium-dev", "emscripten", "chromium", "libeigen3-dev", "libopenblas-pthread-dev", "nats-server"} <= wanted
     assert not {"libgtest-dev", "clang-tidy-14", "mypy", "python3-pytest", "python3-scipy", "valgrind", "fish", "zsh"} & wanted
 
 
@@ -109,18 +210,12 @@ def test_the_benchmarks_get_their_own_npm_packages_and_the_tests_all(machine):
 
 
 def test_a_gate_needs_less_than_the_benchmarks_and_only_names_what_is_missing(machine):
-    says(machine, "dpkg-query", "echo 'un '")
-    of_bench = set(run_setup(machine, "bench")[0].stderr.split())
-    says(machine, "id", "echo 0")
+    wanted = installed_for(machine, "gate")
+    assert {"emscripten", "lld", "libxsimd-dev", "nats-server"} <= wanted < installed_for(machine, "bench") and "chromium" not in wanted
+    (machine / "called").unlink()
     done, called = run_setup(machine, "--check", "gate")
     assert (done.returncode, called) == (2, []) and "error: packages are missing; to install them, run: scripts/setup gate\n" in done.stderr
-    wanted = set(done.stderr.split("--no-install-recommends")[1].split())
-    assert {"emscripten", "lld", "libxsimd-dev", "nats-server"} <= wanted < of_bench and "chromium" not in wanted
-
-
-def test_packages_get_what_arm64_needs(machine):
-    says(machine, "dpkg-query", "echo 'un '")
-    assert "libsimde-dev" in run_setup(machine, "package")[0].stderr
+    assert "libxsimd-dev" in done.stderr
 
 
 def test_each_tier_gets_its_tools_and_a_build_none(machine):
@@ -142,11 +237,8 @@ def test_a_tool_is_installed_again_only_if_its_pins_change_or_it_failed(tmp_path
 
 
 def test_a_missing_compiler_is_named(machine):
-    for name in "bash", "dirname":
-        (machine / "bin" / name).symlink_to(shutil.which(name))
-    says(machine, "cmake", "true")
-    says(machine, "ninja", "true")
-    done = subprocess.run([machine / "scripts/setup", "tool"], env={"PATH": f"{machine}/bin"}, capture_output=True, text=True)
+    (machine / "bin/c++").unlink()
+    done, _ = run_setup(machine, "tool")
     assert done.returncode == 2 and "c++ is not on PATH" in done.stderr and "CXX" in done.stderr
 
 
@@ -159,27 +251,21 @@ def test_npm_that_fetches_nothing_is_one_sentence(machine):
     assert "connect refused" in said[1] and "proxy" in said[1] and "scripts/build tool" in said[1]
 
 
-def test_a_system_without_debian_packages_is_told_the_way_on(machine):
-    for name in "bash", "dirname":
-        (machine / "bin" / name).symlink_to(shutil.which(name))
-    (machine / "bin/dpkg-query").unlink()
-    done = subprocess.run([machine / "scripts/setup"], env={"PATH": f"{machine}/bin"}, capture_output=True, text=True)
-    assert done.returncode == 2 and "no Debian packages" in done.stderr and "tar.xz" in done.stderr
-
-
 def test_sudo_is_used_where_it_asks_nothing(machine):
-    lacks_ninja(machine)
+    lacks(machine, "libfmt-dev")
     says(machine, "sudo", '[[ $1 == --non-interactive ]] && shift && "$@"')
     done, called = run_setup(machine)
     assert (done.returncode, len(called)) == (0, 2)
 
 
 def test_a_failed_installation_is_not_passed_over(machine):
-    lacks_ninja(machine)
+    lacks(machine, "libfmt-dev")
     says(machine, "id", "echo 0")
     says(machine, "apt-get", "exit 100")
     done, _ = run_setup(machine)
     assert done.returncode == 2 and "installation failed" in done.stderr
+    lacks(machine, "chromium")
+    assert [run_setup(machine, **ci)[0].returncode for ci in ({}, {"CI": "true"})] == [0, 2], "CI must not skip the browser's tests"
 
 
 def test_an_old_node_is_refused_by_name(machine):

@@ -1,5 +1,6 @@
 """The tree keeps every rule, and every rule can fail."""
 import json
+import shutil
 import subprocess
 
 import pytest
@@ -11,7 +12,10 @@ HEAD = "// What this file is.\n"
 
 @pytest.mark.parametrize("rule", tidy.RULES.values(), ids=tidy.RULES)
 def test_the_tree(rule):
-    assert rule(tidy.Tree(tidy.ROOT)) == []
+    try:
+        assert rule(tidy.Tree(tidy.ROOT)) == []
+    except tidy.NotCheckable as reason:
+        pytest.skip(str(reason))
 
 
 def tree(root, files: dict[str, str], targets=None) -> tidy.Tree:
@@ -221,6 +225,7 @@ def test_pages(tmp_path, text, fine):
     assert (found == []) == fine, found
 
 
+@pytest.mark.skipif(not shutil.which("clang-format-14"), reason="not installed: clang-format-14")
 def test_format(tmp_path):
     style = {".clang-format": "BasedOnStyle: Google\n"}
     assert tidy.format(tree(tmp_path, {**style, "a.cpp": "int  main( ) { }\n"}))

@@ -16,7 +16,8 @@ def trend(tmp_path):
         (tmp_path / name).parent.mkdir(parents=True)
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / name).chmod(0o755)
-    shutil.copy(ROOT / "scripts/trend", tmp_path / "scripts")
+    for name in "trend", "environment.sh":
+        shutil.copy(ROOT / "scripts" / name, tmp_path / "scripts")
     subprocess.run("""git init -q && commit() { echo $n >> $1 && git add . && git -c user.name=t -c user.email=t@example.org commit -qm $1; }
                       for n in $(seq 0 11); do commit kernels/a.cpp && git tag k$n && commit kernels/a.test.cpp; done""",
                    shell=True, cwd=tmp_path, check=True)
@@ -43,5 +44,5 @@ def test_each_headline_benchmark_exists():
 
 def test_our_job_saves_and_publishes_as_the_template_does():
     ours, template = (pytest.importorskip("yaml").safe_load((ROOT / folder / "history.yml").read_text())["jobs"] for folder in (".github/workflows", "ci"))
-    assert ours["save"] == template["save"] and ours["publish"]["steps"] == template["publish"]["steps"]
+    assert ours["save"] == template["save"] and ours["publish"] == template["publish"]
     assert ours["history"]["steps"][-3:] == template["history"]["steps"][-3:]

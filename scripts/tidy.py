@@ -6,6 +6,7 @@ allow something, change a table, and say why in the commit.
 """
 import os
 import re
+import shutil
 import subprocess
 import sys
 from functools import cached_property
@@ -319,11 +320,17 @@ def expectations(tree: Tree) -> list[str]:
             and needs[Path(path).suffix] not in text]
 
 
+class NotCheckable(Exception):
+    """This machine lacks something optional that the rule needs."""
+
+
 def format(tree: Tree) -> list[str]:
     """C++ is as clang-format leaves it."""
     files = list(tree.sources(".cpp", ".h"))
     if not files:
         return []
+    if not shutil.which("clang-format-14"):
+        raise NotCheckable("clang-format-14 isn't on PATH; run scripts/setup test, and then: source scripts/activate")
     done = subprocess.run(["clang-format-14", "--dry-run", "-Werror", *files], cwd=tree.root, capture_output=True, text=True)
     wrong = sorted({line.split(":")[0] for line in done.stderr.splitlines() if ": error:" in line})
     return [f"{path}: clang-format-14 -i {path}" for path in wrong]
@@ -360,6 +367,9 @@ def owners(tree: Tree) -> list[str]:
         targets = compiled(tree) | absent_peers(tree) | by_scripts(tree)
     except FileNotFoundError as missing:
         return [f"{missing.filename}: not there; what is compiled is known after scripts/build all"]
+    cache = tree.root / "build/release/CMakeCache.txt"
+    if cache.exists() and (absent := re.search(r"^SWARMPERF_(\w+)_LIBRARY:.*-NOTFOUND$", cache.read_text(), re.MULTILINE)):
+        raise NotCheckable(f"lib{absent[1]} is missing, so the build leaves out some sources")
     everything = {path: text for path, text in tree.text.items()
                   if Path(path).suffix not in (".md", ".json") and not TEST.search(path)}
     for path in tree.sources(".cpp", ".h", ".mjs", ".py"):
@@ -389,13 +399,18 @@ RULES = {rule.__name__: rule for rule in (layers, installed, states, languages, 
 
 def main() -> int:
     tree = Tree(ROOT)
-    failed = 0
+    failed = skipped = 0
     for name, rule in RULES.items():
-        problems = rule(tree)
+        try:
+            problems = rule(tree)
+        except NotCheckable as reason:
+            skipped += 1
+            print(f"{'skip':6} {name}: {reason}")
+            continue
         failed += bool(problems)
         print(f"{'FAILED' if problems else 'ok':6} {name}: {rule.__doc__}")
         print("".join(f"       {problem}\n" for problem in problems), end="")
-    print(f"{len(RULES) - failed} passed, {failed} failed, 0 skipped")
+    print(f"{len(RULES) - failed - skipped} passed, {failed} failed, {skipped} skipped")
     return 1 if failed else 0
 
 

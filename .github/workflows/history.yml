@@ -63,7 +63,7 @@ jobs:
           name: results-${{ strategy.job-index }}-${{ github.run_attempt }}
           path: ${{ runner.temp }}/results
           if-no-files-found: ignore
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         if: strategy.job-index == 0
         with:
           name: page-${{ github.run_attempt }}
@@ -117,6 +117,7 @@ jobs:
           done
           exit 1
   publish:
+    if: vars.SWARMPERF_PAGES == 'true' # Turn on Pages first, or this job fails.
     needs: history
     runs-on: ubuntu-latest
     timeout-minutes: 10
@@ -125,6 +126,6 @@ jobs:
       id-token: write
     environment: github-pages
     steps:
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
         with:
           artifact_name: ${{ needs.history.outputs.page }}

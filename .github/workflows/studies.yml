@@ -105,7 +105,7 @@ jobs:
       options: --privileged # other systems are entered by chroot
     timeout-minutes: 360
     steps:
-      - name: install git, and micromamba, by which scripts/setup gets a language model's server
+      - name: install git, and micromamba, by which scripts/setup gets a language model's server and the newest compilers
         run: >-
           apt-get update && apt-get install --yes --no-install-recommends ca-certificates curl git &&
           curl --location --fail --silent --show-error --output /usr/local/bin/micromamba

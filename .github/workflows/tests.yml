@@ -1,4 +1,4 @@
-# Every push and pull request: the tests, by the script that people run too.
+# Every push and pull request: the tests, by the script that people run too. scripts/weekly has the newest tools, from conda-forge.
 name: tests
 on: [push, pull_request]
 permissions:
@@ -44,3 +44,39 @@ jobs:
         with:
           path: ~/.cache/ccache
           key: compiled-${{ github.run_id }}-${{ github.run_attempt }}
+  # The README's commands, as a new user types them. Nothing is prepared, so the scripts have to install all that they need.
+  readme:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {system: debian-13, container: "debian:13"}
+          - {system: ubuntu, container: ""} # the runner itself, as an ordinary user with sudo
+    runs-on: ubuntu-latest
+    container: ${{ matrix.container }}
+    timeout-minutes: 150
+    env:
+      CCACHE_MAXSIZE: 1G
+    steps:
+      - name: install git
+        if: matrix.container != ''
+        run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - uses: actions/cache/restore@v5
+        with:
+          path: ~/.cache/ccache
+          key: ${{ matrix.system }}-compiled-${{ github.run_id }}
+          restore-keys: ${{ matrix.system }}-compiled-
+      - name: try
+        run: git config --global --add safe.directory "$PWD" && ./scripts/try
+      - name: test
+        run: ./scripts/test
+      - name: bench
+        run: ./scripts/bench --filter 'core/dot/*'
+      - uses: actions/cache/save@v5
+        if: always()
+        with:
+          path: ~/.cache/ccache
+          key: ${{ matrix.system }}-compiled-${{ github.run_id }}-${{ github.run_attempt }}

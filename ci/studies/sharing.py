@@ -8,6 +8,7 @@ from __future__ import annotations
 import argparse
 import itertools
 import json
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -71,7 +72,7 @@ def print_table(runs: list[dict]) -> None:
 
 def main() -> None:
     parser = study.arguments(__doc__, 4)
-    parser.add_argument("--compare-py", default="/usr/share/benchmark/compare.py", help="Debian's libbenchmark-tools has it")
+    parser.add_argument("--compare-py", default=Path(shutil.which("c++") or "").parent / "../share/benchmark/compare.py", help="Google Benchmark's script")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)

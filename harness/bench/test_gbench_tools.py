@@ -5,14 +5,18 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+from system_files import compare_py
+
 HOST = Path(__file__).resolve().parent / "node"
-COMPARE = "/usr/share/benchmark/compare.py"
+COMPARE = compare_py()
 FIXTURE = """
 const work = (check) => () => ({run: (n) => n, check: () => check, metrics: {nan: () => NaN}});
 export default [{name: "core/good", make: work("")}, {name: "core/wrong", make: work("got 1, want 2")}];
 """
 
 
+@pytest.mark.skipif(not COMPARE, reason="not installed: Google Benchmark's compare.py (libbenchmark-tools)")
 def test_compare_reads_the_output(tmp_path):
     shutil.copytree(HOST, tmp_path / "node", ignore=shutil.ignore_patterns("*.test.mjs", "suite.mjs"))
     shutil.copy(HOST / "suite.mjs", tmp_path)

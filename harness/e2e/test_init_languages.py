@@ -1,6 +1,5 @@
 """Tests `init` on small projects in several languages and build systems. Without edits, the files that it writes must list the
 benchmarks, and build and measure a clean checkout."""
-import pathlib
 import re
 import shlex
 import shutil
@@ -268,21 +267,13 @@ def test_autotools(theirs):
     assert "--enable-benchmarks" in config_of(theirs.folder)
 
 
-def has_criterion():
-    return shutil.which("cargo") and list(pathlib.Path("/usr/share/cargo/registry").glob("criterion-0.*"))
-
-
-@pytest.mark.skipif(not has_criterion(), reason="not installed: cargo, librust-criterion-dev")
-def test_cargo(theirs, tmp_path):
+@needs("cargo")
+def test_cargo(theirs):
     """criterion depends on a crate with the same name as this package."""
-    cargo = tmp_path / "cargo home"
-    cargo.mkdir()
-    (cargo / "config.toml").write_text('[source.crates-io]\nreplace-with = "debian"\n[source.debian]\n'
-                                       'directory = "/usr/share/cargo/registry"\n[net]\noffline = true\n')
-    theirs.environment |= {"CARGO_HOME": str(cargo), "CARGO_PROFILE_BENCH_OPT_LEVEL": "0", "CARGO_PROFILE_RELEASE_OPT_LEVEL": "0"}
+    theirs.environment |= {"CARGO_PROFILE_BENCH_OPT_LEVEL": "0", "CARGO_PROFILE_RELEASE_OPT_LEVEL": "0"}
     rust = ROOT / "ci/studies/fixture/rust"
     files = {str(path.relative_to(rust)): path.read_text() for path in rust.rglob("*") if path.is_file()}
-    files["Cargo.toml"] = files["Cargo.toml"].replace('name = "languages"', 'name = "itoa"')
+    files["Cargo.toml"] = files["Cargo.toml"].replace('name = "languages"', 'name = "itoa"').replace('version = "0.3"', 'version = "0.5"')
     files["Cargo.toml"] += 'required-features = ["measure"]\n[[bench]]\nname = "old"\n[features]\nmeasure = []\n'
     add(theirs, files | {"benches/old.rs": "#![feature(test)]\n#[bench]\nfn b(_: &mut u8) {}\n", ".gitignore": "target\nCargo.lock\n"})
     names = re.findall(r'bench_function\("(.*?)"', (rust / "benches/work.rs").read_text())

@@ -1,15 +1,15 @@
 """What our native host writes when benchmarks go wrong: read by Google Benchmark's own tool, and named by ours."""
 
 import json
-import pathlib
 import subprocess
+import sys
 
 import pytest
+from system_files import compare_py
 from conftest import ROOT
 
 ODD = ROOT / "build/release/odd_suite"
-COMPARE = pathlib.Path("/usr/share/benchmark/compare.py")
-PYTHON = "/usr/bin/python3"
+COMPARE = compare_py()
 
 
 def test_wrong_results_are_never_timed_and_each_is_named(project):
@@ -44,7 +44,7 @@ def test_a_sweep_gives_each_benchmark_its_work_and_meets_the_other_version_for_e
         assert subprocess.run([ODD, f"--sweep={wrong}"], capture_output=True).returncode == 2
 
 
-@pytest.mark.skipif(not COMPARE.exists(), reason="needs Debian's libbenchmark-tools")
+@pytest.mark.skipif(not COMPARE, reason="not installed: Google Benchmark's compare.py (libbenchmark-tools)")
 def test_compare_py_reads_error_and_nan_entries(tmp_path):
     written = []
     for name in ("a.json", "b.json"):
@@ -54,6 +54,6 @@ def test_compare_py_reads_error_and_nan_entries(tmp_path):
         assert suite.returncode == 1, "a wrong result is no success"
     text = written[0].read_text()
     assert '"error_occurred": true' in text and "NaN" in text
-    compared = subprocess.run([PYTHON, str(COMPARE), "benchmarks", *map(str, written)], capture_output=True, text=True)
+    compared = subprocess.run([sys.executable, str(COMPARE), "benchmarks", *map(str, written)], capture_output=True, text=True)
     assert compared.returncode == 0, compared.stderr
     assert "odd/good" in compared.stdout and "odd/nan" in compared.stdout

@@ -1,5 +1,4 @@
 """Tests a team's results on a PostgreSQL server, which the tests start themselves. Each machine is simulated by a cache folder."""
-import glob
 import json
 import os
 import pwd
@@ -18,9 +17,10 @@ import pytest
 import scripted
 from conftest import made_in
 from history_store import BINARIES, history
+from system_files import postgresql_folder
 
 PASSWORD = "pass-word.17"
-BIN = Path(next(iter(sorted(glob.glob("/usr/lib/postgresql/*/bin"), reverse=True)), "/nowhere"))
+BIN = postgresql_folder()
 
 
 class Server:
@@ -59,7 +59,7 @@ class Server:
 
 @pytest.fixture(scope="module")
 def server():
-    if not (BIN / "initdb").exists():
+    if not BIN:
         pytest.skip("no PostgreSQL server is installed; on Debian: apt-get install postgresql")
     if "built without PostgreSQL" in call("log", "--db", "postgresql://nobody@/none?host=/nowhere", cache="/nowhere").stderr:
         pytest.skip("swarmperf was built without libpq-dev")

@@ -47,7 +47,7 @@ class Suites final : public Launcher {
   std::vector<std::string> launched;  // in order, without calibration
 
   Listing list(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) override {
-    if (suite.name == "browser" && !has_browser) throw Error(Exit::benchmark, "no browser at /usr/bin/chromium");
+    if (suite.name == "browser" && !has_browser) throw Error(Exit::benchmark, "no browser on PATH");
     Listing listing;
     listing.lanes = {{"native/avx2", {}}, {"native/scalar", {"--isa=scalar"}}};
     if (suite.name == "browser") listing.lanes = {{"chromium/simd", {}}};

@@ -1,7 +1,7 @@
 # Finds libpq for a static program. Two of its static libraries are in Debian's postgresql-server-dev-15, which depends on all of
 # LLVM, so scripts/build extracts only those two into POSTGRESQL_ARCHIVES.
 set(POSTGRESQL_ARCHIVES ${PROJECT_BINARY_DIR}/postgresql CACHE PATH "folder with libpgcommon.a and libpgport.a")
-file(GLOB installed_archives /usr/lib/postgresql/*/lib)
+execute_process(COMMAND pg_config --pkglibdir OUTPUT_VARIABLE installed_archives OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
 set(POSTGRESQL_LIBRARY)
 foreach(archive pq pgcommon pgport ssl crypto)
   find_library(archive_of_${archive} lib${archive}.a PATHS ${POSTGRESQL_ARCHIVES} ${installed_archives})

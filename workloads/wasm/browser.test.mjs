@@ -7,6 +7,8 @@ import {join} from "node:path";
 import {after, test} from "node:test";
 import {fileURLToPath} from "node:url";
 
+import {whyNoBrowser} from "../../harness/bench/node/browser_path.mjs";
+
 const program = fileURLToPath(new URL("../../build/wasm/browser.mjs", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "browser-"));
 after(() => rmSync(folder, {recursive: true}));
@@ -19,7 +21,7 @@ function suite(argv, env = {}) {
   return {...child, json, declaration: () => JSON.parse(json().context.swarmperf)};
 }
 
-test("benchmarks run in the page, checked there and timed by its wall clock, with their metrics", () => {
+test("benchmarks run in the page, checked there and timed by its wall clock, with their metrics", {skip: whyNoBrowser()}, () => {
   const {status, stderr, json, declaration} = suite([
     "--variant=simd", "--iterations=20", "--batches=2", "--benchmark_filter=^(core/dot/f32/n=1024|memory/pool/mixed)$"]);
   assert.equal(status, 0, stderr);

@@ -6,13 +6,14 @@
 //   node build/wasm/browser.mjs --benchmark_filter=core/dot --benchmark_min_time=0.1
 //   swarmperf run --suite 'node build/wasm/browser.mjs' -f 'core/dot/*'
 //
-// The browser is /usr/bin/chromium, or what CHROMIUM names.
+// The browser is the one that CHROMIUM names, or else the Chromium on PATH.
 import {existsSync, readFileSync} from "node:fs";
 import {createRequire} from "node:module";
 import {join} from "node:path";
 
 import {parseArguments, UsageError} from "./arguments.mjs";
 import {untilAtRest} from "./at_rest.mjs";
+import {findBrowser, whyNoBrowser} from "./browser_path.mjs";
 import {tellFailure} from "./failure.mjs";
 import {main, moduleName} from "./main.mjs";
 import {tierPolicy} from "./tiers.mjs";
@@ -70,8 +71,8 @@ async function playwright() {
 }
 
 async function launch() {
-  const executablePath = process.env.CHROMIUM || "/usr/bin/chromium";
-  if (!existsSync(executablePath)) throw new UsageError(`no browser at ${executablePath}: install chromium or set CHROMIUM`);
+  const executablePath = findBrowser();
+  if (!executablePath) throw new UsageError(whyNoBrowser());
   const {chromium} = await playwright();
   const args = [`--js-flags=${v8Flags.join(" ")}`, ...(process.getuid?.() === 0 ? ["--no-sandbox"] : [])];
   // Playwright would close a browser in its own way first, for which one that hangs does not answer; when this process exits,

@@ -4,10 +4,14 @@ import assert from "node:assert/strict";
 import {mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync} from "node:fs";
 import {tmpdir} from "node:os";
 import {dirname, join} from "node:path";
-import {after, before, test} from "node:test";
+import {after, before, test as testAnywhere} from "node:test";
 import {fileURLToPath, pathToFileURL} from "node:url";
 import {chromium} from "playwright-core";
 
+import {findBrowser, whyNoBrowser} from "../../bench/node/browser_path.mjs";
+
+const skip = whyNoBrowser();
+const test = (name, body) => testAnywhere(name, {skip}, body);
 const here = dirname(fileURLToPath(import.meta.url));
 const axe = readFileSync(join(here, "../../../node_modules/axe-core/axe.min.js"), "utf8");
 const folder = process.env.PAGES || mkdtempSync(join(tmpdir(), "page-"));
@@ -92,6 +96,7 @@ const script_injection = "</script><script>window.pwned=1</script><img src=x one
 const prefixed = (i) => i ? `company/product/module/benchmarks/of/the/parser/case-${i}` : `${"x".repeat(9997)}end`;
 let browser;
 before(async () => {
+  if (skip) return;
   write("history", history());
   write("gate", gate());
   const nine = gate({count: 9});
@@ -123,7 +128,7 @@ before(async () => {
   counts.benchmarks[2].lines[0].values = [2000, ...Array(28).fill(0), 300];
   write("differences", counts);
   write("hostile", {...history({count: 300, name: (i) => i === 10 ? `\u05e9\u05dc\u05d5\u05dd ${script_injection}` : prefixed(i), subject: (i) => i % 2 ? script_injection : "word ".repeat(400)}), kind: "comparison", results: gate({count: 300, name: prefixed}).results});
-  browser = await chromium.launch({executablePath: process.env.CHROMIUM || "/usr/bin/chromium", args: process.getuid() === 0 ? ["--no-sandbox"] : []});
+  browser = await chromium.launch({executablePath: findBrowser(), args: process.getuid() === 0 ? ["--no-sandbox"] : []});
 });
 after(async () => {
   await browser?.close();

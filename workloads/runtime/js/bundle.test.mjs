@@ -4,8 +4,8 @@ import {mkdirSync, readdirSync, writeFileSync} from "node:fs";
 import {join} from "node:path";
 import {test} from "node:test";
 
-import {installedPackage, skip} from "./fixture/package.mjs";
-import {openBrowser, serveFolder} from "./fixture/static_server.mjs";
+import {installedPackage} from "./fixture/package.mjs";
+import {openBrowser, serveFolder, skip} from "./fixture/static_server.mjs";
 
 const main = `
   import {createAgents, createHashes, createNetwork} from "swarmperf";

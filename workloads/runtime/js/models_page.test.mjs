@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
 
-import {installedPackage, skip} from "./fixture/package.mjs";
-import {openBrowser, serveFolder} from "./fixture/static_server.mjs";
+import {installedPackage} from "./fixture/package.mjs";
+import {openBrowser, serveFolder, skip} from "./fixture/static_server.mjs";
 
 test("a reloaded page resumes its conversation", {skip}, async () => {
   const {installed, remove} = installedPackage();

@@ -5,8 +5,8 @@ import {join} from "node:path";
 import {after, before, test} from "node:test";
 import {fileURLToPath} from "node:url";
 
-import {installedPackage, skip} from "./fixture/package.mjs";
-import {openBrowser, serveFolder} from "./fixture/static_server.mjs";
+import {installedPackage} from "./fixture/package.mjs";
+import {openBrowser, serveFolder, skip} from "./fixture/static_server.mjs";
 
 let installed, site, browser, remove = () => {};
 before(async () => {
