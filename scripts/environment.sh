@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# Puts the conda environment of environment.yml first on PATH, if scripts/setup has created it. The other scripts source this file.
+# Puts the conda environment of environment.yml first on PATH, if scripts/setup has created it. The other scripts source this file
+# in the clone's top folder.
 # All clones share the environment, so they also share their objects through ccache.
 environment_folder=${SWARMPERF_ENVIRONMENT:-${XDG_DATA_HOME:-${HOME:-}/.local/share}/swarmperf/environment}
 if [[ -e $environment_folder/swarmperf-environment.yml && $PATH != "$environment_folder/bin:"* ]]; then
   export PATH=$environment_folder/bin:$PATH
 fi
 # scripts/install_tools.py puts the formatter here if the system has no package of its version.
-formatter_folder=$(cd "$(dirname "${BASH_SOURCE[0]:-$0}")/.." && pwd)/build/test-tools/clang-format/bin
+formatter_folder=${swarmperf_root:-$PWD}/build/test-tools/clang-format/bin
 if [[ -d $formatter_folder && :$PATH: != *":$formatter_folder:"* ]]; then export PATH=$PATH:$formatter_folder; fi

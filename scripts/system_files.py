@@ -19,3 +19,8 @@ def postgresql_folder() -> Path | None:
         return None
     folder = Path(subprocess.run(["pg_config", "--bindir"], capture_output=True, text=True).stdout.strip())
     return folder if (folder / "initdb").is_file() else None
+
+
+def nats_server() -> str | None:
+    """Distributions put the server into the sbin/ beside a bin/, which ordinary users don't have on PATH."""
+    return shutil.which("nats-server", path=os.pathsep.join(f"{folder}{end}" for folder in os.get_exec_path() for end in ("", "/../sbin")))

@@ -54,7 +54,7 @@ Params Params::with(const Params& more) const {
 }
 
 Registration::Registration(Spec spec) {
-  if (spec.name.empty() || !spec.make) mistake("a benchmark needs a name and a factory");
+  if (spec.name.empty() || (!spec.make && spec.skip_reason.empty())) mistake("a benchmark needs a name and a factory");
   specs().push_back(std::move(spec));
 }
 

@@ -75,6 +75,7 @@ struct Spec {
   std::vector<Metric> metrics = {};  // every metric that the op attaches with .metric()
   std::string impl = "own";          // "naive", or a peer's name; not "own" adds /impl=... to the name
   std::function<std::unique_ptr<Work>(const Params&)> make = {};
+  std::string skip_reason = {};  // If this isn't empty, a native suite reports the benchmark as skipped.
   const char* file = __builtin_FILE();
   int line = __builtin_LINE();
 };

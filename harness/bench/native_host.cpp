@@ -7,6 +7,8 @@
 #include <iostream>
 #include <memory>
 #include <regex>
+#include <set>
+#include <sstream>
 
 #include "harness/bench/suite_process.h"
 
@@ -17,6 +19,7 @@ namespace {
 template <class Reporter>
 class DeclaredNames : public Reporter {
  public:
+  explicit DeclaredNames(std::set<std::string> skipped) : skipped_(std::move(skipped)) {}
   void ReportRuns(const std::vector<benchmark::BenchmarkReporter::Run>& runs) override {
     auto renamed = runs;
     for (auto& run : renamed) {
@@ -25,14 +28,27 @@ class DeclaredNames : public Reporter {
       run.run_name.time_type.clear();
       run.run_name.min_time.clear();
     }
+    if (runs.empty() || !skipped_.contains(runs[0].run_name.function_name)) return Reporter::ReportRuns(renamed);
+    // Google Benchmark 1.7 can only report errors, so we rename their keys.
+    std::ostream& out = this->GetOutputStream();
+    std::ostringstream entries;
+    this->SetOutputStream(&entries);
     Reporter::ReportRuns(renamed);
+    this->SetOutputStream(&out);
+    const std::string text = std::regex_replace(entries.str(), std::regex("\"error_occurred\":"), "\"skipped\":");
+    out << std::regex_replace(text, std::regex("\"error_message\":"), "\"skip_message\":");
   }
+
+ private:
+  std::set<std::string> skipped_;
 };
 
 // Absent for CSV, whose writer Google Benchmark keeps to itself.
-std::unique_ptr<benchmark::BenchmarkReporter> writer_of(const std::string& format) {
-  if (format == "json") return std::make_unique<DeclaredNames<benchmark::JSONReporter>>();
-  if (format.empty() || format == "console") return std::make_unique<DeclaredNames<benchmark::ConsoleReporter>>();
+std::unique_ptr<benchmark::BenchmarkReporter> writer_of(const std::string& format,
+                                                        const std::set<std::string>& skipped) {
+  if (format == "json") return std::make_unique<DeclaredNames<benchmark::JSONReporter>>(skipped);
+  if (format.empty() || format == "console")
+    return std::make_unique<DeclaredNames<benchmark::ConsoleReporter>>(skipped);
   return nullptr;
 }
 
@@ -70,18 +86,20 @@ int native_main(int argc, char** argv, const NativeLanes& lanes) {
   benchmark::AddCustomContext("swarmperf", declared.dump());
 
   std::vector<std::unique_ptr<Runner>> runners;
+  std::set<std::string> skipped;
   for (const auto& [c, own] : scheduled) {
     runners.push_back(std::make_unique<Runner>(c, own));
+    if (runners.back()->is_skipped()) skipped.insert(c.name);
     auto* entry = benchmark::RegisterBenchmark(
         c.name.c_str(), [runner = runners.back().get()](benchmark::State& state) { runner->batch(state); });
     if (c.spec->clock == Clock::wall) entry->UseRealTime();
     if (c.spec->clock == Clock::process_cpu) entry->MeasureProcessCPUTime();
     if (own.iterations > 0) entry->Iterations(own.iterations)->Repetitions(int(own.batches));
   }
-  const auto shown = writer_of(options.shown_format), file = writer_of(options.out_format);
+  const auto shown = writer_of(options.shown_format, skipped), file = writer_of(options.out_format, skipped);
   benchmark::RunSpecifiedBenchmarks(shown.get(), options.out.empty() ? nullptr : file.get());
   for (const auto& runner : runners) {
-    if (!runner->problem().empty()) return 1;
+    if (runner->has_failed()) return 1;
   }
   return 0;
 }

@@ -55,6 +55,10 @@ class Batch {
 
 nlohmann::json entry(const Case& declared, const Batch& batch) {
   nlohmann::json out = {{"name", declared.name}, {"run_name", declared.name}, {"run_type", "iteration"}};
+  if (!declared.spec->skip_reason.empty()) {
+    out.update({{"skipped", true}, {"skip_message", declared.spec->skip_reason}});
+    return out;
+  }
   if (!batch.error.empty()) {
     out.update({{"error_occurred", true}, {"error_message", batch.error}});
     return out;
@@ -147,7 +151,7 @@ int plain_main(int argc, char** argv, const NativeLanes& lanes) {
       runner.batch(batch);
       entries.push_back(entry(c, batch));
     }
-    failed = failed || !runner.problem().empty();
+    failed = failed || runner.has_failed();
   }
   const nlohmann::json report = {{"context", {{"swarmperf", declared.dump()}}}, {"benchmarks", entries}};
   if (options.out.empty()) {

@@ -101,6 +101,8 @@ class Runner {
 
   const Case& declared() const { return case_; }
   const std::string& problem() const { return problem_; }
+  bool is_skipped() const { return !case_.spec->skip_reason.empty(); }
+  bool has_failed() const { return !problem_.empty() && !is_skipped(); }
 
  private:
   bool prepare(std::int64_t batch_iterations);

@@ -43,6 +43,7 @@ double monotonic_s() {
 }
 
 bool Runner::prepare(std::int64_t batch_iterations) {
+  if (is_skipped()) problem_ = case_.spec->skip_reason;
   if (!problem_.empty()) return false;
   work_ = case_.spec->make(case_.params);
   // An operation that takes seconds needs no warm-up, and the check after its last batch still covers it.

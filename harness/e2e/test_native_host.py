@@ -5,8 +5,8 @@ import subprocess
 import sys
 
 import pytest
-from system_files import compare_py
 from conftest import ROOT
+from system_files import compare_py
 
 ODD = ROOT / "build/release/odd_suite"
 COMPARE = compare_py()
@@ -20,6 +20,12 @@ def test_wrong_results_are_never_timed_and_each_is_named(project):
     assert why["odd/wrong"] == why["odd/wrong_later"] == "wrong result: another value"
     assert "operations" in why["odd/lazy"] and "done" in why["odd/lazy"]
     assert why["odd/nan"] == "it did not report its metric share"
+    assert [(f["benchmark"], f["why"]) for f in result.json["failures"] if f["skipped"]] == [("odd/absent", "it needs another machine")]
+
+
+def test_a_skipped_benchmark_is_no_failure():
+    done = subprocess.run([ODD, "--benchmark_format=json", "--benchmark_filter=^odd/(absent|good)$", "--iterations=3"], capture_output=True, check=True)
+    assert {e["name"]: e.get("skip_message") for e in json.loads(done.stdout)["benchmarks"]} == {"odd/absent": "it needs another machine", "odd/good": None}
 
 
 def test_standard_output_has_the_format_that_is_asked_for():

@@ -102,8 +102,6 @@ struct LibnatsEndpoints {
 
 template <class Endpoints>
 std::unique_ptr<Work> asks(const Params& p) {
-  if (!LocalServer::is_installed())
-    return op([] { return 0; }).expect([](int) -> std::string { return "the package nats-server is missing"; });
   auto endpoints = std::make_shared<Endpoints>(Size{int(p["askers"]), std::size_t(p["bytes"])});
   return op([endpoints] { return endpoints->ask_all(); }).items(total_requests).expect([](int answered) -> std::string {
     return answered == total_requests ? "" : std::to_string(answered) + " questions were answered";
@@ -111,20 +109,24 @@ std::unique_ptr<Work> asks(const Params& p) {
 }
 
 const std::vector<Params> bytes = grid("bytes", {64, 16384}), sizes = grid("askers", {1, 20}) * bytes;
+const char* const no_server = LocalServer::is_installed() ? "" : "nats-server isn't installed";
 // With one asker, the client, the server and the responder take turns. With more, they run at once.
 BENCH({.name = "scalability/remote/asks",
        .params = grid("askers", {1}) * bytes,
        .clock = Clock::wall,
-       .make = asks<AgentEndpoints>});
+       .make = asks<AgentEndpoints>,
+       .skip_reason = no_server});
 BENCH({.name = "scalability/remote/asks",
        .params = grid("askers", {20}) * bytes,
        .tags = {"two-cores"},
        .clock = Clock::wall,
-       .make = asks<AgentEndpoints>});
+       .make = asks<AgentEndpoints>,
+       .skip_reason = no_server});
 BENCH({.name = "scalability/remote/asks",
        .params = sizes,
        .clock = Clock::wall,
        .impl = "libnats",
-       .make = asks<LibnatsEndpoints>});
+       .make = asks<LibnatsEndpoints>,
+       .skip_reason = no_server});
 
 }  // namespace

@@ -105,8 +105,6 @@ class PacedSenders {
 };
 
 std::unique_ptr<Work> paced(const Params& p) {
-  if (!LocalServer::is_installed())
-    return op([] { return 0; }).expect([](int) -> std::string { return "the package nats-server is missing"; });
   auto senders = std::make_shared<PacedSenders>(unsigned(p["agents"]), unsigned(p["rate"]));
   const double agents = double(p["agents"]);
   return op([senders] { return senders->run(); })
@@ -132,6 +130,7 @@ BENCH({.name = "scalability/messages/paced",
                    {.name = "latency_p50_ns", .unit = "ns", .kind = bench::Kind::time, .tail = true},
                    {.name = "written", .unit = "B/s", .kind = bench::Kind::bytes},
                    {.name = "letters_of_an_agent", .unit = "1/s", .better = Better::more}},
-       .make = paced});
+       .make = paced,
+       .skip_reason = LocalServer::is_installed() ? "" : "nats-server isn't installed"});
 
 }  // namespace

@@ -22,6 +22,8 @@ std::string right(std::uint64_t got) { return got == spin(1000) ? "" : "another 
 BENCH({.name = "odd/good",
        .make = [](const Params&) -> std::unique_ptr<Work> { return op([] { return spin(1000); }).expect(right); }});
 
+BENCH({.name = "odd/absent", .skip_reason = "it needs another machine"});
+
 BENCH({.name = "odd/wrong",
        .make = [](const Params&) -> std::unique_ptr<Work> { return op([] { return spin(999); }).expect(right); }});
 

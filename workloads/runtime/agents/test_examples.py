@@ -1,7 +1,6 @@
 """Checks that the manual's examples behave as documented."""
 import json
 import re
-import shutil
 import signal
 import subprocess
 import threading
@@ -10,6 +9,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
+from system_files import nats_server
 
 BUILD = Path(__file__).resolve().parents[3] / "build/release"
 
@@ -160,13 +160,13 @@ def test_ctrl_c_cancels_an_answer_and_not_the_chat():
     assert chat.returncode == 0
 
 
-@pytest.mark.skipif(not (BUILD / "example_remote_agents").exists() or not shutil.which("nats-server", path="/usr/sbin"),
+@pytest.mark.skipif(not (BUILD / "example_remote_agents").exists() or not nats_server(),
                     reason="libnats-dev or nats-server is missing")
 def test_agents_of_two_processes_talk():
     assert run("remote_agents") == "hello\nvisit 1\n"
 
 
-@pytest.mark.skipif(not (BUILD / "example_train_digits").exists() or not shutil.which("nats-server", path="/usr/sbin"),
+@pytest.mark.skipif(not (BUILD / "example_train_digits").exists() or not nats_server(),
                     reason="libnats-dev or nats-server is missing")
 def test_four_processes_learn_and_survive_a_kill():
     output = run("train_digits", BUILD.parents[1] / "docs/examples/digits/digits.csv.gz")

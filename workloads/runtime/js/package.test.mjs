@@ -229,14 +229,14 @@ test("running package_npm by hand lists the missing tools", () => {
   assert.equal(prepare({}).status, 0, "npm ci in a clone builds nothing");
   const {status, stderr} = prepare({npm_lifecycle_event: ""});
   assert.equal(status, 2);
-  assert.match(stderr, /^package_npm: emcc cmake ninja wasm-opt not found\. .*apt-get install emscripten/);
+  assert.match(stderr, /^package_npm: emcc cmake ninja not found\. .*scripts\/setup package/);
 });
 
 test("without Emscripten, a git install provides swarmperf/models, and the rest reports the missing tools", (t) => {
   const root = fileURLToPath(new URL("../../../", import.meta.url));
   const clone = mkdtempSync(join(tmpdir(), "clone-"));
   t.after(() => rmSync(clone, {recursive: true}));
-  for (const path of ["LICENSE", "package.json", "packaging", "scripts/package_npm", "docs/examples/digits", "workloads/runtime/js"]) {
+  for (const path of ["LICENSE", "package.json", "packaging", "scripts/package_npm", "scripts/environment.sh", "docs/examples/digits", "workloads/runtime/js"]) {
     cpSync(join(root, path), join(clone, path), {recursive: true});
   }
   symlinkSync(join(root, "node_modules"), join(clone, "node_modules"));

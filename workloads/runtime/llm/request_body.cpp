@@ -273,7 +273,8 @@ std::string address_of(const ModelOptions& options) {
 }
 
 std::vector<std::string> headers_of(const ModelOptions& options, const std::vector<std::string>& extra) {
-  std::vector<std::string> headers = {"Content-Type: application/json"};
+  std::vector<std::string> headers;
+  headers.emplace_back("Content-Type: application/json");
   if (options.form == ApiFormat::anthropic) headers.emplace_back("anthropic-version: 2023-06-01");
   if (!options.key.empty())
     headers.push_back((options.form == ApiFormat::anthropic ? "x-api-key: " : "Authorization: Bearer ") + options.key);

@@ -5,9 +5,11 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <thread>
 
 #include "workloads/runtime/latency.h"
@@ -17,16 +19,28 @@
 namespace workloads::agents {
 namespace {
 
-constexpr const char* program = "/usr/sbin/nats-server";
 constexpr std::uint64_t start_timeout_ns = 10'000'000'000;
+
+// Returns the server's path, or "". Distributions put it into the sbin beside a bin, which ordinary users don't have on
+// PATH.
+std::string find_server() {
+  const char* const path = std::getenv("PATH");
+  std::istringstream folders(path == nullptr ? "" : path);
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    for (const std::string& program : {folder + "/nats-server", folder + "/../sbin/nats-server"}) {
+      if (access(program.c_str(), X_OK) == 0) return program;
+    }
+  }
+  return "";
+}
 
 }  // namespace
 
-bool LocalServer::is_installed() { return access(program, X_OK) == 0; }
+bool LocalServer::is_installed() { return !find_server().empty(); }
 
 LocalServer::LocalServer(Storage storage, std::vector<std::string> extra_arguments)
     : storage_(storage), more_(std::move(extra_arguments)) {
-  if (!is_installed()) throw RemoteError(std::string(program) + " is missing; install the package nats-server");
+  if (!is_installed()) throw RemoteError("nats-server isn't on PATH; install it");
   std::string folder = std::filesystem::temp_directory_path() / "nats-XXXXXX";
   if (mkdtemp(folder.data()) == nullptr) throw RemoteError("no folder can be made at " + folder);
   folder_ = folder;
@@ -46,7 +60,7 @@ void LocalServer::start() {
   std::vector<std::string> arguments{"-a", "127.0.0.1", "-p", port, "-l", log, "--ports_file_dir", folder_};
   if (storage_ == Storage::files) arguments.insert(arguments.end(), {"-js", "-sd", folder_});
   arguments.insert(arguments.end(), more_.begin(), more_.end());
-  process_ = start_child(program, arguments);
+  process_ = start_child(find_server(), arguments);
   if (process_ < 0) process_ = 0;
   // The server writes its address to this file once it's listening.
   const std::string ports = folder_ + "/nats-server_" + std::to_string(process_) + ".ports";

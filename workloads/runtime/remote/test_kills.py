@@ -1,14 +1,14 @@
 """Checks that work continues when one of four processes is killed, and that no acknowledged message is lost."""
 import re
-import shutil
 import subprocess
 from pathlib import Path
 
 import pytest
+from system_files import nats_server
 
 STUDY = Path(__file__).resolve().parents[3] / "build/release/kill_study"
 
-pytestmark = pytest.mark.skipif(not STUDY.exists() or not shutil.which("nats-server", path="/usr/sbin"),
+pytestmark = pytest.mark.skipif(not STUDY.exists() or not nats_server(),
                                 reason="libnats-dev or nats-server is missing")
 
 

@@ -50,7 +50,7 @@ class SqliteFile {
   template <class... Values>
   Rows rows(const char* statement, const Values&... values) {
     sqlite3_stmt* const prepared = prepare(statement);
-    int index = 0;
+    [[maybe_unused]] int index = 0;
     (bind(prepared, ++index, values), ...);
     return Rows(prepared);
   }
