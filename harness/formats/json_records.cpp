@@ -73,7 +73,7 @@ json parse_records(std::istream& text, const std::string& list, const std::funct
   return parse_all(text, list, record);
 }
 
-const json& member(const json& object, const char* key, const std::string& where) {
+const json& member(const json& object, const char* key, std::string_view where) {
   if (object.is_object()) {
     if (const auto found = object.find(key); found != object.end()) return *found;
   }

@@ -29,7 +29,7 @@ json parse_records(const std::string& text, const std::string& list,
 json parse_records(std::istream& text, const std::string& list, const std::function<void(std::size_t, json&)>& record);
 
 // Return a member, or throw BadFormat("wants ..."), which begins with `where`.
-const json& member(const json& object, const char* key, const std::string& where);
+const json& member(const json& object, const char* key, std::string_view where);
 std::string text_of(const json& object, const char* key, const std::string& where);
 double number_of(const json& value, const std::string& where);                       // finite
 std::string name_of(const json& object, const char* key, const std::string& where);  // not empty

@@ -252,7 +252,7 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
     for (json& result : page["results"]) {
       result["steps"] = json::array();  // nothing is proven yet
       for (const Verdict& v : confirmations) {
-        if (address_of(v.series) == result["id"] && v.change)
+        if (result["id"] == json(address_of(v.series)) && v.change)
           result["note"] = result["remark"] = fmt::format("measured again: {} after {}", change_text(*v.change, v),
                                                           number_of(std::size_t(v.pairs), "pair"));
       }

@@ -115,8 +115,12 @@ std::vector<NextStep> acceptance_steps(const ComparisonResult& compared, const s
   const AcceptedSlowdowns entries = with_release(compared, verdicts, base);
   if (entries.empty()) return {};
   const bool takes_files = parse_session_details(compared.session).blocking.accepts_trailers && are_refs(compared);
-  std::vector<NextStep> steps = takes_files ? std::vector<NextStep>{{"If intended", accept_command(entries, base)}}
-                                            : steps_to_merge_first(entries);
+  std::vector<NextStep> steps;
+  if (takes_files) {
+    steps.push_back({"If intended", accept_command(entries, base)});
+  } else {
+    steps = steps_to_merge_first(entries);
+  }
   if (!for_pull_request) return steps;
   if (steps.back().command.size() > max_comment_bytes)
     return {{"If intended, copy the command from the job's log, or let the gate print it", "swarmperf gate"}};

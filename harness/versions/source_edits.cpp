@@ -152,7 +152,8 @@ std::vector<Hunk> hunks_between(const OutlinedLines& before, const OutlinedLines
     }
   }
   // If git failed, everything counts as edited.
-  return hunks.empty() ? std::vector<Hunk>{{0, before, after}} : hunks;
+  if (hunks.empty()) hunks.push_back({0, before, after});
+  return hunks;
 }
 
 // Returns the first line of the existing benchmark into which a hunk inserts its lines, or "".
