@@ -79,9 +79,13 @@ Exit last_good_verb(const Options& options) {
   std::vector<std::vector<std::string>> rows;
   for (const Session& s : runs)
     rows.push_back({fmt::format("#{}", s.id), s.head ? s.head->label : "", s.head ? short_commit(s.head->commit) : ""});
-  fmt::print("{}", rows.empty() ? "no good run found: none on this machine is complete, without uncommitted changes, "
-                                  "and older than all open regressions\n"
-                                : table({{"run"}, {"build"}, {"commit"}}, rows));
+  if (rows.empty()) {
+    fmt::print(
+        "no good run found: none on this machine is complete, without uncommitted changes, "
+        "and older than all open regressions\n");
+    return Exit::ok;
+  }
+  fmt::print("{}", table({{"run"}, {"build"}, {"commit"}}, rows));
   return Exit::ok;
 }
 

@@ -194,17 +194,20 @@ Exit print_history(const Options& options, Store& store) {
     }
     rows.push_back(std::move(row));
   }
-  fmt::print("{}", rows.empty() ? "no score is stored yet; a score needs targets with a group\n"
-                                : table({{"scorecard", true},
-                                         {"commit"},
-                                         {"file", false, true},
-                                         {"overall", true},
-                                         {"execution", true},
-                                         {"resource", true},
-                                         {"quality", true},
-                                         {"coordination", true},
-                                         {"stability", true}},
-                                        rows));
+  if (rows.empty()) {
+    fmt::print("no score is stored yet; a score needs targets with a group\n");
+    return Exit::ok;
+  }
+  fmt::print("{}", table({{"scorecard", true},
+                          {"commit"},
+                          {"file", false, true},
+                          {"overall", true},
+                          {"execution", true},
+                          {"resource", true},
+                          {"quality", true},
+                          {"coordination", true},
+                          {"stability", true}},
+                         rows));
   return Exit::ok;
 }
 
