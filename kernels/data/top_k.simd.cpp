@@ -126,11 +126,12 @@ KERNEL_NOINLINE size select_finite(const float* x, size n, size k, std::uint32_t
 
 std::size_t top_k(const float* x, std::size_t n, std::size_t k, std::uint32_t* indices) {
   if (k == 0) return 0;
-  const auto [threshold, greater] = find(x, n, k);
+  const auto [kth, greater] = find(x, n, k);
+  const auto threshold = kth;  // clang 14 can't capture a structured binding.
   size equal = k - greater;  // of those that are as great as the k-th
   size written = 0;
   Bits greatest = 0;
-  const auto take = [&, threshold = threshold](size i) {
+  const auto take = [&](size i) {
     const Bits m = magnitude(x[i]);
     const bool is_equal = m == threshold;
     if (is_equal && equal == 0) return;
