@@ -93,9 +93,12 @@ KERNEL_INLINE T* operator+(T* p, UnrolledIndex index) {
   return p + index.offset;
 }
 KERNEL_INLINE UnrolledIndex unrolled_index(size i, size offset) { return {i, offset}; }
+// Hides a loop's index from clang 21, which would otherwise keep several counters, and multiply one in each round.
+KERNEL_INLINE void keep_as_only_counter(size& i) { asm("" : "+r"(i)); }
 inline constexpr bool is_wasm_simd = true;
 #else
 KERNEL_INLINE size unrolled_index(size i, size offset) { return i + offset; }
+KERNEL_INLINE void keep_as_only_counter(size&) {}
 inline constexpr bool is_wasm_simd = false;
 #endif
 

@@ -90,6 +90,8 @@ void column_sums(const float* x, float* sums, std::size_t rows, std::size_t colu
   for (; c + together * step <= columns; c += together * step) sum_down<together>(x + c, sums + c, rows, stride);
   for (; c + step <= columns; c += step) sum_down<1>(x + c, sums + c, rows, stride);
   if (c == columns) return;
+  // Summing some columns twice is faster than loading a part of a vector from each row.
+  if (c > 0 && sums != x) return sum_down<1>(x + columns - step, sums + columns - step, rows, stride);
   vec<float> total(0.0f);
   for (size r = 0; r < rows; ++r) total += load_some(x + r * stride + c, columns - c);
   store_some(sums + c, total, columns - c);

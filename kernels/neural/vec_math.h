@@ -30,6 +30,7 @@ KERNEL_INLINE void map(Input input, float* y, size n, F f) {
   constexpr size step = lanes<float>;
   size i = 0;
   for (; i + together * step <= n; i += together * step) {
+    keep_as_only_counter(i);
     vec<float> v[together];
     KERNEL_UNROLL for (size k = 0; k < together; ++k) v[k] = input.whole(i + k * step);
     f(v);
