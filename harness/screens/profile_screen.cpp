@@ -180,11 +180,11 @@ std::string as_text(const ProfileResult& s) {
   names = short_function_names(names);
   for (std::size_t i = 0; i < rows.size(); ++i) rows[i][0] = names[i];
   rows.push_back(cells(found.all, found.all));
-  std::vector<Column> columns =
-      found.all.paired()
-          ? std::vector<Column>{{"own time in"},         {"base", true},    {"head", true},   {"change", true},
-                                {"95 % interval", true}, {"of base", true}, {"of head", true}}
-          : std::vector<Column>{{"own time in"}, {"median", true}, {"95 % interval", true}, {"share", true}};
+  std::vector<Column> columns = {{"own time in"}, {"median", true}, {"95 % interval", true}, {"share", true}};
+  if (found.all.paired()) {
+    columns = {{"own time in"},         {"base", true},    {"head", true},   {"change", true},
+               {"95 % interval", true}, {"of base", true}, {"of head", true}};
+  }
   // On a narrow terminal the shares would push each name onto a line of its own.
   if (found.all.paired() && screen_width() < least_for_shares) {
     columns.resize(columns.size() - 2);
