@@ -61,3 +61,4 @@ dependencies:
   - scipy=1
   - shellcheck=0.11
   - valgrind=3
+  - xz=5

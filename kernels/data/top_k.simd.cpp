@@ -128,7 +128,7 @@ std::size_t top_k(const float* x, std::size_t n, std::size_t k, std::uint32_t* i
   if (k == 0) return 0;
   const auto [kth, greater] = find(x, n, k);
   const auto threshold = kth;  // clang 14 can't capture a structured binding.
-  size equal = k - greater;  // of those that are as great as the k-th
+  size equal = k - greater;    // of those that are as great as the k-th
   size written = 0;
   Bits greatest = 0;
   const auto take = [&](size i) {
