@@ -52,8 +52,8 @@ def history(plot: Axes, benchmark: dict, runs: dict) -> None:
         known = [(line["from"] + i, value) for i, value in enumerate(values_of(line)) if value is not None]
         when, middle = [days[i] for i, _ in known], [value for _, value in known]
         if spread := line.get("spread"):
-            ends = [[m - low for m, low in zip(middle, spread[::2])], [m + high for m, high in zip(middle, spread[1::2])]]
-            plot.fill_between(when, *(scaled(benchmark, end) for end in ends), color="#9aa3ad", alpha=0.4, linewidth=0)
+            lower, upper = [m - low for m, low in zip(middle, spread[::2])], [m + high for m, high in zip(middle, spread[1::2])]
+            plot.fill_between(when, scaled(benchmark, lower), scaled(benchmark, upper), color="#9aa3ad", alpha=0.4, linewidth=0)
         plot.plot(when, scaled(benchmark, middle), marker=".", markersize=3, linewidth=0.8, color=COLOURS[""], label=plain(line["machine"]))
     for change in benchmark["changes"]:
         plot.axvline(days[change["at"]], color=COLOURS[change["tone"]], linestyle="--", linewidth=0.8, label=change["text"])

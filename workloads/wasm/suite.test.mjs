@@ -97,13 +97,13 @@ test("an engine without SIMD takes the scalar lane, and refuses the other by nam
 });
 
 test("the size declared is the size of the file", {skip}, async () => {
-  const {json} = await suite([], "--benchmark_filter=^wasm/size$", "--iterations=2", "--batches=1");
+  const {json} = await suite([], "--variant=simd", "--benchmark_filter=^wasm/size$", "--iterations=2", "--batches=1");
   assert.equal(json.benchmarks[0].module_bytes, readFileSync(join(folder, "modules/neural.wasm")).length);
 });
 
 test("a missing module is an error of what needs it", {skip}, async () => {
   rmSync(join(folder, "modules/neural.wasm"));
-  const {status, json} = await suite([], "--benchmark_filter=^(wasm/size|core/dot/f32/n=1024)$", "--iterations=2", "--batches=1");
+  const {status, json} = await suite([], "--variant=simd", "--benchmark_filter=^(wasm/size|core/dot/f32/n=1024)$", "--iterations=2", "--batches=1");
   assert.equal(status, 1);
   assert.deepEqual(json.benchmarks.map((entry) => Boolean(entry.error_occurred)), [false, true]);
   assert.match(json.benchmarks[1].error_message, /neural\.wasm/);

@@ -8,6 +8,8 @@ import {join} from "node:path";
 import {after, before, test} from "node:test";
 import {fileURLToPath} from "node:url";
 
+import {supportedVariants} from "./variants.mjs";
+
 const host = fileURLToPath(new URL(".", import.meta.url));
 const fixture = `
 const work = (over = {}) => () => ({run: (n) => n, check: () => "", ...over});
@@ -48,10 +50,12 @@ test("lists names on stdout and the declaration in the file", () => {
   assert.deepEqual(json().benchmarks, []);
   const declared = declaration();
   assert.equal(declared.protocol, 1);
-  assert.equal(declared.lane, "node/simd");
+  const lanes = supportedVariants().map((variant) => `node/${variant}`);  // Newer engines also have relaxed SIMD.
+  assert.deepEqual(lanes.slice(-2), ["node/simd", "node/scalar"]);
+  assert.equal(declared.lane, lanes[0]);
   assert.equal(declared.threads, "single");
   assert.deepEqual(declared.flags, ["iterations", "batches", "lockstep", "sweep", "sandboxed-modules", "retention"]);
-  assert.deepEqual(declared.lanes.map((one) => one.lane), ["node/simd", "node/scalar"]);
+  assert.deepEqual(declared.lanes.map((one) => one.lane), lanes);
   assert.deepEqual(declared.runtime.execArgv, []);
   assert.equal(declared.runtime.tier, "dynamic");
   assert.equal(declared.runtime.v8, process.versions.v8);
@@ -161,7 +165,7 @@ test("meets the other version once for each benchmark, also for one that fails",
 test("loads only the files that declare the requested benchmarks", () => {
   const broken = ["suite.wasm", "benchmarks/other.bench.mjs"].map((path) => join(folder, path));
   const statusWith = (SWARMPERF_SOURCES) => spawnSync(
-    process.execPath, [join(folder, "suite.mjs"), "--benchmark_filter=n=10", ...fixed], {env: {...process.env, SWARMPERF_SOURCES}}).status;
+    process.execPath, [join(folder, "suite.mjs"), "--variant=simd", "--benchmark_filter=n=10", ...fixed], {env: {...process.env, SWARMPERF_SOURCES}}).status;
   for (const file of broken) writeFileSync(file, "not valid");
   const statuses = ["deep/some.bench.mjs", "deep/some.bench.mjs\nkernels/dot.bench.cpp", ""].map(statusWith);
   for (const file of broken) rmSync(file);
