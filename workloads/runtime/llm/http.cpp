@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdlib>
+#include <ctime>
 
 #include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/latency.h"
@@ -202,18 +204,30 @@ std::size_t Http::on_header(char* bytes, std::size_t size, std::size_t count, vo
   return line.size();
 }
 
+// Retry-After has seconds or a date. libcurl reads it too, but its newer versions cut the wait to six hours.
+static std::chrono::seconds retry_after_in(const std::string& headers) {
+  HttpResponse response;
+  response.headers = headers;
+  const std::string value = response.header("retry-after");
+  char* end = nullptr;
+  long long seconds = std::strtoll(value.c_str(), &end, 10);
+  if (*end != '\0') {
+    const std::time_t date = curl_getdate(value.c_str(), nullptr);
+    if (date >= 0) seconds = date - std::time(nullptr);
+  }
+  return std::chrono::seconds{std::clamp(seconds, 0LL, 1'000'000LL)};
+}
+
 // `problem` is null if the response is complete.
 void Http::finish(HttpCall& call, const char* problem) {
   if (call.easy_ == nullptr) return;
   long status = 0;
-  curl_off_t retry_after_s = 0;
   curl_easy_getinfo(call.easy_, CURLINFO_RESPONSE_CODE, &status);
-  curl_easy_getinfo(call.easy_, CURLINFO_RETRY_AFTER, &retry_after_s);
   {
     const std::lock_guard lock(call.mutex_);
     call.news_.is_over = true;
     call.news_.status = int(status);
-    call.news_.retry_after = std::chrono::seconds{std::clamp<curl_off_t>(retry_after_s, 0, 1'000'000)};
+    call.news_.retry_after = retry_after_in(call.answer_headers_);
     if (problem != nullptr) call.news_.problem = problem;
     call.wake();
   }
