@@ -265,6 +265,9 @@ unoptimised(harness_tests)
 
 # What the tests of impact/ compare: two sources, compiled with one edit at a time, as refs are built.
 set(edited_objects)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # Its guesses of virtual calls would let more benchmarks reach an edit.
+  set(no_guessed_calls -fno-devirtualize-speculatively)
+endif()
 foreach(edited edited:10 registered:6)
   string(REPLACE ":" ";" edited ${edited})
   list(GET edited 0 source)
@@ -272,7 +275,7 @@ foreach(edited edited:10 registered:6)
   foreach(edit RANGE ${last_edit})
     set(object ${CMAKE_CURRENT_BINARY_DIR}/${source}-${edit}.o)
     add_custom_command(OUTPUT ${object} DEPENDS impact/fixture/${source}.cpp
-      COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O2 -ffunction-sections -fdata-sections -DEDIT=${edit} -c
+      COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O2 ${no_guessed_calls} -ffunction-sections -fdata-sections -DEDIT=${edit} -c
               ${CMAKE_CURRENT_SOURCE_DIR}/impact/fixture/${source}.cpp -o ${object})
     list(APPEND edited_objects ${object})
   endforeach()

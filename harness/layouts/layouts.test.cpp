@@ -111,7 +111,9 @@ TEST(Layouts, LoadTheLibrariesOfTheirOriginal) {
   ASSERT_EQ(keep_link(program, program), "");
   keep_libraries(root, root, root);
   link_layouts(program, 1);
-  EXPECT_EQ(run_path_of(program + ".layout-01").folders, "$ORIGIN/bench.layout-01.libraries:" + root);
+  // Some compilers add the folder of their own libraries.
+  EXPECT_TRUE((run_path_of(program + ".layout-01").folders + ":")
+                  .starts_with("$ORIGIN/bench.layout-01.libraries:" + root + ":"));
   EXPECT_EQ(shell(quoted(program + ".layout-01")).output, "registered");
   fs::remove(root + "/libearly.so");
   fs::remove_all(program + ".layout-01.libraries");
