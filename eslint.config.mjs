@@ -3,6 +3,6 @@ import js from "@eslint/js";
 
 const names = ["process", "console", "URL", "WebAssembly", "TextDecoder", "TextEncoder", "performance", "document", "window", "fetch", "Worker",
   "setTimeout", "clearTimeout", "setInterval", "clearInterval", "queueMicrotask", "structuredClone", "Buffer", "self", "crypto", "AbortController", "AbortSignal", "indexedDB", "IDBKeyRange", "setImmediate",
-  "navigator", "location", "Response", "Blob", "DecompressionStream", "getComputedStyle", "requestAnimationFrame"];
+  "navigator", "location", "Response", "Blob", "DecompressionStream", "getComputedStyle", "requestAnimationFrame", "MessageChannel", "DOMException"];
 
 export default [{...js.configs.recommended, languageOptions: {globals: Object.fromEntries(names.map((name) => [name, "readonly"]))}}];

@@ -4,7 +4,8 @@ import {readFileSync} from "node:fs";
 import {join} from "node:path";
 
 const staticImport = /^import \{([^}]*)\} from "\.\/([\w.]+)\.mjs";\n/gm;
-const dynamicImport = /\b(?:import|URL)\((?:\/\*.*?\*\/ *)?"\.\/([\w.]+)\.mjs"/g;
+// JSDoc names a type as import("./file.mjs").Type, which loads nothing.
+const dynamicImport = /\b(?:import|URL)\((?:\/\*.*?\*\/ *)?"\.\/([\w.]+)\.mjs"(?!\)\.[A-Z])/g;
 const declaration = /^export ((?:async )?function|class|const) (\w+)/gm;
 
 const libraryName = (name) => `library_${name.replaceAll("-", "_")}`;

@@ -1,280 +1,271 @@
-// Manages the worker threads behind agents.mjs, and routes requests to them and answers back.
+// Manages the worker threads behind agents.mjs. It connects every worker with every other one, so that messages between agents
+// never pass through this thread.
 //
-// A worker that dies is restarted, and each of its agents is recreated from its data and saved state. Unanswered messages are
-// resent one at a time, which isolates a message that kills its worker, so that only that one is rejected. An agent may
-// therefore get a message twice, but the sender gets one answer.
-const maxFailedRestarts = 5;  // consecutive deaths without an answer; beyond this, we blame the script rather than a message
-const minStartTimeoutMs = 60_000;  // minimum milliseconds that a worker gets to load its script
-const maxTimerMs = 2 ** 31 - 1;  // milliseconds; a longer timer would fire immediately
+// A worker that dies is restarted, and each of its agents is recreated from its data and saved state. Every thread then repeats
+// its unanswered asks to that worker. An agent may therefore get an ask twice, but the sender gets one answer. Sent messages
+// aren't repeated.
+import {Frame} from "./agent_channel.mjs";
+import {decodeError, encodeError, killedWorkerError} from "./agent_errors.mjs";
+import {Outbox, maxTimerMs} from "./agent_outbox.mjs";
+import {Supervisor} from "./agent_supervisor.mjs";
+import {WorkerThread} from "./agent_thread.mjs";
+import {SharedSteps} from "./shared_steps.mjs";
 
-const isSpawn = ({message}) => message.kind === "spawn";
-// A new worker spawns its agents first, then answers questions from other agents (which are blocked meanwhile), then the rest.
-const priorityOf = (request) => (isSpawn(request) ? 0 : request.under !== null ? 1 : 2);
+const maxFailedRestarts = 5;  // After so many deaths in a row without an answer, the script is to blame rather than a message.
+const maxPollMs = 50;
 
-const unrefInterval = (work, ms) => {
-  const id = setInterval(work, ms);
-  id.unref?.();
-  return id;
+/**
+ * @typedef {object} TeamOptions
+ * @property {string | null} script
+ * @property {(() => unknown) | null} worker
+ * @property {number} size
+ * @property {number} turnLimit
+ * @property {number} [handlerTimeout]
+ * @property {number | null} [mailboxCapacity]
+ * @property {number} [maxRestarts]
+ * @property {((error: Error, context: {source: string, agent: number | undefined, description: string}) => void) | null} [onError]
+ */
+
+/** @type {Record<string, (agent: number) => string>} */
+const reportDescriptions = {
+  unhandledRejection: () => "a promise in an agent was rejected, and nothing handled that; is an `await` missing?",
+  cancelledHandler: (agent) => `agent ${agent} threw on an ask that had been cancelled or had timed out`,
+  undeliverable: (agent) => `messages to agent ${agent} are dropped, because it doesn't exist`,
 };
 
+/** Resolves after a pause that doesn't keep the program alive. @param {number} ms */
+const pause = (ms) => new Promise((resolve) => { /** @type {any} */ (setTimeout(resolve, ms)).unref?.(); });
+
 export class Team {
+  #platform;
   #options;
-  #startWorker;
-  #workers;
-  #workerByAgent = new Map();  // agent -> its worker
-  #lostAgents = new Map();  // agent -> the error that prevented its restart
-  #requests = new Map();  // id -> pending request
-  #nextId = 1;
-  #stopReason = null;  // an Error once the team has stopped
-  #watchdog = null;
+  /** Makes the ids of messages differ from those of other teams and other runs of the program. */
+  #name = Array.from({length: 2}, () => Math.random().toString(36).slice(2, 10)).join("");
+  /** @type {WorkerThread[]} */
+  #threads = [];
+  /** @type {import("./agent_channel.mjs").Channel[]} */
+  #channels = [];
+  /** @type {number[]} */
+  #failedRestarts = [];
+  #outbox;
+  #supervisor;
+  #steps;
+  /** Under Node, this timer also keeps the program alive while there is work. @type {any} */
+  #watchdog;
+  #idleWaits = 0;
+  #ready;
+  /** @type {{resolve: (value?: unknown) => void, reject: (error: Error) => void}} */
+  #readyCallbacks;
+  /** The error for new calls, once they are refused. @type {Error | null} */
+  #closeReason = null;
+  /** @type {Promise<unknown> | null} */
+  #stopped = null;
   restarts = 0;
 
-  constructor(startWorker, options) {
-    [this.#startWorker, this.#options] = [startWorker, options];
-    // `open`: the thread has loaded its script. `sent`: requests in flight. `waiting`: queued requests. `alone`: the only request
-    // in flight while `oneAtATime` is set. `pinged`: when the unanswered ping was sent, or 0.
-    this.#workers = Array.from({length: options.size},
-      () => ({agents: new Map(), sent: new Set(), waiting: [], alone: null, failedRestarts: 0, oneAtATime: false}));
-    this.#workers.forEach((worker) => this.#startThread(worker));
-    if (options.turnLimit < Infinity) this.#watchdog = unrefInterval(() => this.#checkForHangs(), Math.min(maxTimerMs, Math.max(10, options.turnLimit / 4)));
+  /** @param {any} platform is defined by node.mjs or index.mjs @param {TeamOptions} options */
+  constructor(platform, options) {
+    this.#platform = platform;
+    this.#options = {handlerTimeout: Infinity, mailboxCapacity: null, maxRestarts: 3, onError: null, ...options};
+    const {size, turnLimit, mailboxCapacity, maxRestarts} = this.#options;
+    this.#outbox = new Outbox(this.#channels, mailboxCapacity, () => this.#updateKeepAlive());
+    this.#supervisor = new Supervisor(this.#outbox, {size, maxRestarts}, (...report) => this.#report(...report));
+    this.#steps = new SharedSteps(platform.openSteps);
+    this.#ready = new Promise((resolve, reject) => { this.#readyCallbacks = {resolve, reject}; });
+    this.#ready.catch(() => {});  // ready() still sees the error.
+    for (let index = 0; index < size; ++index) {
+      this.#failedRestarts.push(0);
+      this.#startThread(index);
+      for (let other = 0; other < index; ++other) this.#connect(index, other);
+    }
+    const intervalMs = Math.min(maxTimerMs, Math.max(10, turnLimit / 4));
+    this.#watchdog = setInterval(() => this.#threads.forEach((thread) => thread.checkForHang(intervalMs, turnLimit)), intervalMs);
   }
 
-  get size() { return this.#workers.length; }
+  get size() { return this.#threads.length; }
 
-  ready() { return Promise.all(this.#workers.map(({started}) => started)); }
+  /** Resolves when every worker has loaded the script. */
+  ready() { return this.#ready; }
+
+  /** @param {string} kind @param {unknown} data */
+  spawn(kind, data) {
+    this.#assertOpen();
+    const spawned = this.#supervisor.spawn(kind, data);
+    this.#updateKeepAlive();
+    return spawned;
+  }
+
+  /** @param {number} agent @param {unknown} message @param {object} [options] */
+  ask(agent, message, options) {
+    this.#assertReachable(agent);
+    const answer = this.#outbox.ask(agent, message, options);
+    this.#updateKeepAlive();
+    return answer;
+  }
+
+  /** @param {"send" | "sendWhenRoom"} method @param {number} agent @param {unknown} message @param {object} [options] */
+  send(method, agent, message, options) {
+    this.#assertReachable(agent);
+    // No answer shows when the work that a message causes has ended, so the program stays alive until all agents are idle.
+    if (this.#idleWaits === 0) this.#keepAliveUntilIdle(maxPollMs);
+    return this.#outbox[method](agent, message, options);
+  }
+
+  /** @param {number} agent */
+  retire(agent) {
+    if (this.#stopped !== null) this.#assertOpen();
+    return this.#supervisor.retire(agent);
+  }
+
+  /** Stops the workers. With `drain`, it only refuses new messages until the agents have finished their work. */
+  async close(drain = false) {
+    this.#closeReason ??= new Error("these agents are closed");
+    if (drain) await this.#keepAliveUntilIdle(0);
+    await this.#stop(this.#closeReason);
+  }
+
+  /** Closes agents that the program can no longer reach, but lets them finish their work. */
+  async closeWhenIdle() {
+    await this.#untilIdle(0);
+    await this.close();
+  }
 
   #assertOpen() {
-    if (this.#stopReason !== null) throw new Error(this.#stopReason.message, {cause: this.#stopReason.cause});
+    if (this.#closeReason !== null) throw new Error(this.#closeReason.message, {cause: this.#closeReason.cause});
   }
 
-  // Starts a thread for the worker.
-  #startThread(worker) {
-    worker.open = false;
-    worker.pinged = performance.now();
-    let link = null;
-    const onExit = (reason) => { if (worker.link === link) this.#onDeath(worker, reason); };
-    link = worker.link = this.#startWorker(this.#options.worker, (message) => { if (worker.link === link) this.#onMessage(worker, message); }, onExit);
-    link.hold();
-    worker.started = new Promise((resolve, reject) => { [worker.resolve, worker.reject] = [resolve, reject]; });
-    worker.started.catch(() => {});  // avoids an unhandled rejection; ready() still sees the error
+  /** @param {number} agent */
+  #assertReachable(agent) {
+    this.#assertOpen();
+    this.#supervisor.assertExists(agent);
   }
 
-  #onMessage(worker, {kind, id, agent, value, error, to, parent}) {
-    worker.pinged = 0;
-    if (kind === "hello") {
-      worker.link.post({kind: "begin", script: this.#options.script});
-    } else if (kind === "ready") {
-      worker.open = true;
-      worker.waiting.sort((one, other) => priorityOf(one) - priorityOf(other));
-      worker.resolve();
-      this.#flush(worker);
-    } else if (kind === "failed to begin") {
-      this.#stop(new Error(`the agents' script cannot be loaded: ${error.message}`, {cause: error}));
-    } else if (kind === "saved") {
-      if (worker.agents.has(agent)) worker.agents.get(agent).saved = value;
-    } else if (kind === "ask") {
-      this.#forwardQuestion(worker, {id, agent, to, value, parent});
-    } else if (kind === "answer") {
-      worker.failedRestarts = 0;
-      const state = worker.agents.get(agent);
-      if (state?.during === id) state.asked = new Set();  // the agent has answered, so it no longer waits for its questions
-      this.#settle(id, error, value);
-    }
-    if (worker.sent.size === 0 && worker.open) worker.link.release();
+  #updateKeepAlive() {
+    const hasWork = this.#outbox.requests.size > 0 || this.#supervisor.pendingSpawns > 0 || this.#idleWaits > 0 || this.#threads.some(({isReady}) => !isReady);
+    if (hasWork) this.#watchdog.ref?.();
+    else this.#watchdog.unref?.();
   }
 
-  #settle(id, error, value) {
-    const request = this.#requests.get(id);
-    if (request === undefined) return;  // it has already timed out or been cancelled
-    this.#requests.delete(id);
-    request.under?.delete(request);
-    clearTimeout(request.timer);
-    const {worker} = request;
-    worker.sent.delete(request);
-    if (worker.sent.size === 0 && worker.open) worker.link.release();
-    if (error) request.reject(error);
-    else request.resolve(value);
-    if (worker.alone === request) {
-      worker.alone = null;
-      this.#flush(worker);
+  /** @param {number} firstPauseMs */
+  async #keepAliveUntilIdle(firstPauseMs) {
+    ++this.#idleWaits;
+    this.#updateKeepAlive();
+    await this.#untilIdle(firstPauseMs);
+    --this.#idleWaits;
+    this.#updateKeepAlive();
+  }
+
+  /**
+   * The workers reply at different moments, and a message may pass between them meanwhile. No work is left only if two polls in a
+   * row find every thread idle, with the same counts of messages.
+   * @param {number} firstPauseMs
+   */
+  async #untilIdle(firstPauseMs) {
+    for (let previous = null, pauseMs = firstPauseMs; ; pauseMs = Math.min(maxPollMs, 2 * pauseMs + 1)) {
+      if (previous === null && pauseMs > 0) await pause(pauseMs);
+      if (this.#stopped !== null) return;
+      const counts = await Promise.all(this.#threads.map((thread) => thread.status()));
+      const isIdle = !counts.includes(null) && this.#supervisor.pendingSpawns === 0 && this.#outbox.isIdle;
+      const current = isIdle ? [...counts, this.#outbox.nextId, this.restarts].join() : null;
+      if (isIdle && current === previous) return;
+      previous = previous === null ? current : null;
     }
   }
 
-  // Sends the queued requests: all at once, or one at a time after the worker has died.
-  #flush(worker) {
-    while (worker.open && worker.alone === null && worker.waiting.length > 0) {
-      const request = worker.waiting.shift();
-      if (!this.#requests.has(request.id)) continue;
-      if (worker.oneAtATime) worker.alone = request;
-      this.#post(worker, request);
-    }
-    if (worker.alone === null && worker.waiting.length === 0) worker.oneAtATime = false;
+  /** @type {import("./agent_supervisor.mjs").Report} */
+  #report(error, source, agent, description) {
+    const {onError} = this.#options;
+    // The callback may throw or call back, so it runs after the current step.
+    queueMicrotask(() => (onError ? onError(error, {source, agent, description}) : console.error(`swarmperf: ${description}\n`, error)));
   }
 
-  #post(worker, request) {
-    worker.sent.add(request);
-    worker.link.hold();
-    worker.link.post(request.message);
-  }
-
-  // Sends a request ahead of those that were queued after the worker died. Its agent may have to be recreated first.
-  #sendFirst(request) {
-    const {worker, message} = request;
-    const start = worker.waiting.findIndex((one) => isSpawn(one) && one.message.agent === message.agent);
-    if (start >= 0) this.#post(worker, worker.waiting.splice(start, 1)[0]);
-    this.#post(worker, request);
-  }
-
-  // `under` is set if an agent sends this request while handling a message. It's the set of questions that the agent is
-  // waiting on. These are sent ahead of all other requests.
-  #send(worker, message, {timeout = Infinity, under = null, asker = null} = {}) {
-    return new Promise((resolve, reject) => {
-      const request = {id: this.#nextId++, worker, under, asker, resolve, reject, timer: null, message: null};
-      request.message = structuredClone({...message, id: request.id});  // a snapshot, in case it has to be resent
-      this.#requests.set(request.id, request);
-      under?.add(request);
-      if (timeout <= maxTimerMs) request.timer = setTimeout(() => this.#settle(request.id, new Error(`no answer within ${timeout} ms`)), timeout);
-      if (under !== null && worker.open) return this.#sendFirst(request);
-      worker.waiting.push(request);
-      worker.link.hold();
-      this.#flush(worker);
+  /** @param {number} index */
+  #startThread(index) {
+    const {script, worker, size, mailboxCapacity, handlerTimeout} = this.#options;
+    const options = {index, size, name: `${this.#name}-${index}.${this.restarts}`, mainName: this.#name, mailboxCapacity, handlerTimeout};
+    const thread = new WorkerThread((...listeners) => this.#platform.startWorker(worker, ...listeners), script, options, {
+      onFrame: (type, agent, id, value) => {
+        if (type === Frame.control) return this.#onCommand(index, value);
+        if (type !== Frame.room) this.#failedRestarts[index] = 0;
+        this.#outbox.receive(type, agent, id, value);
+      },
+      onReady: () => {
+        if (this.#threads.every(({isReady}) => isReady)) this.#readyCallbacks.resolve();
+        this.#updateKeepAlive();
+      },
+      onLoadError: (error) => this.#fail(new Error(`the agents' script cannot be loaded: ${error.message}`, {cause: error})),
+      onDeath: (reason) => this.#onDeath(index, reason),
+      onStepsCall: (call) => this.#steps.handle(thread, call),
     });
+    this.#threads[index] = thread;
+    this.#channels[index] = thread.channel;
   }
 
-  async spawn(kind, data) {
-    this.#assertOpen();
-    const worker = this.#workers.reduce((best, one) => (one.agents.size < best.agents.size ? one : best));
-    const agent = this.#nextId++;
-    const state = {name: kind, data: structuredClone(data), saved: undefined, isCreated: false, during: 0, asked: new Set()};
-    worker.agents.set(agent, state);
-    this.#workerByAgent.set(agent, worker);
-    try {
-      await this.#create(worker, agent, state);
-    } catch (problem) {
-      this.#forget(agent, problem);
-      throw problem;
-    }
-    state.isCreated = true;
-    return agent;
+  /** Gives two workers the ends of a new channel. @param {number} one @param {number} other @param {object} [death] describes how `one` died */
+  #connect(one, other, death) {
+    const {port1, port2} = new MessageChannel();
+    /** @type {(to: number, index: number, port: MessagePort) => void} */
+    const give = (to, index, port) => {
+      this.#channels[to].transfer([port]);
+      this.#channels[to].control({kind: "connect", index, name: this.#threads[index].name, port, death});
+    };
+    give(one, other, port1);
+    give(other, one, port2);
   }
 
-  #create(worker, agent, {name, data, saved}) { return this.#send(worker, {kind: "spawn", agent, name, data, saved}); }
-
-  #workerOf(agent) {
-    this.#assertOpen();
-    const worker = this.#workerByAgent.get(agent);
-    if (this.#lostAgents.has(agent)) throw new Error(`agent ${agent} could not be started again`, {cause: this.#lostAgents.get(agent)});
-    if (worker === undefined) throw new RangeError(`agent: ${String(agent)}; want what spawn() returned, and no agent that was retired`);
-    return worker;
+  /** @param {number} index @param {any} command */
+  #onCommand(index, {kind, agent, source, error, value, suspect, activity, hasProgressed}) {
+    if (kind === "saved") return this.#supervisor.onSaved(agent, value);
+    if (kind === "started") this.#failedRestarts[index] = 0;
+    if (kind === "started") this.#supervisor.onStarted(agent);
+    if (kind === "failed") this.#supervisor.onFailed(agent, source, decodeError(error), hasProgressed);
+    if (kind === "report") this.#report(decodeError(error), source, agent, reportDescriptions[source](agent));
+    if (kind === "sent") this.#threads.find(({name}) => name === value.to)?.channel.write(Frame.control, 0, value.id, {kind: "waitFor", index}, null);
+    if (kind === "suspect") this.#threads[index].suspect = suspect;
+    if (kind === "status") this.#threads[index].onStatus(activity);
+    this.#updateKeepAlive();
   }
 
-  ask(agent, value, timeout) { return this.#send(this.#workerOf(agent), {kind: "message", agent, value}, {timeout}); }
-
-  // Returns the questions that an agent is waiting on, directly or through the agents that it has asked.
-  #awaitedQuestions(agent) {
-    const askedBy = (one) => this.#workerByAgent.get(one)?.agents.get(one)?.asked ?? [];
-    const questions = new Set(askedBy(agent));
-    for (const {message} of questions) {
-      for (const question of askedBy(message.agent)) questions.add(question);
-    }
-    return [...questions];
-  }
-
-  // Forwards one agent's question to another. `parent` is the id of the message that the asker is handling, or 0. If the target
-  // is itself waiting for the asker, they would deadlock. In that case the request carries `ring`, and the target's worker
-  // rejects it, unless the target has finished its current message by then.
-  async #forwardQuestion(worker, {id, agent, to, value, parent}) {
-    const {link} = worker;
-    const answer = (outcome) => { if (worker.link === link) link.post({kind: "answer", id, ...outcome}); };
-    try {
-      const targetWorker = this.#workerOf(to);
-      const state = parent === 0 ? undefined : worker.agents.get(agent);
-      if (state) state.during = parent;
-      const awaited = state ? this.#awaitedQuestions(to) : [];
-      for (const question of awaited) {
-        // After a worker died, this question may be queued behind requests that need its answer, so send it now.
-        const {open, waiting} = question.worker, at = open ? waiting.indexOf(question) : -1;
-        if (at >= 0) this.#sendFirst(waiting.splice(at, 1)[0]);
-      }
-      const isCycle = state && (to === agent || awaited.some(({message}) => message.agent === agent));
-      const ring = isCycle ? {asker: agent, during: targetWorker.agents.get(to).during} : null;
-      answer({value: await this.#send(targetWorker, {kind: "message", agent: to, value, ring}, {under: state?.asked ?? null, asker: worker})});
-    } catch (error) {
-      answer({error});
-    }
-  }
-
-  retire(agent) {
-    this.#assertOpen();
-    return this.#forget(agent, new Error(`agent ${String(agent)} was retired`));
-  }
-
-  #forget(agent, reason) {
-    const worker = this.#workerByAgent.get(agent);
-    if (worker === undefined || this.#stopReason !== null) return false;
-    this.#workerByAgent.delete(agent);
-    worker.agents.delete(agent);
-    for (const request of [...worker.sent, ...worker.waiting]) {
-      if (request.message.agent === agent) this.#settle(request.id, reason);
-    }
-    worker.link.post({kind: "retire", agent});
-    return true;
-  }
-
-  #onDeath(worker, reason) {
-    if (this.#stopReason !== null) return;
-    worker.link.stop();
-    if (!worker.open) return this.#stop(new Error(`a worker cannot start: ${reason.message}`, {cause: reason}));
-    if (++worker.failedRestarts > maxFailedRestarts) {
-      return this.#stop(new Error(`a worker died ${worker.failedRestarts} times without an answer: ${reason.message}`, {cause: reason}));
+  /** @param {number} index @param {unknown} thrown */
+  #onDeath(index, thrown) {
+    if (this.#stopped !== null) return;
+    const reason = thrown instanceof Error ? thrown : decodeError(encodeError(thrown));
+    const dead = this.#threads[index], {suspect} = dead;
+    if (!dead.isReady) return this.#fail(new Error(`a worker cannot start: ${reason.message}`, {cause: reason}));
+    if (++this.#failedRestarts[index] > maxFailedRestarts) {
+      return this.#fail(new Error(`a worker died ${this.#failedRestarts[index]} times without an answer: ${reason.message}`, {cause: reason}));
     }
     ++this.restarts;
-    const inFlight = [...worker.sent];
-    const blamed = worker.alone;
-    worker.sent.clear();
-    worker.alone = null;
-    // The agents on this worker are gone, so their questions are cancelled.
-    for (const request of [...this.#requests.values()].filter(({asker}) => asker === worker)) this.#settle(request.id, reason);
-    const toResend = [...inFlight.filter((request) => request !== blamed && this.#requests.has(request.id)), ...worker.waiting];
-    // Each agent starts once, with its latest saved state.
-    const spawns = new Map(toResend.filter(isSpawn).map((request) => [request.message.agent, request]));
-    worker.waiting = toResend;
-    worker.oneAtATime = true;
-    this.#startThread(worker);
-    for (const [agent, state] of worker.agents) {
-      if (spawns.has(agent)) spawns.get(agent).message.saved = state.saved;
-      else if (state.isCreated) this.#create(worker, agent, state).catch((problem) => { if (this.#forget(agent, problem)) this.#lostAgents.set(agent, problem); });
+    dead.stop();
+    this.#steps.releaseAll(dead);
+    this.#report(reason, "worker", undefined, "a worker died, and is restarted with its agents; the sent messages in their mailboxes are lost");
+    try {
+      this.#startThread(index);
+    } catch (problem) {
+      return this.#fail(new Error(`a worker cannot start: ${problem.message}`, {cause: problem}));
     }
-    if (blamed !== null) this.#settle(blamed.id, new Error(`the worker died of this message, twice: ${reason.message}`, {cause: reason}));
+    this.#supervisor.restore(index, suspect?.sender === null ? {agent: suspect.agent, error: killedWorkerError(reason)} : null);
+    const death = {error: encodeError(reason), sender: suspect?.sender, id: suspect?.id};
+    for (const other of this.#threads.keys()) if (other !== index) this.#connect(index, other, death);
+    if (suspect?.sender === this.#name) this.#outbox.reject(({id}) => id === suspect.id, killedWorkerError(reason));
+    this.#outbox.repeatAsks(index);
+    this.#updateKeepAlive();
   }
 
-  // A worker that doesn't answer pings has hung, or exited silently, as happens in a browser when it runs out of memory.
-  #checkForHangs() {
-    for (const worker of this.#workers) {
-      if (worker.sent.size === 0 && worker.open) continue;
-      const limit = worker.open ? this.#options.turnLimit : Math.max(minStartTimeoutMs, this.#options.turnLimit);
-      if (worker.pinged === 0) {
-        worker.pinged = performance.now();
-        worker.link.post({kind: "ping"});
-      } else if (performance.now() - worker.pinged > limit) {
-        this.#onDeath(worker, new Error(`it did not react for ${limit} ms (turnLimit)`));
-      }
-    }
+  /** @param {Error} reason */
+  #fail(reason) {
+    if (this.restarts > 0) this.#report(reason, "worker", undefined, "all agents have been stopped");
+    this.#stop(reason);
   }
 
+  /** @param {Error} reason */
   #stop(reason) {
-    if (this.#stopReason !== null) return [];
-    this.#stopReason = reason;
+    if (this.#stopped !== null) return this.#stopped;
+    this.#closeReason = reason;
     clearInterval(this.#watchdog);
-    const stopped = this.#workers.map((worker) => worker.link.stop());
-    this.#workers.forEach((worker) => worker.reject(reason));
-    for (const {reject, timer: timeoutId} of this.#requests.values()) {
-      clearTimeout(timeoutId);
-      reject(reason);
-    }
-    this.#requests.clear();
-    return stopped;
+    this.#stopped = Promise.all(this.#threads.flatMap((thread) => [thread.stop(), this.#steps.releaseAll(thread)]));
+    this.#readyCallbacks.reject(reason);
+    this.#supervisor.close(reason);
+    this.#outbox.reject(() => true, reason);
+    return this.#stopped;
   }
-
-  async close() { await Promise.all(this.#stop(new Error("these agents are closed"))); }
 }

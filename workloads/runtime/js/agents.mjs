@@ -2,32 +2,42 @@
 //
 // A script exports a factory function for each kind of agent. The factory is called when an agent starts, and returns the
 // agent's message handler (index.d.ts documents both).
+import {maxTimerMs} from "./agent_outbox.mjs";
 import {Team} from "./agent_team.mjs";
-import {assertOptions} from "./arrays.mjs";
+import {assertOptions, isWhole} from "./arrays.mjs";
 
 const maxWorkers = 64;
 
 /** @param {any} plan */
 function validatedOptions(plan = {}, {cores, base}) {
-  assertOptions(plan, ["script", "worker", "workers", "turnLimit"], "plan");
-  const {script = null, worker = null, workers, turnLimit = 60_000} = plan;
+  assertOptions(plan, ["script", "worker", "workers", "turnLimit", "handlerTimeout", "mailboxCapacity", "maxRestarts", "onError"], "plan");
+  const {script = null, worker = null, workers, turnLimit = 60_000, handlerTimeout = Infinity, mailboxCapacity = null, maxRestarts = 3, onError = null} = plan;
   if ((script === null) === (worker === null)) throw new TypeError("createAgents: want either script, the address of a module, or worker, a function that starts one");
   if (worker !== null && typeof worker !== "function") throw new TypeError("worker: want a function that returns a new Worker");
   if (script !== null && typeof script !== "string" && !(script instanceof URL)) throw new TypeError("script: want a URL or a string");
   const size = workers ?? Math.min(maxWorkers, cores());
   if (!(Number.isInteger(size) && size >= 1 && size <= maxWorkers)) throw new RangeError(`workers: ${size}; want 1 to ${maxWorkers}`);
   if (!(turnLimit > 0)) throw new RangeError(`turnLimit: ${turnLimit}; want milliseconds, or Infinity`);
-  return {script: script === null ? null : new URL(String(script), base()).href, worker, size, turnLimit};
+  if (!(handlerTimeout > 0)) throw new RangeError(`handlerTimeout: ${handlerTimeout}; want milliseconds, or Infinity`);
+  if (![null, Infinity].includes(mailboxCapacity) && !isWhole(mailboxCapacity, Infinity)) {
+    throw new RangeError(`mailboxCapacity: ${mailboxCapacity}; want a number of messages from 1 up, or Infinity`);
+  }
+  if (maxRestarts !== Infinity && !isWhole(maxRestarts, Infinity, 0)) throw new RangeError(`maxRestarts: ${maxRestarts}; want a whole number from 0 up, or Infinity`);
+  if (onError !== null && typeof onError !== "function") throw new TypeError("onError: want a function that takes an error");
+  return {
+    script: script === null ? null : new URL(String(script), base()).href, worker, size, turnLimit, mailboxCapacity, maxRestarts, onError,
+    handlerTimeout: handlerTimeout > maxTimerMs ? Infinity : handlerTimeout,
+  };
 }
 
-const finalizer = new FinalizationRegistry((team) => team.close());
+const finalizer = new FinalizationRegistry((team) => team.closeWhenIdle());
 
 class Agents {
   #team;
 
   // Resolves when every worker has loaded the script.
   static async start(platform, plan) {
-    const team = new Team(platform.startWorker, plan);
+    const team = new Team(platform, plan);
     try {
       await team.ready();
     } catch (problem) {
@@ -50,20 +60,27 @@ class Agents {
     return this.#team.spawn(kind, data);
   }
 
-  /** @param {any} options */
-  async ask(agent, message, options = {}) {
-    assertOptions(options, ["timeout"], "options");
-    const {timeout = Infinity} = options;
-    if (!(timeout > 0)) throw new RangeError(`timeout: ${timeout}; want milliseconds`);
-    return this.#team.ask(agent, message, timeout);
+  // This isn't an async function, which would create a second promise for each ask.
+  ask(agent, message, options) {
+    try {
+      return this.#team.ask(agent, message, options);
+    } catch (problem) {
+      return Promise.reject(problem);
+    }
   }
+
+  send(agent, message, options) { return this.#team.send("send", agent, message, options); }
+  async sendWhenRoom(agent, message, options) { await this.#team.send("sendWhenRoom", agent, message, options); }
 
   retire(agent) { return this.#team.retire(agent); }
 
-  // Stops the workers, and rejects all pending requests.
-  async close() {
+  /** @param {any} [options] */
+  async close(options) {
+    // Programs pass close() as a callback, for example to process.on("SIGINT"), so only a plain object counts as options.
+    const hasOptions = options?.constructor === Object;
+    if (hasOptions) assertOptions(options, ["drain"], "options");
     finalizer.unregister(this);
-    await this.#team.close();
+    await this.#team.close(hasOptions && Boolean(options.drain));
   }
 
   [Symbol.asyncDispose ?? Symbol.for("Symbol.asyncDispose")]() { return this.close(); }

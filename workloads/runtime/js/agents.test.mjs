@@ -9,7 +9,7 @@ const script = new URL("fixture/agents.mjs", import.meta.url);
 
 // Calls `work` with agents that are closed afterwards.
 const withAgents = (plan, work) => async () => {
-  const agents = await createAgents({script, workers: 1, ...plan});
+  const agents = await createAgents({script, workers: 1, onError() {}, ...plan});
   try {
     await work(agents);
   } finally {
@@ -38,7 +38,8 @@ test("agents can ask each other across workers, and a cycle is an error instead 
 test("if concurrent questions form a cycle, one is rejected and the others are answered", withAgents({workers: 2}, async (agents) => {
   const [a, b, c] = [await agents.spawn("servant"), await agents.spawn("servant"), await agents.spawn("servant")];
   for (const ring of [[a, b], [a, b, c]]) {
-    const asked = ring.map((agent, i) => agents.ask(agent, {pass: ring[(i + 1) % ring.length], on: "hello"}, {timeout: 60_000}));
+    const meeting = {arrivals: new Int32Array(new SharedArrayBuffer(4)), size: ring.length};
+    const asked = ring.map((agent, i) => agents.ask(agent, {meeting, pass: ring[(i + 1) % ring.length], on: "hello"}, {timeout: 60_000}));
     const outcomes = await Promise.all(asked.map((answer) => answer.catch(({message}) => message)));
     assert.equal(outcomes.filter((one) => one === "hello").length, ring.length - 1);
     assert.match(outcomes.find((one) => one !== "hello"), /^agent \d+ asks agent \d+, which waits for its answer$/);
@@ -154,5 +155,9 @@ for (const [plan, message] of [
   [{worker: 7}, /^TypeError: worker: /],
   [{script, workers: 0}, /^RangeError: workers: 0; want 1 to 64/],
   [{script, turnLimit: -1}, /^RangeError: turnLimit: /],
+  [{script, handlerTimeout: 0}, /^RangeError: handlerTimeout: /],
+  [{script, mailboxCapacity: 0}, /^RangeError: mailboxCapacity: /],
+  [{script, maxRestarts: 0.5}, /^RangeError: maxRestarts: /],
+  [{script, onError: "log"}, /^TypeError: onError: /],
   [{script: new URL("nowhere.mjs", import.meta.url)}, /the agents' script cannot be loaded: Cannot find module .*nowhere\.mjs/],
 ]) test(`refuses ${JSON.stringify(plan)}`, () => assert.rejects(createAgents(plan), message));

@@ -101,18 +101,46 @@ export interface Swarm extends Disposable {
   close(): void;
 }
 
+export interface SendOptions {
+  /** Buffers within the message that are moved instead of copied. The sender can't use them afterwards. */
+  transfer?: readonly object[];
+}
+
+/** A message that is cancelled before it has begun never runs. If it's running, its handler's `self.signal` aborts. */
+export interface AskOptions {
+  /** Milliseconds after which the call rejects with a TimeoutError. */
+  timeout?: number;
+  /** The call rejects with the signal's reason. */
+  signal?: AbortSignal;
+}
+
 /** An agent's context. It's the second argument of the function that creates the agent. */
 export interface Self<Saved = unknown> {
   readonly agent: number;
-  /** The last value passed to save() if the agent was restarted after its worker died; otherwise undefined. */
+  /** The last value passed to save() if the agent has been restarted; otherwise undefined. */
   readonly saved: Saved | undefined;
+  /** Aborts when the current message is cancelled or times out. Outside a handler, it aborts when the agent fails or is retired. */
+  readonly signal: AbortSignal;
+  /** Identifies the current message, and stays the same if an ask is repeated. It's undefined outside a handler. */
+  readonly messageId: string | undefined;
   save(value: Saved): void;
+  /** Like Agents.send(), but a message to an agent that no longer exists is dropped, and reported to `onError`. */
+  send(agent: number, message?: unknown, options?: SendOptions): boolean;
+  sendWhenRoom(agent: number, message?: unknown, options?: SendOptions & AskOptions): Promise<void>;
   /** Asks another agent. Rejects if that one has asked this agent, directly or through others, and waits for the answer. */
-  ask(agent: number, message: unknown): Promise<any>;
+  ask(agent: number, message: unknown, options?: AskOptions): Promise<any>;
 }
 
 /** A function that the script exports to create an agent. It returns the agent's handler, which gets one message at a time. */
 export type Kind = (data: any, self: Self<any>) => ((message: any) => unknown) | Promise<(message: any) => unknown>;
+
+export interface ErrorContext {
+  source: "handler" | "handlerTimeout" | "cancelledHandler" | "start" | "unhandledRejection" | "undeliverable" | "worker";
+  /** It's undefined for the sources "unhandledRejection" and "worker". */
+  agent: number | undefined;
+  /** A sentence about what happened, and what was done about it. */
+  description: string;
+}
 
 export interface AgentsPlan {
   /** The URL of the module that exports the kinds of agents. */
@@ -123,6 +151,14 @@ export interface AgentsPlan {
   workers?: number;
   /** Milliseconds after which an unresponsive worker is restarted. Default: 60000. */
   turnLimit?: number;
+  /** Milliseconds after which an agent is restarted if its handler's promise hasn't settled. Default: Infinity. */
+  handlerTimeout?: number;
+  /** The number of messages that each thread may have waiting for one agent. Default: 1024 for send(), and no limit for ask(). */
+  mailboxCapacity?: number;
+  /** How often an agent is restarted within a minute. After a further failure, it's stopped. Default: 3. */
+  maxRestarts?: number;
+  /** Gets the errors that no caller gets. Default: they're printed with console.error(). */
+  onError?: (error: Error, context: ErrorContext) => void;
 }
 
 /** Agents that run your code on worker threads. Messages are copied, as by structuredClone(). */
@@ -132,11 +168,34 @@ export interface Agents extends AsyncDisposable {
   readonly restarts: number;
   /** Starts an agent on the worker that has the fewest agents. Resolves to its number, which may be sent to other agents. */
   spawn(kind: string, data?: unknown): Promise<number>;
-  /** Rejects with what the agent threw. */
-  ask(agent: number, message?: unknown, options?: {timeout?: number}): Promise<any>;
+  /** Delivers a message at most once, in order for each sender. Returns false, and sends nothing, if the mailbox is full. */
+  send(agent: number, message?: unknown, options?: SendOptions): boolean;
+  /** Resolves when the message has been sent. */
+  sendWhenRoom(agent: number, message?: unknown, options?: SendOptions & AskOptions): Promise<void>;
+  /** Rejects with a copy of the agent's error, or with a MailboxFullError. */
+  ask(agent: number, message?: unknown, options?: AskOptions): Promise<any>;
   /** Stops an agent, and rejects its unanswered messages. Returns false if there is no such agent. */
   retire(agent: number): boolean;
-  close(): Promise<void>;
+  /** Stops the workers, and rejects all unanswered messages. With `drain`, the agents first finish all their messages. */
+  close(options?: {drain?: boolean}): Promise<void>;
+}
+
+declare const handler: unique symbol;
+/** An agent's number, with the types of its messages and answers. */
+export type Address<Message, Answer> = number & {readonly [handler]: (message: Message) => Answer};
+/** The type that spawn() returns for a kind of agent. */
+export type AddressOf<K> = K extends (...args: any[]) => infer Created
+  ? Awaited<Created> extends (message: infer Message) => infer Answer ? Address<Message, Awaited<Answer>> : never : never;
+type DataOf<K> = K extends (data: infer Data, ...rest: any[]) => unknown ? (undefined extends Data ? [data?: Data] : [data: Data]) : never;
+type MessageOf<To, Options> = To extends Address<infer Message, unknown>
+  ? (undefined extends Message ? [message?: Message, options?: Options] : [message: Message, options?: Options]) : never;
+
+/** Agents whose kinds, data, messages and answers are checked against the script's exports. */
+export interface TypedAgents<Kinds> extends Omit<Agents, "spawn" | "send" | "sendWhenRoom" | "ask"> {
+  spawn<Name extends keyof Kinds & string>(kind: Name, ...data: DataOf<Kinds[Name]>): Promise<AddressOf<Kinds[Name]>>;
+  send<To extends Address<never, unknown>>(agent: To, ...message: MessageOf<To, SendOptions>): boolean;
+  sendWhenRoom<To extends Address<never, unknown>>(agent: To, ...message: MessageOf<To, SendOptions & AskOptions>): Promise<void>;
+  ask<To extends Address<never, unknown>>(agent: To, ...message: MessageOf<To, AskOptions>): Promise<ReturnType<To[typeof handler]>>;
 }
 
 /** Multiplies large matrices on several threads that share memory. It computes C = A B for one shape, any number of times. */
@@ -160,6 +219,10 @@ export function createArrays(plan?: {threads?: number}): Promise<Arrays>;
 export function createLedger(): Promise<Ledger>;
 export function createHashes(): Promise<Hashes>;
 export function createSwarm(plan?: {seats?: number; warm?: number; seed?: number}): Promise<Swarm>;
+/** For stricter types, name the script: `createAgents<typeof import("./kinds.mjs")>({script})`. */
+export function createAgents<Kinds = never>(
+  plan: AgentsPlan & ({script: string | URL} | {worker: () => unknown}),
+): Promise<[Kinds] extends [never] ? Agents : TypedAgents<Kinds>>;
 export function createAgents(plan: AgentsPlan): Promise<Agents>;
 /** Fails in a page that isn't cross-origin isolated, because threads can't share memory there. See support(). */
 export function createMultiplier(sizes: {m: number; n: number; k: number; threads?: number}): Promise<Multiplier>;

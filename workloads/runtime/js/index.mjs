@@ -36,7 +36,7 @@ function startWorker(createWorker, onMessage, onExit) {
   let reason = null;
   worker.addEventListener("message", ({data}) => {
     onMessage(data);
-    if (reason !== null && data.kind === "pong") onExit(reason);
+    if (reason !== null && data && data.kind === "pong") onExit(reason);
   });
   worker.addEventListener("error", (event) => {
     event.preventDefault();
@@ -44,7 +44,7 @@ function startWorker(createWorker, onMessage, onExit) {
     worker.postMessage({kind: "ping"});
     setTimeout(onExit, drainTimeoutMs, reason);
   });
-  return {post: (message) => worker.postMessage(message), stop: () => worker.terminate(), hold() {}, release() {}};
+  return {post: (message, transfer) => worker.postMessage(message, transfer), stop: () => worker.terminate()};
 }
 
 export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, configure, support} = entry({

@@ -26,7 +26,7 @@ class Multiplier {
     if (whyNoThreads !== "") throw new Error(`createMultiplier: no threads, because ${whyNoThreads}`);
     const sharedFloats = (count) => new Float32Array(new SharedArrayBuffer(4 * count));
     const job = {module, m, n, k, a: sharedFloats(m * k), b: sharedFloats(k * n), c: sharedFloats(m * n)};
-    const team = new Team(platform.startWorker, {script: null, worker: null, size: threads, turnLimit: Infinity});
+    const team = new Team(platform, {script: null, worker: null, size: threads, turnLimit: Infinity});
     try {
       return new Multiplier(job, team, await Promise.all(Array.from({length: threads}, () => team.spawn("multiplier", job))));
     } catch (problem) {
@@ -49,7 +49,7 @@ class Multiplier {
       while (next < this.#rows) {
         const first = next;
         next += blockRows;
-        await this.#team.ask(thread, {round, block: {first, rows: Math.min(blockRows, this.#rows - first)}}, Infinity);
+        await this.#team.ask(thread, {round, block: {first, rows: Math.min(blockRows, this.#rows - first)}});
       }
     };
     try {

@@ -35,12 +35,13 @@ function startWorker(createWorker, onMessage, onExit) {
   worker.once("error", (problem) => { reason = problem; });
   worker.once("exit", (code) => onExit(reason || new Error(`it ended with code ${code}`)));
   worker.unref();  // lets a program exit even if it doesn't call close()
-  return {post: (message) => worker.postMessage(message), stop: () => worker.terminate(), hold: () => worker.ref(), release: () => worker.unref()};
+  return {post: (message, transfer) => worker.postMessage(message, transfer), stop: () => worker.terminate()};
 }
 
 export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, configure, support} = entry({
   compile, startWorker, allowRelaxed,
   matmulTeam: () => import("./matmul_team.mjs"),
+  openSteps: async (path) => (await import("./node_models.mjs")).openSteps(path),
   cores: () => (availableParallelism ? availableParallelism() : cpus().length),
   base: () => pathToFileURL(`${process.cwd()}/`),
   threads: () => "",

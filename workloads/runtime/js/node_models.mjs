@@ -7,6 +7,7 @@ import {createConversation as converse, LimitReached as Limit} from "./conversat
 import {halveHistory as halve} from "./history.mjs";
 import {mcpTools as toolsOf} from "./mcp_tools.mjs";
 import {ContextFull as Full, createModel as connect, ModelError as Problem} from "./model_client.mjs";
+import {sharedStepsKey} from "./shared_steps.mjs";
 
 export const createConversation = converse, createModel = connect, LimitReached = Limit, mcpTools = toolsOf, ModelError = Problem;
 export const ContextFull = Full, halveHistory = halve;
@@ -193,6 +194,7 @@ function parseRecords(text, path) {
 /** @param {string} name */
 export async function openSteps(name) {
   const path = absolutePath(name);
+  if (globalThis[sharedStepsKey]) return globalThis[sharedStepsKey](path);
   if (openFiles.has(path)) throw new Error(`${name} is open already; use the same object for all conversations`);
   openFiles.add(path);
   await lock(`${path}.lock`).catch((problem) => { openFiles.delete(path); throw problem; });

@@ -7,7 +7,7 @@ import {basename, join} from "node:path";
 import {after, before, test} from "node:test";
 import {fileURLToPath} from "node:url";
 
-import {installedPackage, skip} from "./fixture/package.mjs";
+import {installedPackage, readmeExamples, skip} from "./fixture/package.mjs";
 
 let project, installed, remove = () => {};
 before(() => { if (!skip) ({project, installed, remove} = installedPackage()); });
@@ -24,14 +24,12 @@ const outputLines = (code, flags) => {
 };
 
 test("every example in the README prints the output shown in its comments", {skip}, () => {
-  const blocks = [...readFileSync(join(installed, "README.md"), "utf8").matchAll(/^```js(?: (\S+))?\n(.*?)^```/gms)];
-  const programs = blocks.filter(([, kind]) => kind === undefined);
+  const {files, programs} = readmeExamples(installed);
   assert.ok(programs.length >= 4);
-  for (const [, kind, code] of blocks) if (kind?.startsWith("file=")) writeFileSync(join(project, kind.slice(5)), code);
-  for (const [, , code] of programs) {
-    const want = [...code.matchAll(/^console\.log.*; +\/\/ (.*)$/gm)].map(([, text]) => text);
-    assert.ok(want.length > 0, code);
-    assert.deepEqual(outputLines(code), want);
+  for (const [name, code] of files) writeFileSync(join(project, name), code);
+  for (const {code, output} of programs) {
+    assert.ok(output.length > 0, code);
+    assert.deepEqual(outputLines(code), output);
   }
 });
 
@@ -62,17 +60,41 @@ test("the README's esbuild instructions copy every file that a page loads by URL
   for (const name of readdirSync(installed).filter((file) => file.endsWith(".mjs") && !/^(node|matmul_)/.test(file))) {
     const text = readFileSync(join(installed, name), "utf8");
     const loaded = [...text.matchAll(/new URL\("\.\/([\w.]+)/g)];
-    if (copied.includes(name)) loaded.push(...text.matchAll(/\bimport\("\.\/([\w.]+)"/g));  // the other scripts' imports are in the bundle
+    if (copied.includes(name)) loaded.push(...text.matchAll(/\bimport\("\.\/([\w.]+)"(?!\)\.[A-Z])/g));  // the other scripts' imports are in the bundle
     for (const [, file] of loaded) assert.ok(copied.includes(file), `${name} loads ${file}`);
   }
 });
 
+const tsc = (...args) => spawnSync(fileURLToPath(new URL("../../../node_modules/.bin/tsc", import.meta.url)),
+  ["--noEmit", "--strict", "--target", "es2022", "--module", "nodenext", ...args], {cwd: project, encoding: "utf8"});
+const check = (code) => {
+  writeFileSync(join(project, "program.mts"), code);
+  return tsc("program.mts");
+};
+
+test("the README's examples pass tsc --strict", {skip}, () => {
+  const {files, programs} = readmeExamples(installed);
+  const scripts = [...files, ...programs.map(({code}, i) => [`example${i}.mjs`, code])];
+  for (const [name, code] of scripts) writeFileSync(join(project, name), code);
+  const {status, stdout} = tsc("--allowJs", "--checkJs", ...scripts.map(([name]) => name));
+  assert.equal(status, 0, stdout);
+});
+
+test("a type parameter makes TypeScript check kinds, data, messages and answers", {skip}, () => {
+  const {status, stdout} = check(`import {createAgents, type Agents, type AgentsPlan, type Self} from "swarmperf";
+    type Kinds = {counter(start: number, self: Self<number>): (more: number) => number, clock(): Promise<() => Promise<Date>>};
+    declare const plan: AgentsPlan;
+    export const untyped: Agents[] = [await createAgents(plan), await createAgents({script: "x.mjs"})];
+    await using agents = await createAgents<Kinds>({script: "x.mjs"});
+    const counter = await agents.spawn("counter", 10);
+    export const answers: [number, Date, boolean] = [await agents.ask(counter, 1, {timeout: 5}), await agents.ask(await agents.spawn("clock")), agents.send(counter, 1)];
+    ${["await createAgents<Kinds>({})", 'await agents.spawn("countre", 10)', 'await agents.spawn("counter", "ten")', 'await agents.spawn("counter")',
+    "await agents.ask(counter + 1, 1)", "agents.send(counter, {})", "export const total: Date = await agents.ask(counter, 1)",
+  ].map((line) => `// @ts-expect-error\n${line};`).join("\n")}`);
+  assert.equal(status, 0, stdout);
+});
+
 test("TypeScript resolves the types, and reports misuse", {skip}, () => {
-  const tsc = fileURLToPath(new URL("../../../node_modules/.bin/tsc", import.meta.url));
-  const check = (code) => {
-    writeFileSync(join(project, "program.mts"), code);
-    return spawnSync(tsc, ["--noEmit", "--strict", "--target", "es2022", "--module", "nodenext", "program.mts"], {cwd: project, encoding: "utf8"});
-  };
   const right = check(`import {createNetwork, createAgents, type Network} from "swarmperf";
     import {createConversation, createModel, openSteps, type Tool} from "swarmperf/models";
     import {serve} from "swarmperf/worker";

@@ -5,7 +5,7 @@ import {join} from "node:path";
 import {after, before, test} from "node:test";
 import {fileURLToPath} from "node:url";
 
-import {installedPackage} from "./fixture/package.mjs";
+import {installedPackage, readmeExamples} from "./fixture/package.mjs";
 import {openBrowser, serveFolder, skip} from "./fixture/static_server.mjs";
 
 let installed, site, browser, remove = () => {};
@@ -16,7 +16,7 @@ before(async () => {
   site = join(project, "site");
   mkdirSync(join(site, "deep/er"), {recursive: true});
   cpSync(installed, join(site, "deep/er/swarmperf"), {recursive: true});
-  cpSync(fileURLToPath(new URL("fixture/agents.mjs", import.meta.url)), join(site, "deep/agents.mjs"));
+  for (const name of ["agents.mjs", "messaging_agents.mjs"]) cpSync(fileURLToPath(new URL(`fixture/${name}`, import.meta.url)), join(site, "deep", name));
   writeFileSync(join(site, "deep/index.html"), '<!doctype html><link rel="icon" href="data:,"><script type="module">import * as s from "./er/swarmperf/index.mjs"; window.s = s;</script>');
   browser = await openBrowser();
 });
@@ -98,6 +98,42 @@ test("agents behave as they do under Node, and a dead worker is restarted", {ski
   assert.deepEqual(got.slice(0, 3), [5, "a", 6]);
   assert.match(got[3], /the worker died of this message, twice: .*out of order/);
   assert.equal(got[4], 3);
+});
+
+test("every example in the README prints the output shown in its comments", {skip}, async () => {
+  const {files, programs} = readmeExamples(installed);
+  for (const [name, code] of files) writeFileSync(join(site, "deep", name), code);
+  const scripts = programs.map(({code}, i) => {
+    const print = "export const lines = [];\nconst console = {log: (...values) => lines.push(values.map((v) => (typeof v === 'bigint' ? `${v}n` : v)).join(' '))};\n";
+    writeFileSync(join(site, `deep/example${i}.mjs`), print + code.replace('"swarmperf"', '"./er/swarmperf/index.mjs"'));
+    return `import("/deep/example${i}.mjs")`;
+  });
+  const {got} = await inPage(`Promise.all([${scripts}]).then((examples) => examples.map(({lines}) => lines))`);
+  assert.deepEqual(got, programs.map(({output}) => output));
+});
+
+test("sending, limits, cancelling and reports work without shared memory", {skip}, async () => {
+  const {got} = await inPage(async () => {
+    const sources = [];
+    const agents = await window.s.createAgents({script: "messaging_agents.mjs", workers: 2, mailboxCapacity: 3, onError: (_, {source}) => sources.push(source)});
+    const [agent, account] = [await agents.spawn("evaluator"), await agents.spawn("account", 1)];
+    const run = (work, options) => agents.ask(agent, {code: String(work), input: account}, options);
+    const accepted = await run((self, to) => [2, "fail", 3, 4].map((amount) => self.send(to, amount)));
+    const total = await run(async (self, to) => {
+      for (let i = 0; i < 3; ++i) await self.sendWhenRoom(to, 0);
+      for (;;) {
+        const answer = await self.ask(to, 0).catch(() => new Promise((resolve) => { setTimeout(resolve, 1); }));
+        if (answer) return answer;
+      }
+    });
+    const timedOut = await run(({signal}) => new Promise((resolve) => { signal.onabort = resolve; }), {timeout: 20}).catch(({name}) => name);
+    const thrown = await run(() => AbortSignal.abort().throwIfAborted()).catch(({name}) => name);
+    await run(() => { Promise.reject(new Error("forgot to await")); });
+    while (sources.length < 2) await new Promise((resolve) => { setTimeout(resolve, 1); });
+    await agents.close({drain: true});
+    return [accepted, total, timedOut, thrown, sources, agents.restarts];
+  });
+  assert.deepEqual(got, [[true, true, true, false], 6, "TimeoutError", "AbortError", ["handler", "unhandledRejection"], 0]);
 });
 
 const multiply = async () => {

@@ -2,11 +2,17 @@
 // the worker's script, it loads the agents' script by URL instead.
 import {serveAgents} from "./serve.mjs";
 
-const port = {
-  post: (message) => globalThis.postMessage(message),
-  hear: (listener) => globalThis.addEventListener("message", ({data}) => listener(data)),
+/** @type {import("./serve.mjs").WorkerPlatform} */
+const platform = {
+  post: (message, transfer) => globalThis.postMessage(message, {transfer}),
+  listen: (listener) => globalThis.addEventListener("message", ({data}) => listener(data)),
+  onUnhandledRejection: (listener) => globalThis.addEventListener("unhandledrejection", (event) => {
+    event.preventDefault();
+    listener(event.reason);
+  }),
 };
 
-export const serve = (kinds) => serveAgents(port, kinds);
+/** @param {Record<string, any>} kinds */
+export const serve = (kinds) => serveAgents(platform, kinds);
 
-if (self.name === "swarmperf agents") serveAgents(port);
+if (self.name === "swarmperf agents") serveAgents(platform);

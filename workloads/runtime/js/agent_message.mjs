@@ -1,0 +1,72 @@
+// A message on the worker that has received it. The start of an agent is represented as a message, too, because the agent's
+// factory can ask other agents and kill its worker, just as a handler can.
+
+/**
+ * @typedef {object} AskOptions
+ * @property {number} deadline as by Date.now(), which all threads have in common
+ * @property {Uint8Array | null} cancelled a flag in shared memory, which the sender sets when its signal aborts
+ * @property {number} asker the agent whose handler waits for the answer, or 0
+ * @property {number} depth the length of the chain of asks that ends with this one
+ * @property {boolean} isRepeated whether the ask was unanswered when the receiver's worker died
+ */
+
+/** @type {AskOptions} */
+export const plainAsk = {deadline: Infinity, cancelled: null, asker: 0, depth: 0, isRepeated: false};
+
+/** A thread that sends messages to this one, or this thread itself. */
+export class Peer {
+  /** Its asks that haven't been settled, by id. @type {Map<number, Message>} */
+  asks = new Map();
+  /** The id of its newest message that has arrived here. */
+  lastReceivedId = 0;
+  /** This thread's messages to it, up to this id, can no longer be overtaken (agent_ordering.mjs). */
+  lastConfirmedId = 0;
+  /** @type {MessagePort | null} */
+  port = null;
+
+  /**
+   * @param {string} name is unique, also among restarts of a worker and runs of the program
+   * @param {import("./agent_channel.mjs").ChannelLike} channel
+   */
+  constructor(name, channel) {
+    this.name = name;
+    this.channel = channel;
+  }
+}
+
+export class Message {
+  /** @param {Peer | null} sender is null for a start @param {number} agent @param {number} id @param {any} value @param {AskOptions | null} ask */
+  constructor(sender, agent, id, value, ask) {
+    this.previous = this.next = null;
+    /** The queue in which the message waits, until it begins. @type {import("./linked_queue.mjs").LinkedQueue<Message> | null} */
+    this.queue = null;
+    this.sender = sender;
+    this.agent = agent;
+    this.id = id;
+    this.value = value;
+    this.ask = ask;
+    /** Whether the message has been answered, cancelled or dropped. Its handler may still be running. */
+    this.isSettled = false;
+    /** The handler's own asks, and its messages that wait for room. @type {Set<import("./agent_outbox.mjs").Request> | null} */
+    this.awaited = null;
+    /** @type {AbortController | null} */
+    this.controller = null;
+  }
+
+  /** The value of `self.messageId`. */
+  get uniqueId() { return this.sender === null ? undefined : `${this.sender.name}-${this.id}`; }
+
+  /** The controller is created on demand, because that takes longer than handling a light message. */
+  get signal() { return (this.controller ??= new AbortController()).signal; }
+
+  /** @param {unknown} reason */
+  abort(reason) { (this.controller ??= new AbortController()).abort(reason); }
+
+  /** Returns why the sender has given up, which can be known before its cancellation arrives, or null. */
+  expiry() {
+    const {ask} = this;
+    if (ask === null) return null;
+    if (ask.cancelled !== null && Atomics.load(ask.cancelled, 0) !== 0) return new DOMException("the ask was cancelled", "AbortError");
+    return ask.deadline !== Infinity && Date.now() >= ask.deadline ? new DOMException("the ask has timed out", "TimeoutError") : null;
+  }
+}

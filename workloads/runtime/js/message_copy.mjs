@@ -1,0 +1,44 @@
+// Copies a message, with the same result as structuredClone(). That function takes microseconds even for a tiny object, so small
+// trees of plain objects, arrays and typed arrays are copied here, and everything else is left to it.
+
+const maxObjects = 32, maxArrayLength = 64;
+const unsupported = Symbol("unsupported");
+const typedArrays = new Set([Float32Array, Float64Array, Int8Array, Int16Array, Int32Array, Uint8Array, Uint16Array, Uint32Array]
+  .map(({prototype}) => prototype));
+
+/** @param {unknown} value */
+const isImmutable = (value) => value === null || (typeof value !== "object" && typeof value !== "function" && typeof value !== "symbol");
+
+/**
+ * Returns a copy of an object, or `unsupported`.
+ * @param {any} value
+ * @param {unknown[]} seen the objects and buffers so far; structuredClone() has to preserve one that occurs twice
+ * @returns {any}
+ */
+function copyTree(value, seen) {
+  if (typeof value !== "object" || seen.length >= maxObjects) return unsupported;
+  const prototype = Object.getPrototypeOf(value);
+  const isTyped = typedArrays.has(prototype), identity = isTyped ? value.buffer : value;
+  if (seen.includes(identity)) return unsupported;
+  seen.push(identity);
+  if (isTyped) {
+    const ownsBuffer = identity instanceof ArrayBuffer && value.byteLength === identity.byteLength && !(/** @type {any} */ (identity).resizable);
+    return ownsBuffer && value.length > 0 ? value.slice() : unsupported;
+  }
+  const isShortArray = prototype === Array.prototype && value.length <= maxArrayLength;
+  if (!isShortArray && prototype !== Object.prototype) return unsupported;
+  const copy = isShortArray ? new Array(value.length) : {};
+  for (const key of Object.keys(value)) {
+    const field = value[key], copied = isImmutable(field) ? field : copyTree(field, seen);
+    if (copied === unsupported || key === "__proto__") return unsupported;
+    copy[key] = copied;
+  }
+  return copy;
+}
+
+/** Throws a DataCloneError if the value can't be copied. @template T @param {T} value @returns {T} */
+export function copyOf(value) {
+  if (isImmutable(value)) return value;
+  const copy = copyTree(value, []);
+  return copy === unsupported ? structuredClone(value) : copy;
+}
