@@ -35,11 +35,16 @@ export class Ordering {
   receiveFromMain = (type, agent, id, value, extra) => {
     if (this.#awaited === null) this.#host.receive(this.#host.main, type, agent, id, value, extra);
     else this.#frames.push([type, agent, id, value, extra]);
+    // A worker has died, so the message may never arrive.
+    if (this.#awaited !== null && type === Frame.control && value.kind === "connect") this.#release();
   };
 
   /** Runs after each batch from another worker. */
   resume() {
-    if (this.#awaited === null || this.#awaited.peer.lastReceivedId < this.#awaited.id) return;
+    if (this.#awaited !== null && this.#awaited.peer.lastReceivedId >= this.#awaited.id) this.#release();
+  }
+
+  #release() {
     this.#awaited = null;
     for (const frame of this.#frames.splice(0)) this.receiveFromMain(...frame);
   }

@@ -1,10 +1,11 @@
 // The package's operations on whole arrays: those from compute.mjs, plus merging and voting from daa.mjs.
 import {assertOptions, isWhole} from "./arrays.mjs";
 import {dispose} from "./closing.mjs";
-import {Compute} from "./compute.mjs";
-import {Daa} from "./daa.mjs";
+import {Compute, assertOperand, assertOut} from "./compute.mjs";
+import {Daa, assertMergeable} from "./daa.mjs";
 import {closed, instanceOf} from "./instance.mjs";
 import {ParallelProduct} from "./parallel_product.mjs";
+import {PackedMatrix} from "./wasm_array.mjs";
 
 class ArrayOperations {
   #compute;
@@ -19,23 +20,51 @@ class ArrayOperations {
 
   get threads() { return this.#parallel.threads; }
 
-  map(values, operation) { return this.#compute.map(values, operation); }
+  allocate(contents) { return this.#compute.allocate(contents); }
+  /** @param {any} sizes */
+  pack(b, sizes = {}) {
+    assertOptions(sizes, ["k", "n"], "sizes");
+    return this.#compute.pack(b, sizes);
+  }
+
+  /** @param {any} [options] */
+  map(values, operation, options) {
+    if (options !== undefined) assertOptions(options, ["out"], "options");
+    return this.#compute.map(values, operation, options?.out);
+  }
   reduce(values, operation) { return this.#compute.reduce(values, operation); }
+  dot(a, b) { return this.#compute.dot(a, b); }
   /** @param {any} sizes */
   multiply(a, b, sizes = {}) {
-    assertOptions(sizes, ["m", "n", "k", "count"], "sizes");
-    return this.#parallel.multiply(a, b, sizes) ?? this.#compute.matmuls(a, b, sizes);
+    assertOptions(sizes, ["m", "n", "k", "count", "out"], "sizes");
+    const compute = this.#compute;
+    if (b instanceof PackedMatrix || !this.#parallel.isWorthwhile(sizes)) return compute.matmuls(a, b, sizes);
+    assertOut(sizes.out, (sizes.count ?? 1) * sizes.m * sizes.n);
+    const product = this.#parallel.multiply(compute.numbersOf(a, "a"), compute.numbersOf(b, "b"), sizes);
+    return product === null ? compute.matmuls(a, b, sizes) : this.#store(product, sizes.out);
   }
   /** @param {any} sizes */
   stencil(grid, sizes = {}) {
-    assertOptions(sizes, ["rows", "columns", "centre", "edge"], "sizes");
+    assertOptions(sizes, ["rows", "columns", "centre", "edge", "out"], "sizes");
     return this.#compute.stencil(grid, sizes);
   }
+  /** @param {any} options */
   merge(gradients, operation = "mean", options = {}) {
-    assertOptions(options, ["trim"], "options");
-    return this.#daa.merge(gradients, operation, options);
+    assertOptions(options, ["trim", "out"], "options");
+    const compute = this.#compute, {trim = 0, out} = options;
+    assertMergeable(gradients, operation, trim, assertOperand);
+    if (operation === "mean") return compute.mean(gradients, out);
+    // The kernels that sort are in the other module, so their inputs are copied.
+    assertOut(out, gradients[0].length);
+    return this.#store(this.#daa.merge(gradients.map((gradient) => compute.numbersOf(gradient, "a gradient")), operation, {trim}), out);
   }
   tally(votes, stakes) { return this.#daa.tally(votes, stakes); }
+
+  #store(result, out) {
+    if (out === undefined) return result;
+    this.#compute.numbersOf(out, "out").set(result);
+    return out;
+  }
 
   close() {
     if (this.#compute instanceof Compute) [this.#compute, this.#daa].forEach((part) => part.close());

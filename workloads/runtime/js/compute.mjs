@@ -7,50 +7,173 @@
 //   compute.stencil(grid, {rows, columns, centre: 0.6, edge: 0.1});    // a step of diffusion; the border stays
 //   compute.matmuls(a, b, {count: 100, m: 8, n: 8, k: 8});             // a hundred products, one after the other
 //
-// Arrays are Float32Array, matrices and grids dense and row-major. Results are copies; sizes that do not fit are a RangeError,
-// and what is no array of numbers a TypeError.
-import {copied} from "./allocate.mjs";
-import {assertNumbers, assertOneOf, assertSizes} from "./arrays.mjs";
+// Matrices and grids are dense and row-major. An array from allocate() is used in place, and any other is copied in. The result is a
+// new Float32Array, unless `out` is given. Sizes that don't fit are a RangeError, and anything but an array of numbers a TypeError.
+import {packedBytes} from "./allocate.mjs";
+import {assertNumbers, assertOneOf, assertSizes, isWhole} from "./arrays.mjs";
 import {closed, instantiate} from "./instance.mjs";
+import {PackedMatrix, WasmArray, WasmMemory} from "./wasm_array.mjs";
 
 const maps = ["relu", "sigmoid", "tanh"];
+const mapExports = Object.fromEntries(maps.map((how) => [how, `neural_${how}`]));
 const reductions = ["sum", "max"];
+const maxSize = 2 ** 24 - 1;
+
+export const assertOperand = (values, what) => { if (!(values instanceof WasmArray)) assertNumbers(values, what); };
+
+export function assertShape(values, sizes, what) {
+  if (!(values instanceof WasmArray)) return assertSizes(values, sizes, what);
+  let length = 1;
+  for (const size of sizes) length *= isWhole(size, maxSize, 0) ? size : NaN;
+  if (values.length !== length) throw new RangeError(`${what}: ${values.length} values are not ${sizes.map(String).join(" x ")}`);
+}
+
+export function assertOut(out, length) {
+  if (out === undefined) return;
+  if (!(out instanceof WasmArray || out instanceof Float32Array)) throw new TypeError("out: want a Float32Array, or an array from allocate()");
+  if (out.length !== length) throw new RangeError(`out: it has ${out.length} elements; want ${length}`);
+}
 
 export class Compute {
   #exports;
+  #memory;
 
-  constructor(module) { this.#exports = instantiate(module); }
+  constructor(module) {
+    this.#exports = instantiate(module);
+    this.#memory = new WasmMemory(this.#exports);
+  }
 
-  map(x, how) {
+  // Returns an array that stays in the module. `contents` is its length, or the numbers to copy in.
+  allocate(contents) {
+    const isLength = typeof contents === "number";
+    if (!isLength) assertNumbers(contents, "values");
+    else if (!isWhole(contents, Infinity, 0)) throw new RangeError(`length: ${contents}; want a whole number`);
+    void this.#exports.memory;
+    const length = isLength ? contents : contents.length;
+    const array = new WasmArray(this.#memory, this.#memory.allocateFloats(length), null, length);
+    return isLength ? array : array.write(contents);
+  }
+
+  // Returns a copy of the k x n matrix b, in the order in which the product reads it.
+  pack(b, {k, n}) {
+    assertShape(b, [k, n], "b");
+    if (k === 0 || n === 0) throw new RangeError(`k, n: ${k}, ${n}; want sizes from 1 up`);
+    const bytes = packedBytes(k, n) + 1024;
+    const pointer = this.#withInputs([b], (exports, [at]) => {
+      exports.free(this.#memory.allocateTemporary(bytes));  // The module would abort if its own allocation failed.
+      return exports.neural_pack(at, n, k) >>> 0;
+    });
+    return new PackedMatrix(this.#memory, this.#memory.adopt(pointer, bytes, "neural_free_packed", pointer), k, n);
+  }
+
+  map(x, how, out) {
     assertOneOf(maps, how, "map");
-    assertNumbers(x, "map");
-    return copied(this.#exports, [x], x.length, (at, out) => this.#exports[`neural_${how}`](at, out, x.length));
+    assertOperand(x, "map");
+    return this.#produce([x], x.length, out, (exports, [at], to) => exports[mapExports[how]](at, to, x.length));
   }
 
   // max passes over NaN; of none it is -Infinity.
   reduce(x, how) {
     assertOneOf(reductions, how, "reduce");
-    assertNumbers(x, "reduce");
-    let result;
-    copied(this.#exports, [x], 0, (at) => { result = this.#exports[`neural_${how}`](at, x.length); });
-    return result;
+    assertOperand(x, "reduce");
+    return this.#withInputs([x], (exports, [at]) => (how === "sum" ? exports.neural_sum : exports.neural_max)(at, x.length));
   }
 
-  stencil(grid, {rows, columns, centre, edge}) {
-    assertSizes(grid, [rows, columns], "grid");
+  dot(a, b) {
+    assertOperand(a, "a");
+    assertOperand(b, "b");
+    if (a.length !== b.length) throw new RangeError(`a, b: they have ${a.length} and ${b.length} elements; want the same number`);
+    return this.#withInputs([a, b], (exports, [left, right]) => exports.neural_dot(left, right, a.length));
+  }
+
+  // The caller has checked that there are 1 to 64 arrays of equal length.
+  mean(arrays, out) {
+    const {length} = arrays[0];
+    return this.#produce(arrays, length, out, (exports, addresses, to) => {
+      addresses.forEach((address, i) => exports.neural_mean_input(i, address));
+      exports.neural_mean(arrays.length, to, length);
+    });
+  }
+
+  stencil(grid, {rows, columns, centre, edge, out}) {
+    assertShape(grid, [rows, columns], "grid");
     assertNumbers([centre, edge], "centre and edge");
-    return copied(this.#exports, [grid], grid.length, (at, out) => this.#exports.neural_stencil(at, out, rows, columns, centre, edge));
+    return this.#produce([grid], grid.length, out, (exports, [at], to) => exports.neural_stencil(at, to, rows, columns, centre, edge));
   }
 
-  matmuls(a, b, {count = 1, m, n, k}) {
-    assertSizes(a, [count, m, k], "a");
-    assertSizes(b, [count, k, n], "b");
-    return copied(this.#exports, [a, b], count * m * n, (left, right, out) => this.#exports.neural_matmuls(left, right, out, count, m, n, k));
+  matmuls(a, b, sizes) {
+    if (b instanceof PackedMatrix) return this.#multiplyPacked(a, b, sizes);
+    const {count = 1, m, n, k, out} = sizes;
+    assertShape(a, [count, m, k], "a");
+    assertShape(b, [count, k, n], "b");
+    return this.#produce([a, b], count * m * n, out, (exports, [left, right], to) => exports.neural_matmuls(left, right, to, count, m, n, k));
+  }
+
+  #multiplyPacked(a, b, {count = 1, k = b.k, n = b.n, m = a?.length / k, out}) {
+    if (count !== 1 || k !== b.k || n !== b.n) throw new RangeError(`count, k, n: ${count}, ${k}, ${n}; the packed matrix is 1 x ${b.k} x ${b.n}`);
+    assertShape(a, [m, k], "a");
+    return this.#produce([a], m * n, out, (exports, [left], to) => exports.neural_matmul_packed(left, b.addressIn(this.#memory, "b"), to, m));
+  }
+
+  // Returns the numbers of an operand for code outside this module. The result is only valid until the next operation.
+  numbersOf(values, what) {
+    if (!(values instanceof WasmArray)) return values;
+    const start = values.addressIn(this.#memory, what) / 4;
+    return this.#memory.floats.subarray(start, start + values.length);
+  }
+
+  // Returns the result of `kernel(exports, addresses)`. Inputs from outside the module are copied in for the call.
+  #withInputs(inputs, kernel) {
+    const exports = this.#exports;
+    void exports.memory;
+    const addresses = new Array(inputs.length);
+    let outsideBytes = -1;
+    for (let i = 0; i < inputs.length; ++i) {
+      if (inputs[i] instanceof WasmArray) addresses[i] = inputs[i].addressIn(this.#memory, "an input");
+      else outsideBytes = Math.max(outsideBytes, 4) + 4 * inputs[i].length;
+    }
+    if (outsideBytes < 0) return kernel(exports, addresses);
+    const start = this.#memory.allocateTemporary(outsideBytes);
+    try {
+      for (let i = 0, at = start; i < inputs.length; ++i) {
+        if (inputs[i] instanceof WasmArray) continue;
+        this.#memory.floats.set(inputs[i], at / 4);
+        addresses[i] = at;
+        at += 4 * inputs[i].length;
+      }
+      return kernel(exports, addresses);
+    } finally {
+      exports.free(start);
+    }
+  }
+
+  // Calls `kernel(exports, addresses, to)`, which writes `length` floats. Returns them in `out`, or else in a new Float32Array.
+  #produce(inputs, length, out, kernel) {
+    assertOut(out, length);
+    return this.#withInputs(inputs, (exports, addresses) => {
+      const target = out instanceof WasmArray ? out.addressIn(this.#memory, "out") : 0;
+      // The kernels must not write over numbers that they have yet to read.
+      if (target !== 0 && addresses.every((at, i) => at >= target + 4 * length || target >= at + 4 * inputs[i].length)) {
+        kernel(exports, addresses, target);
+        return out;
+      }
+      const to = this.#memory.allocateTemporary(4 * length + 4);
+      try {
+        kernel(exports, addresses, to);
+        const result = this.#memory.floats.subarray(to / 4, to / 4 + length);
+        if (out === undefined) return result.slice();
+        this.numbersOf(out, "out").set(result);
+        return out;
+      } finally {
+        exports.free(to);
+      }
+    });
   }
 
   // Gives the memory back; any later call is an Error, this one too.
   close() {
     void this.#exports.memory;
     this.#exports = closed("computer");
+    this.#memory.close();
   }
 }

@@ -14,6 +14,15 @@ import {closed, instantiate} from "./instance.mjs";
 const ways = ["mean", "median", "trimmed"];
 const agentsMax = 64;
 
+export function assertMergeable(gradients, way, trim, assertGradient) {
+  if (!ways.includes(way)) throw new RangeError(`merge: "${way}"; want ${ways.join(", ")}`);
+  const count = gradients?.length;
+  if (!(count >= 1 && count <= agentsMax)) throw new RangeError(`${count} gradients: want 1 to ${agentsMax}`);
+  if (!(Number.isInteger(trim) && trim >= 0 && 2 * trim < count)) throw new RangeError(`trim: ${trim} of ${count} leaves none`);
+  for (let i = 0; i < count; ++i) assertGradient(gradients[i], `gradient ${i}`);
+  if (gradients.some(({length}) => length !== gradients[0].length)) throw new RangeError("gradients of different lengths");
+}
+
 export class Daa {
   #exports;
 
@@ -35,14 +44,8 @@ export class Daa {
   }
 
   merge(gradients, way = "mean", {trim = 0} = {}) {
-    const how = ways.indexOf(way);
-    if (how < 0) throw new RangeError(`merge: "${way}"; want ${ways.join(", ")}`);
-    const count = gradients?.length;
-    if (!(count >= 1 && count <= agentsMax)) throw new RangeError(`${count} gradients: want 1 to ${agentsMax}`);
-    if (!(Number.isInteger(trim) && trim >= 0 && 2 * trim < count)) throw new RangeError(`trim: ${trim} of ${count} leaves none`);
-    for (let i = 0; i < count; ++i) assertNumbers(gradients[i], `gradient ${i}`);
-    const n = gradients[0].length;
-    if (gradients.some(({length}) => length !== n)) throw new RangeError("gradients of different lengths");
+    assertMergeable(gradients, way, trim, assertNumbers);
+    const how = ways.indexOf(way), count = gradients.length, n = gradients[0].length;
     return within(this.#exports, 4 * n * (count + 1), (at) => {
       gradients.forEach((gradient, i) => new Float32Array(this.#exports.memory.buffer, at + 4 * n * i, n).set(gradient));
       const merged = at + 4 * n * count;

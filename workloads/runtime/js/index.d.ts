@@ -41,23 +41,60 @@ export interface Network extends Disposable {
   close(): void;
 }
 
-/** Operations on whole arrays. Matrices are dense and row-major. */
+/** Floats that stay in WebAssembly's memory. Only the object that allocated them can compute with them. */
+export interface WasmArray extends Disposable {
+  readonly length: number;
+  /** Copies numbers in, starting at `offset`. */
+  write(values: Numbers, offset?: number): this;
+  /** Copies the numbers out, into a new array or into `out`, which must have the same length. */
+  read(out?: Float32Array): Float32Array;
+  /** Returns a part of this array that shares its memory. Closing the part frees nothing. */
+  subarray(begin?: number, end?: number): WasmArray;
+  /** Frees the memory. Any later use of the array or its parts throws an Error. */
+  close(): void;
+}
+
+/** A k x n matrix, stored in the order in which multiply() reads it. */
+export interface PackedMatrix extends Disposable {
+  readonly k: number;
+  readonly n: number;
+  close(): void;
+}
+
+export type Operand = Numbers | WasmArray;
+/** An array for the result. It must have the result's length, and may overlap the inputs. */
+export type Output = Float32Array | WasmArray;
+
+/** Operations on whole arrays. Matrices are dense and row-major. An operation returns `out` if it's given, and otherwise a new array. */
 export interface Arrays extends Disposable {
   /** The most threads that multiply() uses, with the caller's. It's 1 in browsers, and falls to 1 if threads can't be started. */
   readonly threads: number;
-  map(values: Numbers, how: "relu" | "sigmoid" | "tanh"): Float32Array;
+  /** Returns an array of zeros, or a copy of the numbers, which operations use without copying it. */
+  allocate(lengthOrValues: number | Numbers): WasmArray;
+  /** Copies a k x n matrix for repeated products. */
+  pack(b: Operand, sizes: {k: number; n: number}): PackedMatrix;
+  map<Out extends Output>(values: Operand, how: "relu" | "sigmoid" | "tanh", options: {out: Out}): Out;
+  map(values: Operand, how: "relu" | "sigmoid" | "tanh"): Float32Array;
   /** The maximum of an empty array is -Infinity, and NaN is skipped. */
-  reduce(values: Numbers, how: "sum" | "max"): number;
+  reduce(values: Operand, how: "sum" | "max"): number;
+  /** Returns the sum of a[i] * b[i]. */
+  dot(a: Operand, b: Operand): number;
+  /** Multiplies the m rows of `a` by a packed matrix, on the calling thread. By default, m follows from the length of `a`. */
+  multiply<Out extends Output>(a: Operand, b: PackedMatrix, sizes: {m?: number; n?: number; k?: number; out: Out}): Out;
+  multiply(a: Operand, b: PackedMatrix, sizes?: {m?: number; n?: number; k?: number}): Float32Array;
   /**
    * Computes `count` products of an m x k and a k x n matrix. The matrices are stored consecutively. Under Node, several threads
    * compute a product whose sizes are 128 to 16384, if m * n * k is at least 2^26. Its last digits may then differ from those of
    * one thread.
    */
-  multiply(a: Numbers, b: Numbers, sizes: {m: number; n: number; k: number; count?: number}): Float32Array;
+  multiply<Out extends Output>(a: Operand, b: Operand, sizes: {m: number; n: number; k: number; count?: number; out: Out}): Out;
+  multiply(a: Operand, b: Operand, sizes: {m: number; n: number; k: number; count?: number}): Float32Array;
   /** Each inner point becomes centre times itself plus edge times the sum of its four neighbours. */
-  stencil(grid: Numbers, sizes: {rows: number; columns: number; centre: number; edge: number}): Float32Array;
+  stencil<Out extends Output>(grid: Operand, sizes: {rows: number; columns: number; centre: number; edge: number; out: Out}): Out;
+  stencil(grid: Operand, sizes: {rows: number; columns: number; centre: number; edge: number}): Float32Array;
   /** Merges up to 64 gradients, or other arrays of equal length, element-wise. "trimmed" drops the `trim` smallest and largest values. */
-  merge(gradients: readonly Numbers[], how?: "mean" | "median" | "trimmed", options?: {trim?: number}): Float32Array;
+  merge<Out extends Output>(gradients: readonly Operand[], how: "mean" | "median" | "trimmed", options: {trim?: number; out: Out}): Out;
+  merge(gradients: readonly Operand[], how?: "mean" | "median" | "trimmed", options?: {trim?: number}): Float32Array;
   /** Returns the total stake of those who voted yes. */
   tally(votes: ArrayLike<boolean | 0 | 1>, stakes: Numbers): number;
   close(): void;

@@ -4,12 +4,18 @@
 
 #include <cstddef>
 
+#include "kernels/linear/dot.h"
 #include "kernels/linear/gemm.h"
 #include "kernels/linear/reduce.h"
 #include "kernels/linear/stencil.h"
+#include "kernels/neural/gradient_mean.h"
 #include "kernels/neural/relu.h"
 #include "kernels/neural/sigmoid.h"
 #include "kernels/neural/tanh.h"
+
+namespace {
+const float* mean_inputs[64];
+}  // namespace
 
 extern "C" {
 
@@ -52,6 +58,14 @@ EMSCRIPTEN_KEEPALIVE void neural_matmuls(const float* a, const float* b, float* 
 }
 EMSCRIPTEN_KEEPALIVE float neural_sum(const float* x, std::size_t n) { return kernels::reduce_sum(x, n); }
 EMSCRIPTEN_KEEPALIVE float neural_max(const float* x, std::size_t n) { return kernels::reduce_max(x, n); }
+EMSCRIPTEN_KEEPALIVE float neural_dot(const float* a, const float* b, std::size_t n) { return kernels::dot(a, b, n); }
+
+// Computes the mean of up to 64 arrays. They may lie anywhere, so the caller names each one first.
+EMSCRIPTEN_KEEPALIVE void neural_mean_input(std::size_t index, const float* x) { mean_inputs[index] = x; }
+EMSCRIPTEN_KEEPALIVE void neural_mean(std::size_t count, float* mean, std::size_t n) {
+  kernels::gradient_mean(mean_inputs, count, mean, n);
+}
+
 EMSCRIPTEN_KEEPALIVE void neural_stencil(const float* x, float* y, std::size_t rows, std::size_t columns, float centre,
                                          float edge) {
   kernels::stencil5(x, y, rows, columns, centre, edge);

@@ -22,19 +22,24 @@ export class ParallelProduct {
     [this.#MatmulTeam, this.#module, this.threads] = [MatmulTeam, module, threads];
   }
 
+  /** @param {{count?: number, m: number, n: number, k: number}} sizes */
+  isWorthwhile({count = 1, m, n, k}) {
+    if (this.threads < 2 || ![m, n, k].every((size) => typeof size === "number" && size >= minSize && size <= maxSize)) return false;
+    return this.#threadsFor({m, n, k}) >= 2 && m * n * k >= minMultiplications && count !== 0;
+  }
+
+  #threadsFor({m, n, k}) { return Math.min(this.threads, Math.ceil(m / blockRows), Math.floor(maxBytes / instanceBytes({n, k}))); }
+
   /**
-   * Returns the products, or null if the caller should compute them on its own thread.
+   * Returns the products, or null if threads have failed, so that the caller has to compute them on its own thread.
    * @param {any} a @param {any} b @param {{count?: number, m: number, n: number, k: number}} sizes @returns {Float32Array | null}
    */
   multiply(a, b, {count = 1, m, n, k}) {
-    if (this.threads < 2 || ![m, n, k].every((size) => typeof size === "number" && size >= minSize && size <= maxSize)) return null;
-    const threads = Math.min(this.threads, Math.ceil(m / blockRows), Math.floor(maxBytes / instanceBytes({n, k})));
-    if (threads < 2 || m * n * k < minMultiplications || count === 0) return null;
     assertSizes(a, [count, m, k], "a");
     assertSizes(b, [count, k, n], "b");
     const results = new Float32Array(count * m * n);
     const matrix = (values, i, size) => (count === 1 ? values : values.slice(i * size, (i + 1) * size));
-    const team = this.#tryOrFallBack(() => this.#teamFor({m, n, k}, threads));
+    const team = this.#tryOrFallBack(() => this.#teamFor({m, n, k}, this.#threadsFor({m, n, k})));
     for (let i = 0; team !== null && i < count; ++i) {
       team.a.set(matrix(a, i, m * k));
       team.b.set(matrix(b, i, k * n));
