@@ -15,7 +15,7 @@ export const Frame = {
 
 /**
  * @typedef {(type: number, agent: number, id: number, value: any, extra: any) => void} FrameHandler
- * @typedef {Pick<Channel, "write" | "writeNow" | "control" | "transfer" | "freeRoom" | "flush" | "close" | "lastMessageId">} ChannelLike
+ * @typedef {Pick<Channel, "send" | "write" | "writeNow" | "control" | "transfer" | "freeRoom" | "flush" | "close" | "lastMessageId">} ChannelLike
  */
 
 const frameLength = 5, maxBatchLength = 256 * frameLength;
@@ -54,8 +54,8 @@ export function readBatch(batch, handle) {
 /** Returns the index of the worker that an agent lives on. The agent's number encodes it. @param {number} agent @param {number} workers */
 export const workerIndexOf = (agent, workers) => (agent - 1) % workers;
 
-/** Returns a flag that other threads can read without a message, or null in a page that has no shared memory. */
-export const sharedFlag = () => (typeof SharedArrayBuffer === "function" ? new Uint8Array(new SharedArrayBuffer(1)) : null);
+/** Returns a counter that other threads can read without a message, or null in a page that has no shared memory. */
+export const sharedCounter = () => (typeof SharedArrayBuffer === "function" ? new Int32Array(new SharedArrayBuffer(4)) : null);
 
 export class Channel {
   /** @type {((batch: unknown[], transfer: Transferable[]) => void) | null} */
@@ -88,6 +88,9 @@ export class Channel {
     this.#markUsed();
     this.flush();
   }
+
+  /** @param {import("./agent_outbox.mjs").Room} room @param {number} id @param {unknown} value */
+  send(room, id, value) { this.write(Frame.send, room.agent, id, value, null); }
 
   /** Posts a frame at once, after the queued ones. Throws if the value can't be copied. @type {FrameHandler} */
   writeNow(type, agent, id, value, extra) {

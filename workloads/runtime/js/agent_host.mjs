@@ -13,9 +13,18 @@ import {copyOf} from "./message_copy.mjs";
 
 /**
  * @typedef {import("./agent_errors.mjs").EncodedError} EncodedError
- * @typedef {{agent: number, name: string, data: unknown, saved: unknown, retired: Uint8Array | null}} Start
- * @typedef {{index: number, size: number, name: string, mainName: string, mailboxCapacity: number | null, handlerTimeout: number}} HostOptions
+ * @typedef {{agent: number, name: string, data: unknown, saved: unknown}} Start
+ * @typedef {object} HostOptions
+ * @property {number} index
+ * @property {number} size
+ * @property {string} name
+ * @property {string} mainName
+ * @property {number | null} mailboxCapacity
+ * @property {number} handlerTimeout
+ * @property {Int32Array | null} [removals] counts the commands to remove an agent that the main thread has posted
  */
+
+const maxSpareMessages = 256;
 
 /** The channel from a worker to itself. */
 class LocalChannel {
@@ -25,6 +34,8 @@ class LocalChannel {
   /** @param {AgentHost} host */
   constructor(host) { this.#host = host; }
 
+  /** @type {Channel["send"]} */
+  send(room, id, value) { this.#host.receiveLocal(room, id, value); }
   /** @type {import("./agent_channel.mjs").FrameHandler} */
   write(type, agent, id, value, extra) { this.#host.receive(this.#host.local, type, agent, id, value, extra); }
   /** @type {import("./agent_channel.mjs").FrameHandler} */
@@ -32,7 +43,7 @@ class LocalChannel {
   /** @param {object} command */
   control(command) { this.write(Frame.control, 0, 0, command, null); }
   /** @param {number} agent */
-  freeRoom(agent) { this.#host.outbox.freeRoom(agent, 1); }
+  freeRoom(agent) { this.#host.outbox.receive(Frame.room, agent, 0, 1); }
   transfer() {}
   flush() {}
   close() {}
@@ -41,7 +52,8 @@ class LocalChannel {
 export class AgentHost {
   /** @type {Map<number, AgentRunner>} */
   agents = new Map();
-  scheduler = new Scheduler();
+  /** Finished messages between neighbours, for reuse. V8 stores a pointer to an old object faster than one to a new object. @type {Message[]} */
+  #spareMessages = [];
   recovery = new Recovery(this);
   ordering = new Ordering(this);
   #deadlocks = new DeadlockDetector(this);
@@ -57,7 +69,8 @@ export class AgentHost {
   #lastUnknownAgent = 0;
 
   /** @param {Channel} toMain @param {Record<string, any>} kinds @param {HostOptions} options */
-  constructor(toMain, kinds, {index, size, name, mainName, mailboxCapacity, handlerTimeout}) {
+  constructor(toMain, kinds, {index, size, name, mainName, mailboxCapacity, handlerTimeout, removals}) {
+    this.scheduler = new Scheduler(removals);
     this.main = new Peer(mainName, toMain);
     this.local = new Peer(name, new LocalChannel(this));
     this.#workers = Array.from({length: size}, (_, i) => (i === index ? this.local : new Peer("", new Channel())));
@@ -91,6 +104,26 @@ export class AgentHost {
     }
   }
 
+  /** Handles a neighbour's sent message as receive() would, but without looking anything up. @type {Channel["send"]} */
+  receiveLocal(room, id, value) {
+    if (room.runner === null || room.runner.isRemoved) room.runner = this.agents.get(room.agent) ?? null;
+    if (room.runner === null || this.recovery.isActive) return this.receive(this.local, Frame.send, room.agent, id, value, null);
+    const message = this.#spareMessages.pop() ?? new Message(this.local, 0, 0, undefined, null);
+    message.agent = room.agent;
+    message.id = id;
+    message.value = value;
+    message.room = room;
+    room.runner.enqueue(message);
+  }
+
+  /** @param {Message} message has been handled without a pause */
+  recycle(message) {
+    const isReferenced = message.controller !== null || message.awaited !== null;
+    if (message.room === null || isReferenced || this.#spareMessages.length >= maxSpareMessages) return;
+    message.value = undefined;
+    this.#spareMessages.push(message);
+  }
+
   /** Puts a message into its agent's mailbox, or runs a start. @param {Message} message */
   deliver(message) {
     const agent = this.agents.get(message.agent);
@@ -105,7 +138,8 @@ export class AgentHost {
   /** Takes a message out of its queue, and gives the room back to its sender. @param {Message} message */
   dequeue(message) {
     message.queue?.remove(message);
-    if (message.sender !== null && (message.ask === null || this.#limitsAsks)) message.sender.channel.freeRoom(message.agent);
+    if (message.room !== null) this.outbox.freeRoom(message.room, 1);
+    else if (message.sender !== null && (message.ask === null || this.#limitsAsks)) message.sender.channel.freeRoom(message.agent);
   }
 
   /** Marks a message as dealt with. If it hasn't begun, it never will. @param {Message} message */
@@ -185,16 +219,18 @@ export class AgentHost {
 
   /** @param {Start} start */
   #prepareStart(start) {
-    if (!this.agents.has(start.agent)) this.agents.set(start.agent, new AgentRunner(this, start.retired));
+    if (!this.agents.has(start.agent)) this.agents.set(start.agent, new AgentRunner(this));
     return this.agents.get(start.agent).start = new Message(null, start.agent, 0, start, null);
   }
 
   /** @param {{agent: number, error: EncodedError | null, isLost: boolean}} command has no error if the agent was retired */
   #remove({agent, error, isLost}) {
     const runner = this.agents.get(agent), reason = error === null ? retiredError(agent) : decodeError(error);
+    this.scheduler.onRemoval();
     if (isLost) this.#lostAgents.set(agent, error);
     if (runner === undefined) return;
     this.agents.delete(agent);
+    runner.isRemoved = true;
     runner.stop(reason);
     while (runner.mailbox.first !== null) this.reject(runner.mailbox.first, reason);
   }

@@ -4,7 +4,7 @@
 /**
  * @typedef {object} AskOptions
  * @property {number} deadline as by Date.now(), which all threads have in common
- * @property {Uint8Array | null} cancelled a flag in shared memory, which the sender sets when its signal aborts
+ * @property {Int32Array | null} cancelled a flag in shared memory, which the sender sets when its signal aborts
  * @property {number} asker the agent whose handler waits for the answer, or 0
  * @property {number} depth the length of the chain of asks that ends with this one
  * @property {boolean} isRepeated whether the ask was unanswered when the receiver's worker died
@@ -45,6 +45,8 @@ export class Message {
     this.id = id;
     this.value = value;
     this.ask = ask;
+    /** The room that a neighbour's sent message takes up. @type {import("./agent_outbox.mjs").Room | null} */
+    this.room = null;
     /** Whether the message has been answered, cancelled or dropped. Its handler may still be running. */
     this.isSettled = false;
     /** The handler's own asks, and its messages that wait for room. @type {Set<import("./agent_outbox.mjs").Request> | null} */

@@ -2,7 +2,7 @@
 //
 // Threads may have no memory in common, so each one counts its own messages in every mailbox, and the receiver reports when they
 // have left it. A copy of each ask is kept until it's answered, so that it can be repeated if the receiver's worker dies.
-import {Frame, sharedFlag, workerIndexOf} from "./agent_channel.mjs";
+import {Frame, sharedCounter, workerIndexOf} from "./agent_channel.mjs";
 import {decodeError, encodeError, namedError, unknownAgentError} from "./agent_errors.mjs";
 import {assertOptions} from "./arrays.mjs";
 import {LinkedQueue} from "./linked_queue.mjs";
@@ -12,8 +12,7 @@ import {copyOf} from "./message_copy.mjs";
  * @typedef {import("./agent_channel.mjs").ChannelLike} ChannelLike
  * @typedef {import("./agent_message.mjs").Message} Message
  * @typedef {{timeout?: number, signal?: AbortSignal, transfer?: Transferable[]}} Options
- * @typedef {{used: number, waiting: LinkedQueue<Request>, isFilling: boolean}} Room this thread's part of one mailbox
- * @typedef {{requests: Set<Request>, flag: Uint8Array | null, listener: () => void}} Subscription the requests that share a signal
+ * @typedef {{requests: Set<Request>, flag: Int32Array | null, listener: () => void}} Subscription the requests that share a signal
  */
 
 export const maxTimerMs = 2 ** 31 - 1;  // A longer timer would fire immediately.
@@ -64,6 +63,22 @@ export class Request {
   }
 }
 
+/** This thread's part of one agent's mailbox. */
+export class Room {
+  used = 0;
+  /** The messages that wait for room, once there have been any. @type {LinkedQueue<Request> | null} */
+  waiting = null;
+  isFilling = false;
+  /** Caches the agent, if it lives on this thread. @type {import("./agent_runner.mjs").AgentRunner | null} */
+  runner = null;
+
+  /** @param {number} agent @param {number} worker the index of its worker */
+  constructor(agent, worker) {
+    this.agent = agent;
+    this.worker = worker;
+  }
+}
+
 export class Outbox {
   #channels;
   #capacity;
@@ -102,10 +117,10 @@ export class Outbox {
     const room = this.#roomOf(agent);
     if (room.used >= this.#capacity) return false;
     if (options === undefined) {
-      this.#post(room, agent, copyOf(value), null);
+      this.#post(room, copyOf(value), null);
     } else {
       const copy = snapshot(value, options.transfer);
-      this.#post(room, agent, copy.value, copy.transfer);
+      this.#post(room, copy.value, copy.transfer);
     }
     return true;
   }
@@ -115,10 +130,10 @@ export class Outbox {
     return new Promise((resolve, reject) => {
       validate(options, ["timeout", "signal", "transfer"]);
       const copy = snapshot(value, options.transfer), room = this.#roomOf(agent);
-      if (room.used < this.#capacity) return resolve(this.#post(room, agent, copy.value, copy.transfer));
+      if (room.used < this.#capacity) return resolve(this.#post(room, copy.value, copy.transfer));
       const request = new Request(false, this.nextId++, agent, copy.value, parent);
       request.transfer = copy.transfer;
-      room.waiting.push(request);
+      (room.waiting ??= new LinkedQueue()).push(request);
       this.#track(request, options, resolve, reject);
     });
   }
@@ -139,7 +154,7 @@ export class Outbox {
 
   /** Handles a frame of the type `answer`, `failure` or `room`. @param {number} type @param {number} agent @param {number} id @param {any} value */
   receive(type, agent, id, value) {
-    if (type === Frame.room) return this.freeRoom(agent, value);
+    if (type === Frame.room) return this.freeRoom(this.#rooms.get(agent), value);
     const request = this.requests.get(id);
     if (request === undefined) return;  // It has timed out or been cancelled.
     this.#untrack(request);
@@ -147,16 +162,19 @@ export class Outbox {
     else request.reject(decodeError(value));
   }
 
-  /** @param {number} agent @param {number} count */
-  freeRoom(agent, count) {
-    const room = this.#rooms.get(agent);
+  /** @param {Room} room @param {number} count */
+  freeRoom(room, count) {
     room.used -= count;
-    if (room.waiting.first === null || room.isFilling) return;
+    if (room.waiting !== null && !room.isFilling) this.#fill(room);
+  }
+
+  /** @param {Room} room */
+  #fill(room) {
     room.isFilling = true;  // A message to a missing neighbour frees its room at once, which must not recurse.
     while (room.waiting.first !== null && room.used < this.#capacity) {
       const request = room.waiting.first;
       this.#untrack(request);
-      this.#post(room, agent, request.value, request.transfer);
+      this.#post(room, request.value, request.transfer);
       request.resolve(undefined);
     }
     room.isFilling = false;
@@ -172,14 +190,12 @@ export class Outbox {
 
   /** Repeats the unanswered asks to a worker that has been restarted, and whose mailboxes are therefore empty. @param {number} index */
   repeatAsks(index) {
-    /** @param {number} agent */
-    const livesThere = (agent) => workerIndexOf(agent, this.#channels.length) === index;
-    const rooms = [...this.#rooms].filter(([agent]) => livesThere(agent));
-    for (const [, room] of rooms) room.used = 0;
+    const rooms = [...this.#rooms.values()].filter(({worker}) => worker === index);
+    for (const room of rooms) room.used = 0;
     for (const request of this.requests.values()) {
-      if (request.isAsk && livesThere(request.agent)) this.#postAsk(request, true);
+      if (request.isAsk && workerIndexOf(request.agent, this.#channels.length) === index) this.#postAsk(request, true);
     }
-    for (const [agent] of rooms) this.freeRoom(agent, 0);
+    for (const room of rooms) this.freeRoom(room, 0);
   }
 
   /** @param {number} agent */
@@ -190,21 +206,20 @@ export class Outbox {
     if (!(Number.isSafeInteger(agent) && agent >= 1)) throw unknownAgentError(agent);
     // A worker isn't notified when an agent elsewhere is retired, so unused entries are removed from time to time.
     if (this.#rooms.size >= this.#roomsToSweep) {
-      for (const [other, {used, waiting}] of this.#rooms) if (used === 0 && waiting.first === null) this.#rooms.delete(other);
+      for (const [other, {used, waiting}] of this.#rooms) if (used === 0 && !waiting?.first) this.#rooms.delete(other);
       this.#roomsToSweep = minRoomsToSweep + 2 * this.#rooms.size;
     }
-    /** @type {Room} */
-    const room = {used: 0, waiting: new LinkedQueue(), isFilling: false};
+    const room = new Room(agent, workerIndexOf(agent, this.#channels.length));
     this.#rooms.set(agent, room);
     return room;
   }
 
-  /** @param {Room} room @param {number} agent @param {unknown} copy @param {Transferable[] | null} transfer */
-  #post(room, agent, copy, transfer) {
-    const channel = this.channelOf(agent);
+  /** @param {Room} room @param {unknown} copy @param {Transferable[] | null} transfer */
+  #post(room, copy, transfer) {
+    const channel = this.#channels[room.worker];
     ++room.used;
     if (transfer !== null) channel.transfer(transfer);
-    channel.write(Frame.send, agent, this.nextId++, copy, null);
+    channel.send(room, this.nextId++, copy);
   }
 
   /** @param {Request} request @param {boolean} isRepeated */
@@ -252,7 +267,7 @@ export class Outbox {
   /** Requests share one listener, because Node warns about a signal with more than ten. @param {Request} request @param {AbortSignal} signal */
   #subscribe(request, signal) {
     if (!this.#subscriptions.has(signal)) {
-      const requests = new Set(), flag = sharedFlag();
+      const requests = new Set(), flag = sharedCounter();
       const listener = () => {
         if (flag !== null) Atomics.store(flag, 0, 1);
         // Messages that wait for room go first, or they would get the room of the cancelled asks.

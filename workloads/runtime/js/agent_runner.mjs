@@ -50,28 +50,25 @@ class Self {
 }
 
 export class AgentRunner {
-  previous = null;
-  next = null;
-  /** The scheduler's queue, while the agent is in it. @type {LinkedQueue<AgentRunner> | null} */
-  queue = null;
+  /** Whether the agent is in the scheduler's queue. */
+  isReady = false;
+  /** @type {AgentRunner | null} */
+  nextReady = null;
   /** @type {LinkedQueue<Message>} */
   mailbox = new LinkedQueue();
   /** The start of the agent's current instance, or null after a failure. @type {Message | null} */
   start = null;
   /** The message or start that is running. @type {Message | null} */
   current = null;
+  isRemoved = false;
   /** @type {((message: unknown) => any) | null} */
   #handler = null;
   #host;
-  #retired;
   /** Whether the current instance has got past a message. */
   #hasProgressed = false;
 
-  /** @param {AgentHost} host @param {Uint8Array | null} retired a flag in shared memory, which retire() sets before its command arrives */
-  constructor(host, retired) {
-    this.#host = host;
-    this.#retired = retired;
-  }
+  /** @param {AgentHost} host */
+  constructor(host) { this.#host = host; }
 
   get isIdle() { return this.#handler !== null && this.current === null && this.mailbox.first === null; }
 
@@ -105,7 +102,7 @@ export class AgentRunner {
   /** Handles the next message, and returns a value of Yield. */
   runTurn() {
     const host = this.#host, message = this.mailbox.first, handler = this.#handler;
-    if (message === null || handler === null || (this.#retired !== null && this.#retired[0] !== 0)) return Yield.nothing;
+    if (message === null || handler === null) return Yield.nothing;
     this.current = message;
     host.dequeue(message);
     if (message.ask !== null) {
@@ -125,6 +122,7 @@ export class AgentRunner {
       return Yield.microtasks;
     }
     this.#onReturn(message, result);
+    host.recycle(message);
     return message.ask !== null && message.sender === host.local ? Yield.microtasks : Yield.nothing;
   }
 

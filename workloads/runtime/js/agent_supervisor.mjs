@@ -1,6 +1,6 @@
 // The main thread's record of the agents. It keeps each agent's data and saved state, starts a failed agent again, and gives up
 // on one that fails too often. The rules are those of the C++ runtime (workloads/runtime/agents/agent_slot.cpp).
-import {Frame, sharedFlag} from "./agent_channel.mjs";
+import {Frame, workerIndexOf} from "./agent_channel.mjs";
 import {encodeError, retiredError, unknownAgentError} from "./agent_errors.mjs";
 import {copyOf} from "./message_copy.mjs";
 
@@ -27,21 +27,25 @@ export class Supervisor {
   #lostAgents = new Map();
   /** For each worker, the number of its agents and the number that its next agent gets. */
   #workers;
+  #threads;
   #outbox;
   #maxRestarts;
   #report;
   pendingSpawns = 0;
 
-  /** @param {import("./agent_outbox.mjs").Outbox} outbox @param {{size: number, maxRestarts: number}} options @param {Report} report */
-  constructor(outbox, {size, maxRestarts}, report) {
+  /**
+   * @param {import("./agent_thread.mjs").WorkerThread[]} threads is kept up to date by the caller
+   * @param {import("./agent_outbox.mjs").Outbox} outbox @param {{size: number, maxRestarts: number}} options @param {Report} report
+   */
+  constructor(threads, outbox, {size, maxRestarts}, report) {
     this.#workers = Array.from({length: size}, (_, index) => ({agents: new Set(), nextAgent: index + 1}));
-    [this.#outbox, this.#maxRestarts, this.#report] = [outbox, maxRestarts, report];
+    [this.#threads, this.#outbox, this.#maxRestarts, this.#report] = [threads, outbox, maxRestarts, report];
   }
 
   /** @param {string} name @param {unknown} data @returns {Promise<number>} */
   spawn(name, data) {
     const worker = this.#workers.reduce((best, one) => (one.agents.size < best.agents.size ? one : best));
-    const agent = worker.nextAgent, start = {agent, name, data: copyOf(data), saved: undefined, retired: sharedFlag()};
+    const agent = worker.nextAgent, start = {agent, name, data: copyOf(data), saved: undefined};
     worker.nextAgent += this.#workers.length;
     worker.agents.add(agent);
     ++this.pendingSpawns;
@@ -107,7 +111,7 @@ export class Supervisor {
     }
     const records = [...agents].map((agent) => this.#records.get(agent));
     for (const {timer} of records) clearTimeout(timer);
-    this.#outbox.channelOf(index + 1).control({
+    this.#threads[index].channel.control({
       kind: "restore", starts: records.map(({start}) => start),
       lostAgents: new Map([...this.#lostAgents].map(([agent, error]) => [agent, encodeError(error)])),
     });
@@ -143,13 +147,12 @@ export class Supervisor {
 
   /** @param {number} agent @param {Error | null} error is null if the agent is retired @param {boolean} isLost */
   #remove(agent, error, isLost) {
-    const record = this.#records.get(agent), reason = error ?? retiredError(agent);
-    if (record.start.retired !== null) Atomics.store(record.start.retired, 0, 1);
+    const record = this.#records.get(agent), reason = error ?? retiredError(agent), index = workerIndexOf(agent, this.#workers.length);
     clearTimeout(record.timer);
     this.#records.delete(agent);
-    for (const {agents} of this.#workers) agents.delete(agent);
+    this.#workers[index].agents.delete(agent);
     this.#takeSpawn(record)?.reject(reason);
     this.#outbox.reject((request) => request.agent === agent, reason);
-    this.#outbox.channelOf(agent).control({kind: "remove", agent, error: error && encodeError(error), isLost});
+    this.#threads[index].removeAgent({agent, error: error && encodeError(error), isLost});
   }
 }

@@ -68,7 +68,7 @@ export class Team {
     this.#options = {handlerTimeout: Infinity, mailboxCapacity: null, maxRestarts: 3, onError: null, ...options};
     const {size, turnLimit, mailboxCapacity, maxRestarts} = this.#options;
     this.#outbox = new Outbox(this.#channels, mailboxCapacity, () => this.#updateKeepAlive());
-    this.#supervisor = new Supervisor(this.#outbox, {size, maxRestarts}, (...report) => this.#report(...report));
+    this.#supervisor = new Supervisor(this.#threads, this.#outbox, {size, maxRestarts}, (...report) => this.#report(...report));
     this.#steps = new SharedSteps(platform.openSteps);
     this.#ready = new Promise((resolve, reject) => { this.#readyCallbacks = {resolve, reject}; });
     this.#ready.catch(() => {});  // ready() still sees the error.

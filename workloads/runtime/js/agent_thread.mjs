@@ -1,5 +1,5 @@
 // The main thread's handle on one worker thread, from its start to its death. A restarted worker gets a new one.
-import {Channel, readBatch} from "./agent_channel.mjs";
+import {Channel, readBatch, sharedCounter} from "./agent_channel.mjs";
 import {decodeError} from "./agent_errors.mjs";
 
 const minStartTimeoutMs = 60_000;  // A worker gets at least this long to load its script.
@@ -23,6 +23,7 @@ export class WorkerThread {
   suspect = null;
   #worker;
   #listener;
+  #removals = sharedCounter();
   #isStopped = false;
   #silentChecks = 0;
   /** @type {((activity: number | null) => void)[]} */
@@ -39,7 +40,7 @@ export class WorkerThread {
       if (this.#isStopped) return;
       this.#silentChecks = 0;
       if (readBatch(message, listener.onFrame)) return;
-      if (message?.kind === "hello") this.#worker.post({kind: "begin", script, options});
+      if (message?.kind === "hello") this.#worker.post({kind: "begin", script, options: {...options, removals: this.#removals}});
       if (message?.kind === "failed to begin") listener.onLoadError(decodeError(message.error));
       if (message?.kind === "steps") listener.onStepsCall(message).then((reply) => this.#worker.post(reply));
       if (message?.kind === "ready") {
@@ -59,6 +60,12 @@ export class WorkerThread {
     const limit = this.isReady ? turnLimit : Math.max(minStartTimeoutMs, turnLimit);
     if (this.#silentChecks === 0) this.#worker.post({kind: "ping"});
     if (this.#silentChecks++ * intervalMs >= limit) this.#listener.onDeath(new Error(`it did not react for ${limit} ms (turnLimit)`));
+  }
+
+  /** @param {{agent: number, error: import("./agent_errors.mjs").EncodedError | null, isLost: boolean}} command */
+  removeAgent(command) {
+    if (this.#removals !== null) Atomics.add(this.#removals, 0, 1);
+    this.channel.control({kind: "remove", ...command});
   }
 
   /** Resolves to the number of messages that the worker has sent and received, or to null if it's busy. @returns {Promise<number | null>} */

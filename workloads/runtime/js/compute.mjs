@@ -15,7 +15,6 @@ import {closed, instantiate} from "./instance.mjs";
 import {PackedMatrix, WasmArray, WasmMemory} from "./wasm_array.mjs";
 
 const maps = ["relu", "sigmoid", "tanh"];
-const mapExports = Object.fromEntries(maps.map((how) => [how, `neural_${how}`]));
 const reductions = ["sum", "max"];
 const maxSize = 2 ** 24 - 1;
 
@@ -39,7 +38,7 @@ export class Compute {
   #memory;
 
   constructor(module) {
-    this.#exports = instantiate(module);
+    this.#exports = {...instantiate(module)};  // V8 reads the properties of an ordinary object faster.
     this.#memory = new WasmMemory(this.#exports);
   }
 
@@ -59,9 +58,9 @@ export class Compute {
     assertShape(b, [k, n], "b");
     if (k === 0 || n === 0) throw new RangeError(`k, n: ${k}, ${n}; want sizes from 1 up`);
     const bytes = packedBytes(k, n) + 1024;
-    const pointer = this.#withInputs([b], (exports, [at]) => {
+    const pointer = this.#withInputs([b], (exports, at) => {
       exports.free(this.#memory.allocateTemporary(bytes));  // The module would abort if its own allocation failed.
-      return exports.neural_pack(at, n, k) >>> 0;
+      return exports.neural_pack(at[0], n, k) >>> 0;
     });
     return new PackedMatrix(this.#memory, this.#memory.adopt(pointer, bytes, "neural_free_packed", pointer), k, n);
   }
@@ -69,28 +68,29 @@ export class Compute {
   map(x, how, out) {
     assertOneOf(maps, how, "map");
     assertOperand(x, "map");
-    return this.#produce([x], x.length, out, (exports, [at], to) => exports[mapExports[how]](at, to, x.length));
+    const exports = this.#exports, kernel = how === "relu" ? exports.neural_relu : how === "tanh" ? exports.neural_tanh : exports.neural_sigmoid;
+    return this.#produce([x], x.length, out, (_, at, to) => kernel(at[0], to, x.length));
   }
 
   // max passes over NaN; of none it is -Infinity.
   reduce(x, how) {
     assertOneOf(reductions, how, "reduce");
     assertOperand(x, "reduce");
-    return this.#withInputs([x], (exports, [at]) => (how === "sum" ? exports.neural_sum : exports.neural_max)(at, x.length));
+    return this.#withInputs([x], (exports, at) => (how === "sum" ? exports.neural_sum : exports.neural_max)(at[0], x.length));
   }
 
   dot(a, b) {
     assertOperand(a, "a");
     assertOperand(b, "b");
     if (a.length !== b.length) throw new RangeError(`a, b: they have ${a.length} and ${b.length} elements; want the same number`);
-    return this.#withInputs([a, b], (exports, [left, right]) => exports.neural_dot(left, right, a.length));
+    return this.#withInputs([a, b], (exports, at) => exports.neural_dot(at[0], at[1], a.length));
   }
 
   // The caller has checked that there are 1 to 64 arrays of equal length.
   mean(arrays, out) {
     const {length} = arrays[0];
     return this.#produce(arrays, length, out, (exports, addresses, to) => {
-      addresses.forEach((address, i) => exports.neural_mean_input(i, address));
+      for (let i = 0; i < addresses.length; ++i) exports.neural_mean_input(i, addresses[i]);
       exports.neural_mean(arrays.length, to, length);
     });
   }
@@ -98,7 +98,7 @@ export class Compute {
   stencil(grid, {rows, columns, centre, edge, out}) {
     assertShape(grid, [rows, columns], "grid");
     assertNumbers([centre, edge], "centre and edge");
-    return this.#produce([grid], grid.length, out, (exports, [at], to) => exports.neural_stencil(at, to, rows, columns, centre, edge));
+    return this.#produce([grid], grid.length, out, (exports, at, to) => exports.neural_stencil(at[0], to, rows, columns, centre, edge));
   }
 
   matmuls(a, b, sizes) {
@@ -106,13 +106,13 @@ export class Compute {
     const {count = 1, m, n, k, out} = sizes;
     assertShape(a, [count, m, k], "a");
     assertShape(b, [count, k, n], "b");
-    return this.#produce([a, b], count * m * n, out, (exports, [left, right], to) => exports.neural_matmuls(left, right, to, count, m, n, k));
+    return this.#produce([a, b], count * m * n, out, (exports, at, to) => exports.neural_matmuls(at[0], at[1], to, count, m, n, k));
   }
 
   #multiplyPacked(a, b, {count = 1, k = b.k, n = b.n, m = a?.length / k, out}) {
     if (count !== 1 || k !== b.k || n !== b.n) throw new RangeError(`count, k, n: ${count}, ${k}, ${n}; the packed matrix is 1 x ${b.k} x ${b.n}`);
     assertShape(a, [m, k], "a");
-    return this.#produce([a], m * n, out, (exports, [left], to) => exports.neural_matmul_packed(left, b.addressIn(this.#memory, "b"), to, m));
+    return this.#produce([a], m * n, out, (exports, at, to) => exports.neural_matmul_packed(at[0], b.addressIn(this.#memory, "b"), to, m));
   }
 
   // Returns the numbers of an operand for code outside this module. The result is only valid until the next operation.
@@ -122,41 +122,55 @@ export class Compute {
     return this.#memory.floats.subarray(start, start + values.length);
   }
 
-  // Returns the result of `kernel(exports, addresses)`. Inputs from outside the module are copied in for the call.
-  #withInputs(inputs, kernel) {
-    const exports = this.#exports;
-    void exports.memory;
+  // Returns the inputs' addresses if all of them are in the module, and otherwise null.
+  #addressesOf(inputs) {
     const addresses = new Array(inputs.length);
-    let outsideBytes = -1;
     for (let i = 0; i < inputs.length; ++i) {
-      if (inputs[i] instanceof WasmArray) addresses[i] = inputs[i].addressIn(this.#memory, "an input");
-      else outsideBytes = Math.max(outsideBytes, 4) + 4 * inputs[i].length;
+      if (!(inputs[i] instanceof WasmArray)) return null;
+      addresses[i] = inputs[i].addressIn(this.#memory, "an input");
     }
-    if (outsideBytes < 0) return kernel(exports, addresses);
-    const start = this.#memory.allocateTemporary(outsideBytes);
+    return addresses;
+  }
+
+  // Returns the result of `kernel(exports, addresses)`.
+  #withInputs(inputs, kernel) {
+    void this.#exports.memory;
+    const addresses = this.#addressesOf(inputs);
+    return addresses === null ? this.#withCopies(inputs, kernel) : kernel(this.#exports, addresses);
+  }
+
+  // Does the same for inputs of which some have to be copied in.
+  #withCopies(inputs, kernel) {
+    const start = this.#memory.allocateTemporary(inputs.reduce((bytes, input) => bytes + (input instanceof WasmArray ? 0 : 4 * input.length), 4));
+    let next = start;
     try {
-      for (let i = 0, at = start; i < inputs.length; ++i) {
-        if (inputs[i] instanceof WasmArray) continue;
-        this.#memory.floats.set(inputs[i], at / 4);
-        addresses[i] = at;
-        at += 4 * inputs[i].length;
-      }
-      return kernel(exports, addresses);
+      return kernel(this.#exports, inputs.map((input) => {
+        if (input instanceof WasmArray) return input.addressIn(this.#memory, "an input");
+        this.#memory.floats.set(input, next / 4);
+        next += 4 * input.length;
+        return next - 4 * input.length;
+      }));
     } finally {
-      exports.free(start);
+      this.#exports.free(start);
     }
   }
 
   // Calls `kernel(exports, addresses, to)`, which writes `length` floats. Returns them in `out`, or else in a new Float32Array.
   #produce(inputs, length, out, kernel) {
     assertOut(out, length);
+    const addresses = out instanceof WasmArray ? this.#addressesOf(inputs) : null;
+    if (addresses === null) return this.#produceWithCopies(inputs, length, out, kernel);
+    const to = out.addressIn(this.#memory, "out");
+    for (let i = 0; i < inputs.length; ++i) {
+      // A kernel must not write over numbers that it has yet to read.
+      if (addresses[i] < to + 4 * length && to < addresses[i] + 4 * inputs[i].length) return this.#produceWithCopies(inputs, length, out, kernel);
+    }
+    kernel(this.#exports, addresses, to);
+    return out;
+  }
+
+  #produceWithCopies(inputs, length, out, kernel) {
     return this.#withInputs(inputs, (exports, addresses) => {
-      const target = out instanceof WasmArray ? out.addressIn(this.#memory, "out") : 0;
-      // The kernels must not write over numbers that they have yet to read.
-      if (target !== 0 && addresses.every((at, i) => at >= target + 4 * length || target >= at + 4 * inputs[i].length)) {
-        kernel(exports, addresses, target);
-        return out;
-      }
       const to = this.#memory.allocateTemporary(4 * length + 4);
       try {
         kernel(exports, addresses, to);

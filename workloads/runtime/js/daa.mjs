@@ -13,13 +13,14 @@ import {closed, instantiate} from "./instance.mjs";
 
 const ways = ["mean", "median", "trimmed"];
 const agentsMax = 64;
+const gradientNames = Array.from({length: agentsMax}, (_, i) => `gradient ${i}`);
 
 export function assertMergeable(gradients, way, trim, assertGradient) {
   if (!ways.includes(way)) throw new RangeError(`merge: "${way}"; want ${ways.join(", ")}`);
   const count = gradients?.length;
   if (!(count >= 1 && count <= agentsMax)) throw new RangeError(`${count} gradients: want 1 to ${agentsMax}`);
   if (!(Number.isInteger(trim) && trim >= 0 && 2 * trim < count)) throw new RangeError(`trim: ${trim} of ${count} leaves none`);
-  for (let i = 0; i < count; ++i) assertGradient(gradients[i], `gradient ${i}`);
+  for (let i = 0; i < count; ++i) assertGradient(gradients[i], gradientNames[i]);
   if (gradients.some(({length}) => length !== gradients[0].length)) throw new RangeError("gradients of different lengths");
 }
 

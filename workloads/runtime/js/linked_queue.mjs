@@ -14,26 +14,26 @@ export class LinkedQueue {
   push(item) {
     const last = this.#last;
     item.queue = this;
-    item.previous = last;
-    if (last === null) this.first = item;
-    else last.next = item;
     this.#last = item;
+    if (last === null) {
+      this.first = item;
+    } else {
+      last.next = item;
+      item.previous = last;
+    }
   }
 
   /** @param {Item} item must be in this queue */
   remove(item) {
     const {previous, next} = item;
+    item.previous = item.next = item.queue = null;
+    if (previous === null && next === null) {
+      this.first = this.#last = null;  // This is the usual case, and storing a constant needs no write barrier.
+      return;
+    }
     if (previous === null) this.first = next;
     else previous.next = next;
     if (next === null) this.#last = previous;
     else next.previous = previous;
-    item.previous = item.next = item.queue = null;
-  }
-
-  /** Removes and returns the oldest item, or returns null. */
-  shift() {
-    const item = this.first;
-    if (item !== null) this.remove(item);
-    return item;
   }
 }

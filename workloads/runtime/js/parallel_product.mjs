@@ -24,7 +24,8 @@ export class ParallelProduct {
 
   /** @param {{count?: number, m: number, n: number, k: number}} sizes */
   isWorthwhile({count = 1, m, n, k}) {
-    if (this.threads < 2 || ![m, n, k].every((size) => typeof size === "number" && size >= minSize && size <= maxSize)) return false;
+    if (this.threads < 2 || !(m >= minSize)) return false;
+    if (![m, n, k].every((size) => typeof size === "number" && size >= minSize && size <= maxSize)) return false;
     return this.#threadsFor({m, n, k}) >= 2 && m * n * k >= minMultiplications && count !== 0;
   }
 
