@@ -4,6 +4,7 @@
 // the whole linear memory; what of that was touched is in both, so it is rather too much. The arm `eager` loads the
 // modules of all tiers at the start.
 // wasm/memory/growth: by how much memory grows in an hour of load, which is run as fast as it goes.
+// The two benchmarks that end in /createAgents measure the same for agents on a worker thread.
 import {processes} from "./ordinary_node.mjs";
 
 const benchmark = ({figures, unit, kind, leastChanges = {}, script, argv = [], ...declared}) => ({
@@ -15,9 +16,14 @@ const benchmark = ({figures, unit, kind, leastChanges = {}, script, argv = [], .
 
 const start = {name: "wasm/memory/start", figures: ["memory_bytes", "resident_bytes", "linear_bytes"], unit: "B", kind: "bytes", script: "memory_start.mjs"};
 
+const growth = {name: "wasm/memory/growth", figures: ["resident_growth", "live_growth"], unit: "B/h", kind: "count", script: "memory_soak.mjs", maxBatches: 1,
+  leastChanges: {resident_growth: 2e6, live_growth: 1e5}};
+const withAgents = (declared, figure, tags) => benchmark({...declared, name: `${declared.name}/createAgents`, script: "agents_memory.mjs", argv: [figure], tags});
+
 export default [
   benchmark({...start, argv: ["lazy"]}),
   benchmark({...start, impl: "eager", argv: ["eager"]}),
-  benchmark({name: "wasm/memory/growth", figures: ["resident_growth", "live_growth"], unit: "B/h", kind: "count", script: "memory_soak.mjs", maxBatches: 1,
-    leastChanges: {resident_growth: 2e6, live_growth: 1e5}}),
+  benchmark(growth),
+  withAgents(start, "start", []),
+  withAgents(growth, "growth", ["no-warm-up"]),
 ];

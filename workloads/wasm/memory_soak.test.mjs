@@ -24,3 +24,9 @@ test("a planted leak of 8 KiB a second is seen as 29.5 MB an hour", {skip}, () =
   assert.ok(live_growth > 0.9 * planted && live_growth < 1.2 * planted, `live: ${live_growth}`);
   assert.ok(resident_growth > 0.8 * planted, `resident: ${resident_growth}`);
 });
+
+test("such a leak is also seen in the worker of createAgents()", {skip}, () => {
+  const {live_growth, problem} = ordinaryNode({variant: "simd"}, "agents_memory.mjs", built.href, "simd", "growth", "8192");
+  assert.equal(problem, "");
+  assert.ok(Math.abs(live_growth / (3600 * 8192) - 1) < 0.1, `live: ${live_growth}`);
+});

@@ -49,6 +49,8 @@ test("declares the benchmarks of the module and those around it", {skip}, async 
 
 // Every benchmark's own check passes, on every lane that an engine offers. One tier only, so that no warm-up is needed:
 // the times of so few operations say nothing anyway.
+// The grid's 121 cells would take minutes, so this keeps each pattern and each task with five agents.
+const leftOut = "-impl=naive|/agents=(1|10|20|50)/workers=(1|all)$|pattern=(star|mesh|hierarchy)/task=(medium|heavy)|growth/createAgents";
 const engines = [
   ["simd", ["--no-liftoff", "--single-threaded", "--wasm-lazy-compilation"]],
   ["scalar", ["--no-liftoff"], "^wasm/"],  // The next row runs the same module; only these benchmarks load others.
@@ -56,7 +58,7 @@ const engines = [
   ["relaxed", ["--no-liftoff", ...relaxed]],
 ];
 describe("on every engine", {concurrency: availableParallelism()}, () => {
-  for (const [variant, flags, names = "-impl=naive"] of engines) {
+  for (const [variant, flags, names = leftOut] of engines) {
     test(`all results are right on node/${variant} with ${flags.join(" ")}`, {skip: skip || (variant === "relaxed" && withoutRelaxed)}, async () => {
       const filter = `--benchmark_filter=${names}`;
       const {json, declaration} = await suite(flags, `--variant=${variant}`, filter, "--iterations=1", "--batches=1");

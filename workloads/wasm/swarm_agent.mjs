@@ -1,42 +1,81 @@
-// The agent of agents.bench.mjs. Its task has the kernels and sizes of workloads/scalability/task.cpp.
-import {configure, createArrays} from "../runtime/js/node.mjs";
-
-/** @typedef {{folder: string, variant: string}} ModuleSettings */
-/** @typedef {{number: number, product: Float32Array, chances: Float32Array, similarity: number}} HalfTask */
-
-const side = 32, length = 2048, chanceCount = 1536;
-const world = Float32Array.from({length: 16384}, (_, i) => Math.sin(i * i));
-
-/** @type {(task: number, which: number, count: number) => Float32Array} */
-const input = (task, which, count) => {
-  const start = (task * 131 + which * 977) % 896 * 16;
-  return world.subarray(start, start + count);
-};
-
-/** @type {Promise<any> | undefined} The agents of a thread share one instance of the modules. */
-let loading;
+// The agents of the benchmarks of createAgents().
+import {configure, createArrays, createNetwork} from "../runtime/js/node.mjs";
+import {SwarmJobs, finished} from "./swarm_jobs.mjs";
 
 /**
- * Returns a handler that does the first half of a task if it gets the task's number, and otherwise the second half.
- * @param {ModuleSettings} settings
+ * @typedef {{folder: string, variant: string}} ModuleSettings
+ * @typedef {import("../runtime/js/index.js").Self<any>} Self
+ * @typedef {object} Member
+ * @property {number} index
+ * @property {ModuleSettings} settings
+ * @property {import("./swarm_jobs.mjs").SwarmShape & {copiesData?: boolean}} shape
+ * @property {import("./swarm_jobs.mjs").SharedMemory} shared
+ * @property {Int32Array} addresses the agents' numbers, by index
+ * @property {Int32Array} running the number of unfinished jobs
  */
-export async function member(settings) {
-  if (!loading) configure(settings);
-  const arrays = await (loading ??= createArrays());
-  /** @type {(a: Float32Array, b: Float32Array) => number} */
-  const dot = (a, b) => arrays.multiply(a, b, {m: 1, n: 1, k: a.length})[0];
-  /** @param {number} number */
-  const firstHalf = (number) => ({
-    number,
-    product: arrays.multiply(input(number, 0, side * side), input(number, 1, side * side), {m: side, n: side, k: side}),
-    chances: arrays.map(input(number, 2, chanceCount), "sigmoid"),
-    similarity: dot(input(number, 3, length), input(number, 4, length)),
-  });
-  /** @param {HalfTask} task */
-  const secondHalf = ({number, product, chances, similarity}) => {
-    const positive = arrays.map(input(number, 5, length), "relu").subarray(0, chanceCount);
-    const mean = arrays.merge([chances, positive, input(number, 6, chanceCount), input(number, 7, chanceCount)]);
-    return similarity + dot(mean, chances) + arrays.reduce(arrays.map(product, "tanh"), "sum");
+
+/** Returns the settings that make the package load a suite's modules. @param {{folder: URL | string, variant: string}} context */
+export const settingsOf = ({folder, variant}) => ({folder: new URL("modules/", folder).href, variant});
+
+// The agents of a thread share these, and with them one instance of the modules.
+/** @type {Promise<SwarmJobs> | undefined} */
+let loadingJobs;
+/** @type {Promise<import("../runtime/js/index.js").Network> | undefined} */
+let loadingNetwork;
+
+/** @param {Member} data */
+async function loadJobs({settings, shape, shared}) {
+  configure(settings);
+  return new SwarmJobs(shape, shared, shape.task === "light" ? null : await createArrays());
+}
+
+/** A member of the grid's swarm. @param {Member} data @param {Self} self */
+export async function member(data, self) {
+  const {index, addresses, running, shape: {copiesData}} = data, jobs = await (loadingJobs ??= loadJobs(data));
+  jobs.isLocal[index] = 1;
+  /** @param {number} job @param {Float32Array} [half] */
+  function advance(job, half) {
+    const next = jobs.advance(job, index, half);
+    if (next !== finished) self.send(addresses[next], copiesData ? {job, half: jobs.halfForPartner(job)} : job);
+    else if (Atomics.sub(running, 0, 1) === 1) Atomics.notify(running, 0);
+  }
+  return (/** @type {any} */ message) => {
+    if (typeof message === "number") return advance(message);
+    return "serialTasks" in message ? jobs.runSerially(message.serialTasks) : advance(message.job, message.half);
   };
-  return (/** @type {number | HalfTask} */ message) => (typeof message === "number" ? firstHalf(message) : secondHalf(message));
+}
+
+export const imageLength = 784;
+/** Returns the network that the native benchmarks' agents share. @param {ModuleSettings} settings */
+export function loadClassifier(settings) {
+  configure(settings);
+  return createNetwork({widths: [imageLength, 256, 128, 10], batchMax: 1, seed: 7});
+}
+
+/** Classifies an image. It throws on "throw", and ends its worker on "exit". @param {ModuleSettings} settings */
+export async function classifier(settings) {
+  const network = await (loadingNetwork ??= loadClassifier(settings));
+  return (/** @type {Float32Array | string} */ message) => {
+    if (typeof message !== "string") return network.predict(message);
+    if (message === "exit") process.exit(1);
+    throw new Error("a planned failure");
+  };
+}
+
+export const incrementer = () => (/** @type {number} */ number) => number + 1;
+
+/** Exchanges ten messages with a partner, or else returns the memory of its worker (agents_memory.mjs). @param {unknown} _ @param {Self} self */
+export function memoryProbe(_, self) {
+  const kept = [];
+  return async (/** @type {{partner?: number, keepBytes?: number, collects?: boolean}} */ {partner, keepBytes, collects}) => {
+    if (partner !== undefined) {
+      for (let i = 0; i < 9; ++i) self.send(partner, i);
+      if (keepBytes > 0) kept.push(new Uint8Array(keepBytes).fill(1));
+      return self.ask(partner, 9);
+    }
+    if (collects) globalThis.gc();
+    const {heapUsed, external, arrayBuffers} = process.memoryUsage();
+    // V8 counts WebAssembly's memory as external, but Node doesn't count it as a buffer.
+    return {liveBytes: heapUsed + external, linearBytes: external - arrayBuffers};
+  };
 }

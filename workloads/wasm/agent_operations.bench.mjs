@@ -1,0 +1,90 @@
+// Asking, spawning and recovery with createAgents(), on one worker. The last two do the work of the native benchmarks of the same name.
+import {createAgents} from "../runtime/js/node.mjs";
+import {script} from "./agent_swarm.mjs";
+import {callers, lightAsks} from "./light_asks.mjs";
+import {imageLength, loadClassifier, settingsOf} from "./swarm_agent.mjs";
+
+/** @typedef {{folder: URL, variant: string}} Context */
+
+const requestCount = 200;
+
+/** Starts a worker, and prepares an image for each of `count` classifiers, with the right answer. @param {Context} context @param {number} count */
+async function prepareClassifiers(context, count) {
+  const settings = settingsOf(context), network = await loadClassifier(settings), tally = {failures: 0, wrong: 0};
+  const images = Array.from({length: count}, (_, i) => Float32Array.from({length: imageLength}, (__, k) => (i * 31 + k * 17) % 97 / 97));
+  const expected = images.map((image) => network.predict(image));
+  const agents = await createAgents({script, workers: 1, maxRestarts: Infinity, onError: () => ++tally.failures});
+  return {
+    agents, tally,
+    spawn: () => agents.spawn("classifier", settings),
+    /** @param {number} agent @param {number} i */
+    async classify(agent, i) {
+      const answer = await agents.ask(agent, images[i]);
+      if (!expected[i].every((probability, k) => Math.abs(answer[k] - probability) < 1e-5)) ++tally.wrong;
+    },
+    check: () => (tally.wrong === 0 ? "" : `${tally.wrong} answers were wrong`),
+    close: () => agents.close(),
+  };
+}
+
+/** @param {() => Promise<unknown>} operation */
+const repeated = (operation) => async (/** @type {number} */ operations) => {
+  for (let i = 0; i < operations; ++i) await operation();
+  return operations;
+};
+
+/** In one operation, the agents start, answer their first question, and are retired. @param {Context} context @param {number} count */
+async function spawning(context, count) {
+  const {agents, spawn, classify, check, close} = await prepareClassifiers(context, count);
+  const run = repeated(() => Promise.all(Array.from({length: count}, async (_, i) => {
+    const agent = await spawn();
+    await classify(agent, i);
+    agents.retire(agent);
+  })));
+  return {run, check, close, itemsPerOp: count};
+}
+
+/**
+ * In one operation, every fifth agent throws, or their worker exits, and 200 questions are answered.
+ * @param {Context} context @param {number} count @param {"throw" | "exit"} fault
+ */
+async function recovery(context, count, fault) {
+  const {agents, tally, spawn, classify, check, close} = await prepareClassifiers(context, count);
+  const members = await Promise.all(Array.from({length: count}, spawn));
+  const failing = fault === "exit" ? [members[0]] : members.filter((_, i) => i % 5 === 0);
+  let operations = 0, longestNs = 0;
+  const run = repeated(async () => {
+    const startMs = performance.now();
+    for (const agent of failing) agents.send(agent, fault);
+    await Promise.all(Array.from({length: requestCount}, (_, i) => classify(members[i % count], i % count)));
+    longestNs = Math.max(longestNs, 1e6 * (performance.now() - startMs));
+    ++operations;
+  });
+  return {
+    run, close, itemsPerOp: requestCount, metrics: {recovery_ns: () => longestNs},
+    check: () => (tally.failures === operations * failing.length ? check() : `${tally.failures} failures were reported, not ${operations * failing.length}`),
+  };
+}
+
+const threaded = {clock: "wall", threads: "multi"};
+const recoveryMetrics = [{name: "recovery_ns", unit: "ns", kind: "time", tail: true}];
+
+export default [
+  lightAsks(async () => {
+    const agents = await createAgents({script, workers: 1});
+    const members = await Promise.all(Array.from({length: callers}, () => agents.spawn("incrementer")));
+    return {ask: (caller, number) => agents.ask(members[caller], number), close: () => agents.close()};
+  }),
+  ...[1, 10, 50].map((count) => ({
+    name: `scalability/spawn/createAgents/agents=${count}`, ...threaded, tags: count === 50 ? [] : ["two-cores"],
+    make: (/** @type {Context} */ context) => spawning(context, count),
+  })),
+  ...[10, 50].map((count) => ({
+    name: `scalability/recovery/createAgents/agents=${count}`, ...threaded, tags: ["two-cores"], metrics: recoveryMetrics,
+    make: (/** @type {Context} */ context) => recovery(context, count, "throw"),
+  })),
+  {
+    name: "scalability/recovery/createAgents/worker/agents=50", ...threaded, tags: ["two-cores"], metrics: recoveryMetrics,
+    make: (/** @type {Context} */ context) => recovery(context, 50, "exit"),
+  },
+];

@@ -1,0 +1,57 @@
+// Runs in a process of its own, and prints as JSON how much memory createAgents() takes with one worker.
+//   node agents_memory.mjs FOLDER VARIANT start                  the growth over a bare Node, until eight agents have answered
+//   node agents_memory.mjs FOLDER VARIANT growth [KEEP_BYTES]    the growth in an hour of load, with an optional planted leak in the worker
+// As in memory_soak.mjs, a round stands for a second, and the first twenty minutes don't count. In a round, two agents start, answer
+// and are retired, and two lasting ones exchange ten messages.
+import {setFlagsFromString} from "node:v8";
+import {runInNewContext} from "node:vm";
+
+import {slope} from "./slope.mjs";
+
+const bareBytes = process.memoryUsage.rss(), startNs = process.hrtime.bigint(), startCpu = process.cpuUsage();
+const [folder, variant, figure, keepBytes = "0"] = process.argv.slice(2);
+const hour = 3600, warmUp = 1200, sampleEvery = 240, roundsAtOnce = 8;
+
+if (figure === "growth") setFlagsFromString("--expose-gc");
+const {createAgents} = await import("../runtime/js/node.mjs");
+const agents = await createAgents({script: new URL("swarm_agent.mjs", import.meta.url), workers: 1});
+const settings = {folder: new URL("modules/", folder).href, variant}, image = Float32Array.from({length: 784}, (_, i) => i % 97 / 97);
+let problem = "";
+
+async function spawnAndAsk() {
+  const agent = await agents.spawn("classifier", settings);
+  const sum = (await agents.ask(agent, image)).reduce((/** @type {number} */ total, /** @type {number} */ p) => total + p, 0);
+  if (!(Math.abs(sum - 1) < 1e-5)) problem ||= `the probabilities add up to ${sum}`;
+  return agent;
+}
+
+async function startFigures() {
+  const probe = await agents.spawn("memoryProbe"), before = await agents.ask(probe, {});
+  await Promise.all(Array.from({length: 8}, spawnAndAsk));
+  const resident_bytes = process.memoryUsage.rss() - bareBytes;
+  // Like memory_start.mjs, this counts the whole linear memory, too, although its touched pages are resident already.
+  const linear_bytes = (await agents.ask(probe, {})).linearBytes - before.linearBytes;
+  return {memory_bytes: resident_bytes + linear_bytes, resident_bytes, linear_bytes};
+}
+
+async function growthFigures() {
+  const collectGarbage = runInNewContext("gc"), samples = [];
+  const [probe, partner] = [await agents.spawn("memoryProbe"), await agents.spawn("incrementer")];
+  const round = () => Promise.all([
+    ...[0, 1].map(async () => agents.retire(await spawnAndAsk())), agents.ask(probe, {partner, keepBytes: Number(keepBytes)}),
+  ]);
+  for (let i = 0; i < warmUp + hour; i += roundsAtOnce) {
+    await Promise.all(Array.from({length: roundsAtOnce}, round));  // This saves the time that threads take to wake.
+    if (i % sampleEvery !== 0) continue;
+    const {liveBytes} = await agents.ask(probe, {collects: true});
+    collectGarbage();
+    const {rss, heapUsed, external} = process.memoryUsage();
+    if (i >= warmUp) samples.push({hours: i / hour, rss, live: liveBytes + heapUsed + external});
+  }
+  return {resident_growth: slope(samples.map(({hours, rss}) => [hours, rss])), live_growth: slope(samples.map(({hours, live}) => [hours, live]))};
+}
+
+const figures = await (figure === "start" ? startFigures() : growthFigures());
+const {user, system} = process.cpuUsage(startCpu);
+console.log(JSON.stringify({...figures, load_ns: Number(process.hrtime.bigint() - startNs), cpu_ns: 1000 * (user + system), problem}));
+await agents.close();
