@@ -1,5 +1,6 @@
 // onnxruntime-web on its WebAssembly backend: a graph per case. Inputs go in and results come out through copies, which is
 // the only way there is; B of a product is a constant of the graph, so it is packed once.
+import {vectorProduct} from "../../wasm/vector_product.mjs";
 import {asyncLoop, elementwise, gemm, mlpForward} from "./cases.mjs";
 import {onnxModel} from "./onnx.mjs";
 
@@ -24,6 +25,9 @@ export async function load() {
       ...gemm([64, 128, 256, 512, 1000], (n, a, b) => keepLast({
         nodes: [{type: "MatMul", inputs: ["x", "b"], outputs: ["y"]}], constants: [{name: "b", shape: [n, n], values: b}], ...inOut([n, n]),
       }, a, [n, n])),
+      vectorProduct((_, x, b, n) => keepLast({
+        nodes: [{type: "MatMul", inputs: ["x", "b"], outputs: ["y"]}], constants: [{name: "b", shape: [n, n], values: b}], ...inOut([1, n]),
+      }, x, [1, n])),
       ...each("relu", "Relu"), ...each("sigmoid", "Sigmoid", 5e-4), ...each("tanh", "Tanh"),
       ...mlpForward([1, 32], (layers, x, batch) => keepLast({
         nodes: layers.flatMap((_, l) => [

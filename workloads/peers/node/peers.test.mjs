@@ -19,7 +19,7 @@ test("without --impl it lists who is present and who is absent, and measures not
   const {status, stdout} = start();
   assert.equal(status, 2);
   assert.equal(stdout, "");
-  assert.deepEqual(listed.map((line) => /^(?:present|absent) +(\w+)/.exec(line)[1]).sort(), ["js", "onnxruntime", "ruv_swarm", "tfjs"]);
+  assert.deepEqual(listed.map((line) => /^(?:present|absent) +(\w+)/.exec(line)[1]).sort(), ["js", "onnxruntime", "piscina", "ruv_swarm", "tfjs", "xstate"]);
   assert.ok(listed.includes("present js"), "it needs nothing");
 });
 
@@ -52,7 +52,7 @@ test("a competitor has one lane, and refuses a variant that it would ignore", ()
 });
 
 // The small case of each kind; a million elements take their time.
-const small = "--benchmark_filter=(gemm/f32/n=64|n=10000|batch=1)$";
+const small = "--benchmark_filter=(gemm/f32/n=64|n=10000|batch=1|kept_matrix/n=1000|agents=50|workers=1)$";
 for (const line of listed) {
   const name = /^(?:present|absent) +(\w+)/.exec(line)[1];
   test(`${name} computes what ours computes`, {skip: line.startsWith("absent") && line}, () => {
@@ -62,7 +62,7 @@ for (const line of listed) {
       const {status, stderr} = start(`--impl=${name}`, small, "--iterations=1", "--batches=1", `--benchmark_out=${out}`);
       assert.equal(status, 0, stderr);
       const {context, benchmarks} = JSON.parse(readFileSync(out, "utf8"));
-      assert.ok(benchmarks.length >= 3 && benchmarks.every((entry) => !entry.error_occurred));
+      assert.ok(benchmarks.length >= (name === "piscina" ? 1 : 3) && benchmarks.every((entry) => !entry.error_occurred));
       assert.match(JSON.parse(context.swarmperf).about, /\d+\.\d+.*\bthread/, "version, core and threads are stated");
     } finally {
       rmSync(folder, {recursive: true});
