@@ -46,6 +46,13 @@ test("handlerTimeout restarts an agent that waits for ever, and its old instance
   assert.deepEqual(sources(reports), ["handlerTimeout", "handlerTimeout", "worker"]);
 }));
 
+test("self.signal aborts when its agent is retired, even if it's only read afterwards", withAgents({}, async (agents) => {
+  const [agent, witness] = [await agents.spawn("evaluator"), await agents.spawn("evaluator")];
+  await agents.ask(agent, call((self) => { globalThis.retiredSelf = self; }));
+  agents.retire(agent);
+  assert.equal(await agents.ask(witness, call(() => globalThis.retiredSelf.signal.reason.message)), `agent ${agent} was retired`);
+}));
+
 test("turnLimit ends an endless loop for which nobody waits", withAgents({turnLimit: 200}, async (agents, counters, reports) => {
   const stop = new AbortController(), asked = agents.ask(await agents.spawn("blocking", counters), 1, {signal: stop.signal});
   await until(() => counters[begun] > 0);

@@ -1,6 +1,6 @@
 // The receiving side of a worker. It reads the frames of the main thread and of the other workers, puts messages into mailboxes,
 // and sends answers back. Messages between its own agents take the same path, through a channel that is only a function call.
-import {Channel, Frame, readBatch, workerIndexOf} from "./agent_channel.mjs";
+import {Channel, Frame, defer, readBatch, workerIndexOf} from "./agent_channel.mjs";
 import {DeadlockDetector} from "./agent_deadlocks.mjs";
 import {decodeError, encodeError, killedWorkerError, retiredError, unknownAgentError} from "./agent_errors.mjs";
 import {Message, Peer, plainAsk} from "./agent_message.mjs";
@@ -118,7 +118,7 @@ export class AgentHost {
 
   /** @param {Message} message has been handled without a pause */
   recycle(message) {
-    const isReferenced = message.controller !== null || message.awaited !== null;
+    const isReferenced = message.cancellation !== null || message.awaited !== null;
     if (message.room === null || isReferenced || this.#spareMessages.length >= maxSpareMessages) return;
     message.value = undefined;
     this.#spareMessages.push(message);
@@ -127,7 +127,8 @@ export class AgentHost {
   /** Puts a message into its agent's mailbox, or runs a start. @param {Message} message */
   deliver(message) {
     const agent = this.agents.get(message.agent);
-    if (agent === undefined) return this.#bounce(message);
+    // A neighbour that keeps sending to a missing agent has to wait for the event loop now and then, or it would block the worker.
+    if (agent === undefined) return message.sender === this.local ? defer(() => this.#bounce(message)) : this.#bounce(message);
     if (message.sender === null) return void agent.create(message, this.#kinds);
     agent.enqueue(message);
     // The sender may wait for an agent whose start is still being held.

@@ -51,18 +51,29 @@ export class Message {
     this.isSettled = false;
     /** The handler's own asks, and its messages that wait for room. @type {Set<import("./agent_outbox.mjs").Request> | null} */
     this.awaited = null;
-    /** @type {AbortController | null} */
-    this.controller = null;
+    /**
+     * The controller is created on demand, because that takes longer than handling a light message.
+     * @type {{controller: AbortController | null, isAborted: boolean, reason: unknown} | null}
+     */
+    this.cancellation = null;
   }
 
   /** The value of `self.messageId`. */
   get uniqueId() { return this.sender === null ? undefined : `${this.sender.name}-${this.id}`; }
 
-  /** The controller is created on demand, because that takes longer than handling a light message. */
-  get signal() { return (this.controller ??= new AbortController()).signal; }
+  get signal() {
+    const state = this.cancellation ??= {controller: null, isAborted: false, reason: undefined};
+    state.controller ??= new AbortController();
+    if (state.isAborted) state.controller.abort(state.reason);
+    return state.controller.signal;
+  }
 
   /** @param {unknown} reason */
-  abort(reason) { (this.controller ??= new AbortController()).abort(reason); }
+  abort(reason) {
+    if (this.cancellation?.isAborted) return;
+    this.cancellation = {controller: this.cancellation?.controller ?? null, isAborted: true, reason};
+    this.cancellation.controller?.abort(reason);
+  }
 
   /** Returns why the sender has given up, which can be known before its cancellation arrives, or null. */
   expiry() {

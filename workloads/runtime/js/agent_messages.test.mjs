@@ -132,6 +132,14 @@ test("a full mailbox refuses send and ask, and sendWhenRoom waits", withAgents({
   assert.equal(counters[finished], 4);
 }));
 
+test("a loop that retries a refused ask at once gets through", withAgents({mailboxCapacity: 1}, async (agents) => {
+  const recorder = await agents.spawn("recorder");
+  agents.send(recorder, 1);
+  let list;
+  while (!list) list = await agents.ask(recorder, "list").catch(() => null);
+  assert.deepEqual(list, [1]);
+}));
+
 test("by default, only send is limited", withAgents({}, async (agents) => {
   const recorder = await agents.spawn("recorder");
   assert.equal(range(2000).filter((i) => agents.send(recorder, i)).length, 1024);
@@ -178,9 +186,10 @@ test("a running handler sees self.signal abort, whether it waits or computes", w
 
 test("a message to an agent that doesn't exist is refused or reported", withAgents({mailboxCapacity: 1}, async (agents, _, reports) => {
   const [sender, gone] = [await agents.spawn("evaluator"), await agents.spawn("recorder")];
-  await agents.ask(sender, call((self, to) => {
-    const waiting = Array.from({length: 20_000}, () => self.sendWhenRoom(to, 1));
-    return Promise.all(waiting).then(() => {});
+  await agents.ask(sender, call(async (self, to) => {
+    let hasRung = false;
+    setTimeout(() => { hasRung = true; }, 5);
+    while (!hasRung) await self.sendWhenRoom(to, 1);
   }, gone + 5));
   agents.retire(gone);
   assert.throws(() => agents.send(gone, 1), RangeError);

@@ -2,7 +2,7 @@
 //
 // Threads may have no memory in common, so each one counts its own messages in every mailbox, and the receiver reports when they
 // have left it. A copy of each ask is kept until it's answered, so that it can be repeated if the receiver's worker dies.
-import {Frame, sharedCounter, workerIndexOf} from "./agent_channel.mjs";
+import {Frame, defer, sharedCounter, workerIndexOf} from "./agent_channel.mjs";
 import {decodeError, encodeError, namedError, unknownAgentError} from "./agent_errors.mjs";
 import {assertOptions} from "./arrays.mjs";
 import {LinkedQueue} from "./linked_queue.mjs";
@@ -68,7 +68,6 @@ export class Room {
   used = 0;
   /** The messages that wait for room, once there have been any. @type {LinkedQueue<Request> | null} */
   waiting = null;
-  isFilling = false;
   /** Caches the agent, if it lives on this thread. @type {import("./agent_runner.mjs").AgentRunner | null} */
   runner = null;
 
@@ -143,7 +142,8 @@ export class Outbox {
     return new Promise((resolve, reject) => {
       if (options !== undefined) validate(options, ["timeout", "signal"]);
       if (this.#roomOf(agent).used >= this.#capacity && this.#limitsAsks) {
-        throw namedError("MailboxFullError", `the mailbox of agent ${agent} is full; wait for earlier answers, or raise mailboxCapacity (${this.#capacity})`);
+        const error = namedError("MailboxFullError", `the mailbox of agent ${agent} is full; wait for earlier answers, or raise mailboxCapacity (${this.#capacity})`);
+        return defer(() => reject(error));  // Otherwise, a loop that retries at once would keep the mailbox from ever emptying.
       }
       const request = new Request(true, this.nextId++, agent, copyOf(value), parent);
       this.#track(request, options, resolve, reject);
@@ -165,19 +165,12 @@ export class Outbox {
   /** @param {Room} room @param {number} count */
   freeRoom(room, count) {
     room.used -= count;
-    if (room.waiting !== null && !room.isFilling) this.#fill(room);
-  }
-
-  /** @param {Room} room */
-  #fill(room) {
-    room.isFilling = true;  // A message to a missing neighbour frees its room at once, which must not recurse.
-    while (room.waiting.first !== null && room.used < this.#capacity) {
+    while (room.waiting !== null && room.waiting.first !== null && room.used < this.#capacity) {
       const request = room.waiting.first;
       this.#untrack(request);
       this.#post(room, request.value, request.transfer);
       request.resolve(undefined);
     }
-    room.isFilling = false;
   }
 
   /** Rejects the selected requests, without notifying their receivers. @param {(request: Request) => boolean} isSelected @param {Error} reason */
