@@ -7,11 +7,12 @@
 /// <reference types="node" />
 import {performance} from "node:perf_hooks";  // The global of this name is a getter.
 
-import {TaskRunner, halfLength, mix, mixed, splitHalf} from "./swarm_task.mjs";
+import {TaskRunner, halfLength, mix, mixed} from "./swarm_task.mjs";
 
 /**
  * @typedef {{pattern: string, task: string, agents: number}} SwarmShape
  * @typedef {{tasks: number, checksum: bigint}} Outcome
+ * @typedef {import("./swarm_task.mjs").Half} Half
  * @typedef {ReturnType<typeof sharedMemory>} SharedMemory
  */
 
@@ -44,13 +45,12 @@ export class SwarmJobs {
   #ints;
   #words;
   #times;
-  #arrays;
+  /** @type {TaskRunner} */
   #runner;
-  /**
-   * The arrays of this thread's jobs, and one more set for a job from elsewhere.
-   * @type {{all: import("./swarm_task.mjs").WasmArray, parts: ReturnType<typeof splitHalf>[]}[]}
-   */
-  #buffers = [];
+  /** The arrays of this thread's jobs. @type {Half[][]} */
+  #jobArrays = [];
+  /** Data for or from another thread passes through these arrays, one medium task at a time, so they stay in the cache. */
+  #transit;
   /** Whether each agent lives on this thread. */
   isLocal;
 
@@ -58,12 +58,12 @@ export class SwarmJobs {
   constructor(shape, shared, arrays = null) {
     this.#shape = shape;
     this.#shared = shared;
-    this.#arrays = /** @type {NonNullable<typeof arrays>} */ (arrays);
     this.#parts = partCounts[shape.task];
     this.#ints = new Int32Array(shared.jobs);
     this.#words = new BigUint64Array(shared.jobs);
     this.#times = new Float64Array(shared.jobs);
     this.#runner = /** @type {TaskRunner} */ (arrays && new TaskRunner(arrays));
+    this.#transit = this.#runner?.allocateHalf();
     this.isLocal = new Uint8Array(shape.agents);
   }
 
@@ -91,21 +91,18 @@ export class SwarmJobs {
       this.#times[job * words.length + words.startMs] = nowMs;
       const partner = this.#planRoute(job);
       state[at + ints.step] = 0;
-      this.#doFirstHalf(job);
-      if (this.#parts > 0 && !this.isLocal[partner]) this.#buffersOf(job).all.read(this.#sharedHalf(job));
+      this.#doFirstHalf(job, !this.isLocal[partner]);
     } else if (step === hops) {
-      const copied = half ?? (this.#parts > 0 && !this.isLocal[job] ? this.#sharedHalf(job) : null);
-      if (copied !== null) this.#buffersOf(this.#shape.agents).all.write(copied);
-      this.#doSecondHalf(job, copied === null ? job : this.#shape.agents);
+      this.#doSecondHalf(job, !this.isLocal[job], half);
     }
     ++state[at + ints.step];
     return this.#holder(at);
   }
 
-  /** Returns a copy of the result of a job's first half, if its next agent is the partner. @param {number} job */
+  /** Returns a copy of the result of a medium job's first half, if its next agent is the partner. @param {number} job */
   halfForPartner(job) {
     const at = job * ints.length;
-    return this.#ints[at + ints.step] === this.#ints[at + ints.hops] ? this.#buffersOf(job).all.read() : undefined;
+    return this.#ints[at + ints.step] === this.#ints[at + ints.hops] ? this.#arraysOf(job)[0].whole.read() : undefined;
   }
 
   /** Returns the result of the last run. It's wrong if any message went to the wrong agent. @returns {Outcome} */
@@ -124,8 +121,8 @@ export class SwarmJobs {
     for (let task = 0; task < tasks; ++task) {
       const job = task % this.#shape.agents;
       this.#ints[job * ints.length + ints.task] = task;
-      this.#doFirstHalf(job);
-      this.#doSecondHalf(job, job);
+      this.#doFirstHalf(job, false);
+      this.#doSecondHalf(job, false);
       this.#count(job);
     }
     return this.outcome();
@@ -164,21 +161,27 @@ export class SwarmJobs {
     return partner;
   }
 
-  /** @param {number} job */
-  #doFirstHalf(job) {
+  /** @param {number} job @param {boolean} isRemote whether the partner is on another thread */
+  #doFirstHalf(job, isRemote) {
     const task = this.#ints[job * ints.length + ints.task], result = job * words.length + words.result, parts = this.#parts;
     this.#ints[2 * result] = task;
     this.#ints[2 * result + 1] = 0;
     mix(this.#words, result);
-    for (let i = 0; i < parts; ++i) this.#shared.similarities[job * parts + i] = this.#runner.doFirstHalf(task * parts + i, this.#buffersOf(job).parts[i]);
+    for (let i = 0; i < parts; ++i) {
+      const arrays = isRemote ? this.#transit : this.#arraysOf(job)[i];
+      this.#shared.similarities[job * parts + i] = this.#runner.doFirstHalf(task * parts + i, arrays);
+      if (isRemote) arrays.whole.read(this.#sharedHalf(job * parts + i));
+    }
   }
 
-  /** @param {number} job @param {number} buffers the index of the arrays that hold the first half */
-  #doSecondHalf(job, buffers) {
+  /** @param {number} job @param {boolean} isRemote whether the owner is on another thread @param {Float32Array} [half] */
+  #doSecondHalf(job, isRemote, half) {
     const task = this.#ints[job * ints.length + ints.task], result = job * words.length + words.result, parts = this.#parts;
     mix(this.#words, result);
     for (let i = 0; i < parts; ++i) {
-      this.#runner.doSecondHalf(task * parts + i, this.#buffersOf(buffers).parts[i], this.#shared.similarities[job * parts + i], this.#words, result);
+      const copy = half ?? (isRemote ? this.#sharedHalf(job * parts + i) : null);
+      if (copy !== null) this.#transit.whole.write(copy);
+      this.#runner.doSecondHalf(task * parts + i, copy === null ? this.#arraysOf(job)[i] : this.#transit, this.#shared.similarities[job * parts + i], this.#words, result);
     }
   }
 
@@ -196,18 +199,11 @@ export class SwarmJobs {
     this.#ints[at + ints.task] += agents;
   }
 
+  /** @param {number} index */
+  #sharedHalf(index) { return this.#shared.halves.subarray(index * halfLength, (index + 1) * halfLength); }
+
   /** @param {number} job */
-  #sharedHalf(job) { return this.#shared.halves.subarray(job * this.#parts * halfLength, (job + 1) * this.#parts * halfLength); }
-
-  /** @param {number} index */
-  #buffersOf(index) { return this.#buffers[index] ?? this.#allocateBuffers(index); }
-
-  /** @param {number} index */
-  #allocateBuffers(index) {
-    const all = this.#arrays.allocate(this.#parts * halfLength);
-    const parts = Array.from({length: this.#parts}, (_, i) => splitHalf(all.subarray(i * halfLength, (i + 1) * halfLength)));
-    return this.#buffers[index] = {all, parts};
-  }
+  #arraysOf(job) { return this.#jobArrays[job] ??= Array.from({length: this.#parts}, this.#runner.allocateHalf); }
 }
 
 /** Returns "", or how a run's outcome differs from the serial one. @param {Outcome} got @param {Outcome} expected */

@@ -3,7 +3,10 @@
 //
 // The 64-bit arithmetic works in place, on elements of typed arrays. V8 then uses machine words instead of allocating BigInts.
 
-/** @typedef {import("../runtime/js/index.js").WasmArray} WasmArray */
+/**
+ * @typedef {import("../runtime/js/index.js").WasmArray} WasmArray
+ * @typedef {{whole: WasmArray, product: WasmArray, chances: WasmArray}} Half the result of a task's first half, and its two parts
+ */
 
 const side = 32, length = 2048, chanceCount = 1536;
 const worldLength = 16384, inputStep = 16, places = (worldLength - length) / inputStep, worldSeed = 7;
@@ -46,9 +49,6 @@ function hash(begin, end, at) {
   scratch[at] = scratch[0] ^ scratch[1];
 }
 
-/** Returns the parts of an array of `halfLength` floats. @param {WasmArray} half */
-export const splitHalf = (half) => ({product: half.subarray(0, side * side), chances: half.subarray(side * side)});
-
 /** Performs tasks on one thread. */
 export class TaskRunner {
   #arrays;
@@ -66,12 +66,19 @@ export class TaskRunner {
     this.#world = arrays.allocate(Float32Array.from({length: worldLength}, (_, i) => (mixed(worldSeed + i)[1] >>> 8) * 2 ** -23 - 1));
     this.#positive = arrays.allocate(length);
     this.#positiveStart = this.#positive.subarray(0, chanceCount);
-    const both = arrays.allocate(halfLength);
-    ({product: this.#bounded, chances: this.#mean} = splitHalf(both));
-    this.#hashed = both.subarray(0, resultArrays.length);
+    const {whole, product, chances} = this.allocateHalf();
+    this.#bounded = product;
+    this.#mean = chances;
+    this.#hashed = whole.subarray(0, resultArrays.length);
   }
 
-  /** Fills `half`, and returns the similarity that the second half needs. @param {number} task @param {ReturnType<typeof splitHalf>} half */
+  /** @returns {Half} */
+  allocateHalf = () => {
+    const whole = this.#arrays.allocate(halfLength);
+    return {whole, product: whole.subarray(0, side * side), chances: whole.subarray(side * side)};
+  };
+
+  /** Fills `half`, and returns the similarity that the second half needs. @param {number} task @param {Half} half */
   doFirstHalf(task, {product, chances}) {
     const arrays = this.#arrays;
     arrays.multiply(this.#input(task, 0, side * side), this.#input(task, 1, side * side), {m: side, n: side, k: side, out: product});
@@ -81,7 +88,7 @@ export class TaskRunner {
 
   /**
    * Adds the task's result to totals[at].
-   * @param {number} task @param {ReturnType<typeof splitHalf>} half @param {number} similarity @param {BigUint64Array} totals @param {number} at
+   * @param {number} task @param {Half} half @param {number} similarity @param {BigUint64Array} totals @param {number} at
    */
   doSecondHalf(task, {product, chances}, similarity, totals, at) {
     const arrays = this.#arrays, meanStart = side * side / 2, sumsStart = words.length - 2;

@@ -1,6 +1,6 @@
 // One direction of the connection between two threads. postMessage() costs microseconds whatever it carries, so frames are
 // collected into batches. The first frame of each turn of the event loop leaves at once, so that the receiver can start while
-// the sender goes on computing. The others leave together at the end of that turn.
+// the sender goes on computing. The others leave together at the end of that turn. A worker with a backlog batches all of them.
 
 /** A frame has five values: its type, an agent, a message's id, a value and extra data. */
 export const Frame = {
@@ -38,6 +38,17 @@ export const defer = globalThis.setImmediate ?? messageLoop();
 
 /** @type {Channel[]} */
 const usedChannels = [];
+let hasBacklog = false;
+
+/** Calls `work`, and batches even the first frames that it writes. @param {() => void} work */
+export function batchAllFrames(work) {
+  hasBacklog = true;
+  try {
+    work();
+  } finally {
+    hasBacklog = false;
+  }
+}
 
 /** Posts the frames that this thread's channels have collected. */
 export function flushChannels() {
@@ -83,10 +94,10 @@ export class Channel {
   write(type, agent, id, value, extra) {
     this.#batch.push(type, agent, id, value, extra);
     if (type === Frame.send || type === Frame.ask) this.lastMessageId = id;
-    if (this.#isCollecting && this.#batch.length < maxBatchLength) return;
+    const waits = (this.#isCollecting || hasBacklog) && this.#batch.length < maxBatchLength;
     this.#isCollecting = true;
     this.#markUsed();
-    this.flush();
+    if (!waits) this.flush();
   }
 
   /** @param {import("./agent_outbox.mjs").Room} room @param {number} id @param {unknown} value */

@@ -1,6 +1,6 @@
 // Runs the agents of a worker in turn, one message each. After a time slice of up to a millisecond, the event loop gets a turn,
 // so that timers fire and other threads' messages arrive however busy the agents are.
-import {defer, flushChannels} from "./agent_channel.mjs";
+import {batchAllFrames, defer, flushChannels} from "./agent_channel.mjs";
 
 /** @typedef {import("./agent_runner.mjs").AgentRunner} AgentRunner */
 
@@ -84,6 +84,6 @@ export class Scheduler {
     if (!this.#awaitsNextSlice) return;
     this.#awaitsNextSlice = false;
     if (this.#first === null) this.#isAwake = false;
-    else this.#run();
+    else batchAllFrames(this.#run);
   };
 }
