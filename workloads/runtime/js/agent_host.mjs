@@ -116,10 +116,10 @@ export class AgentHost {
     room.runner.enqueue(message);
   }
 
-  /** @param {Message} message has been handled without a pause */
+  /** @param {Message} message a neighbour's sent message, which has been handled without a pause */
   recycle(message) {
     const isReferenced = message.cancellation !== null || message.awaited !== null;
-    if (message.room === null || isReferenced || this.#spareMessages.length >= maxSpareMessages) return;
+    if (isReferenced || this.#spareMessages.length >= maxSpareMessages) return;
     message.value = undefined;
     this.#spareMessages.push(message);
   }

@@ -112,15 +112,20 @@ export class Outbox {
 
   /** @param {number} agent @param {unknown} value @param {Options} [options] */
   send(agent, value, options) {
-    if (options !== undefined) validate(options, ["transfer"]);
+    if (options !== undefined) return this.#sendWithOptions(agent, value, options);
     const room = this.#roomOf(agent);
     if (room.used >= this.#capacity) return false;
-    if (options === undefined) {
-      this.#post(room, copyOf(value), null);
-    } else {
-      const copy = snapshot(value, options.transfer);
-      this.#post(room, copy.value, copy.transfer);
-    }
+    this.#post(room, copyOf(value), null);
+    return true;
+  }
+
+  /** @param {number} agent @param {unknown} value @param {Options} options */
+  #sendWithOptions(agent, value, options) {
+    validate(options, ["transfer"]);
+    const room = this.#roomOf(agent);
+    if (room.used >= this.#capacity) return false;
+    const copy = snapshot(value, options.transfer);
+    this.#post(room, copy.value, copy.transfer);
     return true;
   }
 
@@ -165,7 +170,12 @@ export class Outbox {
   /** @param {Room} room @param {number} count */
   freeRoom(room, count) {
     room.used -= count;
-    while (room.waiting !== null && room.waiting.first !== null && room.used < this.#capacity) {
+    if (room.waiting !== null) this.#fill(room);
+  }
+
+  /** @param {Room} room */
+  #fill(room) {
+    while (room.waiting.first !== null && room.used < this.#capacity) {
       const request = room.waiting.first;
       this.#untrack(request);
       this.#post(room, request.value, request.transfer);

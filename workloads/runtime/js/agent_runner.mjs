@@ -104,15 +104,33 @@ export class AgentRunner {
     const host = this.#host, message = this.mailbox.first, handler = this.#handler;
     if (message === null || handler === null) return Yield.nothing;
     this.current = message;
-    host.dequeue(message);
-    if (message.ask !== null) {
-      if (message.expiry() !== null) {
-        host.settle(message);
-        this.#endTurn();
-        return Yield.nothing;
-      }
-      host.recovery.begin(message);
+    if (message.room === null) return this.#runOther(message, handler);
+    // Messages between neighbours are the most frequent, and V8 compiles this short path into one piece.
+    this.mailbox.remove(message);
+    host.outbox.freeRoom(message.room, 1);
+    try {
+      const result = handler(message.value);
+      if (typeof result?.then === "function") return this.#await(message, result);
+    } catch (problem) {
+      this.#onThrow(message, problem);
+      return Yield.microtasks;
     }
+    this.#hasProgressed = true;
+    this.#endTurn();
+    host.recycle(message);
+    return Yield.nothing;
+  }
+
+  /** @param {Message} message @param {(message: unknown) => any} handler */
+  #runOther(message, handler) {
+    const host = this.#host;
+    host.dequeue(message);
+    if (message.expiry() !== null) {
+      host.settle(message);
+      this.#endTurn();
+      return Yield.nothing;
+    }
+    host.recovery.begin(message);
     let result;
     try {
       result = handler(message.value);
@@ -122,8 +140,7 @@ export class AgentRunner {
       return Yield.microtasks;
     }
     this.#onReturn(message, result);
-    host.recycle(message);
-    return message.ask !== null && message.sender === host.local ? Yield.microtasks : Yield.nothing;
+    return message.sender === host.local ? Yield.microtasks : Yield.nothing;
   }
 
   /** Ends the current instance. Its running message is rejected, and its signals abort. @param {Error} reason */
