@@ -1,6 +1,7 @@
 #include "harness/pairing/counted.h"
 
 #include <fmt/format.h>
+#include <sys/personality.h>
 
 #include <algorithm>
 #include <cmath>
@@ -115,6 +116,23 @@ CountedLaunch with_counts(Launch launch, const CountingLaunch& counted, const Be
   }
 }
 
+// While this exists, this thread's children start without address randomisation, if the system allows that. Otherwise
+// a current Google Benchmark would start itself again to turn it off, and valgrind wouldn't follow.
+class FixedAddresses {
+ public:
+  FixedAddresses() : before_(personality(0xffffffff)) {
+    if (before_ != -1) personality(unsigned(before_) | ADDR_NO_RANDOMIZE);
+  }
+  FixedAddresses(const FixedAddresses&) = delete;
+  FixedAddresses& operator=(const FixedAddresses&) = delete;
+  ~FixedAddresses() {
+    if (before_ != -1) personality(unsigned(before_));
+  }
+
+ private:
+  int before_;
+};
+
 std::vector<CountedLaunch> count_at_once(const std::vector<std::pair<const Arm*, const Benchmark*>>& sides,
                                          std::int64_t operations, Misses misses, double limit_s) {
   std::vector<std::unique_ptr<CountingLaunch>> all;
@@ -129,6 +147,7 @@ std::vector<CountedLaunch> count_at_once(const std::vector<std::pair<const Arm*,
     limits.back().seconds = std::min(limits.back().seconds, limit_s);
     limits.back().watched_file.clear();
   }
+  const FixedAddresses fixed_addresses;
   const std::vector<Outcome> outcomes = run_all(commands, limits);
   std::vector<CountedLaunch> launches;
   for (std::size_t side = 0; side < all.size(); ++side)
