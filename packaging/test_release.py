@@ -1,5 +1,6 @@
 """Tests a release's page and install script, and the origin that a build records."""
 import hashlib
+import os
 import platform
 import re
 import subprocess
@@ -66,7 +67,7 @@ def test_the_page_names_every_file_and_links_to_the_repository(packages):
 def install_on(machine, packages, folder):
     (folder / "uname").write_text(f"#!/bin/sh\necho {machine}\n")
     (folder / "uname").chmod(0o755)
-    return run("sh", packages / "install.sh", env={"HOME": str(folder), "PATH": f"{folder}:/usr/bin:/bin"})
+    return run("sh", packages / "install.sh", env={"HOME": str(folder), "PATH": f"{folder}:{os.environ['PATH']}"})
 
 
 def test_the_script_installs_the_archive_for_this_processor(packages, tmp_path):
@@ -99,7 +100,7 @@ def test_the_script_installs_the_archive_without_root(packages, tmp_path):
     home = tmp_path / "a home"
     home.mkdir()
     for _ in "first", "over the one that is there":
-        result = run("sh", packages / "install.sh", env={"HOME": str(home), "PATH": "/usr/bin:/bin"})
+        result = run("sh", packages / "install.sh", env={"HOME": str(home), "PATH": os.environ["PATH"]})
         assert result.returncode == 0, result.stderr
         assert result.stdout.startswith("called --version\n") and f'export PATH="{home}/.local/bin:$PATH"' in result.stdout
     assert run(home / ".local/bin/swarmperf", "again").stdout == "called again\n"
@@ -111,7 +112,7 @@ def test_the_script_installs_into_a_bin_folder_that_is_a_link(packages, tmp_path
     (tmp_path / "tools").mkdir()
     (tmp_path / "dotfiles/bin").mkdir(parents=True)
     (tmp_path / "tools/bin").symlink_to("../dotfiles/bin")
-    result = run("sh", packages / "install.sh", "tools", cwd=tmp_path, env={"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
+    result = run("sh", packages / "install.sh", "tools", cwd=tmp_path, env={"HOME": str(tmp_path), "PATH": os.environ["PATH"]})
     assert result.returncode == 0 and f'export PATH="{tmp_path}/tools/bin:$PATH"' in result.stdout, result.stderr
     assert run(tmp_path / "tools/bin/swarmperf", "again").stdout == "called again\n"
 
@@ -121,7 +122,7 @@ def test_the_script_refuses_an_archive_with_a_wrong_checksum(packages, tmp_path)
     checksum = hashlib.sha256((packages / ARCHIVE).read_bytes()).hexdigest()
     assert checksum in (packages / "install.sh").read_text()
     (packages / ARCHIVE).write_bytes(b"something else")
-    result = run("sh", packages / "install.sh", tmp_path / "tools", env={"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
+    result = run("sh", packages / "install.sh", tmp_path / "tools", env={"HOME": str(tmp_path), "PATH": os.environ["PATH"]})
     assert result.returncode == 1 and "another checksum" in result.stderr
     assert not list((tmp_path / "tools/bin").iterdir()) and not list((tmp_path / "tools/share").iterdir())
 

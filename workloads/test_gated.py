@@ -8,10 +8,13 @@ import tomllib
 from fnmatch import fnmatchcase
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).resolve().parents[1]
 CONFIG = tomllib.loads((ROOT / "bench.toml").read_text())
 # These are reference loops, which show what the machine can do.
 REFERENCES = {"fma_peak", "stream_sum"}
+HAS_NATS = (ROOT / "build/release/kill_study").exists()
 SUITES = [[ROOT / "build/release/suite"], [ROOT / "build/release/suite_models"], ["node", ROOT / "build/wasm/suite.mjs"]]
 
 
@@ -39,7 +42,7 @@ def test_every_kernel_and_every_folder_of_the_runtime_is_gated(tmp_path):
     used = with_all_that_they_include(ROOT / one["source"].rsplit(":", 1)[0] for one in gated_benchmarks(tmp_path / "listing.json"))
     kernels = {file for file in (ROOT / "kernels").rglob("*.simd.cpp") if file.name.split(".")[0] not in REFERENCES}
     folders = {folder for folder in (ROOT / "workloads/runtime").iterdir() if list(folder.glob("*.h"))}
-    if not (ROOT / "build/release/kill_study").exists():  # Without libnats, the build has neither that folder nor its benchmarks.
+    if not HAS_NATS:  # Without libnats, the build has neither that folder nor its benchmarks.
         folders.remove(ROOT / "workloads/runtime/remote")
     assert kernels and not kernels - used
     assert folders and not folders - {file.parent for file in used}
@@ -53,6 +56,7 @@ def is_judged(benchmark, metric):
     return name in [main, *declared] and all("slower" in rule.get("fail_on", ["slower"]) for rule in rules)
 
 
+@pytest.mark.skipif(not HAS_NATS, reason="not installed: libnats, without which some targets' benchmarks are only placeholders")
 def test_the_gate_judges_the_figure_of_each_target_unless_a_reason_is_given(tmp_path):
     gated, wrong = list(gated_benchmarks(tmp_path / "listing.json")), []
     for target in tomllib.loads((ROOT / "baselines/budgets.toml").read_text())["budget"]:
