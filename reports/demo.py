@@ -210,7 +210,7 @@ def runtime(path: Path) -> None:
         for agents in (1, 5, 10, 20, 50) if "across" in row else (1,):
             name, metric = row["benchmark"].replace("*", str(agents)), row.get("metric", "")
             size = zlib.crc32(row["benchmark"].encode()) % 100 / 100
-            for lane, factor in (("native/avx2", 1.0), ("node/simd", 2.4), ("chromium/simd", 2.6))[:1 if "workers=all" in name else 3]:
+            for lane, factor in (("native/avx2", 1.0), ("node/simd", 2.4), ("chromium/simd", 2.6))[:2 if "workers=all" in name else 3]:
                 seconds, metrics = results.setdefault((name, "own", lane), (factor * 10 ** (5 * size - 7), {}))
                 if metric == "items_per_second":
                     metrics[metric] = rate, 285e3 / factor * (1.9 if agents > 1 and "workers=all" in name else 1)

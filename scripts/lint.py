@@ -30,7 +30,7 @@ CHECKS = ("-*,bugprone-*,-bugprone-easily-swappable-parameters,-bugprone-narrowi
           "-bugprone-implicit-widening-of-multiplication-result,performance-*,-performance-enum-size")
 TSC = ("node_modules/.bin/tsc", "--noEmit", "--allowJs", "--checkJs", "--target", "es2022", "--module", "nodenext", "--skipLibCheck")
 # These scripts have no type annotations, or import scripts that have none. Their public API is typed in workloads/runtime/js/index.d.ts.
-UNTYPED = re.compile(r"^(workloads/(runtime/js|wasm)|packaging|ci/studies/fixture|harness/languages/javascript/hooks)/")
+UNTYPED = re.compile(r"^(workloads/(runtime/js|wasm|peers/node)|packaging|ci/studies/fixture|harness/languages/javascript/hooks)/")
 MAX_TIDY_FILES = 20  # The weekly job checks all.
 ESLINT_CACHE = "--cache", "--cache-strategy=content", "--cache-location=build/eslint/"
 FLAKE8 = "--max-line-length=160", "--extend-ignore=E731,W503"

@@ -14,7 +14,7 @@ ROOT = Path(__file__).resolve().parents[1]
 CONFIG = tomllib.loads((ROOT / "bench.toml").read_text())
 # These are reference loops, which show what the machine can do.
 REFERENCES = {"fma_peak", "stream_sum"}
-HAS_NATS = (ROOT / "build/release/kill_study").exists()
+HAS_NATS = (ROOT / "build/release/workloads/runtime/libswarmperf_agents_remote.a").exists()
 SUITES = [[ROOT / "build/release/suite"], [ROOT / "build/release/suite_models"], ["node", ROOT / "build/wasm/suite.mjs"]]
 
 

@@ -34,7 +34,9 @@ def benchmarks(listed):
     names = {entry["benchmark"] for entry in listed}
     for script in (ROOT / "workloads").rglob("*.bench.mjs"):
         names |= set(re.findall(r'name: "([^"]+)"', script.read_text()))
-    return names
+    # The grid's names are computed.
+    code = "import(process.argv[1]).then((grid) => console.log(grid.default.map(({name}) => name).join(' ')))"
+    return names | set(subprocess.check_output(["node", "--eval", code, (ROOT / "workloads/wasm/agents.bench.mjs").as_uri()], text=True).split())
 
 
 def matches(pattern, names):
