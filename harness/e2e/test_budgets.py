@@ -1,6 +1,7 @@
 """The project's own budgets: every capability has a benchmark, a test or a reason, and the scorecard says what is so."""
 import json
 import re
+import subprocess
 import sys
 import tomllib
 from fnmatch import fnmatchcase

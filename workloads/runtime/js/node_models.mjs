@@ -7,7 +7,6 @@ import {createConversation as converse, LimitReached as Limit} from "./conversat
 import {halveHistory as halve} from "./history.mjs";
 import {mcpTools as toolsOf} from "./mcp_tools.mjs";
 import {ContextFull as Full, createModel as connect, ModelError as Problem} from "./model_client.mjs";
-import {sharedStepsKey} from "./shared_steps.mjs";
 
 export const createConversation = converse, createModel = connect, LimitReached = Limit, mcpTools = toolsOf, ModelError = Problem;
 export const ContextFull = Full, halveHistory = halve;
@@ -194,7 +193,9 @@ function parseRecords(text, path) {
 /** @param {string} name */
 export async function openSteps(name) {
   const path = absolutePath(name);
-  if (globalThis[sharedStepsKey]) return globalThis[sharedStepsKey](path);
+  // On an agent's worker, shared_steps.mjs has defined this function. Importing that script would add it to this bundle.
+  const openSharedSteps = /** @type {any} */ (globalThis)[Symbol.for("swarmperf.openSharedSteps")];
+  if (openSharedSteps) return openSharedSteps(path);
   if (openFiles.has(path)) throw new Error(`${name} is open already; use the same object for all conversations`);
   openFiles.add(path);
   await lock(`${path}.lock`).catch((problem) => { openFiles.delete(path); throw problem; });

@@ -8,7 +8,7 @@ import {decodeError, encodeError} from "./agent_errors.mjs";
  */
 
 /** The key of the global function that opens a proxy. It's global because "swarmperf/models" and the worker are separate bundles. */
-export const sharedStepsKey = Symbol.for("swarmperf.openSharedSteps");
+const sharedStepsKey = Symbol.for("swarmperf.openSharedSteps");
 
 /** Runs in the worker. @param {Pick<import("./serve.mjs").WorkerPlatform, "post" | "listen">} platform */
 export function connectToSharedSteps({post, listen}) {
