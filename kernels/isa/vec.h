@@ -35,6 +35,13 @@
 #define KERNEL_PREFETCH_FAR(address) __builtin_prefetch(address, 0, 2)
 #endif
 
+// An empty asm hides a WebAssembly vector's value from the optimiser. clang 19 (Emscripten 3.1.69) crashes on that.
+#if defined(__EMSCRIPTEN__) && __clang_major__ != 19
+#define KERNEL_HIDES_VECTORS 1
+#else
+#define KERNEL_HIDES_VECTORS 0
+#endif
+
 #ifdef KERNEL_ARCH
 #ifdef __EMSCRIPTEN__
 #include <nmmintrin.h>
@@ -157,8 +164,11 @@ KERNEL_INLINE void store_some(float* to, vec<float> x, size count) {
 // A number that a loop needs in every round, in all lanes. An engine that compiles WebAssembly as it is written would
 // make it anew in each; so it must look as if it could change.
 KERNEL_INLINE vec<float> constant(float x) {
+#if defined(__EMSCRIPTEN__) && !KERNEL_HIDES_VECTORS
+  asm("" : "+r"(x));
+#endif
   vec<float>::register_type all = vec<float>(x);
-#ifdef __EMSCRIPTEN__
+#if KERNEL_HIDES_VECTORS
   asm("" : "+r"(all));
 #endif
   return all;
@@ -365,7 +375,7 @@ KERNEL_INLINE vec<float> where_positive(vec<float> x, vec<float> yes) {
   return _mm256_and_ps(_mm256_cmp_ps(x, _mm256_setzero_ps(), _CMP_GT_OQ), yes);
 #else
   __m128 is_positive = _mm_cmpgt_ps(x, _mm_setzero_ps());
-#ifdef __EMSCRIPTEN__
+#if KERNEL_HIDES_VECTORS
   asm("" : "+r"(is_positive));  // clang would make a selection of it, which takes Node 20 three instructions.
 #endif
   return _mm_and_ps(is_positive, yes);
