@@ -104,7 +104,7 @@ def test_the_history_job_on_gitlab_installs_what_the_gate_does(theirs, gitlab):
     jobs = gitlab(theirs)
     history = jobs["performance history"]
     assert history["before_script"] == jobs["performance"]["before_script"]
-    assert history["needs"] == [{"job": "swarmperf", "optional": True}], "otherwise it waits for a deployment's approval"
+    assert [(need["job"], need["optional"]) for need in history["needs"]] == [("swarmperf", True)], "otherwise it waits for a deployment's approval"
     assert "swarmperf backfill" in str(history["script"]) and history["artifacts"]["paths"] == ["public/", "swarmperf-results/"]
 
 
