@@ -77,7 +77,7 @@ std::string as_typed(std::string word) {
 CommandTree command_tree() {
   CommandTree tree;
   tree.app = std::make_unique<CLI::App>("swarmperf: did this change make the program slower?", "swarmperf");
-  // We don't use CLI11's configuration files. For their sake, its newer versions would refuse both `base` and `--base`.
+  // We don't use CLI11's configuration files. For their sake, its newer versions refuse more names as ambiguous.
   tree.app->option_defaults()->configurable(false);
   use_our_help(*tree.app);
   tree.app->set_version_flag("--version", std::string("swarmperf ") + SWARMPERF_VERSION);

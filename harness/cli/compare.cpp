@@ -229,10 +229,11 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
     bool all_metrics = false;
   };
   auto options = std::make_shared<Options>();
-  app.add_option("base", options->base,
+  // CLI11 2.4 refuses a positional argument with the name of an option, so these are not called base and head.
+  app.add_option("old", options->base,
                  "the old run: @last, @prev (the one before it on such a machine), a session number, a measured commit "
                  "or a file (default: @prev)");
-  app.add_option("head", options->head, "the new run (default: @last)");
+  app.add_option("new", options->head, "the new run (default: @last)");
   app.add_option("more", options->more, "further runs; each is compared with the first, in one table");
   app.add_option("--base", options->bases, "several result files of the old version: --base a b --head c d");
   app.add_option("--head", options->heads, "several result files of the new version");
@@ -249,7 +250,7 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
   return [options, app] {
     const gate::Tolerance limit(parse_share(options->tolerance, "--tolerance"), app.is_given("--tolerance"));
     // The team's runs would change which run is @last.
-    if (app.is_given("head") && !named_commit(".", options->base).id.empty() &&
+    if (app.is_given("new") && !named_commit(".", options->base).id.empty() &&
         !named_commit(".", options->head).id.empty())
       add_team_history(options->common);
     const std::string db = store_path(options->common);
@@ -257,7 +258,7 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
     const Metrics metrics = options->all_metrics ? Metrics::all : Metrics::changed;
     if (options->bases.empty() != options->heads.empty())
       throw Error(Exit::usage, "only one of --base and --head was given; both are needed");
-    if (!options->bases.empty() && app.is_given("base"))
+    if (!options->bases.empty() && app.is_given("old"))
       throw Error(Exit::usage, "--base and --head already name all files; leave out the other files");
     if (!options->more.empty()) {
       if (!options->pair.empty()) throw Error(Exit::usage, "--pair compares two benchmarks; name one or two files");
@@ -275,12 +276,12 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
       return is_any ? Exit::ok : Exit::incomparable;
     }
     const bool several = !options->bases.empty();
-    if (!several && app.is_given("head") && options->pair.empty()) {
+    if (!several && app.is_given("new") && options->pair.empty()) {
       const auto exit = compare_commits(db, options->base, options->head, filter, limit, metrics, options->common.json);
       if (exit) return *exit;
     }
     StoredRun base = several ? find_side(db, options->bases) : find_run(db, options->base);
-    const bool lone = !several && !app.is_given("head");
+    const bool lone = !several && !app.is_given("new");
     const bool alone = lone && has_sides(base) && options->pair.empty();
     if (lone && !alone && options->pair.empty() && base.from_file && !std::filesystem::exists(db))
       throw Error(Exit::usage, fmt::format("{} holds results of one version only; give a second file, or compare two "
