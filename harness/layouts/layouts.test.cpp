@@ -82,9 +82,9 @@ TEST(Layouts, SupportLinkTimeOptimisation) {
   for (const std::string flags : {"-flto -g", "-flto -ffat-lto-objects"}) {
     const Project project;
     project.write("tree/early.cpp", prints_before_main_source);
-    project.write("tree/build.ninja", "rule compile\n  command = g++ -O1 " + flags + " -c $in -o $out\n" +
-                                          "rule link\n  command = : && g++ -O1 " + flags +
-                                          " $in -o $out && echo >> linked\n"
+    project.write("tree/build.ninja", "flags = " + flags +
+                                          "\nrule compile\n  command = g++ -O1 $flags -c $in -o $out\n"
+                                          "rule link\n  command = : && g++ -O1 $flags $in -o $out && echo >> linked\n"
                                           "build main.o: compile main.cpp\nbuild early.o: compile early.cpp\n"
                                           "build bench: link main.o early.o\n");
     ASSERT_EQ(shell("ninja", project.root()).exit, 0);
