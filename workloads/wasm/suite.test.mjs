@@ -50,7 +50,7 @@ test("declares the benchmarks of the module and those around it", {skip}, async 
 // Every benchmark's own check passes, on every lane that an engine offers. One tier only, so that no warm-up is needed:
 // the times of so few operations say nothing anyway.
 // The grid's 121 cells would take minutes, so this keeps each pattern and each task with five agents.
-const leftOut = "-impl=naive|/agents=(1|10|20|50)/workers=(1|all)$|pattern=(star|mesh|hierarchy)/task=(medium|heavy)|growth/createAgents";
+const leftOut = "-impl=naive|^scalability/agents/.*/agents=(1|10|20|50)/workers=(1|all)$|^scalability/agents/pattern=(star|mesh|hierarchy)/task=(medium|heavy)|growth/createAgents";
 const engines = [
   ["simd", ["--no-liftoff", "--single-threaded", "--wasm-lazy-compilation"]],
   ["scalar", ["--no-liftoff"], "^wasm/"],  // The next row runs the same module; only these benchmarks load others.
