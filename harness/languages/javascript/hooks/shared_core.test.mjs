@@ -23,13 +23,8 @@ async function othersDuring(work) {
 
 test("V8's compiler doesn't count", async () => {
   const body = "for (let i = 0; i < 30; ++i) s = (s * 31 + i) | 0;".repeat(50);
-  // The times of running threads are up to a tick old, which can add to one reading.
-  let least = Infinity;
-  for (let round = 0; round < 5 && least >= 5e6; ++round) {
-    const functions = Array.from({length: 5}, (_, i) => new Function("s", `${body} return s + ${5 * round + i};`));
-    least = Math.min(least, await othersDuring(() => functions.forEach((each) => { for (let i = 0; i < 1000; ++i) each(i); })));
-  }
-  assert.ok(least < 5e6, `other threads took ${least} ns`);
+  const functions = Array.from({length: 5}, (_, i) => new Function("s", `${body} return s + ${i};`));
+  assert.ok(await othersDuring(() => functions.forEach((each) => { for (let i = 0; i < 1000; ++i) each(i); })) < 5e6);
 });
 
 test("a worker counts", async () => {
