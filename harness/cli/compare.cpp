@@ -229,7 +229,7 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
     bool all_metrics = false;
   };
   auto options = std::make_shared<Options>();
-  // CLI11 2.4 refuses a positional argument with the name of an option, so these are not called base and head.
+  // CLI11 2.4 refuses a positional argument with the name of an option, so these aren't called base and head.
   app.add_option("old", options->base,
                  "the old run: @last, @prev (the one before it on such a machine), a session number, a measured commit "
                  "or a file (default: @prev)");

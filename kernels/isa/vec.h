@@ -228,7 +228,7 @@ KERNEL_INLINE void stream_fence() {
   _mm_sfence();
 #endif
 }
-// Where either operand is NaN, min and max return the second one. Those of xsimd don't in every version.
+// min and max return the second operand if either is NaN. We call the intrinsics, because xsimd 14 swaps the operands.
 #if defined(__AVX512F__)
 KERNEL_INLINE vec<float> min(vec<float> a, vec<float> b) { return _mm512_min_ps(a, b); }
 KERNEL_INLINE vec<float> max(vec<float> a, vec<float> b) { return _mm512_max_ps(a, b); }

@@ -1,7 +1,7 @@
 // Runs in a process of its own, and prints as JSON how much memory createAgents() takes with one worker.
 //   node agents_memory.mjs FOLDER VARIANT start                  the growth over a bare Node, until eight agents have answered
 //   node agents_memory.mjs FOLDER VARIANT growth [KEEP_BYTES]    the growth in an hour of load, with an optional planted leak in the worker
-// As in memory_soak.mjs, a round stands for a second, and the first twenty minutes don't count. In a round, two agents start, answer
+// Each round stands for a second, and we ignore the first twenty minutes, like memory_soak.mjs. In a round, two agents start, answer
 // and are retired, and two lasting ones exchange ten messages.
 import {setFlagsFromString} from "node:v8";
 import {runInNewContext} from "node:vm";

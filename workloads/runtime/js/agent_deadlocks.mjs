@@ -3,7 +3,7 @@
 // returns to the first asker has found a cycle.
 //
 // Several probes may find the same cycle. They all choose the same ask to reject: the one at the end of the longest chain of asks.
-// That one can't have begun, or its handler's ask would make a longer chain.
+// This ask is still waiting in a mailbox, because a running handler would have made the chain longer.
 import {Frame, defer} from "./agent_channel.mjs";
 
 /**
