@@ -99,6 +99,12 @@ def test_equal_code_needs_no_trial_unless_the_benchmark_opens_the_changed_source
     assert names == {"BM_put"} and "survey  running" in result.err and "changed code" not in result.err, result.err
 
 
+def test_a_suite_with_a_long_run_is_measured_if_it_opens_the_changed_source_late(clocked):
+    reader = SHOP_CPP.replace("data.txt", "parse.cpp")
+    commit(clocked, NATIVE | {"parse.cpp": reader, "bench.toml": TOML.replace("[[suite]]", '[[suite]]\nlong_run = "0.5s"')})
+    assert measured(clocked, {"parse.cpp": "// a comment\n" + reader})[0] == {"BM_put"}
+
+
 def test_a_file_that_is_built_from_a_changed_source_and_opened_late_is_measured(clocked):
     toml = TOML.replace('"ninja bench"', '"ninja bench", "cc -shared -o plugin.so plugin.c"')
     commit(clocked, NATIVE | {"bench.toml": toml, "parse.cpp": SHOP_CPP.replace("data.txt", "plugin.so"), "plugin.c": "int size = 1;\n"})

@@ -57,6 +57,8 @@ bool Survey::replaces_trial(const Task& task) const {
   const Arm& arm = *task.base_arm;
   const std::string& source = task.base.source;
   if (arm.listing.has_sandboxed_modules && is_compiled_source(source.substr(0, source.rfind(':')))) return true;
+  // A project that sets long_run expects costs to come late, so it may open files late, too.
+  if (arm.suite.has_explicit_long_run || task.head_arm->suite.has_explicit_long_run) return false;
   if (has_other_changes_ || is_whole_program(arm.suite.kind) || !language_of(arm.suite.kind).is_linked) return false;
   // A script may start a program or load a module at any time.
   const bool is_native = is_machine_code(base_.folders().root + "/" + program_in(base_, arm.suite));
