@@ -46,9 +46,7 @@ std::set<std::string> suspect_metrics(const std::vector<Launch>& before, const s
         series.kind == MetricKind::share ? 1 : std::min(std::abs(old.median), std::abs(current.median));
     const double tolerance = std::max(level * gate::tolerance_of(policy, series, old.per_launch).share,
                                       least == least_changes.end() ? 0 : least->second);
-    const bool are_apart = std::ranges::max(old.per_launch) < std::ranges::min(current.per_launch) ||
-                           std::ranges::max(current.per_launch) < std::ranges::min(old.per_launch);
-    if (are_apart && std::abs(current.median - old.median) >= fraction * tolerance) names.insert(series.benchmark);
+    if (std::abs(current.median - old.median) >= fraction * tolerance) names.insert(series.benchmark);
   }
   return names;
 }

@@ -18,7 +18,7 @@ using LeastChanges = std::map<std::string, double>;
 void store_least_changes(const std::vector<Task>& tasks, Build& build);
 LeastChanges least_changes_of(const Build& build);
 
-// A figure is suspect if the values of the two runs don't overlap, and differ by `fraction` of its tolerance.
+// A figure is suspect if the medians of the two runs differ by `fraction` of its tolerance. Pairs then decide.
 std::set<std::string> suspect_metrics(const std::vector<Launch>& before, const std::vector<Launch>& now,
                                       const Policy& policy, const LeastChanges& least_changes, double fraction);
 
