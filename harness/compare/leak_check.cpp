@@ -9,6 +9,7 @@
 #include <set>
 
 #include "harness/compare/allocation_counts.h"
+#include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/leak_rule.h"
 #include "harness/gate/policy.h"
 #include "harness/model/notice.h"
@@ -41,6 +42,8 @@ struct LeakState {
   double last_run_s = 0;
   double stretch = 1;
   RetainingLine line = {};
+  int head_crashes = 0;
+  std::optional<gate::Obstacle> obstacle = {};  // A crash or a lack of time means the same as it does for a time.
 
   gate::LeakJudgement judgement() const {
     return runs.empty() ? gate::LeakJudgement{LeakCall::open} : gate::judge_leak(runs, tolerance);
@@ -55,6 +58,13 @@ struct LeakState {
   }
   bool is_open() const { return problem.empty() && judgement().call == LeakCall::open; }
 };
+
+// Counting slows a program down, so reaching the time limit is no crash.
+bool has_only_head_crashed(const std::array<CountedAllocations, 2>& pair, const Task& task) {
+  const Launch &base = pair[0].launch, &head = pair[1].launch;
+  return base.failure.empty() && !head.failure.empty() && head.exit != 0 && !head.skipped &&
+         1e-9 * double(head.elapsed_ns) < task.head_arm->suite.limit_s;
+}
 
 class LeakCheck {
  public:
@@ -119,7 +129,9 @@ class LeakCheck {
                                    "memory of " + group[0]->series.benchmark);
       if (done == 0 || has_time()) add_run(group);
       for (LeakState* state : group) {
-        if (state->runs.empty() && state->problem.empty()) state->problem = no_time_for_leaks;
+        if (!state->runs.empty() || !state->problem.empty() || state->head_crashes > 0) continue;
+        state->problem = no_time_for_leaks;
+        state->obstacle = not_in_time();
       }
     }
   }
@@ -150,6 +162,11 @@ class LeakCheck {
           group[i]->stretch = 1;
         }
         continue;
+      }
+      // The run is repeated alone, because a neighbour may have crashed, or the old version may be just as flaky.
+      if (has_only_head_crashed(pair, group[i]->task)) {
+        if (++group[i]->head_crashes < 2) continue;
+        group[i]->obstacle = {VerdictKind::failed, "head: " + pair[1].launch.failure + " (in a run to look for leaks)"};
       }
       const std::string& why = std::max(pair[0].count.why, pair[1].count.why);
       group[i]->problem = why.empty() ? "its tool runs it in a way that hides its heap" : why;
@@ -222,6 +239,12 @@ class LeakCheck {
     MetricResults all;
     std::map<std::string, std::set<std::string>> unmeasured;  // by reason
     for (const LeakState& state : states_) {
+      if (state.obstacle) {
+        all.evidence.push_back({.contrast = {state.series, {}, {}}, .obstacle = state.obstacle});
+        if (state.obstacle->kind == VerdictKind::failed && !measures_memory(context_.policy.metrics))
+          all.findings.push_back(memory_not_compared("", state.series.benchmark, state.obstacle->why));
+        continue;
+      }
       if (const std::string why = why_no_verdict(state); !why.empty()) {
         unmeasured[why].insert(state.series.benchmark);
         continue;

@@ -179,6 +179,18 @@ def test_only_memory_that_keeps_growing_is_a_leak(shop, language):
 
 
 @pytest.mark.extended
+def test_a_leak_that_ends_in_a_crash_fails(shop):
+    def exhausted_pool():
+        *suite, files = google()
+        return *suite, files | {"shop.h": CPP.replace("void leak() {", "void leak() { static long calls; if (NEW && ++calls > 3000) std::abort();")
+                                         .replace("i < 500;", "i < 100000;")}
+    commit_versions(shop, exhausted_pool)
+    gate = shop.call("gate", "--base", "HEAD~1", "-f", "BM_leak", "--metrics", "memory", "--all", "--json")
+    assert [row["verdict"] for row in gate.json["results"]] == ["failed"] and gate.code == 5, gate.out + gate.err
+    assert "in a run to look for leaks" in gate.json["results"][0]["note"]
+
+
+@pytest.mark.extended
 def test_a_leak_is_a_remark_unless_memory_is_a_metric(shop):
     place = commit_versions(shop, google, versions=(0, 0, 1, 1))
     options = "gate", "-f", "BM_leak", "--all", "--metrics"
