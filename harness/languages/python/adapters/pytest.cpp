@@ -75,9 +75,8 @@ void prepare_command(const AdapterRequest& request, Command& command) {
 }
 
 // Computes the mean of the rounds, because the importer would take medians, which hide rare costs.
-std::vector<Sample> mean_samples(const AdapterRequest& request) {
+std::vector<Sample> mean_samples(const json& document) {
   std::vector<Sample> samples;
-  const json document = parse_json(whole_file(request.answer).value_or(""));
   for (const json& benchmark : member(document, "benchmarks", "")) {
     const std::string name = name_of(benchmark, "fullname", ""), where = name + ": ";
     const json& stats = member(benchmark, "stats", where);
@@ -91,9 +90,29 @@ std::vector<Sample> mean_samples(const AdapterRequest& request) {
   return samples;
 }
 
+// The numbers that a test puts into benchmark.extra_info are its metrics.
+void add_extra_info(const json& document, std::vector<Sample>& samples) {
+  for (const json& benchmark : member(document, "benchmarks", "")) {
+    const json extra_info = benchmark.value("extra_info", json::object());
+    if (!extra_info.is_object()) continue;
+    for (const auto& [key, value] : extra_info.items()) {
+      if (!value.is_number()) continue;
+      Series series{.benchmark = name_of(benchmark, "fullname", ""),
+                    .metric = key == "time" ? "time (counter)" : key,
+                    .unit = "1",
+                    .better = Better::more,
+                    .kind = MetricKind::count};
+      samples.push_back({std::move(series), 1, {value.get<double>()}});
+    }
+  }
+}
+
 std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome&) {
-  std::vector<Sample> samples =
-      request.is_plain ? mean_samples(request) : samples_at(request.answer, "pytest-benchmark");
+  std::vector<Sample> samples;
+  if (!request.is_plain) samples = samples_at(request.answer, "pytest-benchmark");
+  const json document = parse_json(whole_file(request.answer).value_or(""));
+  if (request.is_plain) samples = mean_samples(document);
+  add_extra_info(document, samples);
   std::istringstream unsteady(whole_file(request.answer + ".unsteady").value_or(""));
   for (std::string line; std::getline(unsteady, line);) {
     const ForeignUnit unit = foreign_unit("1");
