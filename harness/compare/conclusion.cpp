@@ -101,7 +101,9 @@ void add_exit_or_report(ComparisonResult& result, Exit exit, bool blocks) {
 bool is_unjudged(const Verdict& v) {
   if (is_unattributed(v)) return false;
   // A noisy figure near zero has no bound as a ratio.
-  return v.verdict == VerdictKind::unsure && (is_secondary_metric(v.series) ? v.lacks_pairs : !is_too_noisy(v));
+  const bool is_noise_near_zero =
+      is_secondary_metric(v.series) && !v.hi && !v.lacks_pairs && v.pairs >= std::int64_t(gate::looks.front().pairs);
+  return v.verdict == VerdictKind::unsure && !is_too_noisy(v) && !is_noise_near_zero;
 }
 
 // Noise only withholds the verdict if the project wants that. Other reasons do unless the gate only reports.

@@ -95,6 +95,12 @@ std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> susp
       pair_s[i] = fresh.pair_s;
     }
   }
+  const auto benchmark_of = [](const BenchmarkState* each) {
+    return std::pair(each->measured.task.head_arm, each->name());
+  };
+  for (std::size_t i = 0; i < suspects.size(); ++i) {  // The metrics of a benchmark share their pairs.
+    if (suspects[i]->metric) pair_s[i] /= double(std::ranges::count(suspects, benchmark_of(suspects[i]), benchmark_of));
+  }
   return gate::fresh_pairs(judged, pair_s, left_s, rule.versions);
 }
 

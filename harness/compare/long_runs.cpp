@@ -7,6 +7,7 @@
 #include <map>
 #include <vector>
 
+#include "harness/compare/reported_metric.h"
 #include "harness/gate/policy.h"
 #include "harness/model/warm_up.h"
 #include "harness/pairing/alignment_parts.h"
@@ -28,6 +29,17 @@ constexpr double min_long_run_cpu_fraction = 0.97;
 
 using LongPair = std::array<Launch, 2>;
 
+// Returns how long a run has to be for the benchmark's declared percentiles.
+double seconds_for_percentiles(const PairedTask& measured) {
+  constexpr double max_s = 5;
+  if (measured.pairs.empty()) return 0;
+  double calls = 0;
+  for (const Sample& sample : measured.pairs[0][0].samples) {
+    if (sample.series.judged) calls = std::max(calls, calls_for_percentile(measured.task.base, sample.series.metric));
+  }
+  return std::min(max_s, percentile_call_factor * calls * measured.task.operation_s);
+}
+
 // A process has to end within the suite's limit, on half a core, even if it spends most of its time untimed. The
 // processes' own durations show that; a pair's cost may also include linking a layout.
 double long_run_seconds(const BenchmarkState& state) {
@@ -45,7 +57,8 @@ double long_run_seconds(const BenchmarkState& state) {
   }
   // A smaller slowdown may just be caused by a busy machine.
   constexpr double significant_slowdown = 20;
-  return std::min(suite.long_run_s, suite.limit_s / runs_in_limit / (slowdown < significant_slowdown ? 1 : slowdown));
+  return std::min(std::max(suite.long_run_s, seconds_for_percentiles(measured)),
+                  suite.limit_s / runs_in_limit / (slowdown < significant_slowdown ? 1 : slowdown));
 }
 
 // `start_share_s` is how much of a process's start the benchmark has to pay for.
@@ -93,7 +106,7 @@ bool joins_sweeps(const Task& task) {
   const bool is_in_step = stays_in_step(task.base_arm->suite.kind) || sweeps_with_barrier(task) ||
                           (task.base_arm->listing.sweeps && !is_javascript_file(source.substr(0, source.rfind(':'))));
   return is_in_step && task.pairing == Pairing::twin && task.operation_s < gate::thresholds.short_run_s &&
-         std::ranges::all_of(task.base.metrics, &MetricInfo::exact);
+         std::ranges::all_of(task.base.metrics, &MetricInfo::exact) && task.grouping != Grouping::never;
 }
 
 void plan_short_runs(BenchmarkState& state) {
@@ -145,8 +158,6 @@ bool has_waited(const Task& task, const LongPair& pair) {
   return task.compares_clocks && std::ranges::min(cpu_shares_of(pair)) < min_long_run_cpu_fraction;
 }
 
-std::string percent_text(double difference) { return fmt::format("{:+.1f} %", 100 * std::expm1(difference)); }
-
 }  // namespace
 
 void plan_runs(std::span<BenchmarkState> states, double left_s) {
@@ -168,7 +179,7 @@ void ration_long_pairs(std::span<BenchmarkState> states, const Policy& policy) {
   for (BenchmarkState& state : states) {
     const Task& task = state.measured.task;
     if (!state.needs_long_run || std::ranges::count(chosen, &state) > 0 || is_server(task) ||
-        task.base_arm->suite.has_explicit_long_run ||
+        task.base_arm->suite.has_explicit_long_run || task.grouping == Grouping::never ||
         gate::fails_on(policy, series_of(task.base, task.base_arm->listing.lane), Shown::unsure))
       continue;
     state.needs_long_run = false;
@@ -183,12 +194,20 @@ void require_long_pair(BenchmarkState& state) {
   state.long_pairs = planned_long_pairs(state);
 }
 
+void run_long_pairs_in_turn(BenchmarkState& state) {
+  const Task& task = state.long_pairs.task;
+  if (!task.is_long || task.pairing != Pairing::twin || is_server(task)) return;
+  state.has_long_runs_in_turn = true;
+  require_long_pair(state);
+}
+
 PairedTask planned_long_pairs(const BenchmarkState& state) {
   const PairedTask& measured = state.measured;
   Task task = state.usual_task.value_or(measured.task);
-  task.pairing = measured.task.pairing;  // The short pairs may have collided.
+  // The short pairs may have collided.
+  task.pairing = state.has_long_runs_in_turn ? Pairing::alternate : Pairing(measured.task.pairing);
   task.turns_for = measured.task.turns_for;
-  if (!measured.pairs.empty() && std::isfinite(state.judged.judgement.estimate))
+  if (!state.metric && !measured.pairs.empty() && std::isfinite(state.judged.judgement.estimate))
     task.pilot_ratio = std::exp(state.judged.judgement.estimate);
   PairedTask plain{.task = as_plain_run(std::move(task), long_run_seconds(state)), .cores = measured.cores};
   const bool is_isolated = state.isolates_long_run && !is_indivisible(plain.task);
@@ -233,14 +252,16 @@ std::vector<double> long_run_differences(const PairedTask& long_pairs) {
     const LongPair& pair = long_pairs.pairs[i];
     const auto [base_share, head_share] =
         has_waited(long_pairs.task, pair) ? cpu_shares_of(pair) : std::array{1.0, 1.0};
-    differences.push_back(std::log((contrast.head[i] / head_share) / (contrast.base[i] / base_share)));
+    differences.push_back(stats::difference(contrast.base[i] / base_share, contrast.head[i] / head_share,
+                                            stats::scale_of(contrast.series.kind),
+                                            contrast.series.better == Better::more));
   }
   return differences;
 }
 
 void switch_to_long_runs(BenchmarkState& state, const gate::LongRunCheck& check) {
   PairedTask plain = std::exchange(state.long_pairs, {});
-  plain.task.pilot_ratio = std::exp(check.mean);
+  if (!state.metric) plain.task.pilot_ratio = std::exp(check.mean);
   const auto holds_for_most = [&](const auto& holds) {
     return 2 * std::size_t(std::ranges::count_if(plain.pairs, holds)) > plain.pairs.size();
   };
@@ -259,10 +280,13 @@ void switch_to_long_runs(BenchmarkState& state, const gate::LongRunCheck& check)
     plain.task.pairing = best_pairing(plain.task);
     plain.pairs.clear();
   }
-  state.long_run_note =
-      fmt::format("judged by the means of long runs, which show {}; short runs show {}, for example if a cost is rare",
-                  percent_text(check.mean), percent_text(check.short_change));
-  state.measured = std::move(plain);
+  // The row will have the size that long runs show, so the note mustn't give another estimate of it.
+  state.long_run_note = fmt::format(
+      "judged by the means of long runs; short ones show {}, but they can miss a rare cost, and disturb caches and "
+      "branch prediction",
+      difference_text(state, check.short_change));
+  state.replaced = std::exchange(state.measured, std::move(plain));
+  state.replaced_change = check.short_change;
   state.judged = {};
   state.fresh = {};
   state.recheck.reset();
@@ -285,14 +309,25 @@ void conclude_long_runs(BenchmarkState& state, const gate::Observations& seen) {
     const auto [lowest, highest] = std::ranges::minmax(seen.long_runs);
     state.long_run_note = fmt::format(
         "{} of {} long runs showed up to {}; if that's a rare cost, a larger long_run in its [[suite]] measures it",
-        check.disagreeing, pairs, percent_text(check.mean > check.short_change ? highest : lowest));
+        check.disagreeing, pairs, difference_text(state, check.mean > check.short_change ? highest : lowest));
   } else if (check.short_change > seen.judged.tolerance && check.mean <= seen.judged.tolerance) {
     state.long_run_contradiction = fmt::format(
         "{} {}, and time ran out before more could settle it",
-        pairs == 1 ? "a long run shows" : fmt::format("{} long runs show", pairs), percent_text(check.mean));
+        pairs == 1 ? "a long run shows" : fmt::format("{} long runs show", pairs), difference_text(state, check.mean));
   } else {
-    state.long_run_note = fmt::format("long runs show {}", percent_text(check.mean));
+    state.long_run_note = fmt::format("long runs show {}", difference_text(state, check.mean));
   }
+}
+
+std::string difference_text(const BenchmarkState& state, double difference) {
+  const ReportedMetric* const metric = state.metric.get();
+  if (metric != nullptr && !metric->scale.is_relative) {
+    if (std::abs(difference) <= metric->scale.tolerance) return "no change";
+    return difference > 0 ? "a worse value" : "a better value";
+  }
+  if (metric != nullptr && metric->series.better == Better::more) difference = 0 - difference;
+  const bool is_log_ratio = metric == nullptr || metric->scale.uses_ratios;
+  return fmt::format("{:+.1f} %", 100 * (is_log_ratio ? std::expm1(difference) : difference));
 }
 
 std::string method_note(const BenchmarkState& state) {

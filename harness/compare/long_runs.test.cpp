@@ -55,6 +55,32 @@ TEST_F(LongRuns, DecideIfTheyKeepDisagreeing) {
   EXPECT_EQ(verdict(result, "cold").verdict, "same");
 }
 
+// A shared core can turn the verdict on code that's full of branches, and make its short pairs noisy, too.
+TEST_F(LongRuns, HaveToShowAChangeHoweverNoisyTheShortOnesAre) {
+  launcher_.benchmarks = {{"search", scattered(1e-3, 0.88, 0.1)}, {"lookup", scattered(1e-3, 1.12, 0.09)}};
+  launcher_.plain = {{"search", scattered(1e-3, 1.0)}, {"lookup", scattered(1e-3, 1.0)}};
+  const ComparisonResult result = gate();
+  EXPECT_EQ(verdict(result, "search").verdict, "same");
+  EXPECT_EQ(verdict(result, "lookup").verdict, "same");
+  const auto finding = std::ranges::find(result.findings, "N084", &Finding::code);
+  ASSERT_NE(finding, result.findings.end()) << "a slowdown that was seen is named";
+  EXPECT_EQ(finding->subject, "lookup");
+}
+
+TEST_F(LongRuns, OfAChangeRunOneAfterTheOtherIfTheKernelHasNoLongTurns) {
+  launcher_.gives_long_turns = false;
+  launcher_.benchmarks = {
+      {"same", scattered(1e-3, 1)}, {"small", scattered(1e-3, 1.07)}, {"large", scattered(1e-3, 2)}};
+  const ComparisonResult result = gate();
+  std::map<std::string, Pairing> last_pairing;
+  for (const Task& task : launcher_.paired_tasks) last_pairing[task.base.name] = task.pairing;
+  EXPECT_EQ(last_pairing["same"], Pairing::twin);
+  for (const char* name : {"small", "large"}) {
+    EXPECT_EQ(last_pairing[name], Pairing::alternate) << name;
+    EXPECT_EQ(verdict(result, name).verdict, "slower") << name;
+  }
+}
+
 TEST_F(LongRuns, ReplaceTheShortPairsInTheDatabase) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1, 0.05)}};
   launcher_.plain = {{"a", scattered(1e-3, 2)}};

@@ -4,17 +4,16 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 #include <regex>
 #include <set>
 #include <tuple>
 
-#include "harness/gate/metric_rule.h"
-#include "harness/gate/policy.h"
-#include "harness/gate/rule.h"
+#include "harness/compare/long_runs.h"
+#include "harness/compare/metric_declarations.h"
+#include "harness/compare/overruled_slowdowns.h"
+#include "harness/compare/reported_metric.h"
 #include "harness/model/notice.h"
 #include "harness/process/adapter.h"
-#include "harness/stats/summary.h"
 #include "harness/text/effect_text.h"
 #include "harness/text/plural.h"
 #include "harness/text/quantity.h"
@@ -24,14 +23,6 @@ namespace {
 
 constexpr Notice<std::string, std::string, std::string, std::string> metric_changed{
     "N082", "{} {} ({}); to judge it, {}", {"metric", "effect", "values", "advice"}, Urgency::urgent};
-constexpr Notice<std::string, std::string> metric_edited{
-    "W171", "its metric {}: {}", {"metric", "edit"}, Urgency::urgent};
-constexpr const char* dropped_metric_note = "the new version drops this metric";
-
-struct MetricState {
-  const BenchmarkState* benchmark;
-  gate::MetricPairs pairs;
-};
 
 // These repeat the time or the allocations, or describe the tool's own work.
 bool is_covered_elsewhere(const Series& series) {
@@ -40,126 +31,95 @@ bool is_covered_elsewhere(const Series& series) {
   return series.primary || series.metric == "time" || (!series.judged && names.contains(series.metric));
 }
 
-// A counter that adds up over the iterations differs just because a tool chose other iterations.
-bool follows_iterations(const Sample& base, const Sample& head) {
-  const double ratio = head.values.back() / double(head.iterations) / (base.values.back() / double(base.iterations));
-  return base.iterations != head.iterations && std::abs(ratio - 1) < 1e-6;
-}
-
-void add_metric_values(const PairedTask& task, const Series& series, gate::Contrast& values) {
-  for (const auto& pair : task.pairs) {
-    const Sample *base = sample_of_metric(pair[0], series.metric), *head = sample_of_metric(pair[1], series.metric);
-    if (base == nullptr || head == nullptr || base->series.unit != head->series.unit) continue;
-    const double before = stats::median(base->values), now = stats::median(head->values);
-    if (!std::isfinite(before) || !std::isfinite(now)) continue;
-    values.base.push_back(before);
-    values.head.push_back(!series.judged && follows_iterations(*base, *head) ? before : now);
+// Returns the metrics that the old version has reported in any run, under the benchmark's new name.
+std::vector<Series> metrics_of(const BenchmarkState& benchmark) {
+  const PairedTask& measured = benchmark.measured;
+  if (benchmark.is_control || !measured.failure.empty() || measured.pairs.empty()) return {};
+  // Each number of a whole program is a benchmark of its own.
+  if (is_whole_program(measured.task.base_arm->suite.kind)) return {};
+  std::vector<Series> metrics;
+  std::set<std::string> names;
+  for (const auto* pair : all_pairs_of(benchmark)) {
+    for (const Sample& sample : (*pair)[0].samples) {
+      if (is_covered_elsewhere(sample.series) || !names.insert(sample.series.metric).second) continue;
+      metrics.emplace_back(sample.series).benchmark = primary_sample((*pair)[1]).series.benchmark;
+    }
   }
+  return metrics;
 }
 
-double least_change_of(const Benchmark& benchmark, const Series& series, const Policy& policy) {
-  if (const std::optional<Minimum> minimum = gate::in_force(policy, series).minimum) return minimum->value;
-  const auto declared = std::ranges::find(benchmark.metrics, series.metric, &MetricInfo::name);
-  if (declared == benchmark.metrics.end()) return 0;
-  std::string unit = declared->unit;
-  return declared->least_change * scale_to_base(unit);
+bool is_named_like_tail(const Series& series) {
+  static const std::regex words(R"((^|[^a-z])p\d\d|percentile|latency|pause|(max|worst)[-_/]([num]?s\b|time))",
+                                std::regex::icase);
+  return !series.exact && std::regex_search(series.metric, words);
 }
 
-bool take_metric_pairs(std::span<PairedTask* const> tasks, const ComparisonContext& context, Deadline end) {
-  const PairEvent store_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
+// Further pairs get processes of their own, because a neighbour could change the metric.
+PairedTask reduced_to(const ReportedMetric& metric, const PairedTask& paired) {
+  PairedTask reduced{.task = paired.task, .base_failure = paired.base_failure, .cores = paired.cores};
+  if (paired.task.base_arm == nullptr) return reduced;  // The benchmark has no pairs of this kind.
+  reduced.task.seen.reset();
+  reduced.task.grouping = Grouping::never;
+  reduced.pair_s = pair_cost_s(paired, 1);
+  for (const auto& pair : paired.pairs) {
+    if (auto values = metric.reduce(pair)) reduced.pairs.push_back(std::move(*values));
+  }
+  return reduced;
+}
+
+// A percentile from a shared core includes the other version's turns. If nobody has declared it as a tail, its pairs so
+// far are of no use.
+void start_again_in_turns(BenchmarkState& state) {
+  for (Task* task : {&state.measured.task, state.usual_task ? &*state.usual_task : &state.measured.task}) {
+    task->turns_for = NoSharingReason::tail_metric;
+    task->pairing = best_pairing(*task);
+  }
+  state.measured.pairs.clear();
+  state.fresh = {};
+  if (state.long_pairs.task.is_long) require_long_pair(state);
+}
+
+// A metric begins with the pairs that the time has had, so most need no others.
+BenchmarkState state_of_metric(const BenchmarkState& benchmark, const ReportedMetric& metric) {
+  BenchmarkState state{.measured = reduced_to(metric, benchmark.measured),
+                       .fresh = reduced_to(metric, benchmark.fresh),
+                       .usual_task = benchmark.usual_task,
+                       .long_pairs = reduced_to(metric, benchmark.long_pairs),
+                       .needs_long_run = benchmark.needs_long_run,
+                       .isolates_long_run = true,
+                       .has_quieter_pairs = benchmark.has_quieter_pairs,
+                       .skips_long_run = benchmark.skips_long_run,
+                       .has_long_runs_in_turn = benchmark.has_long_runs_in_turn,
+                       .metric = std::make_shared<const ReportedMetric>(metric)};
+  if (state.usual_task) state.usual_task->grouping = Grouping::never;
+  if (state.measured.task.pairing == Pairing::twin && is_named_like_tail(metric.series)) start_again_in_turns(state);
+  if (state.long_pairs.task.is_long && (metric.depends_on_length || metric.needs_more_calls)) {
+    switch_to_long_runs(state, {});
+    state.long_run_note = metric.needs_more_calls ? "judged by long runs, because short ones have too few calls for it"
+                                                  : "judged by long runs, because it depends on a run's length";
+  }
+  if (metric.is_sum) state.remark = "compared per call, because it adds up over the iterations";
+  return state;
+}
+
+void measure_metrics(std::span<BenchmarkState> metrics, const ComparisonContext& context, double limit_s) {
+  Tools& tools = context.tools;
+  SessionRule rule = session_rule(context);
+  rule.time_limit_s = limit_s;
+  const PairEvent store_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double) {
     std::array stored = {pair[0], pair[1]};
     for (Launch& launch : stored) {
       if (launch.failure.empty()) set_aside(launch, Aside::apart, "a pair for another metric");
     }
-    context.tools.store.add(context.session.id(), stored);
-    context.tools.listener.show(done, left_s, "metrics of " + task.name());
+    tools.store.add(context.session.id(), stored);
+    // The session's estimate would count a shared pair once for each metric.
+    tools.listener.show(done, HUGE_VAL, "metrics of " + task.name());
   };
-  return take_pairs(tasks, context.tools.launcher, context.random, end, progress_callback(tasks, store_pair));
-}
-
-bool is_named_like_tail(const Sample& sample) {
-  static const std::regex words(R"((^|[^a-z])p\d\d|percentile|latency|pause|(max|worst)[-_/]([num]?s\b|time))",
-                                std::regex::icase);
-  return !sample.series.exact && !is_covered_elsewhere(sample.series) && std::regex_search(sample.series.metric, words);
-}
-
-// Returns the benchmarks that report further metrics. A percentile from a shared core includes the other version's
-// turns, so a benchmark that seems to have one, and didn't say so, gets a few pairs in which the versions take turns.
-std::vector<BenchmarkState> with_undisturbed_tails(std::span<const BenchmarkState> states,
-                                                   const ComparisonContext& context, Deadline end) {
-  std::vector<BenchmarkState> sources;
-  for (const BenchmarkState& state : states) {
-    const PairedTask& measured = state.measured;
-    if (state.is_control || !measured.failure.empty() || measured.pairs.empty()) continue;
-    const std::vector<Sample>& samples = measured.pairs[0][0].samples;
-    // Each number of a whole program is a benchmark of its own.
-    if (is_whole_program(measured.task.base_arm->suite.kind) ||
-        std::ranges::all_of(samples, is_covered_elsewhere, &Sample::series))
-      continue;
-    BenchmarkState& source = sources.emplace_back(state);
-    if (measured.task.pairing != Pairing::twin || std::ranges::none_of(samples, is_named_like_tail)) continue;
-    PairedTask in_turns{.task = measured.task, .wanted = gate::thresholds.agreeing_pairs};
-    in_turns.task.turns_for = NoSharingReason::tail_metric;
-    in_turns.task.pairing = best_pairing(in_turns.task);
-    if (take_metric_pairs(std::array{&in_turns}, context, end) && in_turns.failure.empty())
-      source = {.measured = in_turns};
-  }
-  return sources;
-}
-
-std::vector<MetricState> metric_states(std::span<const BenchmarkState> states, const ComparisonContext& context) {
-  const Policy& policy = context.policy;
-  const std::string& only = context.request.metric_name;
-  std::vector<MetricState> all;
-  for (const BenchmarkState& state : states) {
-    const PairedTask& measured = state.measured;
-    for (const Sample& sample : measured.pairs[0][0].samples) {
-      Series series = sample.series;
-      if (is_covered_elsewhere(series) || (!only.empty() && series.metric != only)) continue;
-      series.benchmark = primary_sample(measured.pairs[0][1]).series.benchmark;
-      gate::MetricPairs pairs{.first = {series, {}, {}},
-                              .tolerance = gate::tolerance_of(policy, series, {}).share,
-                              .least_change = least_change_of(measured.task.base, series, policy),
-                              .is_gated = series.judged && has_metric(policy.metrics, Metric::declared),
-                              .unsure_blocks = gate::fails_on(policy, series, Shown::unsure)};
-      add_metric_values(measured, series, pairs.first);
-      add_metric_values(state.fresh, series, pairs.first);
-      all.push_back({&state, std::move(pairs)});
-    }
-  }
-  return all;
-}
-
-// The metrics of a benchmark share their new pairs. Returns those of each benchmark.
-std::map<const BenchmarkState*, PairedTask> measure_suspect_metrics(std::vector<MetricState*> open,
-                                                                    const ComparisonContext& context, Deadline end) {
-  Tools& tools = context.tools;
-  const std::size_t suspects = open.size() * context.request.versions;
-  std::map<const BenchmarkState*, PairedTask> fresh;
-  for (bool has_time = tools.launcher.now() < end; has_time;) {
-    std::erase_if(open, [&](const MetricState* metric) {
-      const auto taken = fresh.find(metric->benchmark);
-      const std::size_t wanted = gate::fresh_pairs_for_metric(metric->pairs, suspects);
-      return wanted <= (taken == fresh.end() ? 0 : taken->second.wanted);
-    });
-    if (open.empty()) break;
-    if (fresh.empty()) tools.listener.say(fmt::format("confirm  measuring {} again", number_of(open.size(), "metric")));
-    std::vector<PairedTask*> tasks;
-    for (const MetricState* metric : open) {
-      const PairedTask& measured = metric->benchmark->measured;
-      PairedTask& task =
-          fresh.try_emplace(metric->benchmark, PairedTask{.task = measured.task, .pair_s = measured.pair_s})
-              .first->second;
-      task.task.grouping = Grouping::never;
-      task.tolerates_crashes = measured.tolerates_crashes;
-      task.wanted = std::max(task.wanted, gate::fresh_pairs_for_metric(metric->pairs, suspects));
-      if (tasks.empty() || tasks.back() != &task) tasks.push_back(&task);
-    }
-    has_time = take_metric_pairs(tasks, context, end);
-    for (MetricState* metric : open)
-      add_metric_values(fresh.at(metric->benchmark), metric->pairs.first.series, metric->pairs.fresh = {});
-  }
-  return fresh;
+  const auto announce = [&](std::span<BenchmarkState* const> suspects) {
+    tools.listener.say(fmt::format("confirm  measuring {} again", number_of(suspects.size(), "metric")));
+  };
+  run_session(metrics, tools.launcher, context.random, rule,
+              {.looked = store_pair, .rechecked = store_pair, .will_recheck = announce});
 }
 
 Finding metric_remark(const Verdict& verdict) {
@@ -170,106 +130,96 @@ Finding metric_remark(const Verdict& verdict) {
       fmt::format(R"(add metrics = {{ {:?} = "less" }}, or "more", to its [[suite]], and )", series.metric);
   Verdict plain = verdict;
   plain.series.metric = "";  // The sentence begins with the metric.
-  return metric_changed(series.benchmark, series.metric, effect_text(plain), values + " on " + series.lane,
+  return metric_changed(series.benchmark, series.metric,
+                        effect_text(plain) + (verdict.verdict == VerdictKind::unsure ? " (not confirmed)" : ""),
+                        values + " on " + series.lane,
                         (series.judged ? "" : direction) + R"(add "declared" to the metrics of [gate])");
 }
 
-std::string definition_text(MetricInfo metric) {
-  const double least = metric.least_change * scale_to_base(metric.unit);
-  return fmt::format("{} in {}, {} is better{}", metric.kind, metric.unit, metric.better,
-                     least > 0 ? fmt::format(", from a change of {:g}", least) : "");
+// A metric that doesn't fail the gate gets little time, but what all of its pairs show is still worth a remark.
+bool is_worth_remark(const Verdict& verdict, const BenchmarkState& state) {
+  if (verdict.verdict != VerdictKind::unsure)
+    return verdict.verdict == VerdictKind::slower || verdict.verdict == VerdictKind::faster;
+  const std::vector<double>& differences = state.judged.differences;
+  return state.fresh.pairs.empty() && differences.size() >= gate::thresholds.agreeing_pairs &&
+         gate::all_show_change(differences, state.judged.tolerance);
 }
 
-// Adds a row for each metric that the new version drops or defines in another way.
-void add_metric_edits(const std::vector<MetricInfo>& base, const std::vector<MetricInfo>& head, Series series,
-                      std::vector<gate::Evidence>& edits) {
-  series.primary = false;
-  for (const MetricInfo& metric : base) {
-    const auto now = std::ranges::find(head, metric.name, &MetricInfo::name);
-    if (metric.primary || (now != head.end() && definition_text(*now) == definition_text(metric))) continue;
-    std::tie(series.metric, series.unit, series.kind, series.better) =
-        std::tie(metric.name, metric.unit, metric.kind, metric.better);
-    scale_to_base(series.unit);
-    gate::Obstacle edit{VerdictKind::missing, dropped_metric_note};
-    if (now != head.end())
-      edit = {VerdictKind::incomparable,
-              fmt::format("it was {}; now it's {}", definition_text(metric), definition_text(*now))};
-    edits.push_back({.contrast = {series, {}, {}}, .obstacle = edit});
-  }
+std::optional<Finding> too_few_calls(const BenchmarkState& state) {
+  const PairedTask& measured = state.measured;
+  const double needed = calls_for_percentile(measured.task.base, state.metric->series.metric);
+  if (measured.pairs.empty()) return std::nullopt;
+  const auto& [base, head] = measured.pairs.back();
+  const std::int64_t calls = std::min(base.samples[0].iterations, head.samples[0].iterations);
+  if (double(calls) >= needed) return std::nullopt;
+  return metric_warning(state.metric->series,
+                        fmt::format("a run had only {}, but this percentile needs {} calls, so it may miss slow ones; "
+                                    "raise long_run in its [[suite]]",
+                                    number_of(std::size_t(calls), "iteration"), needed));
 }
 
-std::vector<gate::Evidence> metric_edits(std::span<const Task> tasks) {
-  std::vector<gate::Evidence> edits;
-  std::set<std::string> suites;
-  for (const Task& task : tasks) {
-    const SuiteSpec &base = task.base_arm->suite, &head = task.head_arm->suite;
-    const std::string& lane = task.head_arm->listing.lane;
-    add_metric_edits(task.base.metrics, task.head.metrics, series_of(task.head, lane), edits);
-    if (suites.insert(base.name).second)
-      add_metric_edits(base.metrics, head.metrics, {.benchmark = base.name, .lane = lane}, edits);
+bool is_same_metric(const Series& a, const Series& b) {
+  return std::tie(a.benchmark, a.lane, a.impl, a.metric) == std::tie(b.benchmark, b.lane, b.impl, b.metric);
+}
+
+// Adds a row for each gated metric, and findings for the others. A slowdown replaces its metric's row in `edits`.
+void add_metric_results(std::span<const BenchmarkState> metrics, const Policy& policy,
+                        std::vector<gate::Evidence>& edits, MetricResults& results) {
+  std::set<std::pair<const Arm*, std::string>> failed;
+  for (const BenchmarkState& state : metrics) {
+    const ReportedMetric& metric = *state.metric;
+    gate::Evidence evidence = gate::in_own_units(evidence_of(state), metric.scale, metric.series);
+    const Verdict verdict = gate::decide(evidence, policy, today());
+    const auto edit = std::ranges::find_if(
+        edits, [&](const gate::Evidence& row) { return is_same_metric(row.contrast.series, metric.series); });
+    if (verdict.verdict == VerdictKind::failed) {  // A crash concerns the whole benchmark, so one row is enough.
+      if (failed.emplace(state.measured.task.head_arm, state.name()).second) results.evidence.push_back(evidence);
+    } else if (!metric.is_gated) {
+      if (is_worth_remark(verdict, state)) results.findings.push_back(metric_remark(verdict));
+    } else if (verdict.verdict == VerdictKind::unsure && is_rarely_reported(state)) {
+      results.findings.push_back(metric_warning(metric.series, "most runs don't report it, so it isn't judged"));
+    } else if (edit == edits.end() || verdict.verdict == VerdictKind::slower) {
+      if (edit != edits.end()) {
+        evidence.remark = edit->obstacle->why;  // A change can't excuse itself by editing the declaration.
+        edits.erase(edit);
+      }
+      results.evidence.push_back(std::move(evidence));
+      if (const std::optional<Finding> warning = too_few_calls(state)) results.findings.push_back(*warning);
+    }
   }
-  return edits;
 }
 
 }  // namespace
 
-bool has_declared_metrics(const Task& task) {
-  return !task.base_arm->suite.metrics.empty() || !std::ranges::all_of(task.base.metrics, &MetricInfo::primary);
-}
-
 MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<const Task> selected,
                               const ComparisonContext& context, double limit_s) {
-  const Deadline end = after(context.tools.launcher, limit_s);
-  const std::vector<BenchmarkState> sources = with_undisturbed_tails(states, context, end);
-  std::vector<MetricState> metrics = metric_states(sources, context);
-  std::vector<MetricState*> suspects;
-  for (MetricState& metric : metrics) {
-    if (!metric.pairs.first.base.empty() && gate::is_metric_suspect(metric.pairs)) suspects.push_back(&metric);
+  const std::string& only = context.request.metric_name;
+  std::vector<gate::Evidence> edits = edited_metrics(selected);
+  std::vector<BenchmarkState> metrics;
+  for (const BenchmarkState& benchmark : states) {
+    for (const Series& series : metrics_of(benchmark)) {
+      if (!only.empty() && series.metric != only) continue;
+      const auto is_its_row = [&](const gate::Evidence& row) { return is_same_metric(row.contrast.series, series); };
+      if (const std::optional<ReportedMetric> metric = examine_metric(benchmark, series, context.policy)) {
+        metrics.push_back(state_of_metric(benchmark, *metric));
+      } else if (series.judged && std::ranges::none_of(edits, is_its_row)) {
+        edits.push_back(dropped_metric(series));
+      }
+    }
   }
-  const auto fresh = measure_suspect_metrics(suspects, context, end);
+  if (!metrics.empty()) measure_metrics(metrics, context, limit_s);
 
-  MetricResults results;
-  std::vector<gate::Evidence> edits = metric_edits(selected);
-  for (const MetricState& metric : metrics) {
-    const Series& series = metric.pairs.first.series;
-    const auto edit = std::ranges::find_if(edits, [&](const gate::Evidence& row) {
-      const Series& other = row.contrast.series;
-      return std::tie(other.benchmark, other.lane, other.impl, other.metric) ==
-             std::tie(series.benchmark, series.lane, series.impl, series.metric);
-    });
-    if (metric.pairs.first.base.empty()) {
-      if (series.judged && edit == edits.end())
-        edits.push_back(
-            {.contrast = metric.pairs.first, .obstacle = gate::Obstacle{VerdictKind::missing, dropped_metric_note}});
-      continue;
-    }
-    gate::Evidence evidence = gate::metric_evidence(metric.pairs, suspects.size() * context.request.versions);
-    evidence.pairing = metric.benchmark->measured.task.pairing;
-    const Verdict verdict = gate::decide(evidence, context.policy, today());
-    if (!metric.pairs.is_gated) {
-      if (verdict.verdict == VerdictKind::slower || verdict.verdict == VerdictKind::faster)
-        results.findings.push_back(metric_remark(verdict));
-      continue;
-    }
-    if (edit != edits.end()) {
-      if (verdict.verdict != VerdictKind::slower) continue;
-      evidence.remark = edit->obstacle->why;  // A change can't excuse itself by editing the declaration.
-      edits.erase(edit);
-    }
-    const auto again = fresh.find(metric.benchmark);
-    if (verdict.verdict == VerdictKind::unsure && again != fresh.end() && !again->second.failure.empty())
-      evidence.obstacle = {VerdictKind::failed, again->second.failure, Unmeasured::none, again->second.base_failure};
-    results.evidence.push_back(std::move(evidence));
-  }
+  MetricResults results{{}, find_overruled_slowdowns(metrics)};
+  add_metric_results(metrics, context.policy, edits, results);
+  if (!context.request.pair.empty() || !only.empty()) return results;
   for (gate::Evidence& edit : edits) {
-    const Series& series = edit.contrast.series;
-    if (!context.request.pair.empty() || !context.request.metric_name.empty()) break;
     if (has_metric(context.policy.metrics, Metric::declared)) {
       results.evidence.push_back(std::move(edit));
     } else {
-      results.findings.push_back(metric_edited(series.benchmark, series.metric, edit.obstacle->why));
+      results.findings.push_back(metric_warning(edit.contrast.series, edit.obstacle->why));
     }
   }
+  for (Finding& finding : find_unmatched_declarations(states)) results.findings.push_back(std::move(finding));
   return results;
 }
 

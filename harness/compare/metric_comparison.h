@@ -1,5 +1,6 @@
 // Compares the metrics that benchmarks report beside their times (docs/metrics.md). If the policy has the metric
-// `declared`, each one that the base declares gets a verdict. Any other clear change becomes a finding.
+// `declared`, each one that the base declares gets a verdict. Any other clear change becomes a finding. The rule and
+// the loop of pairs are those of the times (runner.h).
 #pragma once
 
 #include <span>
@@ -14,9 +15,7 @@ struct MetricResults {
   std::vector<Finding> findings;
 };
 
-bool has_declared_metrics(const Task& task);
-
-// `selected` also has the benchmarks that weren't measured. Suspects get new pairs for at most `limit_s`.
+// `selected` also has the benchmarks that weren't measured. New pairs may take up to `limit_s`.
 MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<const Task> selected,
                               const ComparisonContext& context, double limit_s);
 

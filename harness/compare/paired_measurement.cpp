@@ -18,8 +18,9 @@
 #include "harness/compare/duration_estimate.h"
 #include "harness/compare/long_runs.h"
 #include "harness/compare/memory_comparison.h"
-#include "harness/compare/metric_comparison.h"
+#include "harness/compare/metric_declarations.h"
 #include "harness/compare/observations.h"
+#include "harness/compare/overruled_slowdowns.h"
 #include "harness/compare/remembered.h"
 #include "harness/compare/resume.h"
 #include "harness/compare/runner.h"
@@ -224,20 +225,25 @@ std::pair<const Arm*, std::string> benchmark_key(const Task& task) { return {tas
 
 }  // namespace
 
+SessionRule session_rule(const ComparisonContext& context) {
+  const Request& request = context.request;
+  // Times and declared metrics each get half of the error rate.
+  return {.policy = context.policy,
+          .versions = request.versions * (has_metric(context.policy.metrics, Metric::declared) ? 2 : 1),
+          .is_gate = request.kind == SessionKind::gate,
+          .is_thorough = request.is_thorough};
+}
+
 // Stores the pairs of a session. Confirmations get a session of their own, with new processes, layouts and start
 // orders.
 void TimeComparison::begin_session(std::span<BenchmarkState> states) {
   Tools& tools = context_.tools;
   time_ = time_budget_for_pairs(states, limit_);
-  rule_ = {.policy = context_.policy,
-           .time_limit_s = time_.usual_s,
-           .planned_s = time_.planned_s,
-           .longest_s = time_.longest_s,
-           // Declared metrics get half of the error rate.
-           .versions = context_.request.versions * (has_metric(context_.policy.metrics, Metric::declared) ? 2 : 1),
-           .precision = context_.request.precision.value_or(0),
-           .is_gate = context_.request.kind == SessionKind::gate,
-           .is_thorough = context_.request.is_thorough};
+  rule_ = session_rule(context_);
+  rule_.time_limit_s = time_.usual_s;
+  rule_.planned_s = time_.planned_s;
+  rule_.longest_s = time_.longest_s;
+  rule_.precision = context_.request.precision.value_or(0);
   const auto on_pair = [this, &tools](std::int64_t session, const PairedTask& task, std::span<const Launch> pair,
                                       double done, double left_s) {
     buffer_.add(session, pair);
@@ -383,6 +389,7 @@ void TimeComparison::finish() {
   if (std::ranges::any_of(states, &BenchmarkState::is_control))
     results_.self_check = self_check_of(states, results_.diagnostics);
   results_.diagnostics.add(add_noise_notes(states, context_.sides.is_one_build));
+  results_.diagnostics.add(find_overruled_slowdowns(states));
 }
 
 PairedResults measure_without_times(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {
@@ -391,19 +398,29 @@ PairedResults measure_without_times(std::vector<Task> tasks, const ComparisonCon
   std::vector<PairedTask*> programs;
   for (BenchmarkState& state : results.states) {
     const Task& task = state.measured.task;
-    const bool needs_pairs =
-        is_program(task) || (has_metric(context.policy.metrics, Metric::declared) && has_declared_metrics(task));
-    if (!needs_pairs) state.measured.wanted = 1;  // This pair shows whether the new version runs.
+    const bool has_metrics = has_metric(context.policy.metrics, Metric::declared) && has_declared_metrics(task);
+    if (!has_metrics && !is_program(task)) state.measured.wanted = 1;  // This pair shows whether the new version runs.
     programs.push_back(&state.measured);
+    if (!has_metrics || is_program(task)) continue;
+    plan_runs({&state, 1}, limit.left_s());
+    state.long_pairs.wanted = state.needs_long_run;
+    if (state.needs_long_run) programs.push_back(&state.long_pairs);
   }
   const Deadline end = after(tools.launcher, limit.left_s());
   const Deadline start = tools.launcher.now();
   take_pairs(programs, tools.launcher, context.random, end, [&](PairedTask& task, std::span<const Launch> pair) {
-    tools.store.add(context.session.id(), pair);
+    std::array stored = {pair[0], pair[1]};
+    for (Launch& launch : stored) {
+      if (task.task.is_long && launch.failure.empty()) set_aside(launch, Aside::apart, "a pair for another metric");
+    }
+    tools.store.add(context.session.id(), stored);
     const double spent_s = seconds_since(tools.launcher, start);
     const double left_s = std::min(estimated_duration_s(results.states, 0), std::max(0.0, limit.left_s()));
     tools.listener.show(spent_s / (spent_s + left_s + 1e-9), left_s, task.name());
   });
+  for (BenchmarkState& state : results.states) {
+    if (!state.long_pairs.failure.empty()) state.measured = std::exchange(state.long_pairs, {});
+  }
   return results;
 }
 

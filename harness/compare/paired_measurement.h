@@ -27,6 +27,9 @@ struct ComparisonContext {
   const OpenSession& session;
 };
 
+// Returns the rule for the comparison's times and metrics, without a time limit.
+SessionRule session_rule(const ComparisonContext& context);
+
 // Measures the times of both versions, along with self-checks. Each step adds to `results`, also if a signal ends it.
 class TimeComparison {
  public:

@@ -15,6 +15,8 @@
 #include "harness/compare/duration_estimate.h"
 #include "harness/compare/long_runs.h"
 #include "harness/compare/observations.h"
+#include "harness/compare/reported_metric.h"
+#include "harness/compare/shared_pairs.h"
 #include "harness/compare/time_budget.h"
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/settle.h"
@@ -142,7 +144,7 @@ class Runner final : public RunningSession {
   }
 
   static bool is_measurable(const BenchmarkState& state) {
-    return state.measured.failure.empty() && state.fresh.failure.empty();
+    return state.measured.failure.empty() && state.fresh.failure.empty() && !is_rarely_reported(state);
   }
 
   // Returns a new slowdown, or null once the tests need no more pairs.
@@ -229,6 +231,7 @@ class Runner final : public RunningSession {
       custom_pairs = rule_.custom_test(state, false);
     }
     if (state.skips_long_run && gate::calls_for_long_pair(observe(state))) require_long_pair(state);
+    if (!has_long_turns_ && gate::looks_changed(observe(state))) run_long_pairs_in_turn(state);
     gate::Observations seen = observe(state);
     seen.custom_pairs = custom_pairs;
     gate::Step step = gate::next_step(seen);
@@ -244,7 +247,9 @@ class Runner final : public RunningSession {
       }
       // The store drops a benchmark's earlier pairs when its rounds start again.
       reports_[&state].round = 0;
-      for (const auto& pair : state.measured.pairs) report(state, state.measured, pair);
+      for (const auto& pair : state.measured.pairs) {
+        if (!state.metric) report(state, state.measured, pair);
+      }
       return next_step_of(state);
     }
     if (step.phase == gate::Phase::done && gate::is_early_suspect(seen) && settle_early(state, seen))
@@ -362,7 +367,7 @@ class Runner final : public RunningSession {
     if (&task == &state.fresh) return event(task, pair, done_, left_s_);
     Reports& reports = reports_[&state];
     const bool is_valid = pair[0].failure.empty() && pair[1].failure.empty();
-    const bool is_check = &task == &state.long_pairs && (reports.has_long_pair || !state.measured.task.is_plain);
+    const bool is_check = &task == &state.long_pairs && (reports.has_long_pair || !first_long_pair_counts(state));
     std::array<Launch, 2> stored = {pair[0], pair[1]};
     for (Launch& launch : stored) {
       launch.round = is_check ? launch.round : reports.round;
@@ -376,7 +381,7 @@ class Runner final : public RunningSession {
   // Returns false if the deadline came first.
   bool take(std::span<const PairRequest> requests, Deadline deadline, bool is_urgent = false) {
     std::vector<PairedTask*> tasks;
-    std::map<const PairedTask*, BenchmarkState*> owners;
+    SharedPairs::Owners owners;
     std::vector<BenchmarkState*> new_suspects, first_long_pairs;
     StepLog::begin(step_name_of(requests));
     fit_short_runs(requests, is_urgent);
@@ -398,10 +403,10 @@ class Runner final : public RunningSession {
     const OnPair on_pair = [&](PairedTask& task, std::span<const Launch> pair) {
       report(*owners.at(&task), task, pair);
     };
-    const bool is_in_time = take_pairs(tasks, launcher_, random_, deadline, on_pair);
+    const bool is_in_time = shared_pairs_.take(tasks, owners, launcher_, random_, deadline, on_pair);
     for (PairedTask* task : tasks) task->wanted = task->pairs.size();
     for (BenchmarkState* state : first_long_pairs) {
-      if (state->measured.task.is_plain && !state->long_pairs.pairs.empty())
+      if (first_long_pair_counts(*state) && !state->long_pairs.pairs.empty())
         state->measured.pairs.push_back(state->long_pairs.pairs.front());
     }
     for (const auto& [state, step] : requests) {
@@ -416,6 +421,8 @@ class Runner final : public RunningSession {
   Random& random_;
   const SessionRule rule_;
   const SessionEvents events_;
+  const bool has_long_turns_ = launcher_.has_long_turns();
+  SharedPairs shared_pairs_;
   std::map<const BenchmarkState*, Reports> reports_;
   std::size_t benchmarks_ = 0;  // without the self-checks
   std::size_t launches_ = 1;    // the pairs of processes that a round of these benchmarks needs

@@ -19,7 +19,9 @@
 
 namespace harness {
 
-// A benchmark and its results so far. The caller fills in `measured`.
+struct ReportedMetric;  // reported_metric.h
+
+// A benchmark, or one of its metrics, and its results so far. The caller fills in `measured`.
 struct BenchmarkState {
   PairedTask measured;
   bool is_control = false;  // a self-check, which is judged but never confirmed
@@ -44,6 +46,12 @@ struct BenchmarkState {
   bool has_late_looks = false;              // It has gone on beyond the usual looks for that reason.
   std::vector<std::string> steps = {};      // the steps that the rule took, in words
   bool skips_long_run = false;              // Another benchmark of its function has the long pair.
+  bool has_long_runs_in_turn = false;       // Its long pairs don't share a core, although its short ones do.
+  PairedTask replaced = {};                 // the short pairs, once long ones have replaced them
+  double replaced_change = 0;               // what they showed
+  // If this is set, the state judges that metric, and its launches have no other sample.
+  std::shared_ptr<const ReportedMetric> metric = {};
+  std::size_t pairs_without_metric = 0;
 
   const std::string& name() const { return measured.name(); }
 };

@@ -8,7 +8,7 @@
 #include "harness/compare/diagnostics.h"
 #include "harness/compare/leak_check.h"
 #include "harness/compare/memory_comparison.h"
-#include "harness/compare/metric_comparison.h"
+#include "harness/compare/metric_declarations.h"
 #include "harness/model/notices.h"
 #include "harness/versions/likely_renames.h"
 #include "harness/versions/missing_data.h"

@@ -136,6 +136,19 @@ TEST_F(Sweeps, ANeighbourCanNeitherFailABenchmarkNorHideItsSlowdown) {
   EXPECT_EQ(verdict(result, "b").verdict, "slower");
 }
 
+TEST_F(Sweeps, ASlowdownThatNeedsANeighbourIsNamed) {
+  launcher_.start_s = 2;
+  for (const char name : std::string("abc")) launcher_.benchmarks[{name}] = scattered(1e-3, 1);
+  launcher_.factors_in_group = {{"a", 2}, {"b", 2}};
+  const ComparisonResult result = run_gate();
+  std::vector<std::string> named;
+  for (const Finding& finding : result.findings) {
+    if (finding.code == "W176") named.push_back(finding.subject);
+  }
+  EXPECT_EQ(result.exits, std::vector{Exit::ok});
+  EXPECT_THAT(named, testing::UnorderedElementsAre("a", "b"));
+}
+
 TEST(BenchmarkFunction, IgnoresOnlyWhatIsClearlyAParameter) {
   const auto are_one_function = [](SuiteKind kind, const char* first, const char* second) {
     Arm arm;

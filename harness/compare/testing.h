@@ -6,12 +6,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <filesystem>
 #include <functional>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -63,6 +65,11 @@ class ScriptedLauncher final : public Launcher {
   // The benchmarks that the coverage probe reports as running changed code, and the total seconds of all probes.
   std::set<std::string> run_changes;
   double probes_s = 0;
+  bool gives_long_turns = true;  // The kernel can give a long pair long turns.
+  // Returns the counters of one run of base (0) or head (1). If it's set, a run's calls depend on its length.
+  std::function<std::map<std::string, double>(std::size_t side, double calls)> counters;
+  std::function<bool(std::size_t side)> crashes;  // It's asked for each run of a benchmark's pair.
+  std::vector<Task> paired_tasks;                 // the task of each pair that had counters, or was long
 
   Listing list(const SuiteSpec& suite, const std::vector<std::string>&) override {
     ++listed;
@@ -100,6 +107,7 @@ class ScriptedLauncher final : public Launcher {
     const bool is_control = task.base.name.starts_with("control");
     Launch alone = launch(task, is_control ? unchanged(0).first : benchmarks.at(task.base.suite_name)(0).first);
     alone.elapsed_ns = std::int64_t(1e9 * (0.5 * predicted_fraction * takes_s - 0.06));  // calibration measures less
+    add_counters(alone, task, 0);
     skip_or_fail(alone, task, *task.base_arm);
     return alone;
   }
@@ -144,6 +152,7 @@ class ScriptedLauncher final : public Launcher {
   }
 
   bool takes_iterations(const Arm&) override { return accepts_iterations; }
+  bool has_long_turns() const override { return gives_long_turns; }
 
   std::string counting_obstacle() const override { return instructions.empty() ? Launcher::counting_obstacle() : ""; }
 
@@ -195,6 +204,7 @@ class ScriptedLauncher final : public Launcher {
   }
 
   std::array<Launch, 2> measured(const Task& task, std::int64_t round) {
+    if (task.is_long || (counters && !task.base.name.starts_with("control"))) paired_tasks.push_back(task);
     if (task.is_long) return plain_pair(task);
     if (++pairs == interrupt_at) throw Error(Exit::interrupted, "interrupted");
     const auto found = longer.find(task.base.name);
@@ -224,9 +234,29 @@ class ScriptedLauncher final : public Launcher {
       launches[side].side = side == 0 ? Side::base : Side::head;
       launches[side].round = round;
       launches[side].pairing = task.pairing;
+      launches[side].started_ns = std::int64_t(starts);
+      add_counters(launches[side], task, side);
+      if (counters) launches[side].slot = int((paired_tasks.size() + side) % 2);
+      if (crashes && !task.base.name.starts_with("control") && crashes(side))
+        std::tie(launches[side].exit, launches[side].failure) = std::pair(-6, "ended by SIGABRT");
       skip_or_fail(launches[side], task, side == 0 ? *task.base_arm : *task.head_arm);
     }
     return launches;
+  }
+
+  void add_counters(Launch& launch, const Task& task, std::size_t side) const {
+    if (!counters || task.base.name.starts_with("control")) return;
+    const double calls = std::max(1.0, std::round(task.measured_s / launch.samples[0].values[0]));
+    launch.samples[0].iterations = std::int64_t(calls);
+    Series series = launch.samples[0].series;
+    series.unit = "1";
+    series.kind = MetricKind::count;
+    series.primary = series.judged = false;
+    for (const auto& [name, value] : counters(side, calls)) {
+      series.metric = name;
+      launch.samples.push_back({series, std::int64_t(calls), {value}});
+    }
+    apply_directions((side == 0 ? task.base_arm : task.head_arm)->suite, launch.samples);
   }
 
   void skip_or_fail(Launch& launch, const Task& task, const Arm& arm) const {

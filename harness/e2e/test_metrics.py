@@ -55,7 +55,7 @@ def test_a_clear_change_is_only_a_remark_by_default(theirs):
 
 
 @pytest.mark.parametrize("metric, value, words", [("memory_bytes", 3e7, "needs 3.0 times the memory"), ("tokens", 9900, "is 10 % higher"),
-                                                  ("saved", 0.4, "goes from 50 % to 40 %"), ("growth", 1e6, "")])
+                                                  ("saved", 0.4, "goes from 50 % to 40 %"), ("growth", 1e6, "goes from")])
 def test_a_worse_metric_fails_in_its_own_words(theirs, tmp_path, metric, value, words):
     start(theirs)
     result, rows = gate(theirs, "--markdown", str(tmp_path / "comment.md"), **{metric: value})
@@ -85,6 +85,42 @@ def test_one_line_declares_a_counter(theirs):
     start(theirs, 'metrics = { misses = "fewer" }\n')
     refused = theirs.call("list")
     assert refused.code == 2 and '"less", "more" or "tail"' in refused.err
+
+
+def test_a_declared_metric_that_the_base_does_not_report_is_named(theirs):
+    start(theirs, 'metrics = { mises = "less", errors = "less" }\n' + JUDGED)
+    result, _ = gate(theirs, errors=500)
+    warnings = " ".join(finding["text"] for finding in result.json["findings"] if finding["code"] == "W171")
+    assert result.code == 0 and "mises: no benchmark reports it" in warnings and "errors: only the new version reports it" in warnings
+
+
+@pytest.mark.extended
+def test_numbers_in_extra_info_are_metrics(theirs):
+    pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
+    suite = f'[[suite]]\nname = "all"\nkind = "pytest"\ncommand = "{sys.executable} -m pytest test_shop.py"\nmetrics = {{ queries = "less" }}\n'
+    test = "import shop\ndef test_rows(benchmark):\n    benchmark.extra_info.update(queries=benchmark(shop.rows), unit='rows')\n"
+    theirs.write(bench_dot_toml="schema = 1\n" + suite + JUDGED, test_shop_dot_py=test, shop_dot_py="def rows(): return 2\n")
+    theirs.commit("a shop")
+    theirs.write(shop_dot_py="def rows(): return 51\n")
+    result = theirs.call("gate", "--base", "HEAD", "--metrics", "declared", "--json")
+    assert [(row["metric"], row["verdict"], row["base"], row["head"]) for row in result.json["results"]] == [("queries", "slower", 2, 51)]
+
+
+def test_an_outlier_in_each_run_hides_no_step_of_a_history(theirs):
+    # A counter outside the checkouts makes every third process of a version report four times as much.
+    counter = theirs.folder.parent / "count"
+    outliers = f"""with open({str(counter)!r} + str(entry["misses"] > 150), "a") as file:
+    file.write("x")
+    entry["misses"] *= 4 if file.tell() % 3 == 0 else 1
+"""
+    first = start(theirs, 'metrics = { misses = "less" }\n' + JUDGED)
+    theirs.write(suite_dot_py=SUITE.replace("declared = [", outliers + "declared = ["))
+    theirs.commit("outliers")
+    edit(theirs, misses=200)
+    step = theirs.commit("more misses")
+    assert theirs.call("backfill", f"{first}..HEAD").code == 0
+    trend = theirs.call("trend").out
+    assert "shop [misses]" in trend and step[:7] in trend, trend
 
 
 @pytest.mark.parametrize("is_marked, pairings", [(True, {"alternate"}), (False, {"twin", "alternate"})])

@@ -24,6 +24,7 @@ struct Judged {
   std::vector<double> differences;
   double tolerance = 0;  // on the scale of the differences
   stats::Scale scale = stats::Scale::ratio;
+  double unit = 1;  // The spread was a fraction of this amount when the confirmation was planned.
 };
 
 // What a coarse clock leaves open of the interval: a quarter of its step, half the distance of neighbouring Walsh

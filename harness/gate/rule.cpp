@@ -18,6 +18,21 @@ std::vector<double> counted_and_fresh(const Observations& seen) {
   return all;
 }
 
+// The row will have the size of the new pairs, so long ones have to agree with those, too, but not with themselves.
+std::vector<double> short_pairs_of(const Observations& seen) {
+  std::vector<double> all = counted_and_fresh(seen);
+  const auto is_long = [&](double difference) { return std::abs(difference - seen.long_runs[0]) < 1e-9; };
+  const auto counted = std::ranges::find_if(all, is_long);
+  if (seen.long_run_counts && counted != all.end() && all.size() > 1) all.erase(counted);
+  return all;
+}
+
+// Takes at least three values, and leaves out the one that's furthest from the others.
+double range_without_outlier(std::vector<double> values) {
+  std::ranges::sort(values);
+  return std::min(values.back() - values[1], values.end()[-2] - values.front());
+}
+
 bool is_noisy(const Observations& seen) {
   if (seen.pairs < looks.front().pairs) return false;
   const Judged& judged = seen.judged;
@@ -58,13 +73,22 @@ double pairs_to_settle(const Judged& judged) {
   return pairs <= double(looks.back().pairs) ? pairs : pairs_at(late_look_error);
 }
 
+// A change may also show only in long runs, but then it has to stand out from the noise of the other pairs.
+bool may_be_clear_change(const Observations& seen) {
+  constexpr double spreads = 6;
+  const Judged& judged = seen.judged;
+  return needs_confirmation(judged) || all_show_change(judged.differences, judged.tolerance) ||
+         all_show_change(seen.long_runs, judged.tolerance + spreads * judged.judgement.spread);
+}
+
 Step confirmation_step(const Observations& seen) {
   if (!seen.is_confirmable || !needs_confirmation(seen.judged)) return {};
   // While other tests are running, it only takes the pairs that it needs however many suspects there will be.
   const std::size_t done = seen.fresh.size(), if_all_agree = clear_pairs(std::max<std::size_t>(seen.suspects, 1));
-  // If the first new pairs point the other way, the rest would hardly ever confirm the change.
-  const bool is_futile =
-      !seen.unsure_blocks && done >= if_all_agree && stats::median(seen.fresh) * seen.judged.judgement.estimate <= 0;
+  // If the first new pairs point the other way, the rest would hardly ever confirm the change. This has to use the
+  // verdict's own estimate, or the verdict would blame a lack of time, and block the gate.
+  const bool is_futile = !seen.unsure_blocks && done >= if_all_agree &&
+                         confirm(seen.fresh, true).estimate * seen.judged.judgement.estimate <= 0;
   const bool may_stop = done < if_all_agree || seen.suspects == 0 || is_clear(seen.judged, seen.fresh) || is_futile;
   const std::size_t total = may_stop ? if_all_agree : confirmation_pairs(seen.judged.judgement.spread);
   return total > done ? Step{.phase = Phase::confirming, .fresh_pairs = total - done} : Step{};
@@ -74,6 +98,7 @@ Step confirmation_step(const Observations& seen) {
 
 Step next_step(const Observations& seen) {
   if (seen.pairs == 0) return {Phase::screening, 1};
+  if (!seen.is_gated && !may_be_clear_change(seen)) return {};
   const bool is_early = is_early_suspect(seen);
   const bool are_tests_over = seen.suspects > 0;
   const std::size_t total = is_early ? std::max(seen.pairs, thresholds.early_pairs) : pairs_for_test(seen);
@@ -111,7 +136,9 @@ std::optional<Judgement> judge_agreement(const Judged& judged, double slack) {
   j.lo = std::ranges::min(all) - slack, j.hi = std::ranges::max(all) + slack;
   // A later pair can undo the agreement, but never bring it about.
   const double mean = std::max(std::abs(stats::mean(all.first(thresholds.agreeing_pairs))), std::abs(stats::mean(all)));
-  if (!(j.lo > -judged.tolerance && j.hi < judged.tolerance && mean < judged.tolerance / 2)) return std::nullopt;
+  const bool are_equal = j.lo == 0 && j.hi == 0;  // A count that's always 0 has a tolerance of 0.
+  if (!are_equal && !(j.lo > -judged.tolerance && j.hi < judged.tolerance && mean < judged.tolerance / 2))
+    return std::nullopt;
   j.call = Call::same;
   j.error = std::ldexp(1.0, -int(all.size()));
   j.detectable = std::max(judged.tolerance / 2, stats::detectable_change((j.hi - j.lo) / 2, j.error));
@@ -119,13 +146,18 @@ std::optional<Judgement> judge_agreement(const Judged& judged, double slack) {
   return j;
 }
 
+bool all_show_change(std::span<const double> differences, double tolerance) {
+  return !differences.empty() && std::max(std::ranges::min(differences), -std::ranges::max(differences)) > tolerance;
+}
+
+bool looks_changed(const Observations& seen) { return needs_confirmation(seen.judged) || large_change(seen) != 0; }
+
 bool calls_for_long_pair(const Observations& seen) {
   const Judged& judged = seen.judged;
   if (judged.differences.size() < 2) return false;
   const double spike = std::ranges::max(judged.differences) - stats::median(judged.differences);
   // Even a speed-up may only have put its work off.
-  return spike > thresholds.spike_in_tolerances * judged.tolerance || needs_confirmation(judged) ||
-         large_change(seen) != 0;
+  return spike > thresholds.spike_in_tolerances * judged.tolerance || looks_changed(seen);
 }
 
 std::size_t pairs_for_test(const Observations& seen) {
@@ -179,17 +211,24 @@ std::size_t next_look(std::size_t pairs) {
 }
 
 LongRunCheck check_long_runs(const Observations& seen) {
-  const Judgement& j = seen.judged.judgement;
   if (seen.judged.differences.empty()) return {};
-  LongRunCheck check{.mean = stats::mean(seen.long_runs), .short_change = stats::median(seen.judged.differences)};
+  const std::vector<double> short_runs = short_pairs_of(seen);
+  LongRunCheck check{.mean = stats::mean(seen.long_runs), .short_change = stats::median(short_runs)};
   // The verdict `same` asserts that a plain run shows no change, so noise doesn't widen its margin.
-  const bool is_same = j.call == Call::same;
-  const double expected = is_same ? 0 : check.short_change;
-  const double margin = std::max({seen.judged.tolerance, thresholds.min_long_run_margin,
-                                  thresholds.margin_fraction_of_change * std::abs(expected)}) +
-                        (is_same ? 0 : 2 * j.spread);
-  check.agrees = !(std::abs(check.mean - expected) > margin);
+  const bool is_same = seen.judged.judgement.call == Call::same;
+  const double expected = is_same ? 0 : check.short_change, tolerance = seen.judged.tolerance;
   const double direction = std::copysign(1.0, check.mean - expected);
+  // Short turns may be the very cause of the short pairs' noise, so it only excuses long pairs that are noisy, too.
+  const bool has_all = seen.long_runs.size() >= thresholds.max_long_pairs;
+  const double noise =
+      std::min(2 * stats::robust_spread(short_runs), has_all ? range_without_outlier(seen.long_runs) : tolerance);
+  double margin =
+      std::max({tolerance, thresholds.min_long_run_margin, thresholds.margin_fraction_of_change * std::abs(expected)}) +
+      (is_same ? 0 : noise);
+  // In any case, long pairs have to show at least half the tolerance of a change.
+  if (direction * expected < 0 && needs_confirmation(seen.judged))
+    margin = std::min(margin, std::max(std::abs(expected) - tolerance / 2, thresholds.min_long_run_margin));
+  check.agrees = !(std::abs(check.mean - expected) > margin);
   for (const double difference : seen.long_runs) check.disagreeing += direction * (difference - expected) > margin;
   return check;
 }
@@ -205,11 +244,13 @@ bool lacks_long_runs(const Observations& seen) {
 double large_change(const Observations& seen) {
   const Judged& judged = seen.judged;
   const bool is_exact = judged.judgement.error == 0;
-  if (is_exact || judged.scale != stats::Scale::ratio || judged.differences.empty()) return 0;
+  const bool has_ratios = judged.scale == stats::Scale::ratio;
+  if (is_exact || !(has_ratios || seen.has_relative_differences) || judged.differences.empty()) return 0;
   const auto [lowest, highest] = std::ranges::minmax(counted_and_fresh(seen));
   if (!std::isfinite(lowest) || !std::isfinite(highest)) return 0;
   const double large = std::max(thresholds.large_in_tolerances * judged.tolerance, thresholds.min_large_change);
-  return lowest >= large ? lowest : highest <= -large ? highest : 0;
+  const double change = lowest >= large ? lowest : highest <= -large ? highest : 0;
+  return has_ratios ? change : std::copysign(std::log1p(std::abs(change)), change);
 }
 
 std::size_t early_new_pairs(double change) {

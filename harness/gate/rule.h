@@ -1,10 +1,11 @@
-// The rule of a comparison: a pure function from a benchmark's pairs so far to its next step. judge.h judges the
-// numbers at each look, and compare/runner.h launches what the rule asks for. docs/judging.md explains the rule in
-// words.
+// The rule of a comparison: a pure function from a figure's pairs so far to its next step. A figure is a benchmark's
+// time, or any metric beside it. judge.h judges the numbers at each look, and compare/runner.h launches what the rule
+// asks for. docs/judging.md explains the rule in words.
 #pragma once
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "harness/gate/contrast.h"
@@ -87,6 +88,8 @@ struct Observations {
   std::size_t cheap_pairs = 0;                   // up to this total, the session can afford its pairs
   bool unsure_blocks = true;                     // if not, a bound is enough
   bool ends_if_pairs_agree = false;              // Four pairs may be enough (judge_agreement()).
+  bool is_gated = true;                          // If not, only a clear change is worth more pairs.
+  bool has_relative_differences = false;         // They're fractions, so they count like log ratios.
 };
 
 enum class Phase {
@@ -114,6 +117,10 @@ Step next_step(const Observations& seen);
 // Returns `same` if there are too few pairs for the first look, but they agree. The interval spans all of them, so with
 // four pairs, it misses the true change on each side in one case of 16.
 std::optional<Judgement> judge_agreement(const Judged& judged, double slack);
+// Whether there are differences, and all of them exceed the tolerance in one direction.
+bool all_show_change(std::span<const double> differences, double tolerance);
+// Whether the figure will be called slower or faster if new pairs confirm it.
+bool looks_changed(const Observations& seen);
 // Whether a benchmark that was to go without a long pair needs one after all.
 bool calls_for_long_pair(const Observations& seen);
 // Returns the total number of pairs that the sequential test needs for its next decision.

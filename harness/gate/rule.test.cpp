@@ -87,6 +87,14 @@ TEST(Rule, EndsAConfirmationThatPointsTheOtherWayUnlessNoiseBlocks) {
   EXPECT_GT(further_pairs(0.01, false), 0u);
 }
 
+TEST(Rule, GoesOnWithAConfirmationWhoseEstimateAgreesAlthoughItsMedianDoesNot) {
+  const Judged judged = judged_by({0.06, 0.07, 0.06, 0.07, 0.06, 0.07, 0.06, 0.07});
+  Observations seen{.judged = judged, .pairs = 8, .fresh = std::vector(7, -0.01), .suspects = 1};
+  seen.fresh.resize(clear_pairs(1), 0.2);
+  seen.unsure_blocks = false;
+  EXPECT_GT(next_step(seen).fresh_pairs, 0u) << "its row would say that time ran out";
+}
+
 TEST(Rule, KeepsItsErrorRateIfProcessesHaveTwoSpeeds) {
   constexpr int sessions = 4000;
   for (const double factor : {1.3, 2.0}) {

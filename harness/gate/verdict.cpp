@@ -28,10 +28,17 @@ std::string change_text(double difference, const Verdict& v) {
   return fmt::format("{:+.1f} %", 100 * stats::tolerance_of_scale(difference, v.series.kind, base));
 }
 
+std::size_t planned_pairs(const Judged& first) { return confirmation_pairs(first.judgement.spread / first.unit); }
+
+const char* direction_word(const Series& series, bool is_worse) {
+  if (is_secondary_metric(series)) return is_worse ? "worse" : "better";
+  return is_worse ? "slower" : "faster";
+}
+
 // Whether the confirmation failed only because it had too few pairs, and not because they disagreed.
 bool lacks_pairs(const Confirmation& c, std::size_t pairs, const Judged& first) {
   const bool agrees = confirmed(c, 0, first.tolerance) && (c.estimate > 0) == (first.judgement.estimate > 0);
-  return pairs == 0 || (agrees && pairs < confirmation_pairs(first.judgement.spread));
+  return pairs == 0 || (agrees && pairs < planned_pairs(first));
 }
 
 // Returns the fewest pairs that could confirm the change if all of them agree. Each pair halves the probability of an
@@ -40,7 +47,7 @@ bool lacks_pairs(const Confirmation& c, std::size_t pairs, const Judged& first) 
 std::size_t min_pairs_to_confirm(const Confirmation& c, double adjusted_p, std::size_t pairs, const Judged& first) {
   const double comparisons = c.p > 0 ? std::max(1.0, adjusted_p / c.p) : 1;
   const auto min_pairs = std::size_t(std::ceil(std::log2(comparisons / confirmation_error)));
-  return std::clamp(min_pairs, pairs + 1, std::max(pairs + 1, confirmation_pairs(first.judgement.spread)));
+  return std::clamp(min_pairs, pairs + 1, std::max(pairs + 1, planned_pairs(first)));
 }
 
 std::string why_unconfirmed(const Verdict& v, std::size_t pairs, std::size_t min_pairs, const std::string& new_change) {
@@ -261,8 +268,9 @@ void apply(const Confirmation& c, double adjusted_p, std::size_t pairs, const Ju
     v.lacks_pairs = lacks_pairs(c, pairs, first);
     // A benchmark that looked faster may be slower after all, so the upper bound has to cover the new pairs.
     if (!worse && pairs > 0) v.hi = finite(std::max(first.judgement.hi, std::isfinite(c.hi) ? c.hi : c.estimate));
-    v.note = fmt::format("looked {} ({}), ", worse ? "slower" : "faster", change_text(first.judgement.estimate, v)) +
-             why_unconfirmed(v, pairs, min_pairs_to_confirm(c, adjusted_p, pairs, first), change_text(c.estimate, v));
+    v.note =
+        fmt::format("looked {} ({}), ", direction_word(v.series, worse), change_text(first.judgement.estimate, v)) +
+        why_unconfirmed(v, pairs, min_pairs_to_confirm(c, adjusted_p, pairs, first), change_text(c.estimate, v));
     return;
   }
   v.verdict = worse ? VerdictKind::slower : VerdictKind::faster;
@@ -301,7 +309,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
   v.lacks_pairs = e.lacks_pairs;
   v.layout_spread = e.layout_spread;
   if (e.pairing != Pairing::none) v.spread = e.judged.judgement.spread;  // counts have no spread
-  const char* const direction = e.judged.judgement.call == Call::suspect ? "slower" : "faster";
+  const char* const direction = direction_word(v.series, e.judged.judgement.call == Call::suspect);
   if (e.recheck && !e.recheck->failure.empty()) {
     v.verdict = VerdictKind::failed;
     v.note = e.recheck->failure;
@@ -353,7 +361,10 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
   }
   if (e.lacks_long_run && v.verdict == VerdictKind::slower && e.far_slower_pairs == 0)
     v.note = joined(v.note, "time ran out before long runs could check its size");
-  if (e.lacks_long_run && v.verdict == VerdictKind::unsure) v.hi.reset();
+  if (e.lacks_long_run && v.verdict == VerdictKind::unsure) {
+    v.hi.reset();
+    v.lacks_pairs = true;
+  }
   v.changed_functions = e.changed_functions;
   return v;
 }

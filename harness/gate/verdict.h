@@ -50,7 +50,7 @@ struct Evidence {
   bool lacks_long_run = false;                      // time ran out before long runs could rule out a rare cost
   std::string long_run_contradiction = {};          // how unfinished long runs contradict a slowdown, if they do
   std::size_t far_slower_pairs = 0;                 // time ran out after so many pairs, which were all far slower
-  bool lacks_pairs = false;                         // time ran out before a suspect metric was settled
+  bool lacks_pairs = false;                         // time ran out before it was settled
 };
 
 // Whether instruction counts may decide the verdict: the times show no change, but could hide a slowdown. If the times

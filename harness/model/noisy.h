@@ -7,8 +7,6 @@
 namespace harness {
 
 inline bool is_too_noisy(const Verdict& v) {
-  // Such a metric only gets more pairs if it looks worse.
-  if (is_secondary_metric(v.series)) return v.verdict == VerdictKind::unsure && v.hi && !v.lacks_pairs;
   constexpr std::int64_t first_look = 8;
   const bool looked_faster = v.confirmed == false && v.change.value_or(0) < 0;
   const bool awaits_confirmation = v.lacks_pairs && !looked_faster;

@@ -26,7 +26,7 @@ bool has_plain_run(const Task& usual) {
 Task as_plain_run(Task usual, double seconds) {
   Task task = whole(std::move(usual));
   task.is_plain = task.is_long = true;
-  task.grouping = Grouping::if_start_is_slow;
+  if (task.grouping != Grouping::never) task.grouping = Grouping::if_start_is_slow;
   task.batches = 1;
   task.min_time_s = seconds;
   task.measured_s = std::max(seconds, task.operation_s);

@@ -16,6 +16,7 @@
 #include "harness/pairing/batch_length.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/groups.h"
+#include "harness/pairing/long_slices.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/pairs.h"
 #include "harness/pairing/real_time_fallback.h"
@@ -39,6 +40,8 @@ constexpr std::int64_t min_batches_per_launch = 3;
 constexpr std::int64_t third_party_batches = 3;  // for a suite that chooses its own iterations
 constexpr double slow_preparation_s = 0.3;       // three times as long as a launch measures
 constexpr double min_start_for_parallel_checks_s = 1;
+// In a long pair, shorter turns would distort code that's full of branches, and longer ones would meet different noise.
+constexpr double long_turn_s = 0.04, min_long_turns = 10;
 
 // Threaded work needs all cores. Single-threaded work on the wall clock is pinned, or it would migrate between cores.
 bool has_own_core(const Task& task, bool is_head) {
@@ -250,6 +253,9 @@ void apply_calibration(Task& task, Launch& launch, const Effort& effort, Launche
     task.turns_for = NoSharingReason::tail_metric;
     task.pairing = best_pairing(task);
   }
+  // In a shared process, a neighbour could change a metric such as the peak memory.
+  const auto is_reported = [&](const MetricInfo& m) { return sample_of_metric(launch, m.name) != nullptr; };
+  if (std::ranges::any_of(task.base_arm->suite.metrics, is_reported)) task.grouping = Grouping::never;
   const Sample& primary = judged_sample(task, launch);
   if (primary.series.exact) task.seen = stats::median(primary.values);
   if (is_whole_program(task.base_arm->suite.kind)) {  // its duration can't be adjusted
@@ -473,6 +479,7 @@ class PairOfProcesses {
         requests_{request_for(tasks, false, core, random, same_seed_),
                   request_for(tasks, true, core, random, same_seed_)},
         short_slices_core_(tasks[0]->is_plain && !tasks[0]->is_long ? std::optional(core) : std::nullopt),
+        long_turn_s_(tasks[0]->is_long ? std::min(long_turn_s, tasks[0]->measured_s / min_long_turns) : 0),
         steal_(core) {}
 
   void run(const Meanwhile& meanwhile, std::array<Tap*, 2> taps) {
@@ -493,6 +500,8 @@ class PairOfProcesses {
       second.run_beside(first);
       std::optional<ShortSlices> slices;
       if (short_slices_core_) slices.emplace(*short_slices_core_);
+      std::optional<LongSlices> long_slices;
+      if (long_turn_s_ > 0) long_slices.emplace(long_turn_s_);
       outcomes_ =
           !requests_[0].sweep.empty()
               ? run_in_step(first, second, meanwhile)
@@ -529,6 +538,7 @@ class PairOfProcesses {
   const std::array<LaunchRequest, 2> requests_;
   std::array<std::optional<PreparedLaunch>, 2> prepared_;
   const std::optional<int> short_slices_core_;
+  const double long_turn_s_;  // 0 unless it's a long pair
   const StealMeter steal_;
   std::vector<Outcome> outcomes_;  // in the order in which they were started
 };

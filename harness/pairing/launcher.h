@@ -169,6 +169,8 @@ class Launcher {
   }
   // Whether a suite without a declaration accepts a number of iterations.
   virtual bool takes_iterations(const Arm& /*arm*/) { return false; }
+  // Whether the versions of a long pair get long turns on a shared core (long_slices.h).
+  virtual bool has_long_turns() const { return true; }
   // The core that measures single-threaded work.
   virtual int core() const { return 0; }
 };

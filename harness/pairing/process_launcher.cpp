@@ -8,6 +8,7 @@
 #include "harness/pairing/allocation_round.h"
 #include "harness/pairing/callgrind.h"
 #include "harness/pairing/counted.h"
+#include "harness/pairing/long_slices.h"
 #include "harness/pairing/predecessors.h"
 #include "harness/process/shared_core.h"
 
@@ -200,6 +201,8 @@ bool ProcessLauncher::takes_iterations(const Arm& arm) {
   if (is_new) cached->second = harness::takes_iterations(arm.suite, arm.lane_arguments);
   return cached->second;
 }
+
+bool ProcessLauncher::has_long_turns() const { return LongSlices::are_available(); }
 
 void ProcessLauncher::measure_on(const std::vector<int>& cores) {
   const bool is_unchanged = cores.size() == std::max<std::size_t>(1, places_.size()) && cores[0] == core_;

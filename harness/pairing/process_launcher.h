@@ -47,6 +47,7 @@ class ProcessLauncher final : public Launcher {
   }
   CoreSharingCheck try_sharing(std::span<const Task* const> tasks, Random& random) override;
   bool takes_iterations(const Arm& arm) override;
+  bool has_long_turns() const override;
   int core() const override { return core_; }
 
  private:

@@ -57,6 +57,7 @@ class ShuffledLauncher final : public Launcher {
     return processes_.try_sharing(tasks, random);
   }
   bool takes_iterations(const Arm& arm) override { return processes_.takes_iterations(arm); }
+  bool has_long_turns() const override { return processes_.has_long_turns(); }
   int core() const override { return processes_.core(); }
 
  private:

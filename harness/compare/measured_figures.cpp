@@ -1,0 +1,111 @@
+#include "harness/compare/measured_figures.h"
+
+#include <algorithm>
+
+#include "harness/compare/leak_check.h"
+#include "harness/compare/memory_comparison.h"
+#include "harness/compare/stopping_rule.h"
+#include "harness/process/step_log.h"
+
+namespace harness {
+namespace {
+
+CountResults count_instructions(const ComparisonInput& input, const MeasuredScope& scope) {
+  StepLog::begin("instructions");
+  const ComparisonContext& context = input.context;
+  const Effort effort;
+  const double limit_s = (input.is_timed() ? counting_share : 1) * scope.budget_s.value_or(0);
+  return count_both({context.tools, context.session.id(), effort, context.random, limit_s, !scope.tasks.empty()},
+                    context.policy, context.sides, context.request.measuring.lanes, input.listed.selection);
+}
+
+// `counted` has Valgrind's rows, which the new counts may replace.
+AllocationResults count_allocations(const ComparisonInput& input, PairedResults& paired, double spent_s, double left_s,
+                                    std::vector<gate::Evidence>& counted) {
+  AllocationResults results;
+  if (paired.has_failed_fast && !input.judges(Metric::allocations)) return results;
+  StepLog::begin("allocations");
+  unless_interrupted(paired.interruption, [&] {
+    results = compare_allocations({paired.states, input.selected(), spent_s, left_s}, input.context, counted);
+  });
+  return results;
+}
+
+// A check that can fail the gate gets time even after the limit. One that only adds a remark gets a little.
+double allowance_s(bool can_fail, double spent_s, double left_s) {
+  constexpr double min_remark_s = 5;
+  const double share_s = counting_share * spent_s;
+  return can_fail ? std::max(left_s, share_s) : std::min(left_s, std::max(min_remark_s, share_s));
+}
+
+std::vector<Task> tasks_that_can_leak(std::span<const BenchmarkState> states) {
+  std::vector<Task> tasks;
+  for (const BenchmarkState& state : states) {
+    const Task& task = state.measured.task;
+    if (!state.is_control && !is_program(task) && !task.base.is_fresh_process && state.measured.failure.empty())
+      tasks.push_back(task);
+  }
+  return tasks;
+}
+
+}  // namespace
+
+MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScope& scope, const TimeLimit& limit) {
+  const ComparisonContext& context = input.context;
+  const Launcher& launcher = context.tools.launcher;
+  MeasuredFigures figures;
+  PairedResults& paired = figures.paired;
+  if (input.judges(Metric::instructions)) figures.counted = count_instructions(input, scope);
+  if (input.options.rule != nullptr) {
+    paired = compare_by_rule(scope.tasks, context, *input.options.rule, limit);
+    return figures;
+  }
+
+  const Deadline start = launcher.now();
+  const auto allocations = [&] {
+    return count_allocations(input, paired, seconds_since(launcher, start), limit.left_s(), figures.counted.evidence);
+  };
+  if (input.is_timed() && !scope.tasks.empty()) {  // Without tasks, there's no need for a self-check.
+    TimeComparison times(context, limit, paired);
+    times.calibrate(scope.tasks);
+    if (const BenchmarkState* slower = times.sweep_until_failure())
+      unless_interrupted(paired.interruption, [&] { times.profile_early(*slower); });
+    times.settle_doubts();
+    figures.allocations = allocations();
+    times.add_long_pairs(figures.allocations.growing);  // Short pairs hide much of the cost of garbage.
+    times.finish();
+  } else {
+    if (needs_launches(context.policy.metrics)) paired = measure_without_times(scope.tasks, context, limit);
+    figures.allocations = allocations();
+  }
+
+  const auto time_for = [&](bool can_fail) {
+    return paired.has_failed_fast ? 0 : allowance_s(can_fail, seconds_since(launcher, start), limit.left_s());
+  };
+  unless_interrupted(paired.interruption, [&] {
+    if (input.is_history() && !input.judges(Metric::declared)) return;
+    StepLog::begin("metrics");
+    if (input.is_timed() && !context.request.metric_name.empty()) return;  // That metric has replaced the time.
+    figures.metrics = compare_metrics(paired.states, input.options.shard.number <= 1 ? input.selected() : scope.tasks,
+                                      context, time_for(input.judges(Metric::declared)));
+  });
+  unless_interrupted(paired.interruption, [&] {
+    const bool judges_memory = measures_memory(context.policy.metrics);
+    const std::vector<Task> tasks = judges_memory ? tasks_that_can_leak(paired.states) : figures.allocations.retaining;
+    if (input.is_history() || tasks.empty() || time_for(judges_memory) <= 0) return;
+    StepLog::begin("leaks");
+    figures.leaks = check_for_leaks(tasks, context, time_for(judges_memory));
+  });
+  return figures;
+}
+
+void unless_interrupted(std::optional<Error>& signal, const std::function<void()>& step) {
+  try {
+    if (!signal) step();
+  } catch (const Error& error) {
+    if (!error.is_interrupt()) throw;
+    signal = error;
+  }
+}
+
+}  // namespace harness

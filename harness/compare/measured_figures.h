@@ -1,0 +1,28 @@
+// The second stage of a comparison measures every figure: times, counts, declared metrics and leaks.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <span>
+
+#include "harness/compare/allocation_comparison.h"
+#include "harness/compare/counting.h"
+#include "harness/compare/measured_scope.h"
+#include "harness/compare/metric_comparison.h"
+
+namespace harness {
+
+struct MeasuredFigures {
+  PairedResults paired = {};
+  CountResults counted = {};
+  AllocationResults allocations = {};
+  MetricResults metrics = {}, leaks = {};
+};
+
+// If a signal arrives, `paired.interruption` is set, and the result has what was measured until then.
+MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScope& scope, const TimeLimit& limit);
+
+// Runs a step that starts processes, unless a signal has come. A signal ends the step, and is stored in `signal`.
+void unless_interrupted(std::optional<Error>& signal, const std::function<void()>& step);
+
+}  // namespace harness
