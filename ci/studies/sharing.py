@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Do two versions on one core disturb each other? Compares sharing a core, taking turns, and Google Benchmark's compare.py, with equal time.
 
-Both versions are one executable, which repeats its work ten or eleven times, so the true change is known.
+Both versions are one executable, which repeats its work ten or eleven times, so the true change is known. In one more benchmark, the new version
+also replaces branches with arithmetic. Plain runs give the true change of that one.
 """
 from __future__ import annotations
 
@@ -18,9 +19,9 @@ from statistics import median
 
 import study
 
-NAMES = "BM_count", "BM_math", "BM_sort", "BM_tree", "BM_cache"
+NAMES = "BM_count", "BM_math", "BM_sort", "BM_tree", "BM_cache", "BM_branches"
 PATTERN = f"^({'|'.join(NAMES)})$"
-SECONDS, REPETITIONS, TOLERANCE = 30, 9, 0.05
+SECONDS, REPETITIONS, TOLERANCE, PLAIN_PAIRS = 36, 9, 0.05, 31
 METHODS = {"sharing a core": "twin", "taking turns": "alternate", "compare.py": ""}
 # One process's chain fits into the second-level cache, but two don't.
 MORE_SOURCE = """
@@ -34,6 +35,16 @@ static const std::vector<Link> chain = [] {
   return all;
 }();
 WORK(cache, size_t at = 0; benchmark::DoNotOptimize(at); for (size_t n = chain.size(); n--;) at = chain[at].next; return at;)
+// The processor can learn the branches of a few hundred searches, unless another process keeps interrupting it.
+static const std::vector<double> ranked = [] { std::vector<double> all(numbers.end() - 1024, numbers.end()); std::ranges::sort(all); return all; }();
+static const bool avoids_branches = repeats() > 10;
+static size_t rank_of(double x) {
+  if (!avoids_branches) return std::ranges::lower_bound(ranked, x) - ranked.begin();
+  size_t rank = 0;
+  for (size_t step = ranked.size() / 2; step > 0; step /= 2) rank += step * (ranked[rank + step - 1] < x);
+  return rank;
+}
+WORK(branches, size_t sum = 0; for (int i = 0; i < 256; ++i) sum += rank_of(numbers[i]); return sum;)
 """
 COMPILE = "c++ -O2 -std=c++20 work.cpp -lbenchmark -o"
 Results = dict[str, tuple[str, float | None]]  # Each benchmark has a verdict and a change.
@@ -59,13 +70,24 @@ def with_compare_py(options: argparse.Namespace, folder: Path, repeats: int) -> 
             for name, change in changes.items()}
 
 
+def plain_change_of_branches(folder: Path) -> float:
+    def cpu_time(repeats: int) -> float:
+        command = ["env", f"REPEATS={repeats}", "./work", "--benchmark_filter=BM_branches", "--benchmark_min_time=0.1", "--benchmark_format=json"]
+        return float(json.loads(subprocess.run(command, cwd=folder, check=True, capture_output=True).stdout)["benchmarks"][0]["cpu_time"])
+    return median(cpu_time(11) / cpu_time(10) for _ in range(PLAIN_PAIRS)) - 1
+
+
 def print_table(runs: list[dict]) -> None:
-    print("\n| machine | method | false alarms | 10 % found | error of the size | with a full cache | seconds |\n|---|---|--:|--:|--:|--:|--:|")
+    plain_change = next(run["change"] for run in runs if run["kind"] == "plain")
+    print(f"\nIn plain runs, BM_branches changes by {plain_change:+.1%}.\n")
+    print("| machine | method | false alarms | 10 % found | error of the size | with a full cache | with branches | seconds |\n|---|---|" + "--:|" * 6)
     for machine, method in itertools.product(("quiet", "busy"), METHODS):
         own = [run for run in runs if run["kind"].startswith(f"{machine}/{method}/")]
-        calls = [[verdict == "slower" for run in own if run["repeats"] == repeats for verdict, _ in run["results"].values()] for repeats in (10, 11)]
+        calls = [[verdict == "slower" for run in own if run["repeats"] == repeats for name, (verdict, _) in run["results"].items()
+                  if repeats == 10 or name != "BM_branches"] for repeats in (10, 11)]
         errors = [median(abs(100 * change - 10 * (run["repeats"] - 10)) for run in own for name, (_, change) in run["results"].items()
-                         if change is not None and (name == "BM_cache") == is_cache) for is_cache in (False, True)]
+                         if change is not None and name in names) for names in (NAMES[:-2], ["BM_cache"])]
+        errors.append(median(100 * abs((run["results"]["BM_branches"][1] or 0) - plain_change) for run in own if run["repeats"] == 11))
         cells = [*(f"{sum(one)} of {len(one)}" for one in calls), *(f"{error:.1f}" for error in errors), f"{median(run['seconds'] for run in own):.0f}"]
         print(f"| {machine} | {method} | {' | '.join(cells)} |")
 
@@ -78,6 +100,8 @@ def main() -> None:
         folder = Path(name)
         (folder / "work.cpp").write_text((study.ROOT / "ci/studies/fixture/ordinary/work.cpp").read_text() + MORE_SOURCE)
         subprocess.run(f"{COMPILE} work", shell=True, cwd=folder, check=True)
+        if 0 in study.runs_left(options, "plain"):
+            study.keep(options, kind="plain", change=plain_change_of_branches(folder))
         for machine, builds in ("quiet", 0), ("busy", 2):
             # These loops end when the source is removed.
             for _ in range(builds):
