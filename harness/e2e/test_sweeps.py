@@ -103,6 +103,7 @@ def test_one_process_lists_traces_and_calibrates_a_version_of_a_go_suite(theirs,
 
 @needs_go
 def test_that_process_clears_a_comment_unless_a_benchmark_reads_it(theirs, starts):
+    commit(theirs, {"bench.toml": GO["bench.toml"]})  # A long_run would ask for full trials.
     commit(theirs, {"shop.go": "package shop // a comment\n"})
     assert not any(row["pairs"] for row in gate(theirs).json["results"]) and starts.read_text().count("true") == 2
     reader = 'func BenchmarkRead(b *testing.B) { text, _ := os.ReadFile("shop.go"); b.ReportMetric(float64(len(text)), "ns/op") }\n'

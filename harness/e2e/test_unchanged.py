@@ -73,6 +73,9 @@ def gate(project, *arguments, rules=A_SECOND):
 
 @pytest.mark.parametrize("changes_data", [False, True], ids=["survey", "trials"])
 def test_the_next_gate_reuses_the_build_and_the_trials_of_the_last_head(linked, changes_data):
+    if not changes_data:
+        linked.write(**{"bench.toml": TOML})  # A long_run would ask for full trials.
+        linked.commit("use the default length")
     logs = []
     for number in 2, 3:
         if changes_data:
@@ -89,7 +92,7 @@ def test_the_next_gate_reuses_the_build_and_the_trials_of_the_last_head(linked, 
 
 
 def test_a_survey_outlives_its_build_unless_the_new_build_differs(linked, tmp_path):
-    linked.write(**{"bench.toml": TOML.replace('"ninja bench"', f"'ninja bench && cat {tmp_path}/padding >> bench'") + SHORT_TRIALS})
+    linked.write(**{"bench.toml": TOML.replace('"ninja bench"', f"'ninja bench && cat {tmp_path}/padding >> bench'")})
     linked.commit("pad the program")
     linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2")})
     linked.commit("change what nobody calls")

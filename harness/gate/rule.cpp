@@ -106,6 +106,8 @@ Step next_step(const Observations& seen) {
   const Phase testing = is_early ? Phase::suspecting : Phase::testing;
 
   if (seen.has_short_runs && !are_tests_over) {
+    // A few short pairs may all have met the same alignment, and more of them cost less than a long one.
+    const bool has_too_few_short_pairs = !is_early && pairs > 0 && seen.pairs < seen.first_look;
     if (seen.long_runs.empty()) {
       // A noisy benchmark's test can go on until time runs out, and without a long pair it would block the merge.
       const bool is_overdue = !seen.long_run_counts && seen.pairs >= seen.first_look;
@@ -114,7 +116,7 @@ Step next_step(const Observations& seen) {
       if (seen.long_run_counts && is_early && pairs == 1)
         return {Phase::confirming_early, 0, 1, missing_early_pairs(seen)};
       if (seen.long_run_counts) return {testing, pairs - 1, 1};
-    } else if (const LongRunCheck check = check_long_runs(seen); !check.agrees) {
+    } else if (const LongRunCheck check = check_long_runs(seen); !check.agrees && !has_too_few_short_pairs) {
       const std::size_t taken = seen.long_runs.size();
       if (taken < thresholds.max_long_pairs)
         return {Phase::checking_long_runs, 0, std::min(taken, thresholds.max_long_pairs - taken)};
