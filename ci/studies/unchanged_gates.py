@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Gates this repository's last commit against itself, with all its metrics, and counts the gates that are red for any reason.
 
-It measures the benchmarks of baselines/headline.txt, first on a quiet machine, and then beside a build.
+It measures the benchmarks of baselines/headline.txt, first on a quiet machine, and then while a build runs.
 """
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ BUILD = "c++ -O2 -std=c++20 -c ci/studies/fixture/ordinary/work.cpp -o /dev/null
 
 def main() -> int:
     parser = study.arguments(__doc__, 5)
-    parser.add_argument("--build", default=f"{BUILD} & {BUILD}; wait", help="the command that's repeated beside the busy gates")
+    parser.add_argument("--build", default=f"{BUILD} & {BUILD}; wait", help="the command that's repeated during the busy gates")
     parser.add_argument("--only", choices=["quiet", "busy"], help="run only these gates")
     options = parser.parse_args()
     names = [line for line in (study.ROOT / "baselines/headline.txt").read_text().splitlines() if line[:1].isalpha()]

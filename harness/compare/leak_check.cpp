@@ -59,7 +59,7 @@ struct LeakState {
   bool is_open() const { return problem.empty() && judgement().call == LeakCall::open; }
 };
 
-// Counting slows a program down, so reaching the time limit is no crash.
+// Counting slows a program down, so reaching the time limit doesn't count as a crash.
 bool has_only_head_crashed(const std::array<CountedAllocations, 2>& pair, const Task& task) {
   const Launch &base = pair[0].launch, &head = pair[1].launch;
   return base.failure.empty() && !head.failure.empty() && head.exit != 0 && !head.skipped &&

@@ -107,6 +107,19 @@ TEST_F(DeclaredMetrics, TwiceTheToleranceIsFound) {
   EXPECT_GE(found, 49);
 }
 
+TEST_F(DeclaredMetrics, OutliersInBothVersionsHideNoDoubling) {
+  report({.name = "tokens"},
+         [&](bool is_head, double) { return (is_head ? 200 : 100) * (random_() % 100 < 15 ? 4 : 1) + normal(1); });
+  int found = 0;
+  std::string misses;
+  for (int i = 0; i < 100; ++i) {
+    const Verdict row = metric_row();
+    found += row.verdict == VerdictKind::slower ? 1 : 0;
+    if (row.verdict != VerdictKind::slower) misses += std::to_string(row.pairs) + " pairs: " + row.note + "\n";
+  }
+  EXPECT_GE(found, 95) << misses;
+}
+
 TEST_F(DeclaredMetrics, HaveADirection) {
   for (const double hits : {50, 200}) {
     report({.name = "hits", .better = Better::more},

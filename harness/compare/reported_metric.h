@@ -1,4 +1,5 @@
-// Reads a metric beside the time from a benchmark's launches (docs/metrics.md). The rule then judges it like a time.
+// Reads a metric other than the time from a benchmark's launches (docs/metrics.md). The rule then judges it like a
+// time.
 #pragma once
 
 #include <array>

@@ -310,15 +310,13 @@ class Runner final : public RunningSession {
     if (!suspects.empty()) {
       const Deadline end = budget_.likely_end(0);
       for (BenchmarkState* suspect : suspects) prepare_confirmation(*suspect);
-      const std::vector<std::size_t> max_pairs = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
+      const std::vector<std::size_t> planned_pairs = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
       std::vector<PairRequest> requests;
       do {
         requests.clear();
         for (std::size_t i = 0; i < suspects.size(); ++i) {
-          gate::Step step = gate::next_step(observe(*suspects[i], suspects.size()));
-          const std::size_t allowed = max_pairs[i] - std::min(max_pairs[i], suspects[i]->fresh.pairs.size());
-          step.fresh_pairs = std::min(step.fresh_pairs, allowed);
-          if (step.fresh_pairs > 0 && is_measurable(*suspects[i]) && may_confirm(*suspects[i]))
+          const gate::Step step = gate::next_step(observe(*suspects[i], suspects.size()));
+          if (planned_pairs[i] > 0 && step.fresh_pairs > 0 && is_measurable(*suspects[i]) && may_confirm(*suspects[i]))
             requests.push_back({suspects[i], step});
         }
       } while (!requests.empty() && take(requests, end));

@@ -5,6 +5,7 @@
 #include <limits>
 #include <optional>
 
+#include "harness/gate/figure_scale.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/grain.h"
 #include "harness/stats/summary.h"
@@ -50,7 +51,7 @@ Judgement undecidable(const char* why) {
 
 double slack(const Contrast& c) {
   if (stats::scale_of(c.series.kind) != stats::Scale::ratio) return 0;
-  if (c.base.empty()) return 0;
+  if (c.base.empty() || c.series.clock == no_clock) return 0;
   const auto relative_resolution = [](std::span<const double> values, double typical) {
     return typical == 0 ? 0 : stats::grain(values) / typical;
   };

@@ -6,13 +6,16 @@
 
 namespace gate {
 
+// A count that is judged by ratios has this clock, so that its steps aren't taken for those of a coarse one.
+inline constexpr const char* no_clock = "none";
+
 struct FigureScale {
-  // Positive times and bytes are judged by their ratios. Other values are divided by `unit`, and then subtracted.
+  // Positive values are judged by their ratios. Shares, and values near zero, are divided by `unit` and subtracted.
   bool uses_ratios = true;
   double unit = 1;
-  double tolerance = 0;     // This is what the rule gets. It includes the least change.
-  bool is_relative = true;  // It's false near zero, where a percentage would mean nothing.
-  double shown_tolerance = 0;
+  double tolerance = 0;        // The rule gets this fraction, which includes the least change.
+  bool is_relative = true;     // It's false if the base is so near zero that a percentage would mean nothing.
+  double shown_tolerance = 0;  // The verdict gets this fraction of the base.
 
   // Returns the sample that the rule judges instead of this value.
   harness::Sample sample_for_rule(harness::Series series, double value) const;

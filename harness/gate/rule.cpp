@@ -90,7 +90,12 @@ Step confirmation_step(const Observations& seen) {
   const bool is_futile = !seen.unsure_blocks && done >= if_all_agree &&
                          confirm(seen.fresh, true).estimate * seen.judged.judgement.estimate <= 0;
   const bool may_stop = done < if_all_agree || seen.suspects == 0 || is_clear(seen.judged, seen.fresh) || is_futile;
-  const std::size_t total = may_stop ? if_all_agree : confirmation_pairs(seen.judged.judgement.spread);
+  // The robust spread ignores outliers, but a few of them can refute a real change among the pairs of a quiet figure.
+  const auto points_back = [&](double difference) { return difference * seen.judged.judgement.estimate <= 0; };
+  const bool has_outliers = std::ranges::count_if(seen.fresh, points_back) > 1 &&
+                            std::abs(stats::median(seen.fresh)) >= seen.judged.tolerance / 2;
+  const std::size_t total =
+      may_stop ? if_all_agree : confirmation_pairs(has_outliers ? HUGE_VAL : seen.judged.judgement.spread);
   return total > done ? Step{.phase = Phase::confirming, .fresh_pairs = total - done} : Step{};
 }
 
