@@ -281,7 +281,9 @@ std::string CodeGraph::add_object(std::string_view bytes) {
   };
   // Returns the bytes of a section, with line numbers replaced by hashes of their source lines.
   const auto normalised_bytes = [&](std::size_t at, std::uint64_t begin, std::uint64_t end) {
-    const std::string_view part = object.data(object.sections()[at]).substr(begin, end - begin);
+    const std::string_view whole = object.data(object.sections()[at]);
+    // In a corrupt file, the range may begin outside of its section.
+    const std::string_view part = whole.substr(std::min<std::uint64_t>(begin, whole.size()), end - begin);
     const bool is_code = (object.sections()[at].sh_flags & SHF_EXECINSTR) != 0;
     std::vector<PathReference> paths;
     std::vector<std::uint64_t> calls;
