@@ -182,8 +182,8 @@ def test_only_memory_that_keeps_growing_is_a_leak(shop, language):
 def test_a_leak_that_ends_in_a_crash_fails(shop):
     def exhausted_pool():
         *suite, files = google()
-        return *suite, files | {"shop.h": CPP.replace("void leak() {", "void leak() { static long calls; if (NEW && ++calls > 3000) std::abort();")
-                                         .replace("i < 500;", "i < 100000;")}
+        aborting = CPP.replace("void leak() {", "void leak() { static long calls; if (NEW && ++calls > 3000) std::abort();")
+        return *suite, files | {"shop.h": aborting.replace("i < 500;", "i < 100000;")}
     commit_versions(shop, exhausted_pool)
     gate = shop.call("gate", "--base", "HEAD~1", "-f", "BM_leak", "--metrics", "memory", "--all", "--json")
     assert [row["verdict"] for row in gate.json["results"]] == ["failed"] and gate.code == 5, gate.out + gate.err
