@@ -16,8 +16,7 @@ std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states);
 
 void prepare_new_pairs(BenchmarkState& suspect);
 
-// Returns how many new pairs each prepared suspect may get within `left_s`; fewer suffice if all
-// the pairs agree.
+// Returns how many new pairs each prepared suspect will probably need, or 0 if `left_s` is too short for it.
 std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> suspects, const SessionRule& rule,
                                            double left_s);
 

@@ -13,7 +13,7 @@
 
 namespace harness {
 
-// What was asked of a comparison. No stage changes it.
+// All stages of a comparison read these inputs, and none changes them.
 struct ComparisonInput {
   const ComparisonContext& context;
   const ComparisonOptions& options;
@@ -37,7 +37,7 @@ struct MeasuredScope {
   Diagnostics notes = {};
   std::vector<Finding> coverage_notes = {};
   std::optional<Finding> ungated = {};  // names the benchmarks that the gate's tags leave out
-  std::optional<double> budget_s = {};  // what the trials have left of the user's time limit
+  std::optional<double> budget_s = {};  // the rest of the user's time limit, after the trials
 };
 
 MeasuredScope find_scope(const ComparisonInput& input);

@@ -90,10 +90,12 @@ TEST_F(DeclaredMetrics, NoiseBlocksNoGateAndSharesItsPairs) {
   EXPECT_LE(launcher_.paired_tasks.size(), 200u);
 }
 
-// Prints the figures of docs/validation.md.
-TEST_F(DeclaredMetrics, DISABLED_Table) {
-  std::printf("log-normal noise of 15 %%: %d of 1000 gates are red\n",
-              red_gates(1000, 100, [&] { return 100 * std::exp(normal(0.15)); }));
+// These two print the figures of docs/validation.md.
+TEST_F(DeclaredMetrics, DISABLED_RedGatesWithSkewedNoise) {
+  std::printf("%d of 500 gates are red\n", red_gates(500, 100, [&] { return 100 * std::exp(normal(0.15)); }));
+}
+TEST_F(DeclaredMetrics, DISABLED_RedGatesWithHeavyTails) {
+  std::printf("%d of 500 gates are red\n", red_gates(500, 100, [&] { return 100 + 10 * heavy_tailed(); }));
 }
 
 TEST_F(DeclaredMetrics, TwiceTheToleranceIsFound) {

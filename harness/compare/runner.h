@@ -48,7 +48,7 @@ struct BenchmarkState {
   bool skips_long_run = false;              // Another benchmark of its function has the long pair.
   bool has_long_runs_in_turn = false;       // Its long pairs don't share a core, although its short ones do.
   PairedTask replaced = {};                 // the short pairs, once long ones have replaced them
-  double replaced_change = 0;               // what they showed
+  double replaced_change = 0;               // the median of their differences
   // If this is set, the state judges that metric, and its launches have no other sample.
   std::shared_ptr<const ReportedMetric> metric = {};
   std::size_t pairs_without_metric = 0;
