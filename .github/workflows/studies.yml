@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        study: [moved, doubling]
+        study: [moved, doubling, unchanged_gates]
     steps:
       - name: install git
         run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
