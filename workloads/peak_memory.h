@@ -1,4 +1,4 @@
-// Reads the peak memory of this process, for benchmarks that report it.
+// Reads the peak and the resident memory of this process, for benchmarks that report it.
 #pragma once
 
 #include <cmath>
@@ -8,14 +8,17 @@
 
 namespace workloads {
 
-// The peak of this process. getrusage() isn't used, because it never returns less than the parent's peak. If Linux
-// doesn't report it, this returns NaN, and the launch fails.
-inline double peak_memory_bytes() {
+// If Linux doesn't report the field, this returns NaN, and the launch fails.
+inline double process_status_bytes(const std::string& field) {
   std::ifstream status("/proc/self/status");
   for (std::string line; std::getline(status, line);) {
-    if (line.starts_with("VmHWM:")) return std::strtod(line.c_str() + 6, nullptr) * 1024;
+    if (line.starts_with(field)) return std::strtod(line.c_str() + field.size(), nullptr) * 1024;
   }
   return std::nan("");
 }
+
+// getrusage() isn't used, because it never returns less than the parent's peak.
+inline double peak_memory_bytes() { return process_status_bytes("VmHWM:"); }
+inline double resident_bytes() { return process_status_bytes("VmRSS:"); }
 
 }  // namespace workloads

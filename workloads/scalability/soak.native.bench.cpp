@@ -17,6 +17,7 @@
 #include <sstream>
 
 #include "harness/bench/bench.h"
+#include "workloads/allocated_bytes.h"
 #include "workloads/peak_memory.h"
 #include "workloads/runtime/latency.h"
 #include "workloads/runtime/monitor/alerts/channels.h"
@@ -140,6 +141,29 @@ BENCH({.name = "scalability/soak",
                  return std::to_string(soak->unwritten()) + " alerts or metrics could not be written to " + folder();
                return right == agents * turns ? "" : std::to_string(right) + " of 1000 answered rightly";
              });
+       }});
+
+// The same load, with a line in memory.csv after each second of it. ci/studies/soak.py turns those into a slope.
+BENCH({.name = "memory/soak",
+       .tags = {"on-demand"},
+       .clock = Clock::wall,
+       .metrics = {{.name = "resident_bytes", .unit = "B", .kind = Kind::bytes, .primary = true},
+                   {.name = "live_bytes", .unit = "B", .kind = Kind::bytes}},
+       .make = [](const Params&) -> std::unique_ptr<Work> {
+         auto soak = std::make_shared<Soak>();
+         return op([soak, operations = std::size_t(0), wrong = std::size_t(0)]() mutable {
+                  wrong += agents * turns - soak->run();
+                  if (++operations % 5 == 0 && !folder().empty()) {
+                    std::ofstream(folder() + "/memory.csv", std::ios::app)
+                        << std::fixed << 1e-9 * double(now_ns()) << ',' << operations * agents * turns << ','
+                        << soak->failures() << ',' << workloads::resident_bytes() << ',' << workloads::allocated_bytes()
+                        << '\n';
+                  }
+                  return wrong;
+                })
+             .metric("resident_bytes", workloads::resident_bytes)
+             .metric("live_bytes", workloads::allocated_bytes)
+             .expect([](std::size_t wrong) { return wrong == 0 ? "" : std::to_string(wrong) + " answers were wrong"; });
        }});
 
 }  // namespace

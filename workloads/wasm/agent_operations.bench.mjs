@@ -1,37 +1,12 @@
 // Asking, spawning and recovery with createAgents(), on one worker. The last two do the work of the native benchmarks of the same name.
 import {createAgents} from "../runtime/js/node.mjs";
 import {script} from "./agent_swarm.mjs";
+import {prepareClassifiers, repeated} from "./classifiers.mjs";
 import {callers, lightAsks} from "./light_asks.mjs";
-import {imageLength, loadClassifier, settingsOf} from "./swarm_agent.mjs";
 
 /** @typedef {{folder: URL, variant: string}} Context */
 
 const requestCount = 200;
-
-/** Starts a worker, and prepares an image for each of `count` classifiers, with the right answer. @param {Context} context @param {number} count */
-async function prepareClassifiers(context, count) {
-  const settings = settingsOf(context), network = await loadClassifier(settings), tally = {failures: 0, wrong: 0};
-  const images = Array.from({length: count}, (_, i) => Float32Array.from({length: imageLength}, (__, k) => (i * 31 + k * 17) % 97 / 97));
-  const expected = images.map((image) => network.predict(image));
-  const agents = await createAgents({script, workers: 1, maxRestarts: Infinity, onError: () => ++tally.failures});
-  return {
-    agents, tally,
-    spawn: () => agents.spawn("classifier", settings),
-    /** @param {number} agent @param {number} i */
-    async classify(agent, i) {
-      const answer = await agents.ask(agent, images[i]);
-      if (!expected[i].every((probability, k) => Math.abs(answer[k] - probability) < 1e-5)) ++tally.wrong;
-    },
-    check: () => (tally.wrong === 0 ? "" : `${tally.wrong} answers were wrong`),
-    close: () => agents.close(),
-  };
-}
-
-/** @param {() => Promise<unknown>} operation */
-const repeated = (operation) => async (/** @type {number} */ operations) => {
-  for (let i = 0; i < operations; ++i) await operation();
-  return operations;
-};
 
 /** In one operation, the agents start, answer their first question, and are retired. @param {Context} context @param {number} count */
 async function spawning(context, count) {
