@@ -65,12 +65,13 @@ cmake_language(DEFER CALL unity harness)
 
 # So are the files that are added to Go's package "testing", and to JMH.
 set(go_files own_time_linux own_partner_linux own_elsewhere own_rounds own_order own_heap own_allocations own_thread_check
-    own_listing own_stack own_retention)
+    own_listing own_stack own_retention own_handles)
 list(TRANSFORM go_files REPLACE ".+" "languages/go/overlay/\\0.go")
 file_literals(texts "{@name@, @text@}," ${go_files})
 embed(harness harness/languages/go/overlay/sources.h harness "decltype(go_clock_sources) go_clock_sources = {{${texts}}};")
 
-file_literals(texts "{@name@, @text@}," languages/java/hooks/Hook.java languages/java/hooks/Request.java languages/java/hooks/WarmUp.java)
+file_literals(texts "{@name@, @text@}," languages/java/hooks/Hook.java languages/java/hooks/Request.java languages/java/hooks/WarmUp.java
+              languages/java/hooks/HandleCounter.java)
 embed(harness harness/languages/java/hooks/sources.h harness "decltype(java_hook_sources) java_hook_sources = {{${texts}}};")
 
 # And the modules that are loaded into suites of JavaScript and Python, as node_hook_sources and python_hook_sources.

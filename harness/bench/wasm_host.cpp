@@ -6,6 +6,8 @@
 #include <emscripten/emscripten.h>
 #include <malloc.h>
 
+#include <algorithm>
+#include <cstdlib>
 #include <memory>
 #include <string>
 #include <vector>
@@ -64,6 +66,18 @@ std::string declaration(const Case& declared) {
          metrics + "]}";
 }
 
+// Timed runs only pay for a test of `is_watching_heap` in each call of the allocator.
+bool is_watching_heap = false;
+double watched_bytes = 0, highest_bytes = 0;
+
+void* counted(void* block, double sign = 1) {
+  if (!is_watching_heap) [[likely]]
+    return block;
+  watched_bytes += sign * double(malloc_usable_size(block));
+  highest_bytes = std::max(highest_bytes, watched_bytes);
+  return block;
+}
+
 }  // namespace
 }  // namespace bench
 
@@ -86,10 +100,44 @@ EMSCRIPTEN_KEEPALIVE const char* suite_check() { return bench::text(bench::work(
 EMSCRIPTEN_KEEPALIVE double suite_bytes_per_op() { return bench::work()->bytes_per_op; }
 EMSCRIPTEN_KEEPALIVE double suite_items_per_op() { return bench::work()->items_per_op; }
 EMSCRIPTEN_KEEPALIVE double suite_live_bytes() { return double(std::size_t(mallinfo().uordblks)); }
+// Returns the most bytes that one of n calls holds above those at its start.
+EMSCRIPTEN_KEEPALIVE double suite_peak_bytes(int n) {
+  bench::is_watching_heap = true;
+  for (bench::highest_bytes = 0; n > 0; --n) {
+    bench::watched_bytes = 0;
+    bench::work()->run(1);
+  }
+  bench::is_watching_heap = false;
+  return bench::highest_bytes;
+}
 EMSCRIPTEN_KEEPALIVE int suite_metric_count() { return int(bench::work()->metrics.size()); }
 EMSCRIPTEN_KEEPALIVE const char* suite_metric_name(int k) {
   return bench::work()->metrics[std::size_t(k)].first.c_str();
 }
 EMSCRIPTEN_KEEPALIVE double suite_metric(int k) { return bench::work()->metrics[std::size_t(k)].second(); }
+
+// The linker's option --wrap sends all calls of the allocator here.
+decltype(malloc) __real_malloc;
+decltype(free) __real_free;
+decltype(calloc) __real_calloc;
+decltype(realloc) __real_realloc;
+decltype(memalign) __real_memalign;
+decltype(posix_memalign) __real_posix_memalign;
+
+void* __wrap_malloc(std::size_t bytes) { return bench::counted(__real_malloc(bytes)); }
+void __wrap_free(void* block) { __real_free(bench::counted(block, -1)); }
+void* __wrap_calloc(std::size_t items, std::size_t bytes) { return bench::counted(__real_calloc(items, bytes)); }
+void* __wrap_realloc(void* block, std::size_t bytes) {
+  return bench::counted(__real_realloc(bench::counted(block, -1), bytes));
+}
+void* __wrap_memalign(std::size_t alignment, std::size_t bytes) {
+  return bench::counted(__real_memalign(alignment, bytes));
+}
+void* __wrap_aligned_alloc(std::size_t alignment, std::size_t bytes) { return __wrap_memalign(alignment, bytes); }
+int __wrap_posix_memalign(void** block, std::size_t alignment, std::size_t bytes) {
+  const int error = __real_posix_memalign(block, alignment, bytes);
+  if (error == 0) bench::counted(*block);
+  return error;
+}
 
 }  // extern "C"

@@ -14,6 +14,7 @@
 #include "harness/config/config.h"
 #include "harness/gate/bisection.h"
 #include "harness/impact/benchmark_dependencies.h"
+#include "harness/model/memory_metrics.h"
 #include "harness/process/machine.h"
 #include "harness/stats/contrast.h"
 #include "harness/text/plural.h"
@@ -96,7 +97,7 @@ class BisectSearch {
     const Verdict& ends = *result_.ends.verdict;
     if (has_timed_out(ends)) return has_timed_out(v);
     if (v.series.metric != ends.series.metric) return false;  // allocations are judged in calls or in bytes
-    if (v.series.metric == retained_metric) return v.verdict == ends.verdict;
+    if (leak_kind_of(v.series) != nullptr) return v.verdict == ends.verdict;
     return is_time() || !v.change || !ends.change ? v.verdict == ends.verdict : *v.change / *ends.change > 0.5;
   }
   bool is_time() const { return request_.metric == Metric::time; }

@@ -5,6 +5,7 @@
 
 #include "harness/gate/policy.h"
 #include "harness/process/machine.h"
+#include "harness/text/metric_direction.h"
 
 namespace harness {
 namespace {
@@ -21,13 +22,14 @@ bool has_acceptable_self_check(const Conclusion& conclusion) {
 
 bool answers_request(const Verdict& v, const Policy& policy, const Request& request) {
   const Metric metric = request.metrics.at(0);
-  const std::string name = metric == Metric::declared                                ? request.metric_name
-                           : v.series.mode == Mode::insn && metric == Metric::memory ? retained_metric
-                                                                                     : text_of(metric);
+  const std::string name = metric == Metric::declared ? request.metric_name : text_of(metric);
+  // A leak may be in any of several rows, so one row without a leak is no answer.
+  if (leak_kind_of(v.series) != nullptr && v.verdict != VerdictKind::slower) return false;
   const bool is_decided =
       v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster || v.verdict == VerdictKind::same;
   const bool is_requested_metric =
-      metric == Metric::time ? v.series.mode == Mode::time && v.series.primary : v.series.metric == name;
+      metric == Metric::time ? v.series.mode == Mode::time && v.series.primary
+                             : (is_heap_metric(v.series) ? metric_argument(v.series) : v.series.metric) == name;
   if (!is_decided || !is_requested_metric || v.series.impl != own_impl || !v.base_median) return false;
   if (metric != Metric::time) return true;  // counts have no tolerance to compare
   const double base[] = {*v.base_median};

@@ -56,7 +56,8 @@ void PairedOptions::add(App app) {
                  "all if a suite has no tags)")
       .list();
   app.add_option("--metrics", metrics,
-                 "time, instructions, allocations, memory (peaks and leaks), and declared (a benchmark's own metrics) "
+                 "time, instructions, allocations, memory (leaks, and a program's peak), peak (of a call), and "
+                 "declared (a benchmark's own metrics) "
                  "(default: time, or "
                  "bench.toml of the base commit)")
       .list();

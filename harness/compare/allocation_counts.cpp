@@ -169,11 +169,14 @@ AllocationRound new_allocation_round(Launcher& launcher, Random& random) {
   return round;
 }
 
-std::optional<gate::LeakRun> leak_run_of(const std::array<CountedAllocations, 2>& pair) {
-  const auto &base = pair[0].count.retention, &head = pair[1].count.retention;
-  if (!base || !head) return std::nullopt;
-  return gate::LeakRun{
-      {{base->bytes, base->operations, base->error_bytes}, {head->bytes, head->operations, head->error_bytes}}};
+std::optional<gate::LeakRun> leak_run_of(const std::array<CountedAllocations, 2>& pair, const char* metric) {
+  gate::LeakRun run;
+  for (std::size_t side = 0; side < 2; ++side) {
+    const auto found = pair[side].count.heap.figures.find(metric);
+    if (found == pair[side].count.heap.figures.end()) return std::nullopt;
+    run[side] = {found->second.bytes, found->second.operations, found->second.error_bytes};
+  }
+  return run;
 }
 
 Task task_for_counting(Task task, double operation_s) {

@@ -43,7 +43,8 @@ struct AllocationPlan {
 
 AllocationRound new_allocation_round(Launcher& launcher, Random& random);
 // Returns nothing unless the retention of both versions is known.
-std::optional<gate::LeakRun> leak_run_of(const std::array<CountedAllocations, 2>& pair);
+std::optional<gate::LeakRun> leak_run_of(const std::array<CountedAllocations, 2>& pair,
+                                         const char* metric = retained_metric);
 
 // Returns a copy of a calibrated task with the settings for counting.
 Task task_for_counting(Task task, double operation_s);

@@ -1,21 +1,15 @@
 #include "harness/compare/leak_check.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
-#include <map>
-#include <set>
 
 #include "harness/compare/allocation_counts.h"
-#include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/leak_rule.h"
 #include "harness/gate/policy.h"
+#include "harness/model/memory_metrics.h"
 #include "harness/model/notice.h"
-#include "harness/model/platforms.h"
-#include "harness/pairing/groups.h"
-#include "harness/profile/retaining_line.h"
 #include "harness/text/effect_text.h"
 
 namespace harness {
@@ -23,264 +17,189 @@ namespace {
 
 using gate::LeakCall;
 
-constexpr Notice<std::string, std::string, std::int64_t, std::string> benchmark_leaks{
+constexpr Notice<std::string, std::string, std::string, std::int64_t, std::string> benchmark_leaks{
     "W172",
-    "it {}{}; the memory still grew after {} calls on {}",
-    {"effect", "place", "calls", "lane"},
+    "it {}{}; the {} still grew after {} calls on {}",
+    {"effect", "place", "what", "calls", "lane"},
     Urgency::urgent};
-constexpr Notice<std::string, std::string> memory_not_compared{
-    "W150", "the memory of {} wasn't compared: {}", {"benchmarks", "why"}, Urgency::urgent};
-constexpr const char* no_time_for_leaks = "time ran out";
-constexpr const char* other_leak_came_first = "another leak was found first";
 
-struct LeakState {
-  Task task;
-  Series series = {};
-  double tolerance = 0;
-  std::string problem = {};  // why there are no more runs
-  std::vector<gate::LeakRun> runs = {};
-  double last_run_s = 0;
-  double stretch = 1;
-  RetainingLine line = {};
-  int head_crashes = 0;
-  std::optional<gate::Obstacle> obstacle = {};  // A crash or a lack of time means the same as it does for a time.
-
-  gate::LeakJudgement judgement() const {
-    return runs.empty() ? gate::LeakJudgement{LeakCall::open} : gate::judge_leak(runs, tolerance);
-  }
-  // A quick leak gets shorter runs, and even a slow benchmark has to do more operations in each.
-  double run_s(std::size_t run) const {
-    constexpr double step = 2.1;
-    if (run == 0) return std::max(gate::leak_run_seconds[0], step * task.operation_s);
-    const double bytes_per_s = judgement().head * runs.back()[1].operations / last_run_s;
-    return stretch *
-           std::max(step * last_run_s, std::min(gate::leak_run_seconds.at(run), gate::leak_proof_bytes / bytes_per_s));
-  }
-  bool is_open() const { return problem.empty() && judgement().call == LeakCall::open; }
-};
-
-// Counting slows a program down, so reaching the time limit doesn't count as a crash.
-bool has_only_head_crashed(const std::array<CountedAllocations, 2>& pair, const Task& task) {
-  const Launch &base = pair[0].launch, &head = pair[1].launch;
-  return base.failure.empty() && !head.failure.empty() && head.exit != 0 && !head.skipped &&
-         1e-9 * double(head.elapsed_ns) < task.head_arm->suite.limit_s;
-}
-
-class LeakCheck {
+// Holds one benchmark's runs of growing length, and judges each kind of leak by them.
+class LeakSearch {
  public:
-  LeakCheck(std::span<const Task> tasks, const ComparisonContext& context, double limit_s)
-      : context_(context), end_(after(context.tools.launcher, limit_s)) {
-    for (const Task& task : tasks) {
-      Series series = series_of(task.head, task.head_arm->listing.lane);
-      series.metric = retained_metric;
-      series.unit = "B";
-      series.kind = MetricKind::count;  // A ratio couldn't describe a change from 0.
-      series.mode = Mode::insn;
-      series.exact = true;
-      series.primary = false;
-      states_.push_back({task_for_counting(task, task.operation_s * task.pilot_ratio), series,
-                         gate::tolerance_of(context.policy, series, {}).share, why_no_leak_check(task)});
-    }
+  LeakSearch(const WatchedBenchmark& benchmark, const HeapRunner& runner) : benchmark_(&benchmark), runner_(&runner) {
+    keep(benchmark.first_run);
   }
 
-  MetricResults run() {
-    screen();
-    for (LeakState& state : states_) {
-      while (state.is_open() && state.runs.size() < 2) add_run({&state});
+  // Longer runs of a benchmark that leaks threads could bring the machine down, so its first leak ends the search.
+  bool is_open() const { return failed_run_.problem.empty() && has_any(LeakCall::open) && !has_any(LeakCall::leak); }
+
+  void add_second_run() {
+    const auto has_grown = [&](const LeakKind& kind) { return gate::needs_second_run(growth_of(kind)); };
+    if (is_open() || (failed_run_.problem.empty() && runner_->has_time() && std::ranges::any_of(leak_kinds, has_grown)))
+      add_run();
+  }
+
+  void follow_up() {
+    runner_->context.tools.listener.say(
+        fmt::format("confirm  running {} longer, to see whether its memory stops growing", benchmark_->task.head.name));
+    while (is_open()) add_run();
+  }
+
+  // Returns how long the quickest leak needs to outgrow any cache or pool.
+  double seconds_to_proof() const {
+    double seconds = HUGE_VAL;
+    for (const LeakKind& kind : leak_kinds) {
+      if (const double rate = judgement(kind).head; rate > 0)
+        seconds = std::min(seconds, kind.proof * runs_.back().seconds / (rate * growth_of(kind).back()[1].operations));
     }
-    // Long runs are expensive, so they end when the answer is known.
-    std::ranges::stable_sort(states_, std::greater(), [](const LeakState& state) {
-      return (state.judgement().head - state.judgement().base) / std::max(state.task.operation_s, 1e-12);
-    });
-    bool is_first = true, is_answer_known = false;
-    for (LeakState& state : states_) {
-      if (!state.is_open() && state.judgement().call != LeakCall::leak) continue;
-      if (state.is_open() && !std::exchange(is_first, false) && (is_answer_known || !has_time())) {
-        state.problem = is_answer_known ? other_leak_came_first : no_time_for_leaks;
-        continue;
-      }
-      follow_up(state);
-      const bool is_leak = shown_as(gate::decide(evidence(state), context_.policy, today())) == Shown::slower;
-      is_answer_known |= is_leak && gate::fails_on(context_.policy, state.series, Shown::slower);
+    return seconds;
+  }
+
+  // `why_open` explains a search that isn't finished. Returns whether a leak fails the gate.
+  bool add_results(const std::string& why_open, MetricResults& results) const {
+    const Policy& policy = runner_->context.policy;
+    bool fails = false;
+    const bool has_leak = has_any(LeakCall::leak);
+    for (const LeakKind& kind : leak_kinds) {
+      if (runs_.size() > 1 && (&kind == &leak_kinds.back() || judgement(kind).head > 0))
+        runner_->store(benchmark_->series(kind.metric), runs_);
+      if (judgement(kind).call != LeakCall::leak) continue;
+      const RetainingLine line = runner_->find_line(*benchmark_, kind.metric);
+      const std::string place =
+          line.place.empty() ? "" : (kind.is_bytes() ? "allocated at " : "started at ") + line.place;
+      results.evidence.push_back(row_of(kind, place, line.requested_fraction));
+      const Verdict verdict = gate::decide(results.evidence.back(), policy, today());
+      if (verdict.verdict != VerdictKind::slower) continue;
+      fails |= shown_as(verdict) == Shown::slower && gate::fails_on(policy, verdict.series, Shown::slower);
+      results.findings.push_back(
+          benchmark_leaks(verdict.series.benchmark, effect_text(verdict), place.empty() ? "" : ", " + place,
+                          kind.is_bytes() ? "memory" : fmt::format("number of {}", kind.metric),
+                          std::llround(growth_of(kind).back()[1].operations), verdict.series.lane));
     }
-    return results();
+    if (fails) return true;
+    const char* const bytes = retained_metric;
+    const auto suspect =
+        std::ranges::find(leak_kinds, LeakCall::open, [&](auto& kind) { return judgement(kind).call; });
+    if (judgement(leak_kinds.back()).call == LeakCall::leak) return false;
+    if (failed_run_.obstacle && !has_leak) {
+      results.evidence.push_back({.contrast = {benchmark_->series(bytes), {}, {}}, .obstacle = failed_run_.obstacle});
+    } else if (is_open()) {
+      results.evidence.push_back(row_of(*suspect, "it wasn't run for longer, because " + why_open));
+    } else if (const std::string why = why_no_verdict(); !why.empty()) {
+      results.evidence.push_back(benchmark_->unchecked_row(bytes, why));
+    } else {
+      const bool is_rough = gate::needs_second_run(growth_of(leak_kinds.back()));
+      results.evidence.push_back(row_of(leak_kinds.back(), is_rough ? "these figures include one-time costs" : ""));
+    }
+    return false;
   }
 
  private:
-  bool has_time() const { return context_.tools.launcher.now() < end_; }
-
-  void screen() {
-    std::vector<LeakState*> all;
-    for (LeakState& state : states_) {
-      // A native tool's single batch can't be told apart from those of other benchmarks.
-      state.task.grouping =
-          state.task.base_arm->suite.kind == SuiteKind::benchmark ? Grouping::never : Grouping::if_start_is_slow;
-      if (!state.is_open()) continue;
-      const Arm& arm = *state.task.base_arm;
-      if (!allocation_counter_of(arm.suite.kind)->takes_several(arm.suite, arm.listing))
-        state.task.grouping = Grouping::never;
-      all.push_back(&state);
+  std::vector<gate::LeakRun> growth_of(const LeakKind& kind) const {
+    std::vector<gate::LeakRun> all;
+    for (const HeapRun& run : runs_) {
+      std::optional<gate::LeakRun> growth = leak_run_of(run.pair, kind.metric);
+      if (!growth) return {};
+      // A runtime's pool may add a thread now and then, but not in most calls.
+      for (gate::HeapGrowth& one : *growth) one.error_bytes += 0.5 + std::min(run.seconds, one.operations / 8);
+      all.push_back(*growth);
     }
-    const auto groups = groups_of(all, [](const LeakState* state) -> const Task& { return state->task; });
-    for (std::size_t done = 0; done < groups.size(); ++done) {
-      std::vector<LeakState*> group;
-      for (const std::size_t i : groups[done]) group.push_back(all[i]);
-      context_.tools.listener.show(double(done) / double(groups.size()), HUGE_VAL,
-                                   "memory of " + group[0]->series.benchmark);
-      if (done == 0 || has_time()) add_run(group);
-      for (LeakState* state : group) {
-        if (!state->runs.empty() || !state->problem.empty() || state->head_crashes > 0) continue;
-        state->problem = no_time_for_leaks;
-        state->obstacle = not_in_time();
-      }
-    }
-  }
-
-  AllocationRound launch(const std::vector<LeakState*>& group, std::size_t run, bool finds_line) const {
-    Launcher& launcher = context_.tools.launcher;
-    AllocationRound round = new_allocation_round(launcher, context_.random);
-    for (const LeakState* state : group) round.tasks.push_back(&state->task);
-    round.finds_functions = finds_line;
-    round.retention_s = group.size() > 1 ? gate::leak_run_seconds[0] : group[0]->run_s(run);
-    launcher.untimed_places().at(0)->count_allocations(round);
-    return round;
-  }
-
-  void add_run(const std::vector<LeakState*>& group) const {
-    const AllocationRound round = launch(group, group[0]->runs.size(), false);
-    for (std::size_t i = 0; i < group.size(); ++i) {
-      const auto pair = round.results.empty() ? std::array<CountedAllocations, 2>() : round.results[i];
-      if (const std::optional<gate::LeakRun> run = leak_run_of(pair)) {
-        group[i]->runs.push_back(*run);
-        // A tool that chooses its own iterations may just have had a slow moment.
-        constexpr double max_stretch = 2;
-        if (group[i]->judgement().call == LeakCall::fixed_length && group[i]->stretch < max_stretch) {
-          group[i]->runs.pop_back();
-          group[i]->stretch *= 1.5;
-        } else {
-          group[i]->last_run_s = round.retention_s;
-          group[i]->stretch = 1;
-        }
-        continue;
-      }
-      // The run is repeated alone, because a neighbour may have crashed, or the old version may be just as flaky.
-      if (has_only_head_crashed(pair, group[i]->task)) {
-        if (++group[i]->head_crashes < 2) continue;
-        group[i]->obstacle = {VerdictKind::failed, "head: " + pair[1].launch.failure + " (in a run to look for leaks)"};
-      }
-      const std::string& why = std::max(pair[0].count.why, pair[1].count.why);
-      group[i]->problem = why.empty() ? "its tool runs it in a way that hides its heap" : why;
-    }
-  }
-
-  void follow_up(LeakState& state) const {
-    if (state.is_open())
-      context_.tools.listener.say(
-          fmt::format("confirm  running {} longer, to see whether its memory stops growing", state.series.benchmark));
-    while (state.is_open()) add_run({&state});
-    if (state.judgement().call != LeakCall::leak) return;
-    const auto [base, head] = launch({&state}, 0, true).results.at(0);
-    if (base.count.retention && head.count.retention)
-      state.line = find_retaining_line(*base.count.retention, *head.count.retention, context_.sides);
-  }
-
-  static gate::Evidence evidence(const LeakState& state) {
-    const auto [call, base_bytes, head_bytes] = state.judgement();
-    const double steps = call == LeakCall::none || head_bytes >= 10 ? 1 : 1000;  // in each byte
-    const auto rounded = [&](double bytes) {
-      return std::round(steps * bytes * state.line.requested_fraction) / steps;
-    };
-    const double base = rounded(base_bytes), head = rounded(head_bytes);
-    gate::Evidence row{.contrast = {state.series, {base}, {head}}, .tolerance = state.tolerance};
-    row.judged.scale = stats::Scale::difference;
-    row.judged.tolerance = state.tolerance * base;
-    gate::Judgement& j = row.judged.judgement;
-    j.lo = j.estimate = j.hi = head - base;
-    j.call = call == LeakCall::leak   ? gate::Call::suspect
-             : call == LeakCall::none ? gate::Call::same
-                                      : gate::Call::unsure;
-    if (call == LeakCall::open) j.note = "it wasn't run for longer, because " + state.problem;
-    if (!state.line.place.empty()) j.note = "allocated at " + state.line.place;
-    return row;
-  }
-
-  void store_runs(const LeakState& state) const {
-    std::vector<Launch> launches;
-    for (const gate::LeakRun& run : state.runs) {
-      for (const gate::HeapGrowth& growth : run) {
-        Launch launch;
-        launch.round = std::int64_t(launches.size() / 2);
-        launch.slot = int(launches.size() % 2);
-        launch.side = launch.slot == 0 ? Side::base : Side::head;
-        launch.mode = Mode::insn;
-        launch.impl = state.series.impl;
-        launch.lane = state.series.lane;
-        launch.benchmarks = {state.series.benchmark};
-        launch.samples = {{state.series, std::llround(growth.operations), {growth.bytes / growth.operations}}};
-        set_aside(launch, Aside::apart, "a run to look for leaks");
-        launches.push_back(std::move(launch));
-      }
-    }
-    context_.tools.store.add(context_.session.id(), launches);
-  }
-
-  // The author can't mend these, so they don't block.
-  static std::string why_no_verdict(const LeakState& state) {
-    if (state.runs.empty()) return state.problem;
-    const LeakCall call = state.judgement().call;
-    if (call == LeakCall::unsteady) return "it retained more in each run, but not at a steady rate";
-    if (call == LeakCall::fixed_length)
-      return "it retains more, but its iterations are fixed, so a cache would look the same";
-    const bool is_put_off = state.problem == no_time_for_leaks || state.problem == other_leak_came_first;
-    return call == LeakCall::open && !is_put_off ? "it retains more in one run, but in the next, " + state.problem : "";
-  }
-
-  MetricResults results() const {
-    MetricResults all;
-    std::map<std::string, std::set<std::string>> unmeasured;  // by reason
-    for (const LeakState& state : states_) {
-      if (state.obstacle) {
-        all.evidence.push_back({.contrast = {state.series, {}, {}}, .obstacle = state.obstacle});
-        if (state.obstacle->kind == VerdictKind::failed && !measures_memory(context_.policy.metrics))
-          all.findings.push_back(memory_not_compared("", state.series.benchmark, state.obstacle->why));
-        continue;
-      }
-      if (const std::string why = why_no_verdict(state); !why.empty()) {
-        unmeasured[why].insert(state.series.benchmark);
-        continue;
-      }
-      const Verdict verdict = gate::decide(all.evidence.emplace_back(evidence(state)), context_.policy, today());
-      if (state.runs.size() > 1) store_runs(state);
-      if (verdict.verdict != VerdictKind::slower) continue;
-      all.findings.push_back(benchmark_leaks(state.series.benchmark, effect_text(verdict),
-                                             state.line.place.empty() ? "" : ", allocated at " + state.line.place,
-                                             std::llround(state.runs.back()[1].operations), state.series.lane));
-    }
-    if (!measures_memory(context_.policy.metrics)) return {{}, all.findings};
-    for (const auto& [why, names] : unmeasured)
-      all.findings.push_back(memory_not_compared("", fmt::format("{}", fmt::join(names, ", ")), why));
     return all;
   }
 
-  const ComparisonContext& context_;
-  const Deadline end_;
-  std::vector<LeakState> states_;
+  double tolerance_of(const LeakKind& kind) const {
+    return gate::tolerance_of(runner_->context.policy, benchmark_->series(kind.metric), {}).share;
+  }
+
+  gate::LeakJudgement judgement(const LeakKind& kind) const {
+    constexpr double min_handles_before_crash = 20;
+    const std::vector<gate::LeakRun> growth = growth_of(kind);
+    if (growth.empty()) return {};
+    gate::LeakJudgement judged = gate::judge_leak(growth, tolerance_of(kind), kind.proof);
+    // Files and threads that grow until the process fails need no other proof.
+    if (judged.call == LeakCall::open && !kind.is_bytes() && failed_run_.has_head_crashed() &&
+        growth.back()[1].bytes >= min_handles_before_crash)
+      judged.call = LeakCall::leak;
+    return judged;
+  }
+
+  bool has_any(LeakCall call) const {
+    return std::ranges::any_of(leak_kinds, [&](const LeakKind& kind) { return judgement(kind).call == call; });
+  }
+
+  void keep(const HeapRun& run) {
+    if (run.problem.empty()) return runs_.push_back(run);
+    failed_run_ = run;
+    if (!runs_.empty() || !run.has_head_crashed()) return;
+    // A quick benchmark uses up its files or threads at once, and only a few calls can show that.
+    constexpr double few_calls = 200;
+    const HeapRun brief =
+        runner_->run(benchmark_->task, std::min(run.seconds, few_calls * benchmark_->task.operation_s));
+    if (brief.problem.empty()) runs_.push_back(brief);
+  }
+
+  void add_run() {
+    // A quick leak gets shorter runs, and even a slow benchmark has to do more operations in each.
+    constexpr double step = 2.1;
+    double seconds =
+        std::max(step * runs_.back().seconds, std::min(gate::leak_run_seconds.at(runs_.size()), seconds_to_proof()));
+    // A tool that chooses its own iterations may just have had a slow moment.
+    for (int retries = 2;; --retries, seconds *= 1.5) {
+      keep(runner_->run(benchmark_->task, seconds));
+      if (retries == 0 || !failed_run_.problem.empty() || !has_any(LeakCall::fixed_length)) return;
+      runs_.pop_back();
+    }
+  }
+
+  gate::Evidence row_of(const LeakKind& kind, const std::string& note, double requested_fraction = 1) const {
+    const auto [call, base, head] = judgement(kind);
+    const double steps = head >= 10 ? 1 : head >= 0.5 ? 10 : 1e4;  // in each byte, file or thread
+    const auto rounded = [&](double value) { return std::round(steps * value * requested_fraction) / steps; };
+    gate::Evidence row = exact_memory_row(benchmark_->series(kind.metric), rounded(base), rounded(head),
+                                          call == LeakCall::leak   ? gate::Call::suspect
+                                          : call == LeakCall::none ? gate::Call::same
+                                                                   : gate::Call::unsure,
+                                          tolerance_of(kind));
+    row.judged.judgement.note = note;
+    return row;
+  }
+
+  std::string why_no_verdict() const {
+    if (runs_.empty()) return failed_run_.problem;
+    if (has_any(LeakCall::unsteady)) return "it retained more in each run, but not at a steady rate";
+    if (has_any(LeakCall::fixed_length))
+      return "it retains more, but its iterations are fixed, so a cache would look the same";
+    if (has_any(LeakCall::open)) {
+      return has_any(LeakCall::leak) ? "it retains more, but its other leak rules out longer runs"
+                                     : "it retains more in one run, but in the next, " + failed_run_.problem;
+    }
+    for (const CountedAllocations& one : runs_.back().pair) {
+      if (!one.count.heap.blind_spot.empty()) return one.count.heap.blind_spot;
+    }
+    return growth_of(leak_kinds.back()).empty() ? "its tool runs it too briefly to show a leak" : "";
+  }
+
+  const WatchedBenchmark* benchmark_;
+  const HeapRunner* runner_;
+  std::vector<HeapRun> runs_;
+  HeapRun failed_run_;  // It has no problem while the search can go on.
 };
 
 }  // namespace
 
-std::string why_no_leak_check(const Task& task) {
-  for (const Arm* arm : {task.base_arm, task.head_arm}) {
-    if (allocation_counter_of(arm->suite.kind) == nullptr || arm->suite.kind != task.base_arm->suite.kind)
-      return fmt::format("swarmperf can't watch the heap of a suite of kind = \"{}\"", arm->suite.kind);
-    if (arm->listing.declared && !is_native_platform(arm->listing.lane) && !arm->listing.reports_retention)
-      return "its suite doesn't report retained memory";
+MetricResults check_for_leaks(std::span<const WatchedBenchmark> benchmarks, const HeapRunner& runner) {
+  std::vector<LeakSearch> searches;
+  for (const WatchedBenchmark& benchmark : benchmarks) searches.emplace_back(benchmark, runner).add_second_run();
+  // Long runs are expensive, so they end when the answer is known.
+  std::ranges::stable_sort(searches, {}, &LeakSearch::seconds_to_proof);
+  MetricResults results;
+  bool is_first = true, is_answer_known = false;
+  for (LeakSearch& search : searches) {
+    if (search.is_open() && (std::exchange(is_first, false) || (!is_answer_known && runner.has_time())))
+      search.follow_up();
+    is_answer_known |= search.add_results(is_answer_known ? "another leak was found first" : "time ran out", results);
   }
-  return "";
-}
-
-MetricResults check_for_leaks(std::span<const Task> calibrated, const ComparisonContext& context, double limit_s) {
-  return LeakCheck(calibrated, context, limit_s).run();
+  return results;
 }
 
 }  // namespace harness

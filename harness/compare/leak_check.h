@@ -1,17 +1,15 @@
-// Looks for benchmarks whose calls retain more memory in the new version (docs/allocations.md).
+// Looks for benchmarks whose calls leave more behind in the new version: memory, files, sockets, threads or goroutines.
 #pragma once
 
 #include <span>
 
+#include "harness/compare/heap_runs.h"
 #include "harness/compare/metric_comparison.h"
 
 namespace harness {
 
-// Returns why the heap of such a suite can't be watched, or "".
-std::string why_no_leak_check(const Task& task);
-
-// A leak always becomes a finding. If the policy has the metric `memory`, each benchmark also gets a verdict, or is
-// named in a warning. After `limit_s`, only the first suspect is followed up.
-MetricResults check_for_leaks(std::span<const Task> calibrated, const ComparisonContext& context, double limit_s);
+// Returns at least one row for each benchmark, and a finding for each leak. Once the runner's time is up, only the
+// first suspect is followed up.
+MetricResults check_for_leaks(std::span<const WatchedBenchmark> benchmarks, const HeapRunner& runner);
 
 }  // namespace harness

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "harness/compare/leak_check.h"
 #include "harness/compare/memory_comparison.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/process/step_log.h"
@@ -90,11 +89,11 @@ MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScop
                                       context, time_for(input.judges(Metric::declared)));
   });
   unless_interrupted(paired.interruption, [&] {
-    const bool judges_memory = measures_memory(context.policy.metrics);
+    const bool judges_memory = watches_heap(context.policy.metrics);
     const std::vector<Task> tasks = judges_memory ? tasks_that_can_leak(paired.states) : figures.allocations.retaining;
     if (input.is_history() || tasks.empty() || time_for(judges_memory) <= 0) return;
     StepLog::begin("leaks");
-    figures.leaks = check_for_leaks(tasks, context, time_for(judges_memory));
+    figures.heaps = compare_heaps(tasks, context, time_for(judges_memory));
   });
   return figures;
 }

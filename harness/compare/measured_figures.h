@@ -1,4 +1,4 @@
-// The second stage of a comparison measures every figure: times, counts, declared metrics and leaks.
+// The second stage of a comparison measures every figure: times, counts, declared metrics, leaks and peaks.
 #pragma once
 
 #include <functional>
@@ -7,6 +7,7 @@
 
 #include "harness/compare/allocation_comparison.h"
 #include "harness/compare/counting.h"
+#include "harness/compare/heap_comparison.h"
 #include "harness/compare/measured_scope.h"
 #include "harness/compare/metric_comparison.h"
 
@@ -16,7 +17,8 @@ struct MeasuredFigures {
   PairedResults paired = {};
   CountResults counted = {};
   AllocationResults allocations = {};
-  MetricResults metrics = {}, leaks = {};
+  MetricResults metrics = {};
+  HeapResults heaps = {};
 };
 
 // If a signal arrives, `paired.interruption` is set, and the result has what was measured until then.

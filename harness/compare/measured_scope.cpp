@@ -35,7 +35,7 @@ std::vector<Finding> skip_unreachable(const ComparisonInput& input, std::vector<
 
 // Without the metric `time`, a benchmark only needs pairs for its memory or its declared metrics.
 void skip_without_figures(const ComparisonInput& input, std::vector<Task>& tasks) {
-  if (input.options.rule != nullptr || input.is_timed() || measures_memory(input.context.policy.metrics)) return;
+  if (input.options.rule != nullptr || input.is_timed() || watches_heap(input.context.policy.metrics)) return;
   std::erase_if(tasks,
                 [&](const Task& task) { return !input.judges(Metric::declared) || !has_declared_metrics(task); });
 }

@@ -16,6 +16,7 @@
 #include "harness/impact/changed_files.h"
 #include "harness/impact/entered_functions.h"
 #include "harness/impact/uncovered_functions.h"
+#include "harness/model/memory_metrics.h"
 #include "harness/model/notices.h"
 #include "harness/process/step_log.h"
 #include "harness/versions/benchmark_selection.h"
@@ -74,15 +75,18 @@ ResultRows rows_of_figures(const ComparisonInput& input, const MeasuredScope& sc
       add_row_of_time(input.context, scope.impact, state, rows);
   }
   if (judges_memory) add(judge_memory(paired.states, input.context.policy));
-  for (const MetricResults* results : {&figures.metrics, &figures.leaks}) {
+  for (const MetricResults* results : {&figures.metrics, &figures.heaps.rows}) {
     add(results->evidence);
     rows.notes.add(results->findings);
   }
   add(scope.impact.evidence());
   add(figures.counted.evidence);
   rows.notes.add(figures.allocations.findings);
-  if (rows.evidence.empty() && judges_memory && !rows.signal) {
-    const std::vector<Finding>& reasons = figures.leaks.findings;
+  if (figures.heaps.coverage_note) rows.notes.add(rows.coverage_notes.emplace_back(*figures.heaps.coverage_note));
+  if (watches_heap(input.context.policy.metrics) && !rows.signal &&
+      std::ranges::all_of(decide_each(rows.evidence, input.context.policy), is_unchecked_memory)) {
+    std::vector<Finding> reasons = figures.heaps.rows.findings;
+    if (figures.heaps.coverage_note) reasons.push_back(*figures.heaps.coverage_note);
     throw Error(Exit::usage, (reasons.empty() ? notices::no_program_to_weigh("") : reasons[0]).text, Setting::metrics);
   }
   if (const auto busy = busy_cores_note(paired.states, paired.others_share)) rows.notes.add(*busy);

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "harness/compare/diagnostics.h"
-#include "harness/compare/leak_check.h"
+#include "harness/compare/heap_runs.h"
 #include "harness/compare/memory_comparison.h"
 #include "harness/compare/metric_declarations.h"
 #include "harness/model/notices.h"
@@ -81,7 +81,7 @@ ListedVersions select_benchmarks(const PlannedComparison& planned, const Policy&
         Exit::usage,
         "no benchmark declares a metric beside its time; give a counter a direction with metrics in its [[suite]]",
         Setting::metrics);
-  const auto has_memory = [](const Task& task) { return is_program(task) || why_no_leak_check(task).empty(); };
+  const auto has_memory = [](const Task& task) { return is_program(task) || why_heap_is_hidden(task).empty(); };
   if (policy.metrics == std::vector<Word<Metric>>{Metric::memory} && std::ranges::none_of(tasks, has_memory))
     throw Error(Exit::usage, notices::no_program_to_weigh("").text, Setting::metrics);
   notes.add(rename_findings(listed.matched.unmatched));

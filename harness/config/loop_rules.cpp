@@ -24,7 +24,7 @@ LoopRules parse_loop_rules(const std::string& text, const std::string& shown_as)
   TomlReader top(shown_as, document, "bench.toml");
   auto section = top.section("try");
   LoopRules rules = section ? read_loop_rules(*section) : LoopRules();
-  for (const Metric metric : {Metric::declared, Metric::memory}) {
+  for (const Metric metric : {Metric::declared, Metric::memory, Metric::peak}) {
     if (has_metric(config.policy.metrics, metric)) rules.guarded.emplace_back(metric);
   }
   for (const SuiteSpec& suite : config.suites) {

@@ -92,7 +92,7 @@ bool has_metric(std::span<const Word<Metric>> metrics, Metric metric) {
 bool measures_time(std::span<const Word<Metric>> metrics) { return has_metric(metrics, Metric::time); }
 
 bool needs_launches(std::span<const Word<Metric>> metrics) {
-  return measures_time(metrics) || measures_memory(metrics) || has_metric(metrics, Metric::declared);
+  return measures_time(metrics) || watches_heap(metrics) || has_metric(metrics, Metric::declared);
 }
 
 bool measures_memory(std::span<const Word<Metric>> metrics) { return has_metric(metrics, Metric::memory); }

@@ -58,7 +58,7 @@ struct SlowdownLimit {
 
 // An entry of a file in baselines/accepted/.
 struct AcceptedSlowdown {
-  std::string benchmark, platform, metric;  // Only the platform may be a glob.
+  std::string benchmark, platform, metric;  // Each may be a glob.
   SlowdownLimit limit = {};
   std::string reason = {};
   std::string base = {}, file = {};  // its file's base commit and path
@@ -68,9 +68,9 @@ struct AcceptedSlowdown {
 };
 
 // What can be measured of a benchmark.
-enum class Metric { time, instructions, allocations, memory, declared };
-constexpr std::array<std::string_view, 5> words_of(Metric) {
-  return {"time", "instructions", "allocations", "memory", "declared"};
+enum class Metric { time, instructions, allocations, memory, declared, peak };
+constexpr std::array<std::string_view, 6> words_of(Metric) {
+  return {"time", "instructions", "allocations", "memory", "declared", "peak"};
 }
 
 struct Policy {
@@ -110,6 +110,10 @@ bool has_metric(std::span<const Word<Metric>> metrics, Metric metric);
 bool measures_time(std::span<const Word<Metric>> metrics);
 // Whether to compare the peak memory of whole programs, and to check other benchmarks for leaks.
 bool measures_memory(std::span<const Word<Metric>> metrics);
+// Whether to watch the heap of each benchmark, which shows both its leaks and the peak of a call.
+inline bool watches_heap(std::span<const Word<Metric>> metrics) {
+  return measures_memory(metrics) || has_metric(metrics, Metric::peak);
+}
 
 // Whether any of these metrics comes from ordinary launches.
 bool needs_launches(std::span<const Word<Metric>> metrics);

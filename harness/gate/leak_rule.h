@@ -32,7 +32,11 @@ struct LeakJudgement {
   double base = 0, head = 0;  // retained bytes for each operation, in the last step
 };
 
-// Takes at least one run.
-LeakJudgement judge_leak(std::span<const LeakRun> runs, double tolerance);
+// Takes at least one run. Files, threads and goroutines are judged like bytes, with a `proof` of their own.
+LeakJudgement judge_leak(std::span<const LeakRun> runs, double tolerance, double proof = leak_proof_bytes);
+
+// Whether the only run grew in either version. That may be a one-time cost, which isn't the figure of a call, and which
+// could hide a leak.
+bool needs_second_run(std::span<const LeakRun> runs);
 
 }  // namespace gate

@@ -20,7 +20,7 @@ LeakJudgement follow_heaps(
   do {
     const double calls = simulated_calls_per_s * leak_run_seconds.at(runs.size());
     runs.push_back({{{base(calls), calls, 1000}, {head(calls), calls, 1000}}});
-  } while (judge_leak(runs, 0.05).call == LeakCall::open);
+  } while (judge_leak(runs, 0.05).call == LeakCall::open || needs_second_run(runs));
   return judge_leak(runs, 0.05);
 }
 
@@ -29,6 +29,18 @@ TEST(LeakRule, ASetupOrACacheHidesNoLeak) {
   EXPECT_EQ(found.call, LeakCall::leak);
   EXPECT_DOUBLE_EQ(found.head, 64);
   EXPECT_EQ(follow_heaps([](double n) { return 1000 * std::min(n, 4e4) + 8 * n; }).call, LeakCall::leak);
+}
+
+TEST(LeakRule, TheBasesOneTimeCostHidesNoLeak) {
+  EXPECT_EQ(follow_heaps([](double n) { return 8 * n; }, [](double) { return 1e7; }).call, LeakCall::leak);
+}
+
+TEST(LeakRule, AOneTimeCostIsNotSpreadOverTheCalls) {
+  for (const double once : {900.0, 1e7}) {
+    const HeapModel both = [&](double) { return once; };
+    EXPECT_EQ(follow_heaps(both, both).base, 0);
+    EXPECT_EQ(follow_heaps(both, both).head, 0);
+  }
 }
 
 TEST(LeakRule, AnArrayThatDoublesIsALeak) {

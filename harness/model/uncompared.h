@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "harness/model/memory_metrics.h"
 #include "harness/model/model.h"
 
 namespace harness {
@@ -31,7 +32,9 @@ inline bool lacks_shard(const Verdict& v) {
 }
 
 // A gate with such a benchmark may exit with 0, but doesn't say PASS.
-inline bool is_uncompared(const Verdict& v) { return only_runs_in_head(v) || is_refused(v) || is_unattributed(v); }
+inline bool is_uncompared(const Verdict& v) {
+  return only_runs_in_head(v) || is_refused(v) || is_unattributed(v) || is_unchecked_memory(v);
+}
 
 // Screens show this word instead of "new".
 inline constexpr const char *repaired_word = "not compared", *repaired_row_word = "? not compared";

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "harness/model/memory_metrics.h"
 #include "harness/process/adapter.h"
 
 namespace harness {
@@ -69,9 +70,12 @@ std::vector<AllocationCount> counts_from_hook(const CountingJob& job) {
                  .bytes = result.value("bytes", 0.0),
                  .operations = double(job.operations[i]),
                  .calls_by_function = result.value("functions", std::map<std::string, double>())};
-    if (const nlohmann::json kept = result.value("retention", nlohmann::json()); !kept.empty()) {
-      counts[i].retention = {kept.value("bytes", 0.0), kept.value("operations", 1.0), kept.value("error_bytes", 0.0),
-                             parse_retaining_stacks(kept.value("stacks", nlohmann::json()).dump())};
+    HeapReport& heap = counts[i].heap;
+    heap = {.blind_spot = result.value("blind_spot", ""), .is_out_of_files = result.value("out_of_files", false)};
+    const nlohmann::json figures = result.value("heap", nlohmann::json::object());
+    for (const auto& [metric, one] : figures.items()) {
+      heap.figures[metric] = {one.value("bytes", 0.0), one.value("operations", 1.0), one.value("error_bytes", 0.0),
+                              parse_retaining_stacks(one.value("stacks", nlohmann::json()).dump())};
     }
   }
   return counts;
@@ -87,12 +91,15 @@ std::vector<RetainingStack> parse_retaining_stacks(const std::string& text) {
 
 AllocationCount reported_retention(const Launch& launch) {
   constexpr double v8_error_bytes = 16 << 10;
+  AllocationCount count;
   for (const Sample& sample : launch.samples) {
+    const std::string& metric = sample.series.metric;
     const double operations = double(sample.iterations) * double(launch.samples[0].values.size());
-    if (sample.series.metric == retained_metric)
-      return {.retention = Retention{sample.values.back(), operations, v8_error_bytes}};
+    if (metric == peak_metric) count.heap.figures[metric] = {sample.values.back()};
+    if (const auto kind = std::ranges::find(leak_kinds, metric, &LeakKind::metric); kind != leak_kinds.end())
+      count.heap.figures[metric] = {sample.values.back(), operations, kind->is_bytes() ? v8_error_bytes : 0};
   }
-  return {};
+  return count;
 }
 
 }  // namespace harness

@@ -36,12 +36,20 @@ struct RetainingStack {
   std::vector<std::pair<std::string, int>> lines = {};
 };
 
-// By how much the live heap grew over so many operations, after a collection.
+// By how much the live heap grew over so many operations, after a collection. For files, threads and goroutines,
+// `bytes` is their number.
 struct Retention {
   double bytes = 0, operations = 1;
   double error_bytes = 0;                   // how much the runtime's own work may add
   std::vector<RetainingStack> stacks = {};  // if functions were requested
   double requested_fraction = 1;            // The rest of the stacks' bytes is malloc's padding.
+};
+
+// What a run has shown about a benchmark's memory.
+struct HeapReport {
+  std::map<std::string, Retention> figures = {};  // by metric (model/memory_metrics.h); a peak has one operation
+  std::string blind_spot = {};                    // why a leak could have been missed
+  bool is_out_of_files = false;                   // The process couldn't open another file.
 };
 
 // The allocations of one operation of a benchmark, in one process.
@@ -62,7 +70,7 @@ struct AllocationCount {
   };
   Problem problem = Problem::none;
   std::string why = {};  // describes the problem
-  std::optional<Retention> retention = {};
+  HeapReport heap = {};
 
   static AllocationCount none_because(Problem problem, std::string why);
 };
@@ -93,6 +101,7 @@ struct AllocationCounter {
   // Functions whose names begin with one of these prefixes allocate on behalf of their callers.
   std::vector<std::string_view> library_prefixes = {};
   bool is_only_on_request = false;  // counting takes so long that it's only done if allocations are a metric
+  bool has_peaks = true;            // It's false if a garbage collector decides the peak.
 };
 
 // Returns null if the kind has no counter.
@@ -109,12 +118,13 @@ void replace_option(Command& command, const std::string& name, const std::string
 // These two functions communicate with a hook inside the suite. SWARMPERF_ALLOCATIONS gives the hook the path of a file
 // with one line "OPERATIONS NAME" per benchmark. For each benchmark, the hook appends a line of JSON with "name",
 // "calls" and "bytes" to that path plus ".counts". If SWARMPERF_ALLOCATING_FUNCTIONS is set, the hook adds "functions",
-// an object with each function's number of calls. "retention" has the members of Retention.
+// an object with each function's number of calls. "heap" has the members of Retention for each metric, and "blind_spot"
+// and "out_of_files" are those of HeapReport.
 void ask_hook_to_count(const CountingJob& job, Command& command);
 std::vector<AllocationCount> counts_from_hook(const CountingJob& job);
 // Parses a JSON list of objects with "bytes" and "lines".
 std::vector<RetainingStack> parse_retaining_stacks(const std::string& text);
-// Reads the counter in which a suite under Node reports its retention.
+// Reads the counters in which a suite under Node reports its memory.
 AllocationCount reported_retention(const Launch& launch);
 
 }  // namespace harness

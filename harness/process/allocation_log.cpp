@@ -14,6 +14,7 @@
 #include <map>
 #include <sstream>
 
+#include "harness/model/memory_metrics.h"
 #include "harness/process/preloaded.h"
 #include "harness/support/whole_file.h"
 
@@ -117,19 +118,20 @@ class MappedFiles {
 
 using ReturnAddresses = std::array<std::uint64_t, allocation_log::stack_depth>;
 
-// Adds the stacks of the blocks that were allocated between two readings, and outlived the second. The log may only
-// have the later ones.
-void add_live_stacks(const std::string& process, std::uint64_t total_calls, const Reading& first, const Reading& last,
-                     Retention& retention) {
+// Adds the stacks of the blocks from the allocation `first` to before `end`. `share_of` says how much of a block
+// counts. The log may only have the later ones.
+void add_live_stacks(const std::string& process, std::uint64_t total_calls, std::uint64_t first, std::uint64_t end,
+                     const std::function<double(const allocation_log::Stack&)>& share_of, Retention& retention) {
   const std::string ring = whole_file(process + ".stacks").value_or("");
-  const std::uint64_t oldest = std::max(first.calls, total_calls - ring.size() / sizeof(allocation_log::Stack));
+  const std::uint64_t oldest = std::max(first, total_calls - ring.size() / sizeof(allocation_log::Stack));
   std::map<ReturnAddresses, double> bytes;
   double requested = 0, usable = 0;
-  for (std::uint64_t call = oldest; call < last.calls; ++call) {
+  for (std::uint64_t call = oldest; call < end; ++call) {
     allocation_log::Stack stack{};
     std::memcpy(&stack, ring.data() + call % allocation_log::kept_stacks * sizeof stack, sizeof stack);
-    if (stack.freed_at != 0 && stack.freed_at <= last.number) continue;
-    bytes[std::bit_cast<ReturnAddresses>(stack.returns)] += double(stack.usable_bytes);
+    const double share = share_of(stack);
+    if (share == 0) continue;
+    bytes[std::bit_cast<ReturnAddresses>(stack.returns)] += share * double(stack.usable_bytes);
     requested += double(stack.requested_bytes);
     usable += double(stack.usable_bytes);
   }
@@ -137,10 +139,29 @@ void add_live_stacks(const std::string& process, std::uint64_t total_calls, cons
   retention.requested_fraction = requested / usable;
   const MappedFiles files(process + ".maps");
   for (const auto& [return_addresses, live] : bytes) {
-    retention.stacks.push_back({live * double(last.calls - first.calls) / double(last.calls - oldest)});
+    retention.stacks.push_back({live * double(end - first) / double(end - oldest)});
     for (const std::uint64_t address : return_addresses) files.add_caller(address, retention.stacks.back().callers);
   }
 }
+
+bool outlives(const allocation_log::Stack& block, const Reading& reading) {
+  return block.freed_at == 0 || block.freed_at > reading.number;
+}
+
+// Finds the highest of the peaks since any earlier position. It only keeps those that no later one has reached.
+class RecentPeaks {
+ public:
+  void add(std::size_t position, const allocation_log::Peak& peak) {
+    while (!falling_.empty() && falling_.back().second.live_bytes <= peak.live_bytes) falling_.pop_back();
+    falling_.emplace_back(position, peak);
+  }
+  allocation_log::Peak highest_after(std::size_t position) const {
+    return std::ranges::partition_point(falling_, [&](const auto& one) { return one.first <= position; })->second;
+  }
+
+ private:
+  std::vector<std::pair<std::size_t, allocation_log::Peak>> falling_;
+};
 
 // Returns no stacks if later allocations have overwritten some of the stacks.
 std::vector<AllocatingStack> logged_stacks(const std::string& process, std::uint64_t total_calls,
@@ -223,9 +244,13 @@ AllocationLog::AllocationLog(const CountingJob& job)
     if (log.size() < sizeof header) continue;
     std::memcpy(&header, log.data(), sizeof header);
     std::map<std::pair<int, int>, std::vector<Reading>> by_clock;
+    std::map<std::pair<int, int>, std::size_t> last_positions;
+    RecentPeaks peaks;
     Reading reading;
     for (std::size_t at = sizeof header; at + sizeof reading <= log.size(); at += sizeof reading) {
       std::memcpy(&reading, log.data() + at, sizeof reading);
+      peaks.add(at, reading.peak);
+      reading.peak = peaks.highest_after(std::exchange(last_positions[{reading.thread, reading.clock}], at));
       by_clock[{reading.thread, reading.clock}].push_back(reading);
     }
     const std::string process = std::filesystem::path(entry.path()).replace_extension();
@@ -244,14 +269,19 @@ AllocationCount AllocationLog::count(std::span<const ReportedBatch> batches, boo
     // The first two batches are needed to recognise the third among the readings.
     constexpr std::size_t skipped = 2;
     if (resets_state_ || batches.size() <= skipped + 1) {
-      counted.retention = retention_in(clock, intervals[0].first, intervals.back().second, batches.back().operations,
-                                       &Reading::live_bytes);
+      add_growth(clock, intervals[0].first, intervals.back().second, batches.back().operations, &Reading::live_bytes,
+                 counted.heap);
     } else if (const TimedIntervals early = find_last_batch(clock.readings, batches.first(skipped + 1));
                !early.empty()) {
       double operations = 0;
       for (std::size_t i = skipped; i + 1 < batches.size(); ++i) operations += batches[i].operations;
-      counted.retention =
-          retention_in(clock, early[0].first, intervals[0].first, operations, &Reading::lowest_live_bytes);
+      add_growth(clock, early[0].first, intervals[0].first, operations, &Reading::lowest_live_bytes, counted.heap);
+    }
+    TimedIntervals batch = intervals;
+    for (std::size_t left = batches.size(); !batch.empty();) {
+      raise_peak(clock, batch, batches[--left].operations, counted.heap);
+      if (left <= skipped) break;
+      batch = find_last_batch(std::span(clock.readings).first(batch[0].first), batches.first(left));
     }
     return counted;
   }
@@ -267,8 +297,11 @@ AllocationCount AllocationLog::count_intervals(double operations, const Interval
   const TimedIntervals intervals = find(clock->readings);
   AllocationCount count = count_in(*clock, intervals, operations);
   if (intervals.size() > 1 && count.problem == AllocationCount::Problem::none) {
-    count.retention = retention_in(*clock, intervals[0].first, intervals.back().first,
-                                   operations * (1 - 1 / double(intervals.size())), &Reading::lowest_live_bytes);
+    const double all_but_one = operations * (1 - 1 / double(intervals.size()));
+    add_growth(*clock, intervals[0].first, intervals.back().first, all_but_one, &Reading::lowest_live_bytes,
+               count.heap);
+    // The first sample may have had no warm-up.
+    raise_peak(*clock, {intervals.begin() + 1, intervals.end()}, all_but_one, count.heap);
   }
   return intervals.empty() && count.problem == AllocationCount::Problem::none ? not_found() : count;
 }
@@ -301,13 +334,58 @@ AllocationCount AllocationLog::count_in(const ClockReadings& clock, const TimedI
 }
 
 // Some tools keep the inputs and results of a whole batch. Between two batches, the heap's lowest level has neither.
-std::optional<Retention> AllocationLog::retention_in(const ClockReadings& clock, std::size_t first, std::size_t last,
-                                                     double operations, std::int64_t Reading::*level) {
+void AllocationLog::add_growth(const ClockReadings& clock, std::size_t first, std::size_t last, double operations,
+                               std::int64_t Reading::*level, HeapReport& heap) {
   constexpr double error_bytes = 512;
-  if (clock.header.has_live_bytes == 0) return std::nullopt;
-  Retention retention{double(clock.readings[last].*level - clock.readings[first].*level), operations, error_bytes};
-  add_live_stacks(clock.process, clock.header.calls, clock.readings[first], clock.readings[last], retention);
-  return retention;
+  const Reading &start = clock.readings[first], &end = clock.readings[last];
+  heap.is_out_of_files = end.handles.is_out_of_files != 0;
+  heap.figures[files_metric] = heap.figures[sockets_metric] = {0, operations};
+  heap.figures[end.handles.is_newest_a_socket != 0 ? sockets_metric : files_metric].bytes =
+      end.handles.files - start.handles.files;
+  heap.figures[threads_metric] = {double(end.handles.threads - start.handles.threads), operations};
+  if (clock.header.has_live_bytes == 0) {
+    heap.blind_spot = "its allocator has no malloc_usable_size()";
+    return;
+  }
+  Retention& retention = heap.figures[retained_metric] = {double(end.*level - start.*level), operations, error_bytes};
+  add_live_stacks(
+      clock.process, clock.header.calls, start.calls, end.calls,
+      [&](const allocation_log::Stack& block) { return outlives(block, end) ? 1 : 0; }, retention);
+}
+
+// The log doesn't show where a call begins. If the heap grows during an interval, because the tool keeps the results or
+// the calls leak, the last call is the highest, and it began one call's growth below the end.
+void AllocationLog::raise_peak(const ClockReadings& clock, const TimedIntervals& intervals, double operations,
+                               HeapReport& heap) {
+  if (clock.header.has_live_bytes == 0) return;
+  const double calls = std::max(1.0, operations / double(intervals.size()));
+  const auto top_of = [&](const TimedIntervals::value_type& interval) {
+    allocation_log::Peak top = clock.readings[interval.second].peak;
+    for (std::size_t i = interval.second; --i > interval.first;) {
+      if (clock.readings[i].peak.live_bytes > top.live_bytes) top = clock.readings[i].peak;
+    }
+    return top;
+  };
+  const auto height_of = [&](const TimedIntervals::value_type& interval) {
+    const std::int64_t start = clock.readings[interval.first].live_bytes;
+    const std::int64_t growth = std::max<std::int64_t>(0, clock.readings[interval.second].live_bytes - start);
+    return double(top_of(interval).live_bytes - start - growth) + double(growth) / calls;
+  };
+  Retention& peak = heap.figures[peak_metric];
+  const double known_bytes = peak.bytes;
+  for (const auto& interval : intervals) peak.bytes = std::max(peak.bytes, height_of(interval));
+  // The log has the latest stacks, so they come from the last interval that's about as high.
+  constexpr double nearly = 0.9;
+  if (known_bytes >= nearly * peak.bytes) return;
+  const auto latest = *std::find_if(intervals.rbegin(), intervals.rend(),
+                                    [&](const auto& interval) { return height_of(interval) >= nearly * peak.bytes; });
+  const std::uint64_t top_call = top_of(latest).call;
+  const auto share_of = [&](const allocation_log::Stack& block) {
+    return outlives(block, clock.readings[latest.second]) ? 1 / calls : block.freed_before > top_call ? 1 : 0;
+  };
+  peak.stacks.clear();
+  add_live_stacks(clock.process, clock.header.calls, clock.readings[latest.first].calls,
+                  std::min(top_call + 1, clock.header.calls), share_of, peak);
 }
 
 AllocationCount AllocationLog::not_found() const {

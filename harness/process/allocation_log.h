@@ -59,12 +59,14 @@ class AllocationLog {
   struct ClockReadings {
     std::string process;  // the path of its files, without the extension
     allocation_log::Header header;
-    std::vector<allocation_log::Reading> readings;
+    std::vector<allocation_log::Reading> readings;  // Each one's peak is that since the one before it in this list.
   };
   static AllocationCount count_in(const ClockReadings& clock, const TimedIntervals& intervals, double operations);
   AllocationCount not_found() const;
-  static std::optional<Retention> retention_in(const ClockReadings& clock, std::size_t first, std::size_t last,
-                                               double operations, std::int64_t allocation_log::Reading::*level);
+  static void add_growth(const ClockReadings& clock, std::size_t first, std::size_t last, double operations,
+                         std::int64_t allocation_log::Reading::*level, HeapReport& heap);
+  static void raise_peak(const ClockReadings& clock, const TimedIntervals& intervals, double operations,
+                         HeapReport& heap);
 
   bool resets_state_;  // Google Benchmark calls the whole function for each batch, so its local variables start anew.
   std::vector<ClockReadings> clocks_;  // one for each thread and clock

@@ -1,4 +1,4 @@
-// Finds the line of the project that allocates what a benchmark leaks.
+// Finds the line of the project that allocates what a benchmark leaks, or what it holds at its peak.
 #pragma once
 
 #include <string>

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "harness/config/accepted_file.h"
+#include "harness/model/memory_metrics.h"
 #include "harness/runs/session_details.h"
 #include "harness/support/hash_text.h"
 #include "harness/text/command_line.h"
@@ -82,7 +83,7 @@ std::vector<NextStep> steps_to_merge_first(const AcceptedSlowdowns& entries) {
 SlowdownLimit limit_for(const Verdict& v) {
   constexpr double margin = 1.25, max_count_fraction = 10;
   const std::optional<double> fraction = limit_to_accept(v);
-  const bool was_about_zero = v.series.metric == retained_metric ||
+  const bool was_about_zero = is_heap_metric(v.series) ||
                               (v.series.kind == MetricKind::count && !v.series.exact && fraction > max_count_fraction);
   const double amount = margin * std::abs(v.head_median.value_or(0) - v.base_median.value_or(0));
   if ((fraction && !was_about_zero) || amount == 0) return {.fraction = fraction.value_or(v.tolerance)};

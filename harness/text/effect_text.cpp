@@ -8,6 +8,7 @@
 #include <optional>
 #include <regex>
 
+#include "harness/model/memory_metrics.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
 #include "harness/text/row_values.h"
@@ -73,10 +74,19 @@ std::string effect_on_count(double ratio, const std::string& metric) {
   return fmt::format("needs {} {} {}", percent_change_text(ratio), ratio > 1 ? "more" : "fewer", metric);
 }
 
-std::string effect_on_retention(const Verdict& v) {
-  const auto bytes = [](double value) { return value < 1000 ? fmt::format("{:.3g} B", value) : with_unit(value, "B"); };
-  const double base = v.base_median.value_or(0), head = v.head_median.value_or(0);
-  return fmt::format("retains {} per call{}", bytes(head), base > head / 100 ? " instead of " + bytes(base) : "");
+std::string effect_of_leak(const LeakKind& kind, double base, double head) {
+  const auto amount = [&](double value) {
+    return !kind.is_bytes() ? fmt::format("{:g}", value)
+           : value < 1000   ? fmt::format("{:.3g} B", value)
+                            : with_unit(value, "B");
+  };
+  const std::string before = base > head / 100 ? " instead of " + amount(base) : "";
+  if (kind.is_bytes()) return fmt::format("retains {}{} per call{}", amount(head), kind.state, before);
+  if (before.empty() && head > 0 && head < 0.6)
+    return fmt::format("leaves a {}{} every {:.0f} calls", kind.noun, kind.state, 1 / head);
+  if (before.empty() && std::abs(head - 1) < 0.15)
+    return fmt::format("leaves a {}{} in each call", kind.noun, kind.state);
+  return fmt::format("leaves {} {}s{} in each call{}", amount(head), kind.noun, kind.state, before);
 }
 
 // The caller names the metric. Its words come from its kind and its name, because a percentile isn't "slower".
@@ -99,7 +109,11 @@ std::string effect_on_secondary_metric(const Verdict& v) {
 }  // namespace
 
 std::string effect_text(const Verdict& v) {
-  if (v.series.metric == retained_metric && v.head_median) return effect_on_retention(v);
+  const double base = v.base_median.value_or(0);
+  if (const LeakKind* const kind = leak_kind_of(v.series); kind != nullptr && v.head_median)
+    return effect_of_leak(*kind, base, *v.head_median);
+  if (is_call_peak(v.series) && v.head_median)
+    return fmt::format("needs {} at its peak instead of {}", with_unit(*v.head_median, "B"), with_unit(base, "B"));
   if (is_secondary_metric(v.series)) return effect_on_secondary_metric(v);
   const std::optional<double> ratio = ratio_of(v);
   const bool is_generic_number = v.series.mode != Mode::insn && !has_ratios(v.series.kind) && !is_rate(v.series.unit);

@@ -54,12 +54,15 @@ std::string min_to_max_text(const std::set<double>& values, const char* pattern)
   return values.size() == 1 ? least : least + " to " + fmt::format(fmt::runtime(pattern), *values.rbegin());
 }
 
+std::string cut_for_headline(const std::string& text, std::size_t max_length) {
+  const std::string whole = visible_name(text);
+  std::string_view rest = whole;
+  for (std::size_t i = 0; i < max_length && !rest.empty(); ++i) rest.remove_prefix(first_character(rest).bytes);
+  return whole.substr(0, whole.size() - rest.size()) + (rest.empty() ? "" : "…");
+}
+
 std::string name_of(const Verdict& v) {
-  const std::string name = visible_name(v.series.benchmark);
-  std::string_view rest = name;
-  for (std::size_t i = 0; i < max_headline_name_length && !rest.empty(); ++i)
-    rest.remove_prefix(first_character(rest).bytes);
-  return name.substr(0, name.size() - rest.size()) + (rest.empty() ? "" : "…") +
+  return cut_for_headline(v.series.benchmark, max_headline_name_length) +
          (is_secondary_metric(v.series) ? " [" + visible_name(v.series.metric) + "]" : "");
 }
 
@@ -168,6 +171,14 @@ std::string uncompared_text(std::span<const Verdict> verdicts) {
              : others == 0      ? " only runs in the new version"
                                 : " only run in the new version");
   }
+  if (const auto first = std::ranges::find_if(verdicts, is_unchecked_memory); first != verdicts.end()) {
+    constexpr std::size_t max_reason_length = 160;
+    const std::size_t others = names_of(verdicts, is_unchecked_memory).size() - 1;
+    text +=
+        fmt::format("{}the {} of {} wasn't compared ({}){}", text.empty() ? "" : "; ", metric_argument(first->series),
+                    name_of(*first), cut_for_headline(first->note, max_reason_length),
+                    others == 0 ? "" : fmt::format(", nor that of {} more", others));
+  }
   return text;
 }
 
@@ -267,9 +278,15 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
                                 return shown_as(v) != Shown::skipped && shown_as(v) != Shown::missing;
                               }).size();
       const std::size_t skipped = present - std::min(present, run);
+      const auto is_memory = [](const Verdict& v) { return is_heap_metric(v.series); };
+      const bool is_only_memory =
+          std::ranges::any_of(verdicts, is_memory) &&
+          std::ranges::all_of(verdicts, [&](const Verdict& v) { return is_memory(v) || v.pairs == 0; });
+      const char* const worse = is_only_memory ? "worse" : "slower";
       return {
           passed,
-          (run <= 1 ? "the benchmark is not slower" : fmt::format("none of {} benchmarks is slower", run)) +
+          (run <= 1 ? fmt::format("the benchmark is not {}", worse)
+                    : fmt::format("none of {} benchmarks is {}", run, worse)) +
               with_unconfirmed(coverage_suffix(verdicts)) +
               (skipped == 0 ? "" : fmt::format("; {} more {} not measured", skipped, skipped == 1 ? "was" : "were")) +
               caveats_text(verdicts)};

@@ -44,7 +44,7 @@ std::string in_words_of(const Series& series, std::string word) {
 }
 
 std::string metric_argument(const Series& series) {
-  if (series.metric == retained_metric) return "memory";
+  if (is_heap_metric(series)) return is_call_peak(series) ? "peak" : "memory";
   if (series.mode == Mode::insn) return series.unit == "B" ? "allocations" : series.metric;
   return series.primary ? "time" : series.metric;
 }

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "harness/model/memory_metrics.h"
 #include "harness/model/model.h"
 
 namespace harness {
@@ -20,9 +21,7 @@ Series with_direction(Series series);
 std::string name_with_metric(const Series& series);
 
 // Whether a row of this series names its metric, and says "worse" instead of "slower".
-inline bool has_own_words(const Series& series) {
-  return is_secondary_metric(series) || series.metric == retained_metric;
-}
+inline bool has_own_words(const Series& series) { return is_secondary_metric(series) || is_heap_metric(series); }
 // Returns the name of a verdict's row.
 inline std::string row_name(const Series& series) {
   return has_own_words(series) ? name_with_metric(series) : series.benchmark;

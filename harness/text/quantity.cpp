@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "harness/text/metric_direction.h"
 #include "harness/text/rate.h"
 #include "harness/text/text.h"
 
@@ -100,7 +101,7 @@ Quantity change_quantity(double change, const Series& series, double base) {
     const double points = 100 * change;
     return {fmt::format("{:+.1f}", points == 0 || std::abs(points) < 0.05 ? 0.0 : points), " %"};
   }
-  if (series.judged && (is_secondary_metric(series) || series.metric == retained_metric)) {
+  if (series.judged && has_own_words(series)) {
     if (base > 0 && base + change > 0) return ratio_quantity(1 + change / base, series.kind);
     Quantity size = quantity(std::abs(change), shown_unit(series), false);
     size.number.insert(0, 1, change < 0 ? '-' : '+');

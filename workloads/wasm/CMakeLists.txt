@@ -71,8 +71,10 @@ role_sources(workload_benches bench ${CMAKE_SOURCE_DIR}/workloads)
 add_library(suite_parts OBJECT ${CMAKE_SOURCE_DIR}/workloads/wasm_main.cpp
             ${CMAKE_SOURCE_DIR}/harness/bench/wasm_host.cpp ${kernel_benches} ${workload_benches})
 target_link_libraries(suite_parts PUBLIC swarmperf_bench swarmperf_workloads swarmperf_kernels)
+set(watched_calls malloc free calloc realloc memalign aligned_alloc posix_memalign)  # wasm_host.cpp finds the peak of a call with them.
+list(TRANSFORM watched_calls PREPEND -Wl,--wrap=)
 # The suite keeps its function names, so that a slowdown gets its cause. Newer versions of Emscripten would only give it 64 KB of stack.
-wasm_modules(suite suite_parts -sINITIAL_MEMORY=32MB -sTOTAL_STACK=5MB --profiling-funcs)
+wasm_modules(suite suite_parts -sINITIAL_MEMORY=32MB -sTOTAL_STACK=5MB --profiling-funcs ${watched_calls})
 
 # What a program that uses the runtime in JavaScript loads: one module per x.wasm.cpp. An x.plain.wasm.cpp calls no kernels,
 # so one variant of it is all; the kernels of an x.unfused.wasm.cpp multiply and add nothing. The target `modules` builds them.

@@ -1,14 +1,51 @@
-// Measures V8's live heap. Only a run that looks for leaks imports this file, because it changes a flag of V8.
+// Measures what a process holds: V8's live heap, files, sockets and threads. Our suite and the hooks for other tools share this file.
+import {readdirSync, readlinkSync} from "node:fs";
+import timers from "node:timers/promises";
 import v8 from "node:v8";
 import {runInNewContext} from "node:vm";
 
-v8.setFlagsFromString("--expose-gc");
-const collect = runInNewContext("gc");
+/** @typedef {Record<string, number>} Levels the figures by the names of their metrics */
 
-/** @returns {number} the bytes of all live objects and buffers, without compiled code */
-export function liveBytes() {
+const {setImmediate: nextTurn, setTimeout: sleep} = timers;  // A test may replace them with fakes.
+export {nextTurn};
+/** @type {(() => void) | undefined} */
+let exposedCollector;
+
+function collect() {
+  if (!exposedCollector) v8.setFlagsFromString("--expose-gc");
+  (exposedCollector ??= runInNewContext("gc"))();
+}
+
+/** @param {string} descriptor */
+function isSocket(descriptor) {
+  try {
+    return readlinkSync(`/proc/self/fd/${descriptor}`).startsWith("socket:");
+  } catch {
+    return false;  // The listing's own descriptor is closed by now.
+  }
+}
+
+function countHandles() {
+  const descriptors = readdirSync("/proc/self/fd"), sockets = descriptors.filter(isSocket).length;
+  return {"open files": descriptors.length - sockets, "open sockets": sockets, "running threads": readdirSync("/proc/self/task").length};
+}
+
+/** @returns {Levels} The bytes are those of all live objects and buffers, without compiled code. */
+export function readLevels(handles = countHandles()) {
   collect();
   collect();  // The first collection only begins to free buffers.
   const spaces = v8.getHeapSpaceStatistics().filter((space) => !/code|trusted/.test(space.space_name));
-  return spaces.reduce((sum, space) => sum + space.space_used_size, process.memoryUsage().external);
+  return {...handles, "retained bytes": spaces.reduce((sum, space) => sum + space.space_used_size, process.memoryUsage().external)};
 }
+
+/** Lets the event loop run first, because short timers, weak references and pending output hold memory until it does. */
+export async function readSettledLevels() {
+  await sleep(60);
+  const handles = countHandles();  // A collection would close a forgotten FileHandle.
+  collect();
+  await sleep(1);  // The callbacks of a FinalizationRegistry run now.
+  return readLevels(handles);
+}
+
+/** @param {Levels} before @param {Levels} after @returns {Levels} */
+export const growthBetween = (before, after) => Object.fromEntries(Object.keys(after).map((name) => [name, Math.max(0, after[name] - before[name])]));

@@ -113,7 +113,7 @@ async function run(folder, argv, program) {
     return 0;
   }
   if (benchmarks.length === 0) console.error(`no benchmark matches --benchmark_filter=${options.filter}`);
-  if (process.env.SWARMPERF_RETENTION_S) options.liveBytes = (await import("./live_heap.mjs")).liveBytes;
+  if (process.env.SWARMPERF_RETENTION_S) options.liveHeap = await import("./live_heap.mjs");
   const entries = [];
   for (const [index, [one, work]] of schedule(benchmarks, options.sweep).entries()) {
     const measured = await measure(one, index, {...options, ...work}, tier);

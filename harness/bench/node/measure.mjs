@@ -135,6 +135,12 @@ async function metrics(work) {
   return Object.fromEntries(read.filter(([, value]) => Number.isFinite(value)));
 }
 
+// Returns a function that returns what the process has gained since this call.
+async function watchProcess({growthBetween, readSettledLevels}) {
+  const before = await readSettledLevels();
+  return async () => growthBetween(before, await readSettledLevels());
+}
+
 // Returns the entries of one benchmark for Google Benchmark's JSON: one per batch, or one that says what failed.
 export async function measure(benchmark, index, options, tier) {
   const {name, clock} = benchmark.declaration;
@@ -152,7 +158,7 @@ export async function measure(benchmark, index, options, tier) {
     const stopProfile = await startProfile();
     // swarmperf chooses batches by their timed part, which may be a tenth of what a new process costs.
     const batches = options.iterations > 0 ? Math.min(options.batches, benchmark.maxBatches ?? Infinity) : options.batches;
-    const liveBytes = options.liveBytes && (work.liveBytes ?? options.liveBytes), liveBefore = liveBytes?.();
+    const stopWatching = options.liveHeap && await (work.watchHeap?.() ?? watchProcess(options.liveHeap));
     for (let batch = 0; batch < batches; ++batch) {
       let batch_start_s, batch_end_s;
       const {realNs, cpuNs} = await inTurn(token, async () => {
@@ -168,7 +174,7 @@ export async function measure(benchmark, index, options, tier) {
       });
     }
     stopProfile();
-    if (liveBytes) entries.at(-1)["retained bytes"] = liveBytes() - liveBefore;
+    if (stopWatching) Object.assign(entries.at(-1), await stopWatching(n * batches));
     await inTurn(token, async () => {
       await check(work);
       Object.assign(entries.at(-1), await metrics(work));

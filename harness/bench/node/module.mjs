@@ -2,6 +2,8 @@
 // benchmark gets an instance of its own: its memory is fresh, and a trap spoils nothing but itself.
 import {importsFor} from "./wasi.mjs";
 
+const maxPeakCalls = 1000;
+
 // Returns an initialised instance's exports and readers for its text.
 export function instantiate(module) {
   let exports;
@@ -27,7 +29,10 @@ function makeWork(module, index, variant) {
     run: (n) => exports.suite_run(n),
     check: () => text(exports.suite_check()),
     metrics,
-    liveBytes: exports.suite_live_bytes,
+    watchHeap() {
+      const before = exports.suite_live_bytes();
+      return (calls) => ({"retained bytes": exports.suite_live_bytes() - before, "peak bytes": exports.suite_peak_bytes(Math.min(calls, maxPeakCalls))});
+    },
     bytesPerOp: exports.suite_bytes_per_op(),
     itemsPerOp: exports.suite_items_per_op(),
   };

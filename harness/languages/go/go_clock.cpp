@@ -124,7 +124,7 @@ std::string go_additions() {
   return all;
 }
 
-std::string go_flags(const std::string& folder) {
+void add_go_variables(const std::string& folder, std::map<std::string, std::string>& variables) {
   Command command;
   command.arguments = {"go", "env", "GOROOT", "GOMODCACHE", "GOVERSION", "GOFLAGS"};
   command.folder = folder;
@@ -136,11 +136,13 @@ std::string go_flags(const std::string& folder) {
   std::getline(lines, modules);
   std::getline(lines, version);
   std::getline(lines, flags);
-  if (version.empty()) return "";  // Go before 1.16, which has no -overlay
-  if (outcome.exit != 0 || root.empty() || flags.find("-overlay") != flags.npos) return "";
-  // This toolchain was downloaded because go.mod needs a newer Go. From Go 1.25 on, such a toolchain's files can't be
-  // overlaid.
-  if (!modules.empty() && root.starts_with(modules + "/")) return "";
+  if (version.empty()) return;  // Go before 1.16, which has no -overlay
+  if (outcome.exit != 0 || root.empty() || flags.find("-overlay") != flags.npos) return;
+  // Go downloads a toolchain into its module cache if go.mod needs a newer one, and refuses overlays for paths in that
+  // cache. This prefix gives the same folder another path.
+  const std::string programs = root + "/bin";
+  const bool is_downloaded = !modules.empty() && root.starts_with(modules + "/");
+  if (is_downloaded) root.insert(0, "/proc/self/root");
   // Each Go installation gets one folder until this program ends. The go tool's cache depends on the contents of the
   // files and not on their paths, so nothing is built twice.
   static std::mutex mutex;  // launches are prepared in several threads
@@ -149,9 +151,19 @@ std::string go_flags(const std::string& folder) {
   const auto [entry, is_new] = overlays.try_emplace(root);
   auto& [files, overlay] = entry->second;
   if (is_new) overlay = write_overlay(root + "/src/testing/", files.path);
-  if (overlay.empty() || overlay.find(' ') != overlay.npos) return "";  // a space would end the flag
+  if (overlay.empty() || overlay.find(' ') != overlay.npos) return;  // a space would end the flag
   // vet is turned off because it would look for the added files on disk.
-  return flags + (flags.empty() ? "" : " ") + "-overlay=" + overlay + " -vet=off";
+  variables["GOFLAGS"] = flags + (flags.empty() ? "" : " ") + "-overlay=" + overlay + " -vet=off";
+  if (!is_downloaded) return;
+  variables["GOROOT"] = root;
+  const char* const inherited = std::getenv("PATH");  // The installed go would reset GOROOT when it switches.
+  variables.try_emplace("PATH", inherited != nullptr ? inherited : "").first->second.insert(0, programs + ":");
+}
+
+std::string go_flags(const std::string& folder) {
+  std::map<std::string, std::string> variables;
+  add_go_variables(folder, variables);
+  return variables.size() == 1 ? variables["GOFLAGS"] : "";
 }
 
 }  // namespace harness

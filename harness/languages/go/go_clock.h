@@ -3,13 +3,16 @@
 // No installed or checked-in file changes.
 #pragma once
 
+#include <map>
 #include <string>
 
 namespace harness {
 
-// Returns GOFLAGS for builds in this folder: the existing flags plus the overlay. Returns "" if that's impossible:
-// without the go tool, before Go 1.16, with a toolchain that was downloaded for the project, if the user has an
-// -overlay already, or if the source of "testing" isn't as expected.
+// Adds the overlay to GOFLAGS, for builds in this folder. If Go has downloaded a toolchain for the project, it also
+// sets GOROOT and PATH. It changes nothing without the go tool, before Go 1.16, if the user has an -overlay already, or
+// if the source of "testing" isn't as expected.
+void add_go_variables(const std::string& folder, std::map<std::string, std::string>& variables);
+// Returns GOFLAGS if no other variable is needed, and "" otherwise.
 std::string go_flags(const std::string& folder);
 
 // Returns the text of all files that these flags add.

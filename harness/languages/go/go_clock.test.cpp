@@ -163,6 +163,11 @@ TEST(GoClock, IsSkippedForADownloadedToolchain) {
   EXPECT_EQ(go_flags(folder.path), "") << "before 1.16, Go says no version there, and knows no -overlay";
   setenv("THEIR_GOVERSION", "go1.16", 1);
   EXPECT_NE(go_flags(folder.path).find("-overlay="), std::string::npos);
+  setenv("THEIR_GOROOT", fetched.c_str(), 1);
+  std::map<std::string, std::string> variables;
+  add_go_variables(folder.path, variables);
+  EXPECT_TRUE(variables["GOFLAGS"].starts_with("-overlay=") && variables["PATH"].starts_with(fetched + "/bin:"));
+  EXPECT_TRUE(std::filesystem::equivalent(variables["GOROOT"], fetched) && !variables["GOROOT"].starts_with(modules));
   std::filesystem::copy(installed, folder.path + "/future", std::filesystem::copy_options::recursive);
   std::ofstream(folder.path + "/future/src/testing/benchmark.go") << "b.start = time.Now(); time.Since(b.start)";
   setenv("THEIR_GOROOT", (folder.path + "/future").c_str(), 1);

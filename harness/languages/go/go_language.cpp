@@ -14,7 +14,7 @@ bool starts_go_test(const std::vector<std::string>& words) {
 
 class GoBuildExtension final : public BuildExtension {
   void add_variables(const std::string& folder, Variables& variables) const override {
-    if (const std::string flags = go_flags(folder); !flags.empty()) variables["GOFLAGS"] = flags;
+    add_go_variables(folder, variables);
   }
   std::string added_code() const override { return go_additions(); }
   bool overlooks_c_headers() const override { return true; }

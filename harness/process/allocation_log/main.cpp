@@ -10,6 +10,7 @@
 #include <cstring>
 #include <ctime>
 
+#include "harness/process/allocation_log/handles.h"
 #include "harness/process/allocation_log/layout.h"
 #include "harness/process/fair_clock/next.h"
 #include "harness/process/fair_clock/system_call.h"
@@ -17,13 +18,15 @@
 #define EXPORTED __attribute__((visibility("default")))
 
 extern "C" {
-int backtrace(void** returns, int most) __attribute__((weak));  // musl doesn't have it
+int backtrace(void** returns, int most) __attribute__((weak));                           // musl doesn't have it
+extern char is_single_threaded __asm__("__libc_single_threaded") __attribute__((weak));  // since glibc 2.32
 
 // Python's hook (swarmperf_allocations.py) accesses these directly, because calling a function would allocate.
 EXPORTED std::uint64_t swarmperf_allocation_calls = 0;
 EXPORTED std::uint64_t swarmperf_allocation_bytes = 0;
 EXPORTED int swarmperf_allocations_paused = 0;
-EXPORTED std::int64_t swarmperf_live_bytes = 0;  // This one goes on during a pause.
+EXPORTED std::int64_t swarmperf_live_bytes = 0;         // This one goes on during a pause.
+EXPORTED allocation_log::Peak swarmperf_peaks[2] = {};  // one for each ring of readings
 }
 
 namespace {
@@ -55,6 +58,31 @@ Stack* stacks = nullptr;
 std::uint64_t reading_count = 0, program_calls = 0;
 thread_local bool is_in_nested_call = false;  // dlsym() and backtrace() allocate
 thread_local std::int32_t thread_id = 0;
+bool counts_handles = false;
+
+// Locked instructions would triple the time of code that allocates many small objects.
+template <class Number>
+Number add_to(Number& total, Number more) {
+  if (&is_single_threaded != nullptr && is_single_threaded != 0) return total += more;
+  return __atomic_add_fetch(&total, more, __ATOMIC_RELAXED);
+}
+
+// Counting takes dozens of system calls, so a clock that's read in a loop only causes it once a millisecond.
+allocation_log::Handles recent_handles(clockid_t clock, std::int64_t ns, bool must_count) {
+  constexpr unsigned clocks = 8;
+  thread_local std::int64_t counted_ns[clocks] = {};
+  thread_local allocation_log::Handles handles;
+  static bool is_counting = false;  // Two threads would see each other's probes.
+  std::int64_t& last_ns = counted_ns[unsigned(clock) % clocks];
+  if (!counts_handles || (!must_count && ns - last_ns < 1'000'000)) return handles;
+  // The wait is limited, because a signal handler or a forked child would wait in vain.
+  for (int tries = 0; __atomic_test_and_set(&is_counting, __ATOMIC_ACQUIRE) && tries < 1000; ++tries)
+    system_call(SYS_sched_yield);
+  handles = allocation_log::count_handles();
+  __atomic_clear(&is_counting, __ATOMIC_RELEASE);
+  last_ns = ns;
+  return handles;
+}
 
 bool is_in_c_library(const void* code) {
   const auto address = reinterpret_cast<std::uintptr_t>(code);
@@ -68,13 +96,15 @@ std::size_t slot_of(const void* block) { return reinterpret_cast<std::uintptr_t>
 
 void release_slot(const void* block) {
   Stack* const stack = __atomic_exchange_n(&stacks_by_block[slot_of(block)], nullptr, __ATOMIC_RELAXED);
-  if (stack != nullptr && slot_of(stack->block) == slot_of(block)) stack->freed_at = reading_count;
+  if (stack == nullptr || slot_of(stack->block) != slot_of(block)) return;
+  stack->freed_at = reading_count;
+  stack->freed_before = swarmperf_allocation_calls;
 }
 
 std::size_t size_of(void* block) { return block == nullptr || usable_size == nullptr ? 0 : usable_size(block); }
 
 void count_free(const void* block, std::size_t usable_bytes) {
-  const std::int64_t live = __atomic_sub_fetch(&swarmperf_live_bytes, std::int64_t(usable_bytes), __ATOMIC_RELAXED);
+  const std::int64_t live = add_to(swarmperf_live_bytes, -std::int64_t(usable_bytes));
   if (live < __atomic_load_n(&lowest_live_bytes, __ATOMIC_RELAXED))
     __atomic_store_n(&lowest_live_bytes, live, __ATOMIC_RELAXED);
   if (stacks != nullptr && block != nullptr) release_slot(block);
@@ -82,16 +112,21 @@ void count_free(const void* block, std::size_t usable_bytes) {
 
 void* count_allocation(void* block, std::size_t bytes, const void* caller) {
   const std::size_t usable_bytes = size_of(block);
-  __atomic_fetch_add(&swarmperf_live_bytes, std::int64_t(usable_bytes), __ATOMIC_RELAXED);
+  const std::int64_t live = add_to(swarmperf_live_bytes, std::int64_t(usable_bytes));
+  for (allocation_log::Peak& peak : swarmperf_peaks) {
+    if (live < __atomic_load_n(&peak.live_bytes, __ATOMIC_RELAXED)) continue;
+    __atomic_store_n(&peak.live_bytes, live, __ATOMIC_RELAXED);
+    __atomic_store_n(&peak.call, __atomic_load_n(&swarmperf_allocation_calls, __ATOMIC_RELAXED), __ATOMIC_RELAXED);
+  }
   if (is_in_nested_call || swarmperf_allocations_paused != 0) return block;
-  const std::uint64_t number = __atomic_fetch_add(&swarmperf_allocation_calls, 1, __ATOMIC_RELAXED);
-  __atomic_fetch_add(&swarmperf_allocation_bytes, bytes, __ATOMIC_RELAXED);
+  const std::uint64_t number = add_to<std::uint64_t>(swarmperf_allocation_calls, 1) - 1;
+  add_to<std::uint64_t>(swarmperf_allocation_bytes, bytes);
   if (__atomic_load_n(&reading_count, __ATOMIC_RELAXED) == 0) return block;
-  if (!is_in_c_library(caller)) __atomic_fetch_add(&program_calls, 1, __ATOMIC_RELAXED);
+  if (!is_in_c_library(caller)) add_to<std::uint64_t>(program_calls, 1);
   if (stacks == nullptr) return block;
   release_slot(block);
   Stack& stack = stacks[number % allocation_log::kept_stacks];
-  stack = {{}, block, bytes, usable_bytes, 0};
+  stack = {{}, block, bytes, usable_bytes, 0, 0};
   stacks_by_block[slot_of(block)] = &stack;
   is_in_nested_call = true;
   backtrace(stack.returns, int(allocation_log::stack_depth));
@@ -148,8 +183,20 @@ void find_usable_size() {
     usable_size = reinterpret_cast<std::size_t (*)(void*)>(function);
 }
 
+void publish_address() {
+  char* const digits = std::getenv(allocation_log::address_variable);
+  if (digits == nullptr || usable_size == nullptr) return;
+  auto address = reinterpret_cast<std::uintptr_t>(&swarmperf_live_bytes);
+  for (std::size_t i = std::strlen(digits); i-- > 0; address /= 16) digits[i] = "0123456789abcdef"[address % 16];
+}
+
 __attribute__((constructor)) void start_log() {
   find_usable_size();
+  publish_address();
+  // Only a free-threaded Python has this function, and it refuses to start with PYTHONMALLOC=malloc.
+  if (std::getenv("PYTHONMALLOC") != nullptr && dlsym(RTLD_DEFAULT, "_Py_DecRefShared") != nullptr)
+    unsetenv("PYTHONMALLOC");
+  counts_handles = std::getenv("SWARMPERF_RETENTION_S") != nullptr;
   const char* const requested_folder = std::getenv(allocation_log::folder_variable);
   if (requested_folder == nullptr || std::strlen(requested_folder) >= sizeof log_folder) return;
   std::memcpy(log_folder, requested_folder, std::strlen(requested_folder) + 1);
@@ -196,6 +243,7 @@ void write_stacks(std::uint64_t calls) {
 __attribute__((destructor)) void write_log() {
   if (readings == nullptr || reading_count == 0) return;
   const allocation_log::Header header{swarmperf_allocation_calls, program_calls, usable_size != nullptr};
+  if (counts_handles) system_call(SYS_close, 0);  // A leak may have taken all other descriptors.
   const long file = create_log(".readings");
   write_all(file, &header, sizeof header);
   for (std::size_t ring = 0; ring < 2; ++ring) {
@@ -222,15 +270,19 @@ EXPORTED int clock_gettime(clockid_t clock, timespec* time) noexcept {
   const std::size_t ring = clock == CLOCK_THREAD_CPUTIME_ID || clock == CLOCK_PROCESS_CPUTIME_ID ? 1 : 0;
   const std::uint64_t position = __atomic_fetch_add(&ring_counts[ring], 1, __ATOMIC_RELAXED);
   const std::int64_t live = __atomic_load_n(&swarmperf_live_bytes, __ATOMIC_RELAXED);
+  const std::int64_t ns = time->tv_sec * 1'000'000'000 + time->tv_nsec;
   readings[ring * max_readings + position % max_readings] = {
       thread_id,
       clock,
-      time->tv_sec * 1'000'000'000 + time->tv_nsec,
+      ns,
       __atomic_load_n(&swarmperf_allocation_calls, __ATOMIC_RELAXED),
       __atomic_load_n(&swarmperf_allocation_bytes, __ATOMIC_RELAXED),
       live,
       __atomic_exchange_n(&lowest_live_bytes, live, __ATOMIC_RELAXED),
-      __atomic_fetch_add(&reading_count, 1, __ATOMIC_RELAXED)};
+      __atomic_fetch_add(&reading_count, 1, __ATOMIC_RELAXED),
+      {__atomic_exchange_n(&swarmperf_peaks[ring].live_bytes, live, __ATOMIC_RELAXED),
+       __atomic_load_n(&swarmperf_peaks[ring].call, __ATOMIC_RELAXED)},
+      recent_handles(clock, ns, ring == 1 && position < 200)};
   return result;
 }
 

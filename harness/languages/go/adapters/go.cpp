@@ -19,6 +19,7 @@
 #include "harness/model/notices.h"
 #include "harness/process/adapter.h"
 #include "harness/process/allocation_counter.h"
+#include "harness/process/allocation_log.h"
 #include "harness/process/cpu_quota.h"
 #include "harness/process/language.h"
 #include "harness/process/last_words.h"
@@ -186,9 +187,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   // If the versions take turns, one long pair is too noisy to show what a quiet collector would hide.
   if (request.has_long_run && request.shares_core) quieten_collector(command);
   // The overlay only applies to builds. A prebuilt executable either has the clock already or doesn't get it.
-  if (starts_go_tool(command)) {
-    if (const std::string flags = go_flags(command.folder); !flags.empty()) command.added["GOFLAGS"] = flags;
-  }
+  if (starts_go_tool(command)) add_go_variables(command.folder, command.added);
   command.added[answer_variable] = request.answer;
   set_processors(command, processors);
 }
@@ -281,11 +280,17 @@ std::string prepare_counting(const CountingJob& job, Command& command) {
   constexpr std::int64_t benchmem_factor = 10;
   const bool has_hook = has_counting_hook(job.suite, job.listing);
   if (job.retention_s > 0) {
-    if (!has_hook) return "swarmperf has to build the benchmarks, each package as a suite, and without a list for -cpu";
+    if (!job.listing.loads_libraries)
+      return "swarmperf has to build it, with Go 1.16 to 1.27 and without another -overlay";
+    if (!has_hook) return "each package has to be a suite of its own, without a list for -cpu";
+    // Only a program with cgo loads the counter. The hook says so if one needs it and lacks it.
+    if (load_allocation_counter(job, command).empty())
+      command.added[allocation_log::address_variable] = std::string(16, '0');
     // Objects that are allocated during a concurrent collection would count as live.
     const char* const inherited = std::getenv("GODEBUG");
     std::string& settings = command.added.try_emplace("GODEBUG", inherited != nullptr ? inherited : "").first->second;
     settings += settings.empty() ? "gcstoptheworld=2" : ",gcstoptheworld=2";
+    if (job.finds_functions) settings += ",tracebackancestors=3";  // A library may start the project's goroutine.
   }
   Command original;
   original.arguments = job.suite.command;
@@ -320,7 +325,8 @@ ALLOCATION_COUNTER({.kind = SuiteKind::go,
                     .seconds = 0.003,
                     .prepare = prepare_counting,
                     .read = read_allocations,
-                    .takes_several = has_counting_hook});
+                    .takes_several = has_counting_hook,
+                    .has_peaks = false});
 ADAPTER({.kind = SuiteKind::go,
          .lane = "native",
          .takes_several = true,
@@ -336,7 +342,7 @@ RUNTIME_HABITS({.kind = SuiteKind::go,
                 .has_random_alignment = true,
                 .keep_program = keep_test_program,
                 .why_no_clock = "swarmperf couldn't add its clock to the package \"testing\", so Go uses its own; let "
-                                "swarmperf build the benchmarks, with an installed Go from 1.16 to 1.27",
+                                "swarmperf build the benchmarks, with Go 1.16 to 1.27",
                 .stays_in_step = true,
                 .has_sub_benchmarks = true});
 

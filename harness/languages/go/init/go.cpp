@@ -132,7 +132,7 @@ bool uses_ignored_sources(const std::string& module) {
                                  .output.empty();
 }
 
-// If go.mod needs a newer Go than the runner has, the go tool fetches one, which can't get our files (go_clock.h).
+// The newest Go builds any go.mod, also where GOTOOLCHAIN forbids downloads.
 Preparation newest_go() {
   return {.image = "golang:latest", .actions = {{"actions/setup-go@v6", "go-version: stable, cache: false"}}};
 }

@@ -77,9 +77,9 @@ func (b *B) ownCount(n int) string {
 		before = b.ownRun(n, true).functions
 	}
 	once := b.ownRun(n, findsFunctions)
-	live := ownLiveBytes()
+	live := b.ownLiveBytes()
 	twice := b.ownRun(2*n, findsFunctions)
-	retention := fmt.Sprintf(`{"bytes": %g, "operations": %d, "error_bytes": 1024}`, ownLiveBytes()-live, 2*n)
+	retention := ownFigureJSON("retained bytes", b.ownLiveBytes()-live, 2*n, 1024, "")
 	if b.failed {
 		return `"error": "it failed while it was counted"`
 	}
@@ -94,7 +94,7 @@ func (b *B) ownCount(n int) string {
 		calls := each(uint64(once.functions[name]-before[name]), uint64(total-once.functions[name]))
 		functions = append(functions, fmt.Sprintf("%q: %g", name, calls))
 	}
-	return fmt.Sprintf(`"calls": %g, "bytes": %g, "functions": {%s}, "retention": %s`, each(once.calls, twice.calls),
+	return fmt.Sprintf(`"calls": %g, "bytes": %g, "functions": {%s}, "heap": {%s}`, each(once.calls, twice.calls),
 		each(once.bytes, twice.bytes), strings.Join(functions, ", "), retention)
 }
 
@@ -111,9 +111,9 @@ func (b *B) ownCountAllocations() {
 			continue
 		}
 		n, _ := strconv.Atoi(fields[0])
-		members := b.ownCount(n)
+		// The file is opened first, because a leak may take all descriptors.
 		if file, failed := os.OpenFile(path+".counts", os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0600); failed == nil {
-			fmt.Fprintf(file, "{\"name\": %q, %s}\n", b.name, members)
+			fmt.Fprintf(file, "{\"name\": %q, %s}\n", b.name, b.ownCount(n))
 			file.Close()
 		}
 	}

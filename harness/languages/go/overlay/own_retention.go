@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"runtime"
+	"runtime/debug"
 	"runtime/metrics"
 	"strings"
 	"sync/atomic"
@@ -18,8 +19,30 @@ var ownEndedSetups int32 // Samples from before the end of a setup don't count.
 // ownHeapSample has the live bytes after a collection, and all bytes that were allocated before it.
 type ownHeapSample struct{ live, allocated float64 }
 
-func ownLiveBytes() float64 {
-	runtime.GC() // A sync.Pool keeps its objects for one more collection.
+// ownDropLog frees what b.Log has collected, which is the tool's memory, not the project's.
+func (b *B) ownDropLog() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !b.failed {
+		b.output = nil
+	}
+}
+
+// ownCollect also waits for the finalizers, which may free C's memory or close files.
+func ownCollect() {
+	done := make(chan bool)
+	runtime.SetFinalizer(new([32]byte), func(*[32]byte) { close(done) })
+	runtime.GC()
+	select {
+	case <-done:
+	case <-time.After(time.Second):
+	}
+}
+
+func (b *B) ownLiveBytes() float64 {
+	b.ownDropLog()
+	ownCollect() // A sync.Pool keeps its objects for one more collection.
+	ownCollect()
 	runtime.GC()
 	var stats runtime.MemStats
 	runtime.ReadMemStats(&stats)
@@ -41,7 +64,7 @@ func ownNoteLiveStacks(most map[[32]uintptr]int64) {
 }
 
 // ownSampleHeap samples until `stop` is closed. Before Go 1.21, it returns no samples.
-func ownSampleHeap(interval time.Duration, stop chan bool, stacks map[[32]uintptr]int64) []ownHeapSample {
+func (b *B) ownSampleHeap(interval time.Duration, stop chan bool, stacks map[[32]uintptr]int64) []ownHeapSample {
 	samples, heap := make([]ownHeapSample, 0, 100), []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/frees:bytes"}}
 	var setups int32
 	for pause := interval; ; {
@@ -54,6 +77,7 @@ func ownSampleHeap(interval time.Duration, stop chan bool, stacks map[[32]uintpt
 			samples, setups = samples[:0], ended
 		}
 		start := time.Now()
+		b.ownDropLog()
 		runtime.GC()
 		if metrics.Read(heap); heap[0].Value.Kind() == metrics.KindUint64 {
 			live := float64(heap[0].Value.Uint64())
@@ -99,7 +123,20 @@ func ownStacksJSON(stacks map[[32]uintptr]int64) string {
 	return strings.Join(all, ", ")
 }
 
-// ownRetention returns the JSON members with the growth of the live heap over n operations, which take about `length`.
+func ownFigureJSON(metric string, growth float64, operations, errorBytes int, stacks string) string {
+	return fmt.Sprintf(`%q: {"bytes": %g, "operations": %d, "error_bytes": %d, "stacks": [%s]}`, metric, growth, operations, errorBytes, stacks)
+}
+
+// ownUnclosedFiles runs the benchmark without collections, because a finalizer closes a file that the code has forgotten.
+func (b *B) ownUnclosedFiles(n int, length time.Duration) (before, after map[string]float64) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	before = ownCountHandles()
+	b.ownRun(n, false)
+	ownAwaitGoroutines(int(before["running goroutines"]), length)
+	return before, ownCountHandles()
+}
+
+// ownRetention returns the JSON members with the growth of the live heap and of the handles over n operations, which take about `length`.
 func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 	if runtime.GOMAXPROCS(0) == 1 {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
@@ -110,7 +147,10 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 	}
 	probe := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(probe) // This first call also allocates tables, which mustn't count.
-	var growth float64
+	var growth, cBefore float64
+	var handlesBefore, handles map[string]float64
+	var blindSpot string
+	cgoCalls := runtime.NumCgoCall()
 	var samples []ownHeapSample
 	const errorBytes, minSamples, maxTries = 16384, 4, 6
 	// A busy machine may starve the sampler, which only matters if a leak could hide in the benchmark's variables.
@@ -119,24 +159,52 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 	}
 	for tries := 0; tries == 0 || isBlind(); tries++ {
 		if tries == maxTries {
-			return `"error": "it ended before its heap could be sampled"`
+			blindSpot = "it ended before its heap could be sampled"
+			break
 		}
-		before, stop, sampled := ownLiveBytes(), make(chan bool), make(chan []ownHeapSample)
-		go func() { sampled <- ownSampleHeap(length/30, stop, stacks) }()
+		before, stop, sampled := b.ownLiveBytes(), make(chan bool), make(chan []ownHeapSample)
+		cBefore, _ = ownLiveCBytes()
+		handlesBefore = ownCountHandles()
+		go func() { sampled <- b.ownSampleHeap(length/30, stop, stacks) }()
 		b.ownRun(n, false)
 		close(stop)
 		samples = <-sampled
-		growth = ownLiveBytes() - before
+		ownAwaitGoroutines(int(handlesBefore["running goroutines"]), 2*length)
+		growth = b.ownLiveBytes() - before
+		handles = ownCountHandles()
 	}
 	if local := ownRetainedShare(samples) * float64(b.netBytes); local > 2*growth { // Otherwise, the figure from after the run is more precise.
 		growth = local
 	}
+	cAfter, isCWatched := ownLiveCBytes()
+	if !isCWatched && runtime.NumCgoCall()-cgoCalls >= int64(n) {
+		blindSpot = "it calls C, whose memory can only be watched in a dynamically linked program, and without LD_PRELOAD"
+	}
+	var goroutines string
+	if findsStacks {
+		ownNoteLiveStacks(stacks)
+		goroutines = ownGoroutineStacksJSON()
+	}
+	figures := []string{
+		ownFigureJSON("retained bytes", growth, n, errorBytes, ownStacksJSON(stacks)),
+		ownFigureJSON("retained C bytes", cAfter-cBefore, n, errorBytes/4, ""),
+		ownFigureJSON("running goroutines", handles["running goroutines"]-handlesBefore["running goroutines"], n, 0, goroutines),
+		ownFigureJSON("running threads", handles["running threads"]-handlesBefore["running threads"], n, 0, "")}
+	// A few calls show whether there are any such files, which saves most benchmarks a second run.
+	const maxGarbageBytes, fewCalls = 1e9, 20
+	affordable := math.Ceil(float64(n) * math.Min(1, maxGarbageBytes/float64(b.netBytes+1)))
+	before, after := b.ownUnclosedFiles(int(math.Min(affordable, fewCalls)), length/10)
+	if after["open files"] > before["open files"] || after["open sockets"] > before["open sockets"] {
+		n = int(affordable)
+		b.ownLiveBytes()
+		handlesBefore, handles = b.ownUnclosedFiles(n, length)
+	}
+	b.ownLiveBytes() // The next benchmark needs free descriptors.
 	if b.failed {
 		return `"error": "it failed while its memory was measured"`
 	}
-	if findsStacks {
-		ownNoteLiveStacks(stacks)
+	for _, metric := range []string{"open files", "open sockets"} {
+		figures = append(figures, ownFigureJSON(metric, handles[metric]-handlesBefore[metric], n, 0, ""))
 	}
-	return fmt.Sprintf(`"retention": {"bytes": %g, "operations": %d, "error_bytes": %d, "stacks": [%s]}`, growth, n, errorBytes,
-		ownStacksJSON(stacks))
+	return fmt.Sprintf(`"heap": {%s}, "blind_spot": %q, "out_of_files": %t`, strings.Join(figures, ", "), blindSpot, handles == nil)
 }

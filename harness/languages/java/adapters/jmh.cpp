@@ -224,7 +224,8 @@ constexpr double counted_iteration_s = 0.2;
 // Optimised code allocates less, so there's a warm-up. It's a single iteration, because the profiler in older JMH
 // versions sleeps for half a second after each.
 std::string prepare_counting(const CountingJob& job, Command& command) {
-  unload_hook(command);
+  if (unload_hook(command) && job.retention_s > 0)
+    command.arguments.insert(command.arguments.end(), {"-prof", "swarmperf.HandleCounter:" + job.folder + "/handles"});
   if (job.retention_s > 0) return add_jvm_option(command, prepare_jmh_retention(job, command)), "";
   const auto is_given = [&](const char* word) { return std::ranges::count(job.suite.command, word) > 0; };
   if (!is_given("-wi") && !is_given("-w")) {
@@ -274,8 +275,11 @@ std::vector<AllocationCount> read_allocations(const CountingJob& job, const Comm
   return {{.bytes = bytes->values.at(0), .operations = operations, .bytes_error = overhead_bytes / operations}};
 }
 
-ALLOCATION_COUNTER(
-    {.kind = SuiteKind::jmh, .seconds = counted_iteration_s, .prepare = prepare_counting, .read = read_allocations});
+ALLOCATION_COUNTER({.kind = SuiteKind::jmh,
+                    .seconds = counted_iteration_s,
+                    .prepare = prepare_counting,
+                    .read = read_allocations,
+                    .has_peaks = false});
 ADAPTER({.kind = SuiteKind::jmh,
          .lane = "jvm",
          .takes_several = false,

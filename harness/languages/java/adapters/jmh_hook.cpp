@@ -102,10 +102,12 @@ bool load_hook(const AdapterRequest& request, const std::vector<std::string>& us
   return true;
 }
 
-void unload_hook(Command& command) {
+bool unload_hook(Command& command) {
   auto& words = command.arguments;
   const auto found = std::ranges::find_if(words, [](const std::string& w) { return w.starts_with(hook_profiler); });
-  if (found != words.end()) words.erase(found - 1, found + 1);
+  if (found == words.end()) return false;
+  words.erase(found - 1, found + 1);
+  return true;
 }
 
 std::string encoded_for_hook(const std::string& value) {

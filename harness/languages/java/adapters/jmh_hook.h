@@ -14,7 +14,8 @@ void add_jvm_option(Command& command, const std::string& option);
 // `command` must still be the user's, and `users_options` are its options for JMH. Returns false and leaves the command
 // alone if it names no class path, or if there's no javac.
 bool load_hook(const AdapterRequest& request, const std::vector<std::string>& users_options, Command& command);
-void unload_hook(Command& command);
+// Returns whether it was loaded. Its jar stays on the class path.
+bool unload_hook(Command& command);
 
 // Returns a parameter's value in a form that survives the command line, and that the hook decodes.
 std::string encoded_for_hook(const std::string& value);

@@ -9,6 +9,7 @@
 #include <regex>
 #include <sstream>
 
+#include "harness/model/memory_metrics.h"
 #include "harness/process/shared_core.h"
 
 namespace harness {
@@ -69,8 +70,14 @@ AllocationCount read_jmh_retention(const CountingJob& job) {
     const std::vector<double> live =
         entry.path().extension() == ".heap" ? live_bytes_in(entry.path()) : std::vector<double>();
     const std::size_t in_each = live.size() / (retention_iterations + 1);
-    if (in_each > 0 && operations > 0)
-      return {.retention = Retention{live.back() - live[2 * in_each - 1], operations, error_bytes}};
+    if (in_each == 0 || operations == 0) continue;
+    AllocationCount count;
+    count.heap.figures[retained_metric] = {live.back() - live[2 * in_each - 1], operations, error_bytes};
+    std::ifstream handles(job.folder + "/handles");  // HandleCounter.java writes it, if there's a javac.
+    for (const char* metric : {files_metric, sockets_metric, threads_metric}) {
+      if (double growth = 0; handles >> growth) count.heap.figures[metric] = {growth, operations};
+    }
+    return count;
   }
   return AllocationCount::none_because(
       AllocationCount::Problem::unsupported,

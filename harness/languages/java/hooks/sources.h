@@ -8,6 +8,6 @@
 
 namespace harness {
 
-extern const std::array<std::pair<std::string, std::string_view>, 3> java_hook_sources;  // name and text
+extern const std::array<std::pair<std::string, std::string_view>, 4> java_hook_sources;  // name and text
 
 }  // namespace harness

@@ -37,15 +37,21 @@ std::vector<AllocationCount> read_counts(const CountingJob& job, const Command& 
   for (const Launch& launch : launches) {
     AllocationCount& count =
         counts.emplace_back(job.retention_s > 0 ? reported_retention(launch) : count_launch(launch));
-    if (count.retention)
-      count.retention->stacks = parse_retaining_stacks(whole_file(job.folder + "/stacks").value_or(""));
+    if (count.heap.figures.contains(retained_metric))
+      count.heap.figures[retained_metric].stacks =
+          parse_retaining_stacks(whole_file(job.folder + "/stacks").value_or(""));
   }
   return counts;
 }
 
 // Counting is only done on request, because the counts need a full warm-up, which would make each gate much longer.
 AllocationCounter counter_for(SuiteKind kind) {
-  return {.kind = kind, .seconds = 0.1, .prepare = prepare_counting, .read = read_counts, .is_only_on_request = true};
+  return {.kind = kind,
+          .seconds = 0.1,
+          .prepare = prepare_counting,
+          .read = read_counts,
+          .is_only_on_request = true,
+          .has_peaks = false};
 }
 
 const AllocationCounterRegistration benchmarkjs(counter_for(SuiteKind::benchmarkjs));

@@ -59,7 +59,8 @@ void add_node_samples(const std::string& name, const nlohmann::json& result, std
   };
   add("time", "s", result.at("values").get<std::vector<double>>());
   if (result.contains("bytes")) add("allocated bytes", "B", {result["bytes"].get<double>()});
-  if (result.contains("retained")) add(retained_metric, "B", {result["retained"].get<double>()});
+  for (const auto& [metric, growth] : result.value("growth", std::map<std::string, double>()))
+    add(metric, metric == retained_metric ? "B" : "1", {growth});
   if (!result.at("steady").get<bool>()) add(unsteady_times, "1", {1});
 }
 

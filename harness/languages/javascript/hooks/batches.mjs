@@ -4,12 +4,14 @@ import {performance} from "node:perf_hooks";
 import {CountedBatches, isCounting} from "./allocations.mjs";
 import {startBeside} from "./beside.mjs";
 import {startFunctions, trialSeconds} from "./functions.mjs";
+import {nextTurn} from "./live_heap.mjs";
 import {median} from "./median.mjs";
 import {PlainRun} from "./plain_run.mjs";
 import {startProfile} from "./profile.mjs";
-import {isPlain, isQuick, isShort, seconds} from "./question.mjs";
+import {isPlain, isQuick, isShort, seconds, tell, writeResult} from "./question.mjs";
 import {RetentionBatches, retentionSeconds} from "./retention.mjs";
 import {startSummary} from "./shared_core.mjs";
+import {isInVitest} from "./vitest.mjs";
 import {warmUpLimit} from "./warm_up.mjs";
 
 const maxBatches = 20;  // the number of batches in the result
@@ -109,7 +111,22 @@ export function measuredAtOnce(timeBatch, askedWarmUp = 0) {
 }
 
 export async function measured(timeBatch, askedWarmUp = 0) {
+  if (retentionSeconds > 0) return new RetentionBatches().runWithEventLoop(timeBatch);
   const batches = startBatches(askedWarmUp);
   for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(await timeBatch(operations));
   return batches.result();
+}
+
+// A synchronous tool blocks the event loop, so memory that only waits for it looks like a leak. `measureAgain` then runs once the
+// script has returned. If the script exits first, or has torn down what the benchmark needs, the first result stands.
+let repetitions = Promise.resolve();
+export function tellSynchronous(name, result, measureAgain) {
+  const noiseBytes = 16 << 10;
+  if (!(result.growth?.["retained bytes"] > noiseBytes) || isInVitest()) return tell(name, result);
+  const tellFirst = () => writeResult(name, result);
+  process.prependListener("exit", tellFirst);
+  repetitions = repetitions.then(nextTurn).then(measureAgain).catch(() => result).then((second) => {
+    process.off("exit", tellFirst);
+    tell(name, second);
+  });
 }

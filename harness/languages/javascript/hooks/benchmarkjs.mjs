@@ -1,5 +1,5 @@
 // The hook for benchmark.js 2. The tool compiles a function's text together with its setup, so its own loop has to be used.
-import {measuredAtOnce, now, startBatches} from "./batches.mjs";
+import {measured, measuredAtOnce, now, startBatches, tellSynchronous} from "./batches.mjs";
 import {failure, inAskedOrder, nameOf, skip, tell, wants} from "./question.mjs";
 
 const briefSettings = {minTime: 1e-9, maxTime: 0, minSamples: 1, initCount: 1};
@@ -78,7 +78,7 @@ export function observeBenchmarkJs(Benchmark) {
 
   function measure(bench, name) {
     const copy = run.call(silentCopy(bench, briefSettings), {async: false});
-    tell(name, copy.error ? failure(copy.error) : measuredAtOnce(loopOf(copy)));
+    tellSynchronous(name, copy.error ? failure(copy.error) : measuredAtOnce(loopOf(copy)), () => measured(loopOf(copy)));
   }
 
   Benchmark.prototype.run = function (options) {

@@ -3,6 +3,7 @@
 import {measured, now, startBatches} from "./batches.mjs";
 import {isPromise, loopAround, loopWithArguments} from "./loops.mjs";
 import {failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
+import {retentionSeconds} from "./retention.mjs";
 
 // Yields every combination of argument values, with the first argument changing fastest.
 function* combinations(lists) {
@@ -28,6 +29,12 @@ const isGenerator = (fn) => /Generator/.test(fn.constructor.name);
 
 // Measures a benchmark of the form (state) => { for (const _ of state) work(); }, whose iterator controls the batches.
 async function measureIterations(fn, get) {
+  if (retentionSeconds > 0) {  // The event loop can't turn inside of the benchmark's own loop, so each batch is a call.
+    return measured((operations) => {
+      const iterate = () => new Array(operations).values();
+      return fn({get, [Symbol.iterator]: iterate, [Symbol.asyncIterator]: iterate});
+    });
+  }
   const batches = startBatches(), notDone = {done: false, value: undefined};
   let remaining = 0, start = 0;
   const iterator = {

@@ -33,13 +33,17 @@ export function inAskedOrder(benchmarks, nameOfOne) {
   return [...benchmarks].sort((a, b) => wanted.indexOf(nameOfOne(a)) - wanted.indexOf(nameOfOne(b)));
 }
 
-// Writes a result, and exits after the last one, since the suite's own reporting isn't needed. Vitest forbids exiting, but ends
-// soon anyway.
-export function tell(name, result) {
+export function writeResult(name, result) {
   hasWrittenResult = true;
   tellFunctions(name);
   reportTimedPart(name);
   appendFileSync(answer, JSON.stringify({name, project: projectOfVitest(), ...result}) + "\n");
+}
+
+// Writes a result, and exits after the last one, since the suite's own reporting isn't needed. Vitest forbids exiting, but ends
+// soon anyway.
+export function tell(name, result) {
+  writeResult(name, result);
   remaining.delete(name);
   if (wanted.length > 0 && remaining.size === 0 && !isInVitest()) process.exit(0);
 }

@@ -1,26 +1,17 @@
-// Measures by how much a benchmark grows V8's live heap and the memory of its buffers, if swarmperf asks for that.
+// Measures what a benchmark's calls leave behind, if swarmperf asks for that.
 import {writeFileSync} from "node:fs";
 import {createRequire} from "node:module";
 import {fileURLToPath} from "node:url";
 import v8 from "node:v8";
-import {runInNewContext} from "node:vm";
+import {growthBetween, nextTurn, readLevels, readSettledLevels} from "./live_heap.mjs";
 
 export const retentionSeconds = Number(process.env.SWARMPERF_RETENTION_S ?? 0);
 const stacksFile = process.env.SWARMPERF_RETAINING_STACKS;
 const warmUpShare = 0.2, batchesInRun = 50;
 
-if (retentionSeconds > 0) v8.setFlagsFromString("--expose-gc");
-const collect = retentionSeconds > 0 ? runInNewContext("gc") : undefined;
 // The profiler would charge an inlined function's objects to its caller.
 if (stacksFile) v8.setFlagsFromString("--max-inlined-bytecode-size=0");
 if (stacksFile && parseInt(process.versions.node) >= 22) v8.setFlagsFromString("--no-maglev-inlining");
-
-function liveBytes() {
-  collect();
-  collect();  // The first collection only begins to free buffers.
-  const spaces = v8.getHeapSpaceStatistics().filter((space) => !/code|trusted/.test(space.space_name));
-  return spaces.reduce((sum, space) => sum + space.space_used_size, process.memoryUsage().external);
-}
 
 /**
  * V8 only knows the line at which each function begins.
@@ -43,22 +34,36 @@ function startSampling(file) {
   return () => session.post("HeapProfiler.stopSampling", (_, {profile}) => writeFileSync(file, JSON.stringify(stacksBelow(profile.head, []))));
 }
 
-// Has the same methods as the timed batches (batches.mjs), and adds `retained` to their result.
+// Has the same methods as the timed batches (batches.mjs), and adds `growth` to their result.
 export class RetentionBatches {
   #size = 1;
   #seconds = 0;
   #operations = 0;
   #started = 0;
-  /** @type {number | undefined} */
+  /** @type {import("./live_heap.mjs").Levels | undefined} */
   #before;
   #stopSampling = () => {};
 
-  next() {
-    if (this.#before === undefined && this.#seconds >= warmUpShare * retentionSeconds) {
-      if (stacksFile) this.#stopSampling = startSampling(stacksFile);
-      this.#before = liveBytes();
-      this.#seconds = this.#operations = 0;
+  #needsFirstReading() {
+    if (this.#before || this.#seconds < warmUpShare * retentionSeconds) return false;
+    if (stacksFile) this.#stopSampling = startSampling(stacksFile);
+    this.#seconds = this.#operations = 0;
+    return true;
+  }
+
+  /** Runs all batches, and lets the event loop turn between them, as it would in a real program. @param {(operations: number) => unknown} runBatch */
+  async runWithEventLoop(runBatch) {
+    for (let operations = this.next(); operations > 0; operations = this.next()) {
+      await runBatch(operations);
+      this.add();
+      await nextTurn();
+      if (this.#needsFirstReading()) this.#before = await readSettledLevels();
     }
+    return this.result(await readSettledLevels());
+  }
+
+  next() {
+    if (this.#needsFirstReading()) this.#before = readLevels();
     this.#started = performance.now();
     return this.#seconds < retentionSeconds ? this.#size : 0;
   }
@@ -71,9 +76,8 @@ export class RetentionBatches {
     if (elapsed < Math.min(0.005, retentionSeconds / batchesInRun)) this.#size *= 2;
   }
 
-  result() {
-    const retained = Math.max(0, liveBytes() - Number(this.#before));
+  result(after = readLevels()) {
     this.#stopSampling();
-    return {values: [this.#seconds / this.#operations], operations: this.#operations, steady: true, retained};
+    return {values: [this.#seconds / this.#operations], operations: this.#operations, steady: true, growth: growthBetween(this.#before, after)};
   }
 }

@@ -1,6 +1,6 @@
 // The hook for tinybench 2 and later, also inside Vitest. A task is measured here, and then run once by the tool, so that it
 // has all results that a suite may read.
-import {measured, measuredAtOnce} from "./batches.mjs";
+import {measured, measuredAtOnce, tellSynchronous} from "./batches.mjs";
 import {concurrently, isPromise, loopAround, loopWithBreaks} from "./loops.mjs";
 import {failure, inAskedOrder, isInPair, mayWantInVitest, nameOf, skip, tell, wants, wantsExactly} from "./question.mjs";
 import {acceptAnySpeed, isInVitest, keepSavedResults, nameInVitest, projectOfVitest} from "./vitest.mjs";
@@ -153,7 +153,9 @@ export function observeTinybench({Bench, Task}) {
     const known = added.get(this);
     if (!known) return runSync.call(this);
     try {
-      if (isWanted(this, known)) tell(known.name, isAborted(known) ? skip("its signal is aborted") : measureTaskSync(this, known));
+      if (isWanted(this, known)) {
+        tellSynchronous(known.name, isAborted(known) ? skip("its signal is aborted") : measureTaskSync(this, known), () => measureTask(this, known));
+      }
     } catch (error) {
       tell(known.name, failure(error));
     }

@@ -8,11 +8,12 @@ import gc
 import json
 import os
 import sys
-from typing import Any, Callable, Dict, List
+from typing import Any, Callable, Dict, Optional
+
+from swarmperf_heap import RUN_S, Figures, HeapWatcher
 
 JOB = os.environ.pop("SWARMPERF_ALLOCATIONS", "")  # removed, so that the benchmark's child processes don't inherit it
 FINDS_FUNCTIONS = "SWARMPERF_ALLOCATING_FUNCTIONS" in os.environ
-MEASURES_RETENTION = "SWARMPERF_RETENTION_S" in os.environ
 WARM_UP_CALLS = 100  # fills Python's free lists
 
 
@@ -33,18 +34,6 @@ def name_of(frame: Any) -> str:
     return ""
 
 
-def live_stacks(run: Callable[[], Any]) -> List[Dict[str, Any]]:
-    """Returns where the objects were allocated that a run leaves alive."""
-    import tracemalloc
-    tracemalloc.start(12)
-    run()
-    gc.collect()
-    statistics = tracemalloc.take_snapshot().statistics("traceback")[:1000]
-    tracemalloc.stop()
-    order = -1 if sys.version_info >= (3, 7) else 1  # The innermost frame has to come first.
-    return [{"bytes": one.size, "lines": [[frame.filename, frame.lineno] for frame in one.traceback][::order]} for one in statistics]
-
-
 class Counter:
     """Counts the allocations between start() and stop(). Both methods only set a flag in the library, so they allocate nothing."""
 
@@ -52,13 +41,16 @@ class Counter:
         self.name, self.operations, self.error = name, requested_operations().get(name, 1), ""
         self.functions: Dict[str, float] = collections.defaultdict(float)
         self.charged = self.frame_calls = 0
-        self.retention: Dict[str, Any] = {}
+        self.heap: Figures = {}
+        self.blind_spot = ""
+        self.watcher: Optional[HeapWatcher] = None
         try:
             import ctypes
             library = ctypes.CDLL(None)
             self.calls = ctypes.c_uint64.in_dll(library, "swarmperf_allocation_calls")
             self.bytes = ctypes.c_uint64.in_dll(library, "swarmperf_allocation_bytes")
             self.live = ctypes.c_int64.in_dll(library, "swarmperf_live_bytes")
+            highest = ctypes.c_int64.in_dll(library, "swarmperf_peaks")
             self.paused = ctypes.c_int.in_dll(library, "swarmperf_allocations_paused")
         except (ImportError, OSError, ValueError) as error:
             self.error = "this Python can't use the counter: %s" % error
@@ -66,7 +58,9 @@ class Counter:
         self.paused.value = 1
         self.reset()
         self.wrap(object)()
-        if self.calls.value == 0 or sys.implementation.name != "cpython":
+        if RUN_S and sys.implementation.name == "cpython":
+            self.watcher = HeapWatcher(self.live, highest, self.calls.value == 0, FINDS_FUNCTIONS)
+        elif self.calls.value == 0 or sys.implementation.name != "cpython":
             self.error = "this Python doesn't get its objects from malloc"
         elif FINDS_FUNCTIONS:  # a profiled call may need a frame object
             self.reset()
@@ -88,15 +82,17 @@ class Counter:
         self.paused.value = was_paused
 
     def start(self) -> None:
-        if MEASURES_RETENTION:
-            gc.enable()  # timeit turns it off, and the garbage of a long run could fill the memory.
-        elif FINDS_FUNCTIONS:
+        if self.watcher:
+            self.watcher.start_call()
+        elif FINDS_FUNCTIONS and not RUN_S:
             sys.setprofile(self.charge)
         self.paused.value = 0
 
     def stop(self) -> None:
         self.paused.value = 1
-        if FINDS_FUNCTIONS:
+        if self.watcher:
+            self.watcher.stop_call()
+        elif FINDS_FUNCTIONS:
             sys.setprofile(None)
 
     def wrap(self, function: Callable[..., Any]) -> Callable[..., Any]:
@@ -110,7 +106,7 @@ class Counter:
 
     def report(self, operations: int) -> None:
         result: Dict[str, Any] = {"error": self.error} if self.error else {
-            "calls": self.calls.value / operations, "bytes": self.bytes.value / operations, "retention": self.retention,
+            "calls": self.calls.value / operations, "bytes": self.bytes.value / operations, "heap": self.heap, "blind_spot": self.blind_spot,
             "functions": {name: calls / operations for name, calls in self.functions.items()}}
         with open(JOB + ".counts", "a") as file:
             file.write(json.dumps({"name": self.name, **result}) + "\n")
@@ -118,8 +114,8 @@ class Counter:
     def count(self, run: Callable[[int], Any], fixed_operations: int = 0) -> None:
         """Warms up, counts and reports. `run` does a number of operations, and calls start() and stop() around them."""
         operations = fixed_operations or self.operations
-        if MEASURES_RETENTION and not self.error:
-            self.measure_retention(run, operations)
+        if self.watcher:
+            self.heap = self.watcher.measure(run, operations, fixed_operations > 0)
         elif not self.error:
             was_enabled = gc.isenabled()
             gc.disable()  # a collection would empty the free lists, at a moment that depends on earlier benchmarks
@@ -130,29 +126,19 @@ class Counter:
                 before = self.live.value
                 run(operations)
                 gc.collect(0)  # All new objects are still in the youngest generation.
-                self.retention = {"bytes": self.live.value - before, "operations": operations, "error_bytes": 1024}
+                self.heap = {"retained bytes": {"bytes": self.live.value - before, "operations": operations, "error_bytes": 1024}}
             finally:
                 if was_enabled:
                     gc.enable()
         self.report(operations)
 
-    def measure_retention(self, run: Callable[[int], Any], operations: int) -> None:
-        run(1)
-        gc.collect()
-        before = self.live.value
-        run(operations)
-        gc.collect()
-        self.retention = {"bytes": self.live.value - before, "operations": operations, "error_bytes": 4096}
-        if FINDS_FUNCTIONS:
-            self.retention["stacks"] = live_stacks(lambda: run(operations))
-
     def count_function(self, function: Callable[..., Any], args: Any, kwargs: Any) -> None:
-        counted = function if MEASURES_RETENTION else self.wrap(function)
+        counted = function if self.watcher else self.wrap(function)
 
         def run(operations: int) -> None:
             for _ in range(operations):
                 counted(*args, **kwargs)
-        self.count(run)
+        self.count(self.wrap(run) if self.watcher else run)
 
     def count_calls_by(self, measure: Callable[[Callable[..., Any]], Any], function: Callable[..., Any]) -> Any:
         """Counts while a tool calls the function, and returns the tool's result. The first call only counts if it's the only one."""
@@ -162,9 +148,14 @@ class Counter:
             nonlocal calls
             if calls < 2 and not self.error:
                 self.reset()
+            if calls < 2 and self.watcher:
+                self.watcher.peak_bytes = self.watcher.traced_peak_bytes = 0
+                self.watcher.traces_calls = self.watcher.has_own_allocator
             calls += 1
             return counted(*args, **kwargs)
 
         result = measure(observed)
+        if self.watcher:
+            self.heap, self.blind_spot = self.watcher.peak_figures(), "pedantic() fixes its number of calls, so a leak would look like a cache"
         self.report(max(1, calls - 1))
         return result

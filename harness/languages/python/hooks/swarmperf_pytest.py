@@ -17,6 +17,7 @@ import pytest
 from _pytest.runner import runtestprotocol
 from swarmperf_allocations import JOB, Counter
 from swarmperf_beside import timed_part, wait_for_other
+from swarmperf_capture import without_capturing
 from swarmperf_functions import recorder
 from swarmperf_parameters import restore_names, save_names
 from swarmperf_stacks import IS_SAMPLING, sampling_stacks
@@ -98,7 +99,8 @@ def current_test() -> str:
 
 def count_allocations(function: Callable[..., Any], args: Any, kwargs: Any) -> Tuple[float, Any]:
     """Returns the time and the result of one more call, because the tool and the test expect them."""
-    Counter(current_test()).count_function(function, args, kwargs)
+    with without_capturing():
+        Counter(current_test()).count_function(function, args, kwargs)
     start = time.perf_counter()
     result = function(*args, **kwargs)
     return max(time.perf_counter() - start, 1e-9), result

@@ -1,0 +1,1 @@
+../../../bench/node/live_heap.mjs
