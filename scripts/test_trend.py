@@ -24,11 +24,19 @@ def trend(tmp_path):
     return lambda *arguments: subprocess.run([tmp_path / "scripts/trend", *arguments], capture_output=True, text=True)
 
 
-@pytest.mark.parametrize("arguments, first, end", [([], "k3", "HEAD"), (["k6~..k9"], "k5", "k9"), (["k9"], "k8", "k9")])
-def test_the_range_begins_with_the_code_before_its_first_change(trend, tmp_path, arguments, first, end):
-    before = subprocess.check_output(["git", "rev-parse", "--short", f"{first}~"], cwd=tmp_path, text=True).strip()
-    backfill, _, report = trend(*arguments).stdout.splitlines()
-    assert backfill.startswith(f"backfill {before}..{end} ") and "--filter is:core/dot" in backfill and report.endswith("trend.html")
+@pytest.mark.parametrize("arguments, changes, end", [([], range(11, 3, -1), "HEAD"), (["k6~..k9"], [9, 8, 7, 6], "k9"), (["k9"], [9], "k9")])
+def test_the_range_grows_backwards_and_each_commit_gets_a_page(trend, tmp_path, arguments, changes, end):
+    commits = [subprocess.check_output(["git", "rev-parse", "--short", f"k{n}"], cwd=tmp_path, text=True).strip() for n in changes]
+    done = trend(*arguments)
+    *backfills, _, report = done.stdout.splitlines()
+    assert [line.split()[:2] for line in backfills] == [["backfill", f"{commit}~..{end}"] for commit in commits]
+    assert "--filter is:core/dot" in backfills[0] and report.endswith("trend.html")
+    assert done.stderr.count("trend.html has") == done.stderr.count("the rest will take about") == len(commits) - 1
+
+
+def test_an_interrupt_leaves_a_page(trend, tmp_path):
+    (tmp_path / "build/release/swarmperf").write_text('#!/bin/sh\n[ $1 = report ] || { kill -INT $PPID; exit 130; }\ntouch trend.html\n')
+    assert trend().returncode == 130 and (tmp_path / "trend.html").exists()
 
 
 def test_an_unknown_commit_is_refused_before_the_build(trend):

@@ -137,7 +137,7 @@ Exit backfill(BackfillOptions options) {
 VERB("backfill", "Measure earlier commits", [](App app) {
   auto options = std::make_shared<BackfillOptions>();
   app.add_option("range", options->request.range,
-                 "the commits, such as v1.2..HEAD, as git log --first-parent lists them, or a single one")
+                 "the commits, such as v1.2..HEAD, whose first is compared with v1.2, or a single one")
       .required();
   app.add_option("--points", options->request.points, "measure only this many commits, evenly spaced (default: all)")
       .within(2, 1000000);
@@ -152,7 +152,7 @@ VERB("backfill", "Measure earlier commits", [](App app) {
       "name of this way to build and run, which gets its own line (default: $SWARMPERF_CONFIGURATION, or the "
       "compiler flags and the interpreter)");
   app.add_flag("--all", options->request.all,
-               "measure every commit in full (default: commits that run the same code share processes)");
+               "measure every commit in full (default: a benchmark isn't started for a commit that can't reach it)");
   app.add_option("--paths", options->request.paths,
                  "only commits that change these files: a pathspec of git; repeatable")
       .repeatable();

@@ -169,7 +169,8 @@ std::string p_text(const ChangePoint& c) { return c.kind == ChangeKind::spike ? 
 std::string backfill_command(const std::string& project, std::size_t points = 0) {
   if (project.empty()) return "";
   for (const int commits : {20, 10, 5, 2, 1}) {
-    if (std::size_t(commits) <= points) break;  // It would measure nothing new.
+    // A history that has begun only gains from new commits, and from enough of them to show a trend.
+    if (points > 0 && std::size_t(commits) + 1 < std::max(points + 1, trend::fewest_points)) break;
     const std::string first = fmt::format("HEAD~{}", commits);
     if (!named_commit(project, first).id.empty()) return fmt::format("swarmperf backfill {}..HEAD", first);
   }

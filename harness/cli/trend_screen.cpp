@@ -157,7 +157,7 @@ std::string next_step(const Block& block, const std::string& project) {
   const auto found = std::find_if(block.entries.begin(), block.entries.end(), [](const CurrentChange& s) {
     return s.regression != 0 && can_be_remeasured(s.history->stored.series);
   });
-  if (found == block.entries.end()) return "";
+  if (found == block.entries.end() || block.is_drift) return "";
   const Series& series = found->history->stored.series;
   if (can_be_bisected(series, block.commit_before, block.commit_after, project))
     return fmt::format("Find the commit:  swarmperf bisect --regression {}", found->regression);

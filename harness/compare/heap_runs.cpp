@@ -43,7 +43,7 @@ Series WatchedBenchmark::series(const char* metric) const {
   series.kind = MetricKind::count;  // A ratio couldn't describe a change from 0.
   series.better = Better::less;
   series.mode = Mode::insn;
-  series.exact = true;
+  series.exact = series.judged = true;
   series.primary = false;
   return series;
 }

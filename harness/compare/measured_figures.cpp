@@ -5,6 +5,7 @@
 #include "harness/compare/memory_comparison.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/process/step_log.h"
+#include "harness/process/untimed.h"
 
 namespace harness {
 namespace {
@@ -47,7 +48,23 @@ std::vector<Task> tasks_that_can_leak(std::span<const BenchmarkState> states) {
   return tasks;
 }
 
+// These benchmarks only get the pairs that their other figures need.
+void add_untimed(const std::vector<Task>& tasks, const ComparisonContext& context, const TimeLimit& limit,
+                 PairedResults& paired) {
+  if (tasks.empty() || paired.has_failed_fast) return;
+  unless_interrupted(paired.interruption, [&] {
+    PairedResults more = measure_without_times(tasks, context, limit);
+    std::ranges::move(more.states, std::back_inserter(paired.states));
+    std::ranges::move(more.uncalibrated, std::back_inserter(paired.uncalibrated));
+  });
+}
+
 }  // namespace
+
+bool skips_time(const Task& task) {
+  return is_untimed(task.base) && is_untimed(task.head) && task.judged_metric.empty() &&
+         std::ranges::none_of(task.base.metrics, &MetricInfo::primary);
+}
 
 MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScope& scope, const TimeLimit& limit) {
   const ComparisonContext& context = input.context;
@@ -55,8 +72,13 @@ MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScop
   MeasuredFigures figures;
   PairedResults& paired = figures.paired;
   if (input.judges(Metric::instructions)) figures.counted = count_instructions(input, scope);
+  std::vector<Task> timed, untimed;
+  for (const Task& task : scope.tasks) (skips_time(task) ? untimed : timed).push_back(task);
   if (input.options.rule != nullptr) {
-    paired = compare_by_rule(scope.tasks, context, *input.options.rule, limit);
+    paired = compare_by_rule(timed, context, *input.options.rule, limit);
+    add_untimed(untimed, context, limit, paired);
+    if (input.is_history() && input.judges(Metric::declared))
+      figures.metrics.evidence = estimate_metrics(paired.states, context.policy);
     return figures;
   }
 
@@ -64,12 +86,13 @@ MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScop
   const auto allocations = [&] {
     return count_allocations(input, paired, seconds_since(launcher, start), limit.left_s(), figures.counted.evidence);
   };
-  if (input.is_timed() && !scope.tasks.empty()) {  // Without tasks, there's no need for a self-check.
+  if (input.is_timed() && !timed.empty()) {  // Without tasks, there's no need for a self-check.
     TimeComparison times(context, limit, paired);
-    times.calibrate(scope.tasks);
+    times.calibrate(timed);
     if (const BenchmarkState* slower = times.sweep_until_failure())
       unless_interrupted(paired.interruption, [&] { times.profile_early(*slower); });
     times.settle_doubts();
+    add_untimed(untimed, context, limit, paired);
     figures.allocations = allocations();
     times.add_long_pairs(figures.allocations.growing);  // Short pairs hide much of the cost of garbage.
     times.finish();

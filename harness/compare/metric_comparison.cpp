@@ -223,4 +223,20 @@ MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<
   return results;
 }
 
+std::vector<gate::Evidence> estimate_metrics(std::span<const BenchmarkState> states, const Policy& policy) {
+  std::vector<gate::Evidence> rows;
+  for (const BenchmarkState& benchmark : states) {
+    for (const Series& series : metrics_of(benchmark)) {
+      const std::optional<ReportedMetric> metric = examine_metric(benchmark, series, policy);
+      if (!metric || !metric->is_gated || metric->is_sum) continue;  // A history draws a sum as it was reported.
+      BenchmarkState state = state_of_metric(benchmark, *metric);
+      if (state.measured.pairs.empty()) continue;
+      state.needs_long_run = false;
+      state.judged = gate::judge(contrast_of(state.measured), gate::Tolerance(metric->scale.tolerance, true), true);
+      rows.push_back(gate::in_own_units(evidence_of(state), metric->scale, metric->series));
+    }
+  }
+  return rows;
+}
+
 }  // namespace harness

@@ -19,4 +19,7 @@ struct MetricResults {
 MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<const Task> selected,
                               const ComparisonContext& context, double limit_s);
 
+// Estimates the declared metrics from the pairs that the benchmarks have had, and confirms nothing.
+std::vector<gate::Evidence> estimate_metrics(std::span<const BenchmarkState> states, const Policy& policy);
+
 }  // namespace harness

@@ -10,6 +10,7 @@
 #include "harness/compare/core_sharing_notes.h"
 #include "harness/compare/late_checks.h"
 #include "harness/compare/memory_comparison.h"
+#include "harness/compare/metric_declarations.h"
 #include "harness/compare/server_checks.h"
 #include "harness/compare/suspicious_speedups.h"
 #include "harness/gate/policy.h"
@@ -71,8 +72,14 @@ ResultRows rows_of_figures(const ComparisonInput& input, const MeasuredScope& sc
   for (const BenchmarkState& state : paired.states) {
     // If the time isn't requested, a benchmark only gets its row for having no pairs.
     const bool has_pairs = state.measured.failure.empty() && !state.measured.pairs.empty();
-    if (!state.is_control && (input.is_timed() || !has_pairs))
+    const Task& task = state.measured.task;
+    if (state.is_control) continue;
+    if (!has_pairs || (input.is_timed() && !skips_time(task))) {
       add_row_of_time(input.context, scope.impact, state, rows);
+    } else if (input.is_timed() && !(input.judges(Metric::declared) && has_declared_metrics(task))) {
+      rows.evidence.push_back(
+          unmeasured(task, {VerdictKind::skipped, "it's tagged untimed, and no declared metric is judged"}));
+    }
   }
   if (judges_memory) add(judge_memory(paired.states, input.context.policy));
   for (const MetricResults* results : {&figures.metrics, &figures.heaps.rows}) {

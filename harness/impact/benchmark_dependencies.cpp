@@ -269,8 +269,18 @@ void BuildCode::add_reached(const std::string& file, std::vector<std::uint32_t> 
 
 std::string BuildCode::identity(const Arm& arm, const Benchmark& benchmark) {
   if (!is_known()) return "";
+  return identity(of(arm, benchmark));
+}
+
+std::string BuildCode::identity(const Arm& arm, const Benchmark& benchmark, const Footprint& footprint) {
+  std::string hash = is_known() ? identity(of(arm, benchmark, footprint, footprint)) : "";
+  functions_.erase(&footprint);  // The caller's footprint may not last.
+  return hash;
+}
+
+std::string BuildCode::identity(const BenchmarkCode& code) {
   std::string all = toolchain();
-  for (const CodeInput& input : of(arm, benchmark).inputs) all += input.doubt + '\n' + input.hash + '\n';
+  for (const CodeInput& input : code.inputs) all += input.doubt + '\n' + input.hash + '\n';
   return hash_text(all);
 }
 

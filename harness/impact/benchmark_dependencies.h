@@ -62,12 +62,16 @@ class BuildCode {
   const ExecutedFunctions& functions_of(const Footprint& footprint);
   // Returns a single hash of all inputs and the installed toolchain, or "" if the build can't be analysed.
   std::string identity(const Arm& arm, const Benchmark& benchmark);
+  // The same, if the benchmark touches the files of this footprint.
+  std::string identity(const Arm& arm, const Benchmark& benchmark, const Footprint& footprint);
   // Whether both builds are of commits, and their files at this path are identical.
   bool has_same_file(const BuildCode& other, const std::string& path) const;
   // Returns a path in the folder that only one of two commits has, or that has another type in each.
   std::string first_other_entry(const BuildCode& other, const std::string& folder) const;
 
  private:
+  std::string identity(const BenchmarkCode& code);
+
   struct Program {
     std::string obstacle;
     std::string link_flags;

@@ -4,6 +4,8 @@
 #include <map>
 #include <stdexcept>
 
+#include "harness/process/untimed.h"
+
 namespace harness {
 namespace {
 
@@ -42,6 +44,7 @@ Series series_of(const Benchmark& benchmark, const std::string& lane) {
   series.impl = benchmark.impl;
   series.clock = benchmark.clock;
   series.lane = lane;
+  series.judged = !is_untimed(benchmark);
   return series;
 }
 

@@ -14,7 +14,7 @@
 #include "harness/gate/policy.h"
 #include "harness/git/git.h"
 #include "harness/record/backfill_stored.h"
-#include "harness/record/metric_suspects.h"
+#include "harness/record/least_changes.h"
 #include "harness/runs/anchored_history.h"
 #include "harness/runs/branch_history.h"
 #include "harness/runs/open_session.h"
@@ -54,7 +54,14 @@ class AnchorMeasurement {
       runs.try_emplace(s.head->commit, s);
     }
     for (const HistoryComparison& c : dynamic_cast<AnchorHistory&>(tools.store.history()).history_comparisons()) {
-      if (own_runs.contains(c.run)) remember(c.role, c.base, c.head, c.unfinished);
+      if (!own_runs.contains(c.run)) continue;
+      remember(c.role, c.base, c.head, c.unfinished);
+      // A commit that's far from its anchor, or that has a confirmed step, is the anchor of those after it.
+      for (const auto& [key, ratio] : c.ratios) {
+        const bool is_time = key.find(' ', key.rfind('\n')) == std::string::npos;
+        const bool is_step = c.role == HistoryRole::step && ratio.is_confirmed && ratio.verdict != VerdictKind::same;
+        if (is_step || (is_time && std::abs(ratio.change) > max_distance_from_anchor)) next_anchors_[c.head] = c.head;
+      }
     }
     for (const BranchLine::Commit& commit : line_.commits()) {
       if (runs.contains(commit.id)) points_.push_back(std::move(runs.at(commit.id)));
@@ -86,7 +93,7 @@ class AnchorMeasurement {
       }
       if (checked_steps_.contains({commit_of(i - 1), commit_of(i)})) continue;
       const std::set<std::string> jumps = jumps_at(histories, i);
-      std::set<std::string> suspects = metric_jumps_at(i);
+      std::set<std::string> suspects = metric_jumps_at(histories, i);
       suspects.insert(jumps.begin(), jumps.end());
       if (suspects.empty()) continue;
       std::optional<ComparisonResult> result =
@@ -100,6 +107,7 @@ class AnchorMeasurement {
         link(commit_of(i - 1), i);
       results.push_back(std::move(*result));
     }
+    if (!results.empty()) use_drawn_levels(results);
     return results;
   }
 
@@ -142,6 +150,7 @@ class AnchorMeasurement {
     std::map<std::string, std::set<std::string>> returned;
     std::optional<std::set<std::string>> previous;
     for (const SeriesHistory& h : histories) {
+      if (!has_anchored_ratio(h.stored.series)) continue;
       const auto now = std::ranges::find(h.points, commit_of(point), &Point::commit);
       if (now == h.points.begin() || now == h.points.end()) continue;
       const Point& last = now[-1];
@@ -196,10 +205,6 @@ class AnchorMeasurement {
       for (const BenchmarkEdit& edit : edits_) new_benchmark_files_[point].push_back(edit.path);
       return link(anchor, point);
     }
-    const auto is_far = [](const Verdict& v) {
-      return has_anchored_ratio(v.series) && std::abs(v.change.value_or(0)) > max_distance_from_anchor;
-    };
-    if (std::ranges::any_of(result->verdicts, is_far)) link(anchor, point);
   }
 
   // Marks the benchmarks that were edited since the previous point, and returns whether there are any.
@@ -245,8 +250,7 @@ class AnchorMeasurement {
                     .head_files = new_benchmark_files_[point],
                     .find_causes = role == HistoryRole::step};
     request.measuring.filter = filter;
-    if (role == HistoryRole::step && has_metric(policy_.metrics, Metric::declared))
-      request.metrics.emplace_back(Metric::declared);
+    if (has_metric(policy_.metrics, Metric::declared)) request.metrics.emplace_back(Metric::declared);
     if (end_) request.measuring.time_limit_s = std::max(1.0, seconds_until(tools_.launcher, *end_));
     const std::size_t pairs = role == HistoryRole::point ? point_pairs : role == HistoryRole::link ? link_pairs : 0;
     const ComparisonOptions options{.parent = points_[point].id,
@@ -276,7 +280,10 @@ class AnchorMeasurement {
         std::ranges::any_of(all, [](const StoredSeries& s) { return s.id != BranchHistory::stored_id(s.id); });
     std::vector<SeriesHistory> histories;
     for (const StoredSeries& s : all) {
-      if (!has_anchored_ratio(s.series) || !request_.measuring.filter.matches(s.series.benchmark)) continue;
+      const bool is_followed = has_confirmed_steps_only(s.series)
+                                   ? s.series.primary || has_metric(policy_.metrics, Metric::declared)
+                                   : has_anchored_ratio(s.series);
+      if (!is_followed || !request_.measuring.filter.matches(s.series.benchmark)) continue;
       if (history.configuration_of(s.id) != request_.configuration && has_several_configurations) continue;
       histories.push_back(history_of(history, s, index, ""));
     }
@@ -306,14 +313,57 @@ class AnchorMeasurement {
     return gate::tolerance_of(policy_, series, h.values).share;
   }
 
-  std::set<std::string> metric_jumps_at(std::size_t point) const {
+  // Returns a line's levels at a commit and at the point before it. On a pool of machines, that point may be older.
+  static std::optional<std::pair<double, double>> levels_around(const SeriesHistory& h, const std::string& commit) {
+    const auto at = std::size_t(std::ranges::find(h.points, commit, &Point::commit) - h.points.begin());
+    if (at == 0 || at == h.points.size()) return std::nullopt;
+    return std::pair(h.values[at - 1], h.values[at]);
+  }
+
+  std::set<std::string> metric_jumps_at(const std::vector<SeriesHistory>& histories, std::size_t point) const {
     const std::optional<std::set<std::string>> changed = changed_benchmarks(point);
     if (!changed) return {};
-    std::set<std::string> names =
-        suspect_metrics(tools_.store.launches(points_[point - 1].id), tools_.store.launches(points_[point].id), policy_,
-                        least_changes_of(*points_[point].head), suspicious_fraction);
-    std::erase_if(names, [&](const std::string& name) { return !changed->empty() && !changed->contains(name); });
+    const auto level_at = [](const SeriesHistory& h, const Session& run) {
+      const auto found = std::ranges::find(h.points, run.head->commit, &Point::commit);
+      return found == h.points.end() ? nullptr : &h.values[std::size_t(found - h.points.begin())];
+    };
+    std::map<std::string, double> before;  // Another kind of machine may have measured the previous point.
+    for (const SeriesHistory& h : histories) {
+      if (const double* level = level_at(h, points_[point - 1])) before[ratio_key(h.stored.series)] = *level;
+    }
+    LeastChanges least_changes = least_changes_of(*points_[point].head);
+    std::set<std::string> names;
+    for (const SeriesHistory& h : histories) {
+      const Series& series = h.stored.series;
+      const double* const now = level_at(h, points_[point]);
+      if (!has_confirmed_steps_only(series) || now == nullptr || !before.contains(ratio_key(series))) continue;
+      const double old = before[ratio_key(series)];
+      const double scale = series.kind == MetricKind::share ? 1 : std::min(std::abs(old), std::abs(*now));
+      const double tolerance = std::max(scale * tolerance_of(h), least_changes[series.benchmark + " " + series.metric]);
+      if (std::abs(*now - old) > suspicious_fraction * tolerance &&
+          (changed->empty() || changed->contains(series.benchmark)))
+        names.insert(series.benchmark);
+    }
     return names;
+  }
+
+  // A revert returns to a known level, whatever its own pairs show, and every place has to give the same figure.
+  void use_drawn_levels(std::vector<ComparisonResult>& steps) const {
+    for (const SeriesHistory& h : anchored_histories()) {
+      Series series = h.stored.series;
+      series.lane = plain_lane(series.lane);
+      for (ComparisonResult& step : steps) {
+        const auto verdict =
+            std::ranges::find(step.verdicts, ratio_key(series), [](const Verdict& v) { return ratio_key(v.series); });
+        const auto levels = levels_around(h, step.head.commit);
+        if (verdict == step.verdicts.end() || !verdict->change || !levels) continue;
+        const auto [before, now] = *levels;
+        const double change = (series.better == Better::more ? -1 : 1) *
+                              (has_ratios(series.kind) ? std::log(now / before) : now - before);
+        if (std::isfinite(change))
+          std::tie(verdict->base_median, verdict->head_median, verdict->change) = std::tie(before, now, change);
+      }
+    }
   }
 
   static Policy project_policy() {

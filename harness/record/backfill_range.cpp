@@ -17,8 +17,10 @@
 #include "harness/record/anchor_measurement.h"
 #include "harness/record/backfill_stored.h"
 #include "harness/record/detected_configuration.h"
-#include "harness/record/metric_suspects.h"
+#include "harness/record/earlier_code.h"
+#include "harness/record/least_changes.h"
 #include "harness/record/solo_timing.h"
+#include "harness/runs/branch_history.h"
 #include "harness/runs/configuration.h"
 #include "harness/support/hash_text.h"
 #include "harness/text/plural.h"
@@ -51,12 +53,13 @@ std::string backfill_key(const BackfillRequest& r) {
 
 // A commit that was built, and has the requested benchmarks.
 struct PreparedCommit {
-  std::size_t position = 0;  // in the range
+  std::size_t position = 0;  // among the commits
   Checkout checkout = {};
   Version side = {};
   std::vector<std::unique_ptr<Arm>> arms = {};
   std::vector<UnlistedSuite> unlisted = {};  // suites that couldn't be listed
   std::vector<Task> tasks = {};
+  std::unique_ptr<BuildCode> code = nullptr;
   std::unique_ptr<OpenSession> session = nullptr;
 };
 
@@ -87,23 +90,43 @@ class Backfill {
     std::vector<bool> is_stored;
     for (const LineCommit& commit : commits_) is_stored.push_back(stored_.has(commit.id));
     result_.known = std::size_t(std::count(is_stored.begin(), is_stored.end(), true));
-    const auto chosen = evenly(is_stored, request_.points == 0 ? commits_.size() : request_.points);
+    auto chosen = evenly(is_stored, request_.points == 0 ? commits_.size() : request_.points);
     say_(fmt::format("backfill  {}: {}, {} already measured, {} to build and measure",
                      lane_with_configuration(request_.range, request_.configuration),
                      number_of(commits_.size(), "commit"), result_.known, chosen.size()));
+    if (!first.empty()) add_start(first, chosen);
     if (!chosen.empty()) measure_commits(chosen);
     measure_ratios(commits_.size() - 1);
     return result_;
   }
 
  private:
-  void keep_commits_with_paths() {
-    std::string arguments = "rev-list --first-parent " + commits_.back().id + " --";
+  // The range's first commit needs a point to be compared with. That point isn't one of the results.
+  void add_start(std::string start, std::vector<std::size_t>& chosen) {
+    if (!BranchLine::of("", result_.newest).position_of(start)) {  // The range begins on another branch.
+      start = git("rev-parse --quiet --verify " + commits_[0].id + "~", "").output;
+      if (start.empty()) return;
+    }
+    if (const std::string earlier = request_.paths.empty() ? "" : commits_with_paths(start); !earlier.empty())
+      start = earlier.substr(0, earlier.find('\n'));
+    if (stored_.has(start)) return;
+    commits_.insert(commits_.begin(), first_parents(repository_.root(), "", start).back());
+    first_result_ = 1;
+    for (std::size_t& position : chosen) ++position;
+    chosen.insert(chosen.begin(), 0);
+  }
+
+  std::string commits_with_paths(const std::string& newest) const {
+    std::string arguments = "rev-list --first-parent " + newest + " --";
     for (const std::string& path : request_.paths) arguments += " " + harness::quoted(path);
     const ShellResult listed = git(arguments, "", {}, 600, Command::Keep::whole);
     if (listed.exit != 0) throw Error(Exit::usage, "cannot select commits by their paths: " + git_reason(listed));
-    std::erase_if(commits_,
-                  [&](const LineCommit& commit) { return listed.output.find(commit.id) == std::string::npos; });
+    return listed.output;
+  }
+
+  void keep_commits_with_paths() {
+    const std::string listed = commits_with_paths(commits_.back().id);
+    std::erase_if(commits_, [&](const LineCommit& commit) { return listed.find(commit.id) == std::string::npos; });
     if (commits_.empty())
       throw Error(Exit::usage, "no commit of " + request_.range + " changes these paths; name a longer range");
   }
@@ -112,7 +135,6 @@ class Backfill {
     warn_if_filter_matches_nothing(request_.measuring, "", tools_);
     if (current_config_) unneeded_ = needless_suites(*current_config_, request_.measuring, tools_);
     const auto has_measured = [&] { return std::ranges::any_of(result_.commits, &BackfilledCommit::session); };
-    const std::size_t newest = commits_.size() - 1;
     for (std::size_t i = 0; i < chosen.size(); ++i) {
       const LineCommit& commit = commits_[chosen[i]];
       say_(fmt::format("commit {} of {}  {} {}", i + 1, chosen.size(), short_commit(commit.id), commit.subject));
@@ -121,11 +143,43 @@ class Backfill {
         prepared.reset();
         measure_ratios(chosen[i]);
       }
-      // Targets and reports use the latest measurement, which shouldn't be a commit from the middle of the range.
-      if (i + 1 == chosen.size() && chosen[i] != newest && has_measured()) chosen.push_back(newest);
     }
+    if (chosen.back() + 1 < commits_.size() && has_new_runs_) repeat_newest_run();
     if (result_.known == 0 && !has_measured())
       throw Error(last_error_->exit, fmt::format("nothing was measured: {}", last_error_->what()));
+  }
+
+  // Targets and reports use the latest run, which shouldn't be that of a commit from the middle of the range.
+  void repeat_newest_run() {
+    for (const Session& run : runs_here()) {
+      if (run.head->commit != commits_.back().id) continue;
+      const std::unique_ptr<OpenSession> copy = stored_.open(*run.head, seed_);
+      tools_.store.add(copy->id(), tools_.store.launches(run.id));
+      return copy->done();
+    }
+  }
+
+  // Returns the finished runs of this kind of machine, the latest first.
+  std::vector<Session> runs_here() const {
+    std::vector<Session> runs = runs_of_request(tools_.store, backfill_key(request_));
+    const std::string machine_class = this_machine().machine_class;
+    std::erase_if(runs, [&](const Session& run) {
+      return run.state != SessionState::done || run.machine.machine_class != machine_class;
+    });
+    std::ranges::reverse(runs);
+    return runs;
+  }
+
+  // Returns the few runs that most likely have the same code as this commit.
+  std::vector<Session> nearest_runs(std::size_t position) const {
+    constexpr std::size_t max_runs = 4;
+    std::vector<Session> runs = request_.all ? std::vector<Session>() : runs_here();
+    std::ranges::stable_sort(runs, {}, [&](const Session& run) {
+      const auto found = std::ranges::find(commits_, run.head->commit, &LineCommit::id);
+      return std::abs((found == commits_.end() ? -1 : found - commits_.begin()) - std::ptrdiff_t(position));
+    });
+    runs.resize(std::min(runs.size(), max_runs));
+    return runs;
   }
 
   // Covers the commits up to this position that it hasn't covered yet.
@@ -162,9 +216,13 @@ class Backfill {
         prepared.side.build.key += "-" + hash_text(request_.configuration).substr(0, 8);
       limit_launches(request_.measuring, prepared.side.suites);
       list(prepared);
+      prepared.code = std::make_unique<BuildCode>(prepared.side);
+      reuse_surveys(prepared.side, *prepared.code, prepared.tasks, nearest_runs(position), tools_.store, repository_);
+      const std::vector<SuiteSpec> listed = prepared.side.suites;
       const BuiltCommit commit{&prepared.side, &checkout};
       ensure_isolation({&commit, 1}, repository_, selection_, request_.measuring, tools_.launcher, tools_.listener);
-      list(prepared);
+      if (!std::ranges::equal(listed, prepared.side.suites, {}, &SuiteSpec::command, &SuiteSpec::command))
+        list(prepared);
       store_least_changes(prepared.tasks, prepared.side.build);
       return prepared;
     } catch (const Error& error) {
@@ -180,20 +238,21 @@ class Backfill {
 
   void record_skipped(std::size_t position, const Error& error, const std::string& why) {
     last_error_ = error;
-    result_.commits.push_back({position, commits_[position], 0, why, {}});
+    if (position >= first_result_)
+      result_.commits.push_back({position - first_result_, commits_[position], 0, why, {}});
   }
 
   void measure(PreparedCommit& prepared, double limit_s) {
     const auto claim = tools_.launcher.claim_machine(say_);
     prepared.session = stored_.open(prepared.side.build, seed_);
-    BuildCode code(prepared.side);
+    BuildCode& code = *prepared.code;
     keep_code(tools_.store, prepared.side.build, code, prepared.tasks, Side::solo);
     const Deadline start = tools_.launcher.now();
     std::vector<BenchmarkFailure> failures;
-    if (is_timed_) {
-      failures = time_alone({tools_, effort_, random_, seed_, is_counted_ ? 0.5 * limit_s : limit_s, request_.launches},
-                            timed_tasks(prepared, code))
-                     .failures;
+    if (const auto tasks = is_timed_ ? timed_tasks(prepared, code) : std::vector<TimedTask>(); !tasks.empty()) {
+      failures =
+          time_alone({tools_, effort_, random_, seed_, is_counted_ ? 0.5 * limit_s : limit_s, request_.launches}, tasks)
+              .failures;
     }
     const double left_s = limit_s > 0 ? std::max(1.0, limit_s - seconds_since(tools_.launcher, start)) : 0;
     std::string why = is_counted_ ? count(prepared, left_s) : "";
@@ -205,16 +264,11 @@ class Backfill {
     runs_s_ += seconds_since(tools_.launcher, start);
   }
 
-  // Code that an earlier commit has run gets few processes. The newest commit keeps all, because targets use them.
+  // Leaves out the benchmarks whose code another commit has run.
   std::vector<TimedTask> timed_tasks(const PreparedCommit& prepared, BuildCode& code) {
     std::vector<TimedTask> tasks = stored_.tasks_of(*prepared.session, prepared.tasks);
-    for (TimedTask& t : tasks) {
-      const Benchmark& benchmark = t.task.base;
-      t.code = code.identity(*t.task.base_arm, benchmark);
-      const bool is_new = timed_code_.insert(benchmark.suite_name + t.task.base_arm->listing.lane + t.code).second;
-      if (!is_new && !t.code.empty() && !request_.all && prepared.position + 1 < commits_.size())
-        t.turns = usual_launches;
-    }
+    for (TimedTask& t : tasks) t.code = code.identity(*t.task.base_arm, t.task.base);
+    reuse_launches(tasks, nearest_runs(prepared.position), tools_.store);
     return tasks;
   }
 
@@ -241,9 +295,10 @@ class Backfill {
     std::vector<SeriesSummary> summaries = summarise(tools_.store.launches(prepared.session->id()));
     if (summaries.empty() && !why.empty()) return record_skipped(prepared.position, Error(Exit::benchmark, why), why);
     prepared.session->done();
-    const std::string note = summaries.empty() ? "not measured itself: it runs the same code as other commits" : why;
-    result_.commits.push_back(
-        {prepared.position, commits_[prepared.position], prepared.session->id(), note, std::move(summaries)});
+    has_new_runs_ = true;
+    if (prepared.position < first_result_) return;
+    result_.commits.push_back({prepared.position - first_result_, commits_[prepared.position], prepared.session->id(),
+                               why, std::move(summaries)});
   }
 
   const BackfillRequest& request_;
@@ -261,8 +316,9 @@ class Backfill {
   Selection selection_;
   std::optional<Config> current_config_;  // for commits without a bench.toml
   std::vector<LineCommit> commits_;
-  std::set<std::string> unneeded_;    // suites without a requested benchmark
-  std::set<std::string> timed_code_;  // each benchmark's name, platform and hash
+  std::set<std::string> unneeded_;  // suites without a requested benchmark
+  std::size_t first_result_ = 0;    // 1 if the commits begin with the start of the range
+  bool has_new_runs_ = false;
   std::optional<Error> last_error_;
   Backfilled result_;
 };

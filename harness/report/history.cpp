@@ -7,6 +7,7 @@
 #include <cstring>
 #include <limits>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "harness/compare/regression_tracker.h"
@@ -36,6 +37,7 @@ namespace page {
 namespace {
 
 using namespace harness;
+using trend::Block;
 
 // Charts the history of one benchmark: a line for each kind of machine, its change points, and its noise level.
 
@@ -102,6 +104,29 @@ RowValues shown_levels(double before, double after, double change, const Series&
   return {{level_text(before, reference, "")}, {level_text(after, reference, "")}};
 }
 
+// A change may lie in any commit since the previous point, and the table has to say that as its card does.
+json suspects_of(const trend::BlockName& name, const Block& block, const ReportData& report) {
+  return {{"title", visible(name.title)},
+          {"commit", short_commit(name.commit.id)},
+          {"url", commit_address(report, name.commit.id)},
+          {"range", json::array({short_commit(block.commit_before), short_commit(block.commit_after)})}};
+}
+
+// Returns the positions of the points that only repeat the level of an earlier one with the same code.
+json carried_points(const SeriesHistory& h, const ReportData& report, const TimeAxis& axis) {
+  json carried = json::array();
+  if (std::set(h.values.begin(), h.values.end()).size() == h.values.size() ||
+      !report.history->is_backfill(h.points.back().session))
+    return carried;
+  const std::vector<std::string> codes = code_hashes_of(*report.history, h);
+  std::set<std::pair<std::string, double>> seen;
+  for (std::size_t i = 0; i < codes.size(); ++i) {
+    if (!codes[i].empty() && !seen.emplace(codes[i], h.values[i]).second)
+      carried.push_back(axis.position(h.points[i].session).value_or(0));
+  }
+  return carried;
+}
+
 json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& encoder) {
   const Series& series = h.stored.series;
   const bool is_variance_change = c.kind == ChangeKind::variance,
@@ -152,7 +177,8 @@ json noise_of(const std::vector<double>& values, const Series& series) {
 }
 
 // `histories` has one entry for each kind of machine. The history with the newest value becomes the last line.
-json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& report, const TimeAxis& axis) {
+json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& report, const TimeAxis& axis,
+              std::map<std::string, json>& suspects_by_range) {
   std::vector<double> all_medians;
   for (const SeriesHistory* h : histories) {
     const std::vector<double> medians = medians_of(*h);
@@ -185,6 +211,8 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
   const ChangePoint* last_lasting_change = nullptr;
   for (const SeriesHistory* h : histories) {
     out["lines"].push_back(line_of(*h, axis, encoder));
+    if (json carried = carried_points(*h, report, axis); !carried.empty())
+      out["lines"].back()["carried"] = std::move(carried);
     if (h->anchored) add_anchored_facts(*h, axis, encoder, out);
     // A scan lists the changes of each series together.
     const auto is_own = [&](const ChangePoint& c) { return c.series == h->stored.id; };
@@ -199,6 +227,12 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
       const double limit =
           stats::tolerance_on_scale(Policy().tolerance, series.kind, std::max(std::abs(c.before), std::abs(c.after)));
       shown["counts"] = std::abs(c.change) >= limit && direction_of(series);
+      if (shown["counts"] && c.kind == ChangeKind::step && report.history->is_backfill(c.session)) {
+        const Block block{false, 0, c.commit_before, c.commit_after, {{.history = h}}};
+        json& known = suspects_by_range[c.commit_before + c.commit_after];
+        if (known.is_null()) known = suspects_of(trend::name_of(block, report.commits), block, report);
+        shown["suspects"] = known;
+      }
       if (recoveries[i].last != nullptr && recoveries[i].remaining < limit)
         shown["fixed"] = axis.position(recoveries[i].last->session).value_or(0);
     }
@@ -216,7 +250,6 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
   return out;
 }
 
-using trend::Block;
 using trend::CurrentChange;
 
 constexpr std::size_t max_charted_benchmarks = 2000, max_blocks = 40;
@@ -282,9 +315,10 @@ class BenchmarkCharts {
     std::map<std::string, std::vector<const SeriesHistory*>> found;
     for (const SeriesHistory& h : report.trends.histories)
       found[machine_independent_key(h.stored.series)].push_back(&h);
+    std::map<std::string, json> suspects_by_range;
     for (auto& [name, histories] : found) {
       json benchmark = named(histories[0]->stored.series, report);
-      benchmark.update(chart_of(histories, report, axis));
+      benchmark.update(chart_of(histories, report, axis, suspects_by_range));
       benchmark.update(
           {{"change", ""}, {"tone", ""}, {"since", ""}, {"steps", json::array()}, {"events", json::array()}});
       benchmarks_.emplace(name, std::move(benchmark));
@@ -400,6 +434,10 @@ void add_history(const ReportData& report, json& page) {
       const CurrentChange& current = block.entries[i];
       const auto position = positions.find(machine_independent_key(current.history->stored.series));
       if (position == positions.end()) continue;
+      for (json& change : page["benchmarks"][position->second]["changes"]) {
+        if (change.contains("suspects") && change["at"] == axis.position(current.session).value_or(SIZE_MAX))
+          change["suspects"] = suspects_of(section.name, block, report);
+      }
       if (owner.empty()) owner = current.owner;
       const std::string current_size = change_size_text(current, current.size),
                         original_size = change_size_text(current, current.was);

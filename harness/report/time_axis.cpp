@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <set>
+#include <sstream>
 #include <tuple>
 
+#include "harness/git/git.h"
 #include "harness/report/json_helpers.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
@@ -91,6 +93,15 @@ json TimeAxis::columns(const ReportData& report) const {
   }
   json out = {{"time", time},     {"commit", commit},   {"subject", subjects},
               {"author", author}, {"authors", authors}, {"session", session}};
+  // An annotated tag has its commit in the first field, and any other tag in the second.
+  const char* const list_tags = "for-each-ref --format='%(*objectname)%(objectname) %(refname:strip=2)' refs/tags";
+  std::istringstream tags(report.options.project.empty()
+                              ? ""
+                              : git(list_tags, report.options.project, {}, 60, Command::Keep::whole).output);
+  const auto shown = commit.get<std::set<std::string>>();
+  for (std::string id, name; tags >> id >> name;) {
+    if (shown.contains(short_commit(id))) out["tags"][short_commit(id)] = visible(name);
+  }
   if (has_address) out["url"] = url;
   if (is_any_dirty) out["dirty"] = dirty;
   return out;

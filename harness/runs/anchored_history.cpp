@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/runs/metric_levels.h"
 #include "harness/stats/summary.h"
 #include "harness/store/code_history.h"
 
@@ -35,13 +36,19 @@ class Levels {
   struct Level {
     double value = 0;
     AnchoredPoint point = {};
+    double variance = 0;  // that a point with this anchor inherits
   };
 
   // `commits` has one point for each commit, oldest first.
   Levels(const std::string& key, const std::vector<MeasuredPoint>& commits,
          const std::vector<HistoryComparison>& comparisons)
       : commits_(commits), entries_(commits.size()) {
-    for (std::size_t i = 0; i < commits.size(); ++i) positions_[commits[i].point->commit] = i;
+    std::map<std::string, std::size_t> last_with_code;
+    for (std::size_t i = 0; i < commits.size(); ++i) {
+      positions_[commits[i].point->commit] = i;
+      if (last_with_code.contains(commits[i].code)) entries_[i].same_code = last_with_code[commits[i].code];
+      if (!commits[i].code.empty()) last_with_code[commits[i].code] = i;
+    }
     std::set<std::int64_t> linked_runs;
     for (const HistoryComparison& comparison : comparisons) {
       if (comparison.role == HistoryRole::link && comparison.unfinished.empty()) linked_runs.insert(comparison.run);
@@ -84,6 +91,7 @@ class Levels {
   struct Entry {
     Ratio ratio, step;
     bool is_base = false, was_compared = false, was_visited = false;
+    std::optional<std::size_t> same_code;  // the last earlier point that has it
     std::optional<Level> level;
   };
 
@@ -91,21 +99,37 @@ class Levels {
     return position > 0 && !commits_[position].code.empty() && commits_[position].code == commits_[position - 1].code;
   }
 
+  std::optional<Level> measured_level(const Entry& entry) {
+    // Pairs with the previous commit come last, and are the best estimate of a step. If they refute it, it came from
+    // noise or from another machine. A benchmark that returns has no other pairs.
+    const PairedRatio* const step = entry.step.value;
+    const bool uses_step =
+        entry.ratio.value == nullptr ||
+        (step != nullptr && (step->is_confirmed || (step->verdict == VerdictKind::same &&
+                                                    entry.ratio.comparison->role != HistoryRole::link)));
+    const auto [comparison, ratio] = uses_step ? entry.step : entry.ratio;
+    const std::optional<Level> base = ratio == nullptr ? std::nullopt : of(positions_.at(comparison->base));
+    if (!base) return std::nullopt;
+    const double error = ratio->is_confirmed ? 0 : (ratio->hi - ratio->lo) / 4;  // A drift leaves confirmed steps out.
+    return Level{
+        base->value + ratio->change,
+        {.below = ratio->change - ratio->lo, .above = ratio->hi - ratio->change, .inherited_variance = base->variance},
+        base->variance + error * error};
+  }
+
   std::optional<Level> compute(std::size_t position) {
     const Entry& entry = entries_[position];
-    // If pairs with the previous commit refute a jump, the jump came from noise or from another machine.
-    const bool is_refuted = entry.step.value != nullptr && entry.step.value->verdict == VerdictKind::same &&
-                            (entry.ratio.value == nullptr || entry.ratio.comparison->role != HistoryRole::link);
-    // A benchmark that returns only has a comparison with its last point.
-    if (const auto [comparison, ratio] = is_refuted || entry.ratio.value == nullptr ? entry.step : entry.ratio;
-        ratio != nullptr) {
-      if (const auto& base = of(positions_.at(comparison->base)))
-        return Level{base->value + ratio->change, {ratio->change - ratio->lo, ratio->hi - ratio->change}};
+    const std::optional<Level> measured = measured_level(entry);
+    if (std::optional<Level> known = entry.same_code ? of(*entry.same_code) : std::nullopt) {
+      // With --all, pairs may show a change that the hash has missed.
+      constexpr double max_noise = 0.03;
+      const bool is_contradicted = has_previous_code(position) && measured &&
+                                   std::abs(measured->value - known->value) >
+                                       std::max({max_noise, measured->point.below, measured->point.above});
+      known->point.is_unlinked = false;
+      if (!is_contradicted) return known;
     }
-    if (has_previous_code(position)) {
-      if (const auto& previous = of(position - 1))
-        return Level{previous->value, {previous->point.below, previous->point.above}};
-    }
+    if (measured) return measured;
     if (!entry.is_base && !entry.was_compared) return std::nullopt;
     for (std::size_t earlier = position; earlier-- > 0;) {
       if (const auto& previous = of(earlier)) return Level{previous->value, {.is_unlinked = true}};
@@ -146,8 +170,8 @@ std::vector<MeasuredPoint> one_for_each_commit(const std::vector<MeasuredPoint>&
   return commits;
 }
 
-ConfirmedStep confirmed_step(std::size_t position, const Ratio& step, const std::string& benchmark) {
-  ConfirmedStep confirmed{position, step.value->change, step.comparison->session};
+ConfirmedStep confirmed_step(std::size_t position, double change, const Ratio& step, const std::string& benchmark) {
+  ConfirmedStep confirmed{position, change, step.comparison->session};
   for (const Finding& finding : step.comparison->findings) {
     if (finding.subject == benchmark) confirmed.findings.push_back(finding);
   }
@@ -194,9 +218,13 @@ std::vector<SeriesHistory> join_benchmark(std::vector<SeriesHistory> histories, 
     Levels::Level level = *levels.of(found->second);
     level.point.is_edited = editing_commits.contains(point->commit);
     level.point.machine = histories[index].stored.series.machine_class;
-    if (const Ratio& step = levels.step_of(found->second); step.value != nullptr && step.value->is_confirmed)
-      facts->steps.push_back(confirmed_step(line.points.size(), step, line.stored.series.benchmark));
-    line.values.push_back(scale * std::exp(level.value));
+    const double value = scale * std::exp(level.value);
+    if (const Ratio& step = levels.step_of(found->second);
+        step.value != nullptr && step.value->is_confirmed && !line.values.empty() && value != line.values.back()) {
+      facts->steps.push_back(
+          confirmed_step(line.points.size(), std::log(value / line.values.back()), step, line.stored.series.benchmark));
+    }
+    line.values.push_back(value);
     line.points.push_back(*point);
     line.points.back().launches = {line.values.back()};
     facts->points.emplace_back(std::move(level.point));
@@ -224,6 +252,9 @@ std::vector<SeriesHistory> join_by_anchors(std::vector<SeriesHistory> histories,
   std::vector<SeriesHistory> joined;
   for (SeriesHistory& h : histories)
     (has_anchored_ratio(h.stored.series) ? by_benchmark[ratio_key(h.stored.series)] : joined).push_back(std::move(h));
+  for (SeriesHistory& h : joined) {
+    if (has_confirmed_steps_only(h.stored.series)) level_metric(h, code_hashes_of(history, h), comparisons);
+  }
   for (auto& [key, group] : by_benchmark) {
     const std::set<std::string>& edits = editing_commits[group[0].stored.series.benchmark];
     for (SeriesHistory& h : join_benchmark(std::move(group), history, comparisons, compared_runs, edits))
@@ -231,6 +262,14 @@ std::vector<SeriesHistory> join_by_anchors(std::vector<SeriesHistory> histories,
   }
   std::ranges::stable_sort(joined, {}, [](const SeriesHistory& h) { return h.stored.series.benchmark; });
   return joined;
+}
+
+std::vector<std::string> code_hashes_of(History& history, const SeriesHistory& h) {
+  std::map<std::int64_t, std::string> by_session;
+  for (const std::int64_t part : h.parts) by_session.merge(code_history(history).codes(part));
+  std::vector<std::string> codes;
+  for (const Point& p : h.points) codes.push_back(std::move(by_session[p.session]));
+  return codes;
 }
 
 const ConfirmedStep* confirmed_step_at(const SeriesHistory& history, std::int64_t session) {

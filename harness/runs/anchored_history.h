@@ -18,12 +18,13 @@ struct AnchoredPoint {
   bool is_edited = false;       // this commit edited the benchmark
   bool is_unlinked = false;     // nothing links it to the previous point, so it merely continues at that level
   std::string machine = {};
+  double inherited_variance = 0;  // of the ratios that lead to its anchor
 };
 
 // A change from the previous point that pairs of the two commits have confirmed.
 struct ConfirmedStep {
   std::size_t position = 0;
-  double change = 0;
+  double change = 0;  // the log ratio of the two levels
   std::int64_t session = 0;
   std::vector<Finding> findings = {};  // those about this benchmark, such as the cause
 };
@@ -38,6 +39,9 @@ struct AnchoredLine {
 // measured most of them. That machine's earlier points begin the line, but no absolute time follows a ratio. Points of
 // other machines keep their own histories.
 std::vector<SeriesHistory> join_by_anchors(std::vector<SeriesHistory> histories, History& history);
+
+// Returns the hash of the benchmark's code at each point, or "" if the hash is unknown.
+std::vector<std::string> code_hashes_of(History& history, const SeriesHistory& h);
 
 // Returns the confirmed step at this session of the history, or null.
 const ConfirmedStep* confirmed_step_at(const SeriesHistory& history, std::int64_t session);

@@ -27,7 +27,7 @@ inline bool has_anchored_ratio(const Series& series) {
   return series.primary && series.impl == own_impl && series.mode == Mode::time && series.kind == MetricKind::time &&
          series.better == Better::less && !series.exact;
 }
-// Other judged figures keep their measured values, and pairs only confirm their steps.
+// Other judged figures keep a line for each kind of machine (runs/metric_levels.h), and only confirmed steps count.
 inline bool has_confirmed_steps_only(const Series& series) {
   return !has_anchored_ratio(series) && series.judged && series.impl == own_impl && series.mode == Mode::time &&
          (series.primary || is_secondary_metric(series));

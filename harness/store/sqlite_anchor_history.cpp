@@ -47,13 +47,13 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
         Word<Unmeasured> unmeasured;
         read_row(row, series, verdict, change, lo, hi, is_confirmed, unmeasured);
         const auto& [benchmark, key, is_metric] = names[series];
+        if (is_metric && !change && comparison.role != HistoryRole::step) continue;
         if (is_metric && !change) change = 0;
         const bool is_unconfirmed =
             verdict == VerdictKind::slower && is_confirmed == false && comparison.role == HistoryRole::step;
         const bool has_no_pair = verdict == VerdictKind::unsure && !change && unmeasured == Unmeasured::none;
         if (unmeasured == Unmeasured::no_time || is_unconfirmed || has_no_pair) comparison.unfinished.insert(benchmark);
-        if (key.empty() || (is_metric && comparison.role != HistoryRole::step) || !change || !std::isfinite(*change))
-          continue;
+        if (key.empty() || !change || !std::isfinite(*change)) continue;
         comparison.ratios[key] = {verdict, *change, lo.value_or(*change), hi.value_or(*change),
                                   is_confirmed.value_or(false)};
       }

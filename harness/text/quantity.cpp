@@ -99,7 +99,7 @@ Quantity change_quantity(double change, const Series& series, double base) {
   if (has_ratios(series.kind)) return ratio_quantity(std::exp(change), series.kind);
   if (series.kind == MetricKind::share) {
     const double points = 100 * change;
-    return {fmt::format("{:+.1f}", points == 0 || std::abs(points) < 0.05 ? 0.0 : points), " %"};
+    return {fmt::format("{:+.1f}", points == 0 || std::abs(points) < 0.05 ? 0.0 : points), " points"};
   }
   if (series.judged && has_own_words(series)) {
     if (base > 0 && base + change > 0) return ratio_quantity(1 + change / base, series.kind);

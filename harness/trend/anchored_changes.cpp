@@ -92,18 +92,31 @@ std::vector<Change> find_anchored_changes(std::span<const double> values, const 
   const std::size_t begin = first_recent_ratio(line);
   const bool has_drift = std::ranges::find(changes, Class::drift, &Change::kind) != changes.end();
   if (noise && !has_drift && values.size() - begin >= fewest_points) {
-    if (const std::optional<Change> drift = drift_from(without_steps, begin, *noise)) {
+    // If each commit is the next one's anchor, the errors add up, and can look like a drift.
+    constexpr double min_rise_in_errors = 3.3;
+    const double chain_error =
+        std::sqrt(std::abs(line.points.back()->inherited_variance - line.points[begin]->inherited_variance));
+    if (const std::optional<Change> drift = drift_from(without_steps, begin, *noise);
+        drift && std::abs(std::log(drift->after / drift->before)) >= min_rise_in_errors * chain_error) {
       std::erase_if(changes, [&](const Change& c) { return c.position > begin; });
       changes.push_back(*drift);
     }
   }
   for (Change& c : changes) {
     for (double* level : {&c.before, &c.after}) *level *= c.kind == Class::variance ? 1 : steps_before(c.position);
+    // A fit finds the change, but its figures are those of the points that are drawn.
+    const bool is_step = c.kind == Class::step && c.position > 0;
+    const std::size_t first = is_step ? c.position - 1 : c.position, last = is_step ? c.position : c.end - 1;
+    if (!(is_step || c.kind == Class::drift) || !line.points[first]) continue;
+    const double drawn = std::log(without_steps[last] / without_steps[first]);
+    c.before = values[first];
+    c.after = c.before * std::exp(drawn);
+    c.change = drawn;
   }
   for (const auto& [position, change, session, findings] : line.steps) {
     const double before = values[position - 1];
     changes.push_back(
-        {Class::step, position, position, position, values.size(), before, before * std::exp(change), change, step_p});
+        {Class::step, position, position, position, values.size(), before, values[position], change, step_p});
   }
   std::ranges::stable_sort(changes, {}, &Change::position);
   return changes;

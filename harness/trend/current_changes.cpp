@@ -6,7 +6,9 @@
 #include <map>
 #include <set>
 
+#include "harness/config/policy.h"
 #include "harness/runs/across_machines.h"
+#include "harness/stats/contrast.h"
 #include "harness/text/metric_direction.h"
 #include "harness/trend/recoveries.h"
 
@@ -164,7 +166,7 @@ std::vector<Block> slower(const ScanResult& scan) {
 
 namespace {
 
-// Groups the last lasting change of each history into blocks, if `is_selected` accepts it.
+// Groups the last lasting change of each history into blocks, if `is_selected` accepts the changes up to it.
 template <class Predicate>
 std::vector<Block> last_changes(const ScanResult& scan, Predicate&& is_selected) {
   const ChangesBySeries changes = changes_of(scan);
@@ -173,7 +175,9 @@ std::vector<Block> last_changes(const ScanResult& scan, Predicate&& is_selected)
     const auto series_changes = changes.find(h.stored.id);
     if (series_changes == changes.end()) continue;
     const auto last = std::find_if(series_changes->second.rbegin(), series_changes->second.rend(), is_lasting);
-    if (last == series_changes->second.rend() || !is_selected(h, *last)) continue;
+    if (last == series_changes->second.rend() ||
+        !is_selected(h, std::span(series_changes->second.begin(), last.base())))
+      continue;
     BlockCandidate candidate;
     candidate.change = &*last;
     candidate.session = last->session;
@@ -192,15 +196,21 @@ bool has_direction(const SeriesHistory& h) { return harness::direction_of(h.stor
 }  // namespace
 
 std::vector<Block> faster(const ScanResult& scan) {
-  return last_changes(scan, [&](const SeriesHistory& h, const ChangePoint& last) {
+  return last_changes(scan, [&](const SeriesHistory& h, std::span<const ChangePoint> changes) {
+    const ChangePoint& last = changes.back();
     const bool still_slower = std::any_of(scan.regressions.begin(), scan.regressions.end(),
                                           [&](const Regression& r) { return r.series == h.stored.id && is_open(r); });
-    return last.change < 0 && has_direction(h) && !still_slower;  // a partial recovery doesn't count
+    // Neither a partial nor a full recovery counts, unless it goes well beyond the old level.
+    double lost = 0;
+    for (const Recovery& earlier : recoveries_of(changes.first(changes.size() - 1))) lost += earlier.remaining;
+    const double margin =
+        stats::tolerance_on_scale(harness::Policy().tolerance, h.stored.series.kind, std::abs(last.before));
+    return -last.change > lost + std::min(lost, margin) && has_direction(h) && !still_slower;
   });
 }
 
 std::vector<Block> changed(const ScanResult& scan) {
-  return last_changes(scan, [](const SeriesHistory& h, const ChangePoint&) { return !has_direction(h); });
+  return last_changes(scan, [](const SeriesHistory& h, std::span<const ChangePoint>) { return !has_direction(h); });
 }
 
 }  // namespace trend

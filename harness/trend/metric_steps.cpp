@@ -28,11 +28,10 @@ std::size_t add_confirmed_metric_steps(const harness::SeriesHistory& history,
   std::erase_if(changes, [&](const Change& c) {
     return c.kind != Class::drift && steps.lower_bound(c.lo) != steps.upper_bound(c.hi);
   });
-  for (const auto& [at, change] : steps) {
-    const double before = history.values[at - 1];
-    const double after = change == 0               ? history.values[at]
-                         : has_ratios(series.kind) ? before * std::exp(change)
-                                                   : before + change;
+  for (auto [at, change] : steps) {
+    const double before = history.values[at - 1], after = history.values[at];
+    if (const double drawn = has_ratios(series.kind) ? std::log(after / before) : after - before; std::isfinite(drawn))
+      change = drawn;
     changes.push_back({Class::step, at, at, at, history.values.size(), before, after, change, confirmation_error});
   }
   std::ranges::stable_sort(changes, {}, &Change::position);

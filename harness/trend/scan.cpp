@@ -12,6 +12,7 @@
 #include "harness/git/trailers.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/parallel_for_each.h"
+#include "harness/process/untimed.h"
 #include "harness/runs/branch_history.h"
 #include "harness/runs/same_machine.h"
 #include "harness/stats/contrast.h"
@@ -43,7 +44,8 @@ constexpr Notice<std::size_t> runs_are_left_out{
 
 bool is_requested(const ScanRequest& request, const Series& s) {
   const auto& lanes = request.lanes;
-  return (s.primary || request.secondary || (request.declared && s.judged && is_secondary_metric(s))) &&
+  return ((s.primary && !is_untimed(s)) || request.secondary ||
+          (request.declared && s.judged && is_secondary_metric(s))) &&
          (s.mode == Mode::time || s.mode == Mode::insn) && request.filter.matches(s.benchmark) &&
          std::find(request.impls.begin(), request.impls.end(), s.impl) != request.impls.end() &&
          (lanes.empty() || std::any_of(lanes.begin(), lanes.end(), [&](const std::string& glob) {
@@ -69,15 +71,6 @@ void check_history(const SeriesHistory& h, std::vector<Finding>& out) {
     out.push_back(notices::clock_went_back(name, by_id[i]->session, by_id[i - 1]->session));
     break;
   }
-}
-
-// Returns the hash of the benchmark's code at each point, or "" if the hash is unknown.
-std::vector<std::string> code_hashes_of(History& history, const SeriesHistory& h) {
-  std::map<std::int64_t, std::string> by_session;
-  for (const std::int64_t part : h.parts) by_session.merge(code_history(history).codes(part));
-  std::vector<std::string> codes;
-  for (const Point& p : h.points) codes.push_back(std::move(by_session[p.session]));
-  return codes;
 }
 
 // A step between two points may have been traced to one of the commits between them.

@@ -90,6 +90,7 @@ class Footprints {
   // Like known(), but falls back on a listing that ran the benchmark. That has the files of the whole suite, and no
   // functions.
   const Footprint* surveyed(const Arm& arm, const Benchmark& benchmark);
+  void add(const Arm& arm, Footprint footprint);
   void add_listing(const Arm& arm, Footprint footprint);
   // Traces how the suite lists its benchmarks, which may depend on files that no listed benchmark touches.
   Footprint of_listing(const SuiteSpec& suite) const;
@@ -129,7 +130,6 @@ class Footprints {
   using FootprintsByBenchmark = std::map<std::string, std::shared_ptr<const Footprint>>;  // by benchmark
   FootprintsByBenchmark& known_for(const Arm& arm);
   void remember(FootprintsByBenchmark& known, const std::shared_ptr<const Footprint>& footprint);
-  void add(const Arm& arm, Footprint footprint);
   void store(const Arm& arm, const Footprint& footprint) const;
   std::string key_of(const Arm& arm) const;
 

@@ -23,7 +23,7 @@ const withAgents = (declared, figure, tags) => benchmark({...declared, name: `${
 export default [
   benchmark({...start, argv: ["lazy"]}),
   benchmark({...start, impl: "eager", argv: ["eager"]}),
-  benchmark(growth),
+  benchmark({...growth, tags: ["untimed"]}),
   withAgents(start, "start", []),
-  withAgents(growth, "growth", ["no-warm-up"]),
+  withAgents(growth, "growth", ["no-warm-up", "untimed"]),
 ];

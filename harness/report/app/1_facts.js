@@ -7,11 +7,12 @@ const {benchmarks = [], results = [], profiles = [], processes = []} = facts;
 
 // The runs are the positions on the time axis, oldest first.
 const runs = (() => {
-  const {time = [], commit, subject, author, authors, url, session, dirty} = facts.runs || {};
+  const {time = [], commit, subject, author, authors, url, session, dirty, tags} = facts.runs || {};
   let now = 0;
   return time.map((step, i) => {
     now += step;
-    return {at: i, time: now, commit: commit[i], subject: subject[i], author: authors[author[i]] || "", url: url?.[i] || "", session: session[i], isDirty: Boolean(dirty?.[i])};
+    return {at: i, time: now, commit: commit[i], tag: tags?.[commit[i]] || "",
+      subject: subject[i], author: authors[author[i]] || "", url: url?.[i] || "", session: session[i], isDirty: Boolean(dirty?.[i])};
   });
 })();
 const dayOf = (run) => new Date(1000 * run.time).toUTCString().slice(5, 16).replace(/^0/, "");
@@ -24,18 +25,18 @@ const runNamed = (name) => /^@\d+$/.test(name) ? runs[Number(name.slice(1))]
 // A history holds fixed-point integers: 543 with 2 decimals and the unit " µs" is 5.43 µs.
 const valueOf = (benchmark, number) => (number / 10 ** benchmark.decimals).toFixed(benchmark.decimals) + benchmark.unit;
 
-// linesOf() decodes and caches the history of a benchmark on each kind of machine, as {machine, points: [{at, value, low, high}]}.
+// linesOf() decodes and caches the history of a benchmark on each kind of machine, as {machine, points: [{at, value, low, high, isCarried}]}.
 const read = new Map();
 function linesOf(benchmark) {
   if (!read.has(benchmark)) {
-    read.set(benchmark, benchmark.lines.map(({machine, from, values, spread}) => {
-      const points = [];
+    read.set(benchmark, benchmark.lines.map(({machine, from, values, spread, carried}) => {
+      const points = [], repeated = new Set(carried);
       let value = 0;
       values.forEach((step, i) => {
         if (step === null) return;
         value += step;
         const [below, above] = spread ? spread.slice(2 * points.length, 2 * points.length + 2) : [0, 0];
-        points.push({at: from + i, value, low: value - below, high: value + above});
+        points.push({at: from + i, value, low: value - below, high: value + above, isCarried: repeated.has(from + i)});
       });
       return {machine, points};
     }));

@@ -49,5 +49,6 @@ function allBenchmarks() {
   const newest = (one) => (linesOf(one).at(-1)?.points.at(-1)?.value ?? 0) / 10 ** one.decimals;
   const rowOf = (one) => [listed(one), drawnLater(one), changeOf(one.tone, one.change, one.since && `since ${one.since}`), [one.value, newest(one)]];
   return part("benchmarks", "All benchmarks", common && `… is ${common}`, () => table(
-    [["Benchmark", "name"], ["History", "drawn"], ["Change", "number"], ["Newest", "number"]], benchmarks.map(rowOf), {label: "All benchmarks", kind: "stacked"}));
+    [["Benchmark", "name"], ["History", "drawn"], ["Change", "number"], ["Newest", "number"]], benchmarks.map(rowOf), {label: "All benchmarks", kind: "stacked"}),
+  !hasCategories());
 }

@@ -24,10 +24,12 @@ function historyChart(benchmark, {height = 230} = {}) {
   const began = tone ? changes.findLast((change) => change.tone === tone && change.kind !== "spike")?.at : undefined;
   const changed = lines.find(({points}) => points.some(({at}) => at === began));
   const coloured = columnOf(changed ? changed.points.filter(({at}) => at >= began) : []);
-  const cuts = changes.map((change) => ({...change, x: (position.get(change.at) ?? 0) - 0.5}));
+  const cuts = changes.map((change) => ({...change, x: Math.max(0, (position.get(change.at) ?? 0) - 0.5)}));
 
   const span = runs[places.at(-1)].time - runs[places[0]].time;
-  const whenOf = (run) => span > 300 * 86400 ? dayOf(run).slice(-8) : span < 2 * 86400 ? new Date(1000 * run.time).toISOString().slice(11, 16) : dayOf(run).slice(0, -5);
+  const hasCommits = new Set(places.map((at) => runs[at].commit)).size > 1, carried = lines.flatMap(({points}) => points.filter(({isCarried}) => isCarried));
+  const whenOf = (run) => span > 300 * 86400 ? dayOf(run).slice(-8)
+    : span < 2 * 86400 && !hasCommits ? new Date(1000 * run.time).toISOString().slice(11, 16) : dayOf(run).slice(0, -5);
 
   const draw = (width, zoom) => {
     const few = places.length <= width / 9;
@@ -50,38 +52,42 @@ function historyChart(benchmark, {height = 230} = {}) {
         pen.line("muted", [6, 3], left, shown, right, shown);
         pen.write(`${y < top ? "↑ " : y > bottom ? "↓ " : ""}${words}`, left + gap, y < top ? shown + 3 * gap : shown - gap, "muted");
       }
-      if (tolerance) {
-        const now = lines.at(-1).points.at(-1).value, isBelow = now < tolerance.low;
-        pen.write(tolerance.text, right, isBelow ? pen.y(tolerance.high) - gap : pen.y(tolerance.low) + 2.3 * gap, "muted", {align: "right"});
-      }
       for (const [at] of marks) {
         const x = pen.x(position.get(at));
         if (x >= left - 1 && x <= right + 1) pen.write("◆", x, bottom - gap / 2, "muted", {align: "center"});
       }
+      for (const {at, value} of few ? carried : []) pen.hollow(pen.x(position.get(at)), pen.y(value));
       let from = left, free = -Infinity;
       const level = (value, words, to, paint, isLast) => {
         if (value === null || value === undefined) return;
-        const size = pen.wide(words, true), start = isLast ? right - size : from + gap;
-        if (!isLast && to < start + size) return;
+        const size = pen.wide(words, true), start = isLast ? right - size : benchmark.scaled_to ? to - gap - size : from + gap;
+        if (!isLast && to < from + gap + size) return;
         // The label goes above the tolerance band, and above any points that are higher than the level.
         const below = columns.flatMap((column) => column.filter((one, i) => one !== null && pen.x(i) > start - gap && pen.x(i) < start + size + gap));
         const band = tolerance && value >= tolerance.low && value < tolerance.high ? tolerance.high : value;
-        pen.write(words, start, pen.y(Math.max(band, ...below)) - 1.5 * gap, paint, {bold: true});
+        pen.write(words, start, Math.max(top + 1.5 * gap, pen.y(Math.max(band, ...below)) - 1.5 * gap), paint, {bold: true});
       };
       cuts.forEach((cut, i) => {
         const x = pen.x(cut.x), paint = cut.tone || "muted";
         if (x < left - 1 || x > right + 1) return;
         pen.line(paint, [3, 3], x, top, x, bottom);
-        const size = pen.wide(cut.text, true);
-        if (x - size / 2 > free) {
-          pen.write(cut.text, Math.max(left + gap, x - size / 2), top - gap, paint, {bold: true});
-          free = x + size / 2 + gap;
+        const words = cut.kind === "drift" ? `${cut.text} slowly` : cut.text, size = pen.wide(words, true), start = Math.max(left + gap, x - size / 2);
+        if (start > free) {
+          pen.write(words, start, top - gap, paint, {bold: true});
+          free = start + size + gap;
         }
         // If the line drifts between two steps, the next label isn't where this step ends, and would contradict its size.
         if (i === cuts.length - 1 || cut.after === cuts[i + 1].before) level(cut.before, cut.labels[0], x, "ink", false);
         from = x;
-        if (i === cuts.length - 1) level(cut.after, cut.labels[1], right, cut.tone || "ink", true);
+        if (i < cuts.length - 1) return;
+        // A backfill's last point has one estimate, which is also in the heading. Noisy runs get the level of all since the change.
+        if (facts.is_backfill || benchmark.scaled_to) level(lines.at(-1).points.at(-1).value, benchmark.value, right, tone || "ink", true);
+        else level(cut.after, cut.labels[1], right, cut.tone || "ink", true);
       });
+      if (tolerance) {
+        const now = lines.at(-1).points.at(-1).value, isBelow = now < tolerance.low;
+        pen.write(tolerance.text, right, isBelow ? pen.y(tolerance.high) - gap : pen.y(tolerance.low) + 2.3 * gap, "muted", {align: "right"});
+      }
     };
     const range = (chart, low, high) => {
       const near = limits.map(([limit]) => limit).filter((limit) => limit > 0.7 * low && limit < 1.3 * high);
@@ -89,20 +95,26 @@ function historyChart(benchmark, {height = 230} = {}) {
       const reach = most - least || Math.abs(most) || 1;
       return [least >= 0 && least <= 4 * reach ? 0 : least - 0.3 * reach, most + 0.22 * reach];
     };
-    const days = (chart, axis, low, high) => {
-      const step = Math.max(1, Math.ceil((high - low + 1) / Math.max(2, Math.floor(width / 110))));
-      return places.map((_, i) => i).filter((i) => i >= low && i <= high && (i - Math.ceil(low)) % step === 0);
+    // Tags get their ticks first, and other commits fill the room between them.
+    const ticks = (chart, axis, low, high) => {
+      const step = Math.max(1, Math.ceil((high - low) * 90 / Math.max(90, width - 90))), chosen = [];
+      const shown = places.map((_, i) => i).filter((i) => i >= low && i <= high).reverse();
+      for (const i of [...shown.filter((one) => runs[places[one]].tag), ...shown]) {
+        if (chosen.every((other) => Math.abs(other - i) >= step)) chosen.push(i);
+      }
+      return chosen.sort((a, b) => a - b);
     };
     const written = (chart, at) => at.map((i, k) => {
-      const [day, before] = [runs[places[i]], runs[places[at[k - 1]]]].map((run) => run && whenOf(run));
-      return day === before ? "" : day;
+      const {tag, commit} = runs[places[i]], [day, before] = [runs[places[i]], runs[places[at[k - 1]]]].map((run) => run && whenOf(run));
+      const name = tag.length > 10 ? `…${tag.slice(-9)}` : tag || commit.slice(0, 7);
+      return (hasCommits ? `${name}\n` : "") + (day === before ? "" : day);
     });
     const ink = colour("ink"), dot = (paint) => ({show: few, fill: paint, stroke: paint});
     return plot(width, height, zoom, {
-      padding: [24, 14, 0, 0], scales: {x: {time: false, range: (chart, low, high) => [low, high]}, y: {range}},
+      padding: [24, 30, 0, 0], scales: {x: {time: false, range: (chart, low, high) => [low, high]}, y: {range}},
       series: [...columns.map((_, i) => ({stroke: i === columns.length - 1 ? ink : colour("base"), points: dot(i === columns.length - 1 ? ink : colour("base"))})),
         {stroke: few ? "transparent" : colour(tone || "ink"), points: dot(colour(tone || "ink"))}],
-      axes: [{splits: days, values: written}, {values: (chart, at) => at.map((value) => String(Number((value / unit).toPrecision(6))))}],
+      axes: [{splits: ticks, values: written, size: (hasCommits ? 40 : 26) * zoom}, {values: (chart, at) => at.map((value) => String(Number((value / unit).toPrecision(6))))}],
       hooks: {drawClear: [under], draw: [over], setCursor: [(chart) => tell(chart.cursor.idx)]},
     }, [places.map((_, i) => i), ...columns, coloured]);
   };
@@ -110,12 +122,14 @@ function historyChart(benchmark, {height = 230} = {}) {
   const statusLine = make("span", {role: "status"});
   const tell = (i) => {
     const run = runs[places[i]];
-    if (!run) return statusLine.replaceChildren("Each point is one run. ", marks.length ? `◆ ${[...new Set(marks.map(([, words]) => words))].join(", or ")}. ` : "",
+    if (!run) return statusLine.replaceChildren(carried.length ? "● measured, ○ same code as at an earlier point. " : `Each point is one ${benchmark.scaled_to ? "commit" : "run"}. `,
+      marks.length ? `◆ ${[...new Set(marks.map(([, words]) => words))].join(", or ")}. ` : "",
       make("span.hint", "Drag to zoom."));
     const here = lines.flatMap(({machine, points}) => points.filter(({at}) => at === run.at).map(({value, low, high}) =>
       `${valueOf(benchmark, value)}${low < high ? ` (${valueOf({...benchmark, unit: ""}, low)} to ${valueOf({...benchmark, unit: ""}, high)})` : ""}${lines.length > 1 ? ` on ${machine}` : ""}`));
     return statusLine.replaceChildren(make("b", here.join(", ")), ` · ${dayOf(run)} · `, nameOf(run.subject, 80), run.author && ` · ${run.author}`,
-      ...run.commit ? [" · ", link(hashOf(run.commit), run.url)] : [], ...marks.filter(([at]) => at === run.at).map(([, words]) => ` · ${words}`));
+      ...run.commit ? [" · ", link(hashOf(run.commit), run.url)] : [], run.tag && ` · ${run.tag}`,
+      carried.some(({at}) => at === run.at) ? " · same code as at an earlier point" : "", ...marks.filter(([at]) => at === run.at).map(([, words]) => ` · ${words}`));
   };
   tell(-1);
   const ends = [lines.at(-1).points[0], lines.at(-1).points.at(-1)].map(({at, value}) => `${valueOf(benchmark, value)} on ${dayOf(runs[at])}`);

@@ -26,12 +26,17 @@ function penOf(chart, zoom) {
     return result;
   };
   const wide = (words, bold) => inFont(bold, () => ctx.measureText(words).width);
+  const labels = [];
   return {
     ratio, wide, to: {left, top, right: left + width, bottom: top + height},
     x: (value) => chart.valToPos(value, "x", true), y: (value) => chart.valToPos(value, "y", true),
+    // A label is left out if it would cover an earlier one, so callers write the important ones first.
     write(words, x, y, paint, {bold = false, align = "left"} = {}) {
       const size = wide(words, bold);
       const left = Math.max(0, Math.min(ctx.canvas.width - size, x - (align === "right" ? size : align === "center" ? size / 2 : 0)));
+      const box = {left, right: left + size, top: y - 10 * ratio, bottom: y + 2 * ratio};
+      if (labels.some((other) => box.left < other.right && other.left < box.right && box.top < other.bottom && other.top < box.bottom)) return;
+      labels.push(box);
       inFont(bold, () => {
         Object.assign(ctx, {textAlign: "left", lineJoin: "round", lineWidth: 4 * ratio, strokeStyle: colour("surface"), fillStyle: colour(paint)});
         ctx.setLineDash([]);
@@ -48,6 +53,15 @@ function penOf(chart, zoom) {
       ctx.moveTo(x1, y1);
       ctx.lineTo(x2, y2);
       ctx.stroke();
+      ctx.restore();
+    },
+    // Turns the dot of a point into a ring.
+    hollow(x, y) {
+      ctx.save();
+      ctx.fillStyle = colour("surface");
+      ctx.beginPath();
+      ctx.arc(x, y, 2 * ratio, 0, 2 * Math.PI);
+      ctx.fill();
       ctx.restore();
     },
     area(paint, corners) {
