@@ -96,7 +96,9 @@ harness::MeasurementOptions Common::measuring() const {
     throw harness::Error(harness::Exit::usage,
                          "--load, --ready, --pattern and --warm-up need --kind server. For a suite of bench.toml, "
                          "write them there");
-  const std::vector<std::string> load_command = harness::command_arguments(load);
+  const std::string load_line = harness::with_separate_semicolons(load),
+                    ready_line = harness::with_separate_semicolons(ready);
+  const std::vector<std::string> load_command = harness::command_arguments(load_line);
   if (is_server && load_command.empty())
     throw harness::Error(
         harness::Exit::usage,
@@ -115,9 +117,11 @@ harness::MeasurementOptions Common::measuring() const {
           .numbers = {.all = harness::parse_number_directions(better)},
           .prepare = prepare,
           .server = {.loads = {{.command = load_command}},
-                     .ready = harness::command_arguments(ready),
+                     .ready = harness::command_arguments(ready_line),
                      .pattern = pattern,
-                     .warm_up_s = seconds(warm_up, "--warm-up").value_or(0)}};
+                     .warm_up_s = seconds(warm_up, "--warm-up").value_or(0),
+                     .command_warning = std::max(harness::shell_syntax_warning(load_line),
+                                                 harness::shell_syntax_warning(ready_line))}};
 }
 
 namespace {

@@ -74,6 +74,7 @@ ListedVersions select_benchmarks(const PlannedComparison& planned, const Policy&
     notes.add(find_unregistered_benchmarks(sides.added_benchmarks, listed.head_arms));
   notes.add(competitor_findings(listed.base_arms));
   notes.add(competitor_findings(listed.head_arms));
+  for (const Version* side : {&sides.base, &sides.head}) notes.add(command_findings(side->suites));
   notes.add(duplicate_name_findings(tasks));
   if (policy.metrics == std::vector<Word<Metric>>{Metric::declared} && !tasks.empty() &&
       std::ranges::none_of(tasks, has_declared_metrics))

@@ -110,6 +110,7 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
         fmt::format("suite {}: folder works only with built_by; begin the command with env -C FOLDER", suite.name));
   }
   suite.command = command_arguments(command, !is_whole_program(suite.kind));
+  suite.command_warning = shell_syntax_warning(command, !is_whole_program(suite.kind));
   if (suite.command.empty()) reader.fail_here(fmt::format("suite {} needs a command", suite.name));
   return suite;
 }

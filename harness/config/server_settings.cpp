@@ -13,8 +13,12 @@ ServerSettings read_server_settings(TomlReader& reader) {
       R"(a server needs a command that sends it requests, such as load = "hey -n 200 http://127.0.0.1:{port}/", or )"
       "a table with a name for each of several";
   ServerSettings settings;
+  const auto arguments_of = [&](const std::string& line) {
+    if (settings.command_warning.empty()) settings.command_warning = shell_syntax_warning(line);
+    return command_arguments(line);
+  };
   const auto add_load = [&](const std::string& name, const toml::node& node) {
-    settings.loads.push_back({name, command_arguments(node.value_exact<std::string>().value_or(""))});
+    settings.loads.push_back({name, arguments_of(node.value_exact<std::string>().value_or(""))});
     if (settings.loads.back().command.empty()) reader.fail(node.source(), missing_load_message);
   };
   if (const toml::node* const load = reader.find("load"); load != nullptr && load->is_table()) {
@@ -23,7 +27,7 @@ ServerSettings read_server_settings(TomlReader& reader) {
     add_load("", *load);
   }
   if (settings.loads.empty()) reader.fail_here(missing_load_message);
-  settings.ready = command_arguments(reader.text("ready", ""));
+  settings.ready = arguments_of(reader.text("ready", ""));
   settings.warm_up_s = reader.unit("warm_up", 0, parse_seconds);
   settings.pattern = reader.text("pattern", "");
   if (const std::string problem = pattern_problem(settings.pattern, request_pattern_example); !problem.empty())

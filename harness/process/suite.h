@@ -66,6 +66,7 @@ struct ServerSettings {
   std::vector<std::string> ready = {};  // succeeds once the server is ready; without it, an open port is enough
   std::string pattern = {};             // a regular expression whose first group is a load's number of requests
   double warm_up_s = 0;                 // the least time for which each server is loaded before it's measured
+  std::string command_warning = {};     // about shell syntax in a load or in `ready`
 };
 
 struct MetricInfo {
@@ -98,6 +99,7 @@ struct SuiteSpec {
   std::vector<MetricInfo> metrics = {};  // bench.toml gives these counters a direction.
   // If the listing runs the benchmarks, it also serves as their survey, and traces the files in these folders.
   std::vector<std::string> surveyed_folders = {};
+  std::string command_warning = {};  // about shell syntax that stays an argument (typed_command.h)
 
   void limit_to(double seconds) {
     limit_s = seconds;

@@ -238,7 +238,7 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
   }
   // A suite that can't be listed is a failure, unless the user filtered for benchmarks and those were found.
   const bool unlisted_are_failures = !selection.filter.includes();
-  for (const auto& more : {competitor_findings(arms), duplicates,
+  for (const auto& more : {competitor_findings(arms), command_findings(suites), duplicates,
                            unlisted_are_failures ? std::vector<Finding>() : findings_of(unlisted, ""),
                            findings_of(unlisted_for_targets, "")})
     counted.findings.insert(counted.findings.end(), more.begin(), more.end());

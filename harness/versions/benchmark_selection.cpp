@@ -310,6 +310,17 @@ std::vector<Finding> competitor_findings(const std::vector<std::unique_ptr<Arm>>
   return findings;
 }
 
+std::vector<Finding> command_findings(std::span<const SuiteSpec> suites) {
+  static constexpr Notice<std::string> shell_syntax{"W178", "{}", {"why"}, Urgency::urgent};
+  std::vector<Finding> findings;
+  for (const SuiteSpec& suite : suites) {
+    for (const std::string& warning : {suite.command_warning, suite.server.command_warning}) {
+      if (!warning.empty()) findings.push_back(shell_syntax("", warning));
+    }
+  }
+  return findings;
+}
+
 std::vector<Finding> duplicate_name_findings(const std::vector<Task>& tasks) {
   std::vector<Finding> findings;
   for (const Task& task : tasks) {

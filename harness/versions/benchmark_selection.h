@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,8 @@ std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<
 
 // Returns a finding for each distinct description that a competitor's suite gives of itself.
 std::vector<Finding> competitor_findings(const std::vector<std::unique_ptr<Arm>>& arms);
+// Warns of shell syntax that the suites' commands pass on as arguments.
+std::vector<Finding> command_findings(std::span<const SuiteSpec> suites);
 // Returns W122 for each benchmark whose name occurs more than once in its suite.
 std::vector<Finding> duplicate_name_findings(const std::vector<Task>& tasks);
 

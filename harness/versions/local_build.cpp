@@ -49,7 +49,9 @@ SuiteSpec suite_of(const std::string& command, const char* whose, const Measurem
   suite.numbers = measuring.numbers;
   suite.prepare = measuring.prepare;
   suite.server = measuring.server;
-  suite.command = command_arguments(command, !is_whole_program(suite.kind));
+  const std::string line = with_separate_semicolons(command);
+  suite.command = command_arguments(line, !is_whole_program(suite.kind));
+  suite.command_warning = shell_syntax_warning(line, !is_whole_program(suite.kind));
   if (suite.command.empty())
     throw Error(Exit::usage, fmt::format("the {} command is empty; give one, such as './my_bench'", whose),
                 Setting::commands);
