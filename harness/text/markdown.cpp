@@ -150,10 +150,12 @@ std::string command(const std::pair<std::string, std::string>& step) {
   return fmt::format("\n{}:\n\n```sh\n{}\n```\n", step.first, step.second);
 }
 
-// The first one is in sight, unless it's the only one: nobody should accept a slowdown because that's what is offered.
+// Only a search for the cause is in sight: nobody should accept a slowdown because that's what is offered.
 std::string commands(const GatePage& page) {
   if (page.next.empty()) return "";
-  const std::size_t shown = page.next.size() > 1 ? 1 : 0;
+  const bool is_search =
+      page.next[0].second.starts_with("swarmperf profile") || page.next[0].second.starts_with("swarmperf bisect");
+  const std::size_t shown = page.next.size() > 1 && is_search ? 1 : 0;
   std::string text = shown > 0 ? command(page.next[0]) : "";
   text += fmt::format("\n<details><summary>{}</summary>\n", page.next_title);
   for (std::size_t i = shown; i < page.next.size(); ++i) text += command(page.next[i]);
@@ -224,15 +226,15 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
 
   std::string text =
       fmt::format("{}\n### {}\n\n{}\n\n", markdown_marker, markdown_text(page.headline, note_characters), page.grounds);
-  add_lines(text, first, limit / 4, "findings", line);
+  if (const std::string causes = cause_paragraphs(page.findings); !changed.empty() && causes.size() <= limit / 4)
+    text += causes;
+  add_lines(text, first, text.size() + limit / 8, "findings", line);
   if (!first.empty()) text += "\n";
   if (!changed.empty()) {
     text += ChangedTable::head();
     // Room is kept for findings: a change to the policy must not drown in rows.
     add_lines(text, changed, limit - limit / 2, "changed rows", [&](const Verdict& v) { return shown.row(v); });
     text += "\n";
-    const std::string causes = cause_paragraphs(page.findings);
-    if (text.size() + causes.size() <= limit - limit / 3) text += causes;
   }
   add_lines(text, grouped_by_cause(obstacles), limit - limit / 3, "benchmarks", obstacle_line);
   add_lines(text, urgent, limit - limit / 4, "findings", line);

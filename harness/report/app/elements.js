@@ -29,11 +29,15 @@ const common = (() => {
   return names.length < 3 ? "" : beginnings.findLast((begin) => names.filter((name) => name.startsWith(begin)).length > 0.8 * names.length) || "";
 })();
 
+// Lets a line break after each separator. Only a part that's too long for a phone may break anywhere.
+const breakable = (text) => (text.match(/[^/_:.,=\s]*[/_:.,=\s]*/g) ?? []).filter(Boolean).map((piece, i, all) =>
+  [piece.length > 36 ? make("span.long", piece) : piece, i + 1 < all.length && !/(\s|\d[.,])$/.test(piece) && make("wbr")]);
+
 // Shortens a long name in the middle, since the names of one suite differ at the end.
 function nameOf(text, most = 120) {
   const letters = text.length > most ? [...text] : [];
   const short = letters.length > most ? `${letters.slice(0, most / 2).join("")}…${letters.slice(-most / 2).join("")}` : text;
-  return make("bdi", short, short !== text && {title: text.slice(0, 2000)});
+  return make("bdi", breakable(short), short !== text && {title: text.slice(0, 2000)});
 }
 function listed(one) {
   const short = common && one.name.startsWith(common) ? `…${one.name.slice(common.length)}` : one.name;

@@ -30,13 +30,16 @@ function flame(root) {
   return node;
 }
 
+// With a `name`, the cause is one of several things on its page, so its flame graph is folded.
 function causeOf(cause, name) {
   if (!cause) return undefined;
   const {text, commit, url, lines, allocations, calls} = cause;
-  return make("div.cause", make("h2", "Cause", name && [" of ", nameOf(name, 160)]), make("p", make("b", text), commit && ["; ", link(commit, url)]),
+  const graph = calls && [flame(calls),
+    make("p.legend", "A box is as wide as the extra time in a function and its callees. ", make("span.worse", "Colour"), ": in the function itself.")];
+  return make("div.cause", make("h2", "Cause", name && [" of ", name]), make("p", make("b", text), commit && ["; ", link(commit, url)]),
     lines.length > 0 && make("pre", {tabindex: 0}, lines.map(([number, code, isCause]) => make(isCause ? "mark" : "span", `${String(number).padStart(5)}  ${code}\n`))),
     allocations && make("p", `Allocations: ${allocations}`),
-    calls && [flame(calls), make("p.legend", "A box is as wide as the extra time in a function and its callees. ", make("span.worse", "Colour"), ": in the function itself.")]);
+    graph && (name ? make("details", make("summary", make("h2", "Flame graph")), graph) : graph));
 }
 
 function profileOf({answer, versions, functions, calls, paired, width = "time"}) {

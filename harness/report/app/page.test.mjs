@@ -9,6 +9,7 @@ import {fileURLToPath, pathToFileURL} from "node:url";
 import {chromium} from "playwright-core";
 
 import {findBrowser, whyNoBrowser} from "../../bench/node/browser_path.mjs";
+import {layoutFaults, recordCanvasLabels} from "./fixture/layout.mjs";
 
 const skip = whyNoBrowser();
 const test = (name, body) => testAnywhere(name, {skip}, body);
@@ -111,6 +112,18 @@ before(async () => {
   Object.assign(anchored.benchmarks[0], {scaled_to: "AMD EPYC", absolute: history().benchmarks[1].lines, marks: [[9, "the benchmark was edited"]]});
   anchored.benchmarks[0].lines[0].spread = Array(60).fill(40);
   write("anchored", anchored);
+  const realistic = (i) => `scalability/agents/pattern=mesh/task=light/BM_CountWords${i}/real_time/threads:2`;
+  const failing = gate({count: 9, name: realistic}), trend = {...history({commits: 12, count: 12, name: realistic}), is_backfill: true};
+  failing.results[0].cause = cause;
+  failing.steps = [["If intended", `swarmperf accept ${realistic(0)} --limit 56% --reason 'WHY'`], ["Or commit this", "[[slowdown]]\n".repeat(30)]];
+  write("failing", {...failing, title: `Gate failed: ${realistic(0)} is 48 % slower`});
+  for (const one of trend.benchmarks) {
+    Object.assign(one, {primary: true, metric: "time", platform: "native", scaled_to: "AMD EPYC"});
+    one.lines[0].carried = [1, 2];
+    one.changes = one.changes.flatMap((change) => [{...change, counts: true}, {...change, at: change.at + 1}]);
+  }
+  trend.runs.tags = {[hash(4)]: "v1.2"};
+  write("trend", trend);
   write("run", run());
   write("plan", plan());
   const unmeasured = gate({count: 20}).results.map((one) => ({...one, word: "same", sign: "=", tone: "", text: "", change: "", interval: "", before: "", after: "", pairs: [], middle: null, steps: []}));
@@ -147,6 +160,7 @@ async function open(t, address, {width = 1440, height = 900, scheme = "light", s
     await context.close();
     assert.deepEqual(messages, []);
   });
+  await page.addInitScript(recordCanvasLabels);
   await page.goto(`${pathToFileURL(join(folder, `${name}.html`)).href}${hash && "#"}${hash}`);
   return page;
 }
@@ -166,6 +180,32 @@ for (const [address, width, scheme] of [["history", 1440, "light"], ["history#b-
     assert.deepEqual(result.value, []);
   });
 }
+
+for (const address of ["failing", "failing#b-0", "trend", "trend#b-0", "trend#compare=@2..@9", "history", "anchored", "run", "run#b", "plan", "unmeasured"]) {
+  test(`${address}: nothing scrolls sideways, no labels overlap, and names only break at separators`, async (t) => {
+    for (const width of [400, 800, 1200]) {
+      const page = await open(t, address, {width, height: 8000});  // Charts are only drawn once they're in sight.
+      await page.evaluate(() => { for (const details of document.querySelectorAll("details")) details.open = true; });
+      assert.deepEqual(await page.evaluate(layoutFaults), [], `at ${width} pixels`);
+    }
+  });
+}
+
+test("a failing gate shows its cause, then its changed rows, and folds the rest away", async (t) => {
+  const page = await open(t, "failing", {width: 1200, height: 800});
+  const boxes = await Promise.all(["h1", ".cause mark", "tbody tr", "#same", "#accept"].map((part) => page.locator(part).first().boundingBox()));
+  assert.ok(boxes.every(({y, height}, i) => y + height <= (boxes[i + 1]?.y ?? 800)), JSON.stringify(boxes));
+  assert.match(await page.locator(".cause h2").first().textContent(), /BM_CountWords0.*\+48 %/);
+  assert.doesNotMatch(await page.locator("main").innerText(), /swarmperf accept|BM_CountWords5/);
+});
+
+test("a trend's axis has commits and tags, and benchmarks without a change share one overview", async (t) => {
+  const page = await open(t, "trend", {width: 1200});
+  const labels = await page.locator("canvas").first().evaluate((canvas) => canvas.labels.map(({words}) => words));
+  assert.ok(labels.includes("v1.2") && labels.includes(hash(11).slice(0, 7)) && labels.includes("12 Nov"), labels.join());
+  assert.equal(await page.locator("#steady li").count(), 10);
+  assert.match(await page.locator("figcaption").first().textContent(), /same code as at an earlier point/);
+});
 
 test("the first screen shows what is slower, by how much, since whose commit, and what to do next", async (t) => {
   for (const [address, wanted] of [["history", ["BM_0", "10 % slower", "Change number 5", "Ana", "swarmperf profile"]], ["gate", ["BM_0", "+48 %", "checksum", "swarmperf profile"]]]) {

@@ -7,7 +7,7 @@ function benchmarkPage(id) {
   const {name, about} = [...own, ...compared, ...where, ...alone][0], commands = new Map([...own, ...compared].flatMap((one) => one.steps).map((step) => [step[1], step]));
   return [
     make("h2", nameOf(name, 400), about && make("small", about)),
-    make("div.two", make("div", compared.map(oneResult), own.map(oneHistory), alone.map(everyProcess)), steps([...commands.values()])),
+    make("div", compared.map(oneResult), own.map(oneHistory), alone.map(everyProcess), searchOrAccept([...commands.values()])),
     causeOf([...compared, ...own].find(({cause}) => cause)?.cause),
     where.map((one) => [make("h3", "Where the time goes"), profileOf(one)]),
   ];

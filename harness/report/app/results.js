@@ -1,16 +1,26 @@
-// Shows the results of a comparison, each with its pairs: possible changes first, then the unchanged benchmarks.
+// Shows the results of a comparison, each with its pairs: the causes first, then the possible changes, and one line for the rest.
 function allResults() {
   if (!results.length) return [];
   const calm = results.filter(({word}) => ["same", "new", "skipped"].includes(word)), others = results.filter((one) => !calm.includes(one));
-  const scale = results.some(({pairs}) => pairs?.length) && stripScale(results), isShort = calm.length <= 12, first = isShort ? [...others, ...calm] : others;
+  const scale = results.some(({pairs}) => pairs?.length) && stripScale(results), isShort = calm.length <= 12 && !others.length, first = isShort ? calm : others;
   const next = facts.steps?.length ? facts.steps : (others.find(({word}) => word === "slower") || others[0])?.steps;
   const remarks = [scale && make("p.legend", stripLegend(facts.chance)), common && make("p.legend", "… is ", make("span.name", common)),
     facts.sides?.url && make("p", link("What changed in the code", facts.sides.url))];
-  const unchanged = !isShort && part("same", `${calm.length} without a change`, "",
+  const unchanged = !isShort && calm.length > 0 && part("same", `${calm.length} without a change`, "",
     () => [pairsTable(calm, scale, "Without a change"), !first.length && remarks], !first.length);
-  if (!first.length) return [steps(next, "", "flat"), unchanged];
-  return [make("section.card.two", make("div", pairsTable(first, scale, "What was compared"), remarks), steps(next)),
-    others.filter(({cause}) => cause).map(({cause, name}) => make("section.card", causeOf(cause, name))), unchanged];
+  if (!first.length) return [searchOrAccept(next, "accept"), unchanged];
+  // Benchmarks with the same line share one card.
+  const explained = others.filter(({cause}) => cause), placeOf = ({cause}) => JSON.stringify(cause.lines.length ? cause.lines : cause.text);
+  const causes = [...new Set(explained.map(placeOf))].map((place) => explained.filter((one) => placeOf(one) === place));
+  const title = ([one, ...more]) => [nameOf(one.name, 160), " ", make(`span.whole.${one.tone}`, `${one.sign} ${one.change}`), more.length > 0 && ` and ${more.length} more`];
+  return [causes.map((alike) => make("section.card", causeOf(alike[0].cause, title(alike)))),
+    make("section.card", pairsTable(first, scale, "What was compared"), remarks), unchanged, searchOrAccept(next, "accept")];
+}
+
+// Nobody should accept a slowdown because that's what is offered, so only the commands that look for its cause are in sight.
+function searchOrAccept(list = [], id = "") {
+  const searches = list.filter(([, command]) => /^swarmperf (?!accept|regressions accept|gate$)/.test(command)), rest = list.filter((step) => !searches.includes(step));
+  return [steps(searches, "", "flat"), rest.length > 0 && part(id, "If this is intended", "", () => steps(rest, ""), false)];
 }
 
 function pairsTable(some, scale, label) {

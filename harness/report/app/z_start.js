@@ -56,6 +56,9 @@ const overview = make("div",
   runs.length > 1 && commits(),
   tables(), method(), environment());
 
+for (const words of document.querySelectorAll("h1, h1 *")) {
+  for (const node of [...words.childNodes]) if (node instanceof Text) node.replaceWith(make("span", breakable(node.data)));
+}
 const content = document.getElementById("content"), detail = make("section.detail", {hidden: true, tabindex: -1});
 content.replaceChildren(overview, detail);
 if (benchmarks.length + results.length > 8) document.querySelector("body > header").append(search(overview));
