@@ -121,7 +121,9 @@ json carried_points(const SeriesHistory& h, const ReportData& report, const Time
   const std::vector<std::string> codes = code_hashes_of(*report.history, h);
   std::set<std::pair<std::string, double>> seen;
   for (std::size_t i = 0; i < codes.size(); ++i) {
-    if (!codes[i].empty() && !seen.emplace(codes[i], h.values[i]).second)
+    // A ratio is only repeated exactly if a trial has shown that the benchmark doesn't run the changed code.
+    const bool is_ratio = h.anchored && h.anchored->points[i] && !h.anchored->points[i]->is_unlinked;
+    if (!codes[i].empty() && !seen.emplace(is_ratio ? "" : codes[i], h.values[i]).second)
       carried.push_back(axis.position(h.points[i].session).value_or(0));
   }
   return carried;

@@ -42,6 +42,7 @@ struct PairedRatio {
   Word<VerdictKind> verdict;
   double change = 0, lo = 0, hi = 0;  // as in a Verdict; 0 for a metric that rose from zero
   bool is_confirmed = false;
+  bool runs_unchanged_code = false;  // A trial showed that, so there were no pairs.
 };
 
 struct HistoryComparison {

@@ -54,8 +54,12 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
         const bool has_no_pair = verdict == VerdictKind::unsure && !change && unmeasured == Unmeasured::none;
         if (unmeasured == Unmeasured::no_time || is_unconfirmed || has_no_pair) comparison.unfinished.insert(benchmark);
         if (key.empty() || !change || !std::isfinite(*change)) continue;
-        comparison.ratios[key] = {verdict, *change, lo.value_or(*change), hi.value_or(*change),
-                                  is_confirmed.value_or(false)};
+        comparison.ratios[key] = {verdict,
+                                  *change,
+                                  lo.value_or(*change),
+                                  hi.value_or(*change),
+                                  is_confirmed.value_or(false),
+                                  unmeasured == Unmeasured::unchanged_code};
       }
       if (comparison.role != HistoryRole::step) continue;
       SQLite::Statement& finding = connection_.query(
