@@ -282,11 +282,15 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
       const bool is_only_memory =
           std::ranges::any_of(verdicts, is_memory) &&
           std::ranges::all_of(verdicts, [&](const Verdict& v) { return is_memory(v) || v.pairs == 0; });
-      const char* const worse = is_only_memory ? "worse" : "slower";
+      const bool has_peaks = std::ranges::any_of(verdicts, is_call_peak, &Verdict::series);
+      const char* const worse = !is_only_memory ? "is slower" : has_peaks ? "needs more memory" : "has a new leak";
+      const char* const not_worse = !is_only_memory ? "is not slower"
+                                    : has_peaks     ? "needs no more memory"
+                                                    : "has no new leak";
       return {
           passed,
-          (run <= 1 ? fmt::format("the benchmark is not {}", worse)
-                    : fmt::format("none of {} benchmarks is {}", run, worse)) +
+          (run <= 1 ? fmt::format("the benchmark {}", not_worse)
+                    : fmt::format("none of {} benchmarks {}", run, worse)) +
               with_unconfirmed(coverage_suffix(verdicts)) +
               (skipped == 0 ? "" : fmt::format("; {} more {} not measured", skipped, skipped == 1 ? "was" : "were")) +
               caveats_text(verdicts)};
