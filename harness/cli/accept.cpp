@@ -1,5 +1,5 @@
-// accept: records an intended slowdown. With --this-change, it writes a file for the change itself. Otherwise it adds
-// an entry to baselines/acknowledged.toml, which counts once the base has it.
+// accept: records an intended slowdown. Without names, or with --this-change, it writes a file for the change itself.
+// Otherwise it adds an entry to baselines/acknowledged.toml, which counts once the base has it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,10 +9,12 @@
 
 #include "harness/builds/builder.h"
 #include "harness/cli/accepted_file_writer.h"
+#include "harness/cli/last_gate.h"
 #include "harness/cli/verb.h"
 #include "harness/config/acknowledgement_toml.h"
 #include "harness/config/config.h"
 #include "harness/git/git.h"
+#include "harness/runs/session_details.h"
 #include "harness/screens/acceptance_advice.h"
 #include "harness/screens/next_steps.h"
 #include "harness/store/store.h"
@@ -104,15 +106,39 @@ Date parse_date(const std::string& text) {
   return date;
 }
 
-// Takes the slowdowns and the base from the newest gate.
+// The short form promises a green gate, so it refuses what wouldn't give one.
+void require_acceptable(const ComparisonResult& gate, const std::vector<AcceptedSlowdown>& slowdowns) {
+  const Conclusion& conclusion = gate.session.conclusion;
+  if (conclusion.self_check == SelfCheck::failed)
+    throw Error(Exit::usage,
+                "the last gate's self-check failed, so its figures may be wrong; run swarmperf gate again");
+  if (slowdowns.empty() || conclusion.result == Result::passed || conclusion.result == Result::accepted) {
+    throw Error(Exit::usage, fmt::format("the last gate of this change (#{}) has no slowdown left to accept: \"{}\"; "
+                                         "after an edit, run swarmperf gate again",
+                                         gate.session.id, conclusion.headline));
+  }
+  if (parse_session_details(gate.session).blocking.accepts_trailers && screens::are_refs(gate)) return;
+  std::string advice = screens::are_refs(gate)
+                           ? "the base doesn't let a change accept its own slowdown; first merge accept_trailers = "
+                             "true under [gate] in bench.toml"
+                           : "the last gate didn't compare two commits; run swarmperf gate without builds or commands";
+  for (const screens::NextStep& step : screens::acceptance_steps(gate, gate.verdicts, false)) {
+    if (step.command.starts_with("swarmperf")) advice += ", or first merge what this writes: " + step.command;
+  }
+  throw Error(Exit::usage, advice);
+}
+
+// Takes the slowdowns and the base from the last gate.
 AcceptedFile measured_slowdowns(const Options& o) {
-  const auto store = open_sqlite(store_path(o.common), Access::read);
-  std::vector<Session> gates = store->sessions();
-  std::erase_if(gates, [](const Session& s) { return s.kind != SessionKind::gate || s.parent || !s.base; });
-  AcceptedFile file{.base = gates.empty() ? "" : gates.back().base->commit};
-  std::vector<AcceptedSlowdown> measured;
-  if (!gates.empty())
-    measured = screens::slowdowns_to_accept(gates.back(), store->verdicts(gates.back().id), file.base);
+  const ComparisonResult gate = last_gate(store_path(o.common), !o.benchmarks.empty());
+  AcceptedFile file{.base = gate.base.commit};
+  const std::vector<AcceptedSlowdown> measured = screens::slowdowns_to_accept(gate, gate.verdicts, file.base);
+  if (o.benchmarks.empty()) {
+    require_acceptable(gate, measured);
+    file.slowdowns = measured;
+    if (gate.session.conclusion.result == Result::not_run)
+      fmt::print(stderr, "swarmperf: warning: a benchmark also didn't run, which can't be accepted\n");
+  }
   for (std::size_t i = 0; i < o.benchmarks.size(); ++i) {
     const std::size_t before = file.slowdowns.size();
     for (const AcceptedSlowdown& entry : measured) {
@@ -168,11 +194,19 @@ Exit accept_this_change(const Options& o, const std::string& project) {
 }
 
 Exit accept(const Options& o) {
+  const bool has_details =
+      o.is_removal || !(o.until + o.owner).empty() || o.limits.size() + o.metrics.size() + o.lanes.size() > 0;
+  if (o.benchmarks.empty() && has_details)
+    throw Error(
+        Exit::usage,
+        "these options need the names of benchmarks; to accept all that the last gate found, only give --reason");
   for (const std::size_t given : {o.limits.size(), o.metrics.size(), o.lanes.size()}) {
     if (given > 1 && given != o.benchmarks.size())
       throw Error(Exit::usage, "give --limit, --metric and --platforms once, or once for each benchmark");
   }
   if (o.reason.empty()) throw Error(Exit::usage, "no reason was given: --reason 'bounds checks, issue 118'");
+  if (o.reason == placeholder_reason)
+    fmt::print(stderr, "swarmperf: warning: WHY is only a placeholder; run this again with your own reason\n");
   if (o.is_removal && !o.limits.empty()) throw Error(Exit::usage, "a removal has no --limit; leave out one of them");
   const std::string project = find_project(".");
   if (project.empty())
@@ -180,7 +214,7 @@ Exit accept(const Options& o) {
         Exit::usage,
         "accepted slowdowns are kept next to bench.toml, and no bench.toml was found here or in a parent folder; "
         "create one: swarmperf init");
-  if (o.is_for_this_change) return accept_this_change(o, project);
+  if (o.is_for_this_change || o.benchmarks.empty()) return accept_this_change(o, project);
   if (!o.metrics.empty() || !o.base.empty()) throw Error(Exit::usage, "--metric and --base need --this-change");
   Acknowledgement entry;
   entry.is_removal = o.is_removal;
@@ -225,15 +259,16 @@ Exit accept(const Options& o) {
   }
   fmt::print(
       "{}wrote {}; commit this file and merge it first, then rebase your branch; to accept it in the change itself, "
-      "use --this-change\n",
+      "leave out the names\n",
       summary, acknowledgements_path);
   return Exit::ok;
 }
 
 VERB("accept", "Accept a slowdown that is intended", [](App app) {
   auto options = std::make_shared<Options>();
-  app.add_option("benchmarks", options->benchmarks, "names of the benchmarks, or patterns such as 'BM_Parse*'")
-      .required();
+  app.add_option("benchmarks", options->benchmarks,
+                 "names of the benchmarks, or patterns such as 'BM_Parse*' (default: all that the last gate of this "
+                 "change found, each with its own limit)");
   app.add_option("--reason", options->reason, "why it may be slower, such as 'bounds checks, issue 118'").required();
   app.add_option("--owner", options->owner, "person who looks after the slowdown (default: your name in git)");
   app.add_option("--limit", options->limits,
@@ -241,7 +276,8 @@ VERB("accept", "Accept a slowdown that is intended", [](App app) {
                  "measured)")
       .repeatable();
   app.add_flag("--this-change", options->is_for_this_change,
-               "write a file in baselines/accepted/ that only counts for the change that adds it");
+               "with names: write a file in baselines/accepted/ that only counts for the change that adds it, as the "
+               "form without names does");
   app.add_option("--metric", options->metrics, "with --this-change: the metric that may be worse (default: time)")
       .repeatable();
   app.add_option("--base", options->base,

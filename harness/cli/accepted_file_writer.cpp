@@ -7,6 +7,7 @@
 #include <map>
 #include <random>
 
+#include "harness/git/git.h"
 #include "harness/support/error.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/file_writer.h"
@@ -18,7 +19,21 @@ std::string write_accepted_file(const std::string& project, harness::AcceptedFil
   using namespace harness;
   namespace fs = std::filesystem;
   const auto is_replaced = [&](const AcceptedSlowdown& old) {
-    return std::ranges::any_of(wanted.slowdowns, [&](const AcceptedSlowdown& entry) { return entry.overlaps(old); });
+    return std::ranges::any_of(wanted.slowdowns, [&](const AcceptedSlowdown& entry) {
+      return entry.overlaps(old) ||
+             (glob_matches(entry.benchmark, old.benchmark) && glob_matches(entry.metric, old.metric) &&
+              glob_matches(entry.platform, old.platform));
+    });
+  };
+  // A gate ignores the files of its base. Another change may have merged one since the commit that both were compared
+  // with.
+  const std::string branch = git("symbolic-ref --quiet --short HEAD", project).output;
+  const auto is_merged = [&](const std::string& path) {
+    const std::vector<std::string> bases = {wanted.base,     "origin/HEAD", "origin/main",
+                                            "origin/master", "main",        "master"};
+    return std::ranges::any_of(bases, [&](const std::string& base) {
+      return base != branch && git("cat-file -e " + harness::quoted(base + ":./" + path), project).exit == 0;
+    });
   };
   std::error_code ignored;  // write_file() reports the failure.
   std::map<std::string, AcceptedFile> files;
@@ -28,7 +43,8 @@ std::string write_accepted_file(const std::string& project, harness::AcceptedFil
     try {
       AcceptedFile old = parse_accepted_file(whole_file(file).value_or(""), path);
       std::erase_if(old.slowdowns, is_replaced);
-      if (is_same_commit(old.base, wanted.base) && old.commit == wanted.commit) files[path] = std::move(old);
+      if (is_same_commit(old.base, wanted.base) && old.commit == wanted.commit && !is_merged(path))
+        files[path] = std::move(old);
     } catch (const Error& error) {
       fmt::print(stderr, "swarmperf: warning: {}; this file accepts nothing\n", visible(error.what()));
     }

@@ -46,9 +46,7 @@ const std::vector<CommandGroup>& command_groups() {
   static const std::vector<CommandGroup> all = {
       {"Start here", {{"ab", "./old_bench ./new_bench"}, {"init", ""}, {"gate", ""}}},
       {"If something is slower",
-       {{"profile", "BM_Parse --base main"},
-        {"bisect", "BM_Parse v1.2 HEAD"},
-        {"accept", "BM_Parse --reason 'bounds checks'"}}},
+       {{"profile", "BM_Parse --base main"}, {"bisect", "BM_Parse v1.2 HEAD"}, {"accept", "--reason 'bounds checks'"}}},
       {"Make it faster, idea by idea", {{"try", "--idea 'use a table'"}, {"tries", ""}}},
       {"Measure one build", {{"list", ""}, {"run", "--filter BM_Parse"}, {"watch", ""}, {"compare", "@prev @last"}}},
       {"Follow the history",

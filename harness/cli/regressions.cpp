@@ -72,6 +72,11 @@ class Present {
     return found == when_ns_.end() ? r.opened_ns : found->second;
   }
 
+  bool is_drift(const Regression& r) const {
+    const auto remaining = of(r);
+    return remaining && remaining->change->kind == ChangeKind::drift;
+  }
+
  private:
   std::optional<trend::RemainingSlowdown> of(const Regression& r) const {
     const auto found = changes_.find(r.series);
@@ -153,6 +158,8 @@ Exit change(const Options& options) {
                                                           : RegressionState(r.state);
   if (accepts && options.note.empty())
     throw Error(Exit::usage, "to accept a regression, give a reason: --note 'bounds checks, issue 118'");
+  if (options.note == placeholder_reason)
+    fmt::print(stderr, "swarmperf: warning: WHY is only a placeholder; give your own reason with --note\n");
   if (state == r.state && !owns && !options.writes_file)
     throw Error(Exit::usage, fmt::format("regression #{} is already {}", r.id, r.state));
   if (reopens && r.state == RegressionState::open)
@@ -205,8 +212,11 @@ Exit show(const Options& options) {
     const std::string blame = r.commit_before.empty() && r.commit_after.empty()
                                   ? ""
                                   : short_commit(r.commit_before) + ".." + short_commit(r.commit_after);
-    can_bisect = can_bisect || can_be_bisected(what, r.commit_before, r.commit_after, project);
-    rows.push_back({fmt::format("#{}", r.id), r.state, name_with_metric(what), what.lane,
+    const bool is_open = r.state == RegressionState::open || r.state == RegressionState::reopened;
+    can_bisect = can_bisect ||
+                 (is_open && !present.is_drift(r) && can_be_bisected(what, r.commit_before, r.commit_after, project));
+    rows.push_back({fmt::format("#{}", r.id), r.state == RegressionState::acknowledged ? "accepted" : r.state.text(),
+                    name_with_metric(what), what.lane,
                     size_text(r, what, present, level_before(*store, history, r, what)),
                     trend::age_text(now_ns() - present.since_ns(r)), blame, r.owner, r.note});
     if (options.common.json) out["results"].push_back(json_of(r, what, history, present, project));
@@ -218,7 +228,7 @@ Exit show(const Options& options) {
   if (rows.empty()) fmt::print("no open regression\n");
   if (!rows.empty())
     fmt::print("{}", table({{"id"},
-                            {"state", false, true},
+                            {"state"},
                             {"benchmark"},
                             {"platform", false, true},
                             {"change", true},

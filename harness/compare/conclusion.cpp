@@ -99,7 +99,7 @@ void add_exit_or_report(ComparisonResult& result, Exit exit, bool blocks) {
 }
 
 bool is_unjudged(const Verdict& v) {
-  if (is_unattributed(v)) return false;
+  if (is_unattributed(v) || !v.accepted.empty()) return false;
   // A noisy figure near zero has no bound as a ratio.
   const bool is_noise_near_zero =
       is_secondary_metric(v.series) && !v.hi && !v.lacks_pairs && v.pairs >= std::int64_t(gate::looks.front().pairs);
@@ -108,7 +108,11 @@ bool is_unjudged(const Verdict& v) {
 
 // Noise only withholds the verdict if the project wants that. Other reasons do unless the gate only reports.
 std::vector<bool> withholding(std::span<const Verdict> verdicts, const Policy& policy) {
-  std::vector<bool> withholds = gate::withholding(verdicts, policy.strict);
+  std::vector<Verdict> settled(verdicts.begin(), verdicts.end());
+  for (Verdict& v : settled) {
+    if (!v.accepted.empty()) v.verdict = VerdictKind::slower;
+  }
+  std::vector<bool> withholds = gate::withholding(settled, policy.strict);
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     const Verdict& v = verdicts[i];
     if (const std::optional<FailOn> fail_on = gate::fail_on_of(policy, v.series))

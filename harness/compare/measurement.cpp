@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "harness/compare/acceptance_notes.h"
 #include "harness/compare/edited_benchmarks.h"
 #include "harness/compare/requested_precision.h"
 #include "harness/compare/result_rows.h"
@@ -116,6 +117,7 @@ MeasuredComparison judge_rows(const ComparisonContext& context, const PlannedCom
   rows.notes.add(gate::ended_acknowledgements(context.policy, today()));
   result.session.conclusion.self_check = paired.self_check;
   result.findings = std::move(rows.notes.findings);
+  if (planned.release.empty()) note_acceptances(context.policy, verdicts, result.findings);
   result.doubts = std::move(rows.notes.doubts);
   result.coverage_notes = std::move(rows.coverage_notes);
   result.steps = std::move(rows.steps);

@@ -1,8 +1,10 @@
 #include "harness/config/accepted_file.h"
 
+#include <algorithm>
 #include <cctype>
 #include <cmath>
 #include <cstdlib>
+#include <map>
 
 #include "harness/config/acknowledgement_toml.h"
 #include "harness/config/toml_reader.h"
@@ -31,6 +33,28 @@ AcceptedSlowdown read_accepted_slowdown(TomlReader& reader) {
           .metric = required_text(reader, "metric"),
           .limit = reader.parsed("limit", parse_slowdown_limit).value_or(SlowdownLimit()),
           .reason = required_text(reader, "reason")};
+}
+
+// Returns the base unit, and how many of it one of these is.
+std::pair<std::string, double> in_base_unit(const std::string& unit) {
+  static const std::map<std::string, std::pair<std::string, double>> known = {
+      {"ns", {"s", 1e-9}},    {"us", {"s", 1e-6}},   {"\u00b5s", {"s", 1e-6}}, {"\u03bcs", {"s", 1e-6}},
+      {"ms", {"s", 1e-3}},    {"min", {"s", 60}},    {"bytes", {"B", 1}},      {"kB", {"B", 1e3}},
+      {"KB", {"B", 1e3}},     {"MB", {"B", 1e6}},    {"GB", {"B", 1e9}},       {"KiB", {"B", 0x1p10}},
+      {"MiB", {"B", 0x1p20}}, {"GiB", {"B", 0x1p30}}};
+  const std::size_t slash = std::min(unit.find('/'), unit.size());
+  const auto found = known.find(unit.substr(0, slash));
+  return found == known.end() ? std::pair(unit, 1.0)
+                              : std::pair(found->second.first + unit.substr(slash), found->second.second);
+}
+
+// Returns the limit's amount in the unit of the series, or nothing if they measure different things.
+std::optional<double> amount_for(const SlowdownLimit& limit, const Series& series) {
+  const auto [given, given_factor] = in_base_unit(limit.unit);
+  const auto [needed, needed_factor] = in_base_unit(limit_unit_of(series));
+  if (series.kind == MetricKind::share && given == "points") return limit.amount / 100;
+  const bool fits = limit.amount == 0 || given == needed || (needed == "units" && given == series.metric);
+  return fits ? std::optional(limit.amount * given_factor / needed_factor) : std::nullopt;
 }
 
 }  // namespace
@@ -96,7 +120,14 @@ SlowdownLimit parse_slowdown_limit(const std::string& text, const std::string& w
 
 std::string slowdown_limit_text(const SlowdownLimit& limit) {
   const std::string percent = fmt::format("+{:g}%", 100 * limit.fraction);
-  const std::string amount = fmt::format("+{:g} {}", limit.amount, limit.unit);
+  std::string unit = limit.unit;
+  for (const char* other :
+       {"ns", "us", "ms", "s", "kB", "MB", "GB"}) {  // It's the largest unit that the amount has one of.
+    const auto [base, factor] = in_base_unit(other);
+    if (base == limit.unit && (limit.amount >= factor || factor == 1e-9)) unit = other;
+  }
+  const std::string amount =
+      fmt::format("+{:g} {}", limit.amount / (unit == limit.unit ? 1 : in_base_unit(unit).second), unit);
   return limit.amount == 0 ? percent : limit.fraction == 0 ? amount : amount + " and " + percent;
 }
 
@@ -105,17 +136,30 @@ std::string limit_unit_of(const Series& series) {
 }
 
 bool covers(const AcceptedSlowdown& accepted, const Series& series) {
-  return accepted.benchmark == series.benchmark && accepted.metric == series.metric &&
-         glob_matches(accepted.platform, series.lane) &&
-         (accepted.limit.amount == 0 || accepted.limit.unit == limit_unit_of(series));
+  return glob_matches(accepted.benchmark, series.benchmark) && glob_matches(accepted.metric, series.metric) &&
+         glob_matches(accepted.platform, series.lane) && amount_for(accepted.limit, series).has_value();
 }
 
 SlowdownLimit total_limit(std::span<const AcceptedSlowdown> all, const Series& series) {
   SlowdownLimit total{.unit = limit_unit_of(series)};
-  for (const AcceptedSlowdown& accepted : all) {
-    if (!covers(accepted, series)) continue;
+  const auto exactness = [&](const AcceptedSlowdown& entry) {
+    return std::pair(entry.benchmark == series.benchmark, entry.metric == series.metric);
+  };
+  std::vector<AcceptedSlowdown> chosen;  // one of each file
+  for (const AcceptedSlowdown& entry : all) {
+    if (!covers(entry, series)) continue;
+    const auto rival = std::ranges::find_if(chosen, [&](const AcceptedSlowdown& other) {
+      return other.file == entry.file && other.base == entry.base && !other.overlaps(entry);
+    });
+    if (rival == chosen.end()) {
+      chosen.push_back(entry);
+    } else if (exactness(entry) >= exactness(*rival)) {
+      *rival = entry;
+    }
+  }
+  for (const AcceptedSlowdown& accepted : chosen) {
     total.fraction += accepted.limit.fraction * (series.kind == MetricKind::share ? 1 : 1 + total.fraction);
-    total.amount += accepted.limit.amount;
+    total.amount += amount_for(accepted.limit, series).value_or(0);
   }
   return total;
 }

@@ -11,6 +11,9 @@ namespace harness {
 
 inline constexpr const char* accepted_folder = "baselines/accepted";
 
+// Advice has this in place of a reason.
+inline constexpr const char* placeholder_reason = "WHY";
+
 struct AcceptedFile {
   std::string id = {};      // It stays the same if the file is renamed, copied or edited.
   std::string base = {};    // the commit that the limits are relative to
@@ -31,7 +34,8 @@ std::string slowdown_limit_text(const SlowdownLimit& limit);
 std::string limit_unit_of(const Series& series);
 
 bool covers(const AcceptedSlowdown& accepted, const Series& series);
-// Returns what all entries that cover the series allow together. Fractions multiply, except for points of a share.
+// Returns what all files allow the series together. Fractions multiply, except for points of a share. Within a file, an
+// exact name wins over a pattern, and otherwise the last entry.
 SlowdownLimit total_limit(std::span<const AcceptedSlowdown> all, const Series& series);
 // Returns the largest change that the limit allows from the level `base`, on the scale of Verdict::change.
 double allowed_change(const SlowdownLimit& limit, const Series& series, double base);

@@ -8,8 +8,10 @@ from test_trials import commit, gate
 
 
 def type_advice(project, base):
-    """Types the command of a failing gate without that gate's database, and commits the file."""
+    """Types the command of a gate that failed in CI, without that gate's database, and commits the file."""
+    project.environment["CI"] = "true"
     failed = project.call("gate", "--base", base)
+    del project.environment["CI"]
     assert failed.code == 1, failed.out + failed.err
     accepted = project.call(*shlex.split(failed.out.split("If intended: swarmperf ")[1].splitlines()[0]), "--db", str(project.db) + ".new")
     assert accepted.code == 0, accepted.err
@@ -32,6 +34,58 @@ def test_a_file_counts_once_and_several_multiply(slower):
     assert gate_against(slower, "v1").code == 1
     type_advice(slower, merged)
     assert gate_against(slower, "v1").code == gate_against(slower, merged, "--release", "v1").code == 0
+
+
+def test_a_reason_is_enough_and_each_benchmark_gets_its_own_limit(project):
+    base = scripted.commit(project, {"a": 1000, "b": 1000, "near": 1000, "same": 1000}, RULES)
+    project.git("switch", "-c", "change")
+    assert "run swarmperf gate first" in project.call("accept", "--reason", "checks").err
+    slower = {"a": 1400, "b": 3000, "near": 1047, "same": 1000}
+    scripted.commit(project, slower, RULES)
+    assert "If intended: swarmperf accept --reason 'WHY'\n" in project.call("gate", "--base", base).out
+    project.git("switch", "-c", "another", base)
+    assert "no finished gate of this change" in project.call("accept", "--reason", "checks").err
+    project.git("switch", "change")
+    accepted = project.call("accept", "--reason", "WHY", "--json")
+    limits = {entry["benchmarks"]: entry["limit"] for entry in accepted.json["results"]}
+    assert limits == pytest.approx({"a": 0.44, "b": 2.2, "near": 0.08}, abs=0.03) and "placeholder" in accepted.err
+    scripted.commit(project, slower | {"near": 1060}, RULES)
+    passed = project.call("gate", "--base", base)
+    assert passed.code == 0 and "placeholder WHY" in passed.out
+    assert "no slowdown left" in project.call("accept", "--reason", "checks").err and "accepted" in project.call("regressions").out
+    scripted.commit(project, slower | {"a": 1900}, RULES)
+    assert project.call("gate", "--base", base).code == 1
+
+
+def test_the_short_form_says_what_to_do_if_the_base_forbids_it(project):
+    base = scripted.commit(project, {"a": 1000})
+    scripted.commit(project, {"a": 1400})
+    assert project.call("gate", "--base", base).code == 1
+    refused = project.call("accept", "--reason", "checks")
+    assert refused.code == 2 and "accept_trailers = true" in refused.err and not (project.folder / "baselines/accepted").exists()
+
+
+@pytest.mark.parametrize("name, limit, code, said", [
+    ("shop", "0.9 µs", 0, "up to +900 ns is accepted"), ("sh*", "60%", 0, "is accepted"), ("shop", "300ns", 1, "more than the +300 ns"),
+    ("shpo", "60%", 1, "check its benchmark"), ("shop", "4 KiB", 1, "check its limit's unit")])
+def test_patterns_units_and_windows_line_ends(project, name, limit, code, said):
+    base = scripted.commit(project, {"shop": 1000}, RULES)
+    scripted.commit(project, {"shop": 1400}, RULES)
+    assert project.call("accept", name, "--limit", limit, "--base", base, "--this-change", "--reason", "checks").code == 0
+    for file in project.folder.rglob("*.toml"):
+        file.write_bytes(file.read_bytes().replace(b"\n", b"\r\n"))
+    project.commit("Accept")
+    result = project.call("gate", "--base", base)
+    assert result.code == code and said in result.out and ("is accepted" in result.out) != said.startswith("check"), result.out + result.err
+
+
+def test_a_file_that_was_merged_is_never_edited(slower):
+    type_advice(slower, "v1")
+    (file,) = slower.folder.glob("baselines/accepted/*")
+    merged = file.read_text()
+    slower.git("switch", "-c", "next")
+    assert slower.call("accept", "cost", "--limit", "99%", "--base", "v1", "--this-change", "--reason", "more").code == 0
+    assert file.read_text() == merged and len(list(file.parent.iterdir())) == 2
 
 
 def test_accepting_again_replaces_the_entry(slower):

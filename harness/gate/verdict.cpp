@@ -10,6 +10,7 @@
 #include "harness/gate/policy.h"
 #include "harness/gate/settle.h"
 #include "harness/gate/unsure.h"
+#include "harness/model/memory_metrics.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
 
@@ -102,7 +103,7 @@ void apply_critical_threshold(const Policy& policy, Verdict& v) {
 std::optional<Acceptance> acceptance_by_trailers(const Policy& policy, const Verdict& v) {
   std::optional<Acceptance> sum;
   for (const Acknowledgement& a : policy.trailers) {
-    if (!fits(a.benchmarks, a.lane, v.series)) continue;
+    if (!v.series.primary || !fits(a.benchmarks, a.lane, v.series)) continue;
     const double earlier = !policy.adds_up_trailers ? 0 : sum ? sum->limit : v.tolerance;
     sum = {a.owner, "", a.limit + earlier * (1 + a.limit), a.reason};
   }
@@ -138,6 +139,15 @@ bool accept_by_new_files(const Policy& policy, Verdict& v) {
   v.acknowledged = v.accepted.text();
   v.note = joined("accepted " + v.acknowledged, v.note);
   return true;
+}
+
+// An accepted slowdown may be too close to the tolerance to be confirmed, and that mustn't withhold the verdict.
+void accept_if_bounded(const Policy& policy, Verdict& v) {
+  if (v.verdict != VerdictKind::unsure || !v.hi || !(v.change > 0)) return;
+  const double base = v.base_median.value_or(0);
+  const double allowed = allowed_change(total_limit(policy.accepted_slowdowns, v.series), v.series, base);
+  if (*v.change <= allowed && *v.hi <= allowed + stats::tolerance_on_scale(v.tolerance, v.series.kind, base))
+    accept_by_new_files(policy, v);
 }
 
 void acknowledge(const Policy& policy, Date today, Verdict& v) {
@@ -303,6 +313,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     return v;
   }
   v = verdict_of(e.contrast, e.judged, e.tolerance);
+  if (is_heap_metric(v.series)) v.tolerance = e.tolerance;  // It can't be derived from a base of 0.
   v.note = joined(v.note, e.remark);
   v.source = e.source;
   v.pairing = e.pairing;
@@ -365,6 +376,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.hi.reset();
     v.lacks_pairs = true;
   }
+  accept_if_bounded(policy, v);
   v.changed_functions = e.changed_functions;
   return v;
 }

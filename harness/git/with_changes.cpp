@@ -42,8 +42,8 @@ Checkout Repository::with_changes(const Checkout& onto, const Checkout& before, 
       std::array<std::string, 3> files;
       for (std::size_t i = 0; i < files.size(); ++i) {
         const std::string file = fmt::format("{}/{}", folder.path, i);
-        std::ofstream(file, std::ios::binary) << run_git("cat-file blob " + entries[i].blob) << '\n';
         files[i] = harness::quoted(file);
+        run_git("cat-file blob " + entries[i].blob + " > " + files[i]);
       }
       // Git cannot merge binary files, so we take them from the side that wins.
       if (git(fmt::format("merge-file --{} {} {} {}", skips_conflicts ? "ours" : "theirs", files[1], files[0],

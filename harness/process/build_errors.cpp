@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <regex>
 #include <sstream>
 #include <string_view>
@@ -126,6 +127,16 @@ std::string missing_program(const std::string& output) {
   for (const MissingTool& tool : tools) {
     if ((is_shell_error || !tool.marker.starts_with(": ")) && error.find(tool.marker) != std::string::npos)
       return fmt::format("{} is not installed: apt-get install {}", tool.program, tool.package);
+  }
+  // CMake needs a dozen lines to say that it can't find a library, and wraps them anywhere.
+  static const std::regex not_found(R"re((?:By\s+not\s+providing\s+"Find|provided\s+by\s+")([\w+-]+))re");
+  static const std::map<std::string, std::string> packages = {
+      {"benchmark", "libbenchmark-dev"}, {"GTest", "libgtest-dev"},   {"Catch2", "catch2"},   {"fmt", "libfmt-dev"},
+      {"Boost", "libboost-all-dev"},     {"Eigen3", "libeigen3-dev"}, {"absl", "libabsl-dev"}};
+  if (std::smatch name; std::regex_search(error, name, not_found)) {
+    return fmt::format(
+        "CMake can't find the package {}; if you have it, add its folder to CMAKE_PREFIX_PATH, or else install it{}",
+        name.str(1), packages.contains(name[1]) ? ": apt-get install " + packages.at(name[1]) : "");
   }
   return "";
 }

@@ -104,5 +104,12 @@ TEST(BuildErrors, TheLastLinesSkipBlankOnes) {
   EXPECT_EQ(last_lines("\n", 8), "");
 }
 
+TEST(BuildErrors, ALibraryThatCMakeLacksIsNamedWithItsPackage) {
+  const std::string output =
+      "CMake Error at CMakeLists.txt:3 (find_package):\n  Could not find a package configuration file provided\n  by "
+      "\"benchmark\" with any of the following names:\n";
+  EXPECT_TRUE(missing_program(output).ends_with("apt-get install libbenchmark-dev"));
+}
+
 }  // namespace
 }  // namespace harness

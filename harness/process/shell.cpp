@@ -65,7 +65,12 @@ ShellResult result_of(const Command& command, double limit_s) {
     result.exit = 1;
     result.errors += outcome.failure;
   }
-  while (!result.output.empty() && result.output.back() == '\n') result.output.pop_back();
+  // Half of a CRLF would make a file of a commit invalid.
+  std::string& output = result.output;
+  while (output.ends_with('\n')) {
+    output.pop_back();
+    if (output.ends_with('\r')) output.pop_back();
+  }
   return result;
 }
 

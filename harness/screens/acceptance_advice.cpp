@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdlib>
 
 #include "harness/config/accepted_file.h"
 #include "harness/model/memory_metrics.h"
+#include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
 #include "harness/support/hash_text.h"
 #include "harness/text/command_line.h"
@@ -17,23 +19,31 @@ namespace {
 using namespace harness;
 using AcceptedSlowdowns = std::vector<AcceptedSlowdown>;
 
-// A benchmark that's slower than both the base and the release gets the larger limit.
-AcceptedSlowdowns with_release(const ComparisonResult& compared, const std::vector<Verdict>& verdicts,
-                               const std::string& replaced_base) {
-  AcceptedSlowdowns all = slowdowns_to_accept(compared.session, verdicts, replaced_base);
-  for (const ComparisonResult& since : compared.since_release) {
-    for (const AcceptedSlowdown& entry : slowdowns_to_accept(since.session, since.verdicts, replaced_base)) {
-      const auto known =
-          std::ranges::find_if(all, [&](const AcceptedSlowdown& other) { return other.overlaps(entry); });
-      if (known == all.end()) {
-        all.push_back(entry);
-      } else if (std::pair(entry.limit.amount, entry.limit.fraction) >
-                 std::pair(known->limit.amount, known->limit.fraction)) {
-        *known = entry;
-      }
+// The next gate may confirm a slowdown that this one only came close to.
+bool may_fail_next_time(const Verdict& v) {
+  constexpr double nearly = 0.8;
+  if (!(v.lo > 0) || !v.change) return false;
+  if (shown_as(v) == Shown::unsure) return !is_unattributed(v);
+  return shown_as(v) == Shown::same && !v.series.exact && has_ratios(v.series.kind) &&
+         std::expm1(*v.change) >= nearly * v.tolerance;
+}
+
+AcceptedSlowdowns slowdowns_of_session(const Session& session, const std::vector<Verdict>& verdicts,
+                                       const std::string& replaced_base) {
+  AcceptedSlowdowns kept = parse_session_details(session).blocking.accepted_slowdowns, entries;
+  std::erase_if(kept, [&](const AcceptedSlowdown& entry) { return is_same_commit(entry.base, replaced_base); });
+  for (const Verdict& v : verdicts) {
+    if ((shown_as(v) != Shown::slower && !may_fail_next_time(v)) || v.series.impl != own_impl) continue;
+    SlowdownLimit limit = limit_for(v);
+    const SlowdownLimit given = total_limit(kept, v.series);
+    if (limit.amount > given.amount) limit.amount -= given.amount;
+    if (given.fraction > 0 && limit.fraction > given.fraction) {
+      const double scale = v.series.kind == MetricKind::share ? 1 : 1 + given.fraction;
+      limit.fraction = std::ceil(100 * (limit.fraction - given.fraction) / scale) / 100;
     }
+    entries.push_back({v.series.benchmark, v.series.lane, v.series.metric, limit, placeholder_reason});
   }
-  return all;
+  return entries;
 }
 
 // An option stands once if all benchmarks share its value, and otherwise once for each.
@@ -81,8 +91,13 @@ std::vector<NextStep> steps_to_merge_first(const AcceptedSlowdowns& entries) {
 }  // namespace
 
 SlowdownLimit limit_for(const Verdict& v) {
-  constexpr double margin = 1.25, max_count_fraction = 10;
-  const std::optional<double> fraction = limit_to_accept(v);
+  constexpr double max_count_fraction = 10;
+  const double margin = leak_kind_of(v.series) != nullptr ? 1.75 : 1.25;  // An array that doubles grows unevenly.
+  std::optional<double> fraction = limit_to_accept(v);
+  // A tenth of a small slowdown is less than the noise of the next gate.
+  if (fraction && has_ratios(v.series.kind) && !v.series.exact)
+    fraction =
+        std::max(*fraction, std::ceil(100 * (std::max(std::expm1(*v.change), v.tolerance) + v.tolerance / 2)) / 100);
   const bool was_about_zero = is_heap_metric(v.series) ||
                               (v.series.kind == MetricKind::count && !v.series.exact && fraction > max_count_fraction);
   const double amount = margin * std::abs(v.head_median.value_or(0) - v.base_median.value_or(0));
@@ -91,34 +106,42 @@ SlowdownLimit limit_for(const Verdict& v) {
   return {.amount = std::ceil(amount / last_digit) * last_digit, .unit = limit_unit_of(v.series)};
 }
 
-AcceptedSlowdowns slowdowns_to_accept(const Session& session, const std::vector<Verdict>& verdicts,
+// A benchmark that's slower than both the base and the release gets the larger limit.
+AcceptedSlowdowns slowdowns_to_accept(const ComparisonResult& compared, const std::vector<Verdict>& verdicts,
                                       const std::string& replaced_base) {
-  AcceptedSlowdowns kept = parse_session_details(session).blocking.accepted_slowdowns, entries;
-  std::erase_if(kept, [&](const AcceptedSlowdown& entry) { return is_same_commit(entry.base, replaced_base); });
-  for (const Verdict& v : verdicts) {
-    if (shown_as(v) != Shown::slower || v.series.impl != own_impl) continue;
-    SlowdownLimit limit = limit_for(v);
-    const SlowdownLimit given = total_limit(kept, v.series);
-    if (limit.amount > given.amount) limit.amount -= given.amount;
-    if (given.fraction > 0 && limit.fraction > given.fraction) {
-      const double scale = v.series.kind == MetricKind::share ? 1 : 1 + given.fraction;
-      limit.fraction = std::ceil(100 * (limit.fraction - given.fraction) / scale) / 100;
+  AcceptedSlowdowns all = slowdowns_of_session(compared.session, verdicts, replaced_base);
+  for (const ComparisonResult& since : compared.since_release) {
+    for (const AcceptedSlowdown& entry : slowdowns_of_session(since.session, since.verdicts, replaced_base)) {
+      const auto known =
+          std::ranges::find_if(all, [&](const AcceptedSlowdown& other) { return other.overlaps(entry); });
+      if (known == all.end()) {
+        all.push_back(entry);
+      } else if (std::pair(entry.limit.amount, entry.limit.fraction) >
+                 std::pair(known->limit.amount, known->limit.fraction)) {
+        *known = entry;
+      }
     }
-    entries.push_back({v.series.benchmark, v.series.lane, v.series.metric, limit, "WHY"});
   }
-  return entries;
+  return all;
 }
 
 std::vector<NextStep> acceptance_steps(const ComparisonResult& compared, const std::vector<Verdict>& verdicts,
                                        bool for_pull_request) {
   constexpr std::size_t max_comment_bytes = 12'000;  // A comment has to leave room for its table.
   const std::string base = short_commit(compared.base.commit);
-  const AcceptedSlowdowns entries = with_release(compared, verdicts, base);
-  if (entries.empty()) return {};
+  const AcceptedSlowdowns entries = slowdowns_to_accept(compared, verdicts, base);
+  const auto has_slowdown = [](const std::vector<Verdict>& all) {
+    return std::ranges::any_of(all, [](const Verdict& v) { return shown_as(v) == Shown::slower; });
+  };
+  if (entries.empty() || !(has_slowdown(verdicts) ||
+                           std::ranges::any_of(compared.since_release, has_slowdown, &ComparisonResult::verdicts)))
+    return {};
   const bool takes_files = parse_session_details(compared.session).blocking.accepts_trailers && are_refs(compared);
   std::vector<NextStep> steps;
   if (takes_files) {
-    steps.push_back({"If intended", accept_command(entries, base)});
+    // The short form reads this gate from the database, which the reader of a comment or of a CI's log doesn't have.
+    const bool has_database = !for_pull_request && std::getenv("CI") == nullptr && compared.session.id != 0;
+    steps.push_back({"If intended", has_database ? "swarmperf accept --reason 'WHY'" : accept_command(entries, base)});
   } else {
     steps = steps_to_merge_first(entries);
   }
@@ -127,7 +150,7 @@ std::vector<NextStep> acceptance_steps(const ComparisonResult& compared, const s
     return {{"If intended, copy the command from the job's log, or let the gate print it", "swarmperf gate"}};
   const AcceptedFile file{.id = hash_text(compared.session.uuid + compared.head.commit).substr(0, 10),
                           .base = base,
-                          .slowdowns = with_release(compared, verdicts, "")};
+                          .slowdowns = slowdowns_to_accept(compared, verdicts, "")};
   if (std::string text = accepted_file_text(file); takes_files && text.size() <= max_comment_bytes) {
     text.pop_back();
     steps.push_back({"Or commit this as " + accepted_file_path(file), text});

@@ -11,9 +11,9 @@ namespace screens {
 // Returns the limit for one slowdown, with a margin for noise. It's absolute if the figure was about zero.
 harness::SlowdownLimit limit_for(const harness::Verdict& slowdown);
 
-// Returns an entry for each of the comparison's slowdowns. It only has what the change's files don't accept yet, apart
-// from the files with the base `replaced_base`, whose entries it will replace.
-std::vector<harness::AcceptedSlowdown> slowdowns_to_accept(const harness::Session& session,
+// Returns an entry for each of the comparison's slowdowns, and for each row that may become one. It only has what the
+// change's files don't accept yet, apart from the files with the base `replaced_base`, whose entries it will replace.
+std::vector<harness::AcceptedSlowdown> slowdowns_to_accept(const harness::ComparisonResult& compared,
                                                            const std::vector<harness::Verdict>& verdicts,
                                                            const std::string& replaced_base);
 

@@ -9,6 +9,7 @@
 #include "harness/compare/conclusion.h"
 #include "harness/gate/unsure.h"
 #include "harness/model/notices.h"
+#include "harness/runs/session_details.h"
 #include "harness/screens/bisect_screen.h"
 #include "harness/screens/interim_results.h"
 #include "harness/screens/profile_screen.h"
@@ -28,11 +29,13 @@ using namespace harness;
 class GoldenScreen : public ::testing::Test {
  protected:
   GoldenScreen() {
-    for (const auto& [name, value] : {std::pair("COLUMNS", "120"), std::pair("LC_ALL", "C.UTF-8")}) {
+    for (const auto& [name, value] :
+         {std::pair("COLUMNS", "120"), std::pair("LC_ALL", "C.UTF-8"), std::pair("CI", "")}) {
       const char* old = std::getenv(name);
       saved_[name] = old != nullptr ? std::optional<std::string>(old) : std::nullopt;
       setenv(name, value, 1);
     }
+    unsetenv("CI");
   }
   ~GoldenScreen() override {
     for (const auto& [name, value] : saved_) value ? setenv(name.c_str(), value->c_str(), 1) : unsetenv(name.c_str());
@@ -71,6 +74,7 @@ class GoldenScreen : public ::testing::Test {
   static ComparisonResult gate_with(Exit exit, std::vector<Verdict> verdicts) {
     ComparisonResult result;
     result.session.id = 7;
+    result.session.details = with_blocking_details("{}", {.accepts_trailers = true});
     result.session.kind = SessionKind::gate;
     result.session.machine.machine_class = "a machine";
     result.base.key = result.base.label = result.base.commit = std::string(40, 'a');

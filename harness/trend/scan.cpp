@@ -347,7 +347,8 @@ void accept_by_trailers(ScanResult& scan, const std::string& project) {
     Regression& opened = t.regression;
     if (opened.id != 0 || opened.state != RegressionState::open) continue;
     const auto history = std::ranges::find(scan.histories, opened.series, [](auto& h) { return h.stored.id; });
-    if (history == scan.histories.end() || !has_ratios(history->stored.series.kind)) continue;
+    if (history == scan.histories.end() || !history->stored.series.primary || !has_ratios(history->stored.series.kind))
+      continue;
     for (const Trailer& trailer : trailers_between(project, opened.commit_before, opened.commit_after)) {
       if (trailer.reason.empty() || !glob_matches(trailer.benchmarks, history->stored.series.benchmark) ||
           std::expm1(opened.change) > trailer.limit)

@@ -1,7 +1,6 @@
 #include "harness/versions/accepted_by_files.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>
@@ -14,8 +13,6 @@
 namespace harness {
 namespace {
 
-constexpr Notice<std::string, std::string, std::string, std::string> files_accept{
-    "P419", "up to {} is accepted for its {} on {}: {}", {"limit", "metric", "platform", "reason"}, Urgency::urgent};
 constexpr Notice<std::string> accepted_file_is_ignored{
     "P419", "error: {}; this file accepts nothing", {"why"}, Urgency::urgent};
 
@@ -27,21 +24,6 @@ std::set<std::string> accepted_paths(Repository& repository, const Checkout& che
     if (path.starts_with(folder) && path.ends_with(".toml")) paths.insert(path.substr(project.size()));
   }
   return paths;
-}
-
-void add_total_limits(const std::vector<AcceptedSlowdown>& all, std::vector<Finding>& findings) {
-  for (const AcceptedSlowdown& entry : all) {
-    Series series{.benchmark = entry.benchmark, .metric = entry.metric, .lane = entry.platform};
-    std::vector<std::string> reasons;
-    for (const AcceptedSlowdown& other : all) {
-      if (!other.overlaps(entry)) continue;
-      reasons.push_back(other.reason);
-      if (other.limit.amount > 0) series.unit = other.limit.unit;
-    }
-    const Finding total = files_accept(entry.benchmark, slowdown_limit_text(total_limit(all, series)), entry.metric,
-                                       entry.platform, fmt::format("{}", fmt::join(reasons, "; ")));
-    if (std::ranges::count(findings, total) == 0) findings.push_back(total);
-  }
 }
 
 }  // namespace
@@ -75,7 +57,6 @@ std::vector<Finding> add_accepted_files(Policy& policy, Repository& repository, 
       findings.push_back(accepted_file_is_ignored("", error.what()));
     }
   }
-  add_total_limits(policy.accepted_slowdowns, findings);
   return findings;
 }
 

@@ -8,8 +8,8 @@
 
 namespace harness {
 
-// A file counts if `head` has it, and `base` has neither its path nor its id. Returns a finding for each total limit,
-// and for each new file that doesn't count.
+// A file counts if `head` has it, and `base` has neither its path nor its id. Returns a finding for each new file that
+// doesn't count.
 std::vector<Finding> add_accepted_files(Policy& policy, Repository& repository, const Checkout& base,
                                         const Checkout& head);
 

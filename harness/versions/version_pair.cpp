@@ -341,8 +341,8 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
   sides.policy.acknowledgements = acknowledgements_of(repository, real_base);
   sides.findings = gate::policy_edits(sides.policy, head_policy);
   if (request.kind == SessionKind::gate) {
-    for (Finding& total : add_accepted_files(sides.policy, repository, real_base, head))
-      sides.findings.push_back(std::move(total));
+    for (Finding& problem : add_accepted_files(sides.policy, repository, real_base, head))
+      sides.findings.push_back(std::move(problem));
     for (Finding& trailer : add_trailers(sides.policy, real_base.commit, head.commit))
       sides.findings.push_back(std::move(trailer));
   }

@@ -1,0 +1,77 @@
+#include "harness/compare/acceptance_notes.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "harness/config/accepted_file.h"
+#include "harness/model/notices.h"
+#include "harness/model/review_notices.h"
+#include "harness/model/uncompared.h"
+
+namespace harness {
+namespace {
+
+constexpr Notice<std::string, std::string, std::string, std::string> files_accept{
+    "P419", "up to {} is accepted for its {} on {}: {}", {"limit", "metric", "platform", "reason"}, Urgency::urgent};
+constexpr Notice<std::string, std::string> entry_matches_nothing{
+    "P419", "{} matches no row of this gate, so it has no effect; check its {}", {"entry", "part"}, Urgency::urgent};
+constexpr Notice<std::string> reason_is_placeholder{
+    "P419",
+    "warning: the reason in {} is still the placeholder WHY; say why the change is worth it",
+    {"file"},
+    Urgency::urgent};
+
+// Returns the first part of an entry that no row fits.
+const char* unmatched_part(const AcceptedSlowdown& entry, std::span<const Verdict> verdicts) {
+  constexpr std::array parts = {"benchmark", "platform", "metric", "limit's unit"};
+  std::size_t most = 0;
+  for (const Verdict& v : verdicts) {
+    const std::array fits = {glob_matches(entry.benchmark, v.series.benchmark),
+                             glob_matches(entry.platform, v.series.lane), glob_matches(entry.metric, v.series.metric)};
+    most = std::max(most, std::size_t(std::ranges::find(fits, false) - fits.begin()));
+  }
+  return parts[most];
+}
+
+}  // namespace
+
+void note_acceptances(const Policy& policy, std::span<const Verdict> verdicts, std::vector<Finding>& findings) {
+  const auto add = [&](const Finding& finding) {
+    if (std::ranges::count(findings, finding) == 0) findings.push_back(finding);
+  };
+  for (const AcceptedSlowdown& entry : policy.accepted_slowdowns) {
+    const auto is_in_other_shard = [&](const Verdict& v) {
+      return lacks_shard(v) && glob_matches(entry.benchmark, v.series.benchmark);
+    };
+    const auto row = std::ranges::find_if(verdicts, [&](const Verdict& v) { return covers(entry, v.series); });
+    if (row != verdicts.end()) {
+      std::vector<AcceptedSlowdown> alike;
+      std::vector<std::string> reasons;
+      for (const AcceptedSlowdown& other : policy.accepted_slowdowns) {
+        if (other.overlaps(entry)) reasons.push_back(alike.emplace_back(other).reason);
+      }
+      add(files_accept(entry.benchmark, slowdown_limit_text(total_limit(alike, row->series)), entry.metric,
+                       entry.platform, fmt::format("{}", fmt::join(reasons, "; "))));
+    } else if (std::ranges::none_of(verdicts, is_in_other_shard)) {
+      add(entry_matches_nothing(entry.benchmark, "its entry in " + entry.file, unmatched_part(entry, verdicts)));
+    }
+    if (entry.reason == placeholder_reason) add(reason_is_placeholder("", entry.file));
+  }
+  for (const Acknowledgement& trailer : policy.trailers) {
+    const auto matches = [&](const Verdict& v) {
+      return v.series.primary && glob_matches(trailer.benchmarks, v.series.benchmark);
+    };
+    if (trailer.reason == placeholder_reason) add(reason_is_placeholder(trailer.benchmarks, "its trailer"));
+    if (std::ranges::any_of(verdicts, matches)) continue;
+    std::erase_if(findings, [&](const Finding& f) {
+      return f.code == notices::trailer_accepts.code && f.subject == trailer.benchmarks &&
+             nlohmann::json::parse(f.facts).contains("commit");
+    });
+    add(entry_matches_nothing(trailer.benchmarks, "its trailer",
+                              "benchmark, or use swarmperf accept for other metrics"));
+  }
+}
+
+}  // namespace harness
