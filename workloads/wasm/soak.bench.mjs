@@ -18,6 +18,9 @@ async function make(context) {
   let operations = 0, failing = 0;
 
   async function liveBytes() {
+    // The first collection only begins to free buffers.
+    await agents.ask(probe, {collects: true});
+    collectGarbage();
     const worker = await agents.ask(probe, {collects: true});
     collectGarbage();
     const {heapUsed, external} = process.memoryUsage();
