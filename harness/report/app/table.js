@@ -13,7 +13,7 @@ function keyOf(value) {
   return value?.textContent ?? value;
 }
 
-function table(columns, rows, {label, more, kind} = {}) {
+function table(columns, rows, {label, more, kind = "labelled"} = {}) {
   const body = make("tbody"), lines = rows.map((cells) => ({cells, row: make("tr", cells.map((value, i) => cell(value, columns[i])))}));
   body.append(...lines.map(({row}) => row));
   const heads = columns.map(([title, kind], i) => make(`th.${kind}`, {scope: "col"},
@@ -25,11 +25,11 @@ function table(columns, rows, {label, more, kind} = {}) {
     const compare = (a, b) => typeof a === "number" && typeof b === "number" ? a - b : typeof a === "number" ? -1 : typeof b === "number" ? 1 : collator.compare(a, b);
     body.append(...lines.map(({cells, row}) => [keyOf(cells[i]), row]).sort(([a], [b]) => down * compare(a, b)).map(([, row]) => row));
   };
-  const node = make(`table.${kind || ""}`, make("thead", make("tr", heads)), body), cut = rows.length > 40;
+  const node = make(`table.${kind}`, make("thead", make("tr", heads)), body), cut = rows.length > 40;
   node.classList.toggle("cut", cut);
   return make("div", make("div.scroll", {tabindex: 0, role: "region", "aria-label": label}, node),
     cut && make("button.all", {type: "button", click: () => node.classList.remove("cut")}, `Show all ${rows.length.toLocaleString("en")}`), more && make("p.muted", more));
 }
 
 const tablePart = ({id, title, note, columns, rows, more}) =>
-  part(id, title, note, () => table(columns, rows, {label: title, more, kind: "labelled"}), rows.length <= 12 || facts.kind === "index" || Boolean(facts.live));
+  part(id, title, note, () => table(columns, rows, {label: title, more}), rows.length <= 12 || facts.kind === "index" || Boolean(facts.live));
