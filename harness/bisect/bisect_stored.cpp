@@ -23,7 +23,7 @@ bool has_acceptable_self_check(const Conclusion& conclusion) {
 bool answers_request(const Verdict& v, const Policy& policy, const Request& request) {
   const Metric metric = request.metrics.at(0);
   const std::string name = metric == Metric::declared ? request.metric_name : text_of(metric);
-  // A leak may be in any of several rows, so one row without a leak is no answer.
+  // A leak may be in any of several rows, so one row without a leak doesn't settle it.
   if (leak_kind_of(v.series) != nullptr && v.verdict != VerdictKind::slower) return false;
   const bool is_decided =
       v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster || v.verdict == VerdictKind::same;

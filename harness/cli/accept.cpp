@@ -206,7 +206,7 @@ Exit accept(const Options& o) {
   }
   if (o.reason.empty()) throw Error(Exit::usage, "no reason was given: --reason 'bounds checks, issue 118'");
   if (o.reason == placeholder_reason)
-    fmt::print(stderr, "swarmperf: warning: WHY is only a placeholder; run this again with your own reason\n");
+    fmt::print(stderr, "swarmperf: warning: WHY isn't a reason; run this again with your own\n");
   if (o.is_removal && !o.limits.empty()) throw Error(Exit::usage, "a removal has no --limit; leave out one of them");
   const std::string project = find_project(".");
   if (project.empty())

@@ -158,8 +158,8 @@ Exit change(const Options& options) {
                                                           : RegressionState(r.state);
   if (accepts && options.note.empty())
     throw Error(Exit::usage, "to accept a regression, give a reason: --note 'bounds checks, issue 118'");
-  if (options.note == placeholder_reason)
-    fmt::print(stderr, "swarmperf: warning: WHY is only a placeholder; give your own reason with --note\n");
+  if (const std::string& reason = options.note; reason == placeholder_reason)
+    fmt::print(stderr, "swarmperf: warning: WHY isn't a reason; give your own with --note\n");
   if (state == r.state && !owns && !options.writes_file)
     throw Error(Exit::usage, fmt::format("regression #{} is already {}", r.id, r.state));
   if (reopens && r.state == RegressionState::open)
@@ -215,8 +215,7 @@ Exit show(const Options& options) {
     const bool is_open = r.state == RegressionState::open || r.state == RegressionState::reopened;
     can_bisect = can_bisect ||
                  (is_open && !present.is_drift(r) && can_be_bisected(what, r.commit_before, r.commit_after, project));
-    rows.push_back({fmt::format("#{}", r.id), r.state == RegressionState::acknowledged ? "accepted" : r.state.text(),
-                    name_with_metric(what), what.lane,
+    rows.push_back({fmt::format("#{}", r.id), r.state, name_with_metric(what), what.lane,
                     size_text(r, what, present, level_before(*store, history, r, what)),
                     trend::age_text(now_ns() - present.since_ns(r)), blame, r.owner, r.note});
     if (options.common.json) out["results"].push_back(json_of(r, what, history, present, project));

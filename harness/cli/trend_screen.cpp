@@ -53,7 +53,7 @@ Row row_of(const CurrentChange& entry, const TrendScreen& screen, bool has_lanes
   row.name = visible(name_with_metric(series) + (has_lanes ? " " + series.lane : ""));
   row.change = format_change(entry.size);
   if (entry.before && entry.after) {
-    RowValues levels = row_values(*entry.before, *entry.after, entry.size, series);
+    RowValues levels = trend::level_values(*entry.before, *entry.after, entry.size, *entry.history, utf8_locale());
     const auto as_factor = [&](double value) { return Quantity{fmt::format("{:.4g}", value), " x " + reference}; };
     if (!reference.empty()) levels = {as_factor(*entry.before), as_factor(*entry.after)};
     row.levels = joined(levels.base, screen.utf8 ? " → " : " -> ", levels.head);

@@ -18,10 +18,7 @@ constexpr Notice<std::string, std::string, std::string, std::string> files_accep
 constexpr Notice<std::string, std::string> entry_matches_nothing{
     "P419", "{} matches no row of this gate, so it has no effect; check its {}", {"entry", "part"}, Urgency::urgent};
 constexpr Notice<std::string> reason_is_placeholder{
-    "P419",
-    "warning: the reason in {} is still the placeholder WHY; say why the change is worth it",
-    {"file"},
-    Urgency::urgent};
+    "P419", "warning: the reason in {} is still WHY; say why the change is worth it", {"file"}, Urgency::urgent};
 
 // Returns the first part of an entry that no row fits.
 const char* unmatched_part(const AcceptedSlowdown& entry, std::span<const Verdict> verdicts) {

@@ -76,11 +76,19 @@ class LeakSearch {
                           kind.is_bytes() ? "memory" : fmt::format("number of {}", kind.metric),
                           std::llround(growth_of(kind).back()[1].operations), verdict.series.lane));
     }
-    if (fails) return true;
+    // A leaked thread also holds bytes. The next gate may confirm those, so `accept` has to know their size.
+    bool has_row_of_bytes = judgement(leak_kinds.back()).call == LeakCall::leak;
+    for (const LeakKind& kind : leak_kinds) {
+      if (!has_leak || judgement(kind).call != LeakCall::open) continue;
+      const gate::Evidence row = row_of(kind, "its other leak rules out longer runs");
+      if (!fails && gate::decide(row, policy, today()).accepted.empty()) continue;
+      results.evidence.push_back(row);
+      has_row_of_bytes |= &kind == &leak_kinds.back();
+    }
+    if (fails || has_row_of_bytes) return fails;
     const char* const bytes = retained_metric;
     const auto suspect =
         std::ranges::find(leak_kinds, LeakCall::open, [&](auto& kind) { return judgement(kind).call; });
-    if (judgement(leak_kinds.back()).call == LeakCall::leak) return false;
     if (failed_run_.obstacle && !has_leak) {
       results.evidence.push_back({.contrast = {benchmark_->series(bytes), {}, {}}, .obstacle = failed_run_.obstacle});
     } else if (is_open()) {

@@ -6,7 +6,7 @@
 
 namespace harness {
 
-// Whether a garbage collector decides this benchmark's peak, so that it says little about the code.
+// Whether a garbage collector decides this benchmark's peak, so that it shows little about the code.
 bool collector_decides_peak(const WatchedBenchmark& benchmark);
 
 // Adds the benchmark's row, and a finding if its peak has clearly changed. Once the runner's time is up, it only

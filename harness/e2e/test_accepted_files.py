@@ -48,11 +48,11 @@ def test_a_reason_is_enough_and_each_benchmark_gets_its_own_limit(project):
     project.git("switch", "change")
     accepted = project.call("accept", "--reason", "WHY", "--json")
     limits = {entry["benchmarks"]: entry["limit"] for entry in accepted.json["results"]}
-    assert limits == pytest.approx({"a": 0.44, "b": 2.2, "near": 0.08}, abs=0.03) and "placeholder" in accepted.err
+    assert limits == pytest.approx({"a": 0.44, "b": 2.2, "near": 0.08}, abs=0.03) and "WHY isn't a reason" in accepted.err
     scripted.commit(project, slower | {"near": 1060}, RULES)
     passed = project.call("gate", "--base", base)
-    assert passed.code == 0 and "placeholder WHY" in passed.out
-    assert "no slowdown left" in project.call("accept", "--reason", "checks").err and "accepted" in project.call("regressions").out
+    assert passed.code == 0 and "is still WHY" in passed.out
+    assert "no slowdown left" in project.call("accept", "--reason", "checks").err and "acknowledged" in project.call("regressions").out
     scripted.commit(project, slower | {"a": 1900}, RULES)
     assert project.call("gate", "--base", base).code == 1
 

@@ -68,7 +68,7 @@ def test_commits_before_the_first_change_have_the_level_of_the_anchor(project):
     assert project.call("backfill", f"{commits[0]}..HEAD", "--processes", "3").code == 0
     with sqlite3.connect(project.db) as store:  # The machine was busy during the first run.
         store.execute("UPDATE sample SET data = ? WHERE launch IN (SELECT id FROM launch WHERE session = 1)", (struct.pack("<d", 1.5e-6),))
-    assert chart(project)["lines"][0]["values"][1:-1] == [0, 0]
+    assert chart(project)["lines"][0]["values"][1:-1] == [0, 0, 0]
 
 
 def test_a_revert_returns_to_the_level_of_its_anchor(project):
@@ -105,8 +105,7 @@ def test_a_slower_kind_of_machine_is_part_of_the_same_line(project):
 
 def test_the_anchor_moves_after_a_large_change(project):
     commits = days(project, [1000, 2000, 2001])
-    assert [c for c in comparisons(project) if c[0] != "step"] == [
-        ("point", commits[0], commits[1]), ("link", commits[0], commits[1]), ("point", commits[1], commits[2])]
+    assert [c for c in comparisons(project) if c[0] != "step"] == [("point", commits[0], commits[1]), ("point", commits[1], commits[2])]
     assert changes(project) == [("step", commits[1], pytest.approx(1, abs=0.02))]
 
 

@@ -24,7 +24,7 @@ def test_a_step_in_the_middle_of_a_history_is_found_after_one_command(project):
     commits = row(project, [1000] * 11 + [1100] * 10)
     result = project.call("backfill", f"{commits[0]}..HEAD")
     assert result.code == 0 and "20 commits measured" in result.out and "swarmperf trend\n" in result.out, result.err
-    assert measured(project) == commits[1:]
+    assert measured(project) == commits
     (found,) = project.call("trend", "--json").json["results"]
     assert found["class"] == "step" and found["change"] == pytest.approx(0.1, abs=0.01)
     assert [found["commit_before"], found["commit_after"]] == commits[10:12]
@@ -35,20 +35,19 @@ def test_each_commit_gets_its_run_and_its_ratio_before_the_next(project):
     assert project.call("backfill", f"{commits[0]}..", "--all", "--launches", "4", "--seed", "1").code == 0
     launches = rows_of(project, "SELECT commit_id FROM launch JOIN session ON session.id = session JOIN build ON build.id = head WHERE side = 'solo' "
                                 "ORDER BY launch.id")
-    assert [commit for (commit,), _ in groupby(launches)] == commits[1:]
-    assert [kind for (kind,), _ in groupby(rows_of(project, "SELECT kind FROM session ORDER BY id"))] == ["run", "ab"] * 2
+    assert [commit for (commit,), _ in groupby(launches)] == commits
+    assert [kind for (kind,), _ in groupby(rows_of(project, "SELECT kind FROM session ORDER BY id"))] == ["run", "ab"] * 3
 
 
 def test_commits_that_run_one_code_share_its_launches(project):
     commits = row(project, [1000] * 9 + [1100] * 4)
     result = project.call("backfill", f"{commits[0]}..HEAD")
     assert result.code == 0, result.err
-    launches = dict(rows_of(project, "SELECT commit_id, count(launch.id) FROM session JOIN build ON build.id = head "
-                                     "LEFT JOIN launch ON launch.session = session.id WHERE kind = 'run' GROUP BY session.id"))
-    old, new = ([launches[commit] for commit in part] for part in (commits[1:9], commits[9:12]))
-    assert set(old[1:] + new[1:]) <= {1, 2} and min(old[0], new[0], launches[commits[12]]) >= 3
+    assert rows_of(project, "SELECT count(*) FROM launch WHERE side = 'solo' GROUP BY session") == [(6,)] * 13
+    assert rows_of(project, "SELECT count(DISTINCT started_ns) FROM launch WHERE side = 'solo'") == [(12,)]
+    assert result.err.count("survey  ") == 2
     codes = rows_of(project, "SELECT DISTINCT commit_id, hash FROM code_identity JOIN build ON build.id = build")
-    assert len(codes) == 12 and len({code for _, code in codes}) == 2
+    assert len(codes) == 13 and len({code for _, code in codes}) == 2
     assert project.call("backfill", f"{commits[0]}..HEAD").out.startswith("0 commits measured, 12 skipped (measured before)")
 
 
@@ -56,14 +55,14 @@ def test_more_points_fill_in_between_and_nothing_is_measured_twice(project):
     commits = row(project, [1000] * 10)
     asked = ("backfill", f"{commits[0]}..HEAD", "--launches", "1", "--points")
     assert project.call(*asked, "3").code == 0
-    assert measured(project) == [commits[1], commits[5], commits[9]]
+    assert measured(project) == [commits[0], commits[1], commits[5], commits[9]]
     result = project.call(*asked, "5")
     assert "9 commits, 3 already measured, 2 to build and measure" in result.err
-    assert measured(project)[3:] == [commits[3], commits[7], commits[9]], "the newest once more: it stays the last run"
+    assert measured(project)[4:] == [commits[3], commits[7], commits[9]], "the newest once more: it stays the last run"
     result = project.call(*asked, "5")
-    assert result.code == 0 and "0 commits measured, 5 skipped (measured before)" in result.out and len(measured(project)) == 6
+    assert result.code == 0 and "0 commits measured, 5 skipped (measured before)" in result.out and len(measured(project)) == 7
     assert project.call(*asked, "2", "--filter", "work").code == 0
-    assert len(measured(project)) == 8, "another choice of benchmarks is another history"
+    assert len(measured(project)) == 10, "another choice of benchmarks is another history"
 
 
 def test_a_commit_that_brings_an_earlier_tree_back_is_a_point_of_its_own(project):
@@ -72,7 +71,7 @@ def test_a_commit_that_brings_an_earlier_tree_back_is_a_point_of_its_own(project
     project.git("revert", "--no-edit", "HEAD")
     commits.append(project.git("rev-parse", "HEAD"))
     assert project.call("backfill", f"{good}~1..HEAD", "--launches", "1").code == 0
-    assert measured(project) == [good, *commits]
+    assert measured(project)[1:] == [good, *commits]
 
 
 def test_what_cannot_be_measured_is_named_and_walked_past(project):
@@ -91,7 +90,7 @@ def test_a_commit_that_is_tried_again_in_vain_has_nothing_measured_beside_it(pro
     for _ in range(2):
         result = project.call("backfill", f"{commits[0]}..HEAD", "--launches", "1")
         assert result.code == 0 and "2 failed" in result.out, result.err
-        assert measured(project) == commits[2:], "the newest was measured once more each time"
+        assert measured(project) == [commits[0], *commits[2:]], "the newest was measured once more each time"
 
 
 @pytest.mark.parametrize("times, broken, filter, code, said", [
@@ -118,8 +117,8 @@ def test_an_interrupted_one_goes_on_where_it_was(project):
     kept = rows_of(project, "SELECT id FROM launch ORDER BY id")
     assert rows_of(project, "SELECT state FROM session").count(("partial",)) == 1 and 7 <= len(kept) < 60
     assert project.call(*asked).code == 0
-    assert rows_of(project, "SELECT state FROM session WHERE kind = 'run'") == [("done",)] * 3
-    assert rows_of(project, "SELECT count(*) FROM launch WHERE side = 'solo' GROUP BY session") == [(20,)] * 3
+    assert rows_of(project, "SELECT state FROM session WHERE kind = 'run'") == [("done",)] * 4
+    assert rows_of(project, "SELECT count(*) FROM launch WHERE side = 'solo' GROUP BY session") == [(20,)] * 4
     assert rows_of(project, "SELECT id FROM launch ORDER BY id")[:len(kept)] == kept
 
 

@@ -22,7 +22,7 @@ def test_each_advised_command_is_accepted(project):
     commands = sorted(advised_commands())
     assert "accept --reason 'WHY'" in commands and len(commands) > 6
     for command in commands:
-        for placeholder, value in {"a{10,}": base, "b{10,}": head, "NAME": "BM_Old", "FOLDER": "bench.toml", "session 0": "session 1"}.items():
-            command = re.sub(placeholder, value, command)
+        for pattern, value in {"a{10,}": base, "b{10,}": head, "NAME": "BM_Old", "FOLDER": "bench.toml", "session 0": "session 1"}.items():
+            command = re.sub(pattern, value, command)
         done = project.call(*shlex.split(command))
         assert done.code in ((0, 1) if command.startswith("gate") else (0,)), f"{command}: {done.err}"

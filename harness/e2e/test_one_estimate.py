@@ -31,7 +31,8 @@ def test_steps_are_ratios_of_the_drawn_levels(project, seed):
     terminal = project.call("trend", "--all").out
     for change in page["changes"]:
         assert [change["before"], change["after"]] == pytest.approx(levels[change["at"] - 1:change["at"] + 1], abs=1)
-        assert change["text"] == f"{100 * found[commits[change['at']]]:+.1f} %" and change["text"] in terminal
+        text = change["text"].replace("\u00a0", " ").replace("\u2212", "-")
+        assert text == f"{100 * found[commits[change['at']]]:+.1f} %" and text in terminal
         assert change["suspects"]["commit"] == commits[change["at"]][:10]
     assert page["changes"][-1]["labels"][1] == page["value"]
 

@@ -13,29 +13,35 @@ WORSE = {"peak": "peak bytes", "file": "open files", "socket": "open sockets", "
 
 
 def google():
-    return *test_leaks.google()[:3], {"bench.cpp": """#include <benchmark/benchmark.h>
-#include <fcntl.h>
+    return *test_leaks.google()[:3], {"shop.h": """#include <fcntl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include <chrono>
 #include <thread>
 void work() { for (volatile int i = 0; i < 300000; i = i + 1) {} }
-void* block(int bytes) { void* volatile one = malloc(bytes); return one; }  // here
-void BM_peak(benchmark::State& s) { for (auto _ : s) { free(block(100000 + 900000 * NEW)); std::chrono::steady_clock::now(); work(); } }
-void BM_setup(benchmark::State& s) { free(block(100000 + 900000 * NEW)); for (auto _ : s) work(); }
-void BM_file(benchmark::State& s) { for (auto _ : s) { int file = open("/dev/null", O_RDONLY); if (!NEW) close(file); } }
-void BM_socket(benchmark::State& s) { for (auto _ : s) { int one = socket(AF_UNIX, SOCK_STREAM, 0); work(); if (!NEW) close(one); } }
-void BM_thread(benchmark::State& s) { for (auto _ : s) { std::thread([] { if (NEW) pause(); }).detach(); work(); } }
+void* block() { void* volatile one = malloc(100000 + 900000 * NEW); return one; }  // here
+void peak() { free(block()); std::chrono::steady_clock::now(); work(); }
+void file() { int one = open("/dev/null", O_RDONLY); if (!NEW) close(one); }
+void connection() { int one = socket(AF_UNIX, SOCK_STREAM, 0); work(); if (!NEW) close(one); }
+void thread() { std::thread([] { if (NEW) pause(); }).detach(); work(); }
+""", "bench.cpp": """#include <benchmark/benchmark.h>
+#include "shop.h"
+void BM_peak(benchmark::State& s) { for (auto _ : s) peak(); }
+void BM_setup(benchmark::State& s) { peak(); for (auto _ : s) work(); }
+void BM_file(benchmark::State& s) { for (auto _ : s) file(); }
+void BM_socket(benchmark::State& s) { for (auto _ : s) connection(); }
+void BM_thread(benchmark::State& s) { for (auto _ : s) thread(); }
 BENCHMARK(BM_peak); BENCHMARK(BM_setup); BENCHMARK(BM_file); BENCHMARK(BM_socket); BENCHMARK(BM_thread); BENCHMARK_MAIN();
 """}
 
 
 def divan():
-    return test_leaks.rust("divan", "0.1", """
-#[divan::bench] fn peak() -> usize { shop::block(100_000 + 900_000 * NEW).len() }
-#[divan::bench] fn result() -> Vec<u8> { shop::block(1000 + 9000 * NEW) }
+    *suite, files = test_leaks.rust("divan", "0.1", """
+#[divan::bench] fn peak() -> usize { shop::block(100_000).len() }
+#[divan::bench] fn result() -> Vec<u8> { shop::block(1000) }
 fn main() { divan::main() }
 """)
+    return *suite, files | {"src/lib.rs": "pub fn block(size: usize) -> Vec<u8> { vec![1; size * (1 + 9 * NEW)] } // here\n"}
 
 
 def python():
@@ -79,11 +85,13 @@ func Brief(any) { work(100000); if NEW == 1 { go time.Sleep(20 * time.Millisecon
 
 
 def tinybench(run="await bench.run()"):
-    return *test_leaks.tinybench()[:3], {"bench.mjs": """import {closeSync, openSync} from "node:fs";
-import {Bench} from "tinybench";
+    return *test_leaks.tinybench()[:3], {"shop.mjs": """import {closeSync, openSync} from "node:fs";
 function work() { let sum = 1; for (let i = 0; i < 200000; ++i) sum = Math.imul(sum, 31) + i | 0; return sum; }
-const bench = new Bench().add("file", () => { const file = openSync("/dev/null"); if (!NEW) closeSync(file); return work(); })
-  .add("weak", () => [NEW && new WeakRef(new Array(100).fill(0)), work()]).add("timer", () => [NEW && AbortSignal.timeout(50), work()]);
+export function file() { const one = openSync("/dev/null"); if (!NEW) closeSync(one); return work(); }
+export const weak = () => [NEW && new WeakRef(new Array(100).fill(0)), work()], timer = () => [NEW && AbortSignal.timeout(50), work()];
+""", "bench.mjs": """import {Bench} from "tinybench";
+import {file, timer, weak} from "./shop.mjs";
+const bench = new Bench().add("file", file).add("weak", weak).add("timer", timer);
 """ + run}
 
 
@@ -94,8 +102,10 @@ def synchronous_tinybench():
 def java():
     return *test_leaks.java()[:3], {"Speed.java": """package shop;
 import org.openjdk.jmh.annotations.Benchmark;
-public class Speed {
-  @Benchmark public void file() throws Exception {
+public class Speed { @Benchmark public void file() throws Exception { Shop.read(); } }
+""", "Shop.java": """package shop;
+class Shop {
+  static void read() throws Exception {
     org.openjdk.jmh.infra.Blackhole.consumeCPU(200000);
     java.io.InputStream in = new java.io.FileInputStream("/dev/null");
     if (NEW == 0) in.close();

@@ -45,7 +45,7 @@ struct Retention {
   double requested_fraction = 1;            // The rest of the stacks' bytes is malloc's padding.
 };
 
-// What a run has shown about a benchmark's memory.
+// Describes a benchmark's memory after a run.
 struct HeapReport {
   std::map<std::string, Retention> figures = {};  // by metric (model/memory_metrics.h); a peak has one operation
   std::string blind_spot = {};                    // why a leak could have been missed

@@ -104,7 +104,7 @@ class Backfill {
   // The range's first commit needs a point to be compared with. That point isn't one of the results.
   void add_start(std::string start, std::vector<std::size_t>& chosen) {
     if (!BranchLine::of("", result_.newest).position_of(start)) {  // The range begins on another branch.
-      start = git("rev-parse --quiet --verify " + commits_[0].id + "~", "").output;
+      start = git("rev-parse -q --verify " + commits_[0].id + "~", "").output;
       if (start.empty()) return;
     }
     if (const std::string earlier = request_.paths.empty() ? "" : commits_with_paths(start); !earlier.empty())

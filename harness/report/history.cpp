@@ -99,8 +99,9 @@ void add_anchored_facts(const SeriesHistory& h, const TimeAxis& axis, const Fixe
 }
 
 // Levels that are relative to a reference implementation are shown as factors.
-RowValues shown_levels(double before, double after, double change, const Series& series, const std::string& reference) {
-  if (reference.empty()) return row_values(before, after, change, series, true);
+RowValues shown_levels(double before, double after, double change, const SeriesHistory& h) {
+  const std::string& reference = h.reference;
+  if (reference.empty()) return trend::level_values(before, after, change, h, true);
   return {{level_text(before, reference, "")}, {level_text(after, reference, "")}};
 }
 
@@ -137,7 +138,7 @@ json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axi
                                               : change_text(c.change, series, c.reference.empty() ? c.before : 0);
   const std::size_t at = axis.position(c.session).value_or(0);
   const std::size_t end = c.end_session ? axis.position(*c.end_session).value_or(at) : axis.size() - 1;
-  const RowValues levels = shown_levels(c.before, c.after, c.change, series, c.reference);
+  const RowValues levels = shown_levels(c.before, c.after, c.change, h);
   return {
       {"at", at},
       {"to", std::max(at, end)},
@@ -298,7 +299,7 @@ json steps_of(const Block& block, const trend::BlockName& name, const CurrentCha
 RowValues shown_levels(const CurrentChange& current) {
   if (!current.before || !current.after) return {};
   const SeriesHistory& history = *current.history;
-  return shown_levels(*current.before, *current.after, current.size, history.stored.series, history.reference);
+  return shown_levels(*current.before, *current.after, current.size, history);
 }
 
 json cause_of_step(const CurrentChange& current, const ReportData& report) {

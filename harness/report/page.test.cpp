@@ -178,7 +178,7 @@ TEST_F(Page, ShowsChangesOfFractionsAndCountsAsDifferences) {
   ASSERT_EQ(page["benchmarks"].size(), 2u);
   for (const json& single : page["benchmarks"]) {
     const bool is_share = single["name"] == "misses";
-    EXPECT_EQ(single["difference"], (json{{"times", is_share ? 0.01 : 1}, {"unit", is_share ? " %" : " pages"}}));
+    EXPECT_EQ(single["difference"], (json{{"times", is_share ? 0.01 : 1}, {"unit", is_share ? " points" : " pages"}}));
     EXPECT_EQ(single["noise"], 4.5) << "in the same unit";
   }
 }

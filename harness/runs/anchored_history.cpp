@@ -121,7 +121,7 @@ class Levels {
     const Entry& entry = entries_[position];
     const std::optional<Level> measured = measured_level(entry);
     if (std::optional<Level> known = entry.same_code ? of(*entry.same_code) : std::nullopt) {
-      // With --all, pairs may show a change that the hash has missed.
+      // If everything was measured, pairs may show a change that the hash has missed.
       constexpr double max_noise = 0.03;
       const bool is_contradicted = has_previous_code(position) && measured &&
                                    std::abs(measured->value - known->value) >

@@ -18,7 +18,7 @@ struct AnchoredPoint {
   bool is_edited = false;       // this commit edited the benchmark
   bool is_unlinked = false;     // nothing links it to the previous point, so it merely continues at that level
   std::string machine = {};
-  double inherited_variance = 0;  // of the ratios that lead to its anchor
+  double inherited_variance = 0;  // the sum over the ratios that lead to its anchor
 };
 
 // A change from the previous point that pairs of the two commits have confirmed.

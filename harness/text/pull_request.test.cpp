@@ -257,7 +257,7 @@ TEST(Effect, FitsWhatWasMeasured) {
   EXPECT_EQ(told(5, 100, score), "is 5.0 % higher");
   EXPECT_EQ(told(5, 0, score), "is higher (+5 points)");
   const auto accuracy = [](Verdict& v) { v.series.kind = "share", v.series.unit = "1", v.series.better = "more"; };
-  EXPECT_EQ(told(0.02, 0.9, accuracy), "is lower (-2.0 %)");
+  EXPECT_EQ(told(0.02, 0.9, accuracy), "is lower (-2.0 points)");
 }
 
 TEST(ChangeText, SaysHowManyTimesWherePerCentWouldNot) {

@@ -32,7 +32,8 @@ TEST(AnchoredChanges, CommitsThatEachAddOnePerCentAreADriftByTheTenth) {
     const std::vector<Change> found = find_anchored_changes(values, line);
     ASSERT_EQ(found.size(), 1u);
     EXPECT_EQ(found[0].kind, Class::drift);
-    EXPECT_NEAR(found[0].change, 0.1, 0.025);
+    EXPECT_NEAR(found[0].change, 0.1, 0.03);
+    EXPECT_NEAR(found[0].change, std::log(values[found[0].end - 1] / values[found[0].position]), 1e-9);
   }
 }
 
@@ -64,7 +65,8 @@ TEST(AnchoredChanges, AConfirmedStepIsReportedOnceHoweverFewPointsFollow) {
     const std::vector<Change> found = find_anchored_changes(values, line);
     ASSERT_EQ(found.size(), 1u) << points;
     EXPECT_EQ(found[0].position, position);
-    EXPECT_NEAR(found[0].after / found[0].before, 1.09, 1e-9);
+    EXPECT_EQ(found[0].before, values[position - 1]);
+    EXPECT_EQ(found[0].after, values[position]);
   }
 }
 

@@ -110,6 +110,9 @@ TEST_F(TrendScan, CounterDirectionIsInferredFromTheName) {
   for (int i = 0; i < 8; ++i) import_day(3);
   latest = run_scan(true);
   EXPECT_THAT(names(slower(latest)), IsEmpty());
+  EXPECT_THAT(names(faster(latest)), IsEmpty()) << "a recovery isn't an improvement";
+  for (int i = 0; i < 8; ++i) import_day(1);
+  latest = run_scan(true);
   EXPECT_THAT(names(faster(latest)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
 }
 

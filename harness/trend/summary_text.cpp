@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <ctime>
 #include <set>
 
@@ -11,6 +12,7 @@
 #include "harness/store/commit_names.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
+#include "harness/text/rate.h"
 
 namespace trend {
 namespace {
@@ -143,6 +145,17 @@ std::string day_text(std::int64_t ns) {
   static constexpr std::array months = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                         "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
   return fmt::format("{} {} {}", utc.tm_mday, months[std::size_t(utc.tm_mon)], utc.tm_year + 1900);
+}
+
+harness::RowValues level_values(double before, double after, double change, const harness::SeriesHistory& history,
+                                bool utf8) {
+  const harness::Series& series = history.stored.series;
+  const auto is_after = [&](const harness::Point& point) {
+    return point.launches.size() == 1 && std::abs(point.launches[0] - after) <= 1e-9 * std::abs(after);
+  };
+  if (std::ranges::none_of(history.points, is_after)) return harness::row_values(before, after, change, series, utf8);
+  const std::string unit = harness::shown_unit(series);
+  return {harness::quantity(before, unit, utf8), harness::quantity(after, unit, utf8), before, after};
 }
 
 }  // namespace trend

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "harness/git/commit_names.h"
+#include "harness/text/row_values.h"
 #include "harness/trend/current_changes.h"
 
 namespace trend {
@@ -35,5 +36,9 @@ std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> 
 
 std::string age_text(std::int64_t ns);  // in a natural unit: "today", "6 days", "2 months"
 std::string day_text(std::int64_t ns);  // "11 May 2026", in UTC
+
+// Formats the levels of a change. A level that's a point of the history is rounded as that point is everywhere else.
+harness::RowValues level_values(double before, double after, double change, const harness::SeriesHistory& history,
+                                bool utf8);
 
 }  // namespace trend

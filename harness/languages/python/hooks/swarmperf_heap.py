@@ -136,7 +136,7 @@ class HeapWatcher:
             operations = self.run_in_time(run, operations)
         end_s = clock() + min(1.0, 2 * RUN_S)
         while count_handles()["running threads"] > handles["running threads"] and clock() < end_s:
-            sleep(0.02)  # A thread that ends soon after its call is no leak.
+            sleep(0.02)  # A thread that ends soon after its call isn't a leak.
         gc.collect()
         traced = self.tracer.get_traced_memory()[0] if self.has_own_allocator else 0
         stacks = traced_stacks() if self.finds_lines else []
