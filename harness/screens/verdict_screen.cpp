@@ -109,7 +109,8 @@ std::string answer_text(const ComparisonResult& result) {
   std::vector<Verdict> since_release;
   for (const ComparisonResult& since : result.since_release)
     since_release.insert(since_release.end(), since.verdicts.begin(), since.verdicts.end());
-  const std::string word = result.exits.front() == Exit::benchmark ? "FAIL" : conclusion(result);
+  // The JSON's NOT COMPARABLE blocks, but on a screen it would look too much like NOT COMPARED, which doesn't.
+  const std::string word = is_worse || result.exits.front() == Exit::incomparable ? "FAIL" : conclusion(result);
   return coloured(fmt::format("{}  {}", word, reason(final_conclusion.result, result.verdicts, since_release)),
                   is_worse ? Direction::worse : Direction::none) +
          "\n";
