@@ -72,7 +72,8 @@ def test_a_second_one_waits_and_builds_versions_of_its_own(project):
     for process in processes:
         out, err = process.communicate(timeout=120)
         assert [round(r["measured"][0]["median"] * 1e9, -1) for r in json.loads(out)["results"]] == [1000, 1100], err
-    assert marker.read_text() == "\n" * 4, "their benchmarks mustn't see each other's files"
+    # Each builds both commits, and the start of the range.
+    assert marker.read_text() == "\n" * 6, "their benchmarks mustn't see each other's files"
 
 
 def test_suites_may_share_an_executable_and_patterns_may_overlap(project):

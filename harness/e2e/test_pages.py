@@ -65,7 +65,7 @@ COVERED_ELSEWHERE = {
     r".*--kind (go|command)|.*adapter.py": "harness/formats/adapters/adapters.test.cpp",
     r".*--metrics \S*instructions|.*--metric instructions": "harness/e2e/test_counts.py",
     r"bisect .*--head-files|ab 'gzip": "harness/e2e/test_desk.py",
-    r"accept .*--this-change": "harness/e2e/test_accepted_files.py",
+    r"accept (--reason|.*--this-change)": "harness/e2e/test_accepted_files.py",
     r"profile": "harness/e2e/test_profile.py",
     r"init": "harness/e2e/test_init.py",
     r"watch": "harness/e2e/test_watch.py",

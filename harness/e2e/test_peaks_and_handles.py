@@ -115,8 +115,8 @@ class Shop {
 
 
 @pytest.mark.parametrize("language", [
-    google, extended(divan, "cargo"), extended(python), extended(go, "go"), extended(tinybench, "node"), extended(synchronous_tinybench, "node"),
-    pytest.param(java, marks=[pytest.mark.weekly, needs("javac", "mvn")])])
+    google, extended(python), extended(go, "go"), extended(tinybench, "node"), extended(synchronous_tinybench, "node"),
+    pytest.param(divan, marks=[pytest.mark.weekly, needs("cargo")]), pytest.param(java, marks=[pytest.mark.weekly, needs("javac", "mvn")])])
 @pytest.mark.measures
 def test_each_kind_is_found_and_named(shop, language):
     place = commit_versions(shop, language, "[gate]\nfail_on = []\n")
