@@ -138,7 +138,8 @@ class Counter:
         def run(operations: int) -> None:
             for _ in range(operations):
                 counted(*args, **kwargs)
-        self.count(self.wrap(run) if self.watcher else run)
+        loop: Callable[..., Any] = run
+        self.count(self.wrap(loop) if self.watcher else loop)
 
     def count_calls_by(self, measure: Callable[[Callable[..., Any]], Any], function: Callable[..., Any]) -> Any:
         """Counts while a tool calls the function, and returns the tool's result. The first call only counts if it's the only one."""

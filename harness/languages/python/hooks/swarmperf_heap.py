@@ -49,7 +49,8 @@ class PeakTracer:
             self.line = self.frame.f_lineno
             return self
         sys.settrace(None)
-        self.stacks, lines = traced_stacks(), []
+        self.stacks = traced_stacks()
+        lines: List[List[Any]] = []
         while self.frame is not None:
             lines.append([self.frame.f_code.co_filename, (self.frame.f_lineno if lines else self.line) or 0])
             self.frame = self.frame.f_back
