@@ -1,14 +1,15 @@
 // Records which functions of the project each benchmark runs, if swarmperf asks for that. V8 counts their calls. A
 // function is identified by its file and its position among the functions there.
 import {createHash} from "node:crypto";
-import {appendFileSync} from "node:fs";
+import {appendFileSync, realpathSync} from "node:fs";
 import {createRequire} from "node:module";
-import {fileURLToPath} from "node:url";
+import {fileURLToPath, pathToFileURL} from "node:url";
 import {threadId} from "node:worker_threads";
 import {watchTextReads} from "./text_reads.mjs";
 
 const file = process.env.SWARMPERF_FUNCTIONS;
 const ownFolder = new URL(".", import.meta.url).href;
+const sharedHook = pathToFileURL(realpathSync(new URL("live_heap.mjs", ownFolder))).href;  // In the sources, it links to another folder.
 const thread = `${process.pid}/${threadId}`;
 
 const onlyFirstCalls = "SWARMPERF_FIRST_CALLS" in process.env;
@@ -24,7 +25,7 @@ const stripRoot = (text) => text.replaceAll(`${process.env.SWARMPERF_ROOT}/`, ""
 // Code of Node and of installed tools doesn't count. All other code does, even if it was generated from a string. The last
 // pattern matches the timestamped file that Vite writes its settings to and then loads.
 const isToolCode = (url) => /^node:|^file:\/\/\/usr\/(lib|share)\/|[\\/](node_modules[\\/]|\.pnp\.)|\.timestamp-\d/.test(url)
-  || url.slice(0, url.lastIndexOf("/") + 1) === ownFolder;
+  || url.slice(0, url.lastIndexOf("/") + 1) === ownFolder || url === sharedHook;
 
 // Returns the beginning of a function: its kind, such as async, and its name. A name may be computed, as in
 // "[Symbol.iterator]() {}".
