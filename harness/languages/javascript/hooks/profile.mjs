@@ -20,7 +20,7 @@ const isFramework = ({url}) => url.slice(0, url.lastIndexOf("/") + 1) === ownFol
 const pathOf = (url) => (url.startsWith("file:") ? fileURLToPath(url) : url);
 
 // Maps a function to its location in the original source, using source maps.
-class Locations {
+export class Locations {
   #maps = new Map();  // by script
 
   constructor(session) {

@@ -1,9 +1,10 @@
 // Measures what a benchmark's calls leave behind, if swarmperf asks for that.
 import {writeFileSync} from "node:fs";
 import {createRequire} from "node:module";
-import {fileURLToPath} from "node:url";
+import {resolve} from "node:path";
 import v8 from "node:v8";
 import {growthBetween, nextTurn, readLevels, readSettledLevels} from "./live_heap.mjs";
+import {Locations} from "./profile.mjs";
 
 export const retentionSeconds = Number(process.env.SWARMPERF_RETENTION_S ?? 0);
 const stacksFile = process.env.SWARMPERF_RETAINING_STACKS;
@@ -16,13 +17,15 @@ if (stacksFile && parseInt(process.versions.node) >= 22) v8.setFlagsFromString("
 /**
  * V8 only knows the line at which each function begins.
  * @param {import("node:inspector").HeapProfiler.SamplingHeapProfileNode} node
+ * @param {Locations} locations
  * @param {[string, number][]} callers
  * @returns {{bytes: number, lines: [string, number][]}[]}
  */
-function stacksBelow({callFrame: {url, lineNumber}, selfSize, children}, callers) {
+function stacksBelow({callFrame, selfSize, children}, locations, callers) {
+  const [file, line] = locations.of(callFrame);
   /** @type {[string, number][]} */
-  const lines = [[url.startsWith("file:") ? fileURLToPath(url) : url, lineNumber + 1], ...callers];
-  return [{bytes: selfSize, lines}, ...children.flatMap((child) => stacksBelow(child, lines))];
+  const lines = [[/^(file:|\/)/.test(callFrame.url) ? resolve(String(file)) : callFrame.url, Number(line)], ...callers];
+  return [{bytes: selfSize, lines}, ...children.flatMap((child) => stacksBelow(child, locations, lines))];
 }
 
 /** @param {string} file gets the stacks of the live objects when the returned function is called */
@@ -31,7 +34,9 @@ function startSampling(file) {
   const session = new (createRequire(import.meta.url)("node:inspector").Session)();
   session.connect();
   session.post("HeapProfiler.startSampling", {samplingInterval: 1024});
-  return () => session.post("HeapProfiler.stopSampling", (_, {profile}) => writeFileSync(file, JSON.stringify(stacksBelow(profile.head, []))));
+  return () => session.post("HeapProfiler.stopSampling", (_, {profile}) => {
+    writeFileSync(file, JSON.stringify(stacksBelow(profile.head, new Locations(session), [])));
+  });
 }
 
 // Has the same methods as the timed batches (batches.mjs), and adds `growth` to their result.

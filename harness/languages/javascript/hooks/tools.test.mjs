@@ -76,6 +76,22 @@ test("a profile has source lines", {skip: skipReason("tinybench")}, () => {
   }
 });
 
+test("a leak in compiled code is at the line of its source", {skip: skipReason("tinybench")}, () => {
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), "leak-")));
+  try {
+    const [suite, stacks] = ["bench.mjs", "stacks"].map((name) => join(folder, name));
+    const map = {version: 3, sources: ["shop.ts"], names: [], mappings: ";AASA"};  // The second line comes from line 10.
+    writeFileSync(suite, `import {Bench} from "${pathToFileURL(require.resolve("tinybench"))}"; globalThis.kept = [];
+      await new Bench().add("one", () => void kept.push(new Array(50).fill(0))).run();
+      //# ${"sourceMappingURL"}=data:application/json;base64,${btoa(JSON.stringify(map))}`);
+    runSuite(String(pathToFileURL(suite)), ["one"], 0, {SWARMPERF_RETENTION_S: "0.1", SWARMPERF_RETAINING_STACKS: stacks});
+    const lines = JSON.parse(readFileSync(stacks, "utf8")).flatMap((stack) => stack.lines.map(String));
+    assert.ok(lines.includes(`${join(folder, "shop.ts")},10`), lines.join("\n"));
+  } finally {
+    rmSync(folder, {recursive: true});
+  }
+});
+
 // Runs a suite, and returns what its threads report about their functions: one object for each line.
 function functionsOf(suite, wanted, environment = {}) {
   const folder = mkdtempSync(join(tmpdir(), "functions-"));
