@@ -104,7 +104,7 @@ Quantity change_quantity(double change, const Series& series, double base) {
   if (series.judged && has_own_words(series)) {
     if (base > 0 && base + change > 0) return ratio_quantity(1 + change / base, series.kind);
     Quantity size = quantity(std::abs(change), shown_unit(series), false);
-    size.number.insert(0, 1, change < 0 ? '-' : '+');
+    size.number.insert(0, 1, change < 0 && size.number != "0" ? '-' : '+');
     return size;
   }
   if (!is_long_unit(series.unit)) return {fmt::format("{:+g}", change)};
