@@ -1,6 +1,7 @@
 """Tests scripts/trend with a tool that only records its arguments, and the job that calls it."""
 import json
 import shutil
+import signal
 import subprocess
 from pathlib import Path
 
@@ -21,7 +22,9 @@ def trend(tmp_path):
     subprocess.run("""git init -q && commit() { echo $n >> $1 && git add . && git -c user.name=t -c user.email=t@example.org commit -qm $1; }
                       for n in $(seq 0 11); do commit kernels/a.cpp && git tag k$n && commit kernels/a.test.cpp; done""",
                    shell=True, cwd=tmp_path, check=True)
-    return lambda *arguments: subprocess.run([tmp_path / "scripts/trend", *arguments], capture_output=True, text=True)
+    # A job in the background inherits an ignored SIGINT, which bash can't trap.
+    return lambda *arguments: subprocess.run([tmp_path / "scripts/trend", *arguments], capture_output=True, text=True,
+                                             preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
 
 
 @pytest.mark.parametrize("arguments, changes, end", [([], range(11, 3, -1), "HEAD"), (["k6~..k9"], [9, 8, 7, 6], "k9"), (["k9"], [9], "k9")])

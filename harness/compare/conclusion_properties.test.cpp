@@ -101,7 +101,7 @@ TEST(ConclusionProperties, NoWorseOrLostRowTurnsARedGateGreen) {
 TEST(ConclusionProperties, AnAcceptanceOnlyAffectsItsBenchmarkPlatformAndMetric) {
   for (unsigned differences = 0; differences < 8; ++differences) {
     Policy policy;
-    policy.accepted_slowdowns = {{(differences & 1) != 0 ? "b*" : "b0",
+    policy.accepted_slowdowns = {{(differences & 1) != 0 ? "c*" : "b*",
                                   (differences & 2) != 0 ? "node" : "native",
                                   (differences & 4) != 0 ? "memory" : "time",
                                   {0.5},
