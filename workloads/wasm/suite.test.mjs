@@ -47,6 +47,15 @@ test("declares the benchmarks of the module and those around it", {skip}, async 
   assert.match(source["wasm/size"], /^workloads\/wasm\/size\.bench\.mjs:\d+$/);
 });
 
+test("reports the peak of a call in the module", {skip}, async () => {
+  process.env.SWARMPERF_RETENTION_S = "0.1";
+  const running = suite(["--no-liftoff"], "--benchmark_filter=^memory/pool/small", "--iterations=1", "--batches=1");
+  delete process.env.SWARMPERF_RETENTION_S;
+  const peaks = Object.fromEntries((await running).json.benchmarks.map((entry) => [entry.name, entry["peak bytes"]]));
+  assert.equal(peaks["memory/pool/small"], 0, "a warm pool doesn't call malloc");
+  assert.ok(peaks["memory/pool/small/impl=malloc"] > 0);
+});
+
 // Every benchmark's own check passes, on every lane that an engine offers. One tier only, so that no warm-up is needed:
 // the times of so few operations say nothing anyway.
 // The grid's 121 cells would take minutes, so this keeps each pattern and each task with five agents.
