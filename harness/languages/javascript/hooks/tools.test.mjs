@@ -83,7 +83,7 @@ test("a leak in compiled code is at the line of its source", {skip: skipReason("
     const map = {version: 3, sources: ["shop.ts"], names: [], mappings: ";AASA"};  // The second line comes from line 10.
     writeFileSync(suite, `import {Bench} from "${pathToFileURL(require.resolve("tinybench"))}"; globalThis.kept = [];
       await new Bench().add("one", () => void kept.push(new Array(50).fill(0))).run();
-      //# ${"sourceMappingURL"}=data:application/json;base64,${btoa(JSON.stringify(map))}`);
+      //# ${"sourceMappingURL"}=data:application/json;base64,${Buffer.from(JSON.stringify(map)).toString("base64")}`);
     runSuite(String(pathToFileURL(suite)), ["one"], 0, {SWARMPERF_RETENTION_S: "0.1", SWARMPERF_RETAINING_STACKS: stacks});
     const lines = JSON.parse(readFileSync(stacks, "utf8")).flatMap((stack) => stack.lines.map(String));
     assert.ok(lines.includes(`${join(folder, "shop.ts")},10`), lines.join("\n"));
