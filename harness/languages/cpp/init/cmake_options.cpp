@@ -50,7 +50,7 @@ std::optional<std::string> enabling_argument(const CMakeEntry& entry) {
 // Returns the package that CMake or pkg-config did not find, in upper case, or "" for any other error.
 std::string missing_package(const std::string& error) {
   static const std::regex pattern(
-      R"re(Could NOT find (\w+)|provided by "(\w+)"|Find(\w+)\.cmake|[Pp]ackage '([\w.+-]+)'|packages were not found: - ([\w.+-]+)|cannot find -l(\w+))re");
+      R"re((?:Could NOT find|find the package) (\w+)|provided by "(\w+)"|Find(\w+)\.cmake|[Pp]ackage '([\w.+-]+)'|packages were not found: - ([\w.+-]+)|cannot find -l(\w+))re");
   std::smatch found;
   if (!std::regex_search(error, found, pattern)) return "";
   for (std::size_t i = 1; i < found.size(); ++i) {
