@@ -1,6 +1,6 @@
 // What it costs to have a module at hand: cold is a fresh process, since no engine keeps compiled code across processes
 // under Node; warm is another instance of a module that was kept; the first call is the price of lazy compilation;
-// features is all modules of the runtime, its core first.
+// features is all modules of the runtime, its core first; package is the same through the npm package, with its JavaScript.
 import {readFileSync} from "node:fs";
 import {fileURLToPath} from "node:url";
 
@@ -47,6 +47,10 @@ export default [
     name: "wasm/load/cold", clock: "wall", freshProcess: true, maxBatches: 4,
     make: (context) => processes(context, "cold_start.mjs", [fileURLToPath(moduleUrl(context))], {check, names: steps}),
     metrics: steps.map((name) => ({name, unit: "ns", kind: "time"})),
+  },
+  {
+    name: "wasm/load/package", clock: "wall", freshProcess: true, maxBatches: 4,
+    make: ({folder, variant}) => processes({}, "package_start.mjs", [folder.href ?? folder, variant], {check}),
   },
   features("together", {}),
   features("one_by_one", {impl: "one_by_one"}),

@@ -2,7 +2,7 @@
 //
 // wasm/memory/start: what it takes until agents answer, beyond a bare Node. memory_bytes is what the process grew by and
 // the whole linear memory; what of that was touched is in both, so it is rather too much. The arm `eager` loads the
-// modules of all tiers at the start.
+// package's other modules, too, at the start.
 // wasm/memory/growth: by how much memory grows in an hour of load, which is run as fast as it goes.
 // The two benchmarks that end in /createAgents measure the same for agents on a worker thread.
 import {processes} from "./ordinary_node.mjs";
@@ -14,7 +14,7 @@ const benchmark = ({figures, unit, kind, leastChanges = {}, script, argv = [], .
   metrics: figures.map((name) => ({name, unit, kind, least_change: leastChanges[name] ?? 0})),
 });
 
-const start = {name: "wasm/memory/start", figures: ["memory_bytes", "resident_bytes", "linear_bytes"], unit: "B", kind: "bytes", script: "memory_start.mjs"};
+const start = {name: "wasm/memory/start", version: 2, figures: ["memory_bytes", "resident_bytes", "linear_bytes"], unit: "B", kind: "bytes", script: "memory_start.mjs"};
 
 const growth = {name: "wasm/memory/growth", figures: ["resident_growth", "live_growth"], unit: "B/h", kind: "count", script: "memory_soak.mjs", maxBatches: 1,
   leastChanges: {resident_growth: 2e6, live_growth: 1e5}};

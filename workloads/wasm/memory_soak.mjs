@@ -5,10 +5,8 @@
 import {setFlagsFromString} from "node:v8";
 import {runInNewContext} from "node:vm";
 
-import {Swarm, inputs} from "../runtime/js/coordination.mjs";
-import {Tokens} from "../runtime/js/economics.mjs";
-import {Mlp} from "../runtime/js/mlp.mjs";
-import {start} from "../runtime/js/runtime.mjs";
+import {inputs} from "../runtime/js/coordination.mjs";
+import {configure, createLedger, createNetwork, createSwarm} from "../runtime/js/node.mjs";
 import {slope} from "./slope.mjs";
 
 setFlagsFromString("--expose-gc");
@@ -16,17 +14,16 @@ const collect = runInNewContext("gc");
 const [folder, variant, keepBytes = "0"] = process.argv.slice(2);
 const hour = 3600, warmUp = 1200, sampleEvery = 120, agentsAtATime = 2;
 
-const runtime = await start({folder, variant}, ["mlp", "economics"]);
-const swarm = new Swarm(await runtime.module("coordination"), {seats: agentsAtATime, warm: agentsAtATime});
-const tokens = new Tokens(await runtime.module("economics"));
-const mlp = await runtime.module("mlp");
+configure({folder: new URL("modules/", folder), variant});
+const swarm = await createSwarm({seats: agentsAtATime, warm: agentsAtATime});
+const tokens = await createLedger();
 const accounts = [tokens.open(10n ** 9n), tokens.open(10n ** 9n)];
 const images = Float32Array.from({length: inputs * agentsAtATime}, (_, i) => i % 97 / 97);
 let problem = "";
 let first = null;
 const kept = [];
 
-function round(i) {
+async function round(i) {
   const agents = Array.from({length: agentsAtATime}, () => swarm.spawn());
   const answers = swarm.ask(agents, images);
   first ??= answers;
@@ -37,8 +34,8 @@ function round(i) {
     if (refused !== "none") problem ||= `round ${i}: ${refused}`;
   }
   if (i % 60 === 0) {
-    const net = new Mlp(mlp, {widths: [784, 256, 128, 10]});
-    net.forward(images.subarray(0, inputs));
+    const net = await createNetwork({widths: [784, 256, 128, 10]});
+    net.predict(images.subarray(0, inputs));
     net.close();
   }
   if (keepBytes > 0) kept.push(new Uint8Array(Number(keepBytes)).fill(1));
@@ -50,7 +47,7 @@ let cpuNs = 0;
 for (let i = 0; i < warmUp + hour; ++i) {
   const begin = process.hrtime.bigint();
   const cpu = process.cpuUsage();
-  round(i);
+  await round(i);
   if (i % sampleEvery === sampleEvery - 1) await new Promise(setImmediate);  // what the engine does between tasks
   const used = process.cpuUsage(cpu);
   if (i >= warmUp) {

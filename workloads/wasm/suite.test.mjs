@@ -82,13 +82,13 @@ describe("on every engine", {concurrency: availableParallelism()}, () => {
 });
 
 test("relaxed SIMD is the lane of an engine that has it, and refused by name by another", {skip: skip || withoutRelaxed}, async () => {
-  const {declaration} = await suite(relaxed, "--benchmark_list_tests");
+  const {declaration} = await suite([], "--benchmark_list_tests");
   assert.deepEqual(declaration.lanes.map((one) => one.lane), ["node/relaxed", "node/simd", "node/scalar"]);
   assert.equal(declaration.lane, "node/relaxed");
   if (relaxed.length === 0) return;  // it cannot be switched off there
   const {status, stderr} = await suite(["--no-experimental-wasm-relaxed-simd"], "--variant=relaxed");
   assert.equal(status, 2);
-  assert.match(stderr, /runs no relaxed SIMD; start it as node --experimental-wasm-relaxed-simd/);
+  assert.match(stderr, /runs no relaxed SIMD; use Node 20 or newer/);
 });
 
 test("code that tiers up is measured too", {skip}, async () => {

@@ -2,6 +2,7 @@
 // native host: 0 done, 1 a benchmark failed, 2 wrong arguments. As there, --impl=NAME leaves what that implementation
 // does, under the names that "own" has; --as=LANE gives the lane a name, so that two lanes can be set one against the other.
 import {existsSync, readFileSync, writeFileSync} from "node:fs";
+import {setFlagsFromString} from "node:v8";
 
 import {parseArguments, UsageError} from "./arguments.mjs";
 import {tellFailure} from "./failure.mjs";
@@ -15,7 +16,7 @@ import {supportedVariants} from "./variants.mjs";
 
 const hints = {
   simd: "this Node runs no WebAssembly SIMD; use --variant=scalar",
-  relaxed: "this Node runs no relaxed SIMD; start it as node --experimental-wasm-relaxed-simd, or use --variant=simd",
+  relaxed: "this Node runs no relaxed SIMD; use Node 20 or newer, or --variant=simd",
 };
 
 function chooseLane({variant, as}, {lane, engine}) {
@@ -83,6 +84,12 @@ function write(path, context, benchmarks) {
   }
 }
 
+// Node 20 and 21 have relaxed SIMD behind a flag. The npm package turns it on, so a suite with such a module measures that by default.
+function allowRelaxedSimd(folder) {
+  if (!/^2[01]\./.test(process.versions.node) || process.execArgv.some((flag) => flag.includes("relaxed"))) return;
+  if (existsSync(new URL("suite_relaxed.wasm", folder))) setFlagsFromString("--experimental-wasm-relaxed-simd");
+}
+
 // The engine that this process is.
 const thisNode = () => ({
   name: "node", hints, supported: supportedVariants(),
@@ -130,6 +137,7 @@ async function run(folder, argv, program) {
 // they run, and the name of its lane where it has but one.
 export async function main(folder, argv, program = {find: findBenchmarks}) {
   try {
+    if (program.find === findBenchmarks) allowRelaxedSimd(folder);
     return await run(folder, argv, {about: "", engine: thisNode(), lane: "", ...program});
   } catch (error) {
     return tellFailure(error);
