@@ -1,5 +1,6 @@
 // The agent benchmarks, implemented with Asio. Each object has a strand, which runs its handlers one at a time, just as
 // an agent reads its messages. Requests also use plain handlers, because a coroutine would have to allocate a frame.
+// One thread needs no strands, so impl=asio_plain does the same without them.
 // Needs: header asio.hpp
 #include <asio/executor_work_guard.hpp>
 #include <asio/io_context.hpp>
@@ -18,7 +19,7 @@
 namespace {
 
 using namespace bench;
-using Strand = asio::strand<asio::io_context::executor_type>;
+using Strand = asio::strand<peers::AsioExecutor>;
 
 // The thread that runs the handlers. The main thread waits until one of them calls finish().
 struct Loop {
@@ -37,11 +38,12 @@ struct Loop {
 };
 
 // Decrements each number, and sends it back.
+template <class Executor>
 class Player {
  public:
-  explicit Player(Loop& loop) : loop_(loop), strand_(asio::make_strand(loop.io)) {}
+  explicit Player(Loop& loop) : loop_(loop), executor_(loop.io.get_executor()) {}
   void send(std::uint64_t number, Player& from) {
-    asio::post(strand_, [this, number, &from] {
+    asio::post(executor_, [this, number, &from] {
       if (number == 0) return loop_.finish();
       from.send(number - 1, *this);
     });
@@ -49,55 +51,60 @@ class Player {
 
  private:
   Loop& loop_;
-  Strand strand_;
+  Executor executor_;
 };
 
+template <class Executor>
 struct PingPongScenario : Loop {
   void begin(std::uint64_t count) { other.send(count - 1, one); }
-  Player one{*this}, other{*this};
+  Player<Executor> one{*this}, other{*this};
 };
 
-// Answers each question with its number, on the strand of the object that asked.
+// Answers each question with its number, on the executor of the object that asked.
+template <class Executor>
 class Answerer {
  public:
-  explicit Answerer(Loop& loop) : strand_(asio::make_strand(loop.io)) {}
+  explicit Answerer(Loop& loop) : executor_(loop.io.get_executor()) {}
   template <class Callback>
-  void ask(std::uint64_t question, const Strand& asker, Callback callback) {
-    asio::post(strand_,
+  void ask(std::uint64_t question, const Executor& asker, Callback callback) {
+    asio::post(executor_,
                [question, &asker, callback] { asio::post(asker, [question, callback] { callback(question); }); });
   }
 
  private:
-  Strand strand_;
+  Executor executor_;
 };
 
+template <class Executor>
 class Asker {
  public:
-  explicit Asker(Loop& loop) : loop_(loop), strand_(asio::make_strand(loop.io)), other_(loop) {}
+  explicit Asker(Loop& loop) : loop_(loop), executor_(loop.io.get_executor()), other_(loop) {}
   // A question and its answer count as two messages.
   void ask(std::uint64_t count) {
     if (count == 0) return loop_.finish();
-    other_.ask(count, strand_, [this](std::uint64_t answer) { ask(answer - 2); });
+    other_.ask(count, executor_, [this](std::uint64_t answer) { ask(answer - 2); });
   }
 
  private:
   Loop& loop_;
-  Strand strand_;
-  Answerer other_;
+  Executor executor_;
+  Answerer<Executor> other_;
 };
 
+template <class Executor>
 struct RequestReplyScenario : Loop {
   void begin(std::uint64_t count) { asker.ask(count); }
-  Asker asker{*this};
+  Asker<Executor> asker{*this};
 };
 
 // Starts the next object in the chain, with the counter decremented, and then ends.
+template <class Executor>
 class Starter {
  public:
-  Starter(Loop& loop, std::uint64_t number) : loop_(loop), strand_(asio::make_strand(loop.io)), number_(number) {}
+  Starter(Loop& loop, std::uint64_t number) : loop_(loop), executor_(loop.io.get_executor()), number_(number) {}
   static void start(Loop& loop, std::uint64_t number) {
     auto next = std::make_shared<Starter>(loop, number);
-    asio::post(next->strand_, [next] { next->run(); });
+    asio::post(next->executor_, [next] { next->run(); });
   }
 
  private:
@@ -106,12 +113,13 @@ class Starter {
     start(loop_, number_ - 1);
   }
   Loop& loop_;
-  Strand strand_;
+  Executor executor_;
   const std::uint64_t number_;
 };
 
+template <class Executor>
 struct SpawnChainScenario : Loop {
-  void begin(std::uint64_t count) { Starter::start(*this, count); }
+  void begin(std::uint64_t count) { Starter<Executor>::start(*this, count); }
 };
 
 template <class Scenario>
@@ -125,9 +133,22 @@ std::unique_ptr<Work> scenario_case(const Params&) {
   });
 }
 
-BENCH(cases::letters_spec("asio", scenario_case<PingPongScenario>));
-BENCH({.name = "scalability/asks", .clock = Clock::wall, .impl = "asio", .make = scenario_case<RequestReplyScenario>});
-BENCH({.name = "scalability/starts", .clock = Clock::wall, .impl = "asio", .make = scenario_case<SpawnChainScenario>});
+template <class Executor>
+bool declare_scenarios(const std::string& impl) {
+  const Registration letters(cases::letters_spec(impl, scenario_case<PingPongScenario<Executor>>));
+  const Registration asks({.name = "scalability/asks",
+                           .clock = Clock::wall,
+                           .impl = impl,
+                           .make = scenario_case<RequestReplyScenario<Executor>>});
+  const Registration starts({.name = "scalability/starts",
+                             .clock = Clock::wall,
+                             .impl = impl,
+                             .make = scenario_case<SpawnChainScenario<Executor>>});
+  return true;
+}
+
+[[maybe_unused]] const bool are_scenarios_declared =
+    declare_scenarios<Strand>("asio") && declare_scenarios<peers::AsioExecutor>("asio_plain");
 
 bool declare_swarms() {
   for (const auto pattern : cases::swarm_patterns) {

@@ -50,7 +50,8 @@ def as_users_run(environment: dict[str, str]) -> tuple[dict[str, str], list[str]
 def native(build: Path, peer: str) -> tuple[str, str]:
     """The commands of a peer and of ours."""
     suite, impl = build / "release/suite", peer.removesuffix(TAKEN)
-    return f"{suite if impl in OURS else build / f'release/peer_{impl}'} --impl={impl}", f"{suite} --impl=own"
+    library = impl.removesuffix("_plain")
+    return f"{suite if impl in OURS else build / f'release/peer_{library}'} --impl={impl}", f"{suite} --impl=own"
 
 
 @cache

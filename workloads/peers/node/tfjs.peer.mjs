@@ -51,8 +51,9 @@ export async function load() {
         const tensors = layers.map(({inputs, outputs, weights, bias}) => ({b: tf.tensor2d(weights, [inputs, outputs]), bias: tf.tensor1d(bias)}));
         const forward = () => tensors.reduce(
             (a, layer, l) => tf.fused.matMul({a, ...layer, activation: l + 1 < tensors.length ? "relu" : "linear"}), input);
+        // tidy() searches its result for tensors, element by element, so the array must not be that result.
         let last;
-        return {run: loop(() => { last = tf.tidy(() => tf.softmax(forward()).dataSync()); }), result: () => last};
+        return {run: loop(() => tf.tidy(() => { last = tf.softmax(forward()).dataSync(); })), result: () => last};
       }),
     ],
   };
