@@ -211,7 +211,7 @@ def runtime(path: Path) -> None:
             name, metric = row["benchmark"].replace("*", str(agents)), row.get("metric", "")
             size = zlib.crc32(row["benchmark"].encode()) % 100 / 100
             for lane, factor in (("native/avx2", 1.0), ("node/simd", 2.4), ("chromium/simd", 2.6))[:2 if "workers=all" in name else 3]:
-                seconds, metrics = results.setdefault((name, "own", lane), (factor * 10 ** (5 * size - 7), {}))
+                seconds, metrics = results.setdefault((name, row.get("impl", "own"), lane), (factor * 10 ** (5 * size - 7), {}))
                 if metric == "items_per_second":
                     metrics[metric] = rate, 285e3 / factor * (1.9 if agents > 1 and "workers=all" in name else 1)
                     metrics["efficiency_from_rest"] = share, 0.93
@@ -223,7 +223,7 @@ def runtime(path: Path) -> None:
                     metrics[metric] = {}, factor * agents * 10 ** (2 * size - 6)
                 if "versus" in row:
                     times = 1 + 30 * size ** 2 if row["versus"] == "impl=naive" else 0.9 + size
-                    results[name, row["versus"].removeprefix("impl="), lane] = seconds * times, {}
+                    results.setdefault((name, row["versus"].removeprefix("impl="), lane), (seconds * times, {}))
                 if "bound" in row:
                     results[name, row["bound"].removeprefix("impl="), lane] = seconds * 0.9, {}
     for (name, impl, lane), (seconds, metrics) in results.items():

@@ -59,8 +59,10 @@ std::string interval_of(const BudgetResult& r) {
 // The reason why a target can't be reached comes first, even before the benchmark.
 std::string measured_by(const BudgetResult& r) {
   if (!r.value) return r.note;
-  if (!r.limited_by.empty()) return r.note + "; " + r.benchmark;
-  return r.benchmark + (r.note.empty() ? "" : " (" + r.note + ")");
+  const std::string cases = r.status == TargetStatus::met ? "" : cases_text(r);
+  const std::string note = r.note + (cases.empty() ? "" : "; " + cases);
+  if (!r.limited_by.empty()) return note + "; " + r.benchmark;
+  return r.benchmark + (note.empty() ? "" : " (" + note + ")");
 }
 
 std::string score_text(const ScorePart& s) {
@@ -113,8 +115,9 @@ void print_text(const Looked& c) {
   std::string summary;
   for (const auto& [word, n] : counts) summary += fmt::format("{}{} {}", summary.empty() ? "" : ", ", n, word);
   fmt::print("\n{} of {} targets\n", summary, std::ranges::count(c.card.budgets, "", &BudgetResult::repeats));
-  if (const MissCauses causes = miss_causes(c.budgets, c.card); causes.others.size() < causes.missed)
-    fmt::print("{}\n", causes.text());
+  if (const std::vector<MissGroup> groups = miss_groups(c.budgets, c.card); groups.size() > 1) {
+    for (const MissGroup& group : groups) fmt::print("  {}: {}\n", group.name, group.targets.size());
+  }
   if (!c.card.scores.empty()) print_scores(c.card);
   for (const std::string& line : advice(c.budgets, c.card.budgets)) fmt::print("\n- {}", line);
   bool gaps = false;

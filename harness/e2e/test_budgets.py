@@ -73,8 +73,16 @@ def test_every_row_of_a_chart_names_what_is_there(listed, benchmarks):
         assert matches(row["benchmark"], benchmarks), f"no benchmark is called {row['benchmark']}"
         for impl in (row[key].removeprefix("impl=") for key in ("versus", "bound") if key in row):
             peer = ROOT / f"workloads/peers/{impl}.peer.cpp"  # its program only exists if the library is installed
-            family = re.sub(r"/\w+=\w+", "", row["benchmark"])
-            assert (row["benchmark"], impl) in offered or peer.exists() and f'"{family}"' in peer.read_text(), f"{row['benchmark']} has no {impl}"
+            family = re.sub(r"/\w+=[\w*]+", "", row["benchmark"])
+            is_offered = any(other == impl and fnmatchcase(name, row["benchmark"]) for name, other in offered)
+            assert is_offered or peer.exists() and f'"{family}"' in peer.read_text(), f"{row['benchmark']} has no {impl}"
+
+
+@pytest.mark.parametrize("peer", ["eigen", "openblas"])
+def test_the_headline_against_a_library_has_every_kernel_and_size(peer):
+    declared = set(re.findall(r'\.name = "(.*?)"', (ROOT / f"workloads/peers/{peer}.peer.cpp").read_text()))
+    chart = next(chart for chart in read("charts.toml")["chart"] if chart.get("versus") == f"impl={peer}")
+    assert {re.sub(r"/\w+=\*$", "", row["benchmark"]) for row in chart["rows"]} == declared - {"core/gemm_threads/f32"}
 
 
 def test_the_arms_of_a_budget_are_declared_at_one_version(listed):

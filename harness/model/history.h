@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -120,7 +121,9 @@ struct BudgetResult {
   // Why a missed target can't be reached here, such as "limited by memory: as fast as copying", or "". `note` begins
   // with it.
   std::string limited_by = {};
-  std::string repeats = {};  // the id of the equal target that counts instead of this one, or ""
+  std::string repeats = {};                        // the id of the equal target that counts instead of this one, or ""
+  std::map<TargetStatus, std::size_t> cases = {};  // how many of its benchmarks have each status
+  bool needs_more_cores = false;
 };
 
 struct MetricValue {

@@ -65,7 +65,9 @@ std::vector<Need> needs_at(const budget::Budget& b, const std::vector<budget::Pl
   const bool compares = !budget::compared_with(b).empty(), has_bound = b.bound.find('=') != std::string::npos;
   const std::vector<budget::Place> places = budget::places_of(b, own, offered);
   for (std::size_t i = 0; i < places.size(); i += compares ? 2 : 1) {
-    needs.push_back({places[i], compares ? std::optional(places[i + 1]) : std::nullopt, is_for_chart});
+    needs.push_back({places[i], compares ? std::optional(places[i + 1]) : std::nullopt, is_for_chart,
+                     b.across.empty() ? "" : b.section,
+                     budget::split_at_parameter(places[i].benchmark, b.across).first});
     const budget::Place bound = has_bound ? budget::arm_of(places[i], b.bound) : places[i];
     if (bound != places[i] && std::ranges::count(offered, bound) > 0) needs.push_back({places[i], bound, is_for_chart});
   }

@@ -31,6 +31,8 @@ struct Need {
   budget::Place own;
   std::optional<budget::Place> other = {};
   bool is_for_chart = false;
+  std::string line_chart = {};  // the chart, if this is a point of a line
+  double x = 0;                 // its position there
 };
 
 // Returns the values and ratios that targets and charts need from the offered tasks, including their bounds. A need may

@@ -67,6 +67,19 @@ class RoundPlanner {
     add(std::move(job));
   }
 
+  // Adds the request to the job of its line chart, and returns false if it has none.
+  bool add_to_chart(const RoundRequest& request) {
+    const std::size_t group = tasks_[request.own].chart_group, other = request.other.value_or(request.own);
+    if (group == 0 || tasks_[other].chart_group != group) return false;
+    const auto [found, is_new] = by_chart_.try_emplace(group, parts_.size());
+    if (is_new) parts_.push_back({.is_quiet = true});
+    std::vector<std::size_t>& members = parts_[found->second].first;
+    for (const std::size_t i : {request.own, other}) {
+      if (std::ranges::count(members, i) == 0) members.push_back(i);
+    }
+    return true;
+  }
+
   void add_value(std::size_t own) {
     if (has_value_.contains(own)) return;
     const RoundTask& t = tasks_[own];
@@ -155,8 +168,9 @@ class RoundPlanner {
   }
 
   std::span<const RoundTask> tasks_;
-  std::vector<RoundJob> parts_;  // each part covers one benchmark
+  std::vector<RoundJob> parts_;  // each part covers one benchmark or line chart
   std::map<std::tuple<const Arm*, std::string, bool>, std::size_t> by_name_;
+  std::map<std::size_t, std::size_t> by_chart_;
   std::set<std::size_t> has_value_;
 };
 
@@ -181,10 +195,10 @@ bool counts_for_value(const RoundTask& task, const RoundJob& job) {
 std::vector<RoundJob> plan_round(std::span<const RoundTask> tasks, std::span<const RoundRequest> requests) {
   RoundPlanner planner(tasks);
   for (const RoundRequest& request : requests) {
-    if (request.other) planner.add_ratio(request.own, *request.other);
+    if (request.other && !planner.add_to_chart(request)) planner.add_ratio(request.own, *request.other);
   }
   for (const RoundRequest& request : requests) {
-    if (!request.other) planner.add_value(request.own);
+    if (!request.other && !planner.add_to_chart(request)) planner.add_value(request.own);
   }
   return planner.jobs();
 }

@@ -20,6 +20,9 @@ struct RoundTask {
   bool has_history = false;
   double operation_s = 0;  // 0 until it has been launched
   double launch_s = 0;     // how long measuring it once takes
+  // The points of a line chart have the same group, and take turns in the order of `x`. Other tasks have 0.
+  std::size_t chart_group = 0;
+  double x = 0;
 };
 
 // A value or a ratio to measure once. The numbers are positions in the list of tasks.
@@ -31,7 +34,7 @@ struct RoundRequest {
 enum class JobMethod {
   one_process,    // all of `first` in one process, in which the halves of a ratio follow each other
   lockstep,       // one process each for `first` and `second`; they take turns on one core after each batch
-  own_processes,  // a separate process for each of the one or two tasks in `first`, run in sequence
+  own_processes,  // a separate process for each task in `first`, run in sequence
 };
 
 // Work for one core, or for the whole machine.

@@ -40,7 +40,7 @@ struct JobLaunch {
 
 constexpr double job_batch_s = 0.005;
 constexpr double first_batch_s = 0.01;  // the only batch of a benchmark's first launch
-constexpr std::int64_t batches_in_shared_process = 5, batches_in_own_process = 6;
+constexpr std::int64_t batches_in_shared_process = 5, batches_in_own_process = 6, min_batches = 3;
 constexpr double self_sufficient_operation_s = 0.5;  // an operation this long needn't be repeated
 
 // The suite finds the number of iterations itself, because the number differs between the benchmarks of a process.
@@ -54,7 +54,17 @@ Task for_own_process(const RoundTask& t) {
   Task task = t.task;
   task.batches = 1;
   task.min_time_s = first_batch_s;
-  if (t.operation_s == 0) return task;
+  if (t.operation_s == 0) {
+    // Threads under Node take seconds to warm up, so the first launch has the usual shape of a later one, and may
+    // count.
+    const Listing& listing = task.base_arm->listing;
+    if (!is_native_platform(listing.lane) && listing.fixed_iterations && !task.base.single_threaded &&
+        !task.base.metrics.empty()) {
+      task.iterations = 1;
+      task.batches = min_batches;
+    }
+    return task;
+  }
   task.min_time_s = job_batch_s;
   if (task.base_arm->listing.fixed_iterations)
     task.iterations = std::max<std::int64_t>(1, std::llround(job_batch_s / t.operation_s));
@@ -62,15 +72,19 @@ Task for_own_process(const RoundTask& t) {
   const double long_s = task.base.metrics.empty() ? 0.1 : self_sufficient_operation_s;
   const std::int64_t batches_that_fit =
       std::llround(job_batch_s * double(batches_in_own_process) / std::max(job_batch_s, t.operation_s));
-  task.batches = t.operation_s >= long_s ? 1 : std::max<std::int64_t>(3, batches_that_fit);
+  task.batches = t.operation_s >= long_s ? 1 : std::max(min_batches, batches_that_fit);
   return task;
 }
 
 JobLaunch launch_in_own_process(std::size_t position, const RoundTask& t, Launcher& launcher, Random& random) {
-  JobLaunch result{position, launcher.alone(for_own_process(t), 0, random, {})};
+  const Task task = for_own_process(t);
+  JobLaunch result{position, launcher.alone(task, 0, random, {})};
   const Launch& launch = result.launch;
-  result.is_calibration = t.operation_s == 0 && launch.failure.empty() && !can_count_as_launch(launch) &&
-                          launch.samples.front().values.back() < self_sufficient_operation_s;
+  if (t.operation_s > 0 || !launch.failure.empty() || can_count_as_launch(launch)) return result;
+  const double operation_s = launch.samples.front().values.back();
+  const Task next = for_own_process({.task = t.task, .operation_s = operation_s});
+  result.is_calibration =
+      operation_s < self_sufficient_operation_s && (next.iterations != task.iterations || next.batches != task.batches);
   return result;
 }
 
@@ -142,6 +156,7 @@ std::vector<JobLaunch> run_job(const RoundJob& job, std::span<const RoundTask> t
   if (job.method == JobMethod::own_processes) {
     std::vector<std::size_t> order = job.first;
     std::shuffle(order.begin(), order.end(), random);
+    std::ranges::stable_sort(order, {}, [&](std::size_t i) { return tasks[i].x; });
     for (const std::size_t i : order) {
       results.push_back(launch_in_own_process(i, tasks[i], launcher, random));
       if (order.size() > 1) results.back().launch.pairing = Pairing::alternate;
@@ -159,11 +174,16 @@ std::vector<JobLaunch> run_job(const RoundJob& job, std::span<const RoundTask> t
 
 constexpr std::int64_t usual_rounds = 3;  // a comparison with an earlier run needs this many launches
 constexpr std::int64_t chart_rounds = 6;  // for the quick ratios of a chart; the fewest that give an exact interval
+constexpr std::int64_t line_chart_rounds = 12;  // With this many, one or two outliers hardly widen an interval.
 constexpr std::int64_t max_rounds_per_quantity = 24;
 constexpr double quick_ratio_s = 0.3, costly_launch_s = 1.5, costly_history_s = 5;
 // Undecided targets get extra time: `extra_time_fraction` of what the usual rounds took, but at least
-// `min_extra_time_s`.
-constexpr double extra_time_fraction = 0.25, min_extra_time_s = 10;
+// `min_extra_time_s`, and at most `max_extra_time_s`.
+constexpr double extra_time_fraction = 0.25, min_extra_time_s = 10, max_extra_time_s = 60;
+
+double with_extra_time_s(double usual_s) {
+  return usual_s + std::clamp(extra_time_fraction * usual_s, min_extra_time_s, max_extra_time_s);
+}
 
 // A quantity to measure, which is a value or a ratio, and the time spent on it so far.
 struct RoundQuantity {
@@ -195,6 +215,7 @@ class RoundTiming {
       if (need.other) request.other = position_of(*need.other);
       RoundQuantity& quantity = quantity_for(request);
       (need.is_for_chart ? quantity.is_for_chart : quantity.is_for_target) = true;
+      if (!need.line_chart.empty() && !has_browser(quantity)) join_line_chart(need, quantity);
     }
   }
 
@@ -221,6 +242,27 @@ class RoundTiming {
     if (has_history) quantity_for({tasks_.size()});
     tasks_.push_back({task, has_history});
     tallies_.emplace_back();
+  }
+
+  // Each platform of a chart has its own group. Charts that share a point share their group, too.
+  void join_line_chart(const Need& need, const RoundQuantity& quantity) {
+    const std::size_t first =
+        first_points_.try_emplace({need.line_chart, need.own.lane}, quantity.request.own).first->second;
+    const std::size_t group = tasks_[first].chart_group != 0 ? tasks_[first].chart_group : first + 1;
+    for (const std::size_t i : members_of(quantity)) {
+      tasks_[i].x = need.x;
+      const std::size_t earlier_group = std::exchange(tasks_[i].chart_group, group);
+      for (RoundTask& task : tasks_) {
+        if (earlier_group != 0 && task.chart_group == earlier_group) task.chart_group = group;
+      }
+    }
+  }
+
+  // The points of a chart all get the same number of rounds, because only whole rounds can be compared.
+  bool is_quick_line_chart(std::size_t group) const {
+    double excess_s = 0;
+    for (const RoundTask& task : tasks_) excess_s += task.chart_group == group ? task.launch_s - quick_ratio_s : 0;
+    return group != 0 && excess_s < 0;
   }
 
   // One pair serves a ratio and its inverse.
@@ -260,7 +302,10 @@ class RoundTiming {
     const RoundTask& own = tasks_[q.request.own];
     if (has_exact_value(own.task)) return q.request.other ? 2 : 1;
     if (has_browser(q)) return q.is_for_target ? usual_rounds : 2;
-    if (!q.request.other) return cost_s(q) < (own.has_history ? costly_history_s : costly_launch_s) ? usual_rounds : 2;
+    if (q.is_for_chart && is_quick_line_chart(own.chart_group)) return line_chart_rounds;
+    const bool is_only_a_bar = q.is_for_chart && !q.is_for_target && own.chart_group == 0;
+    if (!q.request.other)
+      return cost_s(q) < (own.has_history && !is_only_a_bar ? costly_history_s : costly_launch_s) ? usual_rounds : 2;
     // A slow baseline is called once. The launches of our own implementation show how much such a value varies.
     if (cost_s(q) >= costly_launch_s && !tasks_[*q.request.other].has_history) return 1;
     return q.is_for_chart && cost_s(q) < quick_ratio_s ? chart_rounds : usual_rounds;
@@ -285,7 +330,7 @@ class RoundTiming {
         if (!has_failed(q) && rounds_done(q) < min_rounds(q)) requests.push_back(q.request);
       }
       if (requests.empty()) return;
-      if (round > 1) expected_end_s_ = (elapsed_s() + usual_rounds_left_s()) * (1 + extra_time_fraction);
+      if (round > 1) expected_end_s_ = with_extra_time_s(elapsed_s() + usual_rounds_left_s());
       const auto [concurrent_s, quiet_s] = take_round(requests);
       if (round <= usual_rounds)
         say(fmt::format("round {}  {} on all cores, {} with one process at a time", round, duration_text(concurrent_s),
@@ -323,7 +368,7 @@ class RoundTiming {
   void decide_targets() {
     constexpr double allowance_step_s = 1;
     const double begin_s = elapsed_s();
-    expected_end_s_ = begin_s + std::max(min_extra_time_s, extra_time_fraction * begin_s);
+    expected_end_s_ = with_extra_time_s(begin_s);
     if (context_.limit_s > 0) expected_end_s_ = context_.limit_s;
     double allowance_s = 0;
     std::size_t max_undecided = 0;
@@ -457,6 +502,7 @@ class RoundTiming {
   std::vector<RoundTask> tasks_;
   std::vector<RoundTally> tallies_;  // one for each task
   std::map<budget::Place, std::size_t> positions_;
+  std::map<std::pair<std::string, std::string>, std::size_t> first_points_;  // by line chart and platform
   std::map<QuantityKey, RoundQuantity> quantities_;
   budget::SessionValues values_;
   std::vector<BenchmarkFailure> failures_;

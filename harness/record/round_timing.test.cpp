@@ -17,6 +17,7 @@
 
 #include "harness/runs/open_session.h"
 #include "harness/support/temporary.h"
+#include "harness/targets/charts.h"
 #include "harness/targets/scorecard.h"
 
 namespace harness {
@@ -146,7 +147,7 @@ class TimedInRounds : public testing::Test {
     Tools tools{*store_, launcher, listener};
     Random random(1);
     failures_ = time_in_rounds({tools, random, 1, session.id(), targets_.budgets, limit_s}, offered_,
-                               needs_of(targets_.budgets, {}, offered_));
+                               needs_of(targets_.budgets, chart_rows_, offered_));
     session.done();
     return budget::scorecard(targets_, *store_, session.record().machine.machine_class).budgets;
   }
@@ -157,8 +158,26 @@ class TimedInRounds : public testing::Test {
   Arm simd_, scalar_;
   std::vector<Task> offered_;
   budget::Targets targets_;
+  std::vector<budget::Budget> chart_rows_;
   std::vector<BenchmarkFailure> failures_;
 };
+
+TEST_F(TimedInRounds, ThePointsOfLineChartsTakeTurns) {
+  for (const char* name : {"ring/n=10", "ring/n=5", "star/n=10", "star/n=5", "mesh/n=10", "mesh/n=5"})
+    offer(name, "own", simd_, 1e-6);
+  chart_rows_ = budget::chart_rows(budget::parse_charts(R"(chart = [
+    {title = "a", across = "n", rows = [{benchmark = "ring/n=*"}, {benchmark = "star/n=*"}]},
+    {title = "b", across = "n", rows = [{benchmark = "mesh/n=*"}, {benchmark = "star/n=*"}]}])",
+                                                        ""));
+  run();
+  std::map<std::int64_t, std::string> last_digits;  // by round
+  for (const Launch& launch : store_->launches(1)) {
+    EXPECT_EQ(launch.pairing, Pairing::alternate);
+    last_digits[launch.round] += launch.benchmarks[0].back();
+  }
+  EXPECT_EQ(last_digits.size(), 12U);
+  for (const auto& [round, digits] : last_digits) EXPECT_EQ(digits, "555000");
+}
 
 TEST_F(TimedInRounds, PairsDecideARatioDespiteNoiseBetweenProcesses) {
   machine_.noise = 0.6;

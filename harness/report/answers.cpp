@@ -33,23 +33,18 @@ std::string nonzero_counts(const std::vector<std::pair<std::size_t, const char*>
 
 std::optional<json> must_have_answer(const Scorecard& card) {
   if (std::ranges::count(card.budgets, 1, &BudgetResult::tier) == 0) return std::nullopt;
-  std::vector<std::string> missed, unsure, unmeasured, sentences;
+  std::size_t met = 0, missed = 0, unsure = 0, unmeasured = 0;
   for (const BudgetResult& r : card.budgets) {
-    if (r.tier != 1 || r.status == TargetStatus::met || !r.repeats.empty()) continue;
-    (r.status == TargetStatus::missed   ? missed
-     : r.status == TargetStatus::unsure ? unsure
-                                        : unmeasured)
-        .push_back(r.title);
+    if (r.tier != 1 || !r.repeats.empty()) continue;
+    ++(r.status == TargetStatus::met      ? met
+       : r.status == TargetStatus::missed ? missed
+       : r.status == TargetStatus::unsure ? unsure
+                                          : unmeasured);
   }
-  for (const auto& [label, titles] :
-       {std::pair{"Missed", &missed}, {"Unsure", &unsure}, {"Not measured", &unmeasured}}) {
-    if (!titles->empty()) sentences.push_back(fmt::format("{}: {}", label, fmt::join(*titles, "; ")));
-  }
-  const std::string text = fmt::format("{}", fmt::join(sentences, ". "));
-  if (!missed.empty())
-    return answer_facts("Must-haves", fmt::format("{} missed", missed.size()), worse, text, "must-haves");
-  if (text.empty()) return answer_facts("Must-haves", "All reached", better, "", "targets");
-  return answer_facts("Must-haves", "None missed", "", text, "targets");
+  const std::string text = nonzero_counts({{met, "met"}, {unsure, "unsure"}, {unmeasured, "not measured"}});
+  if (missed > 0) return answer_facts("Must-haves", fmt::format("{} missed", missed), worse, text, "must-haves");
+  if (unsure + unmeasured == 0) return answer_facts("Must-haves", "All reached", better, "", "must-haves");
+  return answer_facts("Must-haves", "None missed", "", text, "must-haves");
 }
 
 json answer_by_target(const std::string& question, const BudgetResult& r, const std::string& anchor) {

@@ -62,11 +62,12 @@ json linear_axis(double min_value, double max_value, const std::string& unit) {
 
 }  // namespace
 
-json chart_axis(std::span<const double> values, const std::string& unit, bool may_be_logarithmic) {
+json chart_axis(std::span<const double> values, const std::string& unit, LogScale log_scale) {
   constexpr double max_linear_span = 30;
   const auto [min_value, max_value] = std::ranges::minmax(values);
   if (unit == "x" && min_value > 0) return ratio_axis(min_value, max_value);
-  if (may_be_logarithmic && min_value > 0 && max_value > max_linear_span * min_value)
+  const bool is_wide = max_value > max_linear_span * min_value;
+  if (min_value > 0 && (log_scale == LogScale::always || (log_scale == LogScale::if_needed && is_wide)))
     return logarithmic_axis(min_value, max_value, unit);
   return linear_axis(std::min(min_value, 0.0), std::max(max_value, 0.0), unit);
 }

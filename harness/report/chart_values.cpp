@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include "harness/model/platforms.h"
 #include "harness/targets/places.h"
 #include "harness/targets/scorecard.h"
+#include "harness/targets/session_values.h"
 #include "harness/text/metric_direction.h"
 #include "harness/text/quantity.h"
 
@@ -51,14 +53,16 @@ double chart_limit(const ChartValue& own, double speedup) {
 }
 
 void keep_main_platforms(std::vector<ChartValue>& values, const std::map<std::string, std::size_t>& series_counts) {
-  std::map<std::pair<std::size_t, std::string>, std::string> main_platforms;  // by row and family
+  using Rank = std::tuple<bool, std::size_t, std::string>;
+  std::map<std::pair<std::size_t, std::string>, Rank> main_platforms;  // by row and family
   for (const ChartValue& value : values) {
     const std::string& lane = value.series.lane;
-    std::string& chosen = main_platforms.try_emplace({value.row, platform_family(lane)}, lane).first->second;
-    if (series_counts.at(chosen) < series_counts.at(lane)) chosen = lane;
+    Rank& best = main_platforms[{value.row, platform_family(lane)}];
+    best = std::max(best, Rank(!value.is_from_earlier_run, series_counts.at(lane), lane));
   }
   std::erase_if(values, [&](const ChartValue& value) {
-    return main_platforms.at({value.row, platform_family(value.series.lane)}) != value.series.lane;
+    return std::get<std::string>(main_platforms.at({value.row, platform_family(value.series.lane)})) !=
+           value.series.lane;
   });
 }
 
@@ -87,12 +91,16 @@ std::vector<std::vector<ChartValue>> chart_values(const std::vector<budget::Char
     }
   }
   const Scorecard card = budget::scorecard(queries, store, machine);
+  budget::SessionValues newest_run;
+  if (card.session && std::ranges::any_of(charts, &budget::Chart::names_best))
+    newest_run.add(store.launches(*card.session));
   std::size_t next = 0;
   for (std::size_t chart = 0; chart < charts.size(); ++chart) {
     for (ChartValue& value : values[chart]) {
       value.result = card.budgets[next++];
       value.is_from_earlier_run = std::ranges::any_of(
           value.result.origins, [&](const Origin& origin) { return origin.session != card.session; });
+      if (value.result.unit != "x") value.rounds = newest_run.pairs(value.series);
       if (charts[chart].rows[value.row].bound.empty()) continue;
       const std::optional<double> speedup = card.budgets[next++].value;
       if (value.result.value && speedup) value.limit = chart_limit(value, std::min(*speedup, 1.0));

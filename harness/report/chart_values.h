@@ -19,10 +19,11 @@ struct ChartValue {
   harness::BudgetResult result = {};  // always has a value
   std::optional<double> limit = {};   // the value of the row's `bound`, in the same unit
   bool is_from_earlier_run = false;   // the newest run lacks this value
+  budget::ValuesByRound rounds = {};  // for comparing the lines of a chart with `names_best`
 };
 
 // Returns the values of each chart, from the machine of the newest run. If a family has several platforms, such as
-// native/avx2 and native/avx512, a row shows only the platform with the most results.
+// native/avx2 and native/avx512, a row shows only the newest run's platform with the most results.
 std::vector<std::vector<ChartValue>> chart_values(const std::vector<budget::Chart>& charts, harness::Store& store);
 
 }  // namespace page

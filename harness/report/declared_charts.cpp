@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <cstring>
 #include <map>
 #include <tuple>
 
 #include "harness/model/platforms.h"
+#include "harness/report/best_lines.h"
 #include "harness/report/chart_axis.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/plan.h"
@@ -84,33 +86,36 @@ std::tuple<int, std::string> platform_order(const std::string& lane) {
   return {is_native_platform(lane) ? 0 : is_browser_platform(lane) ? 2 : 1, lane};
 }
 
+// Names one of a row's benchmarks. If the row "dot" has "core/dot/n=*", that's a text such as "dot, 1000".
+std::string case_title(const Budget& row, const std::string& benchmark) {
+  const std::size_t star = row.benchmark.find_first_of("*?[");
+  return row.title == row.benchmark || star + 1 != row.benchmark.size() ? benchmark
+                                                                        : row.title + ", " + benchmark.substr(star);
+}
+
+// Puts "n=64" before "n=1000".
+struct NaturalOrder {
+  bool operator()(const std::string& a, const std::string& b) const { return strverscmp(a.c_str(), b.c_str()) < 0; }
+};
+
 json chart_bars(const budget::Chart& chart, const std::vector<ChartValue>& values, const Plan& plan,
                 std::vector<double>& axis_values) {
   json rows = json::array();
   for (std::size_t i = 0; i < chart.rows.size(); ++i) {
     // If a glob matches several benchmarks, each gets its own row.
-    std::map<std::string, json> bars_by_benchmark;
+    std::map<std::string, json, NaturalOrder> bars_by_benchmark;
     for (const ChartValue& value : values) {
       if (value.row == i)
         bars_by_benchmark[value.series.benchmark].push_back(chart_bar(value, chart.rows[i], plan, axis_values));
     }
     if (bars_by_benchmark.empty()) bars_by_benchmark[""] = json::array();
     for (auto& [benchmark, bars] : bars_by_benchmark) {
-      const std::string& title = bars_by_benchmark.size() == 1 ? chart.rows[i].title : benchmark;
+      const std::string title =
+          bars_by_benchmark.size() == 1 ? chart.rows[i].title : case_title(chart.rows[i], benchmark);
       rows.push_back({{"name", visible(title)}, {"bars", std::move(bars)}});
     }
   }
   return rows;
-}
-
-// Splits "swarm/agents=10/workers=2" at "agents" into 10 and "swarm/workers=2". The number is 0 if the parameter is
-// missing.
-std::pair<double, std::string> split_at_parameter(const std::string& benchmark, const std::string& parameter) {
-  const std::size_t begin = benchmark.find("/" + parameter + "=");
-  if (begin == std::string::npos) return {0, benchmark};
-  const std::size_t end = std::min(benchmark.find('/', begin + 1), benchmark.size());
-  return {std::strtod(benchmark.c_str() + begin + parameter.size() + 2, nullptr),
-          benchmark.substr(0, begin) + benchmark.substr(end)};
 }
 
 json chart_lines(const budget::Chart& chart, const std::vector<ChartValue>& values, std::vector<double>& axis_values) {
@@ -119,7 +124,7 @@ json chart_lines(const budget::Chart& chart, const std::vector<ChartValue>& valu
     // Benchmarks that differ in anything other than the parameter get separate lines.
     std::map<std::string, std::map<std::tuple<int, std::string>, std::map<double, json>>> points_by_line;
     for (const ChartValue& value : values) {
-      const auto [x, base_name] = split_at_parameter(value.series.benchmark, chart.across);
+      const auto [x, base_name] = budget::split_at_parameter(value.series.benchmark, chart.across);
       if (value.row != i || !std::isfinite(x)) continue;
       json& point = points_by_line[base_name][platform_order(value.series.lane)][x] =
           chart_value_facts(value, chart.rows[i]);
@@ -140,32 +145,6 @@ json chart_lines(const budget::Chart& chart, const std::vector<ChartValue>& valu
   return lines;
 }
 
-// Returns a text such as "Best: ring at 5, 10; ring or mesh at 50". Lines tie if their intervals overlap.
-std::string best_lines_text(const budget::Chart& chart, const std::vector<ChartValue>& values) {
-  std::map<double, std::vector<const ChartValue*>> columns;
-  for (const ChartValue& value : values)
-    columns[split_at_parameter(value.series.benchmark, chart.across).first].push_back(&value);
-  const bool more_is_better = values[0].result.unit == "x" || with_direction(values[0].series).better == Better::more;
-  std::string text, previous;
-  for (const auto& [x, column] : columns) {
-    std::vector<std::string> unbeaten;
-    for (const ChartValue* value : column) {
-      const auto beats_it = [&](const ChartValue* other) {
-        const BudgetResult &high = (more_is_better ? other : value)->result,
-                           &low = (more_is_better ? value : other)->result;
-        return high.lo && low.hi && *high.lo > *low.hi;
-      };
-      if (std::ranges::none_of(column, beats_it)) unbeaten.push_back(chart.rows[value->row].title);
-    }
-    const std::string names =
-        unbeaten.size() == column.size() ? "none clearly" : fmt::format("{}", fmt::join(unbeaten, " or "));
-    text += names == previous ? fmt::format(", {:g}", x)
-                              : fmt::format("{}{} at {:g}", text.empty() ? "Best: " : "; ", names, x);
-    previous = names;
-  }
-  return visible(text);
-}
-
 json declared_chart(const budget::Chart& chart, std::vector<ChartValue> values, const Plan& plan, json& page) {
   json out = {{"category", visible(chart.category)},
               {"title", visible(chart.title)},
@@ -182,9 +161,12 @@ json declared_chart(const budget::Chart& chart, std::vector<ChartValue> values, 
     out["rows"] = chart_bars(chart, values, plan, axis_values);
   } else {
     out["lines"] = chart_lines(chart, values, axis_values);
-    if (chart.names_best) out["best"] = best_lines_text(chart, values);
+    if (chart.names_best) out["best"] = visible(best_lines_text(chart, values));
   }
-  if (!axis_values.empty()) out["axis"] = chart_axis(axis_values, unit, chart.across.empty());
+  const LogScale log_scale = chart.across.empty() ? LogScale::if_needed
+                             : unit == "s"        ? LogScale::always
+                                                  : LogScale::never;
+  if (!axis_values.empty()) out["axis"] = chart_axis(axis_values, unit, log_scale);
   return out;
 }
 

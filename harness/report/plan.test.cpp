@@ -39,7 +39,7 @@ class PlanPage : public ::testing::Test {
                        .kind = SessionKind::run,
                        .state = SessionState::running,
                        .parent = {},
-                       .machine = {"print", "a machine", "{}"},
+                       .machine = {"print", "a machine", R"({"cores": 2})"},
                        .started_ns = session_ + 1,
                        .ended_ns = {},
                        .base = {},
@@ -51,12 +51,13 @@ class PlanPage : public ::testing::Test {
     for (int i = 0; i < processes; ++i) {
       Launch launch;
       launch.round = i;
+      launch.pairing = pairing_;
       launch.impl = impl;
       launch.lane = lane;
       launch.benchmarks = {benchmark};
       launch.samples = {{{.benchmark = benchmark, .impl = impl, .lane = lane, .machine_class = "a machine"},
                          1,
-                         {seconds * (1 + 1e-5 * i)}}};
+                         {seconds * (1 + drift_ * i)}}};
       store_->add(session_, std::vector<Launch>{launch});
     }
   }
@@ -74,6 +75,8 @@ class PlanPage : public ::testing::Test {
   const TemporaryFolder folder_;
   std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/store.db", Access::write);
   std::int64_t session_ = 0;
+  Pairing pairing_ = Pairing::solo;
+  double drift_ = 1e-5;  // from one process to the next
 };
 
 TEST_F(PlanPage, DrawsALimitAndATargetAsMarksOnTheBar) {
@@ -152,8 +155,8 @@ TEST_F(PlanPage, NamesMissedMustHavesAndCountsEachTargetOnce) {
     {id = "d", title = "d", target = "< 9 us", benchmark = "dot", caveat = "one size"},
     {id = "e", title = "e", target = "< 9 us", benchmark = "dot"}])");
   EXPECT_EQ(page["answers"][0]["answer"], "1 missed");
-  EXPECT_EQ(page["answers"][0]["text"], "Missed: a. Not measured: c");
-  EXPECT_EQ(page["targets"]["missed_must_haves"], json::array({0}));
+  EXPECT_EQ(page["answers"][0]["text"], "1 not measured");
+  EXPECT_EQ(page["targets"]["list"][1]["repeats"], true);
   EXPECT_EQ(page["targets"]["text"], "1 of 2 targets are reached");
   EXPECT_EQ(page["targets"]["list"][3]["note"], "one size");
   EXPECT_FALSE(page.contains("charts"));
@@ -166,11 +169,38 @@ TEST_F(PlanPage, NamesTheBestLineOnlyWhereIntervalsAreApart) {
   }
   const json page = report(R"(chart = [{title = "Time", across = "n", names_best = true, rows = [
     {title = "ring", benchmark = "ring/n=*"}, {title = "star", benchmark = "star/n=*"}]}])");
-  EXPECT_EQ(page["charts"][0]["best"], "Best: none clearly at 1; ring at 5, 50");
+  EXPECT_EQ(page["charts"][0]["best"],
+            "Best: ring at 5, 50 (up to 50.00× as good as the worst). All are within 1 % at 1");
+  EXPECT_EQ(page["charts"][0]["axis"]["log"], true);
   EXPECT_EQ(page["charts"][0]["lines"][0]["points"][0]["interval"].size(), 2U);
 }
 
-TEST_F(PlanPage, CountsLimitsOfTheMachineAndListsEveryOtherCauseOnce) {
+TEST_F(PlanPage, ComparesLinesByTheirRatiosInEachRound) {
+  pairing_ = Pairing::alternate;
+  drift_ = 0.3;
+  measure("ring/n=5", "own", 1e-3);
+  measure("star/n=5", "own", 1.1e-3);
+  const json page = report(R"(chart = [{title = "Time", across = "n", names_best = true, rows = [
+    {title = "ring", benchmark = "ring/n=*"}, {title = "star", benchmark = "star/n=*"}]}])");
+  EXPECT_EQ(page["charts"][0]["best"], "Best: ring at 5 (up to 1.10× as good as the worst)");
+}
+
+TEST_F(PlanPage, JudgesThePreferredPlatformAndCountsItsCases) {
+  measure("dot/n=64", "own", 1e-6, "node/relaxed");
+  measure("dot/n=1000", "own", 3e-6, "node/relaxed");
+  for (const char* name : {"dot/n=64", "sum"}) measure(name, "own", 9e-6, "node/simd");
+  const json page =
+      report(R"(chart = [{title = "Time", lane = "*/relaxed", rows = [{title = "dot", benchmark = "dot/n=*"}]}])",
+             R"(target = [
+    {id = "a", title = "a", target = "< 2 us", benchmark = "dot/*", lane = "node/relaxed or node/simd"},
+    {id = "b", title = "b", target = "< 2 us", benchmark = "sum", lane = "node/relaxed or node/simd"}])");
+  EXPECT_EQ(page["targets"]["list"][0]["cases"], "1 of 2 cases met, 1 missed");
+  EXPECT_EQ(page["targets"]["list"][1]["benchmark"], "sum node/simd");
+  EXPECT_EQ(page["charts"][0]["rows"][0]["name"], "dot, 64");
+}
+
+TEST_F(PlanPage, GroupsMissedTargetsByWhatItWouldTake) {
+  measure("sum", "own", 1e-6, "native/avx2", 1);
   measure_ratio("dot", 2);
   measure("dot", "copy", 0.5e-6);
   const json page = report("", R"(target = [
@@ -178,10 +208,12 @@ TEST_F(PlanPage, CountsLimitsOfTheMachineAndListsEveryOtherCauseOnce) {
     {id = "b", title = "b", tier = 2, target = "< 200 ns", benchmark = "dot", bound = "slow", limited_by = "memory"},
     {id = "c", title = "c", tier = 3, target = "< 800 ns", benchmark = "dot", bound = "impl=copy"},
     {id = "d", title = "d", tier = 2, target = "< 900 ns", benchmark = "dot", bound = "nobody tuned it"},
-    {id = "e", title = "e", tier = 2, target = "> 3x", benchmark = "dot", versus = "impl=eigen"}])");
-  EXPECT_EQ(page["targets"]["misses"],
-            "5 targets are missed: 2 at a limit of this machine, and 3 for 2 other reasons.");
-  EXPECT_EQ(page["targets"]["causes"], json::parse("[[3, 2], [4]]"));
+    {id = "e", title = "e", tier = 2, target = "> 3x", benchmark = "dot", versus = "impl=eigen", contradicts = "a"},
+    {id = "f", title = "f", target = "< 300 ns", benchmark = "dot", cores = 4},
+    {id = "g", title = "g", target = "< 1 us", benchmark = "sum"}])");
+  EXPECT_EQ(page["targets"]["groups"], json::parse(R"([
+    {"name": "can be improved", "targets": [2, 3]}, {"name": "at this machine's limit", "targets": [0, 1]},
+    {"name": "needs more cores or time", "targets": [5, 6]}, {"name": "contradicts another target", "targets": [4]}])"));
 }
 
 TEST_F(PlanPage, WarnsAboutAnInvalidChartAndShowsTheRest) {
@@ -210,7 +242,7 @@ TEST_F(PlanPage, OmitsChartsIfNoneOfTheirBenchmarksWasMeasured) {
 }
 
 std::vector<std::string> axis_texts(const std::vector<double>& values, const std::string& unit) {
-  const json axis = chart_axis(values, unit, true);
+  const json axis = chart_axis(values, unit, LogScale::if_needed);
   std::vector<std::string> texts;
   for (const json& tick : axis["ticks"]) texts.push_back(tick[1]);
   return texts;

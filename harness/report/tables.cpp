@@ -174,7 +174,7 @@ void add_slowdowns(const ReportData& report, json& page) {
     const auto found = series.find(r.series);
     if (found == series.end()) continue;
     const Series s = with_direction(*found->second);
-    const std::string state = r.state == RegressionState::acknowledged ? "accepted" : r.state.text();
+    const std::string state = screen_word(r.state);
     ++counts[state];
     std::string events;
     if (r.id != 0) {

@@ -51,6 +51,7 @@ json result_of(const Budget& b, const BudgetResult& r) {
           {"benchmark", visible(r.benchmark)},
           {"limited_by", visible(r.limited_by)},
           {"note", visible(r.note)},
+          {"cases", budget::cases_text(r)},
           {"repeats", !r.repeats.empty()},
           {"advice", visible(with_command_in_backticks(screens::advice(b, r)))}};
 }
@@ -86,8 +87,6 @@ void add_target_results(const Plan& plan, const budget::TargetTally& tally, Repo
     const BudgetResult& r = card.budgets[i];
     list.push_back(result_of(plan.targets[i], r));
   }
-  json must_haves = json::array();
-  for (const BudgetResult* r : budget::missed_must_haves(card)) must_haves.push_back(r - card.budgets.data());
   for (const ScorePart& s : card.scores)
     scores.push_back({s.part, score_text(s), budget::grade_text(s, card), fmt::format("{:.0f} %", 100 * s.weight)});
   // Only the last scorecard of each run counts, because every call of `swarmperf targets` stores one.
@@ -100,12 +99,12 @@ void add_target_results(const Plan& plan, const budget::TargetTally& tally, Repo
       last_session = past_card.session;
     }
   }
-  const budget::MissCauses causes = budget::miss_causes(plan.targets, card);
-  page["targets"] = {{"misses", causes.text()},       {"causes", causes.others},
-                     {"text", tally.text()},          {"rest", tally.rest()},
-                     {"missed", tally.missed_musts},  {"open", tally.open()},
-                     {"list", std::move(list)},       {"scores", std::move(scores)},
-                     {"earlier", std::move(earlier)}, {"missed_must_haves", std::move(must_haves)}};
+  json groups = json::array();
+  for (const budget::MissGroup& group : budget::miss_groups(plan.targets, card))
+    groups.push_back({{"name", group.name}, {"targets", group.targets}});
+  page["targets"] = {{"groups", std::move(groups)},  {"text", tally.text()},         {"rest", tally.rest()},
+                     {"missed", tally.missed_musts}, {"open", tally.open()},         {"list", std::move(list)},
+                     {"scores", std::move(scores)},  {"earlier", std::move(earlier)}};
 }
 
 Plan read_plan(const ReportData& report, json& page) {

@@ -51,7 +51,10 @@ struct Budget {
   std::string unmeasurable;  // why it cannot be measured here
   // Words for the row if even `bound` misses the target: the resource ("memory"), and what that arm does ("copying").
   std::string limited_by = {}, bound_title = {};
-  std::string caveat = {};  // what the value leaves out
+  std::string caveat = {};       // what the value leaves out
+  std::string contradicts = {};  // the id of a target that can't be reached together with this one
+  std::string across =
+      {};  // For a row of a line chart, this is the parameter on the x-axis; `section` names the chart.
 };
 
 // baselines/targets.toml from its text. Throws Error(usage): strict keys, line and column.

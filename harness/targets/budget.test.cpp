@@ -384,9 +384,9 @@ TEST(Evaluate, ArmsOfSeveralKeysAndLanesThatAreLeftOut) {
   EXPECT_NEAR(*evaluate(b, store.sources()).value, 4, 0.01) << "the scalar arm is not compared with itself";
   b.lane = "native/avx2";
   b.versus = "lane=native/sse";
-  EXPECT_THAT(
-      evaluate(b, store.sources()).note,
-      testing::HasSubstr("is not; one run of x/threads=1/* in both lanes, native/avx2 and native/sse, measures it"));
+  EXPECT_THAT(evaluate(b, store.sources()).note,
+              testing::HasSubstr(
+                  "is not; one run of x/threads=1/* on both platforms, native/avx2 and native/sse, measures it"));
   b.versus = "lane=chromium/simd";
   EXPECT_EQ(evaluate(b, store.sources()).note, "x/threads=1/n=8 is measured, lane=chromium/simd is not");
   b = budget_of(">= 80 %", "x/*");

@@ -40,6 +40,8 @@ Budget read_chart_row(TomlReader& reader, const Chart& chart, const Budget& defa
     reader.fail_here("either all rows of a chart have versus, or none, because they share an axis");
   row.id = fmt::format("{}: {}", chart.title, row.title);
   row.tier = 3;
+  row.section = chart.category + ": " + chart.title;
+  row.across = chart.across;
   if (!row.versus.empty()) row.target = parse_target(">= 1x", "versus");
   return row;
 }

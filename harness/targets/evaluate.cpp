@@ -366,7 +366,7 @@ std::optional<Measured> measure(const Budget& b, const StoredSeries& s, const Po
       // A lane of another engine is another suite's.
       const std::string engine = harness::platform_family(wanted.lane);
       if (wanted.lane != s.series.lane && s.series.lane.starts_with(engine + "/")) {
-        why += fmt::format("; one run of {} in both lanes, {} and {}, measures it", b.benchmark, s.series.lane,
+        why += fmt::format("; one run of {} on both platforms, {} and {}, measures it", b.benchmark, s.series.lane,
                            wanted.lane);
       }
       const FailedLaunch* failed = failed_since(sources, place_of(wanted), 0);
@@ -439,6 +439,17 @@ Budget in_unit_of_benchmark(Budget b, const Sources& sources) {
   return b;
 }
 
+// Resolves platforms such as "node/relaxed or node/simd" to the first choice that has a result.
+Budget on_preferred_platform(Budget b, const Sources& sources) {
+  constexpr std::string_view separator = " or ";
+  for (std::size_t at = 0; (at = b.lane.find(separator)) != std::string::npos;) {
+    const std::string rest = b.lane.substr(at + separator.size());
+    b.lane.resize(at);
+    if (std::ranges::none_of(sources.series, [&](const StoredSeries& s) { return fits(b, s.series); })) b.lane = rest;
+  }
+  return b;
+}
+
 std::string unit_name(const std::string& unit) {
   return unit == "1" ? "plain numbers" : unit == harness::share_unit ? "%" : unit;
 }
@@ -446,7 +457,7 @@ std::string unit_name(const std::string& unit) {
 }  // namespace
 
 BudgetResult evaluate(const Budget& written, const Sources& sources) {
-  const Budget b = in_unit_of_benchmark(written, sources);
+  const Budget b = in_unit_of_benchmark(on_preferred_platform(written, sources), sources);
   BudgetResult r;
   r.budget = b.id;
   r.section = b.section;
@@ -489,6 +500,7 @@ BudgetResult evaluate(const Budget& written, const Sources& sources) {
     const std::optional<Measured> m = measure(b, s, *point, sources, left, Margin::none);
     if (!m) continue;
     ++measured;
+    ++r.cases[status_of(b.target, *m)];
     elsewhere += m->origins != std::vector{sources.newest_run};
     if (!worst || badness(b.target, *m) > badness(b.target, *worst)) worst = m;
     if (!farthest || shortfall(b.target, *m) > shortfall(b.target, *farthest)) farthest = m;
@@ -503,6 +515,7 @@ BudgetResult evaluate(const Budget& written, const Sources& sources) {
   }
   fill(r, b, *worst, sources.newest_run);
   if (sources.cores > 0 && b.cores > sources.cores && r.status != harness::TargetStatus::met) {
+    r.needs_more_cores = true;
     const std::string few_cores =
         fmt::format("it takes {} cores or more, and this machine has {}", b.cores, sources.cores);
     if (r.status == harness::TargetStatus::missed) {
@@ -526,7 +539,7 @@ BudgetResult evaluate(const Budget& written, const Sources& sources) {
 }
 
 std::vector<Place> undecided_places(const Budget& budget, const Sources& sources) {
-  const Budget b = in_unit_of_benchmark(budget, sources);
+  const Budget b = in_unit_of_benchmark(on_preferred_platform(budget, sources), sources);
   std::vector<Place> undecided;
   Incomparable left;
   for (const StoredSeries& s : sources.series) {

@@ -34,7 +34,7 @@ Budget read_one(TomlReader& reader) {
        {"id",           "section",      "title",         "definition",  "method",    "group",   "strategy",
         "tier",         "target",       "benchmark",     "lane",        "impl",      "metric",  "versus",
         "reduction_of", "differs_from", "overhead_over", "reach",       "source",    "missing", "unmeasurable",
-        "bound",        "cores",        "limited_by",    "bound_title", "not_gated", "caveat"})
+        "bound",        "cores",        "limited_by",    "bound_title", "not_gated", "caveat",  "contradicts"})
     reader.find(key);
   reader.refuse_unknown_keys();
   b.id = reader.text("id", "");
@@ -78,6 +78,7 @@ Budget read_one(TomlReader& reader) {
   if (b.bound.find('=') != std::string::npos) check_arm(reader, "bound", b.bound);
   b.limited_by = reader.text("limited_by", "");
   b.caveat = reader.text("caveat", "");
+  b.contradicts = reader.text("contradicts", "");
   b.bound_title = reader.text("bound_title", "");
   if (const toml::node* cores = reader.find("cores"); cores != nullptr) {
     b.cores = int(cores->value_or(std::int64_t{0}));
@@ -110,6 +111,10 @@ std::vector<Budget> parse_budgets(const std::string& text, const std::string& sh
     }
   }
   top.refuse_unknown_keys();
+  for (const Budget& b : out) {
+    if (!b.contradicts.empty() && !ids.contains(b.contradicts))
+      top.fail_here(fmt::format("'{}' contradicts '{}', but no target has that id", b.id, b.contradicts));
+  }
   return out;
 }
 

@@ -1,6 +1,7 @@
 #include "harness/targets/places.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <sstream>
 
 #include "harness/config/policy.h"
@@ -48,6 +49,14 @@ Place arm_of(Place place, const std::string& arm) {
     name.replace(begin, std::min(name.find('/', begin), name.size()) - begin, value);
   }
   return place;
+}
+
+std::pair<double, std::string> split_at_parameter(const std::string& benchmark, const std::string& parameter) {
+  const std::size_t begin = benchmark.find("/" + parameter + "=");
+  if (begin == std::string::npos) return {0, benchmark};
+  const std::size_t end = std::min(benchmark.find('/', begin + 1), benchmark.size());
+  return {std::strtod(benchmark.c_str() + begin + parameter.size() + 2, nullptr),
+          benchmark.substr(0, begin) + benchmark.substr(end)};
 }
 
 bool is_gap(const Budget& b, const harness::BudgetResult& r) {

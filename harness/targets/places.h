@@ -3,6 +3,7 @@
 
 #include <compare>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/targets/budget.h"
@@ -20,6 +21,10 @@ bool fits(const Budget& budget, const Place& place);
 std::string compared_with(const Budget& budget);
 // The place of another arm: of another implementation, lane, or parameter of the benchmark.
 Place arm_of(Place place, const std::string& arm);
+
+// Splits "swarm/agents=10/workers=2" at "agents" into 10 and "swarm/workers=2". The number is 0 if the parameter is
+// missing.
+std::pair<double, std::string> split_at_parameter(const std::string& benchmark, const std::string& parameter);
 
 // Whether a measurement is lacking: one is named, but not there yet or not enough to tell.
 bool is_gap(const Budget& budget, const harness::BudgetResult& result);

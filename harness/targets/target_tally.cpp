@@ -59,35 +59,33 @@ std::vector<const BudgetResult*> missed_must_haves(const Scorecard& card) {
   return missed;
 }
 
-std::string MissCauses::text() const {
-  if (missed == 0) return "";
-  std::string text = fmt::format("{} {} missed", number_of(missed, "target"), missed == 1 ? "is" : "are");
-  if (machine_limits == 0)
-    return others.size() == missed ? text + "." : text + ", for " + number_of(others.size(), "reason") + ".";
-  text += fmt::format(": {} at a limit of this machine", machine_limits);
-  if (others.empty()) return text + ".";
-  return fmt::format("{}, and {} for {}.", text, missed - machine_limits, number_of(others.size(), "other reason"));
+std::vector<MissGroup> miss_groups(std::span<const Budget> targets, const Scorecard& card) {
+  MissGroup improvable{"can be improved"}, limited{"at this machine's limit"}, lacking{"needs more cores or time"},
+      contradicting{"contradicts another target"};
+  for (std::size_t i = 0; i < targets.size(); ++i) {
+    const BudgetResult& r = card.budgets[i];
+    if ((r.status != TargetStatus::missed && r.status != TargetStatus::unsure) || !r.repeats.empty()) continue;
+    if (!targets[i].contradicts.empty()) {
+      contradicting.targets.push_back(i);
+    } else if (r.needs_more_cores || (r.status == TargetStatus::unsure && r.doubt.empty())) {
+      lacking.targets.push_back(i);
+    } else {  // A reason that is only a text may be anything, such as a flaw in the plan.
+      (r.limited_by.empty() || r.limited_by == targets[i].bound ? improvable : limited).targets.push_back(i);
+    }
+  }
+  std::vector groups = {improvable, limited, lacking, contradicting};
+  std::erase_if(groups, [](const MissGroup& group) { return group.targets.empty(); });
+  return groups;
 }
 
-MissCauses miss_causes(std::span<const Budget> targets, const Scorecard& card) {
-  MissCauses causes;
-  const auto cause_of = [&](std::size_t i) {
-    return std::tuple(card.budgets[i].benchmark, targets[i].impl, targets[i].metric, compared_with(targets[i]));
-  };
-  for (std::size_t i = 0; i < targets.size(); ++i) {
-    const Budget& b = targets[i];
-    if (card.budgets[i].status != TargetStatus::missed || !card.budgets[i].repeats.empty()) continue;
-    ++causes.missed;
-    // A reason that is only a text may be anything, such as a flaw in the plan.
-    if (!card.budgets[i].limited_by.empty() && card.budgets[i].limited_by != b.bound) {
-      ++causes.machine_limits;
-      continue;
-    }
-    auto same = std::ranges::find(causes.others, cause_of(i), [&](const auto& cause) { return cause_of(cause[0]); });
-    if (same == causes.others.end()) same = causes.others.emplace(same);
-    same->insert(std::ranges::find_if(*same, [&](std::size_t k) { return targets[k].tier > b.tier; }), i);
-  }
-  return causes;
+std::string cases_text(const BudgetResult& result) {
+  std::map<TargetStatus, std::size_t> cases = result.cases;
+  const std::size_t met = cases[TargetStatus::met], missed = cases[TargetStatus::missed],
+                    unsure = cases[TargetStatus::unsure];
+  if (met + missed + unsure < 2) return "";
+  std::string text = fmt::format("{} of {} cases met", met, met + missed + unsure);
+  if (missed > 0) text += fmt::format(", {} missed", missed);
+  return unsure == 0 ? text : text + fmt::format(", {} unsure", unsure);
 }
 
 std::string grade_text(const ScorePart& score, const Scorecard& card) {

@@ -27,14 +27,15 @@ void mark_repeated_targets(std::span<const Budget> targets, harness::Scorecard& 
 // Returns the missed targets of tier 1, in their original order.
 std::vector<const harness::BudgetResult*> missed_must_haves(const harness::Scorecard& card);
 
-// Sorts missed targets by cause. Targets have one cause if they compare the same metric of a benchmark in the same way.
-struct MissCauses {
-  std::size_t missed = 0, machine_limits = 0;
-  std::vector<std::vector<std::size_t>> others = {};  // the indices of each cause's targets, the lowest tier first
-
-  std::string text() const;  // "9 targets are missed: 5 at a limit of this machine, and 4 for 2 other reasons.", or ""
+// Sorts the missed and unsure targets by what it would take to reach them. Groups without a target are left out.
+struct MissGroup {
+  std::string name;                       // such as "can be improved"
+  std::vector<std::size_t> targets = {};  // positions in the scorecard
 };
-MissCauses miss_causes(std::span<const Budget> targets, const harness::Scorecard& card);
+std::vector<MissGroup> miss_groups(std::span<const Budget> targets, const harness::Scorecard& card);
+
+// Returns a text such as "20 of 34 cases met, 13 missed, 1 unsure", or "" if the target has only one case.
+std::string cases_text(const harness::BudgetResult& result);
 
 // Returns a text such as "B" or "C to A". A mean hides a missed must-have, so the overall score then has no grade.
 std::string grade_text(const harness::ScorePart& score, const harness::Scorecard& card);

@@ -48,5 +48,10 @@ std::string interval_text(const Verdict& verdict);
 // "▲ slower", or "^ slower" without UTF-8. The second function decides by the locale.
 std::string verdict_word(Word<Shown> verdict, bool utf8);
 std::string verdict_word(Word<Shown> verdict);
+// Returns the word that people read for a verdict or a regression's state. Files and JSON have "acknowledged".
+template <class Enum>
+std::string screen_word(Word<Enum> word) {
+  return word == Enum::acknowledged ? "accepted" : word.text();
+}
 
 }  // namespace harness

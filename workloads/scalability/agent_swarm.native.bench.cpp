@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <numeric>
 
 #include "workloads/allocated_bytes.h"
 #include "workloads/runtime/scheduler/coordinator.h"
@@ -45,6 +46,26 @@ class BareSwarm {
   };
   std::vector<PaddedMessage> messages_;
   Coordinator coordinator_;
+};
+
+// Advances the jobs in turn on one thread, without messages. Its time only grows with the number of agents because
+// their data outgrows the caches.
+struct LoopSwarm {
+  explicit LoopSwarm(const SwarmShape& shape) : jobs(shape), holders(shape.agents) {}
+  Outcome run(std::uint64_t tasks) {
+    jobs.reset(tasks);
+    std::iota(holders.begin(), holders.end(), 0U);
+    for (std::size_t running = holders.size(); running > 0;) {
+      for (std::uint32_t job = 0; job < holders.size(); ++job) {
+        if (holders[job] == SwarmJobs::finished) continue;
+        holders[job] = jobs.advance(job, holders[job]);
+        if (holders[job] == SwarmJobs::finished) --running;
+      }
+    }
+    return jobs.outcome();
+  }
+  SwarmJobs jobs;
+  std::vector<std::uint32_t> holders;
 };
 
 // Returns the median of the first function's time divided by the second's. They run in turn, after one warm-up.
@@ -109,7 +130,7 @@ std::unique_ptr<bench::Work> agent_swarm_case(const SwarmShape& shape) {
 // Light tasks show the cost of messages, and the cell with all workers shows lost parallelism.
 bool is_gated_cell(const SwarmShape& s) {
   if (s.weight == TaskWeight::light)
-    return s.workers == 1 && (s.pattern == Pattern::star || s.pattern == Pattern::mesh);
+    return s.workers == 1 && s.agents == 50 && (s.pattern == Pattern::star || s.pattern == Pattern::mesh);
   return has_overhead(s) ? s.agents == 5 || s.agents == 50 : has_efficiency(s) && s.agents == 20;
 }
 
@@ -133,6 +154,7 @@ void declare_cell(const SwarmShape& shape) {
 bool declare_grid() {
   for (const std::uint32_t agents : {1U, 5U, 10U, 20U, 50U}) {
     declare_cell({.agents = agents, .workers = 1});
+    const bench::Registration loop(cases::swarm_spec<LoopSwarm>({Pattern::ring, TaskWeight::heavy, agents}, "loop"));
     for (const Pattern pattern : cases::swarm_patterns) {
       for (const TaskWeight weight : {TaskWeight::light, TaskWeight::medium, TaskWeight::heavy})
         declare_cell({pattern, weight, agents});
@@ -145,6 +167,7 @@ bool declare_grid() {
     for (const Pattern pattern : cases::swarm_patterns) {
       const SwarmShape shape{pattern, TaskWeight::light, 50, workers};
       declare_cell(shape);
+      declare_cell({pattern, TaskWeight::light, 5, workers});
       const bench::Registration light(cases::swarm_spec<BareSwarm>(shape, "bare"));
     }
   }

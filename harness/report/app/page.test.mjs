@@ -57,7 +57,7 @@ function gate({count = 3, name = (i) => `BM_${i}`} = {}) {
 function run() {
   const status = ["missed", "met", "unsure", "unmeasured"];
   const list = Array.from({length: 12}, (_, i) => ({section: `${1 + i % 3}. part`, title: `target ${i}`, value: i % 4 < 3 ? `${i} ms` : "", interval: "", target: "< 5 ms", status: status[i % 4], tier: 1 + i % 3, times: i % 4 < 3 ? 10 ** (i % 5 - 1) : null, benchmark: "b", note: "", advice: "To see why: `swarmperf profile b`"}));
-  return page("run", "3 of 9 targets are reached", {targets: {text: "3 of 9 targets are reached", rest: ", 1 must-have isn't", open: "", list, missed_must_haves: [0], misses: "3 targets are missed, for 2 reasons.", causes: [[0], [4, 8]], scores: [["overall", "71", "B", "100 %"]], earlier: [["1 Dec", "60"], ["2 Dec", "71"]]},
+  return page("run", "3 of 9 targets are reached", {targets: {text: "3 of 9 targets are reached", rest: ", 1 must-have isn't", open: "", list, groups: [{name: "can be improved", targets: [4, 8]}, {name: "at this machine's limit", targets: [0]}], scores: [["overall", "71", "B", "100 %"]], earlier: [["1 Dec", "60"], ["2 Dec", "71"]]},
     peers: ["native", "node"].map((platform) => ({name: "dot", case: "dot/n=9", platform, against: "naive", times: 20.9, text: "20.9 times", low: 20, high: 21, own: "1 µs", other: "21 µs", id: "b"})),
     platforms: [{name: "dot", case: "dot/n=9", id: "b", values: [["native", "41 ns", 1], ["node", "88 ns", 2.1], ["chromium", "90 ns", 2.2]]}],
     growth: [{title: "tasks", what: "tasks a second", lines: [{name: "workers=1", points: [[1, 285600, "286 k/s", 100], [10, 283900, "284 k/s", 10]], linear: []}]}],
@@ -242,11 +242,11 @@ test("the first screen of a plan has the score, the missed must-have with its re
     const box = await page.locator("main").getByText(text, {exact: true}).first().boundingBox();
     assert.ok(box && box.y + box.height <= 800, `${text} ${JSON.stringify(box)}`);
   }
-  assert.equal(await page.locator("#must-haves th").innerText(), "target 0\nlimited by memory: as fast as copying\nb (worst of 34)");
-  assert.equal(await page.locator("#misses th").innerText(), "target 4 and 1 more target\nb");
+  assert.deepEqual(await page.locator("#must-haves td b").allInnerTexts(), ["missed", "unsure", "not measured yet", "met"]);
+  assert.deepEqual(await page.locator("#misses th").allInnerTexts(), ["target 4\nb", "target 8\nb"]);
   assert.equal(await page.locator("#plain-loop, #platforms, #growth-0").count(), 0, "declared charts replace the guessed ones");
   const order = await page.locator(".answers, #must-haves, #chart-1, #chart-4, #misses").evaluateAll((all) => all.map((one) => one.id || one.className));
-  assert.deepEqual(order, ["answers", "must-haves", "chart-1", "chart-4", "misses"]);
+  assert.deepEqual(order, ["answers", "must-haves", "misses", "chart-1", "chart-4"]);
 });
 
 test("a platform has the same colour in every chart, and a limit is drawn as a mark", async (t) => {

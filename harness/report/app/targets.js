@@ -1,23 +1,25 @@
-// Shows the targets of a run: the missed must-haves, every target as a point, and the history of the score.
+// Shows the targets of a run: the must-haves, the other misses, every target as a point, and the history of the score.
 const ticksOfTimes = [[0.01, "100 times worse"], [0.1, "10 times worse"], [1, "target"], [10, "10 times better"], [100, "100"], [1000, "1,000"], [10000, "10,000"]];
 const statusOf = {
   missed: {word: "missed", tone: "worse", order: 0},
   unsure: {word: "unsure", tone: "", order: 1},
-  met: {word: "reached", tone: "better", order: 2},
+  met: {word: "met", tone: "better", order: 2},
   unmeasured: {word: "not measured yet", tone: "", order: 3},
   unmeasurable: {word: "can't be measured here", tone: "", order: 4},
 };
 
-function missedMustHaves() {
-  const missed = (facts.targets?.missed_must_haves || []).map((i) => facts.targets.list[i]);
-  return missed.length > 0 && make("section.card", {id: "must-haves"}, missedTable("Must-haves that are missed", missed));
+function mustHaves() {
+  const rows = (facts.targets?.list || []).filter(({tier, repeats}) => tier === 1 && !repeats);
+  rows.sort((a, b) => (a.status === "met") - (b.status === "met") || statusOf[a.status].order - statusOf[b.status].order);
+  return rows.length > 0 && make("section.card", {id: "must-haves"}, make("h2", "Must-haves"), statusTable("Must-haves", rows));
 }
 
-// Lists each cause once, unless it's a limit of the machine, or stands among the must-haves already.
+// Only the first group is open, because it has the work that's left.
 function otherMisses() {
-  const {list, misses, causes = []} = facts.targets || {};
-  const rows = causes.map(([first, ...more]) => ({...list[first], more: more.length})).filter(({tier}) => tier > 1);
-  return misses && make("section.card", {id: "misses"}, rows.length > 0 ? missedTable("Other targets that are missed", rows, misses) : make("p", misses));
+  const {list, groups = []} = facts.targets || {};
+  const shown = groups.map(({name, targets}) => ({name, rows: targets.map((i) => list[i]).filter(({tier}) => tier > 1)})).filter(({rows}) => rows.length > 0);
+  return shown.length > 0 && make("section.card", {id: "misses"}, make("h2", "Other targets that aren't met"), shown.map(({name, rows}, i) =>
+    part(`misses-${i}`, name[0].toUpperCase() + name.slice(1), counted(rows.length, "target"), () => statusTable(name, rows), i === 0)));
 }
 
 // The reason why this machine can't reach a target is shown first. The note also begins with that reason, so restOfNote() strips it.
@@ -26,7 +28,7 @@ const restOfNote = ({note, limited_by: reason = ""}) => reason && note.startsWit
 
 function eachTarget() {
   const {list = [], text, rest} = facts.targets || {}, title = `${text}${rest}`;
-  const legend = make("span", "Each point is a target: ", make("span.better", "● reached"), ", ", make("span.worse", "● missed"),
+  const legend = make("span", "Each point is a target: ", make("span.better", "● met"), ", ", make("span.worse", "● missed"),
     list.some(({status}) => status === "unsure") && ", ● unsure", ", ○ not measured yet");
   return list.length > 0 && make("section.card", {id: "targets"}, make("h2", "Each target"),
     figure({address: "targets", title, says: `${title}; the table below lists them`, legend, height: 300}, (width) => pointsOf(list.filter(({repeats}) => !repeats), width)),
@@ -60,15 +62,16 @@ function pointsOf(list, width) {
     ]), sections.map(points));
 }
 
-function missedTable(title, missed, summary) {
-  const commands = (advice) => {
-    const found = [...advice.matchAll(/`([^`]+)`/g)].map(([, command]) => make("code", wordsOf(command)));
-    return found.length ? found : prose(advice);
+function statusTable(label, rows) {
+  const commands = (advice = "") => [...advice.matchAll(/`([^`]+)`/g)].slice(0, 1).map(([, command]) => make("code", wordsOf(command)));
+  const row = (one) => {
+    const {word, tone} = statusOf[one.status], isMet = one.status === "met";
+    return make("tr", make("th.name", {scope: "row"}, one.title, !isMet && make("small", one.benchmark)), make("td", make(`b.${tone}`, word)),
+      make("td.number", {title: one.interval}, one.value), make("td", `target ${one.target}`),
+      make("td.wrap", !isMet && one.cases && make("span.reason", one.cases), reasonOf(one), one.status === "unsure" && make("span.reason", one.interval),
+        make("small", restOfNote(one)), !isMet && !one.limited_by && commands(one.advice)));
   };
-  return [make("h2", title), summary && make("p", summary), make("div.scroll", {tabindex: 0, role: "region", "aria-label": title}, make("table.stacked", make("tbody",
-    missed.map((one) => make("tr", make("th.name", {scope: "row"}, make("b", one.title), one.more > 0 && ` and ${counted(one.more, "more target")}`, reasonOf(one),
-      make("small", one.benchmark, restOfNote(one) && ` (${restOfNote(one)})`)),
-      make("td.number", make("b.worse", one.value)), make("td", `target ${one.target}`), make("td.wrap", commands(one.advice || "")))))))];
+  return make("div.scroll", {tabindex: 0, role: "region", "aria-label": label}, make("table.stacked.statuses", make("tbody", rows.map(row))));
 }
 
 function targetTable(list) {

@@ -37,14 +37,13 @@ function footer() {
 }
 
 const isComparison = facts.kind === "comparison";
-// A project's own charts say what it can do, so they come before the lists of what it can't.
 const overview = make("div",
   branchSwitch(),
   progress(),
-  !isComparison && [answers(), missedMustHaves()],
+  !isComparison && [answers(), mustHaves()],
   notes(true).length > 0 && make("section.notice", noted(notes(true))),
-  isComparison ? [allResults(), queue(), failures(), answers(), missedMustHaves(), declaredCharts(), otherMisses()]
-    : [queue(), timeline(), declaredCharts(), otherMisses(), failures(), !facts.is_backfill && sinceTheRunBefore(), blocks("slower"),
+  isComparison ? [allResults(), queue(), failures(), answers(), mustHaves(), declaredCharts(), otherMisses()]
+    : [queue(), timeline(), otherMisses(), declaredCharts(), failures(), !facts.is_backfill && sinceTheRunBefore(), blocks("slower"),
       !facts.slower?.length && steps(facts.steps, "", "flat"), historyByCategory()],
   // A project that declares its charts doesn't need the charts that are inferred from benchmark names.
   eachTarget(), make("div.half", !facts.charts && !hasCategories() && [peers(), platforms(), growth()], score()),
