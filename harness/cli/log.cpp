@@ -60,7 +60,7 @@ std::string found_in(const std::vector<Verdict>& verdicts) {
     return word == Shown::slower || word == Shown::faster || word == Shown::acknowledged;
   };
   if (std::any_of(verdicts.begin(), verdicts.end(), is_changed)) return summary(verdicts);
-  return verdicts.empty() ? "" : gate::counts(verdicts);
+  return verdicts.empty() ? "" : gate::counts(verdicts, "accepted");
 }
 
 // Suggests the next commands if the newest comparison found something slower.

@@ -161,7 +161,7 @@ Exit change(const Options& options) {
   if (const std::string& reason = options.note; reason == placeholder_reason)
     fmt::print(stderr, "swarmperf: warning: WHY isn't a reason; give your own with --note\n");
   if (state == r.state && !owns && !options.writes_file)
-    throw Error(Exit::usage, fmt::format("regression #{} is already {}", r.id, r.state));
+    throw Error(Exit::usage, fmt::format("regression #{} is already {}", r.id, screen_word(r.state)));
   if (reopens && r.state == RegressionState::open)
     throw Error(Exit::usage, fmt::format("regression #{} is still open, so it cannot be reopened", r.id));
   if (owns && options.owner.empty()) throw Error(Exit::usage, "no owner was given: --owner NAME");
@@ -179,7 +179,7 @@ Exit change(const Options& options) {
     if (!file.empty()) out["file"] = file;
     fmt::print("{}", json_text(out));
   } else {
-    fmt::print("regression #{}: {}{}\n", r.id, r.state, r.owner.empty() ? "" : ", owner " + r.owner);
+    fmt::print("regression #{}: {}{}\n", r.id, screen_word(r.state), r.owner.empty() ? "" : ", owner " + r.owner);
     if (!file.empty()) {
       fmt::print("wrote {}; commit it\n", file);
     } else if (accepts && !is_shared(store_name(options.common))) {
@@ -215,7 +215,7 @@ Exit show(const Options& options) {
     const bool is_open = r.state == RegressionState::open || r.state == RegressionState::reopened;
     can_bisect = can_bisect ||
                  (is_open && !present.is_drift(r) && can_be_bisected(what, r.commit_before, r.commit_after, project));
-    rows.push_back({fmt::format("#{}", r.id), r.state, name_with_metric(what), what.lane,
+    rows.push_back({fmt::format("#{}", r.id), screen_word(r.state), name_with_metric(what), what.lane,
                     size_text(r, what, present, level_before(*store, history, r, what)),
                     trend::age_text(now_ns() - present.since_ns(r)), blame, r.owner, r.note});
     if (options.common.json) out["results"].push_back(json_of(r, what, history, present, project));

@@ -53,7 +53,7 @@ TEST_F(EditedCode, ClaimsNoCoresIfNoBenchmarkRunsIt) {
   EXPECT_EQ(compare().exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.claimed, 0u);
   EXPECT_THAT(listener_.lines,
-              testing::ElementsAre("trial  running 3 benchmarks once, to see which of them use changed code"));
+              testing::ElementsAre("check  running 3 benchmarks once, to see which of them use changed code"));
   EXPECT_THAT(listener_.left_s,
               testing::AllOf(testing::Not(testing::IsEmpty()), testing::Each(std::numeric_limits<double>::infinity())))
       << "what is measured afterwards may take minutes";
@@ -76,7 +76,7 @@ TEST_F(EditedCode, IsMeasuredWithANoteIfTheTrialsTakeTooLong) {
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.pairs, 3u * 3 + 2 * 8);
   EXPECT_EQ(result.findings.at(0).text,
-            "3 benchmarks are measured although the code may be unchanged: time ran out before a trial could show it");
+            "3 benchmarks are measured although the code may be unchanged: time ran out before that could be checked");
 }
 
 TEST_F(EditedCode, HasLessTimeForPairsAfterLongTrials) {

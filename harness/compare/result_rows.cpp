@@ -29,7 +29,7 @@ namespace harness {
 namespace {
 
 constexpr Notice<std::size_t, std::size_t> some_had_no_long_pair{
-    "N056", "{} of {} measured results had no long pair, which looks for rare costs", {"results", "measured"}};
+    "N056", "{} of {} measured results had no long run, which looks for rare costs", {"results", "measured"}};
 
 // Go reports a benchmark that never loops, such as one whose list of inputs is empty, as a billion operations that took
 // almost no time. Work that is done only once looks alike, so a change that was found is still reported.

@@ -119,7 +119,7 @@ TEST_F(Sessions, ReportALargeChangeEvenWithoutTimeToDecideIt) {
   };
   EXPECT_THAT(compare_in(30).session.conclusion.headline, HasSubstr("b9 takes 4.0 times as long (not confirmed)"));
   const ComparisonResult too_short = compare_in(3);
-  EXPECT_THAT(verdict(too_short, "b9").note, HasSubstr("took 4.0 times as long in a single trial"));
+  EXPECT_THAT(verdict(too_short, "b9").note, HasSubstr("took 4.0 times as long in a single run"));
   EXPECT_FALSE(verdict(too_short, "b9").change.has_value()) << "a trial is no measurement";
   EXPECT_EQ(verdict(too_short, "b1").note, "not measured, because time ran out; allow more time");
 }

@@ -59,7 +59,7 @@ TEST_F(Sweeps, BeyondFortyBenchmarksEachFunctionGetsOneLongPair) {
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.plain_pairs.size(), 2u);
   ASSERT_EQ(result.coverage_notes.size(), 1u);
-  EXPECT_THAT(result.coverage_notes[0].text, testing::StartsWith("39 of 41 measured results had no long pair"));
+  EXPECT_THAT(result.coverage_notes[0].text, testing::StartsWith("39 of 41 measured results had no long run"));
 }
 
 TEST_F(Sweeps, AllGetALongPairIfUnsureBlocksOrInAHistoryOrOnRequest) {

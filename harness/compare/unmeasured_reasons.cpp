@@ -17,9 +17,9 @@ gate::Obstacle not_in_time(const Task& task) {
   gate::Obstacle obstacle = harness::not_in_time();
   const double ratio = task.pilot_ratio;
   if (ratio >= notable_ratio)
-    obstacle.why = fmt::format("took {:.1f} times as long in a single trial, but was {}", ratio, obstacle.why);
+    obstacle.why = fmt::format("took {:.1f} times as long in a single run, but was {}", ratio, obstacle.why);
   if (ratio <= 1 / notable_ratio)
-    obstacle.why = fmt::format("ran {:.1f} times as fast in a single trial, but was {}", 1 / ratio, obstacle.why);
+    obstacle.why = fmt::format("ran {:.1f} times as fast in a single run, but was {}", 1 / ratio, obstacle.why);
   return obstacle;
 }
 

@@ -52,7 +52,7 @@ def test_a_reason_is_enough_and_each_benchmark_gets_its_own_limit(project):
     scripted.commit(project, slower | {"near": 1060}, RULES)
     passed = project.call("gate", "--base", base)
     assert passed.code == 0 and "is still WHY" in passed.out
-    assert "no slowdown left" in project.call("accept", "--reason", "checks").err and "acknowledged" in project.call("regressions").out
+    assert "no slowdown left" in project.call("accept", "--reason", "checks").err and "accepted" in project.call("regressions").out
     scripted.commit(project, slower | {"a": 1900}, RULES)
     assert project.call("gate", "--base", base).code == 1
 

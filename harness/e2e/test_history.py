@@ -47,7 +47,7 @@ def test_a_step_is_found_stored_and_becomes_a_regression(machine, tmp_path):
     accepted = swarmperf("regressions", "accept", "1", "--owner", "ann", "--note", "bounds checks", "--db", db)
     assert accepted.returncode == 0, accepted.stderr
     text = swarmperf("regressions", "--db", db).stdout
-    assert "acknowledged" in text and "ann" in text and "bounds checks" in text
+    assert "accepted" in text and "ann" in text and "bounds checks" in text
     assert swarmperf("regressions", "fix", "9", "--db", db).returncode == 2
 
 

@@ -28,7 +28,7 @@ def test_an_acknowledged_slowdown_is_shown_with_reason_and_owner(project):
     result = project.call("gate", "--base", base)
     assert result.code in (0, 3), result.err
     line = next(line for line in result.out.splitlines() if "agents/spawn" in line)
-    assert "acknowledged" in line and "ann" in line and "bounds checks" in line
+    assert "accepted" in line and "ann" in line and "bounds checks" in line
 
 
 def test_what_withholds_a_verdict_is_named_with_the_tolerance_that_settles_it(project):

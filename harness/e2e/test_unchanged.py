@@ -84,7 +84,7 @@ def test_the_next_gate_reuses_the_build_and_the_trials_of_the_last_head(linked, 
         linked.commit("change what nobody calls")
         logs.append(gate(linked)[0].err)
     assert [log.count("building ") for log in logs] == [2, 1]
-    assert ["survey  running" in log for log in logs] == [not changes_data, False]
+    assert ["files  running" in log for log in logs] == [not changes_data, False]
     assert ["changed code" in log for log in logs] == [changes_data, False]
     linked.write(**{"parse.cpp": PARSE.replace("h * 31", "h * 37")})
     linked.commit("change print")
@@ -101,7 +101,7 @@ def test_a_survey_outlives_its_build_unless_the_new_build_differs(linked, tmp_pa
         (tmp_path / "padding").write_text(padding)
         logs.append(gate(linked)[0].err)
         subprocess.run("tar cf kept cache/*/copies/*.traces && rm -rf cache && tar xf kept", shell=True, cwd=tmp_path, check=True)  # as in CI
-    assert [(log.count("building "), "survey  running" in log) for log in logs] == [(2, True), (2, False), (2, True)]
+    assert [(log.count("building "), "files  running" in log) for log in logs] == [(2, True), (2, False), (2, True)]
 
 
 def test_a_change_that_no_benchmark_runs_is_not_measured(linked):

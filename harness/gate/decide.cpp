@@ -10,7 +10,7 @@ namespace gate {
 
 using harness::Shown, harness::Verdict;
 
-std::string counts(std::span<const Verdict> verdicts) {
+std::string counts(std::span<const Verdict> verdicts, const char* accepted) {
   std::string text;
   const auto add = [&](const std::string& word, const auto& matches) {
     const auto n = std::ranges::count_if(verdicts, matches);
@@ -18,7 +18,8 @@ std::string counts(std::span<const Verdict> verdicts) {
   };
   for (const Shown word : {Shown::slower, Shown::failed, Shown::missing, Shown::incomparable, Shown::acknowledged,
                            Shown::faster, Shown::same, Shown::unsure, Shown::added, Shown::skipped}) {
-    add(harness::text_of(word), [&](const Verdict& v) { return shown_as(v) == word && !is_repaired(v); });
+    add(word == Shown::acknowledged ? accepted : harness::text_of(word),
+        [&](const Verdict& v) { return shown_as(v) == word && !is_repaired(v); });
   }
   add(harness::repaired_word, harness::is_repaired);
   return text.empty() ? "nothing was compared" : text;

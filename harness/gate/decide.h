@@ -16,6 +16,7 @@ namespace gate {
 std::vector<harness::Exit> exits(std::span<const harness::Verdict> verdicts, bool strict, bool fit);
 
 // "slower", "faster" ... with how many, in the order in which people want to know.
-std::string counts(std::span<const harness::Verdict> verdicts);
+// JSON has the default word for an accepted slowdown, and screens have "accepted".
+std::string counts(std::span<const harness::Verdict> verdicts, const char* accepted = "acknowledged");
 
 }  // namespace gate

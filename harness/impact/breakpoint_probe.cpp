@@ -34,14 +34,14 @@ ProbeResults run_breakpoint_probes(const std::vector<ProbeCandidate>& candidates
     by_traps[{candidates[i].task->head_arm, candidates[i].altered}].push_back(i);
   tools.listener.say(
       candidates.size() == 1
-          ? fmt::format("trial  running {} once, to see whether it uses changed code", candidates[0].task->base.name)
-          : fmt::format("trial  running {} benchmarks once, to see which of them use changed code", candidates.size()));
+          ? fmt::format("check  running {} once, to see whether it uses changed code", candidates[0].task->base.name)
+          : fmt::format("check  running {} benchmarks once, to see which of them use changed code", candidates.size()));
   const Deadline deadline = after(tools.launcher, limit_s);
   std::size_t copy_number = 0, finished = 0;
   const auto show_progress = [&](const Task& current) {
     // The remaining time is unknown: it depends mostly on how many benchmarks will be measured afterwards.
     tools.listener.show(double(finished) / double(candidates.size()), std::numeric_limits<double>::infinity(),
-                        fmt::format("{} of {} trials done  {}", finished, candidates.size(), current.base.name));
+                        fmt::format("{} of {} checked  {}", finished, candidates.size(), current.base.name));
   };
   for (const auto& entry : by_traps) {
     const std::vector<std::size_t>& members = entry.second;

@@ -140,8 +140,8 @@ class FullTrials {
     for (const TrialCandidate& candidate : candidates_) names.insert(candidate.task->base.name);
     tools_.listener.say(
         names.size() == 1
-            ? fmt::format("trial  running {} once, to see whether it uses changed code", candidates_[0].task->base.name)
-            : fmt::format("trial  running up to {} benchmarks once, to see which of them use changed code",
+            ? fmt::format("check  running {} once, to see whether it uses changed code", candidates_[0].task->base.name)
+            : fmt::format("check  running up to {} benchmarks once, to see which of them use changed code",
                           names.size()));
   }
 
@@ -334,7 +334,7 @@ std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& task
     CodeImpact& impact = reached_.at(key_of(tasks[i]));
     (may_be_spared(tasks[i], impact) ? candidates : measured).push_back({&tasks[i], &impact});
   }
-  constexpr const char* no_time = "time ran out before a trial could show it";
+  constexpr const char* no_time = "time ran out before that could be checked";
   std::map<Doubt, std::size_t> counts_by_doubt;
   bool had_time = true;
   if (const auto [base, head] = code_->footprints(); !candidates.empty() && base != nullptr && head != nullptr) {
@@ -356,7 +356,7 @@ std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& task
       continue;
     }
     if (impact.is_unchanged || (outcome == TrialOutcome::untried && !had_time && may_be_spared(tasks[i], impact)))
-      impact.doubt = had_time ? "more trials weren't worth the wait" : no_time;
+      impact.doubt = had_time ? "checking it would take longer than measuring" : no_time;
     if (!impact.doubt.empty()) ++counts_by_doubt[{impact.doubt, impact.doubtful_file}];
     const bool enters_change =
         outcome == TrialOutcome::hit_trap || (!impact.changed.empty() && !impact.altered && impact.may_read.empty());

@@ -103,10 +103,10 @@ struct BlindingCall {
   long number;
   const char* blind_spot;
 };
-constexpr const char* other_file_system = "it changes its view of the file system, so a trial can't follow its paths";
+constexpr const char* other_file_system = "it changes its view of the file system, so swarmperf can't follow its paths";
 constexpr BlindingCall blinding_calls[] = {
     {SYS_io_uring_setup, "it uses io_uring, which can open files unseen"},
-    {SYS_ptrace, "it uses ptrace, which doesn't work during a trial"},
+    {SYS_ptrace, "it uses ptrace, which doesn't work while swarmperf watches its files"},
     {SYS_chroot, other_file_system},
     {SYS_pivot_root, other_file_system},
     {SYS_mount, other_file_system},
@@ -244,7 +244,7 @@ class FileTracer {
     __ptrace_syscall_info info{};
     if (!read_system_call(process, info)) return;
     if (info.arch != native_audit_arch || (info.seccomp.nr & x32_call_bit) != 0)
-      return send(blind_mark, "it makes system calls of another architecture, which a trial can't follow");
+      return send(blind_mark, "it makes system calls of another architecture, which swarmperf can't follow");
     const long number = long(info.seccomp.nr);
     const auto& arguments = info.seccomp.args;
     const std::string proc_folder = "/proc/" + std::to_string(process) + "/";
@@ -256,7 +256,7 @@ class FileTracer {
     if (call->number == SYS_connect) return record_connection(process, arguments[call->path]);
     errno = 0;
     std::string path = read_tracee_string(process, arguments[call->path]);
-    if (errno == EPERM) return send(blind_mark, "it protects its memory, so a trial can't read its paths");
+    if (errno == EPERM) return send(blind_mark, "it protects its memory, so swarmperf can't read its paths");
     if (path.empty()) return;
     if (path == ignore_probes_path) return void(ignoring_probes_.insert(process));
     if (path == resume_probes_path) return void(ignoring_probes_.erase(process));
@@ -278,7 +278,7 @@ class FileTracer {
     const bool creates = call->creates || (call->flags >= 0 && (arguments[call->flags] & O_CREAT) != 0);
     const bool executes = number == SYS_execve || number == SYS_execveat;
     if (executes && gains_privileges(path))
-      send(blind_mark, "it starts a program with privileges, which that doesn't get during a trial");
+      send(blind_mark, "it starts a program with privileges, which it doesn't get while it's watched");
     const auto [resolved, is_new] = elf_files_.try_emplace({path, reads, creates});
     if (is_new) resolved->second = resolve_and_record(path, reads, creates);
     const std::string& elf_file = resolved->second;

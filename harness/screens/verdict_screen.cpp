@@ -118,7 +118,7 @@ std::string answer_text(const ComparisonResult& result) {
 
 // Returns a text such as "1 slower, 3 same; tolerance 5 %; session #12; exit 1".
 std::string totals_text(const ComparisonResult& result) {
-  std::string text = gate::counts(result.verdicts) + tolerance_text(result.verdicts);
+  std::string text = gate::counts(result.verdicts, "accepted") + tolerance_text(result.verdicts);
   if (has_several_results_per_benchmark(result.verdicts))
     text = fmt::format("{} results: {}", result.verdicts.size(), text);
   // Results that were measured elsewhere have no session.
@@ -284,7 +284,7 @@ GatePage as_page(const ComparisonResult& result) {
                       : page.next.size() > 2 && page.next[1].second.starts_with("swarmperf bisect")
                           ? "Find the commit, or accept the slowdown"
                           : "Accept the slowdown";
-  page.summary = fmt::format("{}{}; exit {}", gate::counts(page.verdicts), tolerance_text(page.verdicts),
+  page.summary = fmt::format("{}{}; exit {}", gate::counts(page.verdicts, "accepted"), tolerance_text(page.verdicts),
                              exit_text(exits_of(result)));
   page.blocks = result.exits.front() != Exit::ok;
   page.base = build_text(result.base);

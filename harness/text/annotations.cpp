@@ -71,9 +71,9 @@ std::string annotation(const char* kind, const Verdict& v, const std::optional<C
   if (cause) text += "; " + cause_text(*cause);
   const std::string source = cause && cause->line > 0 ? location_text(*cause) : v.source;
   return command(kind, location(source),
-                 fmt::format("{}: {} ({})", is_repaired(v) ? repaired_word : shown_as(v).text(), v.series.benchmark,
-                             v.series.lane),
-                 text.empty() ? shown_as(v).text() : text);
+                 fmt::format("{}: {} ({})", is_repaired(v) ? repaired_word : screen_word(shown_as(v)),
+                             v.series.benchmark, v.series.lane),
+                 text.empty() ? screen_word(shown_as(v)) : text);
 }
 
 }  // namespace

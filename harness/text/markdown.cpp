@@ -32,7 +32,7 @@ bool is_letter(char32_t code) { return (code >= '0' && code <= '9') || ((code | 
 std::string code(const std::string& text) { return "<code>" + markdown_text(text, name_characters) + "</code>"; }
 
 constexpr const char* table_head =
-    "| verdict | benchmark | lane | base | head | change | interval | pairs | note |\n"
+    "| verdict | benchmark | platform | base | head | change | interval | pairs | note |\n"
     "|---|---|---|--:|--:|--:|--:|--:|---|\n";
 
 std::string name_of(const Verdict& v) {
@@ -109,7 +109,7 @@ std::string obstacle_line(const VerdictGroup& group) {
   const Verdict& v = *group.first;
   if (only_runs_in_head(v))
     return fmt::format("- {}{}: {}\n", name_of(v), others_text(group), markdown_text(v.note, 3 * note_characters));
-  return fmt::format("- {}{}: {}{}\n", name_of(v), others_text(group), shown_as(v).text(),
+  return fmt::format("- {}{}: {}{}\n", name_of(v), others_text(group), screen_word(shown_as(v)),
                      v.note.empty() ? "" : ". " + markdown_text(v.note, note_characters));
 }
 

@@ -110,7 +110,7 @@ std::string verdict_word(Word<Shown> verdict, bool utf8) {
     }
     return "";
   };
-  return std::string(symbol()) + " " + verdict.text();
+  return std::string(symbol()) + " " + screen_word(verdict);
 }
 
 std::string verdict_word(Word<Shown> verdict) { return verdict_word(verdict, utf8_locale()); }

@@ -104,17 +104,22 @@ std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> 
   if (stepped > 1)
     out.push_back(fmt::format("{} changed at {}.", stepped, commits == 1 ? "once" : number_of(commits, "commit")));
   if (drifts > 0) out.push_back(fmt::format("{} crept up slowly.", drifts));
-  const auto new_regressions = std::count_if(scan.regressions.begin(), scan.regressions.end(), [&](const auto& r) {
-    return r.session == scan.newest && r.state != harness::RegressionState::fixed &&
-           r.state != harness::RegressionState::acknowledged;
-  });
+  std::set<std::string> new_regressions;  // by benchmark, which may have one for each platform and metric
+  for (const harness::Regression& r : scan.regressions) {
+    if (r.session != scan.newest || r.state == harness::RegressionState::fixed ||
+        r.state == harness::RegressionState::acknowledged)
+      continue;
+    const auto history = std::ranges::find(scan.histories, r.series, [](const auto& h) { return h.stored.id; });
+    new_regressions.insert(history == scan.histories.end() ? std::to_string(r.series)
+                                                           : history->stored.series.benchmark);
+  }
   if (const std::size_t count = scan.far_off.size(); count > 0)
     out.push_back(fmt::format("The newest runs of {}{} are far off, but it's too early to call that a step.",
                               harness::visible(*scan.far_off.begin()),
                               count == 1 ? "" : fmt::format(" and {} more", count - 1)));
-  if (new_regressions > 0 || scan.far_off.empty())
-    out.push_back(new_regressions == 0 ? "The newest run shows nothing new."
-                                       : fmt::format("{} of them since the newest run.", new_regressions));
+  if (!new_regressions.empty() || scan.far_off.empty())
+    out.push_back(new_regressions.empty() ? "The newest run shows nothing new."
+                                          : fmt::format("{} of them since the newest run.", new_regressions.size()));
   if (!scan.noisy.empty()) {
     const std::size_t others = scan.noisy.size() - 1;
     out.push_back(fmt::format(

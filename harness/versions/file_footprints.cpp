@@ -312,20 +312,20 @@ void add_trace(const WatchedRun& run, const Arm& arm, const VersionFolders& fold
   footprint.has_timed_out = run.has_timed_out;
   footprint.has_failed = !run.has_succeeded && !run.has_timed_out;
   if (footprint.has_timed_out) {
-    footprint.blind_spot = "it runs too long for a trial that shows which files it reads";
+    footprint.blind_spot = "it runs too long to watch which files it reads";
   } else if (footprint.has_failed) {
-    footprint.blind_spot = "the trial that shows which files it reads failed";
+    footprint.blind_spot = "it failed while swarmperf watched which files it reads";
   } else if (!run.blind_spot.empty()) {
     footprint.blind_spot = run.blind_spot;
   } else if (arm.suite.kind == SuiteKind::server) {
     // The trial still shows whether the server runs code of another version.
-    footprint.blind_spot = "a server may read any file later than a trial lasts, and so may its load";
+    footprint.blind_spot = "a server may read any file at any time, and so may its load";
   } else if (!arm.suite.prepare.empty() && arm.suite.prepare != empty_own_folders) {
     footprint.blind_spot = "the suite's prepare command may read changed files";
   } else if (run.has_connected && is_whole_program(arm.suite.kind)) {
     footprint.blind_spot = "it connects to a server, which may read changed files";
   } else if (run.was_slowed && footprint.is_full && !is_whole_program(arm.suite.kind)) {
-    footprint.blind_spot = "it opens files or starts threads so often that a trial would end too early";
+    footprint.blind_spot = "it opens files or starts threads so often that swarmperf can't watch it for long enough";
   }
 }
 
@@ -548,7 +548,7 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
         auto& [done, total] = *count;
         done = std::min(done + runs[run].benchmarks.size(), total);
         listener.show(double(done) / double(total), std::numeric_limits<double>::infinity(),
-                      fmt::format("{} of {} trials done  {}", done, total, runs[run].benchmarks[0].name));
+                      fmt::format("{} of {} checked  {}", done, total, runs[run].benchmarks[0].name));
         if (footprint.has_failed && runs[run].trapped != nullptr) return;  // The run entered changed code.
         if (footprint.has_failed && cores > 1) return failed_runs.push_back(run);
         record_result(runs[run], std::move(footprint));
@@ -559,7 +559,7 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
 }
 
 std::string survey_line(const std::set<std::string>& benchmarks) {
-  return fmt::format("survey  running {} briefly, to see which files are used",
+  return fmt::format("files  running {} briefly, to see which files are used",
                      benchmarks.size() == 1 ? *benchmarks.begin() : fmt::format("{} benchmarks", benchmarks.size()));
 }
 

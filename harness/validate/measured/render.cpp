@@ -30,7 +30,7 @@ void add_floors(std::string& out, const std::vector<Floor>& floors) {
   if (floors.empty()) return;
   out +=
       "\n## Noise floor by kind of work and pairing\n\n"
-      "| benchmark | lane | pairing | pairs | standard deviation | robust | fit for a tolerance of |\n"
+      "| benchmark | platform | pairing | pairs | standard deviation | robust | fit for a tolerance of |\n"
       "|---|---|---|--:|--:|--:|--:|\n";
   for (const Floor& f : floors) {
     out += fmt::format("| {} | {} | {} | {} | {:.2f} % | {:.2f} % | {:.1f} % |\n", f.differences.benchmark,
