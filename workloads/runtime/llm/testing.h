@@ -18,9 +18,10 @@ class FakeModelServer {
   // connection stays open for the next request. The callback may run on any worker.
   using Answer = std::function<nlohmann::json(const nlohmann::json& request)>;
   explicit FakeModelServer(Answer function) : answer_(std::move(function)), listener_(system_) {
-    system_.spawn({.background = true}, [this](Context& self) -> Agent {
+    // The agent has its own copy of the listener, because `listener_` is destroyed before the system stops.
+    system_.spawn({.background = true}, [this, listener = listener_](Context& self) mutable -> Agent {
       for (;;) {
-        Connection client = co_await listener_.accept(self);
+        Connection client = co_await listener.accept(self);
         ++connections_;
         self.spawn({.background = true}, serve, client, this);
       }
