@@ -338,13 +338,14 @@ class RoundTiming {
     }
   }
 
-  // Returns the quantities that could decide a target, and that can still be measured in `left_s`.
-  std::vector<RoundQuantity*> deciding_quantities(double left_s) {
+  // Returns the quantities that could decide a target, and that can still be measured in `left_s`. The first half of
+  // the extra time goes to must-haves, if any of them needs it.
+  std::vector<RoundQuantity*> deciding_quantities(double left_s, bool only_must_haves) {
     const budget::Sources sources = values_.sources();
     std::set<QuantityKey> keys;
     undecided_targets_ = 0;
     for (const budget::Budget& target : context_.targets) {
-      if (target.benchmark.empty()) continue;
+      if (target.benchmark.empty() || (only_must_haves && target.tier != must_have)) continue;
       const std::vector<budget::Place> places = budget::undecided_places(target, sources);
       undecided_targets_ += !places.empty();
       const std::string arm = budget::compared_with(target);
@@ -361,7 +362,7 @@ class RoundTiming {
       if (!has_failed(q) && rounds_done(q) < max_rounds_per_quantity && deciding_cost_s(q) <= left_s)
         found.push_back(&q);
     }
-    return found;
+    return found.empty() && only_must_haves ? deciding_quantities(left_s, false) : found;
   }
 
   // Each undecided quantity gets about the same time, so that a slow one can't use up the time of many quick ones.
@@ -372,7 +373,10 @@ class RoundTiming {
     if (context_.limit_s > 0) expected_end_s_ = context_.limit_s;
     double allowance_s = 0;
     std::size_t max_undecided = 0;
-    for (std::vector<RoundQuantity*> open; !(open = deciding_quantities(expected_end_s_ - elapsed_s())).empty();) {
+    for (;;) {
+      const double left_s = expected_end_s_ - elapsed_s();
+      const std::vector<RoundQuantity*> open = deciding_quantities(left_s, 2 * left_s > expected_end_s_ - begin_s);
+      if (open.empty()) break;
       max_undecided = std::max(max_undecided, undecided_targets_);
       const auto spent_after_next_s = [&](const RoundQuantity* q) { return q->extra_s + deciding_cost_s(*q); };
       allowance_s =

@@ -16,10 +16,10 @@ function drawLines({lines, axis, across, stroke, paint}, width, height) {
   const left = longest(axis.ticks.map(([, text]) => text)) + 10, right = width - longest(lines.map(endOf)) - 10, top = 8, bottom = height - 20;
   const along = axisPosition({log: first > 0 && last > 100 * first, from: first, to: last}), up = axisPosition(axis);
   const x = (value) => left + (right - left) * (last > first ? along(value) : 0.5), y = (value) => bottom - (bottom - top) * up(value);
-  // Each line is labelled with its last value. Labels move up if they would overlap.
+  // Each line is labelled with its last value. Labels move apart if they would overlap.
   let free = bottom + 4;
-  const ends = [...lines].sort((a, b) => a.points.at(-1).value - b.points.at(-1).value).map((line) => {
-    const at = Math.min(free, y(line.points.at(-1).value) + 4);
+  const ends = [...lines].sort((a, b) => a.points.at(-1).value - b.points.at(-1).value).map((line, i) => {
+    const at = Math.min(free, Math.max(y(line.points.at(-1).value), top + 12 * (lines.length - 1 - i)) + 4);
     free = at - 12;
     return make(`text.${paint(line)}`, {x: right + 8, y: at}, endOf(line));
   });
