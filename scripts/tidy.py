@@ -44,7 +44,7 @@ RUNTIME = {
     "state": "scheduler",
     "agents": "scheduler state",
     "remote": "scheduler agents",
-    "llm": "state agents",
+    "llm": "state agents prompts",
     "monitor": "state agents",
     "signatures": "",
     "agreement": "agents signatures remote",

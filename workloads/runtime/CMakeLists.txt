@@ -24,6 +24,7 @@ role_sources(agent_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/agents)
 list(APPEND agent_sources ${monitor}/gauges.cpp ${monitor}/status_file.cpp)
 # These neither throw nor look at types.
 set(plain_sources ${monitor}/monitor.cpp ${monitor}/alerts/channels.cpp ${monitor}/alerts/rules_file.cpp
+    ${CMAKE_CURRENT_SOURCE_DIR}/prompts/cache.cpp ${CMAKE_CURRENT_SOURCE_DIR}/prompts/router.cpp
     ${state}/agent_memory.cpp ${state}/compression.cpp ${state}/sqlite_file.cpp ${state}/step_log.cpp ${state}/store.cpp)
 set_source_files_properties(${plain_sources} PROPERTIES COMPILE_OPTIONS "-fno-exceptions;-fno-rtti")
 

@@ -1,18 +1,18 @@
 // Counts the tokens that four replicas of a model compute for 2,000 questions about 1,000 documents. Questions repeat
-// as requests on the web do (question_trace.h). They go through the router and LanguageModel's answer cache; with
+// as requests on the web do (question_trace.h). They go to LanguageModel::with_replicas(); with
 // impl=plain, the replicas take turns, and no answer is kept.
 //
 // The tests' server stands in for the model, and does the counting. One character is a token. In both variants, each
 // replica keeps the documents that it read last, like the prefix cache of vLLM; together, they hold a fifth of them.
 #include <algorithm>
+#include <array>
 #include <list>
-#include <map>
 
 #include "harness/bench/bench.h"
 #include "workloads/daa/question_trace.h"
 #include "workloads/runtime/llm/language_model.h"
+#include "workloads/runtime/llm/replica_router.h"
 #include "workloads/runtime/llm/testing.h"
-#include "workloads/runtime/prompts/router.h"
 #include "workloads/tools/in_memory_folder.h"
 
 namespace workloads::agents {
@@ -30,10 +30,10 @@ std::string answer_to(const std::string& question, std::size_t tokens) { return 
 
 // The server's accounts.
 struct TokenMeter {
-  nlohmann::json answer(const nlohmann::json& request) {
+  nlohmann::json answer(std::size_t replica, const nlohmann::json& request) {
     const std::string document = request["messages"][0]["content"], question = request["messages"][1]["content"];
     const std::string text = answer_to(question, std::stoul(question));
-    std::list<std::string>& cache = caches[request["model"]];
+    std::list<std::string>& cache = caches.at(replica);
     const bool was_cached = cache.remove(document) > 0;
     cache.push_front(document);
     std::size_t cached_tokens = 0;
@@ -44,26 +44,20 @@ struct TokenMeter {
     response["is_kept"] = true;
     return response;
   }
-  std::map<std::string, std::list<std::string>> caches;
+  std::array<std::list<std::string>, replicas> caches;
   std::uint64_t transferred = 0, computed = 0;
 };
 
 // Asks one question at a time, so that the counts are exact.
-Agent ask_all_questions(Context& self, std::vector<LanguageModel> models, bool routes, std::size_t* correct) {
-  prompts::Router router(replicas, replica_cache_tokens, block_tokens);
+Agent ask_all_questions(Context& self, std::vector<LanguageModel> models, std::size_t* correct) {
   std::size_t turn = 0;
   for (const swarm::Question& q : swarm::question_trace(questions, documents, 5, 0.7, 7)) {
-    prompts::Prompt prefix;
-    for (std::uint64_t block = 0; block <= (q.context * 7 + 4) % max_document_blocks; ++block) {
-      prefix.blocks.push_back(q.context * max_document_blocks + block);
-      prefix.tokens += block_tokens;
-    }
+    const std::size_t document_tokens = ((q.context * 7 + 4) % max_document_blocks + 1) * block_tokens;
     const std::string topic = std::to_string(q.context);
     const std::string question =
         padded_text(std::to_string(q.answer_tokens) + " " + topic + " " + std::to_string(q.number), q.question_tokens);
-    const Prompt prompt{.said = {{"system", padded_text(topic, prefix.tokens)}, {"user", question}}};
-    const prompts::RouteResult in_turn{.agent = turn++ % replicas};
-    const LanguageModel& model = models[(routes ? router.route(prefix).value_or(in_turn) : in_turn).agent];
+    const Prompt prompt{.said = {{"system", padded_text(topic, document_tokens)}, {"user", question}}};
+    const LanguageModel& model = models[turn++ % models.size()];
     const Completion completion = co_await model.ask(self, prompt, std::chrono::minutes{1});
     *correct += std::size_t(completion.text == answer_to(question, q.answer_tokens));
   }
@@ -72,16 +66,21 @@ Agent ask_all_questions(Context& self, std::vector<LanguageModel> models, bool r
 std::size_t count_tokens(bool saves, TokenMeter& meter) {
   meter = {};
   const InMemoryFolder folder;
-  const FakeModelServer server([&meter](const nlohmann::json& request) { return meter.answer(request); });
+  std::list<FakeModelServer> servers;
+  ReplicaOptions all{.cache_tokens = replica_cache_tokens / bytes_per_token};  // These servers' tokens have one byte.
+  for (std::size_t i = 0; i < replicas; ++i) {
+    const auto answer = [&meter, i](const nlohmann::json& request) { return meter.answer(i, request); };
+    all.urls.push_back(servers.emplace_back(answer).url());
+  }
   System system({.workers = 1, .agents = 16});
   std::vector<LanguageModel> models;
-  for (std::size_t i = 0; i < replicas; ++i) {
-    const std::string name = "replica-" + std::to_string(i);
-    models.emplace_back(
-        system, ModelOptions{.url = server.url(), .name = name, .answers = saves ? (folder.path / name).string() : ""});
+  if (saves) {
+    models.push_back(LanguageModel::with_replicas(system, all, {.answers = (folder.path / "answers").string()}));
+  } else {
+    for (const std::string& url : all.urls) models.emplace_back(system, ModelOptions{.url = url});
   }
   std::size_t correct = 0;
-  system.spawn(ask_all_questions, models, saves, &correct);
+  system.spawn(ask_all_questions, models, &correct);
   system.run();
   return correct;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <deque>
 #include <nlohmann/json.hpp>
 #include <random>
 
@@ -9,6 +10,7 @@
 #include "workloads/runtime/llm/answer_cache.h"
 #include "workloads/runtime/llm/http.h"
 #include "workloads/runtime/llm/rate_limiter.h"
+#include "workloads/runtime/llm/replica_router.h"
 #include "workloads/runtime/llm/request_body.h"
 #include "workloads/runtime/llm/response_parser.h"
 #include "workloads/runtime/llm/server_quirks.h"
@@ -19,8 +21,7 @@ using nlohmann::json;
 
 namespace {
 
-constexpr std::uint64_t bytes_per_token = 4;  // A rough figure for English text.
-constexpr int max_pauses = 10;                // How often Anthropic's server may pause during one answer.
+constexpr int max_pauses = 10;  // How often Anthropic's server may pause during one answer.
 constexpr Duration min_backoff = std::chrono::milliseconds{500}, max_backoff = std::chrono::seconds{30};
 // Without a time limit, a longer Retry-After is an error, because the program would seem to hang.
 constexpr Duration max_wait_without_timeout = std::chrono::minutes{5};
@@ -61,61 +62,104 @@ std::string format_whole_seconds(Duration time) {
 // The deadline of a question. check() throws once it has passed, or if the agent is asked to end.
 class QuestionDeadline {
  public:
-  QuestionDeadline(const Context& self, const ModelOptions& options, Duration timeout)
-      : self_(self), options_(options), deadline_(timeout), is_limited_(timeout < forever) {}
+  QuestionDeadline(const Context& self, Duration timeout)
+      : self_(self), deadline_(timeout), is_limited_(timeout < forever) {}
   Duration left() const { return deadline_.left(); }
   bool is_limited() const { return is_limited_; }
-  void check(const std::string& detail) const {
+  void check(const std::string& url, const std::string& detail) const {
     if (self_.is_dismissed()) throw ModelError("the agent is asked to end, so its question was cancelled", 0);
-    if (deadline_.is_over()) throw ModelError(options_.url + " has not answered in time; " + detail, 0);
+    if (deadline_.is_over()) throw ModelError(url + " has not answered in time; " + detail, 0);
   }
 
  private:
   const Context& self_;
-  const ModelOptions& options_;
   const Deadline deadline_;
   const bool is_limited_;
+};
+
+// Returns the options for one server. Throws std::invalid_argument.
+ModelOptions checked_options(ModelOptions options, const std::string& url, const std::vector<std::string>& headers) {
+  options.url = url;
+  while (!options.url.empty() && options.url.back() == '/') options.url.pop_back();
+  const bool is_secure = options.url.rfind("https://", 0) == 0;
+  if (!is_secure && options.url.rfind("http://", 0) != 0)
+    throw std::invalid_argument("ModelOptions::url is https://host/v1 or the like, and not '" + options.url + "'");
+  if (!is_secure && !options.key.empty() && !is_loopback_url(options.url))
+    throw std::invalid_argument("all could read the key on its way to " + options.url + "; use https://");
+  if (options.key.find_first_of("\r\n") != std::string::npos)
+    throw std::invalid_argument("ModelOptions::key has a line break; remove it");
+  if (!is_secure && !headers.empty() && !is_loopback_url(options.url))
+    throw std::invalid_argument("anyone could read the headers on their way to " + options.url + "; use https://");
+  for (const std::string& header : headers) {
+    if (header.find(':') == std::string::npos || header.find_first_of("\r\n") != std::string::npos)
+      throw std::invalid_argument("a model's header must be one line of the form 'Name: value'");
+  }
+  if (options.calls == 0 || options.tries < 1)
+    throw std::invalid_argument("ModelOptions::calls and ::tries are at least 1");
+  return options;
+}
+
+// One of the servers of a model.
+struct Replica {
+  Replica(Core& core, ModelOptions model_options)
+      : options(std::move(model_options)), limiter(core, options.calls, options.tokens_per_minute) {}
+  const ModelOptions options;
+  RateLimiter limiter;
+  RejectedFields rejected;
 };
 
 }  // namespace
 
 // The state that all copies of a LanguageModel share.
 struct LanguageModel::Client {
-  Client(Core& core, ModelOptions model_options, const std::vector<std::string>& extra_headers)
-      : options(std::move(model_options)),
-        headers(headers_of(options, extra_headers)),
-        limiter(core, options.calls, options.tokens_per_minute) {
+  Client(Core& core, const ReplicaOptions& servers, const ModelOptions& options,
+         const std::vector<std::string>& extra_headers)
+      : pause(servers.pause), silence_limit(servers.silence_limit), router(servers.urls.size(), servers.cache_tokens) {
+    for (const std::string& url : servers.urls)
+      replicas.emplace_back(core, checked_options(options, url, extra_headers));
+    headers = headers_of(options, extra_headers);
     if (!options.answers.empty()) cache = std::make_unique<AnswerCache>(core, options.answers, options.answers_bytes);
+  }
+  // Avoids the replica for a while. The other replicas hide its failure from the caller, so this prints it once.
+  void record_failure(std::size_t replica, const std::string& message, Duration requested_pause = Duration(0)) {
+    const std::uint64_t until_ns = now_ns() + std::uint64_t(std::max(pause, requested_pause).count());
+    if (replicas.size() > 1 && router.record_failure(replica, until_ns))
+      print_warning(message + "; the other replicas take over");
   }
   // The client, `body` and `prompt` must outlive the task.
   Task<Completion> complete(Context& self, const std::string& body, const Prompt& prompt, QuestionDeadline deadline,
                             Hear on_text, bool is_conversation);
 
-  const ModelOptions options;
-  const std::vector<std::string> headers;
-  RateLimiter limiter;
-  RejectedFields rejected;
+  const Duration pause, silence_limit;
+  std::vector<std::string> headers;
+  std::deque<Replica> replicas;
+  ReplicaRouter router;
   std::unique_ptr<AnswerCache> cache;  // Null if caching is off.
 };
 
 Task<Completion> LanguageModel::Client::complete(Context& self, const std::string& body, const Prompt& prompt,
                                                  QuestionDeadline deadline, Hear on_text, bool is_conversation) {
-  RateLimiter::Turn permit(limiter, self.address(), body.size() / bytes_per_token + prompt.tokens);
-  for (;;) {
-    const std::uint64_t ticket = self.new_ticket();
-    const std::optional<Duration> wait = permit.wait(ticket);
-    if (!wait) break;
-    co_await Interruptible(self, ticket, std::min(*wait, deadline.left()));
-    deadline.check("the question waited for its turn (ModelOptions::calls and tokens_per_minute)");
-  }
-
+  std::size_t replica = router.choose(prompt, now_ns());
+  std::size_t failovers = 0;  // Each attempt counts its own.
+  std::optional<RateLimiter::Turn> permit;
   std::string reason;
   std::string continuation;  // The request that continues after a pause.
   Completion partial;        // The part of the answer before the pause.
   json parts = json::array();
   int pauses = 0;
   for (int attempt = 1;; ++attempt) {
-    deadline.check(reason.empty() ? "no time was left to ask it" : "before that, " + reason);
+    const ModelOptions& options = replicas[replica].options;
+    RejectedFields& rejected = replicas[replica].rejected;
+    if (!permit)
+      permit.emplace(replicas[replica].limiter, self.address(), body.size() / bytes_per_token + prompt.tokens);
+    for (;;) {
+      const std::uint64_t ticket = self.new_ticket();
+      const std::optional<Duration> wait = permit->wait(ticket);
+      if (!wait) break;
+      co_await Interruptible(self, ticket, std::min(*wait, deadline.left()));
+      deadline.check(options.url, "the question waited for its turn (ModelOptions::calls and tokens_per_minute)");
+    }
+    deadline.check(options.url, reason.empty() ? "no time was left to ask it" : "before that, " + reason);
     const AdaptedRequest adapted(continuation.empty() ? body : continuation, rejected,
                                  is_conversation && options.form == ApiFormat::anthropic);
     HttpRequest request{address_of(options), adapted.body(), headers, options.authorities};
@@ -124,11 +168,19 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
     ResponseParser parser(parts);
     HttpCall::News progress;
     std::string error_response;
+    const bool can_fail_over = failovers + 1 < replicas.size();
     do {
+      const bool can_repeat = can_fail_over && (!on_text || parser.completion.text.empty());
+      const Deadline silence(can_repeat ? silence_limit : forever);
       const Duration time_left = deadline.left();
-      progress = co_await call->next(self, time_left);
-      if (!progress.is_over && (progress.body.empty() || self.is_dismissed() || time_left == Duration(0)))
-        deadline.check(reason.empty() ? "see whether it hangs" : "before that, " + reason);
+      progress = co_await call->next(self, silence.left(time_left));
+      if (!progress.is_over && (progress.body.empty() || self.is_dismissed() || time_left == Duration(0))) {
+        if (progress.status == 0 && deadline.left() == Duration(0))
+          record_failure(replica, options.url + " hasn't answered in time");
+        deadline.check(options.url, reason.empty() ? "see whether it hangs" : "before that, " + reason);
+        progress.is_over = silence.is_over();
+        if (progress.is_over) progress.problem = "it was silent for " + format_duration(silence_limit);
+      }
       if (progress.status == 200) {
         std::string piece = parser.read(progress.body);
         if (progress.is_over && progress.problem.empty()) piece += parser.end();
@@ -140,6 +192,7 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
 
     Completion& completion = parser.completion;
     if (progress.status == 200 && parser.is_complete() && parser.problem.empty()) {
+      router.record_success(replica);
       completion.tries = attempt;
       const bool has_filled_context = parser.has_filled_context(prompt.tokens);
       if (!parser.is_paused() && pauses == 0) warn_of_dropped_messages(prompt, completion, rejected, options.url);
@@ -158,7 +211,7 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
         continue;
       }
       if (completion.prompt_tokens + completion.answer_tokens > 0)
-        permit.count(completion.prompt_tokens + completion.answer_tokens);
+        permit->count(completion.prompt_tokens + completion.answer_tokens);
       if (has_filled_context && is_conversation)
         throw ContextFull(options.url + " gives no answer: its context filled up while it was answering",
                           progress.status);
@@ -199,8 +252,18 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
     if (is_context_full) throw ContextFull(message, status);
     if (status == 400 && means_reasoning_expired(error_body)) throw ReasoningExpired(message, status);
     if (status != 200 && !is_transient_status(status)) throw ModelError(message, status);
+    record_failure(replica, message, requested_wait(progress));
     if (on_text && !completion.text.empty())
       throw ModelError(message + "; a part of the answer was heard", progress.status);
+    if (const std::size_t next = router.choose(prompt, now_ns()); std::exchange(replica, next) != next) {
+      permit.reset();
+      if (can_fail_over) {
+        ++failovers;
+        --attempt;
+        continue;
+      }
+    }
+    failovers = 0;
     if (attempt == options.tries)
       throw ModelError(message + "; " + std::to_string(attempt) + " tries", progress.status);
     const Duration delay = std::max(requested_wait(progress), backoff_delay(attempt - 1));
@@ -218,36 +281,33 @@ Task<Completion> LanguageModel::Client::complete(Context& self, const std::strin
 }
 
 LanguageModel::LanguageModel(System& system, ModelOptions options, const std::vector<std::string>& headers) {
-  while (!options.url.empty() && options.url.back() == '/') options.url.pop_back();
-  const bool is_secure = options.url.rfind("https://", 0) == 0;
-  if (!is_secure && options.url.rfind("http://", 0) != 0)
-    throw std::invalid_argument("ModelOptions::url is https://host/v1 or the like, and not '" + options.url + "'");
-  if (!is_secure && !options.key.empty() && !is_loopback_url(options.url))
-    throw std::invalid_argument("all could read the key on its way to " + options.url + "; use https://");
-  if (options.key.find_first_of("\r\n") != std::string::npos)
-    throw std::invalid_argument("ModelOptions::key has a line break; remove it");
-  if (!is_secure && !headers.empty() && !is_loopback_url(options.url))
-    throw std::invalid_argument("anyone could read the headers on their way to " + options.url + "; use https://");
-  for (const std::string& header : headers) {
-    if (header.find(':') == std::string::npos || header.find_first_of("\r\n") != std::string::npos)
-      throw std::invalid_argument("a model's header must be one line of the form 'Name: value'");
-  }
-  if (options.calls == 0 || options.tries < 1)
-    throw std::invalid_argument("ModelOptions::calls and ::tries are at least 1");
-  client_ = std::make_shared<Client>(system.core(), std::move(options), headers);
+  const ReplicaOptions only{.urls = {std::move(options.url)}};
+  client_ = std::make_shared<Client>(system.core(), only, options, headers);
+}
+
+LanguageModel LanguageModel::with_replicas(System& system, const ReplicaOptions& replicas, const ModelOptions& options,
+                                           const std::vector<std::string>& headers) {
+  if (replicas.urls.empty() || !options.url.empty())
+    throw std::invalid_argument("list the model's servers in ReplicaOptions::urls, and leave ModelOptions::url empty");
+  if (replicas.pause <= Duration(0) || replicas.silence_limit <= Duration(0))
+    throw std::invalid_argument("ReplicaOptions::pause and ::silence_limit must be longer than 0");
+  LanguageModel model;
+  model.client_ = std::make_shared<Client>(system.core(), replicas, options, headers);
+  return model;
 }
 
 Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration timeout, Hear on_text,
                                       bool is_conversation) const {
   const std::shared_ptr<Client> client = client_;
   AnswerCache* const cache = client->cache.get();
-  const QuestionDeadline deadline(self, client->options, timeout);
-  const std::string body = body_of(client->options, prompt);
+  const ModelOptions& options = client->replicas.front().options;
+  const QuestionDeadline deadline(self, timeout);
+  const std::string body = body_of(options, prompt);
   if (!cache || !prompt.tools.empty())
     co_return co_await client->complete(self, body, prompt, deadline, on_text, is_conversation);
 
   ++cache->asked;
-  AnswerCache::Wish pending(*cache, client->options.url + "\n" + body, self.address());
+  AnswerCache::Wish pending(*cache, options.url + "\n" + body, self.address());
   std::optional<Completion> cached;
   for (;;) {
     const std::uint64_t ticket = self.new_ticket();
@@ -257,7 +317,7 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
     co_await Interruptible(self, ticket, deadline.left());
     cached = pending.answer();
     if (cached) break;
-    deadline.check("another agent had asked the same, and waits as well");
+    deadline.check(options.url, "another agent had asked the same, and waits as well");
   }
   if (cached) {
     ++cache->joined;

@@ -41,6 +41,15 @@ struct ModelOptions {
   static constexpr const char* packed_name = "workloads::agents::ModelPlan";
 };
 
+// Several servers that run the same model (LanguageModel::with_replicas).
+struct ReplicaOptions {
+  std::vector<std::string> urls = {};         // Each is like ModelOptions::url. Answers are cached under the first.
+  std::uint64_t cache_tokens = 200'000;       // The size of each server's prefix cache, at four bytes for a token.
+  Duration pause = std::chrono::seconds{10};  // How long a replica is avoided after it has failed.
+  // If a replica sends nothing for this long, the next one is asked. The last one gets the rest of the time.
+  Duration silence_limit = std::chrono::minutes{2};
+};
+
 // A model's request to call a tool. `arguments` is a JSON object.
 struct ToolCall {
   std::string id, name, arguments;
@@ -111,6 +120,11 @@ class LanguageModel {
   // `headers` ("Name: value") are sent with every request, and replace built-in headers of the same name. Like the key,
   // they're refused for http:// to another machine. Throws std::invalid_argument if the options are invalid.
   LanguageModel(System& system, ModelOptions options, const std::vector<std::string>& headers = {});
+  // Returns a model that spreads its questions over several servers; leave ModelOptions::url empty. A question that the
+  // answer cache doesn't have goes to the replica that has read most of its prompt before, and to another one if that
+  // fails. The rate limits apply to each replica, and each of ModelOptions::tries may ask all of them.
+  static LanguageModel with_replicas(System& system, const ReplicaOptions& replicas, const ModelOptions& options,
+                                     const std::vector<std::string>& headers = {});
 
   // A callback for each piece of the streamed answer. It runs in the agent's turn.
   using Hear = std::function<void(const std::string& piece)>;
@@ -129,6 +143,7 @@ class LanguageModel {
  private:
   friend class Conversation;
   struct Client;
+  LanguageModel() = default;
   // In a conversation, the server is asked to cache the prompt, and an answer that fills the context throws
   // ContextFull.
   Task<Completion> begin(Context& self, Prompt prompt, Duration timeout, Hear on_text, bool is_conversation) const;
