@@ -108,10 +108,7 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   }
   template <Typed T>
   SendResult send(Address to, const T& value) {
-    // Packs in place, because moving a short string right after writing it stalls the processor.
-    auto message = std::make_unique<TextMessage>(address(), to);
-    typed::write_tagged(message->body, value);
-    return send(std::move(message));
+    return send(std::make_unique<TextMessage>(address(), to, value));
   }
   template <Typed T>
   SendResult send(Address to, T&& value) {

@@ -74,6 +74,10 @@ struct TextMessage : TicketMessage {
   TextMessage(Address sender, Address recipient) : TicketMessage(Kind::message, sender, recipient, 0) {}
   TextMessage(Kind message_kind, Address sender, Address recipient, std::uint64_t number, std::string text)
       : TicketMessage(message_kind, sender, recipient, number), body(std::move(text)) {}
+  // Packs the value in place, because moving a short string right after writing it stalls the processor.
+  template <Typed T>
+  TextMessage(Address sender, Address recipient, const T& value)
+      : TicketMessage(Kind::message, sender, recipient, 0), body(typed::tagged_bytes(value)) {}
   // Moves the text out of `*text`. This saves the runtime an extra move, which would copy the bytes of a short string.
   TextMessage(Kind message_kind, Address sender, Address recipient, std::uint64_t number, std::string* text)
       : TicketMessage(message_kind, sender, recipient, number), body(std::move(*text)) {}

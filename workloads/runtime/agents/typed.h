@@ -328,11 +328,33 @@ void write(std::string& bytes, const T& value) {
   }
 }
 
+// Returns the hash of the value's type, followed by the value. If all members are numbers, the length is a constant,
+// and the string is written without a call.
+template <class T>
+[[gnu::always_inline]] inline std::string tagged_bytes(const T& value) {
+  return with_members(value, [&]<class... Members>(const Members&... each) {
+    const std::uint64_t type = number_of<T>();
+    if constexpr ((Number<Members> && ...)) {
+      std::array<char, (sizeof type + ... + sizeof(Members))> bytes;
+      char* end = bytes.data();
+      const auto append = [&end](const auto& number) {
+        std::memcpy(std::exchange(end, end + sizeof number), &number, sizeof number);
+      };
+      (append(type), ..., append(each));
+      return std::string(bytes.data(), bytes.size());
+    } else {
+      std::string bytes;
+      write(bytes, type);
+      write(bytes, value);
+      return bytes;
+    }
+  });
+}
+
 // Appends the hash of the value's type, and then the value.
 template <class T>
 void write_tagged(std::string& bytes, const T& value) {
-  write(bytes, number_of<T>());
-  write(bytes, value);
+  bytes += tagged_bytes(value);
 }
 
 // The read functions consume their input from the front of `bytes`, and return false if it's too short.
@@ -419,9 +441,7 @@ void own(T& value) {
 
 template <Typed T>
 std::string pack(const T& value) {
-  std::string bytes;
-  typed::write_tagged(bytes, value);
-  return bytes;
+  return typed::tagged_bytes(value);
 }
 
 template <Typed T>
