@@ -3,14 +3,56 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <new>
 
 namespace workloads::agents::detail {
 
+// The size classes are 8, 24, 40 ... bytes, like those of glibc's malloc, so rounding up costs no memory.
+inline constexpr std::size_t size_classes = 65;
+constexpr std::size_t size_class_of(std::size_t bytes) { return (bytes + 7) / 16; }
+constexpr std::size_t bytes_of_class(std::size_t size_class) { return size_class * 16 + 8; }
+
+// A block in the cache.
+struct FreeBlock {
+  FreeBlock* next;
+};
+
+// This has no destructor, so that accessing the cache needs no initialisation check, and stays safe while the thread
+// exits.
+struct BlockCache {
+  FreeBlock* first[size_classes];
+  std::uint8_t free_capacity[size_classes];  // In blocks. All are 0 unless the cache is open.
+  bool was_opened;
+};
+inline thread_local constinit BlockCache block_cache{};
+
+// Frees a block for which the cache has no room, and opens the cache on the first call of each thread.
+void free_uncached_block(void* block) noexcept;
+
+// Returns a block of this class, or nullptr if the cache has none.
+inline void* take_cached_block(std::size_t size_class) noexcept {
+  FreeBlock* const block = block_cache.first[size_class];
+  if (block == nullptr) return nullptr;
+  block_cache.first[size_class] = block->next;
+  ++block_cache.free_capacity[size_class];
+  return block;
+}
+
 // Returns memory that is aligned like that of operator new. Throws std::bad_alloc.
-void* allocate_block(std::size_t bytes);
+inline void* allocate_block(std::size_t bytes) {
+  if (bytes > bytes_of_class(size_classes - 1)) return ::operator new(bytes);
+  void* const block = take_cached_block(size_class_of(bytes));
+  return block != nullptr ? block : ::operator new(bytes_of_class(size_class_of(bytes)));
+}
+
 // Frees a block. `bytes` must be the size that was allocated.
-void free_block(void* block, std::size_t bytes) noexcept;
+inline void free_block(void* block, std::size_t bytes) noexcept {
+  const std::size_t size_class = size_class_of(bytes);
+  if (size_class >= size_classes || block_cache.free_capacity[size_class] == 0) return free_uncached_block(block);
+  --block_cache.free_capacity[size_class];
+  block_cache.first[size_class] = new (block) FreeBlock{block_cache.first[size_class]};
+}
 
 // A base class for objects that `new` allocates from the cache.
 struct CacheAllocated {

@@ -68,46 +68,63 @@ Heap::~Heap() {
   const std::size_t rounded_bytes = std::max(missing_bytes, (missing_bytes / step_bytes + 1) * step_bytes);
   has_used_quota_ = true;
   if (quotas_.reserve(agent_, rounded_bytes)) {
-    reserved_bytes_ += rounded_bytes;
+    set_reserved_bytes(reserved_bytes_ + rounded_bytes);
   } else if (quotas_.reserve(agent_, missing_bytes)) {
-    reserved_bytes_ += missing_bytes;
+    set_reserved_bytes(reserved_bytes_ + missing_bytes);
   } else {
     throw OutOfQuota();
   }
 }
 
-// Keeps one step in reserve, so that repeatedly allocating and freeing a block doesn't lock the quotas each time.
-[[gnu::noinline]] void Heap::release_spare_quota() {
-  const std::size_t spare_bytes = std::min(reserved_bytes_, free_bytes + reserved_bytes_ - used_bytes_) - step_bytes;
-  quotas_.release(agent_, spare_bytes);
-  reserved_bytes_ -= spare_bytes;
+// A large heap varies by more, so it may keep three steps and a quarter of what it uses.
+void Heap::set_reserved_bytes(std::size_t bytes) {
+  spare_bytes_ += bytes - reserved_bytes_;
+  reserved_bytes_ = bytes;
+  max_spare_bytes_ = (12 * step_bytes + free_bytes + bytes) / 5;
 }
 
 [[gnu::noinline]] void* Heap::allocate_uncached(std::size_t bytes, std::size_t alignment) {
-  if (alignment > __STDCPP_DEFAULT_NEW_ALIGNMENT__) return std::pmr::new_delete_resource()->allocate(bytes, alignment);
-  if (!large_blocks_) large_blocks_ = std::make_unique<detail::LargeBlocks>();
-  return large_blocks_->allocate(bytes);
+  if (bytes > spare_bytes_) reserve_quota(bytes - spare_bytes_);
+  void* memory = nullptr;
+  if (fits_block_cache(bytes, alignment)) {
+    memory = detail::allocate_block(bytes);
+  } else if (alignment > __STDCPP_DEFAULT_NEW_ALIGNMENT__) {
+    memory = std::pmr::new_delete_resource()->allocate(bytes, alignment);
+  } else {
+    if (!large_blocks_) large_blocks_ = std::make_unique<detail::LargeBlocks>();
+    memory = large_blocks_->allocate(bytes);
+  }
+  spare_bytes_ -= bytes;
+  return memory;
 }
 
 [[gnu::noinline]] void Heap::free_uncached(void* memory, std::size_t bytes, std::size_t alignment) {
+  if (spare_bytes_ >= max_spare_bytes_) {
+    // One step stays, so that repeatedly allocating and freeing a block doesn't lock the quotas each time.
+    const std::size_t released_bytes = std::min(reserved_bytes_, spare_bytes_) - step_bytes;
+    quotas_.release(agent_, released_bytes);
+    set_reserved_bytes(reserved_bytes_ - released_bytes);
+  }
+  if (fits_block_cache(bytes, alignment)) return detail::free_block(memory, bytes);
   if (alignment <= __STDCPP_DEFAULT_NEW_ALIGNMENT__) return large_blocks_->free(memory, bytes);
   std::pmr::new_delete_resource()->deallocate(memory, bytes, alignment);
 }
 
+// These two only make tail calls, so a cached block needs no stack frame.
 void* Heap::do_allocate(std::size_t bytes, std::size_t alignment) {
-  const std::size_t spare_bytes = free_bytes + reserved_bytes_ - used_bytes_;
-  if (bytes > spare_bytes) reserve_quota(bytes - spare_bytes);
-  void* memory =
-      fits_block_cache(bytes, alignment) ? detail::allocate_block(bytes) : allocate_uncached(bytes, alignment);
-  used_bytes_ += bytes;
-  return memory;
+  if (fits_block_cache(bytes, alignment) && bytes <= spare_bytes_) [[likely]] {
+    if (void* const memory = detail::take_cached_block(detail::size_class_of(bytes))) [[likely]] {
+      spare_bytes_ -= bytes;
+      return memory;
+    }
+  }
+  return allocate_uncached(bytes, alignment);
 }
 
 void Heap::do_deallocate(void* memory, std::size_t bytes, std::size_t alignment) {
-  used_bytes_ -= bytes;
-  // A large heap varies by more, so it may keep more of its quota.
-  if (free_bytes + reserved_bytes_ - used_bytes_ >= 3 * step_bytes + used_bytes_ / 4) release_spare_quota();
-  if (fits_block_cache(bytes, alignment)) return detail::free_block(memory, bytes);
+  spare_bytes_ += bytes;
+  if (fits_block_cache(bytes, alignment) && spare_bytes_ < max_spare_bytes_) [[likely]]
+    return detail::free_block(memory, bytes);
   free_uncached(memory, bytes, alignment);
 }
 

@@ -60,7 +60,7 @@ class Heap : public std::pmr::memory_resource {
   Heap(Quotas& quotas, swarm::AgentId agent);
   ~Heap() override;
   // Returns the number of bytes that are allocated now.
-  std::size_t used_bytes() const { return used_bytes_; }
+  std::size_t used_bytes() const { return free_bytes + reserved_bytes_ - spare_bytes_; }
   // Returns whether the heap has ever asked the quotas for memory.
   bool has_used_quota() const { return has_used_quota_; }
 
@@ -69,7 +69,7 @@ class Heap : public std::pmr::memory_resource {
   static constexpr std::size_t free_bytes = 4096, step_bytes = 32 * 1024;
 
   void reserve_quota(std::size_t missing_bytes);
-  void release_spare_quota();
+  void set_reserved_bytes(std::size_t bytes);
   void* allocate_uncached(std::size_t bytes, std::size_t alignment);
   void free_uncached(void* memory, std::size_t bytes, std::size_t alignment);
   void* do_allocate(std::size_t bytes, std::size_t alignment) override;
@@ -79,7 +79,9 @@ class Heap : public std::pmr::memory_resource {
   Quotas& quotas_;
   const swarm::AgentId agent_;
   bool has_used_quota_ = false;
-  std::size_t used_bytes_ = 0, reserved_bytes_ = 0;
+  std::size_t reserved_bytes_ = 0;
+  // These are the bytes that can be allocated without the quotas, and the number at which some are given back.
+  std::size_t spare_bytes_ = free_bytes, max_spare_bytes_ = 3 * step_bytes;
   std::unique_ptr<detail::LargeBlocks> large_blocks_;  // It's created on first use.
 };
 
