@@ -114,14 +114,16 @@ struct Life : Branch {
   }
   // Returns the branch that has waited longest for this ticket, or null.
   Branch* waiter_for(std::uint64_t candidate) {
-    if (children != nullptr) return child_waiting_for(candidate);
+    if (children != nullptr) [[unlikely]]
+      return child_waiting_for(candidate);
     return awaits(candidate) ? this : nullptr;
   }
   // Ends the branch's wait. The branch resumes in the next run_ready().
   void wake(Branch& branch) {
     holding_waits -= std::exchange(branch.holds, false);
     branch.is_cancellable = false;
-    if (&branch != this) return wake_child(branch);
+    if (&branch != this) [[unlikely]]
+      return wake_child(branch);
     is_ready = true;
   }
   // Wakes the branches whose deadline has passed, the earliest first. Returns the next deadline, if any.
@@ -146,17 +148,17 @@ struct Life : Branch {
   const Address address;
   const bool background;
   bool is_dismissed = false;
-  bool is_ready = false;        // Whether the root's wait has ended, but the root hasn't resumed yet.
-  bool has_remembered = false;  // Whether the agent has used Context::remember().
-  const std::string record;     // Empty if the agent has no record.
+  bool is_ready = false;             // Whether the root's wait has ended, but the root hasn't resumed yet.
+  bool has_remembered = false;       // Whether the agent has used Context::remember().
+  unsigned holding_waits = 0;        // The number of waits that keep System::run() from returning.
+  std::atomic<bool> is_lost{false};  // Whether its thread was abandoned because it hung.
+  Branch* running = this;            // The branch whose code runs now, or ran last.
+  UnreadQueue unread;
+  // Every message uses the members above, so they share their cache lines.
+  const std::string record;  // Empty if the agent has no record.
   std::uint64_t last_ticket;
   Heap heap;
-
-  unsigned holding_waits = 0;                 // The number of waits that keep System::run() from returning.
-  std::atomic<bool> is_lost{false};           // Whether its thread was abandoned because it hung...
-  std::shared_ptr<Behaviour> lost_behaviour;  // ...in which case that thread may still be running this behaviour.
-  UnreadQueue unread;
-  Branch* running = this;  // The branch whose code runs now, or ran last.
+  std::shared_ptr<Behaviour> lost_behaviour;  // An abandoned thread may still be running this behaviour.
 
  private:
   struct ChildIndex;
