@@ -1,11 +1,15 @@
 #include "workloads/runtime/scheduler/coordinator.h"
 
+#include "workloads/runtime/latency.h"
+#include "workloads/runtime/scheduler/placement.h"
+
 namespace workloads::swarm {
 
 Coordinator::Coordinator(int workers, RunQueues::Clock clock, Caller caller)
     : workers_(std::size_t(workers)),
       queues_(workers_, clock, caller == Caller::waits ? Idling::adapts : Idling::spins),
       traffic_(workers_),
+      placement_(workers > 1 ? std::make_unique<Placement>() : nullptr),
       caller_(caller) {
   for (std::size_t i = caller == Caller::works ? 1 : 0; i < workers_; ++i)
     helpers_.emplace_back([this, i] { help(i); });
@@ -36,36 +40,46 @@ AgentId Coordinator::add(std::unique_ptr<Receiver> agent) {
 bool Coordinator::send(MessageHeader& message) {
   const std::size_t place = place_of(message.to);
   if (place >= agents_.size()) return false;
-  traffic_.sent();
-  Receiver& agent = *agents_[place];
-  if (!agent.mailbox.post(message)) return true;
+  send(*agents_[place], message, [](bool) {});
+  return true;
+}
+
+void Coordinator::wake(Receiver& agent) {
   if (hands_over_.load(std::memory_order_relaxed) && here() == 0 && queues_.is_empty(0) &&
       handed_over_.load(std::memory_order_relaxed) == nullptr) {
     handed_over_.store(&agent, std::memory_order_release);
   } else {
     schedule(agent);
   }
-  return true;
 }
 
 // Queues the agent on its home worker. But if that worker is idle and the current worker's queue is empty, the current
 // worker takes the agent, because waking a worker takes longer than most turns. So messages that bounce between the
 // agents of one busy worker stay on that worker.
-void Coordinator::schedule(Receiver& agent) {
+inline void Coordinator::schedule(Receiver& agent) {
+  if (const std::size_t only = queues_.only_worker(); only != RunQueues::all_workers) return queues_.push(agent, only);
   const std::size_t home = home_of(place_of(agent.id())), current_worker = traffic_.worker_or(home);
   queues_.push(agent, queues_.is_empty(current_worker) && queues_.is_idle(home) ? current_worker : home);
+}
+
+void Coordinator::review_placement(std::size_t worker) {
+  const std::unique_lock lock(placement_->mutex, std::try_to_lock);
+  if (!lock || !placement_->record(traffic_.received_by_all(), now_ns())) return;
+  queues_.set_only_worker(placement_->uses_one_worker() ? worker : RunQueues::all_workers);
 }
 
 // Runs one turn, with all messages that have arrived so far. If more arrive meanwhile, the agent is queued again.
 inline void Coordinator::work(Receiver& agent, MessageHeader* first, std::size_t received, std::size_t worker) {
   for (MessageHeader* message = first; message != nullptr; ++received) {
     MessageHeader* next_message = message->next;  // receive() may forward the message.
+    queues_.count_message(worker);
     agent.receive(*message, *this);
     message = next_message;
   }
   if (!agent.mailbox.finish()) schedule(agent);
   // This comes after finish(), so that no turn is in progress when run() returns.
   traffic_.received(worker, received);
+  if (traffic_.received_by(worker) % Placement::window_messages < received && placement_) review_placement(worker);
 }
 
 // Returns the agent to run, or nullptr once `done()` holds. The run can only be complete if this worker's queue is

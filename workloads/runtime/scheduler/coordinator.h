@@ -15,6 +15,7 @@
 namespace workloads::swarm {
 
 class Coordinator;
+class Placement;  // See placement.h.
 
 class Receiver : private Scheduled {
  public:
@@ -54,6 +55,15 @@ class Coordinator {
   AgentId add(std::unique_ptr<Receiver> agent);
   // Posts a message to the slot of message.to, or returns false if there is no such slot. Thread-safe.
   bool send(MessageHeader& message);
+  // Posts a message to `agent`, and calls count(is_exclusive) before it can be received. `is_exclusive` means that the
+  // agent was idle, so that neither its turn nor another such call can run meanwhile.
+  template <class Count>
+  void send(Receiver& agent, MessageHeader& message, Count count) {
+    traffic_.sent();
+    const bool was_idle = agent.mailbox.post_if_idle(message);
+    count(was_idle);
+    if (was_idle || agent.mailbox.post(message)) wake(agent);
+  }
   // Runs until every message has been received, including those sent meanwhile. After interrupt(), a waiting caller
   // returns at once, and a working caller as soon as it's idle.
   void run();
@@ -82,7 +92,9 @@ class Coordinator {
   std::uint64_t waited() const { return queues_.waited(); }
 
  private:
+  void wake(Receiver& agent);
   void schedule(Receiver& agent);
+  void review_placement(std::size_t worker);
   void work(Receiver& agent, MessageHeader* first, std::size_t received, std::size_t worker);
   void work(Scheduled& scheduled, std::size_t worker);
   template <class Done>
@@ -96,6 +108,7 @@ class Coordinator {
   std::uint64_t homes_ = 0;  // Workers per agent, times 2^32.
   RunQueues queues_;
   Traffic traffic_;
+  std::unique_ptr<Placement> placement_;  // A single worker has none.
   // With a single worker there is no work stealing, so the worker keeps the next agent here instead of locking its
   // queue twice. Only the worker's original thread ever sets this, because after replace(), that thread may still be in
   // the middle of setting it.

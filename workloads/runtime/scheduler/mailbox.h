@@ -38,6 +38,15 @@ class Mailbox {
     return true;
   }
 
+  // Like post(), but does nothing and returns false unless the agent is idle.
+  bool post_if_idle(MessageHeader& message) {
+    MessageHeader* newest = newest_.load(std::memory_order_relaxed);
+    if (newest != idle() || !newest_.compare_exchange_strong(newest, nullptr, std::memory_order_acq_rel)) return false;
+    message.next = nullptr;
+    first_ = &message;
+    return true;
+  }
+
   // Returns all messages, oldest first, linked by next. Only whoever runs the scheduled agent.
   MessageHeader* take() {
     MessageHeader* const first = std::exchange(first_, nullptr);

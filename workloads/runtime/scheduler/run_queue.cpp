@@ -1,5 +1,7 @@
 #include "workloads/runtime/scheduler/run_queue.h"
 
+#include "workloads/runtime/latency.h"
+
 namespace workloads::swarm {
 
 void RunQueues::wake_one(Line& preferred) {
@@ -9,6 +11,27 @@ void RunQueues::wake_one(Line& preferred) {
   if (!sleeper->sleeps) return;
   sleeper->sleeps = false;  // the next push wakes another
   sleeper->wake.notify_one();
+}
+
+// Judges the messages since the observer's last call.
+bool RunQueues::is_slow(const Line& line, Line& observer) {
+  constexpr std::uint64_t slow_message_ns = 1000;
+  const Progress now{line.messages.load(std::memory_order_relaxed), now_ns()};
+  const Progress before = std::exchange(observer.seen_of_only, now);
+  return (now.messages - before.messages) * slow_message_ns <= now.time_ns - before.time_ns;
+}
+
+// Each message would wake a sleeping worker, which costs its sender microseconds. So a worker keeps spinning while
+// messages follow each other closely, even if it gets none of them.
+bool RunQueues::expects_early_wakeup(Line& observer) const {
+  constexpr std::uint64_t min_messages = 16, max_gap_ns = 10'000;
+  std::uint32_t messages = 0;
+  for (const Line& line : lines_) {
+    if (&line != &observer) messages += line.messages.load(std::memory_order_relaxed);
+  }
+  if (messages - observer.seen_of_all.messages < min_messages) return false;
+  const Progress now{messages, now_ns()}, before = std::exchange(observer.seen_of_all, now);
+  return now.time_ns - before.time_ns < (now.messages - before.messages) * max_gap_ns;
 }
 
 bool RunQueues::keeps_waiting(const Line& line) {

@@ -36,7 +36,11 @@ class RunQueues {
   // asleep.
   using Clock = std::uint64_t (*)();
   explicit RunQueues(std::size_t workers, Clock clock = nullptr, Idling idling = Idling::spins)
-      : lines_(workers), clock_(clock), halvings_most_(idling == Idling::adapts ? 7 : 0), waits_(workers) {}
+      : lines_(workers),
+        only_worker_(workers == 1 ? 0 : all_workers),
+        clock_(clock),
+        halvings_most_(idling == Idling::adapts ? 7 : 0),
+        waits_(workers) {}
   // Adds one at the end of `home`'s, and wakes a worker that sleeps, that one if it does. Any thread.
   // A worker counts itself as asleep before it checks the queues, each under its lock. So either it sees the agent, or
   // this function sees it.
@@ -53,6 +57,16 @@ class RunQueues {
   }
   // Returns the first agent of the worker's own queue, or nullptr. It never waits.
   Scheduled* pop_own(std::size_t worker) { return try_pop(lines_[worker]); }
+
+  // While all agents are meant to run on one worker (placement.h), the others only take from its queue if its messages
+  // take long. Each worker counts the messages that it handles for that.
+  static constexpr std::size_t all_workers = SIZE_MAX;
+  std::size_t only_worker() const { return only_worker_.load(std::memory_order_relaxed); }
+  void count_message(std::size_t worker) {
+    std::atomic<std::uint32_t>& messages = lines_[worker].messages;
+    messages.store(messages.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+  }
+  void set_only_worker(std::size_t worker) { only_worker_.store(worker, std::memory_order_relaxed); }
   // Whether nobody waits for `worker` at this moment, and whether it has found nothing to do.
   bool is_empty(std::size_t worker) const { return lines_[worker].size.load(std::memory_order_relaxed) == 0; }
   bool is_idle(std::size_t worker) const { return lines_[worker].idle.load(std::memory_order_relaxed); }
@@ -82,15 +96,22 @@ class RunQueues {
   // Then the last one, too, where it still waits after so many looks. Looks are seldom: each takes a line of the cache
   // away from who works.
   static constexpr int looks_before_last = 4, spins_of_a_look = 16;
+  static constexpr int spins_between_checks = 64;  // for looking at the only worker
 
+  struct Progress {
+    std::uint32_t messages = 0;
+    std::uint64_t time_ns = 0;
+  };
   struct alignas(64) Line {
     SpinLock mutex;
     Scheduled *first = nullptr, *last = nullptr;
     std::atomic<std::size_t> size{0};  // lets spinning workers look without taking the lock
+    std::atomic<std::uint32_t> messages{0};
     std::atomic<bool> idle{false};
     std::condition_variable wake;  // with sleep_mutex_
     bool sleeps = false;
-    int halvings = 0;  // of the spins before its worker sleeps; nobody but that worker's
+    int halvings = 0;                    // of the spins before its worker sleeps; nobody but that worker's
+    Progress seen_of_only, seen_of_all;  // what its worker last saw of the only worker, and of all workers
   };
   // What a worker's clock said; nobody but itself writes it.
   struct alignas(64) Waiting {
@@ -103,7 +124,12 @@ class RunQueues {
     for (;;) {
       for (int spin = 0, spins = spins_before_sleep >> halvings; spin < spins; ++spin) {
         Scheduled* agent = try_pop(lines_[worker]);
-        if (agent == nullptr && (spin < spins_before_last || spin % spins_of_a_look == 0)) {
+        if (const std::size_t only = only_worker(); agent == nullptr && only != all_workers && only != worker) {
+          if (spin % spins_between_checks == 0) {
+            if (done()) return nullptr;
+            if (is_slow(lines_[only], lines_[worker])) agent = take_from_others(worker, 0);
+          }
+        } else if (agent == nullptr && (spin < spins_before_last || spin % spins_of_a_look == 0)) {
           if (done()) return nullptr;
           agent = take_from_others(worker, spin < spins_before_last ? 1 : 0);
         }
@@ -123,6 +149,8 @@ class RunQueues {
       const int spun_in_vain = std::min(halvings + 1, halvings_most_);
       halvings = 0;  // unless it sleeps: an agent that its own worker leaves waiting is taken after the full time
       while (!has_any() && !done()) {
+        halvings = 0;
+        if (expects_early_wakeup(lines_[worker])) break;
         halvings = spun_in_vain;
         lines_[worker].sleeps = true;
         lines_[worker].wake.wait(lock);
@@ -142,12 +170,15 @@ class RunQueues {
     line.size.store(line.size.load(std::memory_order_relaxed) - 1, std::memory_order_relaxed);
     return agent;
   }
+  static bool is_slow(const Line& line, Line& observer);
+  bool expects_early_wakeup(Line& observer) const;
   static bool keeps_waiting(const Line& line);
   Scheduled* take_from_others(std::size_t worker, std::size_t left);
   bool has_any();
   void count_waiting(std::size_t worker);
 
   std::vector<Line> lines_;  // of the workers
+  std::atomic<std::size_t> only_worker_;
   std::mutex sleep_mutex_;
   std::atomic<int> sleepers_{0};
   const Clock clock_;

@@ -23,6 +23,16 @@ TEST(RunQueues, HandsOutFirstComeFirstServedOwnBeforeOthers) {
   EXPECT_EQ(queues.pop(0, never), &agents[2]) << "the last one too, in the end";
 }
 
+TEST(RunQueues, OthersTakeOverIfTheOnlyWorkerIsStuck) {
+  RunQueues queues(2);
+  queues.set_only_worker(1);
+  std::array<Scheduled, 3> agents;
+  for (Scheduled& agent : agents) queues.push(agent, 1);
+  EXPECT_EQ(queues.pop_own(1), &agents[0]);
+  EXPECT_EQ(queues.pop(0, never), &agents[1]);
+  EXPECT_EQ(queues.pop(0, never), &agents[2]);
+}
+
 TEST(RunQueues, ReturnsNothingOnceAllIsDone) {
   RunQueues queues(3);
   for (std::size_t worker : {0, 1, 2}) EXPECT_EQ(queues.pop(worker, [] { return true; }), nullptr);

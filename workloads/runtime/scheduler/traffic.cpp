@@ -13,9 +13,15 @@ Traffic::Seat::~Seat() {
   seated_worker_ = outer_worker_;
 }
 
-bool Traffic::is_over() const {
-  std::uint64_t received = 0, sent = 0;
+std::uint64_t Traffic::received_by_all() const {
+  std::uint64_t received = 0;
   for (const Count& count : of_workers_) received += count.received.load();
+  return received;
+}
+
+bool Traffic::is_over() const {
+  const std::uint64_t received = received_by_all();
+  std::uint64_t sent = 0;
   for (const Count& count : of_workers_) sent += count.sent.load();
   return received == sent + of_others_.sent.load();
 }

@@ -37,6 +37,9 @@ class Traffic {
   }
   // Counts `messages`, after whatever they led to. Only who sits in that seat.
   void received(std::size_t worker, std::size_t messages) { add(of_workers_[worker].received, messages); }
+  // These return how many messages were received so far.
+  std::uint64_t received_by(std::size_t worker) const { return of_workers_[worker].received.load(); }
+  std::uint64_t received_by_all() const;
   // Orders the worker's counts before its later loads. A worker calls this before it checks whether a thread sleeps,
   // and a thread checks is_over() after it has announced its sleep, so one of the two sees the other.
   void publish(std::size_t worker) {
