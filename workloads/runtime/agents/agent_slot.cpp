@@ -40,20 +40,21 @@ void AgentSlot::receive(swarm::MessageHeader& message, swarm::Coordinator&) {
   } else {
     handle(message);
   }
-  if (offers_) admit_offers();
+  if (offers_) [[unlikely]]
+    admit_offers();
   if (rest_ == nullptr) handled_in_turn_ = 0;
 }
 
 // Runs the agent's code, which may hang. If it does, the watchdog abandons this thread and starts a replacement, and
-// this function never returns. So until the compare-and-swap below succeeds, this thread may use only the context and
+// this function never returns. So until end_turn() succeeds, this thread may use only the context and
 // the behaviour, and must not touch the slot. If the agent has ended, destroys its coroutine and returns its exception,
 // if any.
 template <class Code>
-std::exception_ptr AgentSlot::run(const Code& code) {
+[[gnu::always_inline]] inline std::exception_ptr AgentSlot::run(const Code& code) {
   Life& life = context_->life();
   Context* const outer = std::exchange(detail::running_context, context_.get());
   Core::Running& running = core_.running_here();
-  std::uint64_t turn = running.turn.load(std::memory_order_relaxed) + 1;
+  const std::uint64_t turn = running.turn.load(std::memory_order_relaxed) + 1;
   running.seat = this;
   running.thread.store(pthread_self(), std::memory_order_relaxed);
   running.turn.store(turn, std::memory_order_release);
@@ -61,11 +62,11 @@ std::exception_ptr AgentSlot::run(const Code& code) {
   life.run_ready();
   braces::running_frame = nullptr;
   std::exception_ptr failure;
-  if (life.coroutine.has_begun() && life.coroutine.has_ended()) {
+  if (life.coroutine.has_begun() && life.coroutine.has_ended()) [[unlikely]] {
     failure = life.coroutine.failure();
     life.coroutine = agents::Agent();
   }
-  if (!running.turn.compare_exchange_strong(turn, turn + 1)) {
+  if (!running.end_turn(turn)) [[unlikely]] {
     for (;;) ::pause();
   }
   detail::running_context = outer;
@@ -168,7 +169,7 @@ void AgentSlot::handle(std::unique_ptr<TicketMessage> message) {
   }
 }
 
-inline void AgentSlot::accept(std::unique_ptr<TicketMessage> message) {
+[[gnu::always_inline]] inline void AgentSlot::accept(std::unique_ptr<TicketMessage> message) {
   Life& life = context_->life();
   Branch* const receiver = life.waiter_for(any_message);
   if (receiver == nullptr) return life.unread.add(std::move(message));
@@ -243,9 +244,10 @@ void AgentSlot::notify_watchers() {
   for (auto& [key, watcher] : *watchers) core_.give_back(std::move(watcher));
 }
 
-void AgentSlot::resume() {
+[[gnu::always_inline]] inline void AgentSlot::resume() {
   std::exception_ptr failure = run([] {});
-  if (!context_->life().coroutine.has_begun()) handle_exit(std::move(failure));
+  if (!context_->life().coroutine.has_begun()) [[unlikely]]
+    handle_exit(std::move(failure));
 }
 
 // Starts the agent, or the pause before its restart, in a new context that inherits the previous one's unread messages.

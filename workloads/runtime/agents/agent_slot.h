@@ -26,20 +26,26 @@ struct AgentSpec {
 // Counts a slot's messages. As a base class, it shares the mailbox's cache line, which senders need anyway.
 class MessageCounts {
  public:
-  std::atomic<std::uint64_t> sent_to{0};  // How many messages for receive() were sent to this slot.
+  std::atomic<std::uint64_t> sent_to{0};  // How many messages for receive() came while the slot was busy.
 
   // Returns the number of unread messages. The read count is loaded first: every message is counted as sent before it's
   // read, so the difference can't be negative.
   std::uint64_t unread_messages() const {
     const std::uint64_t read = read_.load(std::memory_order_acquire);
-    return sent_to.load(std::memory_order_relaxed) - read;
+    return sent_to.load(std::memory_order_relaxed) + sent_while_idle_.load(std::memory_order_relaxed) - read;
+  }
+  // The sender that wakes the slot needs no locked instruction (Coordinator::send).
+  void count_sent(bool is_exclusive) {
+    if (is_exclusive)
+      return sent_while_idle_.store(sent_while_idle_.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    sent_to.fetch_add(1, std::memory_order_relaxed);
   }
   void count_read(std::uint64_t messages) {  // Call it only during this slot's turn.
     read_.store(read_.load(std::memory_order_relaxed) + messages, std::memory_order_release);
   }
 
  protected:
-  std::atomic<std::uint64_t> read_{0};
+  std::atomic<std::uint64_t> read_{0}, sent_while_idle_{0};
 };
 
 class alignas(64) AgentSlot : public swarm::Receiver, public MessageCounts, public Alarm {
@@ -73,11 +79,6 @@ class alignas(64) AgentSlot : public swarm::Receiver, public MessageCounts, publ
   void leave_parent();
   void release_children(std::vector<Address>& addresses);
 
-  // Core manages the members below. It writes `spec` only while the slot is free.
-  Address next = 0;      // The next agent's address: the slot index and a generation counter.
-  Address now = nobody;  // The current agent.
-  AgentSpec spec;
-
  private:
   void handle(swarm::MessageHeader& message);
   void handle(std::unique_ptr<TicketMessage> message);
@@ -99,6 +100,7 @@ class alignas(64) AgentSlot : public swarm::Receiver, public MessageCounts, publ
   AgentExit describe_exit(ExitReason how, const std::exception_ptr& failure, bool restarts) const;
   void notify_parent(Address parent, const AgentExit& exit);
 
+  // Every message uses the members from here to `offers_`, so they stand together.
   Core& core_;
   std::unique_ptr<Context> context_;
   Address address_ = nobody;  // Unlike `now`, it changes only in this slot's turn.
@@ -110,16 +112,22 @@ class alignas(64) AgentSlot : public swarm::Receiver, public MessageCounts, publ
   std::atomic<bool> alarm_in_flight_{false};  // Whether alarm_message_ has been sent.
   swarm::MessageHeader* rest_ = nullptr;      // The remaining messages of the current turn.
   std::size_t handled_in_turn_ = 0;           // The messages handled so far in this turn.
+  std::unique_ptr<OfferQueue> offers_;        // It only exists while senders wait.
   swarm::MessageHeader alarm_message_, arrival_;
 
   // Few agents need these, so they are created on first use. `watchers_` holds the agents to notify when this one ends,
   // keyed by the watcher's address and whether it's linked.
   std::unique_ptr<std::map<std::pair<Address, bool>, std::unique_ptr<TicketMessage>>> watchers_;
-  std::unique_ptr<OfferQueue> offers_;
   std::unique_ptr<RestartPolicy> restart_policy_;
 
   // The list of children. `link_to_this_` is the parent's or a sibling's pointer to this slot.
   AgentSlot *first_child_ = nullptr, *next_sibling_ = nullptr, **link_to_this_ = nullptr;
+
+ public:
+  // Core manages the members below. It writes `spec` only while the slot is free.
+  Address next = 0;      // The next agent's address: the slot index and a generation counter.
+  Address now = nobody;  // The current agent.
+  AgentSpec spec;
 };
 
 }  // namespace workloads::agents

@@ -117,12 +117,20 @@ bool Core::has_room(Address agent) const {
   return index >= seats_.size() || seats_[index]->unread_messages() < plan_.letters;
 }
 
+inline void Core::post_counted(AgentSlot& slot, TicketMessage& message) {
+  coordinator_.send(slot, message, [&slot](bool is_exclusive) { slot.count_sent(is_exclusive); });
+}
+
 bool Core::send(std::unique_ptr<TicketMessage> message) {
-  if (is_for_receive(kind_of(*message)) && !has_room(message->to) && !closes_.load(std::memory_order_relaxed)) {
+  const std::size_t index = swarm::Coordinator::place_of(message->to);
+  if (!is_for_receive(kind_of(*message)) || index >= seats_.size() || closes_.load(std::memory_order_relaxed)) {
+    deliver(std::move(message));
+  } else if (AgentSlot& slot = *seats_[index]; slot.unread_messages() < plan_.letters) [[likely]] {
+    post_counted(slot, *message.release());
+  } else {
     give_back(std::move(message), Kind::refused);
     return false;
   }
-  deliver(std::move(message));
   return true;
 }
 
@@ -130,7 +138,7 @@ void Core::deliver(std::unique_ptr<TicketMessage> message) {
   if (closes_.load(std::memory_order_relaxed)) return;
   const std::size_t index = swarm::Coordinator::place_of(message->to);
   if (is_for_receive(kind_of(*message)) && index < seats_.size())
-    seats_[index]->sent_to.fetch_add(1, std::memory_order_relaxed);
+    return post_counted(*seats_[index], *message.release());
   TicketMessage* sent = message.release();
   if (coordinator_.send(*sent)) return;
   std::unique_ptr<TicketMessage> unrouted(sent);
@@ -317,7 +325,8 @@ void Core::watch() {
   for (std::size_t worker = plan_.caller_works ? 1 : 0; worker < running_.size(); ++worker) {
     Running& running = running_[worker];
     std::uint64_t turn = running.turn.load(std::memory_order_acquire);
-    if (turn % 2 == 0) continue;
+    if (turn % 2 == 0 || running.returned_turn.load() == turn) continue;
+    running.watched_turn.store(turn);
     if (running.watch.look(turn, now, state_of(running.thread)) < std::uint64_t(plan_.turn_limit.count())) continue;
     if (!running.turn.compare_exchange_strong(turn, turn + 1)) continue;
     AgentSlot& slot = *running.seat;

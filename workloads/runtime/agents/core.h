@@ -142,10 +142,20 @@ class Core {
   Quotas& quotas() { return quotas_; }
 
   // The remaining public members are for AgentSlot. Running holds the state of one worker. `turn` is odd while the
-  // worker runs an agent; the worker and the watchdog both compare-and-swap it, to agree on whether the agent returned
-  // in time.
+  // worker runs an agent; if the watchdog has seen that turn, both compare-and-swap it, to agree on whether the agent
+  // returned in time.
   struct alignas(64) Running {
-    std::atomic<std::uint64_t> turn{0};
+    // Returns false if the watchdog has abandoned the thread. Most turns need no locked instruction: if this misses
+    // `watched_turn`, the watchdog sees `returned_turn` at its next poll, and it never abandons a turn before that.
+    bool end_turn(std::uint64_t number) {
+      returned_turn.store(number, std::memory_order_relaxed);
+      std::atomic_signal_fence(std::memory_order_seq_cst);
+      if (watched_turn.load(std::memory_order_relaxed) >= number) [[unlikely]]
+        return turn.compare_exchange_strong(number, number + 1);
+      turn.store(number + 1, std::memory_order_release);
+      return true;
+    }
+    std::atomic<std::uint64_t> turn{0}, watched_turn{0}, returned_turn{0};
     AgentSlot* seat = nullptr;
     std::atomic<pthread_t> thread{};
     HangDetector watch;
@@ -160,6 +170,7 @@ class Core {
  private:
   Address settle(const SpawnOptions& options, std::shared_ptr<Behaviour>&& behaviour, std::size_t home, Address parent,
                  bool is_internal);
+  void post_counted(AgentSlot& slot, TicketMessage& message);
   void dismiss(const std::vector<Address>& agents);
   void watch();
 
