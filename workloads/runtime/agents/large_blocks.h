@@ -2,6 +2,7 @@
 // large working set. Only then does it get a pool (kernels/memory/pool.h), because a pool starts with 512 KiB.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 
@@ -17,7 +18,9 @@ class LargeBlocks {
     if (!pool_ && busy_frees_ >= frees_before_pool) pool_ = std::make_unique<kernels::memory::Pool>();
     Header* header = nullptr;
     // A pool never merges medium blocks, so it would keep growing if the agent changed its sizes.
-    if (pool_ && pool_->committed_bytes() <= 2 * peak_bytes_ + min_pooled_bytes) {
+    const std::size_t spare_bytes =
+        std::min(peak_bytes_, peak_bytes_ / 4 + size_class_reserve_bytes) + min_pooled_bytes;
+    if (pool_ && pool_->committed_bytes() <= peak_bytes_ + spare_bytes) {
       pool_->move_to_this_thread();
       if (void* block = pool_->allocate(bytes + sizeof(Header))) header = new (block) Header{true};
     }
@@ -57,6 +60,8 @@ class LargeBlocks {
     bool is_pooled;
   };
   static constexpr std::size_t min_pooled_bytes = std::size_t(512) << 10, frees_before_pool = 64;
+  // Even with steady sizes, each size class keeps a few free blocks.
+  static constexpr std::size_t size_class_reserve_bytes = std::size_t(2) << 20;
 
   std::unique_ptr<kernels::memory::Pool> pool_;
   std::size_t live_bytes_ = 0, pooled_blocks_ = 0;

@@ -56,6 +56,13 @@ TEST_F(LargeBlocksTest, ThePoolStaysBoundedIfSizesChange) {
   }
 }
 
+TEST_F(LargeBlocksTest, ALargePoolHoldsLessThanHalfMoreThanItsLoad) {
+  for (std::size_t bytes = 6000; bytes < 100'000; bytes *= 2) {
+    churn(bytes, 16'000'000);
+    EXPECT_LT(blocks.pool_bytes(), 24'000'000U);
+  }
+}
+
 TEST_F(LargeBlocksTest, ThePoolShrinksWithItsLoad) {
   churn(200'000, 20'000'000);
   shrink_to(1'000'000);
