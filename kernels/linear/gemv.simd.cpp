@@ -8,7 +8,53 @@ namespace {
 
 constexpr size step = lanes<float>;
 
-void put(float* y, float total, float alpha, float beta) { *y = beta == 0 ? alpha * total : beta * *y + alpha * total; }
+// Adding up the lanes of four rows together takes half as many shuffles, which matters for short rows.
+#ifdef KERNEL_ARCH
+using FourSums = float __attribute__((vector_size(16)));
+
+// Adds neighbouring lanes. Each four lanes of the result have two sums of `a`, and then two of `b`.
+template <int... lane>
+KERNEL_INLINE Register add_pairs(Register a, Register b, Lanes<lane...>) {
+  constexpr int count = sizeof...(lane);
+  return __builtin_shufflevector(a, b, (lane / 4 * 4 + lane % 2 * 2 + lane % 4 / 2 * count)...) +
+         __builtin_shufflevector(a, b, (lane / 4 * 4 + lane % 2 * 2 + lane % 4 / 2 * count + 1)...);
+}
+
+template <class Vector>
+KERNEL_INLINE FourSums add_groups_of_four(Vector x) {
+  if constexpr (sizeof x == 64) {
+    return add_groups_of_four(__builtin_shufflevector(x, x, 0, 1, 2, 3, 4, 5, 6, 7) +
+                              __builtin_shufflevector(x, x, 8, 9, 10, 11, 12, 13, 14, 15));
+  } else if constexpr (sizeof x == 32) {
+    return __builtin_shufflevector(x, x, 0, 1, 2, 3) + __builtin_shufflevector(x, x, 4, 5, 6, 7);
+  } else {
+    return x;
+  }
+}
+
+// A single row is added up in the same order, so that equal rows have equal results.
+template <size rows>
+KERNEL_INLINE void store_sums(float* y, const vec<float> (&total)[rows], float alpha, float beta) {
+  constexpr LanesUpTo<int(step)> all;
+  constexpr size bytes = rows == 1 ? sizeof(float) : sizeof(FourSums);
+  KERNEL_UNROLL for (size r = 0; r < rows; r += 4) {
+    const Register first = add_pairs(total[r], total[(r + 1) % rows], all);
+    const Register second = add_pairs(total[(r + 2) % rows], total[(r + 3) % rows], all);
+    FourSums result = alpha * add_groups_of_four(add_pairs(first, second, all)), before = {};
+    if (beta != 0) {
+      __builtin_memcpy(&before, y + r, bytes);
+      result += beta * before;
+    }
+    __builtin_memcpy(y + r, &result, bytes);
+  }
+}
+#else
+template <size rows>
+KERNEL_INLINE void store_sums(float* y, const vec<float> (&total)[rows], float alpha, float beta) {
+  KERNEL_UNROLL for (size r = 0; r < rows; ++r) y[r] =
+      beta == 0 ? alpha * sum(total[r]) : beta * y[r] + alpha * sum(total[r]);
+}
+#endif
 
 // y[0..rows) of A x: `rows` rows from `a` on.
 template <size rows>
@@ -28,7 +74,7 @@ void along(const Gemv& g, const float* a, float* y) {
       total[r] = fma(load_some(a + r * a_stride + j, n - j), x, total[r]);
     }
   }
-  KERNEL_UNROLL for (size r = 0; r < rows; ++r) put(y + r, sum(total[r]), g.alpha, g.beta);
+  store_sums(y, total, g.alpha, g.beta);
 }
 
 }  // namespace
