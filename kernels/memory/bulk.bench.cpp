@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -12,8 +13,14 @@ namespace {
 
 using namespace bench;
 
+// A short copy's time depends on where its blocks lie within their pages. With malloc's addresses, it would change
+// whenever the suite gets another benchmark.
 struct Blocks {
-  explicit Blocks(std::size_t bytes) : from(bytes), to(bytes + 1, 7) {
+  static constexpr std::size_t page = 4096;
+  explicit Blocks(std::size_t bytes) : memory(2 * bytes + 3 * page, 7) {
+    const auto next_page = [](std::uint8_t* at) { return at + -reinterpret_cast<std::uintptr_t>(at) % page; };
+    from = {next_page(memory.data()), bytes};
+    to = {next_page(from.data() + bytes) + page / 2 + 16, bytes + 1};
     for (std::size_t i = 0; i < bytes; ++i) from[i] = std::uint8_t(i * 31 + i / 256 + 1);
   }
   std::string problem(bool cleared) const {
@@ -22,7 +29,8 @@ struct Blocks {
     }
     return to.back() == 7 ? "" : "the byte behind the block was touched";
   }
-  std::vector<std::uint8_t> from, to;
+  std::vector<std::uint8_t> memory;
+  std::span<std::uint8_t> from, to;
 };
 
 template <class Run>
