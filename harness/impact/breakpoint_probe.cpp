@@ -51,6 +51,7 @@ ProbeResults run_breakpoint_probes(const std::vector<ProbeCandidate>& candidates
       continue;
     }
     std::vector<Task> tasks;
+    tasks.reserve(members.size());
     for (const std::size_t i : members) tasks.push_back(probe_task(*candidates[i].task, *trapped.get()));
     std::vector<const Task*> task_pointers;
     task_pointers.reserve(tasks.size());

@@ -66,7 +66,7 @@ function statusTable(label, rows) {
   const commands = (advice = "") => [...advice.matchAll(/`([^`]+)`/g)].slice(0, 1).map(([, command]) => make("code", wordsOf(command)));
   const row = (one) => {
     const {word, tone} = statusOf[one.status], isMet = one.status === "met";
-    return make("tr", make("th.name", {scope: "row"}, one.title, !isMet && make("small", one.benchmark)), make("td", make(`b.${tone}`, word)),
+    return make("tr", make("th.name", {scope: "row"}, make("span", one.title), !isMet && make("small", one.benchmark)), make("td", make(`b.${tone}`, word)),
       make("td.number", {title: one.interval}, one.value), make("td", `target ${one.target}`),
       make("td.wrap", !isMet && one.cases && make("span.reason", one.cases), reasonOf(one), one.status === "unsure" && make("span.reason", one.interval),
         make("small", restOfNote(one)), !isMet && !one.limited_by && commands(one.advice)));
