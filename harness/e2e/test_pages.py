@@ -66,6 +66,7 @@ COVERED_ELSEWHERE = {
     r".*--metrics \S*instructions|.*--metric instructions": "harness/e2e/test_counts.py",
     r"bisect .*--head-files|ab 'gzip": "harness/e2e/test_desk.py",
     r"accept (--reason|.*--this-change)": "harness/e2e/test_accepted_files.py",
+    r".*core/dot/f32": "harness/e2e/test_tutorial.py",  # It only checks the edit, because these commands build the runtime.
     r"profile": "harness/e2e/test_profile.py",
     r"init": "harness/e2e/test_init.py",
     r"watch": "harness/e2e/test_watch.py",

@@ -25,3 +25,14 @@ def test_the_tutorial_does_what_it_shows(tmp_path, quick_tool):
     for command in re.findall(r"^    \$ swarmperf ((?:profile|bisect) .*)", page, flags=re.MULTILINE):
         result = project.call(*command.split(), "--budget", "1s")
         assert result.code in (0, 3) and "BM_CountWords" in result.out + result.err, result.err
+
+
+def runtime_commands():
+    page = (ROOT / "docs/runtime-tutorial.md").read_text()
+    return re.findall(r"^    (?:\$ )?((?:git|sed|swarmperf) .*)", page, flags=re.MULTILINE)
+
+
+def test_the_edit_of_the_runtime_tutorial_adds_one_line():
+    edit = next(command for command in runtime_commands() if command.startswith("sed -i "))
+    edited = subprocess.run(["bash", "-c", edit.replace("sed -i ", "sed ")], cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    assert edited.count("\n") == (ROOT / edit.split()[-1]).read_text().count("\n") + 1
