@@ -37,6 +37,12 @@ def test_steps_are_ratios_of_the_drawn_levels(project, seed):
     assert page["changes"][-1]["labels"][1] == page["value"]
 
 
+@pytest.mark.parametrize(("first", "marks"), [(1005, []), (1290, [1])])
+def test_a_measured_point_among_copies_is_not_marked_as_a_spike(project, first, marks):
+    backfill(project, [first] + [1000] * 8, is_backwards=False)
+    assert [change["at"] for change in chart(project).get("changes") or []] == marks
+
+
 def test_a_recovery_is_no_gain(project):
     backfill(project, [1000, 1290, 1000], is_backwards=False)
     assert "became faster" not in project.call("trend").out

@@ -160,6 +160,19 @@ bool drop_unconfirmed_changes(std::vector<Change>& changes, const SeriesHistory&
   return needs_pairs;
 }
 
+// Copied points have no noise, so any measured point among them looks like a spike. So does a short level that a
+// confirmed step already explains.
+void drop_false_spikes(std::vector<Change>& changes, double tolerance) {
+  std::set<std::size_t> steps;
+  for (const Change& c : changes) {
+    if (c.kind == Class::step) steps.insert(c.position);
+  }
+  std::erase_if(changes, [&](const Change& c) {
+    return c.kind == Class::spike && (std::abs(c.after - c.before) < tolerance * std::abs(c.before) ||
+                                      steps.contains(c.position) || steps.contains(c.end));
+  });
+}
+
 // A confirmed slowdown is listed as fixed even if it was over before anybody looked.
 void add_fixed_slowdowns(std::span<const ChangePoint> changes, double limit, std::vector<Regression>& known,
                          std::vector<Turn>& turns) {
@@ -244,6 +257,7 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
     const bool needs_pairs = !comparisons.empty() && drop_unconfirmed_changes(found, h, *branch, request);
     const bool has_confirmed_step =
         h.anchored ? !h.anchored->steps.empty() : add_confirmed_metric_steps(h, comparisons, found) > 0;
+    if (h.anchored || has_confirmed_step) drop_false_spikes(found, request.tolerance);
     const StoredSeries& s = h.stored;
     const bool has_direction = direction_of(s.series).has_value();
     check_history(h, out.findings);
