@@ -243,6 +243,8 @@ test("the first screen of a plan has the score, the missed must-have with its re
     assert.ok(box && box.y + box.height <= 800, `${text} ${JSON.stringify(box)}`);
   }
   assert.deepEqual(await page.locator("#must-haves td b").allInnerTexts(), ["missed", "unsure", "not measured yet", "met"]);
+  assert.equal(await page.locator("#must-haves th").first().innerText(), "target 0\nb");
+  assert.equal(await page.locator("#must-haves td.wrap").first().innerText(), "limited by memory: as fast as copying\nworst of 34");
   assert.deepEqual(await page.locator("#misses th").allInnerTexts(), ["target 4\nb", "target 8\nb"]);
   assert.equal(await page.locator("#plain-loop, #platforms, #growth-0").count(), 0, "declared charts replace the guessed ones");
   const order = await page.locator(".answers, #must-haves, #chart-1, #chart-4, #misses").evaluateAll((all) => all.map((one) => one.id || one.className));
