@@ -1,6 +1,7 @@
 """Tests `run --targets`, which measures only what targets and charts use."""
 import json
 import tomllib
+from fnmatch import fnmatchcase
 from typing import Any
 
 import pytest
@@ -53,7 +54,7 @@ def test_this_repository_measures_each_library_that_its_charts_name(peer: str) -
     offered = {row["benchmark"] for row in json.loads(swarmperf("list", "--suite", str(program), "--json").stdout)["results"]}
     charts = tomllib.loads((ROOT / "baselines/charts.toml").read_text())["chart"]
     named = {row["benchmark"] for chart in charts for row in chart["rows"] if row.get("versus", chart.get("versus")) == f"impl={peer}"}
-    assert named and named <= offered
+    assert named and [pattern for pattern in named if not any(fnmatchcase(name, pattern) for name in offered)] == []
 
 
 def test_false_alarms_can_be_counted_without_the_rest_of_the_study() -> None:
