@@ -135,19 +135,19 @@ PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std:
 }
 
 std::string must_haves_summary(const std::vector<budget::Budget>& targets, const Scorecard& card) {
-  std::size_t reached = 0, all = 0;
+  std::size_t met = 0, all = 0;
   std::vector<std::string> missed, unsure;
   const std::vector<const BudgetResult*> distinct = budget::missed_must_haves(card);
   for (std::size_t i = 0; i < targets.size(); ++i) {
     const BudgetResult& result = card.budgets[i];
     if (targets[i].tier != must_have || !result.value || !result.repeats.empty()) continue;
     ++all;
-    reached += result.status == TargetStatus::met;
+    met += result.status == TargetStatus::met;
     const std::string text = fmt::format("{} ({})", result.title, result.target);
     if (std::ranges::count(distinct, &result) > 0) missed.push_back(text);
     if (result.status == TargetStatus::unsure) unsure.push_back(text);
   }
-  std::string line = fmt::format("must-haves  {} of {} are reached", reached, all);
+  std::string line = fmt::format("must-haves  {} of {} are met", met, all);
   if (!missed.empty()) line += fmt::format("; missed: {}", fmt::join(missed, ", "));
   if (!unsure.empty()) line += fmt::format("; unsure: {}", fmt::join(unsure, ", "));
   return line;

@@ -45,7 +45,7 @@ std::vector<Need> needs_of(std::span<const budget::Budget> targets, std::span<co
 PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
                                 const Selection& selection, std::span<const budget::Budget> chart_rows = {});
 
-// Returns a one-line summary of the must-haves: how many are reached, and which are missed or unsure, with their
+// Returns a one-line summary of the must-haves: how many are met, and which are missed or unsure, with their
 // values.
 std::string must_haves_summary(const std::vector<budget::Budget>& targets, const Scorecard& card);
 

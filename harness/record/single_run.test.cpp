@@ -115,7 +115,7 @@ class Runs : public testing::Test {
 
 TEST_F(Runs, AnswerTheMustHavesFirstAndMeasureWhatTargetsCompare) {
   const RunResult result = run();
-  EXPECT_THAT(listener_.lines, testing::Contains("must-haves  1 of 1 are reached"));
+  EXPECT_THAT(listener_.lines, testing::Contains("must-haves  1 of 1 are met"));
   EXPECT_EQ(listener_.launched_before_answer, 2u) << "of dot alone, whose trial counts";
   const std::set<std::string> measured(suites_.launched.begin(), suites_.launched.end());
   EXPECT_THAT(measured, testing::UnorderedElementsAre("dot native/avx2", "relu native/avx2", "relu native/scalar",

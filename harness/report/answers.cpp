@@ -43,7 +43,7 @@ std::optional<json> must_have_answer(const Scorecard& card) {
   }
   const std::string text = nonzero_counts({{met, "met"}, {unsure, "unsure"}, {unmeasured, "not measured"}});
   if (missed > 0) return answer_facts("Must-haves", fmt::format("{} missed", missed), worse, text, "must-haves");
-  if (unsure + unmeasured == 0) return answer_facts("Must-haves", "All reached", better, "", "must-haves");
+  if (unsure + unmeasured == 0) return answer_facts("Must-haves", "All met", better, "", "must-haves");
   return answer_facts("Must-haves", "None missed", "", text, "must-haves");
 }
 
@@ -111,7 +111,7 @@ void add_answers(const Plan& plan, json& page) {
                        page);
     }
   }
-  if (answers.empty() && card.scores.empty()) return;  // the headline already shows whether the must-haves are reached
+  if (answers.empty() && card.scores.empty()) return;  // the headline already shows whether the must-haves are met
   if (const std::optional<json> must_haves = must_have_answer(card)) answers.insert(answers.begin(), *must_haves);
   page["answers"] = std::move(answers);
 }

@@ -120,7 +120,7 @@ void add_comparison_headline(const ReportData& report, json& page) {
   add_supporting_sentence(page, c.grounds.empty() ? grounds(report.verdicts) : visible(c.grounds));
 }
 
-// If the project has targets, begins the headline with how many of them are reached, and returns true.
+// If the project has targets, begins the headline with how many of them are met, and returns true.
 bool add_targets_headline(json& page) {
   if (!page.contains("targets")) return false;
   const json& targets = page["targets"];

@@ -238,7 +238,7 @@ TEST_F(Page, ComparesResultsWithTheTargetsOfTheProject) {
       "[[target]]\nid = \"parse\"\ntitle = \"parse 1 MB\"\ntier = 1\ntarget = \"< 4 us\"\nbenchmark = \"BM_Parse\"\n");
   run(0, 5e-6);
   const json first = facts(*store_, {.project = folder_.path});
-  EXPECT_EQ(first["title"], "0 of 1 target is reached, 1 must-have is not");
+  EXPECT_EQ(first["title"], "0 of 1 target is met, 1 must-have is not");
   EXPECT_EQ(first["targets"]["list"][0]["value"], "5.008 µs");
   EXPECT_EQ(first["targets"]["list"][0]["times"], 0.7988);
   run(1, 5e-6);

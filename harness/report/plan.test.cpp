@@ -157,7 +157,7 @@ TEST_F(PlanPage, NamesMissedMustHavesAndCountsEachTargetOnce) {
   EXPECT_EQ(page["answers"][0]["answer"], "1 missed");
   EXPECT_EQ(page["answers"][0]["text"], "1 not measured");
   EXPECT_EQ(page["targets"]["list"][1]["repeats"], true);
-  EXPECT_EQ(page["targets"]["text"], "1 of 2 targets are reached");
+  EXPECT_EQ(page["targets"]["text"], "1 of 2 targets are met");
   EXPECT_EQ(page["targets"]["list"][3]["note"], "one size");
   EXPECT_FALSE(page.contains("charts"));
 }

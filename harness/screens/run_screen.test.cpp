@@ -97,7 +97,7 @@ TEST_F(RunScreen, FitsIn20LinesWithManyBenchmarks) {
   const RunResult result = run(many_benchmarks(2e-6));
   const std::string text = screen_text(result);
   EXPECT_LT(lines(text), 20) << text;
-  EXPECT_THAT(text, HasSubstr("10 of 30 targets are reached, 20 must-haves are not\n"));
+  EXPECT_THAT(text, HasSubstr("10 of 30 targets are met, 20 must-haves are not\n"));
   EXPECT_THAT(text, HasSubstr("case 19")) << "it's the farthest from its target";
   EXPECT_THAT(text, HasSubstr("1 benchmark looks slower than in run #1 (0000000001)\n"));
   EXPECT_THAT(text, HasSubstr("swarmperf ab --base 0000000001 --head 0000000002 --filter is:parser/case=0\n"));
@@ -128,7 +128,7 @@ TEST_F(RunScreen, CountsABenchmarkOnceIfItMissesSeveralMustHaves) {
         id);
   write_file(folder_.path + "/baselines/targets.toml", targets);
   const std::string text = screen_text(run({{"parse", 5e-6}}));
-  EXPECT_THAT(text, HasSubstr("0 of 1 target is reached, 1 must-have is not\n"));
+  EXPECT_THAT(text, HasSubstr("0 of 1 target is met, 1 must-have is not\n"));
   EXPECT_THAT(text, HasSubstr("the disk is slower; parse native"));
   EXPECT_THAT(text, Not(HasSubstr("acceptance")));
 }

@@ -15,7 +15,7 @@ namespace budget {
 using namespace harness;
 
 std::string TargetTally::text() const {
-  return fmt::format("{} of {} {} reached", met, number_of(measured, "target"), measured == 1 ? "is" : "are");
+  return fmt::format("{} of {} {} met", met, number_of(measured, "target"), measured == 1 ? "is" : "are");
 }
 
 std::string TargetTally::rest() const {

@@ -1,4 +1,4 @@
-// Counts the targets that are reached, for the summary at the top of every screen and page.
+// Counts the targets that are met, for the summary at the top of every screen and page.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@ struct TargetTally {
   std::size_t missed_musts = 0;       // the number of results from missed_must_haves()
   std::size_t unmeasured = 0, unmeasurable = 0;
 
-  std::string text() const;  // "47 of 71 targets are reached"
+  std::string text() const;  // "47 of 71 targets are met"
   std::string rest() const;  // ", 3 must-haves are not", or ""
   std::string open() const;  // "31 targets aren't measured yet, and 16 can't be measured here.", or ""
 };

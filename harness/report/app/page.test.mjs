@@ -57,7 +57,7 @@ function gate({count = 3, name = (i) => `BM_${i}`} = {}) {
 function run() {
   const status = ["missed", "met", "unsure", "unmeasured"];
   const list = Array.from({length: 12}, (_, i) => ({section: `${1 + i % 3}. part`, title: `target ${i}`, value: i % 4 < 3 ? `${i} ms` : "", interval: "", target: "< 5 ms", status: status[i % 4], tier: 1 + i % 3, times: i % 4 < 3 ? 10 ** (i % 5 - 1) : null, benchmark: "b", note: "", advice: "To see why: `swarmperf profile b`"}));
-  return page("run", "3 of 9 targets are reached", {targets: {text: "3 of 9 targets are reached", rest: ", 1 must-have isn't", open: "", list, groups: [{name: "can be improved", targets: [4, 8]}, {name: "at this machine's limit", targets: [0]}], scores: [["overall", "71", "B", "100 %"]], earlier: [["1 Dec", "60"], ["2 Dec", "71"]]},
+  return page("run", "3 of 9 targets are met", {targets: {text: "3 of 9 targets are met", rest: ", 1 must-have isn't", open: "", list, groups: [{name: "can be improved", targets: [4, 8]}, {name: "at this machine's limit", targets: [0]}], scores: [["overall", "71", "B", "100 %"]], earlier: [["1 Dec", "60"], ["2 Dec", "71"]]},
     peers: ["native", "node"].map((platform) => ({name: "dot", case: "dot/n=9", platform, against: "naive", times: 20.9, text: "20.9 times", low: 20, high: 21, own: "1 µs", other: "21 µs", id: "b"})),
     platforms: [{name: "dot", case: "dot/n=9", id: "b", values: [["native", "41 ns", 1], ["node", "88 ns", 2.1], ["chromium", "90 ns", 2.2]]}],
     growth: [{title: "tasks", what: "tasks a second", lines: [{name: "workers=1", points: [[1, 285600, "286 k/s", 100], [10, 283900, "284 k/s", 10]], linear: []}]}],
