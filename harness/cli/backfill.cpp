@@ -67,6 +67,7 @@ void print_text(const Backfilled& filled, bool is_timed) {
   if (!rows.empty()) fmt::print("{}\n", table({{"commit"}, {"date"}, {"session", true}, {"subject"}}, rows));
   fmt::print("{} measured, {} skipped (measured before), {} failed\n", number_of(measured, "commit"), filled.known,
              rows.size() - measured);
+  if (!filled.start.empty()) fmt::print("also measured: {}, where the range starts\n", short_commit(filled.start));
   for_each_step(filled, [](const ComparisonResult& step, const Verdict& verdict, const std::optional<Cause>& cause) {
     fmt::print("{}  {} {} since {}\n", in_words_of(verdict.series, verdict_word(shown_as(verdict))),
                visible(name_with_metric(verdict.series)), effect_text(verdict), short_commit(step.head.commit));

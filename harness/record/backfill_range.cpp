@@ -296,7 +296,10 @@ class Backfill {
     if (summaries.empty() && !why.empty()) return record_skipped(prepared.position, Error(Exit::benchmark, why), why);
     prepared.session->done();
     has_new_runs_ = true;
-    if (prepared.position < first_result_) return;
+    if (prepared.position < first_result_) {
+      result_.start = commits_[prepared.position].id;
+      return;
+    }
     result_.commits.push_back({prepared.position - first_result_, commits_[prepared.position], prepared.session->id(),
                                why, std::move(summaries)});
   }

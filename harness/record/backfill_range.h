@@ -39,6 +39,7 @@ struct Backfilled {
   std::size_t known = 0;                     // that had such a run before
   std::vector<ComparisonResult> steps = {};  // commits that looked changed, each compared with the previous point
   std::string newest = {};                   // the last commit of the range
+  std::string start = {};                    // the commit before the range, if it was measured now
 };
 
 // Throws Error where the question cannot be asked, and where no commit of the range has a run in the end.
