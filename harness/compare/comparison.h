@@ -33,6 +33,9 @@ struct ComparisonOptions {
   std::function<void(const VersionPair&)> on_built = {};  // build_and_compare() calls it before it measures
   // The versions are built for these benchmarks, so that a narrower request finds the same builds in the cache.
   std::optional<Filter> build_filter = {};
+  // A filter only has names, so these leave out a benchmark on one platform, and single figures of the others.
+  std::function<bool(const std::string& benchmark, const std::string& platform)> skips_benchmark = {};
+  std::function<bool(const Series&)> skips_figure = {};
 };
 
 // A comparison throws this if a signal arrives after something was measured. The gate can be resumed.

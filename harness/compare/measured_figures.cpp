@@ -4,6 +4,7 @@
 
 #include "harness/compare/memory_comparison.h"
 #include "harness/compare/stopping_rule.h"
+#include "harness/process/samples.h"
 #include "harness/process/step_log.h"
 #include "harness/process/untimed.h"
 
@@ -61,7 +62,8 @@ void add_untimed(const std::vector<Task>& tasks, const ComparisonContext& contex
 
 }  // namespace
 
-bool skips_time(const Task& task) {
+bool skips_time(const Task& task, const ComparisonOptions& options) {
+  if (options.skips_figure && options.skips_figure(series_of(task.head, task.head_arm->listing.lane))) return true;
   return is_untimed(task.base) && is_untimed(task.head) && task.judged_metric.empty() &&
          std::ranges::none_of(task.base.metrics, &MetricInfo::primary);
 }
@@ -73,7 +75,7 @@ MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScop
   PairedResults& paired = figures.paired;
   if (input.judges(Metric::instructions)) figures.counted = count_instructions(input, scope);
   std::vector<Task> timed, untimed;
-  for (const Task& task : scope.tasks) (skips_time(task) ? untimed : timed).push_back(task);
+  for (const Task& task : scope.tasks) (skips_time(task, input.options) ? untimed : timed).push_back(task);
   if (input.options.rule != nullptr) {
     paired = compare_by_rule(timed, context, *input.options.rule, limit);
     add_untimed(untimed, context, limit, paired);
@@ -109,7 +111,7 @@ MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScop
     StepLog::begin("metrics");
     if (input.is_timed() && !context.request.metric_name.empty()) return;  // That metric has replaced the time.
     figures.metrics = compare_metrics(paired.states, input.options.shard.number <= 1 ? input.selected() : scope.tasks,
-                                      context, time_for(input.judges(Metric::declared)));
+                                      context, time_for(input.judges(Metric::declared)), input.options.skips_figure);
   });
   unless_interrupted(paired.interruption, [&] {
     const bool judges_memory = watches_heap(context.policy.metrics);

@@ -21,8 +21,9 @@ struct MeasuredFigures {
   HeapResults heaps = {};
 };
 
-// Whether the benchmark's time is left out. A change can't exempt itself, so both versions have to say so.
-bool skips_time(const Task& task);
+// Whether the benchmark's time is left out, by the options or by a tag. A change can't exempt itself, so both versions
+// have to have the tag.
+bool skips_time(const Task& task, const ComparisonOptions& options);
 
 // If a signal arrives, `paired.interruption` is set, and the result has what was measured until then.
 MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScope& scope, const TimeLimit& limit);

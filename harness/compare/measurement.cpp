@@ -233,6 +233,9 @@ MeasuredComparison measure_comparison(const PlannedComparison& planned, std::spa
   try {
     counts_instructions(tools.launcher, policy.metrics);  // It throws if this machine can't count them.
     listed = select_benchmarks(planned, policy, tools.launcher);
+    std::erase_if(listed.matched.tasks, [&](const Task& task) {
+      return options.skips_benchmark && options.skips_benchmark(task.head.name, task.head_arm->listing.lane);
+    });
     wanted.details = details_of(planned, earlier, policy, options, tools.launcher.core());
     session = open_session(wanted, request.resume, earlier, tools.store);
   } catch (const Error& error) {

@@ -192,13 +192,14 @@ void add_metric_results(std::span<const BenchmarkState> metrics, const Policy& p
 }  // namespace
 
 MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<const Task> selected,
-                              const ComparisonContext& context, double limit_s) {
+                              const ComparisonContext& context, double limit_s,
+                              const std::function<bool(const Series&)>& skips_metric) {
   const std::string& only = context.request.metric_name;
   std::vector<gate::Evidence> edits = edited_metrics(selected);
   std::vector<BenchmarkState> metrics;
   for (const BenchmarkState& benchmark : states) {
     for (const Series& series : metrics_of(benchmark)) {
-      if (!only.empty() && series.metric != only) continue;
+      if ((!only.empty() && series.metric != only) || (skips_metric && skips_metric(series))) continue;
       const auto is_its_row = [&](const gate::Evidence& row) { return is_same_metric(row.contrast.series, series); };
       if (const std::optional<ReportedMetric> metric = examine_metric(benchmark, series, context.policy)) {
         metrics.push_back(state_of_metric(benchmark, *metric));

@@ -3,6 +3,7 @@
 // the loop of pairs are those of the times (runner.h).
 #pragma once
 
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -15,9 +16,11 @@ struct MetricResults {
   std::vector<Finding> findings;
 };
 
-// `selected` also has the benchmarks that weren't measured. New pairs may take up to `limit_s`.
+// `selected` also has the benchmarks that weren't measured. New pairs may take up to `limit_s`. `skips_metric` may
+// be empty.
 MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<const Task> selected,
-                              const ComparisonContext& context, double limit_s);
+                              const ComparisonContext& context, double limit_s,
+                              const std::function<bool(const Series&)>& skips_metric);
 
 // Estimates the declared metrics from the pairs that the benchmarks have had, and confirms nothing.
 std::vector<gate::Evidence> estimate_metrics(std::span<const BenchmarkState> states, const Policy& policy);

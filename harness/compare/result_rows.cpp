@@ -74,7 +74,7 @@ ResultRows rows_of_figures(const ComparisonInput& input, const MeasuredScope& sc
     const bool has_pairs = state.measured.failure.empty() && !state.measured.pairs.empty();
     const Task& task = state.measured.task;
     if (state.is_control) continue;
-    if (!has_pairs || (input.is_timed() && !skips_time(task))) {
+    if (!has_pairs || (input.is_timed() && !skips_time(task, input.options))) {
       add_row_of_time(input.context, scope.impact, state, rows);
     } else if (input.is_timed() && !(input.judges(Metric::declared) && has_declared_metrics(task))) {
       rows.evidence.push_back(

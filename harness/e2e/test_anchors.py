@@ -44,6 +44,28 @@ def chart(project, name="work"):
     return benchmark
 
 
+def test_a_commit_is_only_compared_on_the_platforms_that_it_reaches(project):
+    def commit(native, node):
+        for folder, lane, time in ("native", "native", native), ("node", "node/simd", node):
+            (project.folder / folder).mkdir(exist_ok=True)
+            files = scripted.files({"work": time})
+            for name in "suite.sh", "times.txt", "declaration.json":
+                (project.folder / folder / name).write_text(files[name].replace("native", lane))
+        suites = "".join(f'[[suite]]\nname = "{name}"\ncommand = "sh {name}/suite.sh"\n' for name in ("native", "node"))
+        (project.folder / "bench.toml").write_text("schema = 1\n" + suites)
+        return project.commit(f"{native} and {node}")
+
+    first, *commits = commit(1000, 2000), commit(1000, 2020), commit(1010, 2020), commit(1300, 2030)
+    result = project.call("backfill", f"{first}..HEAD", "--processes", "1", "--json")
+    assert [(step["lane"], step["commit_after"]) for step in result.json["steps"]] == [("native", commits[2])], result.err
+    with sqlite3.connect(project.db) as store:
+        paired = store.execute("SELECT commit_id, json_extract(ab.details, '$.history'), lane FROM verdict JOIN series ON series.id = verdict.series "
+                               "JOIN session AS ab ON ab.id = verdict.session JOIN session AS run ON run.id = ab.parent "
+                               "JOIN build ON build.id = run.head WHERE pairs > 0")
+        assert {(commits.index(commit), role, lane) for commit, role, lane in paired} == {
+            (0, "point", "node/simd"), (1, "point", "native"), (2, "point", "native"), (2, "point", "node/simd"), (2, "step", "native")}
+
+
 def test_a_step_opens_a_regression_on_the_day_of_its_commit(project):
     commits = days(project, [1000, 1001, 1002])
     assert project.call("regressions", "--json").json["results"] == []

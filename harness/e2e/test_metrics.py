@@ -123,6 +123,17 @@ def test_an_outlier_in_each_run_hides_no_step_of_a_history(theirs):
     assert "shop [misses]" in trend and step[:7] in trend, trend
 
 
+def test_a_step_of_a_history_only_judges_the_figures_that_look_changed(theirs):
+    first = start(theirs)
+    edit(theirs, memory_bytes=3e7)
+    theirs.commit("more memory")
+    result = theirs.call("backfill", f"{first}..HEAD", "--json")
+    assert [(step["metric"], round(step["change"], 1)) for step in result.json["steps"]] == [("memory_bytes", 2.0)], result.err
+    query = ("SELECT metric FROM verdict JOIN series ON series.id = verdict.series JOIN session ON session.id = verdict.session "
+             "WHERE json_extract(details, '$.history') = 'step'")
+    assert sqlite3.connect(theirs.db).execute(query).fetchall() == [("memory_bytes",)]
+
+
 @pytest.mark.parametrize("is_marked, pairings", [(True, {"alternate"}), (False, {"twin", "alternate"})])
 def test_a_percentile_is_measured_in_turns(theirs, is_marked, pairings):
     p99 = {"unit": "ns", "kind": "time", "value": 500, "tail": is_marked}

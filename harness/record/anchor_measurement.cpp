@@ -13,10 +13,12 @@
 #include "harness/compare/edited_benchmarks.h"
 #include "harness/gate/policy.h"
 #include "harness/git/git.h"
+#include "harness/model/platforms.h"
 #include "harness/record/backfill_stored.h"
 #include "harness/record/least_changes.h"
 #include "harness/runs/anchored_history.h"
 #include "harness/runs/branch_history.h"
+#include "harness/runs/configuration.h"
 #include "harness/runs/open_session.h"
 #include "harness/runs/same_machine.h"
 #include "harness/store/code_history.h"
@@ -37,6 +39,30 @@ Filter filter_of(const std::set<std::string>& names) {
   for (const std::string& name : names) patterns.push_back("is:" + name);
   return Filter(patterns);
 }
+
+// The figures that look changed since the previous point. Only these get the pairs of a step.
+struct Suspects {
+  std::vector<Series> figures;
+
+  Filter filter() const {
+    std::set<std::string> names;
+    for (const Series& figure : figures) names.insert(figure.benchmark);
+    return filter_of(names);
+  }
+  bool has_benchmark(const std::string& name, const std::string& platform) const {
+    return std::ranges::any_of(figures, [&](const Series& figure) { return belongs_to(figure, name, platform); });
+  }
+  bool has_figure(const Series& series) const {
+    return std::ranges::any_of(figures, [&](const Series& figure) {
+      return belongs_to(figure, series.benchmark, series.lane) &&
+             (series.primary ? figure.primary : figure.metric == series.metric);
+    });
+  }
+  // A machine with another instruction set may have measured the points, so only the platform's family counts.
+  static bool belongs_to(const Series& figure, const std::string& name, const std::string& platform) {
+    return figure.benchmark == name && platform_family(plain_lane(figure.lane)) == platform_family(platform);
+  }
+};
 
 class AnchorMeasurement {
  public:
@@ -92,15 +118,17 @@ class AnchorMeasurement {
           results.push_back(std::move(*result));
       }
       if (checked_steps_.contains({commit_of(i - 1), commit_of(i)})) continue;
-      const std::set<std::string> jumps = jumps_at(histories, i);
-      std::set<std::string> suspects = metric_jumps_at(histories, i);
-      suspects.insert(jumps.begin(), jumps.end());
-      if (suspects.empty()) continue;
-      std::optional<ComparisonResult> result =
-          compare_with(commit_of(i - 1), i, HistoryRole::step, filter_of(suspects));
+      const Suspects times{jumps_at(histories, i)};
+      Suspects suspects{metric_jumps_at(histories, i)};
+      suspects.figures.insert(suspects.figures.end(), times.figures.begin(), times.figures.end());
+      if (suspects.figures.empty()) continue;
+      std::optional<ComparisonResult> result = compare_with(
+          commit_of(i - 1), i, HistoryRole::step, suspects.filter(),
+          {.skips_benchmark = [&](const auto&... benchmark) { return !suspects.has_benchmark(benchmark...); },
+           .skips_figure = [&](const Series& figure) { return !suspects.has_figure(figure); }});
       if (!result) continue;
       const bool is_refuted = std::ranges::any_of(result->verdicts, [&](const Verdict& v) {
-        return v.verdict == VerdictKind::same && v.series.primary && jumps.contains(v.series.benchmark);
+        return v.verdict == VerdictKind::same && times.has_figure(v.series);
       });
       // The new machine sees another ratio to the anchor, so later points need an anchor that's closer.
       if (is_refuted && points_[i].machine.machine_class != points_[i - 1].machine.machine_class)
@@ -136,8 +164,7 @@ class AnchorMeasurement {
 
   std::set<std::string> benchmarks_of(std::size_t point) const {
     std::set<std::string> names;
-    for (const CodeIdentity& code : code_history(tools_.store.history()).code_of(points_[point].head->key))
-      names.insert(code.benchmark);
+    for (const CodeIdentity& code : code_of(point)) names.insert(code.benchmark);
     for (const Launch& launch : tools_.store.launches(points_[point].id)) {
       if (launch.failure.empty()) names.insert(launch.benchmarks.begin(), launch.benchmarks.end());
     }
@@ -168,11 +195,13 @@ class AnchorMeasurement {
     return commit_of(point - 1);
   }
 
+  std::vector<CodeIdentity> code_of(std::size_t point) const {
+    return code_history(tools_.store.history()).code_of(points_[point].head->key);
+  }
+
   // Returns the benchmarks whose code may differ from the previous point's. It's empty if that's all of them.
   std::optional<std::set<std::string>> changed_benchmarks(std::size_t point) const {
-    CodeHistory& codes = code_history(tools_.store.history());
-    const std::vector<CodeIdentity> before = codes.code_of(points_[point - 1].head->key),
-                                    now = codes.code_of(points_[point].head->key);
+    const std::vector<CodeIdentity> before = code_of(point - 1), now = code_of(point);
     if (request_.all || now.empty()) return std::set<std::string>();
     std::set<std::string> changed, known;
     for (const CodeIdentity& code : now) {
@@ -195,8 +224,16 @@ class AnchorMeasurement {
     if (!std::ranges::includes(benchmarks_of(point - 1), benchmarks_of(point)))
       return link(commit_of(point - 1), point);
     const std::string anchor = anchor_of(point);
+    // On a platform that the commit doesn't reach, a benchmark keeps its level, even if it differs from the anchor.
+    const std::vector<CodeIdentity> before = code_of(point - 1), now = code_of(point);
+    const auto has_previous_code = [&](const std::string& name, const std::string& platform) {
+      return !request_.all && std::ranges::any_of(now, [&](const CodeIdentity& code) {
+        return code.benchmark == name && code.lane == platform && std::ranges::count(before, code) > 0;
+      });
+    };
     const std::optional<ComparisonResult> result = compare_with(
-        anchor, point, HistoryRole::point, changed->empty() ? request_.measuring.filter : filter_of(*changed));
+        anchor, point, HistoryRole::point, changed->empty() ? request_.measuring.filter : filter_of(*changed),
+        {.skips_benchmark = has_previous_code});
     const auto is_in_anchor = [](const Verdict& v) {
       return v.verdict != VerdictKind::added && v.base_failure.empty();
     };
@@ -237,7 +274,7 @@ class AnchorMeasurement {
 
   // Returns nothing if one of the commits doesn't build or run.
   std::optional<ComparisonResult> compare_with(const std::string& base, std::size_t point, HistoryRole role,
-                                               const Filter& filter) {
+                                               const Filter& filter, ComparisonOptions options = {}) {
     tools_.listener.say(fmt::format("{}  {} against {}", role == HistoryRole::step ? "confirm" : "compare",
                                     short_commit(commit_of(point)), short_commit(base)));
     Request request{.base = {Source::Kind::ref, short_commit(base)},
@@ -252,13 +289,12 @@ class AnchorMeasurement {
     request.measuring.filter = filter;
     if (has_metric(policy_.metrics, Metric::declared)) request.metrics.emplace_back(Metric::declared);
     if (end_) request.measuring.time_limit_s = std::max(1.0, seconds_until(tools_.launcher, *end_));
-    const std::size_t pairs = role == HistoryRole::point ? point_pairs : role == HistoryRole::link ? link_pairs : 0;
-    const ComparisonOptions options{.parent = points_[point].id,
-                                    .history_role = text_of(role),
-                                    .history_base = base,
-                                    .fixed_pairs = pairs,
-                                    .on_built = [&](const VersionPair& sides) { edits_ = find_benchmark_edits(sides); },
-                                    .build_filter = request_.measuring.filter};
+    options.parent = points_[point].id;
+    options.history_role = text_of(role);
+    options.history_base = base;
+    options.fixed_pairs = role == HistoryRole::point ? point_pairs : role == HistoryRole::link ? link_pairs : 0;
+    options.on_built = [&](const VersionPair& sides) { edits_ = find_benchmark_edits(sides); };
+    options.build_filter = request_.measuring.filter;
     try {
       std::optional<ComparisonResult> result = build_and_compare(request, tools_, options);
       result->base.commit = base;
@@ -291,8 +327,8 @@ class AnchorMeasurement {
     return join_by_anchors(join_machines(std::move(histories)), history);
   }
 
-  std::set<std::string> jumps_at(const std::vector<SeriesHistory>& histories, std::size_t point) const {
-    std::set<std::string> names;
+  std::vector<Series> jumps_at(const std::vector<SeriesHistory>& histories, std::size_t point) const {
+    std::vector<Series> jumps;
     for (const SeriesHistory& h : histories) {
       const auto value_of = [&](const std::string& commit) -> std::optional<double> {
         for (std::size_t i = h.points.size(); h.anchored && i-- > 0;) {
@@ -302,9 +338,9 @@ class AnchorMeasurement {
       };
       const std::optional<double> before = value_of(commit_of(point - 1)), now = value_of(commit_of(point));
       if (before && now && std::abs(std::log(*now / *before)) >= suspicious_fraction * std::log1p(tolerance_of(h)))
-        names.insert(h.stored.series.benchmark);
+        jumps.push_back(h.stored.series);
     }
-    return names;
+    return jumps;
   }
 
   double tolerance_of(const SeriesHistory& h) const {
@@ -320,7 +356,7 @@ class AnchorMeasurement {
     return std::pair(h.values[at - 1], h.values[at]);
   }
 
-  std::set<std::string> metric_jumps_at(const std::vector<SeriesHistory>& histories, std::size_t point) const {
+  std::vector<Series> metric_jumps_at(const std::vector<SeriesHistory>& histories, std::size_t point) const {
     const std::optional<std::set<std::string>> changed = changed_benchmarks(point);
     if (!changed) return {};
     const auto level_at = [](const SeriesHistory& h, const Session& run) {
@@ -332,7 +368,7 @@ class AnchorMeasurement {
       if (const double* level = level_at(h, points_[point - 1])) before[ratio_key(h.stored.series)] = *level;
     }
     LeastChanges least_changes = least_changes_of(*points_[point].head);
-    std::set<std::string> names;
+    std::vector<Series> jumps;
     for (const SeriesHistory& h : histories) {
       const Series& series = h.stored.series;
       const double* const now = level_at(h, points_[point]);
@@ -342,9 +378,9 @@ class AnchorMeasurement {
       const double tolerance = std::max(scale * tolerance_of(h), least_changes[series.benchmark + " " + series.metric]);
       if (std::abs(*now - old) > suspicious_fraction * tolerance &&
           (changed->empty() || changed->contains(series.benchmark)))
-        names.insert(series.benchmark);
+        jumps.push_back(series);
     }
-    return names;
+    return jumps;
   }
 
   // A revert returns to a known level, whatever its own pairs show, and every place has to give the same figure.
