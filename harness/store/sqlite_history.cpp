@@ -100,9 +100,8 @@ std::optional<Point> SqliteHistory::newest(std::int64_t series) {
       const std::optional<std::int64_t> session = last.executeStep() ? whole(last.getColumn(0)) : std::nullopt;
       last.tryReset();
       if (!session) return std::nullopt;
-      std::vector<Point> found = read_points(connection_.query(
-          // by the session's launches, which are few, not by all that the series ever had
-          fmt::format("{}session = ? AND +series = ? ORDER BY launch", point_rows), *session, series));
+      std::vector<Point> found = read_points(
+          connection_.query(fmt::format("{}session = ? AND series = ? ORDER BY launch", point_rows), *session, series));
       if (!found.empty()) return std::move(found.back());
       before = *session;
     }
