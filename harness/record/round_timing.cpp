@@ -7,6 +7,7 @@
 #include <cmath>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
 #include <set>
@@ -367,7 +368,7 @@ class RoundTiming {
 
   // Each undecided quantity gets about the same time, so that a slow one can't use up the time of many quick ones.
   void decide_targets() {
-    constexpr double allowance_step_s = 1;
+    constexpr double allowance_step_s = 1, max_quick_launch_s = 0.5, quick_share_s = 3;
     const double begin_s = elapsed_s();
     expected_end_s_ = with_extra_time_s(begin_s);
     if (context_.limit_s > 0) expected_end_s_ = context_.limit_s;
@@ -375,17 +376,27 @@ class RoundTiming {
     std::size_t max_undecided = 0;
     for (;;) {
       const double left_s = expected_end_s_ - elapsed_s();
-      const std::vector<RoundQuantity*> open = deciding_quantities(left_s, 2 * left_s > expected_end_s_ - begin_s);
+      std::vector<RoundQuantity*> open = deciding_quantities(left_s, 2 * left_s > expected_end_s_ - begin_s);
       if (open.empty()) break;
       max_undecided = std::max(max_undecided, undecided_targets_);
       const auto spent_after_next_s = [&](const RoundQuantity* q) { return q->extra_s + deciding_cost_s(*q); };
-      allowance_s =
-          std::max(allowance_s + allowance_step_s, spent_after_next_s(std::ranges::min(open, {}, spent_after_next_s)));
-      std::vector<RoundRequest> requests;
-      for (RoundQuantity* q : open) {
+      // Quick quantities get their share first, because one round of the slow ones may take all of the time.
+      const auto goes_first = [&](const RoundQuantity* q) {
+        return deciding_cost_s(*q) < max_quick_launch_s && q->extra_s < quick_share_s;
+      };
+      if (std::ranges::any_of(open, goes_first)) {
+        std::erase_if(open, std::not_fn(goes_first));
+      } else {
+        allowance_s = std::max(allowance_s + allowance_step_s,
+                               spent_after_next_s(std::ranges::min(open, {}, spent_after_next_s)));
         // A slow quantity with fewer than the usual launches is measured right away, because one more launch narrows
         // its interval the most.
-        if (spent_after_next_s(q) > allowance_s && rounds_done(*q) >= usual_rounds) continue;
+        std::erase_if(open, [&](const RoundQuantity* q) {
+          return spent_after_next_s(q) > allowance_s && rounds_done(*q) >= usual_rounds;
+        });
+      }
+      std::vector<RoundRequest> requests;
+      for (RoundQuantity* q : open) {
         q->extra_s = spent_after_next_s(q);
         requests.push_back(q->request);
       }

@@ -208,6 +208,18 @@ TEST_F(TimedInRounds, OnlyTargetsNearTheirLimitGetMoreRounds) {
   EXPECT_EQ(machine_.launches["unused own node/simd"], 0U);
 }
 
+TEST_F(TimedInRounds, SlowTargetsLeaveTimeForQuickOnes) {
+  offer("quick", "own", simd_, 1e-6);
+  target("quick", "< 1 us");
+  for (const char* name : {"slow/a", "slow/b", "slow/c"}) {
+    offer(name, "own", simd_, 4);
+    target(name, "< 4 s");
+  }
+  run();
+  EXPECT_GE(machine_.launches["quick own node/simd"], 24U);
+  EXPECT_GE(machine_.launches["slow/a own node/simd"], 3U);
+}
+
 TEST_F(TimedInRounds, OneClearMissDecidesATargetOfManyBenchmarks) {
   for (const char* name : {"core/a", "core/b"}) offer(name, "own", simd_, 1e-6);
   offer("core/a", "naive", simd_, 4e-6);
