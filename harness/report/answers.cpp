@@ -50,7 +50,11 @@ std::optional<json> must_have_answer(const Scorecard& card) {
 json answer_by_target(const std::string& question, const BudgetResult& r, const std::string& anchor) {
   if (!r.value) return answer_facts(question, "Not measured", "", r.title, anchor);
   const bool is_met = r.status == TargetStatus::met, is_missed = r.status == TargetStatus::missed;
-  std::string text = fmt::format("{}: {}, target {}", r.title, screens::value_text(*r.value, r.unit), r.target);
+  // If the target is undecided, the interval still tells the reader roughly what the answer is.
+  const std::string value = !is_met && !is_missed && r.lo && r.hi
+                                ? screens::value_text(*r.lo, r.unit) + " to " + screens::value_text(*r.hi, r.unit)
+                                : screens::value_text(*r.value, r.unit);
+  std::string text = fmt::format("{}: {}, target {}", r.title, value, r.target);
   if (!r.limited_by.empty()) text = r.limited_by + "; " + text;
   if (is_met) return answer_facts(question, "Yes", better, text, anchor);
   return answer_facts(question, is_missed ? "No" : "Unsure", is_missed ? worse : "", text, anchor);

@@ -146,6 +146,17 @@ TEST_F(PlanPage, PlotsLinesOverAParameterAndAnswersFromATarget) {
   EXPECT_THAT(as_markdown(page), HasSubstr("**No** (50 agents: 50.00 ms"));
 }
 
+TEST_F(PlanPage, GivesTheIntervalOfAnUnsureAnswer) {
+  drift_ = 0.02;
+  measure("swarm/agents=50", "own", 9.5e-3);
+  const json answer = report(
+      R"(chart = [{title = "Time", question = "Scales?", answered_by = "fifty", rows = [{benchmark = "swarm/*"}]}])",
+      R"(target = [{id = "fifty", title = "50 agents", target = "< 10 ms", benchmark = "swarm/agents=50"}])")["answers"]
+                                                                                                             [0];
+  EXPECT_EQ(answer["answer"], "Unsure");
+  EXPECT_THAT(answer["text"].get<std::string>(), testing::MatchesRegex("50 agents: 9[.0-9]+ ms to 10[.0-9]+ ms, .*"));
+}
+
 TEST_F(PlanPage, NamesMissedMustHavesAndCountsEachTargetOnce) {
   measure("dot", "own", 5e-6);
   const json page = report("", R"(target = [
