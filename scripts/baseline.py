@@ -25,9 +25,14 @@ LEAST_CHANGE = 0.001
 
 class SeriesKey(NamedTuple):
     benchmark: str
-    platform: str  # without the instruction set, which depends on the machine
+    platform: str
     metric: str
     version: str
+
+
+def portable_platform(lane: str, unit: str) -> str:
+    """Drops the instruction set, which depends on the machine. A size keeps its variant of WebAssembly, because each has other code."""
+    return lane if unit == "B" and lane.startswith("node/") else lane.partition("/")[0]
 
 
 def swarmperf(*arguments: str) -> str:
@@ -47,14 +52,13 @@ def portable_values(baseline: str, same_compiler: set[str]) -> dict[SeriesKey, f
     values = {}
     for series in tomllib.loads(baseline)["series"]:
         impl, lane, metric, unit, _kind, _better, _clock, version, *marks = shlex.split(series["what"])
-        platform = lane.partition("/")[0]
-        if impl == "own" and "exact" in marks and (unit != "B" or platform in same_compiler):
-            values[SeriesKey(series["benchmark"], platform, metric, version.removeprefix("v"))] = median(series["launches"])
+        if impl == "own" and "exact" in marks and (unit != "B" or lane.partition("/")[0] in same_compiler):
+            values[SeriesKey(series["benchmark"], portable_platform(lane, unit), metric, version.removeprefix("v"))] = median(series["launches"])
     return values
 
 
 def comparison(before: dict[SeriesKey, float], rows: Iterable[dict[str, str]]) -> list[str]:
-    now = {SeriesKey(row["benchmark"], row["lane"].partition("/")[0], row["metric"], row["version"]): float(row["value"])
+    now = {SeriesKey(row["benchmark"], portable_platform(row["lane"], row["unit"]), row["metric"], row["version"]): float(row["value"])
            for row in rows if row["impl"] == "own" and not row["lane"].endswith("/scalar")}
     common = sorted(before.keys() & now.keys())
     changed = [key for key in common if abs(now[key] - before[key]) > LEAST_CHANGE * abs(before[key])]

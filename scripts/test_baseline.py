@@ -11,14 +11,19 @@ SAVED = """series = [
   {benchmark = "ask", what = "own native/avx2 time s time less cpu v1", launches = [1]},
   {benchmark = "size", what = "own node/simd bytes B bytes less none v1 exact", launches = [500]},
 ]"""
-NOW = [{"benchmark": name, "impl": "own", "lane": lane, "metric": metric, "version": "1", "value": value} for name, lane, metric, value in
-       [("ask", "native/avx512", "tokens", "120"), ("ask", "native/avx512", "time", "3"), ("size", "node/simd", "bytes", "600")]]
+NOW = [{"benchmark": name, "impl": "own", "lane": lane, "metric": metric, "unit": unit, "version": "1", "value": value} for name, lane, metric, unit, value in
+       [("ask", "native/avx512", "tokens", "count", "120"), ("ask", "native/avx512", "time", "s", "3"), ("size", "node/simd", "bytes", "B", "600")]]
 
 
 def test_counts_are_always_compared_and_sizes_only_with_the_same_compiler():
     tokens = "  ask tokens (native): 100 -> 120"
     assert baseline.comparison(baseline.portable_values(SAVED, set()), NOW)[1:] == [tokens]
-    assert baseline.comparison(baseline.portable_values(SAVED, {"node"}), NOW)[1:] == [tokens, "  size bytes (node): 500 -> 600"]
+    assert baseline.comparison(baseline.portable_values(SAVED, {"node"}), NOW)[1:] == [tokens, "  size bytes (node/simd): 500 -> 600"]
+
+
+def test_sizes_of_another_variant_are_not_compared():
+    relaxed = [NOW[2] | {"lane": "node/relaxed"}]
+    assert baseline.comparison(baseline.portable_values(SAVED, {"node"}), relaxed)[1:] == []
 
 
 def test_the_saved_baseline_has_tokens_and_sizes():
