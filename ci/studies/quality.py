@@ -122,7 +122,8 @@ BENCHMARKS = {"quality/documented": (documented, "more"), "quality/source": (sou
 def declaration(name: str) -> dict:
     metric = {"name": "share", "unit": "1", "better": BENCHMARKS[name][1], "kind": "share", "exact": name != "quality/false_alarms",
               "primary": True}
-    return {"name": name, "version": 1, "clock": "wall", "tags": [], "source": "ci/studies/quality.py:1", "metrics": [metric]}
+    return {"name": name, "version": 1, "clock": "wall", "tags": [], "source": "ci/studies/quality.py:1", "metrics": [metric],
+            "threads": "multi" if name == "quality/false_alarms" else "single"}
 
 
 def measure(name: str) -> list[dict]:

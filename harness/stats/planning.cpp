@@ -3,16 +3,22 @@
 #include <algorithm>
 #include <cmath>
 #include <numbers>
+#include <unordered_map>
 
 namespace stats {
 
 double normal_quantile_above(double error) {
+  // The rule asks for the same few error rates at each look, and each search costs 100 calls of erfc().
+  constexpr std::size_t max_cached = 64;
+  thread_local std::unordered_map<double, double> cache;
+  if (const auto found = cache.find(error); found != cache.end()) return found->second;
+  if (cache.size() == max_cached) cache.clear();
   double lo = -40, hi = 40;
   for (int step = 0; step < 100; ++step) {
     const double middle = 0.5 * (lo + hi);
     (0.5 * std::erfc(middle / std::numbers::sqrt2) > error ? lo : hi) = middle;
   }
-  return 0.5 * (lo + hi);
+  return cache[error] = 0.5 * (lo + hi);
 }
 
 double detectable_change(double half_width, double error, double power) {

@@ -1,7 +1,10 @@
 // Whole sessions: what one unchanged pull request of 50 benchmarks risks, and whether one planted change is found
 // alone. Shocks hit all benchmarks of a round, so their alarms could come together.
 #include <algorithm>
+#include <functional>
 
+#include "harness/pairing/parallel_for_each.h"
+#include "harness/process/machine.h"
 #include "harness/validate/false_alarms.h"
 #include "harness/validate/session.h"
 #include "harness/validate/study.h"
@@ -54,18 +57,27 @@ SessionRow row(const NoiseKind& kind, bool hard, bool is_limited, const StudySiz
   return r;
 }
 
+// Each row has its own seed, so the results don't depend on the number of cores.
 std::vector<SessionRow> session_rows(const StudySize& size, bool plants) {
-  std::vector<SessionRow> rows;
+  std::vector<std::function<SessionRow()>> jobs;
   Random seeds(size.seed + 1);
   for (const bool is_limited : {false, true}) {
     for (const bool hard : {false, true}) {
       for (const NoiseKind& kind : noise_kinds()) {
-        Random random(seeds());
+        const std::uint64_t seed = seeds();
         if (hard && kind.own_base == 0) continue;  // a constant has no spread
-        rows.push_back(row(kind, hard, is_limited, size, plants, random));
+        jobs.emplace_back([=, &kind] {
+          Random random(seed);
+          return row(kind, hard, is_limited, size, plants, random);
+        });
       }
     }
   }
+  std::vector<SessionRow> rows(jobs.size());
+  harness::parallel_for_each<SessionRow>(
+      jobs.size(), std::clamp<std::size_t>(harness::allowed_cores().size(), 1, jobs.size()), [] { return true; },
+      [&](std::size_t i, std::size_t) { return jobs[i](); },
+      [&](std::size_t i, const SessionRow& finished) { rows[i] = finished; });
   return rows;
 }
 
