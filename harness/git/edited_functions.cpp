@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <regex>
+#include <unordered_map>
 #include <utility>
 
 #include "harness/git/source_functions.h"
@@ -67,6 +68,48 @@ bool is_standard_library_function(std::string_view function) {
   return false;
 }
 
+// Tells which functions lead to which, through the names in their bodies. A large diff asks that for thousands of
+// pairs, so functions are numbered, and the search from each one runs only once.
+class CallGraph {
+ public:
+  explicit CallGraph(const std::map<std::string, std::set<std::string>>& words) {
+    for (const auto& entry : words) numbers_.emplace(entry.first, numbers_.size());
+    for (const auto& entry : words) {
+      std::vector<std::size_t>& callees = callees_.emplace_back();
+      for (const std::string& word : entry.second) {
+        if (const auto found = numbers_.find(word); found != numbers_.end()) callees.push_back(found->second);
+      }
+    }
+    reachable_.resize(callees_.size());
+  }
+
+  bool leads_to(std::string_view from, std::string_view to) {
+    const auto caller = numbers_.find(from), callee = numbers_.find(to);
+    if (caller == numbers_.end() || callee == numbers_.end()) return false;
+    std::vector<bool>& is_reachable = reachable_[caller->second];
+    if (is_reachable.empty()) is_reachable = search_from(caller->second);
+    return is_reachable[callee->second];
+  }
+
+ private:
+  std::vector<bool> search_from(std::size_t start) const {
+    std::vector<bool> is_reachable(callees_.size());
+    for (std::vector<std::size_t> pending = {start}; !pending.empty();) {
+      const std::size_t caller = pending.back();
+      pending.pop_back();
+      for (const std::size_t callee : callees_[caller]) {
+        if (!is_reachable[callee]) pending.push_back(callee);
+        is_reachable[callee] = true;
+      }
+    }
+    return is_reachable;
+  }
+
+  std::unordered_map<std::string_view, std::size_t> numbers_;
+  std::vector<std::vector<std::size_t>> callees_;
+  std::vector<std::vector<bool>> reachable_;  // An entry is empty until it's needed.
+};
+
 }  // namespace
 
 EditedFunctions::EditedFunctions(std::string_view diff, const SourcesWith& sources_with) {
@@ -100,22 +143,9 @@ EditedFunctions::EditedFunctions(std::string_view diff, const SourcesWith& sourc
   }
 }
 
-bool EditedFunctions::leads_to(const std::string& from, const std::string& to) const {
-  std::set<std::string> seen = {from};
-  std::vector<std::string> pending = {from};
-  while (!pending.empty()) {
-    const auto found = words_.find(pending.back());
-    pending.pop_back();
-    if (found == words_.end()) continue;
-    if (found->second.contains(to)) return true;
-    for (const std::string& word : found->second) {
-      if (words_.contains(word) && seen.insert(word).second) pending.push_back(word);
-    }
-  }
-  return false;
-}
-
 std::vector<std::string> EditedFunctions::likeliest_first(const std::vector<std::string>& changed) const {
+  if (changed.empty()) return {};
+  CallGraph calls(words_);
   std::vector<std::string> causes, others, library;
   std::set<std::string> project_functions;
   for (const std::string& symbol : changed) {
@@ -134,14 +164,16 @@ std::vector<std::string> EditedFunctions::likeliest_first(const std::vector<std:
   for (const std::string& name : names_) {
     const bool is_inlined = !project_functions.contains(name) &&
                             std::any_of(project_functions.begin(), project_functions.end(),
-                                        [&](const std::string& caller) { return leads_to(caller, name); });
+                                        [&](const std::string& caller) { return calls.leads_to(caller, name); });
     if (is_inlined) causes.push_back(name);
   }
   // Put callees before their callers, because a callee locates the change more precisely.
   std::vector<std::string> ordered;
   for (const std::string& function : causes) {
+    const std::string name = last_name(function);
     const auto is_its_caller = [&](const std::string& earlier) {
-      return !leads_to(last_name(function), last_name(earlier)) && leads_to(last_name(earlier), last_name(function));
+      const std::string earlier_name = last_name(earlier);
+      return !calls.leads_to(name, earlier_name) && calls.leads_to(earlier_name, name);
     };
     ordered.insert(std::find_if(ordered.begin(), ordered.end(), is_its_caller), function);
   }

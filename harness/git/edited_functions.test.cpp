@@ -104,6 +104,18 @@ TEST(EditedFunctions, ComeFirstEvenIfTheyWereInlined) {
   EXPECT_THAT(EditedFunctions().likeliest_first({destructor, "f"}), ElementsAre("f", destructor));
 }
 
+TEST(EditedFunctions, CalleesComeFirstInALargeDiff) {
+  constexpr int count = 500;
+  std::string text = "diff --git a/a.cpp b/a.cpp\n@@ -0,0 +1,500 @@\n";
+  std::vector<std::string> names;
+  for (int i = 0; i < count; ++i) {
+    names.push_back("f" + std::to_string(i));
+    text += "+int " + names.back() + "() { return f" + std::to_string(i + 1) + "(); }\n";
+  }
+  const EditedFunctions edited(text, [](const auto&) { return ""; });
+  EXPECT_EQ(edited.likeliest_first({"f0"}), std::vector<std::string>(names.rbegin(), names.rend()));
+}
+
 TEST(EditedFunctions, AFunctionThatLostALineIsEdited) {
   const EditedFunctions edited(
       "diff --git a/a.cpp b/a.cpp\n@@ -1,4 +1,3 @@\n int f() {\n-  check();\n   return 1;\n }\n",
