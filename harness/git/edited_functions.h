@@ -27,8 +27,6 @@ class EditedFunctions {
   std::vector<std::string> likeliest_first(const std::vector<std::string>& changed) const;
 
  private:
-  bool leads_to(const std::string& from, const std::string& to) const;
-
   std::vector<std::string> names_;
   std::map<std::string, std::set<std::string>> words_;  // the identifiers in each function's body
 };
