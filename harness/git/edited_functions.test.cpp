@@ -1,5 +1,6 @@
 #include "harness/git/edited_functions.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -110,7 +111,7 @@ TEST(EditedFunctions, CalleesComeFirstInALargeDiff) {
   std::vector<std::string> names;
   for (int i = 0; i < count; ++i) {
     names.push_back("f" + std::to_string(i));
-    text += "+int " + names.back() + "() { return f" + std::to_string(i + 1) + "(); }\n";
+    text += fmt::format("+int f{}() {{ return f{}(); }}\n", i, i + 1);
   }
   const EditedFunctions edited(text, [](const auto&) { return ""; });
   EXPECT_EQ(edited.likeliest_first({"f0"}), std::vector<std::string>(names.rbegin(), names.rend()));
