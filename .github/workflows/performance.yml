@@ -19,7 +19,7 @@ jobs:
         with:
           fetch-depth: 0 # base is built from the history
           persist-credentials: false
-      # tests.yml saves this cache on each push, also for the default branch.
+      # tests.yml saves this cache for each pull request, and for the default branch.
       - uses: actions/cache/restore@v5
         with:
           path: ~/.cache/ccache

@@ -1,8 +1,15 @@
-# Every push and pull request: the tests, by the script that people run too. scripts/weekly has the newest tools, from conda-forge.
+# The tests, by the script that people run too. scripts/weekly has the newest tools, from conda-forge.
 name: tests
-on: [push, pull_request]
+on:
+  # A push to another branch is tested through its pull request. With both events, it would be tested twice.
+  push:
+    branches: [main]
+  pull_request:
 permissions:
   contents: read
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event.pull_request.number || github.ref }}
+  cancel-in-progress: true
 jobs:
   tests:
     runs-on: ubuntu-latest
