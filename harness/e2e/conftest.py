@@ -20,7 +20,7 @@ TOOL = ROOT / "build/release/swarmperf"
 RELEASED = "--releases", "https://example.invalid/{version}", "--sha256", "0" * 64
 # Only the outer run needs this plugin, and loading it takes a third of the time of each pytest that a session starts.
 WITHOUT_XDIST = "-p no:xdist -p no:xdist.looponfail"
-# A busy machine adds these findings to any session, even to one with made-up times.
+# A busy machine adds these findings to any session with real times.
 BUSY_MACHINE = {"W120", "W121", "W127", "W173"}
 
 WORK_H = """#include <cstdint>
@@ -104,9 +104,12 @@ class Project:
         return kinds == {"metric"} or (self.folder / "suite.sh").exists()
 
     def lock(self, verb=""):
-        """Tests that judge real times take turns with the machine's one lock; all others run side by side. `run` judges nothing."""
-        is_own = verb == "run" or self.shares_machine or self.has_made_up_numbers()
-        return {"SWARMPERF_LOCK": str(self.folder.parent / "lock")} if is_own and self.tool != TOOL else {}
+        """Tests that judge real times take turns with the machine's one lock; all others run side by side. `run` judges nothing.
+        Tests whose answers a busy machine mustn't change don't see its load either."""
+        ignores_load = self.shares_machine or self.has_made_up_numbers()
+        if self.tool == TOOL or not (ignores_load or verb == "run"):
+            return {}
+        return {"SWARMPERF_LOCK": str(self.folder.parent / "lock")} | ({"SWARMPERF_ASSUME_QUIET": "1"} if ignores_load else {})
 
     def start(self, *arguments, folder=None, **more):
         verb = arguments[0] if arguments else ""

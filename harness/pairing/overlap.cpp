@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "harness/process/quiet_machine.h"
+
 namespace harness {
 namespace {
 
@@ -60,6 +62,8 @@ std::string disturbance(const Launch& a, const Launch& b) {
   const double steal = std::max(a.steal.value_or(0), b.steal.value_or(0));
   if (steal > most_steal) return fmt::format("the host took {:.0f} % of the core's time", 100 * steal);
   if (a.pairing != Pairing::twin) return "";
+  // Unless the suite reports when its batches ran, the overlap is that of the processes, which the scheduler decides.
+  if (assumes_quiet_machine() && (a.batches.empty() || b.batches.empty())) return "";
   // Of the shorter launch: the longer one of a true difference must run alone for a while.
   const double overlap = std::max(a.overlap.value_or(1), b.overlap.value_or(1));
   if (overlap < least_overlap)

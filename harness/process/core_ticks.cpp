@@ -4,9 +4,12 @@
 #include <sstream>
 #include <string>
 
+#include "harness/process/quiet_machine.h"
+
 namespace harness {
 
 std::optional<CoreTicks> core_ticks(int core) {
+  if (assumes_quiet_machine()) return std::nullopt;
   std::ifstream file("/proc/stat");
   const std::string name = "cpu" + std::to_string(core) + " ";
   for (std::string line; std::getline(file, line);) {
