@@ -183,13 +183,17 @@ string(CONFIGURE "${text}" text @ONLY)
 embed(screens harness/report/live/page.h live "const char* const page = ${text};")
 
 # And that of the report, with all its styles and scripts.
+require_npm_package(uplot uplot)
+file_literals(uplot_license [["/*!\n" @text@ "*/\n"]] ${uplot}/LICENSE)
+set(library_css ${uplot}/dist/uPlot.min.css)
+set(library_js ${uplot}/dist/uPlot.iife.min.js)
 set(app ${CMAKE_CURRENT_SOURCE_DIR}/report/app)
 foreach(kind html css js)
   file(GLOB app_files CONFIGURE_DEPENDS ${app}/*.${kind})
   list(FILTER app_files EXCLUDE REGEX "\\.test\\.")
-  file_literals(app_${kind} [[@text@ "\n"]] ${app_files})
+  file_literals(app_${kind} [[@text@ "\n"]] ${library_${kind}} ${app_files})
 endforeach()
-embed(screens harness/report/html.h page "const Assets assets = {${app_html}, ${app_css}, ${app_js}};")
+embed(screens harness/report/html.h page "const Assets assets = {${app_html}, ${app_css}, ${uplot_license} ${app_js}};")
 cmake_language(DEFER CALL unity swarmperf)
 
 # What is measured is started by this, which stands beside whoever measures. It has no library, that of C included, and so

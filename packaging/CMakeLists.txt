@@ -16,6 +16,8 @@ if(with_tool)
   install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION share/doc/swarmperf COMPONENT tool RENAME copyright)
   install(FILES ${PROJECT_SOURCE_DIR}/ci/agents/SKILL.md DESTINATION share/swarmperf/skills/swarmperf COMPONENT tool)
   # Of the libraries that are linked in.
+  require_npm_package(uplot uplot)
+  install(FILES ${uplot}/LICENSE DESTINATION share/doc/swarmperf/libraries COMPONENT tool RENAME uplot)
   foreach(package libfmt-dev libtomlplusplus-dev libsqlite3-dev libsqlitecpp-dev libxxhash-dev zlib1g-dev nlohmann-json3-dev
                   libcli11-dev libpugixml-dev libdw-dev libelf-dev liblzma-dev libbz2-dev libzstd-dev libutf8proc-dev libpq-dev libssl-dev libc6-dev libgcc-12-dev)
     if(SWARMPERF_STATIC AND EXISTS /usr/share/doc/${package}/copyright)

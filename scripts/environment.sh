@@ -3,6 +3,8 @@
 # in the clone's top folder.
 # All clones share the environment, so they also share their objects through ccache.
 environment_folder=${SWARMPERF_ENVIRONMENT:-${XDG_DATA_HOME:-${HOME:-}/.local/share}/swarmperf/environment}
+# micromamba would take a word without a slash for the name of one of the user's environments.
+[[ $environment_folder == /* ]] || environment_folder=${swarmperf_root:-$PWD}/$environment_folder
 if [[ -e $environment_folder/swarmperf-environment.yml && $PATH != "$environment_folder/bin:"* ]]; then
   export PATH=$environment_folder/bin:$PATH
 fi

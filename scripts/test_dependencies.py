@@ -1,4 +1,5 @@
 """Tests how CMake finds other projects' libraries, and that a program takes its shared libraries along."""
+import json
 import shutil
 import subprocess
 from pathlib import Path
@@ -24,6 +25,20 @@ def test_a_missing_or_old_library_stops_the_configuration_by_name(tmp_path, code
     (tmp_path / "main.cpp").touch()
     status, errors = configure(tmp_path, code)
     assert status != 0 and message in errors
+
+
+@pytest.mark.parametrize("installed, message", [
+    (None, "The npm package charts 1.2.3 is missing. Run scripts/setup tool"),
+    ("1.2.0", "The npm package charts has version 1.2.0, but package-lock.json pins 1.2.3"),
+    ("1.2.3", "")])
+def test_an_npm_package_must_have_the_pinned_version(tmp_path, installed, message):
+    (tmp_path / "main.cpp").touch()
+    (tmp_path / "package-lock.json").write_text(json.dumps({"packages": {"node_modules/charts": {"version": "1.2.3"}}}))
+    if installed:
+        (tmp_path / "node_modules/charts").mkdir(parents=True)
+        (tmp_path / "node_modules/charts/package.json").write_text(json.dumps({"version": installed}))
+    status, errors = configure(tmp_path, "require_npm_package(folder charts)")
+    assert (status != 0) == bool(message) and message in errors
 
 
 def test_a_library_in_any_prefix_is_found_and_travels_with_the_program(tmp_path):

@@ -10,7 +10,7 @@ import pytest
 
 SCRIPTS = Path(__file__).resolve().parent
 PACKAGES = [line.split()[0] for line in (SCRIPTS / "packages.txt").read_text().splitlines() if line[:1].isalpha()]
-UTILITIES = "awk bash cat cmp cp dirname env grep head ls mkdir mktemp mv rm sed".split()
+UTILITIES = "awk bash cat cmp cp dirname env find grep head ls mkdir mktemp mv rm sed".split()
 
 
 @pytest.fixture
@@ -144,13 +144,41 @@ def test_without_rights_an_environment_is_created_once_and_follows_its_file(mach
     assert run_setup(machine, "tool")[1] == expected
 
 
-def test_an_environment_that_failed_is_not_used(machine):
+@pytest.mark.parametrize("ending", ["exit 1", "kill -TERM $PPID"], ids=["failed", "interrupted"])
+def test_an_unfinished_environment_is_created_again(machine, ending):
     lacks(machine, "libfmt-dev")
-    says(machine, "micromamba", 'mkdir -p "$5/bin" "$5/conda-meta"; exit 1')
+    says(machine, "micromamba", f'mkdir -p "$5/bin" "$5/conda-meta"; {ending}')
     done, _ = run_setup(machine, "tool")
-    assert done.returncode == 2 and "micromamba failed" in done.stderr
+    assert (done.returncode == 2 and "micromamba failed" in done.stderr) if ending == "exit 1" else done.returncode != 0
     has_conda(machine)
     assert " env create " in run_setup(machine, "tool")[1][0]
+
+
+@pytest.mark.parametrize("name", ["{machine}/mine", "{machine}/link", "mine", "{machine}/mine/conda-meta/history", ""])
+def test_an_environment_of_the_user_is_refused_and_kept(machine, name):
+    lacks(machine, "libfmt-dev")
+    default_folder = has_conda(machine)
+    folder = machine / "mine" if name else default_folder
+    (folder / "conda-meta").mkdir(parents=True)
+    (folder / "conda-meta/history").write_text("mine")
+    (machine / "link").symlink_to(folder)
+    done, called = run_setup(machine, "tool", SWARMPERF_ENVIRONMENT=name.format(machine=machine))
+    assert (done.returncode, called) == (2, []) and "set SWARMPERF_ENVIRONMENT to a new folder" in done.stderr
+    assert (folder / "conda-meta/history").read_text() == "mine"
+
+
+def test_a_failed_update_keeps_the_environment(machine):
+    lacks(machine, "libfmt-dev")
+    folder = has_conda(machine)
+    run_setup(machine, "tool")
+    (machine / "environment.yml").write_text("changed")
+    says(machine, "micromamba", "exit 1")
+    assert run_setup(machine, "tool")[0].returncode == 2 and (folder / "bin").is_dir()
+
+
+def test_conda_never_gets_a_word_that_it_could_take_for_the_name_of_an_environment(machine):
+    has_conda(machine)
+    assert f" --prefix {machine}/science " in run_setup(machine, "tool", SWARMPERF_ENVIRONMENT="science")[1][0]
 
 
 def test_a_named_environment_is_used_even_by_root_but_replaces_no_other_files(machine):
@@ -179,11 +207,10 @@ def test_the_environment_has_versions_and_no_addresses():
     assert dependencies and all("=" in line for line in dependencies) and "://" not in text
 
 
-def test_the_program_alone_needs_neither_node_nor_browsers(machine):
-    says(machine, "node", "exit 1")
+def test_the_program_alone_needs_npm_but_no_browser(machine):
+    (machine / "bin/npm").unlink()
     wanted = installed_for(machine, "tool")
-    assert "libfmt-dev" in wanted and not {"chromium", "emscripten", "libeigen3-dev"} & wanted
-    assert run_setup(machine, "tool")[0].returncode == 0
+    assert {"libfmt-dev", "npm"} <= wanted and not {"chromium", "emscripten", "libeigen3-dev"} & wanted
 
 
 def test_packages_need_no_browser(machine):
@@ -197,16 +224,20 @@ def test_the_benchmarks_need_no_tests_or_linters(machine):
     assert not {"libgtest-dev", "clang-tidy-14", "mypy", "python3-pytest", "python3-scipy", "valgrind", "fish", "zsh"} & wanted
 
 
-def test_the_benchmarks_get_their_own_npm_packages_and_the_tests_all(machine):
+def test_the_program_and_the_benchmarks_get_only_their_own_npm_packages_and_the_tests_all(machine):
     (machine / "package-lock.json").write_text('{"changed": true}')
     (machine / "package.json").write_text("all\n")
     (machine / ".npmrc").touch()
-    says(machine, "npm", f"cat package.json >> '{machine}/called'; mkdir -p node_modules")
-    for part in "bench", "bench", "all", "bench":
-        done, (first, *later) = run_setup(machine, part)
-        assert done.returncode == 0, done.stderr
-    assert later == ["all"]
-    assert set(json.loads(first)["devDependencies"]) < set(json.loads((SCRIPTS.parent / "package.json").read_text())["devDependencies"])
+    (machine / "node_modules/installed-by-hand").mkdir()
+    says(machine, "npm", f"cat package.json >> '{machine}/called'; mkdir -p node_modules/{{uplot,playwright-core,@cfworker/json-schema}}")
+    for part in "tool", "tool", "bench", "tool", "bench", "all", "bench", "tool":
+        done, called = run_setup(machine, part)
+        assert done.returncode == 0 and (machine / "node_modules/uplot").is_dir(), done.stderr
+        assert (machine / "node_modules/installed-by-hand").is_dir()
+    for_tool, for_bench = (json.loads(line)["devDependencies"] for line in called[:2])
+    assert list(for_tool) == ["uplot"] and called[2:] == ["all"]
+    pinned = json.loads((SCRIPTS.parent / "package-lock.json").read_text())["packages"]
+    assert not any(pinned[f"node_modules/{name}"].get("dependencies") for name in for_bench), "setup only copies the packages themselves"
 
 
 def test_a_gate_needs_less_than_the_benchmarks_and_only_names_what_is_missing(machine):
@@ -248,7 +279,7 @@ def test_npm_that_fetches_nothing_is_one_sentence(machine):
     done, _ = run_setup(machine)
     said = done.stderr.splitlines()
     assert done.returncode == 2 and said[0] == "setup: npm ci" and len(said) == 2
-    assert "connect refused" in said[1] and "proxy" in said[1] and "scripts/build tool" in said[1]
+    assert "connect refused" in said[1] and "proxy" in said[1]
 
 
 def test_sudo_is_used_where_it_asks_nothing(machine):

@@ -85,7 +85,9 @@ function plan() {
 
 // Joins the files as harness/report/html.cpp does.
 function write(name, facts) {
-  const joined = (ending) => readdirSync(here).filter((file) => file.endsWith(ending)).sort().map((file) => readFileSync(join(here, file), "utf8")).join("\n");
+  const uplot = {".css": "uPlot.min.css", ".js": "uPlot.iife.min.js"};
+  const joined = (ending) => [`../../../node_modules/uplot/dist/${uplot[ending]}`, ...readdirSync(here).filter((file) => file.endsWith(ending)).sort()]
+    .map((file) => readFileSync(join(here, file), "utf8")).join("\n");
   const marks = {title: facts.title, nonce: "n1", style: joined(".css"), script: joined(".js"), facts: JSON.stringify(facts).replaceAll("<", "\\u003c"),
     meta: `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; img-src data: blob:; style-src-elem 'nonce-n1'; style-src-attr 'unsafe-inline'; script-src 'nonce-n1'">`,
     header: `<p class="kicker">sample</p><h1><span class="worse">${facts.title}</span></h1><p class="grounds">One sentence.</p>`,
