@@ -28,7 +28,9 @@ performance history:
     - |
       git config --global --add safe.directory "$(pwd)"
       # GitLab only keeps folders of the project, but a build there would also get the settings of this checkout.
-      if [ -d .swarmperf-cache ]; then rm -rf "$SWARMPERF_CACHE" && mv .swarmperf-cache "$SWARMPERF_CACHE"; fi
+      # The path is spelled out, because a project's variables may point SWARMPERF_CACHE to a folder that isn't this job's.
+      cache=/tmp/swarmperf-cache-$CI_PROJECT_ID
+      if [ -d .swarmperf-cache ]; then rm -rf "$cache" && mv .swarmperf-cache "$cache"; fi
       git submodule --quiet foreach --recursive 'git fetch --quiet --unshallow 2> /dev/null || true' # for older commits
       # If this fails, some commits are measured again, and nothing is lost.
       git fetch --quiet origin +swarmperf-history:refs/remotes/origin/swarmperf-history || true
@@ -39,7 +41,8 @@ performance history:
       swarmperf trend
       swarmperf report --repository "$CI_PROJECT_URL" --out "$CI_PROJECT_DIR/public/index.html"
   after_script:
-    - if [ -d "$SWARMPERF_CACHE" ]; then mv "$SWARMPERF_CACHE" "$CI_PROJECT_DIR/.swarmperf-cache"; fi
+    - cache=/tmp/swarmperf-cache-$CI_PROJECT_ID
+    - if [ -d "$cache" ]; then mv "$cache" "$CI_PROJECT_DIR/.swarmperf-cache"; fi
     - PATH=$(dirname "$(find /tmp/swarmperf -path '*/bin/swarmperf')"):$PATH # This shell is a new one.
     - cd "$PROJECT" && swarmperf export --format history --out "$CI_PROJECT_DIR/swarmperf-results"
   artifacts:

@@ -40,8 +40,17 @@ install() {
   fetch "$from/$archive" "$new/archive" || fail "can't download $from/$archive"
   echo "$sum  $new/archive" | sha256sum -c > /dev/null 2>&1 || fail "$archive has another checksum than the release; nothing was installed"
   xzcat "$new/archive" | tar -xf - -C "$new"
-  rm -rf "$prefix/share/swarmperf"
-  mv "$new"/swarmperf-* "$prefix/share/swarmperf"
+  # Only the archive's own folders are replaced, because scripts/setup keeps its conda environment beside them.
+  target=$prefix/share/swarmperf
+  for part in "$new"/swarmperf-*/*; do
+    [ ! -e "$target/${part##*/}" ] || [ -e "$target/bin/swarmperf" ] ||
+      fail "$target/${part##*/} isn't part of an earlier installation; move it, or name another prefix: sh -s -- FOLDER"
+  done
+  mkdir -p "$target"
+  for part in "$new"/swarmperf-*/*; do
+    rm -rf "${target:?}/${part##*/}"
+    mv "$part" "$target"
+  done
   # A relative link would point nowhere if bin is itself a link.
   ln -sf "$prefix/share/swarmperf/bin/swarmperf" "$prefix/bin/swarmperf"
 

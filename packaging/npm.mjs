@@ -5,7 +5,7 @@
 // TOOL is the unpacked archive of a release, and makes `npx swarmperf` work. PROGRAM then becomes a separate package with only the
 // program, which npm installs on machines that can run it. Neither the runtime nor a web page needs those 12 MB.
 import {createHash} from "node:crypto";
-import {chmodSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync} from "node:fs";
+import {chmodSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync} from "node:fs";
 import {basename, join, resolve} from "node:path";
 import {fileURLToPath} from "node:url";
 import {brotliCompressSync, gzipSync} from "node:zlib";
@@ -65,7 +65,6 @@ function writePackage(folder, description) {
 }
 
 function packProgram({version, license}) {
-  rmSync(program, {recursive: true, force: true});
   cpSync(tool, program, {recursive: true});
   const processor = processors[readFileSync(join(tool, "libexec/swarmperf/swarmperf")).readUInt16LE(18)];
   if (!processor) throw new Error(`the program in ${tool} is neither for x86-64 nor for arm64`);
@@ -78,7 +77,11 @@ function packProgram({version, license}) {
   chmodSync(command, 0o755);
 }
 
-rmSync(outFolder, {recursive: true, force: true});
+for (const folder of [outFolder, program]) {
+  if (!folder || !existsSync(folder) || readdirSync(folder).length === 0) continue;
+  console.error(`npm.mjs: ${folder} isn't empty; name a new folder`);
+  process.exit(2);
+}
 mkdirSync(join(outFolder, "wasm"), {recursive: true});
 const {version, description, license, type, engines, exports} = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const packageExports = JSON.parse(JSON.stringify(exports).replaceAll(gitInstallPrefix, "./"));

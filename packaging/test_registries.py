@@ -126,6 +126,7 @@ def test_node_starts_the_program_for_its_architecture(tmp_path):
     runtime, modules = tmp_path / "node_modules/swarmperf", modules_in(tmp_path / "modules")
     for machine, cpu in (62, "x64"), (183, "arm64"):
         program = tmp_path / f"node_modules/@swarmperf/linux-{cpu}"
+        shutil.rmtree(runtime, ignore_errors=True)
         result = run("node", ROOT / "packaging/npm.mjs", modules, runtime, fake_tool(tmp_path / cpu, machine), program)
         assert result.returncode == 0, result.stderr
         package = json.loads((program / "package.json").read_text())

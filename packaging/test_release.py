@@ -107,6 +107,19 @@ def test_the_script_installs_the_archive_without_root(packages, tmp_path):
     assert [path.name for path in (home / ".local/share").iterdir()] == ["swarmperf"]
 
 
+def test_the_script_only_replaces_an_earlier_installation(packages, tmp_path):
+    release.write(packages, "")
+    target = tmp_path / ".local/share/swarmperf"
+    for name in "environment", "bin/mine":
+        (target / name).mkdir(parents=True)
+    refused = install_on("Linux x86_64", packages, tmp_path)
+    assert refused.returncode == 1 and "isn't part of an earlier installation" in refused.stderr and (target / "bin/mine").is_dir()
+    (target / "bin").rename(target / "my bin")
+    for _ in "first", "over the one that is there":
+        assert install_on("Linux x86_64", packages, tmp_path).returncode == 0
+        assert sorted(os.listdir(target)) == ["bin", "environment", "my bin"]
+
+
 def test_the_script_installs_into_a_bin_folder_that_is_a_link(packages, tmp_path):
     release.write(packages, "")
     (tmp_path / "tools").mkdir()

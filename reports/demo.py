@@ -247,10 +247,11 @@ def main(folder: str) -> None:
     """Writes every store, and the page of each beside it."""
     from reports.__main__ import main as report
     place = Path(folder)
+    if any(place.glob("*")):
+        sys.exit(f"demo: {folder} isn't empty, and may have databases of the same names; name a new folder")
     place.mkdir(parents=True, exist_ok=True)
     for name, make in (("gate", gate), ("history", history), ("nightly", lambda path: history(path, 60, 200, 6)),
                        ("hostile", hostile), ("big", lambda path: history(path, 200, 500, 2))):
-        (place / f"{name}.db").unlink(missing_ok=True)
         make(place / f"{name}.db")
         code = report(["--db", str(place / f"{name}.db"), "--out", str(place / f"{name}.html"), "--repository", "https://example.org/repo"])
         assert code == 0, name

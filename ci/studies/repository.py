@@ -80,6 +80,12 @@ def times_in(output: str, pattern: str) -> list[tuple[str, float]]:
 
 @contextlib.contextmanager
 def work_folder(options: argparse.Namespace, name: str) -> Iterator[Path]:
-    """Yields the folder `name` in --work, or a temporary one without that option."""
+    """Yields the folder `name` in --work, or a temporary one without that option. Studies empty that folder, so --work must be theirs."""
+    if options.work:
+        marker = options.work / ".swarmperf-study"
+        if not marker.exists() and any(options.work.glob("*")):
+            raise SystemExit(f"--work {options.work} has other files, which the study might delete; name a new folder")
+        options.work.mkdir(parents=True, exist_ok=True)
+        marker.touch()
     with tempfile.TemporaryDirectory() as temporary:
         yield (options.work or Path(temporary)).resolve() / name

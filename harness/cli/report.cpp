@@ -17,6 +17,7 @@
 #include "harness/store/commit_names.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/store.h"
+#include "harness/support/whole_file.h"
 #include "harness/text/file_writer.h"
 #include "harness/text/json.h"
 
@@ -56,6 +57,8 @@ Exit write_index(const Options& options) {
   const fs::path folder = fs::absolute(options.index);
   if (!fs::is_directory(folder)) throw Error(Exit::usage, fmt::format("--index {}: no such folder", options.index));
   const std::string out = (folder / page::index_name).string();
+  if (const auto old = whole_file(out); old && old->find("<meta name=\"swarmperf\"") == std::string::npos)
+    throw Error(Exit::usage, fmt::format("{} wasn't written by swarmperf; move it, or name another folder", out));
   write_file(out, page::as_html(page::index_of(folder)));
   fmt::print("{}", options.common.json ? json_text({{"schema", 1}, {"report", out}}) : out + "\n");
   return Exit::ok;

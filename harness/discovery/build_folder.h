@@ -11,4 +11,7 @@ std::string free_build_folder();
 // Writes a marker file, by which init later recognises the folder as its own.
 void mark_build_folder(const std::string& folder);
 
+// Throws if the folder has files, but neither init nor the build in bench.toml put them there.
+void refuse_users_folder(const std::string& folder);
+
 }  // namespace setup

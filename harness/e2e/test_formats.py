@@ -457,6 +457,10 @@ def test_report_writes_markdown_and_an_index(project, stranger, tmp_path):
     assert python["fine"] and "python3: matplotlib" in python["text"], "doctor looks where report does"
     index = project.call("report", "--index", str(tmp_path / "site"))
     assert index.code == 0 and "a.html" in (tmp_path / "site/index.html").read_text(), index.err
+    assert project.call("report", "--index", str(tmp_path / "site")).code == 0, "its own index is replaced"
+    (tmp_path / "index.html").write_text("my site")
+    refused = project.call("report", "--index", str(tmp_path))
+    assert refused.code == 2 and "wasn't written by swarmperf" in refused.err and (tmp_path / "index.html").read_text() == "my site"
     assert project.call("report", "--repository", "ftp://x").code == 2
     assert project.call("report", "--index", str(tmp_path), "--out", "x").code == 2
 

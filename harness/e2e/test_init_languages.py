@@ -1,5 +1,6 @@
 """Tests `init` on small projects in several languages and build systems. Without edits, the files that it writes must list the
 benchmarks, and build and measure a clean checkout."""
+import os
 import re
 import shlex
 import shutil
@@ -149,6 +150,18 @@ def test_python_application_that_is_not_a_package(theirs):
     add(theirs, {"requirements.txt": "", "slug.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "test_slug.py": PYTHON_TEST,
                  "client/pyproject.toml": "", "client/tests/test_client.py": "def test_client(benchmark):\n    benchmark(int)\n"})
     check_init(theirs, "test_slug.py::test_slug")
+
+
+@pytest.mark.usefixtures("with_python")
+@pytest.mark.parametrize("folder, files", [(".venv-bench", {"requirements.txt": "absent-package\n"}), ("build-python", {"slug/speedups.pyx": ""})])
+def test_python_folders_of_the_user_are_not_replaced(theirs, folder, files):
+    add(theirs, {"pyproject.toml": "[project]\nname = 'slug'\nversion = '1'\n", "slug/__init__.py": "", "benchmarks/test_slug.py": PYTHON_TEST} | files)
+    (theirs.folder / folder).mkdir()
+    (theirs.folder / folder / "mine").touch()
+    for options in [], ["--suite", "python3 slug/__init__.py"]:
+        refused = theirs.call("init", "--no-ci", *options)
+        assert refused.code != 0 and f"{folder} wasn't made by init" in refused.out + refused.err
+        assert os.listdir(theirs.folder / folder) == ["mine"]
 
 
 def test_python_packages_in_an_inactive_environment(theirs, tmp_path):

@@ -33,6 +33,13 @@ def test_any_artefacts_can_be_kept(project: Any, artefacts: str) -> None:
     assert len(list(project.folder.glob("build/**/kept_build.json"))) == 1 and project.git("status", "--porcelain") == ""
 
 
+def test_a_folder_with_other_files_is_refused(project: Any) -> None:
+    commit(project, 1000, "")
+    (project.folder / "releases/old").mkdir(parents=True)
+    result = project.call("run", "--keep-build", "releases")
+    assert result.code == 2 and "has other files" in result.err and [path.name for path in project.folder.glob("releases/*")] == ["old"]
+
+
 def test_the_old_build_stays_until_it_has_been_compared(project: Any) -> None:
     artefacts = 'artefacts = ["times.txt", "declaration.json"]'
     commit(project, 1000, artefacts)

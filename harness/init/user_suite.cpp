@@ -238,7 +238,7 @@ std::string with_python_extensions(const std::string& command, const Search& sea
   if (!has_extensions(files)) return command;
   const PythonSetup python_setup = candidate_python_setups(files).front();
   search.say("compiling the Python package");
-  if (const std::string error = run_and_get_error(python_setup.commands); !error.empty())
+  if (const std::string error = install_python_setup(python_setup); !error.empty())
     throw Error(Exit::build, fmt::format("the Python package cannot be installed: {}\nif it's built in another way: "
                                          "swarmperf init --build COMMAND --suite {}",
                                          error, harness::quoted(command)));

@@ -57,7 +57,7 @@ FileWriter::FileWriter(fs::path path) : path_(std::move(path)) {
   std::error_code ignored;
   const fs::file_status old_status = fs::status(path_, ignored);
   const bool is_replaced = !is_stream(path_) && !fs::is_directory(old_status);
-  unfinished_ = is_replaced ? fs::path(path_.string() + ".new") : path_;
+  unfinished_ = is_replaced ? fs::path(path_.string() + ".swarmperf-new") : path_;
   file_ = open_output(unfinished_, "wbe");
   if (file_ == nullptr && fs::is_regular_file(old_status)) {  // the file may be writable although its folder isn't
     unfinished_ = path_;

@@ -37,6 +37,12 @@ TEST_F(FileWriting, WritesIntoAPipe) {
   EXPECT_TRUE(fs::is_fifo(file_));
 }
 
+TEST_F(FileWriting, LeavesTheUsersOtherFilesAlone) {
+  std::ofstream(file_ + ".new") << "mine";
+  write_file(file_, "text");
+  EXPECT_EQ(whole_file(file_ + ".new"), "mine");
+}
+
 TEST_F(FileWriting, DoesNotReplaceADevice) {
   if (!create_device(file_, 3)) GTEST_SKIP() << "needs the right to make a device";
   write_file(file_, "text");

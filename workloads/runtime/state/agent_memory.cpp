@@ -3,18 +3,34 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "kernels/memory/cold_files.h"
+
 namespace workloads::swarm {
 
 namespace files = std::filesystem;
 using kernels::memory::Tiers;
+
+namespace {
+
+// The user names the parent folder, so one that's called like an agent's number may also hold files of the user.
+void remove_stored_values(const std::string& folder) {
+  std::error_code ignored;
+  if (folder.empty() || !files::is_directory(folder, ignored)) return;
+  const kernels::memory::ColdFiles stored(folder);
+  if (const auto values = stored.list()) {
+    for (const auto& [key, size_bytes] : *values) stored.remove(key);
+  }
+  if (!files::is_symlink(folder, ignored)) files::remove(folder, ignored);  // This fails unless it's empty.
+}
+
+}  // namespace
 
 AgentMemory::AgentMemory(MemoryBudget budget, Clock now_ns) : budget_(std::move(budget)), now_ns_(now_ns) {}
 
 bool AgentMemory::join(AgentId agent, Usage usage) {
   if (agents_.contains(agent) || (agents_.size() + 1) * budget_.floor_bytes > budget_.budget_bytes) return false;
   const std::string folder = budget_.folder.empty() ? "" : budget_.folder + "/" + std::to_string(agent);
-  std::error_code ignored;  // what an earlier program has left there was another agent's
-  if (!folder.empty()) files::remove_all(folder, ignored);
+  remove_stored_values(folder);  // They belonged to an agent of an earlier program.
   Tiers tiers({.folder = folder, .now = now_ns_, .keeps = true});
   agents_.emplace(agent, Owner{usage, folder, std::move(tiers), 0, 0, 0, now_ns_()});
   divide();
@@ -24,8 +40,7 @@ bool AgentMemory::join(AgentId agent, Usage usage) {
 void AgentMemory::leave(AgentId agent) {
   const auto at = agents_.find(agent);
   if (at == agents_.end()) return;
-  std::error_code ignored;  // join() tries again
-  if (!at->second.folder.empty()) files::remove_all(at->second.folder, ignored);
+  remove_stored_values(at->second.folder);  // If this fails, join() tries again.
   reserved_bytes_ -= at->second.reserved_bytes;
   agents_.erase(at);
   divide();

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "workloads/runtime/random.h"
 #include "workloads/runtime/testing.h"
@@ -160,6 +161,17 @@ TEST_F(AgentMemoryTest, GivesNobodyWhatAKilledProgramHasLeft) {
     }
     EXPECT_FALSE(files::is_empty(folder + "/1"));
   }
+}
+
+TEST_F(AgentMemoryTest, RemovesOnlyItsOwnFiles) {
+  files::create_directories(folder + "/2024");
+  std::ofstream(folder + "/2024/taxes.txt") << "mine";
+  AgentMemory memory({.budget_bytes = 64 * kib, .folder = folder}, clock_ns);
+  ASSERT_TRUE(memory.join(2024, Usage::steady));
+  for (std::uint64_t key = 0; key < 64; ++key) ASSERT_TRUE(memory.put(2024, key, value(key)));
+  memory.leave(2024);
+  ASSERT_TRUE(files::exists(folder + "/2024/taxes.txt"));
+  EXPECT_EQ(std::distance(files::directory_iterator(folder + "/2024"), {}), 1);
 }
 
 TEST_F(AgentMemoryTest, RefusesWhoIsNotThereAndWhoHasNoRoom) {

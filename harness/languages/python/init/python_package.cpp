@@ -9,6 +9,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/discovery/build_folder.h"
 #include "harness/discovery/project_files.h"
 #include "harness/discovery/trial_build.h"
 #include "harness/git/git.h"
@@ -30,6 +31,10 @@ bool describes_package(const std::string& file) {
 std::string source_folder_of(const std::vector<std::string>& files) {
   const auto is_in_src = [](const std::string& file) { return is_python(file) && file.starts_with("src/"); };
   return std::ranges::any_of(files, is_in_src) ? "src" : ".";
+}
+
+std::string install_folder_of(const PythonSetup& python_setup) {
+  return python_setup.python.empty() ? python_install_folder : fs::path(python_setup.python).begin()->string();
 }
 
 }  // namespace
@@ -108,7 +113,7 @@ bool starts_own_environment(const std::string& command) {
 
 std::string abandon_own_environment(const PythonSetup& python_setup, const std::string& problem) {
   std::error_code ignored;
-  fs::remove_all(*fs::path(python_setup.python).begin(), ignored);
+  fs::remove_all(install_folder_of(python_setup), ignored);
   return fmt::format(
       "the benchmarks run in your Python environment, so a change of dependencies gets no verdict. With "
       "only the declared packages, {}",
@@ -174,12 +179,19 @@ bool installs_with_uv() {
   return is_installed("uv") && (python_lock_tool() == "uv" || harness::shell("python3 -c 'import pip'").exit != 0);
 }
 
+std::string install_python_setup(const PythonSetup& python_setup) {
+  const std::string folder = install_folder_of(python_setup);
+  refuse_users_folder(folder);
+  const std::string error = run_and_get_error(python_setup.commands);
+  if (fs::is_directory(folder)) mark_build_folder(folder);
+  return error;
+}
+
 std::string run_python_setup(const PythonSetup& python_setup, const std::function<void(const std::string&)>& say) {
   if (python_setup.commands.empty()) return "";
-  say(python_setup.python.empty()
-          ? fmt::format("installing the package into {}", python_install_folder)
-          : "installing the project's packages into " + fs::path(python_setup.python).begin()->string());
-  const std::string error = run_and_get_error(python_setup.commands);
+  say(fmt::format("installing {} into {}", python_setup.python.empty() ? "the package" : "the project's packages",
+                  install_folder_of(python_setup)));
+  const std::string error = install_python_setup(python_setup);
   if (error.empty()) return "";
   say(failed_attempt_line(error));
   return (python_setup.python.empty() ? "the package cannot be installed: " : "the installation fails: ") + error;

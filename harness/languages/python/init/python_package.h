@@ -63,6 +63,9 @@ std::string abandon_own_environment(const PythonSetup& python_setup, const std::
 // Returns whether installing the package writes a module into its sources, as setuptools-scm does.
 bool has_generated_modules(const std::vector<std::string>& files);
 
+// Runs the commands of a setup, and returns their error, or "". Throws if they would replace a folder of the user.
+std::string install_python_setup(const PythonSetup& python_setup);
+
 // Runs the commands of a setup, and tells the user. Returns the problem to report for suites that need this setup, or
 // "" on success.
 std::string run_python_setup(const PythonSetup& python_setup, const std::function<void(const std::string&)>& say);
