@@ -59,7 +59,7 @@ class DeclaredMetrics : public Sessions {
       return counters;
     };
     int red = 0;
-    while (gates-- > 0) {
+    for (int gate = 0; gate < gates; ++gate) {
       const ComparisonResult result = gate_metrics();
       red += result.exits == std::vector{Exit::ok} ? 0 : 1;
       for (const Verdict& v : result.verdicts) {
@@ -67,6 +67,7 @@ class DeclaredMetrics : public Sessions {
           std::printf("%s: %s\n", std::string(v.verdict).c_str(), v.note.c_str());
       }
     }
+    std::printf("%d of %d gates are red\n", red, gates);
     return red;
   }
   double normal(double deviation) { return std::normal_distribution<>(0, deviation)(random_); }
@@ -90,12 +91,15 @@ TEST_F(DeclaredMetrics, NoiseBlocksNoGateAndSharesItsPairs) {
   EXPECT_LE(launcher_.paired_tasks.size(), 200u);
 }
 
-// These two print the figures of docs/validation.md.
-TEST_F(DeclaredMetrics, DISABLED_RedGatesWithSkewedNoise) {
-  std::printf("%d of 500 gates are red\n", red_gates(500, 100, [&] { return 100 * std::exp(normal(0.15)); }));
+// scripts/weekly runs these three, and docs/validation.md quotes the last two. Noise may fail half a per cent of gates.
+TEST_F(DeclaredMetrics, DISABLED_WeeklyFalseAlarms) {
+  for (const double noise : {3.0, 10.0}) EXPECT_LE(red_gates(600, 30, [&] { return 100 + normal(noise); }), 3) << noise;
 }
-TEST_F(DeclaredMetrics, DISABLED_RedGatesWithHeavyTails) {
-  std::printf("%d of 500 gates are red\n", red_gates(500, 100, [&] { return 100 + 10 * heavy_tailed(); }));
+TEST_F(DeclaredMetrics, DISABLED_WeeklyRedGatesWithSkewedNoise) {
+  EXPECT_LE(red_gates(500, 100, [&] { return 100 * std::exp(normal(0.15)); }), 2);
+}
+TEST_F(DeclaredMetrics, DISABLED_WeeklyRedGatesWithHeavyTails) {
+  EXPECT_LE(red_gates(500, 100, [&] { return 100 + 10 * heavy_tailed(); }), 2);
 }
 
 TEST_F(DeclaredMetrics, TwiceTheToleranceIsFound) {
@@ -133,12 +137,17 @@ TEST_F(DeclaredMetrics, HaveADirection) {
   }
 }
 
+// Users have two ways to set it: a counter declares it, and a size may also get it from an override in bench.toml.
 TEST_F(DeclaredMetrics, NearZeroOnlyTheLeastChangeCounts) {
-  sides_.policy.overrides = {{.benchmarks = "*", .lane = "", .minimum = Minimum{100, MetricKind::count}}};
-  for (const double base : {-5.0, 0.0, 5.0}) {
-    for (const double head : {30.0, 200.0}) {
-      report({.name = "growth"}, [&](bool is_head, double) { return (is_head ? head : base) + heavy_tailed(); });
-      EXPECT_EQ(metric_row().verdict, head < 100 ? "same" : "slower") << base << " " << head;
+  const MetricInfo counter = {.name = "retries", .least_change = 100}, size = {.name = "growth", .unit = "B"};
+  sides_.policy.overrides = {
+      {.benchmarks = "*", .lane = "", .minimum = parse_minimum("100B", "minimum"), .metric = size.name}};
+  for (const MetricInfo& metric : {counter, size}) {
+    for (const double base : {-5.0, 0.0, 5.0}) {
+      for (const double head : {30.0, 200.0}) {
+        report(metric, [&](bool is_head, double) { return (is_head ? head : base) + heavy_tailed(); });
+        EXPECT_EQ(metric_row().verdict, head < 100 ? "same" : "slower") << metric.name << " " << base << " " << head;
+      }
     }
   }
 }

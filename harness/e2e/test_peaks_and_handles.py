@@ -114,6 +114,11 @@ class Shop {
 """}
 
 
+# Each language's benchmarks, by the last word of their names.
+BENCHMARKS = {google: "peak setup file socket thread", python: "peak file thread talk", go: "goroutine file cgo talk brief", tinybench: "file weak timer",
+              synchronous_tinybench: "file weak timer", divan: "peak result", java: "file"}
+
+
 @pytest.mark.parametrize("language", [
     google, extended(python), extended(go, "go"), extended(tinybench, "node"), extended(synchronous_tinybench, "node"),
     pytest.param(divan, marks=[pytest.mark.weekly, needs("cargo")]), pytest.param(java, marks=[pytest.mark.weekly, needs("javac", "mvn")])])
@@ -123,9 +128,10 @@ def test_each_kind_is_found_and_named(shop, language):
     gate = shop.call("gate", "--base", "HEAD~1", "--metrics", "memory,peak", "--all", "--json", timeout=900)
     rows = gate.json.get("results")
     assert rows, gate.out + gate.err
-    for name in {row["benchmark"] for row in rows}:
-        own = {row["metric"]: row for row in rows if row["benchmark"] == name}
-        metric = next((metric for ending, metric in WORSE.items() if name.lower().endswith(ending)), None)
+    for name in BENCHMARKS[language].split():
+        own = {row["metric"]: row for row in rows if row["benchmark"].lower().endswith(name)}
+        assert own, f"{name} has no row: {gate.out}"
+        metric = WORSE.get(name)
         assert own[metric]["verdict"] == "slower" if metric in own else not metric and {row["verdict"] for row in own.values()} == {"same"}, own
         if metric:
             assert own[metric]["head"] == pytest.approx({"peak bytes": 1e6, "retained C bytes": 65536}.get(metric, 1), rel=0.25), own

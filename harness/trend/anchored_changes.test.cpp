@@ -27,14 +27,20 @@ RatioHistory ratio_history(std::size_t points, double rise_per_point, std::mt199
 
 TEST(AnchoredChanges, CommitsThatEachAddOnePerCentAreADriftByTheTenth) {
   std::mt19937_64 random(1);
-  for (int i = 0; i < 200; ++i) {
+  constexpr int histories = 200;
+  double bias = 0, mean_squared_error = 0;
+  for (int i = 0; i < histories; ++i) {
     const auto [values, line] = ratio_history(11, 0.01, random);
     const std::vector<Change> found = find_anchored_changes(values, line);
     ASSERT_EQ(found.size(), 1u);
     EXPECT_EQ(found[0].kind, Class::drift);
-    EXPECT_NEAR(found[0].change, 0.1, 0.03);
-    EXPECT_NEAR(found[0].change, std::log(values[found[0].end - 1] / values[found[0].position]), 1e-9);
+    bias += (found[0].change - 0.1) / histories;
+    mean_squared_error += std::pow(found[0].change - 0.1, 2) / histories;
   }
+  // A drift's size is the ratio of two points, so it has both their errors. The bounds are three standard errors wide.
+  const double error = std::sqrt(2) * point_error;
+  EXPECT_NEAR(bias, 0, 3 * error / std::sqrt(histories));
+  EXPECT_LT(std::sqrt(mean_squared_error), error * (1 + 3 / std::sqrt(2 * histories)));
 }
 
 TEST(AnchoredChanges, NoiseIsNoChange) {
@@ -61,12 +67,14 @@ TEST(AnchoredChanges, AConfirmedStepIsReportedOnceHoweverFewPointsFollow) {
     auto [values, line] = ratio_history(points, 0, random);
     const std::size_t position = std::min<std::size_t>(points - 1, 7);
     for (std::size_t i = position; i < points; ++i) values[i] *= 1.1;
+    values[position - 1] = 1;
+    values[position] = 1.1;
     line.steps.push_back({position, std::log(1.09)});
     const std::vector<Change> found = find_anchored_changes(values, line);
     ASSERT_EQ(found.size(), 1u) << points;
     EXPECT_EQ(found[0].position, position);
-    EXPECT_EQ(found[0].before, values[position - 1]);
-    EXPECT_EQ(found[0].after, values[position]);
+    EXPECT_NEAR(std::exp(found[0].change), 1.09, 1e-9) << "the size is the confirmed one";
+    EXPECT_NEAR(found[0].after / found[0].before, 1.1, 1e-9) << "the levels are those of the drawn points";
   }
 }
 

@@ -37,13 +37,17 @@ TEST(NoisySessions, AreOnlyRedForASlowdown) {
   EXPECT_LT(false_alarms, 0.005);
 }
 
-// Prints the table of docs/validation.md.
-TEST(NoisySessions, DISABLED_Table) {
+// Prints the table of docs/validation.md. scripts/weekly runs it.
+TEST(NoisySessions, DISABLED_WeeklyTable) {
   for (const NoiseKind* kind : {&noise_kind("quiet"), &noise_kind("all of them"), &two_speeds}) {
     for (const double spread : {0.01, 0.03, 0.1, 0.2}) {
-      std::printf("%s, noise %g: equal %g, +10 %% %g, +30 %% %g\n", std::string(kind->name).c_str(), spread,
-                  red_fraction(*kind, spread, 0, 1000), red_fraction(*kind, spread, 0.1, 300),
-                  red_fraction(*kind, spread, 0.3, 300));
+      const double equal = red_fraction(*kind, spread, 0, 1000), tenth = red_fraction(*kind, spread, 0.1, 300),
+                   third = red_fraction(*kind, spread, 0.3, 300);
+      std::printf("%s, noise %g: equal %g, +10 %% %g, +30 %% %g\n", std::string(kind->name).c_str(), spread, equal,
+                  tenth, third);
+      EXPECT_LE(equal, 0.005);
+      EXPECT_GE(tenth, spread <= 0.1 ? 0.95 : 0);
+      EXPECT_GE(third, 0.95);
     }
   }
 }
