@@ -6,7 +6,6 @@ import os
 import pathlib
 import shutil
 import signal
-import sqlite3
 import subprocess
 import time
 import tomllib
@@ -111,7 +110,7 @@ class Project:
             return {}
         return {"SWARMPERF_LOCK": str(self.folder.parent / "lock")} | ({"SWARMPERF_ASSUME_QUIET": "1"} if ignores_load else {})
 
-    def start(self, *arguments, folder=None, **more):
+    def start(self, *arguments, folder=None, stdout=subprocess.PIPE, **more):
         verb = arguments[0] if arguments else ""
         lock = self.lock(verb)
         if verb in JUDGING and not self.has_made_up_numbers():
@@ -119,7 +118,7 @@ class Project:
         if lock and verb in DRAWING and "--seed" not in arguments:
             arguments = (arguments[0], "--seed", "1", *arguments[1:])
         return subprocess.Popen([self.tool, *arguments], cwd=folder or self.folder, env=self.environment | lock, text=True,
-                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **more)
+                                stdin=subprocess.DEVNULL, stdout=stdout, stderr=subprocess.PIPE, **more)
 
     def call(self, *arguments, folder=None, timeout=300):
         process = self.start(*arguments, folder=folder)
@@ -208,16 +207,3 @@ def theirs(project):
 @pytest.fixture(scope="session")
 def stranger():
     return ROOT / "build/release/stranger"
-
-
-def wait_for_launches(project, count, among="SELECT id FROM session"):
-    """Waits until `count` launches are stored of the sessions that the query `among` names."""
-    for _ in range(25000):  # tests beside this one may measure first
-        try:
-            with sqlite3.connect(f"file:{project.db}?mode=ro", uri=True) as store:
-                if store.execute(f"SELECT count(*) FROM launch WHERE session IN ({among})").fetchone()[0] >= count:
-                    return
-        except sqlite3.Error:
-            pass
-        time.sleep(0.01)  # a scripted session is over in a moment
-    raise AssertionError("nothing was measured")

@@ -1,9 +1,12 @@
 """A project whose suite reports the times that a file says, a little disturbed: what the gate makes of verdicts can be
 tested without a compiler, and without waiting for work that would be timed."""
 
+import contextlib
 import json
 import pathlib
 import shlex
+import sqlite3
+import time
 
 TIMES = pathlib.Path(__file__).resolve().parents[2] / "build/release/scripted_times"
 SUITE = r"""#!/bin/sh
@@ -33,6 +36,42 @@ artefacts = ["suite.sh", "times.txt", "declaration.json"]
 name = "scripted"
 command = "sh suite.sh"
 """
+
+
+class Stepper:
+    """Holds the launches of scripted suites, and lets them go one at a time. So a session that a test wants to interrupt or watch
+    can't end first, however late the test gets its turn."""
+
+    def __init__(self, project):
+        self.project = project
+        folder = project.folder.parent / "steps"
+        folder.mkdir()
+        self.started, self.allowed = folder / "started", folder / "allowed"
+        self.started.touch()
+        self.allowed.touch()
+        project.environment["SCRIPTED_STEPS"] = str(folder)
+
+    def advance(self, count, among="SELECT id FROM session"):
+        """Returns when `count` launches are stored of the sessions that the query `among` names, and a further one is held."""
+        deadline = time.monotonic() + 300
+        while time.monotonic() < deadline:
+            if self.started.stat().st_size > self.allowed.stat().st_size:
+                if self.stored_launches(among) >= count:
+                    return
+                with self.allowed.open("a") as allowed:
+                    allowed.write(".")
+            time.sleep(0.005)
+        raise AssertionError(f"only {self.stored_launches(among)} of {count} launches were stored")
+
+    def stored_launches(self, among):
+        try:
+            with contextlib.closing(sqlite3.connect(f"file:{self.project.db}?mode=ro", uri=True)) as store:
+                return store.execute(f"SELECT count(*) FROM launch WHERE session IN ({among})").fetchone()[0]
+        except sqlite3.Error:  # The database isn't there yet.
+            return 0
+
+    def release(self):
+        self.allowed.unlink()
 
 
 def files(times, more="", tags=None):

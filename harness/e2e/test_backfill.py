@@ -5,9 +5,9 @@ import sqlite3
 from itertools import groupby
 
 import pytest
-from conftest import WORK_H, wait_for_launches
+from conftest import WORK_H
 
-from scripted import row, state
+from scripted import Stepper, row, state
 
 
 def rows_of(project, query):
@@ -107,12 +107,12 @@ def test_nothing_measured_is_not_green(project, times, broken, filter, code, sai
 def test_an_interrupted_one_goes_on_where_it_was(project):
     commits = row(project, [1000] * 4)
     asked = ("backfill", f"{commits[0]}..HEAD", "--all", "--launches", "20")
-    project.environment["SCRIPTED_MS"] = "200"  # Otherwise it may be over before a busy machine sends the signal.
+    stepper = Stepper(project)
     process = project.start(*asked)
-    del project.environment["SCRIPTED_MS"]
-    wait_for_launches(project, 7)
+    stepper.advance(7)
     process.send_signal(signal.SIGINT)
-    _, err = process.communicate(timeout=10)
+    _, err = process.communicate(timeout=120)
+    stepper.release()
     assert process.returncode == 130 and "finished measurements are kept; run the same command again to continue" in err
     kept = rows_of(project, "SELECT id FROM launch ORDER BY id")
     assert rows_of(project, "SELECT state FROM session").count(("partial",)) == 1 and 7 <= len(kept) < 60

@@ -119,15 +119,18 @@ def test_a_ref_of_another_schema_is_named(project):
 
 def test_two_gates_at_once_take_turns(project, tmp_path):
     measure = ["ab", *scripted.twins(project, {"work": 1000}), "--json"]
-    project.environment["SCRIPTED_MS"] = "20"
+    stepper = scripted.Stepper(project)
     cores = os.sched_getaffinity(0)
     os.sched_setaffinity(0, {min(cores)})  # of several, each gate would get its own
     try:
-        first = project.start(*measure, "--precision", "0.001%")  # so that it still measures when the second one begins
+        first = project.start(*measure)
+        stepper.advance(2)
+        del project.environment["SCRIPTED_STEPS"]
         second = project.start(*measure, "--db", str(tmp_path / "second.db"))
     finally:
         os.sched_setaffinity(0, cores)
+    assert any("waiting" in line for line in second.stderr)
+    stepper.release()
     answers = [process.communicate(timeout=120) for process in (first, second)]
     assert [process.returncode for process in (first, second)] == [0, 0]
-    assert sum("waiting" in err for _, err in answers) >= 1, "one of them says that it waits"
     assert all(json.loads(out)["results"][0]["verdict"] == "same" for out, _ in answers)

@@ -4,7 +4,6 @@ import signal
 import sqlite3
 
 import pytest
-from conftest import wait_for_launches
 
 import scripted
 from scripted import row, state
@@ -123,12 +122,12 @@ def sessions(project):
 
 def test_an_interrupted_one_goes_on_with_what_is_in_the_store(project):
     commits = row(project, [1000, 1001, 1002, 1003, 1004, 1005, 1100, 1101, 1102])
-    project.environment["SCRIPTED_MS"] = "100"
+    stepper = scripted.Stepper(project)
     process = project.start("bisect", "work", commits[0])
-    wait_for_launches(project, 1, among="SELECT id FROM session WHERE kind = 'ab' ORDER BY id LIMIT 1 OFFSET 1")
-    del project.environment["SCRIPTED_MS"]
+    stepper.advance(1, among="SELECT id FROM session WHERE kind = 'ab' ORDER BY id LIMIT 1 OFFSET 1")
     process.send_signal(signal.SIGKILL)
     process.wait()
+    stepper.release()
     kept = sessions(project)
     assert ("ab", "done") in kept and kept[-1][1] == "running"
     result = project.call("bisect", "work", commits[0], "--resume", "--json")

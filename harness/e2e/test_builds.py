@@ -1,11 +1,13 @@
 """How refs are built: what is measured of a commit is what that commit builds, whatever was built before, meanwhile or
 elsewhere. The suites report times that the builds chose."""
 
+import fcntl
 import json
 import os
 import pathlib
 import subprocess
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import scripted
@@ -57,22 +59,41 @@ def test_a_generated_file_that_is_committed_is_not_older_than_its_source(project
     assert told(backfill(project, since="HEAD~1")) == [1000]
 
 
+def start_without_ending(project, *arguments):
+    """Starts a command whose output goes into a full pipe, so that it can't end before the test reads. Returns it, and the pipe."""
+    reader, writer = os.pipe()
+    os.write(writer, b" " * fcntl.fcntl(writer, fcntl.F_GETPIPE_SZ))
+    process = project.start(*arguments, stdout=writer)
+    os.close(writer)
+    return process, open(reader)
+
+
 def test_a_second_one_waits_and_builds_versions_of_its_own(project):
-    """Both check out into one folder: without a lock one would compile what the other has checked out."""
+    """Both check out into one folder: without a lock one would compile what the other has checked out. A command skips what another
+    has stored, and takes the builds of one that has ended, so each has its own database, and neither ends before both have built."""
     marker, go = project.folder.parent / "building", project.folder.parent / "go"
+    marker.touch()
+
+    def wait_for_builds(count):
+        deadline = time.monotonic() + 120
+        while len(marker.read_text()) < count and time.monotonic() < deadline:
+            time.sleep(0.01)
+
     for nanoseconds in 1000, 1100:
         build = f"echo >> '{marker}'; until [ -e '{go}' ]; do sleep 0.05; done; cp nanoseconds times.txt"
         commit(project, None, build, nanoseconds=f"work {nanoseconds}\n")
-    processes = [project.start("backfill", "HEAD~2..HEAD", "--launches", "1", "--json", "--filter", "work")]
-    while not marker.exists():
-        time.sleep(0.01)
-    processes.append(project.start("backfill", "HEAD~2..HEAD", "--launches", "1", "--json"))
-    assert any("another swarmperf is building commits of this project; waiting for it" in line for line in processes[1].stderr)
+    command = "backfill", "HEAD~2..HEAD", "--launches", "1", "--json"
+    first = start_without_ending(project, *command)
+    wait_for_builds(1)
+    second = start_without_ending(project, *command, "--db", project.db.with_name("second.db"))
+    assert any("another swarmperf is building commits of this project; waiting for it" in line for line in second[0].stderr)
     go.touch()
-    for process in processes:
-        out, err = process.communicate(timeout=120)
+    wait_for_builds(6)  # Each builds both commits, and the start of the range.
+    with ThreadPoolExecutor() as pool:
+        outputs = list(pool.map(lambda pipe: pipe.read(), (first[1], second[1])))
+    for (process, _), out in zip((first, second), outputs):
+        err = process.communicate(timeout=120)[1]
         assert [round(r["measured"][0]["median"] * 1e9, -1) for r in json.loads(out)["results"]] == [1000, 1100], err
-    # Each builds both commits, and the start of the range.
     assert marker.read_text() == "\n" * 6, "their benchmarks mustn't see each other's files"
 
 

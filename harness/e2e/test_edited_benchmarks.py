@@ -1,11 +1,12 @@
 """A change that edits its own benchmarks gets the same verdict in a plain gate, in shards, and after an interruption."""
 
 import signal
+import time
 from pathlib import Path
 
 import pytest
 import scripted
-from conftest import Project, Result, wait_for_launches
+from conftest import Project, Result
 from test_trials import GO, commit, gate, needs_go, toml
 
 OTHER_SUITE = "[[suite]]\nname = 'other'\nkind = 'metric'\ncommand = 'sh other.sh'\nbetter = 'less'\nexact = true\n"
@@ -101,7 +102,7 @@ def test_the_comparison_with_equal_files_can_be_resumed(project: Project, tmp_pa
     arguments = "gate", "--base", "HEAD~1", "--json"
     process = project.start(*arguments)
     while not Path(f"{hold}.reached").exists() and process.poll() is None:
-        wait_for_launches(project, 1)
+        time.sleep(0.01)
     process.send_signal(signal.SIGINT)
     _, err = process.communicate(timeout=60)
     assert process.returncode == 130 and "--resume" in err, err

@@ -6,11 +6,12 @@ import signal
 import sqlite3
 import subprocess
 import time
+from pathlib import Path
 
 import pytest
-from conftest import BENCH_TOML, TOOL, wait_for_launches
-
 import scripted
+from conftest import BENCH_TOML, TOOL
+
 
 
 @pytest.mark.parametrize(
@@ -59,13 +60,16 @@ def test_who_wants_json_gets_an_object_of_errors_too(project, arguments, code):
 def test_a_reader_who_has_enough_is_no_error_and_a_full_disk_is(project, stranger):
     assert project.call("run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--launches", "1").code == 0
     tool = f"'{TOOL}'"
-    gone = f"(sleep 0.3; exec {tool} %s) | exit 0; exit ${{PIPESTATUS[0]}}"  # before the first word
+    reader, writer = os.pipe()
+    os.close(reader)
+    gone = f"{tool} %s >&{writer}; exit $?"
     for command, code, part in ((gone % "export --all", 141, ""), (gone % "explain W110", 141, ""),
                                 (f"{tool} export --all > /dev/full", 2, "No space left"),
                                 (f"{tool} explain W110 > /dev/full", 2, "No space left"),
                                 (f"{tool} explain no-such-code 2> /dev/full", 2, "")):
-        done = subprocess.run(["bash", "-c", command], cwd=project.folder, env=project.environment, capture_output=True, text=True)
+        done = subprocess.run(["bash", "-c", command], cwd=project.folder, env=project.environment, capture_output=True, text=True, pass_fds=[writer])
         assert done.returncode == code and part in done.stderr and "internal" not in done.stderr, (command, done.stderr)
+    os.close(writer)
 
 
 @pytest.fixture
@@ -202,37 +206,46 @@ def test_a_full_disk_keeps_what_had_finished(project, stranger, tmp_path):
         subprocess.run(["umount", "--lazy", str(small)], check=True)  # a connection may still be open
 
 
-def children_of(pid):
-    listed = subprocess.run(["pgrep", "-P", str(pid)], capture_output=True, text=True).stdout.split()
-    return [int(child) for child in listed]
+def processes_of(project):
+    """Returns the scripted suites and their launchers that are running in the project's folder."""
+    found = []
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            if (process / "cwd").readlink() == project.folder and b"scripted_times" in (process / "cmdline").read_bytes():
+                found.append(process.name)
+    return found
 
 
 @pytest.mark.parametrize("sent, code", [(signal.SIGINT, 130), (signal.SIGTERM, 143)])
-def test_an_interrupt_keeps_what_had_finished_and_leaves_no_child(project, stranger, sent, code):
-    project.shares_machine = True
-    process = project.start("ab", "--base-suite", f"'{stranger}'", "--head-suite", f"'{stranger}'", "--filter", "mix/1024", "--precision", "0.001%")
-    wait_for_launches(project, 4)
-    children = children_of(process.pid)
-    started = time.monotonic()
+def test_an_interrupt_keeps_what_had_finished_and_leaves_no_child(project, sent, code):
+    """The running launches never end by themselves, so the command neither waits for them nor leaves them alone."""
+    stepper = scripted.Stepper(project)
+    process = project.start("ab", *scripted.twins(project, {"work": 1000}), "--timeout", "1h")
+    stepper.advance(4, among="SELECT session FROM launch WHERE benchmarks = 'work' AND side = 'head'")
+    assert set(processes_of(project)) - {str(process.pid)}
     process.send_signal(sent)
-    out, err = process.communicate(timeout=10)
-    assert time.monotonic() - started < 1
+    out, err = process.communicate(timeout=120)
     assert process.returncode == code
-    assert "mix/1024" in out, "the results so far"
+    assert "work" in out, "the results so far"
     assert "finished measurements are kept; to continue, run the same command with --resume" in err
-    time.sleep(0.1)
-    assert not [child for child in children if os.path.exists(f"/proc/{child}") and "stranger" in open(f"/proc/{child}/cmdline").read()]
+    deadline = time.monotonic() + 120
+    while processes_of(project):
+        assert time.monotonic() < deadline
+        time.sleep(0.01)
     with sqlite3.connect(project.db) as store:
         assert store.execute("SELECT state FROM session").fetchall() == [("partial",)]
         assert store.execute("SELECT count(*) FROM launch").fetchone()[0] >= 4
 
 
-def test_after_kill_the_store_is_sound_and_the_run_is_partial_at_the_next_start(project, stranger):
-    measure = ["run", "--suite", f"'{stranger}'", "--filter", "mix/1024", "--launches"]
+def test_after_kill_the_store_is_sound_and_the_run_is_partial_at_the_next_start(project):
+    scripted.write(project.folder, {"work": 1000})
+    stepper = scripted.Stepper(project)
+    measure = ["run", "--launches"]
     process = project.start(*measure, "500")
-    wait_for_launches(project, 3)
+    stepper.advance(3)
     process.send_signal(signal.SIGKILL)
     process.communicate()
+    stepper.release()
     with sqlite3.connect(project.db) as store:
         assert store.execute("PRAGMA integrity_check").fetchone() == ("ok",)
         assert store.execute("SELECT state FROM session").fetchall() == [("running",)]

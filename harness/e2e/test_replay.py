@@ -7,15 +7,15 @@ import sys
 
 import pytest
 import scripted
-from conftest import ROOT, wait_for_launches
+from conftest import ROOT
 from test_init import add
 
 pytestmark = pytest.mark.extended
 
 
-def start(project, *arguments, **environment):
+def start(project, *arguments):
     command = [sys.executable, ROOT / "ci/studies/replay.py", project.folder, "--program", project.tool, "--gate=--seed 1", *arguments]
-    return subprocess.Popen(command, env=project.environment | project.lock("run") | environment, text=True,
+    return subprocess.Popen(command, env=project.environment | project.lock("run"), text=True,
                             stdout=subprocess.PIPE, stderr=subprocess.PIPE)
 
 
@@ -58,10 +58,12 @@ def test_an_interrupted_replay_continues(project, commits):
     out_file = project.folder.parent / "replay.jsonl"
     project.db = out_file.with_suffix(".db")
     arguments = "--commits", commits[2], "--out", out_file
-    process = start(project, *arguments, SCRIPTED_MS="1000")
-    wait_for_launches(project, 1)
+    stepper = scripted.Stepper(project)
+    process = start(project, *arguments)
+    stepper.advance(1)
     process.send_signal(signal.SIGINT)
     _, err = process.communicate(timeout=300)
+    stepper.release()
     assert process.returncode == 130 and "Run the same command again" in err
     code, out, err = replay(project, *arguments)
     assert code == 0 and "Red: 1 of 1, 1 slower." in out, err

@@ -5,7 +5,7 @@ import sqlite3
 
 import pytest
 import scripted
-from conftest import TOOL, WORK_H, wait_for_launches
+from conftest import TOOL, WORK_H
 
 
 def rows_of(db, query, *parameters):
@@ -19,12 +19,12 @@ def twins(stranger):
 
 def test_an_interrupted_comparison_goes_on_where_it_stopped(project):
     compared = ["ab", *scripted.twins(project, {"work": 1000}), "--json"]
-    project.environment["SCRIPTED_MS"] = "50"
+    stepper = scripted.Stepper(project)
     process = project.start(*compared)
-    wait_for_launches(project, 16)
+    stepper.advance(16)
     process.send_signal(signal.SIGKILL)
     process.wait()
-    del project.environment["SCRIPTED_MS"]
+    stepper.release()
     kept = rows_of(project.db, "SELECT count(*) FROM launch")[0][0]
     result = project.call(*compared, "--resume")
     assert result.code == 0, result.err

@@ -177,10 +177,8 @@ def test_tests_whose_files_are_not_known_are_an_error(place):
 
 
 def test_tests_that_hang_end_with_the_limit(place):
-    started = time.monotonic()
-    result = place.evaluate("gold", "--limit", "1s", "--json", tests="sleep 60")
+    result = place.evaluate("gold", "--limit", "1s", "--json", tests="sleep 3600")
     assert set(resolutions(result).values()) == {"error"} and result.code == 5
-    assert time.monotonic() - started < 30
 
 
 def test_what_was_not_asked_or_has_no_patch_is_said(place):
@@ -190,14 +188,14 @@ def test_what_was_not_asked_or_has_no_patch_is_said(place):
 
 
 def test_an_interrupt_keeps_what_was_evaluated(place, project):
-    slow = f"grep -q 'a / 2' calc.py && sleep 60; {QUICK}"
+    slow = f"grep -q 'a / 2' calc.py && sleep 3600; {QUICK}"
     process = project.start(*place.arguments("gold", tests=slow))
     for _ in range(2400):
         if place.report.exists() and json.loads(place.report.read_text())["resolved_ids"]:
             break
         time.sleep(0.05)
     process.send_signal(signal.SIGINT)
-    process.communicate(timeout=10)
+    process.communicate(timeout=120)
     assert process.returncode == 130
     assert json.loads(place.report.read_text())["resolved_ids"] == ["demo__calc-1"]
 

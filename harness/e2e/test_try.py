@@ -148,7 +148,10 @@ def test_each_report_lists_the_ideas_from_all_work_trees(loop, tmp_path):
 
 
 def test_only_one_of_two_concurrent_faster_ideas_is_kept(loop, tmp_path):
-    losses = {"one": 2, "two": 1.5, "three": 3}
+    """The check waits for all three, so that each has read the same best version before any is kept."""
+    losses, begun = {"one": 2, "two": 1.5, "three": 3}, tmp_path / "begun"
+    loop.write(bench_dot_toml=BENCH_TOML + f"[try]\nchecks = ['echo >> {begun}; until [ $(wc -l < {begun}) -ge 3 ]; do sleep 0.01; done']\n")
+    loop.commit("a check")
     for name, loss in losses.items():
         loop.git("worktree", "add", "-q", "-b", name, str(tmp_path / name))
         (tmp_path / name / "train.sh").write_text(f"echo METRIC loss={loss}\n")

@@ -2,37 +2,28 @@
 
 import re
 import signal
-import time
 
 import scripted
 from json_page import holds
 
-# A launch is slow for as long as there is a file called slow.
-SLOW = scripted.SUITE.replace("exec ", "if [ -e slow ]; then sleep 0.15; fi\nexec ")
-
 
 def start(project):
-    """Returns a run that is under way, and the first look that found launches of it."""
-    scripted.write(project.folder, {"a": 100, "b": 200}, shell=True)
-    (project.folder / "suite.sh").write_text(SLOW)
-    (project.folder / "slow").write_text("")
+    """Returns a run that is under way, and the stepper that holds it."""
+    scripted.write(project.folder, {"a": 100, "b": 200})
+    stepper = scripted.Stepper(project)
     run = project.start("run", "--launches", "6")
-    deadline = time.monotonic() + 60
-    while time.monotonic() < deadline:
-        seen = project.call("watch", "--once", "--json")
-        if seen.code == 0 and seen.json["session"]["launches"] > 0:
-            return run, seen.json
-        time.sleep(0.05)
-    raise AssertionError(seen.out + seen.err)
+    stepper.advance(1)
+    return run, stepper
 
 
 def test_a_session_is_seen_while_it_runs_and_to_its_end(project):
-    run, seen = start(project)
+    run, stepper = start(project)
+    seen = project.call("watch", "--once", "--json").json
     assert seen["session"]["state"] == "running" and seen["session"]["elapsed_s"] > 0
     assert sum(row["n"] for row in seen["results"] if row["primary"]) == seen["session"]["launches"] < 12
     assert project.call("watch", "--once").out.startswith("session #1 run: running, ")
     watching = project.start("watch", "--every", "0.1")
-    (project.folder / "slow").unlink()
+    stepper.release()
     out, err = watching.communicate(timeout=60)
     assert watching.returncode == 0, err
     run.communicate(timeout=60)

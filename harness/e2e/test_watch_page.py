@@ -11,7 +11,7 @@ import time
 import pytest
 import scripted
 
-AGENTS = {"schema": 1, "state": "running", "every_s": 0.5, "history": {"agents": [3]}}
+AGENTS = {"schema": 1, "state": "running", "every_s": 600, "history": {"agents": [3]}}
 
 
 @pytest.fixture
@@ -61,8 +61,8 @@ def test_the_page_shows_the_newest_session_and_the_status_of_running_agents(proj
     file.write_text(json.dumps(AGENTS | {"written_ns": time.time_ns()}))
     status = state(port)["agents"]
     assert status["history"] == {"agents": [3]} and status["silent_s"] == 0
-    file.write_text(json.dumps(AGENTS | {"written_ns": time.time_ns() - 60 * 10**9}))
-    assert state(port)["agents"]["silent_s"] >= 60
+    file.write_text(json.dumps(AGENTS | {"written_ns": time.time_ns() - 3600 * 10**9}))
+    assert state(port)["agents"]["silent_s"] >= 3600
     for text in ("", "[1]", "{", '{"schema": 2}', '{"schema": 1}', '{"schema": 1, "written_ns": "x", "every_s": 1}'):
         file.write_text(text)
         assert "has no status of running agents" in state(port)["agents"]["missing"], text
@@ -79,7 +79,7 @@ def test_the_page_shows_the_newest_session_even_if_it_was_stopped(project, port)
 
 def test_the_page_shows_all_processes_with_sibling_status_files(project, port):
     now = time.time_ns()
-    for name, changed in {"agents": {"process": 1}, "agents-2": {"process": 2}, "agents-3": {"process": 3, "written_ns": now - 60 * 10**9},
+    for name, changed in {"agents": {"process": 1}, "agents-2": {"process": 2}, "agents-3": {"process": 3, "written_ns": now - 3600 * 10**9},
                           "agents-4": {"process": 4, "state": "ended"}, "others": {"process": 5}}.items():
         (project.folder / f"{name}.json").write_text(json.dumps(AGENTS | {"written_ns": now} | changed))
     status = state(port)

@@ -2,11 +2,12 @@
 // optionally followed by percentages such as "0,6" that are added to successive launches in rotation. In place of a
 // time, "wrong" reports a wrong result, and "skipped" reports a benchmark that doesn't run here. This is a compiled
 // program because a session starts it a hundred times, and starting awk took most of the tests' time.
-// The environment variable SCRIPTED_MS sets the duration of each launch, for tests that interrupt a session.
+// If SCRIPTED_STEPS names a folder, each launch waits until the test lets it go (Stepper in scripted.py).
 //   scripted_times FILTER PLANTED OUT    PLANTED: a slowdown of all benchmarks, in per cent
 //   scripted_times --FLAG...             acts as the whole suite, without its shell script; takes the protocol's flags
 #include <fcntl.h>
 #include <regex.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstdint>
@@ -32,14 +33,21 @@ double centred_random(std::uint64_t seed) {
   return double((seed ^ (seed >> 31)) >> 11) / double(std::uint64_t(1) << 53) - 0.5;
 }
 
-// Returns the number of this launch. Each launch adds a byte to a file in the suite's folder, which works even if two
-// launches do so at the same time.
-int next_launch() {
-  const int file = open("count", O_WRONLY | O_CREAT | O_APPEND, 0644);
+// Returns the number of this launch. Each launch adds a byte to the file, which works even if two launches do so at the
+// same time.
+int next_launch(const char* counter) {
+  const int file = open(counter, O_WRONLY | O_CREAT | O_APPEND, 0644);
   if (file < 0 || write(file, "x", 1) != 1) return 0;
   const int count = int(lseek(file, 0, SEEK_CUR));
   close(file);
   return count;
+}
+
+// The test adds a byte to the file "allowed" for each launch that may go on, and removes it to let all of them go.
+void wait_for_test(const std::string& folder) {
+  const int launch = next_launch((folder + "/started").c_str());
+  for (struct stat allowed = {}; stat((folder + "/allowed").c_str(), &allowed) == 0 && allowed.st_size < launch;)
+    usleep(2000);
 }
 
 // Selects this launch's percentage from a list such as "0,6".
@@ -101,7 +109,7 @@ int main(int count, char** arguments) {
   if (by_shell && count != 4) return 2;
   const Options options = by_shell ? Options{arguments[1], arguments[2], arguments[3]} : parse_options(arguments);
   if (options.is_list) return copy("declaration.json", options.out) ? 0 : 1;
-  if (const char* const ms = std::getenv("SCRIPTED_MS")) usleep(1000 * unsigned(std::atoi(ms)));
+  if (const char* const folder = std::getenv("SCRIPTED_STEPS")) wait_for_test(folder);
   regex_t filter;
   if (regcomp(&filter, options.filter, REG_EXTENDED | REG_NOSUB) != 0) return 2;
   std::FILE* const times = std::fopen("times.txt", "r");
@@ -125,7 +133,7 @@ int main(int count, char** arguments) {
     }
     double ns =
         std::atof(time) * (1 + std::atof(options.planted) / 100) * (1 + relative_noise * centred_random(++seed));
-    if (fields == 3) ns *= 1 + percent_for_launch(percentages, next_launch()) / 100;
+    if (fields == 3) ns *= 1 + percent_for_launch(percentages, next_launch("count")) / 100;
     std::fprintf(out, "\"iterations\": 1, \"real_time\": %f, \"cpu_time\": %f, \"time_unit\": \"ns\"}", ns, ns);
   }
   std::fputs("]}\n", out);
