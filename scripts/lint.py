@@ -3,10 +3,10 @@
 
 The files are chosen as follows:
   1. A file is new unless it existed in SINCE, or git finds that it was moved or copied from a file that did. Uncommitted files count, too.
-  2. flake8, eslint and shellcheck read all new files, tests included.
-  3. mypy and tsc read new sources, without tests.
-  4. clang-tidy takes ten seconds per file, so it reads at most 20 new files that differ from the main branch, or all new files with --all.
-     It skips a file that has passed before with the same text, headers and options.
+  2. flake8, eslint, shellcheck, gofmt, go vet and javac read all new files, tests included.
+  3. mypy and tsc read new sources, without tests. lint_javascript.py says which of them tsc checks with --strict.
+  4. clang-tidy reads all new headers, together. A source takes it ten seconds, so it reads at most 20 new ones that differ from the
+     main branch, or all with --all. It skips what has passed before with the same text, headers and options.
 """
 import argparse
 import hashlib
@@ -16,6 +16,7 @@ import re
 import shutil
 import subprocess
 import sys
+import tempfile
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
@@ -23,23 +24,32 @@ from pathlib import Path
 
 from affected import TEST, changed_files, git
 from compile_commands import compile_commands
+from lint_javascript import STRICT_SINCE, tsc_jobs
 
 ROOT = Path(__file__).resolve().parent.parent
 SINCE = "af2430b"
 CHECKS = ("-*,bugprone-*,-bugprone-easily-swappable-parameters,-bugprone-narrowing-conversions,-bugprone-exception-escape,"
           "-bugprone-implicit-widening-of-multiplication-result,performance-*,-performance-enum-size")
-TSC = ("node_modules/.bin/tsc", "--noEmit", "--allowJs", "--checkJs", "--target", "es2022", "--module", "nodenext", "--skipLibCheck")
-# These scripts have no type annotations, or import scripts that have none. Their public API is typed in workloads/runtime/js/index.d.ts.
-UNTYPED = re.compile(r"^(workloads/(runtime/js|wasm|peers/node)|packaging|ci/studies/fixture|harness/languages/javascript/hooks)/")
+CLANG_TIDY = "clang-tidy-14", "--quiet", "-p", "build/release/lint", "--warnings-as-errors=*", f"--checks={CHECKS}", "--extra-arg=-Wno-everything"
+# Asio doesn't notice clang 14's coroutines, and SIMDe has to imitate SSE as it does on arm64.
+HEADER_FLAGS = "-std=c++20", '-DSWARMPERF_VERSION="0"', "-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE", "-DSIMDE_NO_NATIVE"
+# These headers define the same names as others, so they're read one by one: those of sample projects, and the stand-in for SSE.
+LONE_HEADER = re.compile(r"ci/|docs/|kernels/isa/sse_on_neon\.h")
+# These files are input for other tools, whose headers and packages aren't here.
+FOREIGN = re.compile(r"harness/e2e/forms/.*/|fuzz/seeds/")
+GO_OVERLAY = "harness/languages/go/overlay"  # swarmperf adds these files to Go's package "testing".
+JMH = "build/test-tools/jmh/lib"
+# The tests work without these programs, so their checkers are skipped if they're missing.
+OPTIONAL = {"clang-tidy": ["clang-tidy-14"], "gofmt": ["gofmt"], "go vet": ["go"], "javac": ["javac", "mvn"]}
 MAX_TIDY_FILES = 20  # The weekly job checks all.
 ESLINT_CACHE = "--cache", "--cache-strategy=content", "--cache-location=build/eslint/"
 FLAKE8 = "--max-line-length=160", "--extend-ignore=E731,W503"
 
 
-def moved_old_files(root: Path) -> set[str]:
-    """Returns the files of SINCE that later commits moved unchanged. A diff misses those that were also edited a lot."""
-    paths = set(git(root, "ls-tree", "-r", "--name-only", SINCE))
-    moves = git(root, "log", "--reverse", "--topo-order", "--format=", "--name-status", "--find-renames=100%", "--diff-filter=R", f"{SINCE}..")
+def moved_old_files(root: Path, since: str) -> set[str]:
+    """Returns the files of `since` that later commits moved unchanged. A diff misses those that were also edited a lot."""
+    paths = set(git(root, "ls-tree", "-r", "--name-only", since))
+    moves = git(root, "log", "--reverse", "--topo-order", "--format=", "--name-status", "--find-renames=100%", "--diff-filter=R", f"{since}..")
     moved = set()
     for _, old, new in (line.split("\t") for line in moves if line):
         if old in paths or old in moved:
@@ -47,12 +57,13 @@ def moved_old_files(root: Path) -> set[str]:
     return moved
 
 
-def new_files(root: Path) -> list[str]:
-    """Returns the files that were added since SINCE. Raises LookupError if the history does not reach back that far."""
-    if not git(root, "rev-parse", "--verify", "--quiet", SINCE + "^{commit}"):
-        raise LookupError(f"commit {SINCE} is not in this clone: git fetch --unshallow")
-    added = git(root, "-c", "diff.renameLimit=5000", "diff", "--name-only", "--find-copies", "--diff-filter=A", SINCE)
-    return sorted({*added, *git(root, "ls-files", "--others", "--exclude-standard")} - moved_old_files(root))
+def new_files(root: Path, since: str = "") -> list[str]:
+    """Returns the files that were added after `since`, or else SINCE. Raises LookupError if the history does not reach back that far."""
+    since = since or SINCE
+    if not git(root, "rev-parse", "--verify", "--quiet", since + "^{commit}"):
+        raise LookupError(f"commit {since} is not in this clone: git fetch --unshallow")
+    added = git(root, "-c", "diff.renameLimit=5000", "diff", "--name-only", "--find-copies", "--diff-filter=A", since)
+    return sorted({*added, *git(root, "ls-files", "--others", "--exclude-standard")} - moved_old_files(root, since))
 
 
 def language(root: Path, path: str) -> str:
@@ -66,9 +77,6 @@ def language(root: Path, path: str) -> str:
 
 def commands(files: dict[str, str], changed: set[str], tidy_all: bool) -> dict[str, list[str]]:
     """Returns the command for each checker, keyed by name. `files` maps each new file to its language."""
-    # These projects are written for other tools, whose headers and packages aren't here.
-    files = {path: kind for path, kind in files.items() if not re.match(r"harness/e2e/forms/.*/", path)}
-
     def files_of(kind: str, tests: bool = True) -> list[str]:
         return [path for path, file_kind in files.items() if file_kind == kind and (tests or not TEST.search(path))]
 
@@ -78,12 +86,12 @@ def commands(files: dict[str, str], changed: set[str], tidy_all: bool) -> dict[s
     found = {
         "flake8": (["flake8", *FLAKE8], files_of(".py")),
         "shellcheck": (["shellcheck"], files_of(".sh")),
-        "eslint": (["node_modules/.bin/eslint", "--config", "eslint.config.mjs", *ESLINT_CACHE], files_of(".mjs")),
+        "eslint": (["node_modules/.bin/eslint", "--config", "eslint.config.mjs", *ESLINT_CACHE], [*files_of(".mjs"), *files_of(".cjs"), *files_of(".js")]),
         "mypy": (["mypy", "--ignore-missing-imports", "--follow-imports=silent", "--cache-dir=build/mypy"], files_of(".py", tests=False)),
-        "tsc": ([*TSC], [path for path in files_of(".mjs", tests=False) if not UNTYPED.search(path)]),
-        "tsc, without annotations": ([*TSC, "--types", "node", "--strict", "false"], [path for path in files_of(".mjs", tests=False) if UNTYPED.search(path)]),
-        "clang-tidy": (["clang-tidy-14", "--quiet", "-p", "build/release/lint", "--warnings-as-errors=*", f"--checks={CHECKS}",
-                        "--extra-arg=-Wno-everything"], compiled),
+        # gofmt succeeds even if it lists a file.
+        "gofmt": (["sh", "-c", '! gofmt -d "$@" 2>&1 | grep .', "gofmt"], files_of(".go")),
+        "javac": (["javac", "-Xlint:all,-options,-path", "-Werror", "-proc:none", "--release", "8", "-cp", f"{JMH}/*", "-d", "build/javac"], files_of(".java")),
+        "clang-tidy": ([*CLANG_TIDY], compiled),
     }
     return {name: [*command, *paths] for name, (command, paths) in found.items() if paths}
 
@@ -135,15 +143,54 @@ def clang_tidy_jobs(command: list[str], build: Path) -> list[Callable[[], str]]:
             for path in paths]
 
 
+def header_jobs(headers: list[str], build: Path) -> list[Callable[[], str]]:
+    """Has clang-tidy read the headers through a few sources that include them all, because most of its time goes into the libraries that
+    they have in common."""
+    write_commands_without_pch(build)
+    commands = [entry["command"] for entry in compile_commands(build)]
+    folders = sorted({re.sub(r"^-isystem ", "-isystem", flag) for command in commands for flag in re.findall(r"(?<= )(?:-I|-isystem )\S+", command)})
+    flags = ["--", *HEADER_FLAGS, *folders]
+    groups: dict[str, list[str]] = {}
+    for path in headers:
+        groups.setdefault(path if LONE_HEADER.match(path) else path.split("/")[0], []).append(path)
+    jobs: list[Callable[[], str]] = []
+    for name, paths in groups.items():
+        source = build / "lint" / f"{name.replace('/', '_')}.cpp"
+        source.write_text("".join(f'#include "{path}"\n' for path in paths))
+        command = [*CLANG_TIDY, f"--header-filter=/({'|'.join(map(re.escape, paths))})$", str(source), *flags]
+        jobs.append(partial(run_unless_cached, command, source_with_headers(ROOT, str(source)), build / "lint/passed"))
+    return jobs
+
+
+def go_vet(folder: str) -> str:
+    """Vets the Go files of a folder: a module, or the overlay."""
+    if folder != GO_OVERLAY:
+        return run(["env", f"--chdir={folder}", "go", "vet", "."])
+    testing = Path(subprocess.check_output(["go", "env", "GOROOT"], text=True).strip(), "src/testing")
+    with tempfile.NamedTemporaryFile("w") as overlay:
+        json.dump({"Replace": {str(testing / file.name): str(file) for file in (ROOT / folder).glob("*.go")}}, overlay)
+        overlay.flush()
+        return run(["go", "vet", f"-overlay={overlay.name}", "testing"])
+
+
+def missing_programs(checker: str) -> list[str]:
+    return [program for program in OPTIONAL.get(checker, []) if not shutil.which(program)]
+
+
 def lint(tidy_all: bool = False, is_wanted: Callable[[str], bool] = lambda checker: True) -> dict[str, str]:
-    """Returns the problems that each checker found. Checkers without any file to check are omitted."""
-    files = {path: language(ROOT, path) for path in new_files(ROOT)}
+    """Returns the problems that each checker found. Checkers without any file to check, or without their program, are omitted."""
+    files = {path: language(ROOT, path) for path in new_files(ROOT) if not FOREIGN.match(path)}
     chosen = commands(files, set(changed_files(ROOT)), tidy_all)
-    jobs: dict[str, list[Callable[[], str]]]
-    jobs = {name: clang_tidy_jobs(command, ROOT / "build/release") if name == "clang-tidy" else [partial(run, command)]
-            for name, command in chosen.items() if is_wanted(name)}
+    tidy_command, build = chosen.pop("clang-tidy", []), ROOT / "build/release"
+    scripts = [path for path, kind in files.items() if kind in (".mjs", ".cjs", ".js") and not TEST.search(path)]
+    jobs: dict[str, list[Callable[[], str]]] = {name: [partial(run, command)] for name, command in chosen.items()}
+    jobs["tsc"] = tsc_jobs(ROOT, scripts, set(new_files(ROOT, STRICT_SINCE)))
+    jobs["go vet"] = [partial(go_vet, folder) for folder in {os.path.dirname(path) for path, kind in files.items() if kind == ".go"}]
+    if is_wanted("clang-tidy") and not missing_programs("clang-tidy"):
+        jobs["clang-tidy"] = header_jobs([path for path, kind in files.items() if kind == ".h"], build) + clang_tidy_jobs(tidy_command, build)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        started = {name: [pool.submit(job) for job in checker_jobs] for name, checker_jobs in jobs.items()}
+        started = {name: [pool.submit(job) for job in checker_jobs] for name, checker_jobs in jobs.items()
+                   if checker_jobs and is_wanted(name) and not missing_programs(name)}
         return {name: "".join(future.result() for future in futures) for name, futures in started.items()}
 
 
@@ -152,14 +199,14 @@ def main() -> int:
     parser.add_argument("--all", action="store_true", help="clang-tidy reads all new files, which takes minutes")
     arguments = parser.parse_args()
     try:
-        has_clang_tidy = shutil.which("clang-tidy-14") is not None
-        found = lint(arguments.all, lambda checker: checker != "clang-tidy" or has_clang_tidy)
-    except (LookupError, FileNotFoundError) as missing:
-        sys.exit(f"lint.py: {missing}")
+        found = lint(arguments.all)
+    except (LookupError, FileNotFoundError) as error:
+        sys.exit(f"lint.py: {error}")
     for name, problems in found.items():
         print(f"{'FAILED' if problems else 'ok':6} {name}\n{problems}", end="")
-    if not has_clang_tidy:
-        print(f"{'skip':6} clang-tidy: version 14 isn't installed; Debian 12 has it")
+    for name in OPTIONAL:
+        if missing := missing_programs(name):
+            print(f"{'skip':6} {name}: not installed: {', '.join(missing)}")
     return 1 if any(found.values()) else 0
 
 

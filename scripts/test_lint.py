@@ -1,4 +1,5 @@
 """Tests lint.py, and that new files pass the linters and type checkers of their language."""
+import json
 import shutil
 import subprocess
 
@@ -17,6 +18,53 @@ def test_new_files_pass(is_clang_tidy):
     except LookupError as missing:
         pytest.skip(str(missing))
     assert {name: problems for name, problems in found.items() if problems} == {}
+
+
+GO_HOOK, JAVA_HOOK = f"{lint.GO_OVERLAY}/own_new.go", "harness/languages/java/hooks/New.java"
+UNTYPED = "export function twice(value) { return 2 * value; }\n"
+# Each case has the checker, a file, a text of it that passes, and one with a mistake.
+MISTAKES = {
+    "header": ("clang-tidy", "harness/new.h", "inline double half(int n) { return n / 2.0; }\n", "inline double half(int n) { return 1.0 * (n / 2); }\n"),
+    "unreachable code in a page": ("eslint", "harness/report/app/new.js", "function one() { return 1; }\n", "function one() { return 1; one(); }\n"),
+    "undefined name in a page": ("tsc", "harness/report/app/new.js", "const six = double(3);\n", "const six = duoble(3);\n"),
+    "new script of a page without types": ("tsc", "harness/report/app/new.js", "const six = double(3);\n", "function triple(n) { return 3 * n; }\n"),
+    "new script without types": ("tsc", "packaging/new.mjs", 'export {twice} from "./loose.mjs";\n', UNTYPED),
+    "earlier script": ("tsc", "packaging/loose.mjs", UNTYPED, UNTYPED + "twice(1, 2).foo();\n"),
+    "Go": ("go vet", GO_HOOK, "package testing\n\nfunc ownNew(b *B) { b.N = 1 }\n", "package testing\n\nfunc ownNew(b *B) { b.N = b.N }\n"),
+    "Go's format": ("gofmt", GO_HOOK, "package testing\n", "package   testing\n"),
+    "Java": ("javac", JAVA_HOOK, "class New { int one = 1 / 1; }\n", "class New { int one = 1 / 0; }\n"),
+}
+
+
+@pytest.mark.parametrize("case", MISTAKES)
+def test_a_planted_mistake_fails(tmp_path, monkeypatch, case):
+    checker, path, right, wrong = MISTAKES[case]
+    if missing := lint.missing_programs(checker):
+        pytest.skip(f"not installed: {missing[0]}")
+
+    def write(name, text):
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text)
+
+    def commit():
+        for arguments in ["add", "--all"], ["commit", "--quiet", "--message", "change"]:
+            subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.org", *arguments], cwd=tmp_path, check=True)
+
+    subprocess.run(["git", "init", "--quiet", tmp_path], check=True)
+    write(".gitignore", "build\nnode_modules\n")
+    write("build/release/compile_commands.json", json.dumps([{"file": "a.cpp", "command": f"c++ -I{tmp_path} a.cpp"}]))
+    (tmp_path / "node_modules").symlink_to(lint.ROOT / "node_modules")
+    shutil.copy(lint.ROOT / "eslint.config.mjs", tmp_path)
+    commit()
+    write("packaging/loose.mjs", UNTYPED)
+    write("harness/report/app/loose.js", "function double(number) { return number + number; }\n")
+    commit()
+    for name, value in {"ROOT": tmp_path, "SINCE": "HEAD~1", "STRICT_SINCE": "HEAD"}.items():
+        monkeypatch.setattr(lint, name, value)
+    write(path, right)
+    assert lint.lint(is_wanted=checker.__eq__) == {checker: ""}
+    write(path, wrong)
+    assert path.split("/")[-1] in lint.lint(is_wanted=checker.__eq__)[checker]
 
 
 def test_an_old_file_that_was_rewritten_and_moved_is_not_new(tmp_path, monkeypatch):

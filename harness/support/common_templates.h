@@ -13,6 +13,7 @@
 #define SWARMPERF_REGEX_TEMPLATES(prefix)
 #endif
 
+// NOLINTBEGIN(bugprone-macro-parentheses): the prefix consists of keywords.
 #if NLOHMANN_JSON_VERSION_MAJOR == 3 && NLOHMANN_JSON_VERSION_MINOR == 11 && NLOHMANN_JSON_VERSION_PATCH == 2
 #define SWARMPERF_JSON_TEMPLATES(prefix)                                                                        \
   prefix class nlohmann::detail::serializer<nlohmann::json>;                                                    \
@@ -23,6 +24,7 @@
 #else
 #define SWARMPERF_JSON_TEMPLATES(prefix)
 #endif
+// NOLINTEND(bugprone-macro-parentheses)
 
 SWARMPERF_REGEX_TEMPLATES(extern template)
 SWARMPERF_JSON_TEMPLATES(extern template)

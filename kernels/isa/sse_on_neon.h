@@ -13,6 +13,7 @@
 #pragma GCC diagnostic ignored "-Wshadow"
 #include <simde/x86/sse4.2.h>
 
+// NOLINTBEGIN(bugprone-reserved-identifier): these are the compiler's names for SSE.
 // SIMDe's macros for the functions below accept neither parameter packs nor types that convert to a register, and xsimd
 // passes both.
 #undef _mm_setr_ps
@@ -54,3 +55,4 @@ KERNEL_SHIFT(srai_epi32)
 #define __SSSE3__ 1
 #define __SSE4_1__ 1
 #define __SSE4_2__ 1
+// NOLINTEND(bugprone-reserved-identifier)

@@ -9,8 +9,10 @@
 #include <cstdint>
 
 extern "C" {
+// NOLINTBEGIN(bugprone-reserved-identifier): glibc chose these names.
 extern const std::ptrdiff_t __rseq_offset __attribute__((weak));
 extern const unsigned int __rseq_size __attribute__((weak));
+// NOLINTEND(bugprone-reserved-identifier)
 }
 
 namespace fair_clock {

@@ -19,7 +19,7 @@ function blocks(id, open = true) {
       card.fill = () => {};
       // A slowdown that a gate found on a branch doesn't appear in any run, so the chart wouldn't show it.
       const isRun = !to || runs.some(({commit}) => commit === to);
-      card.append(make("div.two", isRun ? history(benchmark) : make("p.muted", "A gate found this. The history has no run of the commit."), steps(first.steps)));
+      card.append(make("div.two", isRun ? historyView(benchmark) : make("p.muted", "A gate found this. The history has no run of the commit."), steps(first.steps)));
       if (first.cause) card.append(causeOf(first.cause));
       if (!others.length) return;
       const columns = [["Also", "name"], ["History", "drawn"], ["Change", "number"], ["Before → after", "number"]];

@@ -26,7 +26,7 @@ function comparison(older, newer) {
     const step = b.value - a.value, size = step && Math.abs(step / a.value);  // relative, so that changes in different units can be sorted
     const change = one.difference ? one.difference.times * step : 100 * Math.sign(step) * size, word = wordOf(one, change);
     return [{one, a, b, change, size, word, tone: {slower: "worse", faster: "better"}[word] || ""}];
-  })).sort((l, r) => Boolean(r.tone) - Boolean(l.tone) || r.size - l.size);
+  })).sort((l, r) => Number(!l.tone) - Number(!r.tone) || r.size - l.size);
   const counts = ["slower", "faster", "changed", calm, unknown].map((word) => rows.filter((row) => row.word === word)).filter((some) => some.length);
   const percent = " %", unitOf = ({difference}) => difference ? difference.unit : percent;
   const sized = (one, change) => {

@@ -21,7 +21,10 @@ function drawNow(element) {
 const figures = new Set();
 const resized = new ResizeObserver((entries) => {
   if (document.documentElement.matches(".paper")) return;
-  for (const {target} of entries) if (target.clientWidth && target.clientWidth !== target.drawnWidth) target.draw();
+  for (const entry of entries) {
+    const target = /** @type {Element & {drawnWidth?: number, draw: () => void}} */ (entry.target);
+    if (target.clientWidth && target.clientWidth !== target.drawnWidth) target.draw();
+  }
 });
 
 function figure({address, title, says, legend, height = 0}, draw) {
@@ -59,17 +62,17 @@ const redraw = (...how) => { for (const place of figures) if (place.isConnected 
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => redraw());
 
 // Printing needs a white background, less width than most windows have, and a higher resolution.
-let closed = [];
+let closedCards = [];
 addEventListener("beforeprint", () => {
   document.documentElement.classList.add("paper");
-  closed = [...document.querySelectorAll(".card.closed")];
-  for (const card of closed) card.show(true);
+  closedCards = [...document.querySelectorAll(".card.closed")];
+  for (const card of closedCards) card.show(true);
   for (const element of [...waiting.keys()]) if (element.checkVisibility()) drawNow(element);
   redraw(660, 3);
 });
 addEventListener("afterprint", () => {
   document.documentElement.classList.remove("paper");
-  for (const card of closed) card.show(false);
+  for (const card of closedCards) card.show(false);
   redraw();
 });
 

@@ -1,5 +1,5 @@
 // Charts the history of a benchmark: its levels, the tolerance as a band, and a vertical line at each commit that changed it.
-function history(benchmark, options) {
+function historyView(benchmark, options) {
   if (!benchmark.absolute) return historyChart(benchmark, options);
   const measured = {...benchmark, lines: benchmark.absolute, changes: [], marks: [], tone: "", tolerance: undefined, scaled_to: ""};
   const place = make("div"), show = (isAbsolute) => {

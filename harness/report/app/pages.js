@@ -22,7 +22,7 @@ function oneHistory(one) {
     points.map(({at, value}) => [[dayOf(runs[at]), at], nameOf(runs[at].subject, 120), machine, [valueOf(one, value), value]])).reverse(), {label: "Every run"});
   return [
     one.change && make("p", make(`b.${one.tone}`, signs[one.tone], one.change), one.since && ` since ${one.since}`),
-    history(one, {height: 300}),
+    historyView(one, {height: 300}),
     changes.length + one.events.length > 0 && make("ul", changes, one.events.map((event) => make("li", event))),
     part("", "Every run as a table", "", everyRun, false),
   ];

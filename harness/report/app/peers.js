@@ -1,7 +1,7 @@
 // Compares implementations and platforms, for a project that doesn't declare its charts.
 const usuallyShown = 16;
 
-function ratioCard({id, title, note, rows, ratio}) {
+function ratioCard({id, title, note, rows, ratio = undefined}) {
   if (!rows.length) return undefined;
   const section = make("section.card", {id});
   const show = (some) => {

@@ -60,7 +60,7 @@ function oneResult(one) {
   ];
 }
 
-function everyLaunch({launches: {unit, decimals, before, after}, tone}, width, zoom) {
+function everyLaunch({launches: {unit, decimals, before, after}, tone = undefined}, width, zoom) {
   const places = Array.from({length: Math.max(before.length, after.length)}, (_, i) => i + 1), column = (values) => places.map((i) => values[i - 1] ?? null);
   const series = ["base", tone || "ink"].map(colour).map((paint) => ({stroke: paint, width: 1, points: {show: true, fill: paint, stroke: paint}}));
   const unitAbove = (chart) => {

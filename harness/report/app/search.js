@@ -17,13 +17,13 @@ function search(overview) {
     for (const card of overview.querySelectorAll("article.card")) {
       card.fill();
       card.hidden = !fits(card);
-      found += !card.hidden && words.length > 0;
+      if (!card.hidden && words.length > 0) found += 1;
     }
     // The results of a comparison aren't in a collapsible section.
     for (const row of overview.querySelectorAll(":scope > section.card tbody tr")) {
       if (row.closest("details")) continue;
       row.hidden = !fits(row);
-      found += !row.hidden && words.length > 0;
+      if (!row.hidden && words.length > 0) found += 1;
     }
     for (const one of overview.querySelectorAll("details.part")) {
       if (!before.has(one)) before.set(one, one.open);
@@ -41,7 +41,7 @@ function search(overview) {
     if (field.value) address.searchParams.set("find", field.value);
     else address.searchParams.delete("find");
     try {
-      window.history.replaceState(null, "", address);
+      history.replaceState(null, "", address);
     } catch {
       // Some browsers don't allow changing the URL of a local file.
     }

@@ -29,7 +29,7 @@ function stripAxis(scale, width) {
 }
 
 function strip(result, scale, width, height = 34) {
-  const {pairs, tolerance, middle, low, high, tone, unit, what = "pair"} = result, x = (value) => (width * scale.at(value)).toFixed(1);
+  const {pairs, tolerance, middle, low, high, tone, unit, what = "pair"} = result, x = (value) => Number((width * scale.at(value)).toFixed(1));
   const says = `${counted(pairs.length, what)} from ${Math.min(...pairs)} to ${Math.max(...pairs)}${unit}${tolerance ? `; tolerance ${tolerance}${unit}` : ""}`;
   const ends = [low ?? -Infinity, high ?? Infinity].map((value) => Math.min(width, Math.max(0, Number.isFinite(value) ? x(value) : value)));
   return make("svg.strip", {viewBox: `0 0 ${width} ${height}`, width, height, role: "img", "aria-label": says},

@@ -13,6 +13,7 @@ function keyOf(value) {
   return value?.textContent ?? value;
 }
 
+/** @param {any[]} columns @param {any[][]} rows @param {{label?: string, more?: any, kind?: string}} [options] */
 function table(columns, rows, {label, more, kind = "labelled"} = {}) {
   const body = make("tbody"), lines = rows.map((cells) => ({cells, row: make("tr", cells.map((value, i) => cell(value, columns[i])))}));
   body.append(...lines.map(({row}) => row));

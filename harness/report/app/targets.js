@@ -1,4 +1,5 @@
 // Shows the targets of a run: the must-haves, the other misses, every target as a point, and the history of the score.
+/** @type {[number, string][]} */
 const ticksOfTimes = [[0.01, "100 times worse"], [0.1, "10 times worse"], [1, "target"], [10, "10 times better"], [100, "100"], [1000, "1,000"], [10000, "10,000"]];
 const statusOf = {
   missed: {word: "missed", tone: "worse", order: 0},
@@ -10,7 +11,7 @@ const statusOf = {
 
 function mustHaves() {
   const rows = (facts.targets?.list || []).filter(({tier, repeats}) => tier === 1 && !repeats);
-  rows.sort((a, b) => (a.status === "met") - (b.status === "met") || statusOf[a.status].order - statusOf[b.status].order);
+  rows.sort((a, b) => Number(a.status === "met") - Number(b.status === "met") || statusOf[a.status].order - statusOf[b.status].order);
   return rows.length > 0 && make("section.card", {id: "must-haves"}, make("h2", "Must-haves"), statusTable("Must-haves", rows));
 }
 

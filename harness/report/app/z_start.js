@@ -86,7 +86,7 @@ function follow() {
     return;
   }
   const place = address && document.getElementById(address);
-  for (let at = place; at; at = at.parentElement) if (at.tagName === "DETAILS") at.open = true;
+  for (let at = place; at; at = at.parentElement) if (at instanceof HTMLDetailsElement) at.open = true;
   if (place) place.scrollIntoView();
   else {
     scrollTo(0, left);
@@ -97,7 +97,7 @@ addEventListener("hashchange", follow);
 follow();
 
 addEventListener("keydown", (event) => {
-  if (event.ctrlKey || event.metaKey || event.altKey || /^(INPUT|TEXTAREA|SELECT)$/.test(event.target.tagName)) return;
+  if (event.ctrlKey || event.metaKey || event.altKey || /^(INPUT|TEXTAREA|SELECT)$/.test(/** @type {Element} */ (event.target).tagName)) return;
   if (event.key === "/" && document.getElementById("find")) {
     event.preventDefault();
     document.getElementById("find").focus();

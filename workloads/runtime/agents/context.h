@@ -121,7 +121,7 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   }
   template <Typed T>
   SendResult reply(Message& message, T&& value) {
-    return reply(message, pack(std::move(value)));
+    return reply(message, pack(std::forward<T>(value)));
   }
   template <class T>
   [[nodiscard("ask() sends nothing without co_await")]] Answer ask(Address to, T&& value,

@@ -186,12 +186,10 @@ std::string_view name_of() {
 // Returns whether a member may have this type. The members of a nested struct are checked when that struct is used.
 template <class T>
 constexpr bool is_supported() {
-  if constexpr (is_array<T> || is_a<T, std::optional> || is_a<T, std::vector>) {
+  if constexpr (is_array<T> || is_a<T, std::optional> || is_a<T, std::vector> || Map<T>) {
     return is_supported<typename T::value_type>();
   } else if constexpr (is_a<T, std::pair>) {
     return is_supported<std::remove_const_t<typename T::first_type>>() && is_supported<typename T::second_type>();
-  } else if constexpr (Map<T>) {
-    return is_supported<typename T::value_type>();
   } else {
     return Number<T> || std::is_same_v<T, std::string> || Typed<T>;
   }

@@ -72,6 +72,7 @@ class Remote {
     return write(self, std::move(journal), std::move(body), timeout);
   }
   template <class T>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): clang-tidy misses the move in a template.
   Task<> post(Context& self, std::string journal, T&& value, Duration timeout) const requires Typed<std::decay_t<T>> {
     return write(self, std::move(journal), pack(std::forward<T>(value)), timeout);
   }

@@ -30,7 +30,7 @@ public final class HandleCounter implements InternalProfiler {
   }
 
   @Override
-  public Collection<? extends Result> afterIteration(BenchmarkParams params, IterationParams iteration, IterationResult result) {
+  public Collection<? extends Result<?>> afterIteration(BenchmarkParams params, IterationParams iteration, IterationResult result) {
     if (iteration.getType() != IterationType.WARMUP) return Collections.emptyList();
     addCounts(1);
     // The first iteration runs the same code, so that its classes don't count as the benchmark's memory.

@@ -83,7 +83,7 @@ public final class Hook implements ExternalProfiler, InternalProfiler {
 
   // The other version mustn't wait for one that has failed.
   @Override
-  public Collection<? extends Result> afterTrial(BenchmarkResult result, long process, File output, File errors) {
+  public Collection<? extends Result<?>> afterTrial(BenchmarkResult result, long process, File output, File errors) {
     request.bothReached("warm");
     request.bothReached("waiting");
     return Collections.emptyList();
@@ -103,7 +103,7 @@ public final class Hook implements ExternalProfiler, InternalProfiler {
   }
 
   @Override
-  public Collection<? extends Result> afterIteration(
+  public Collection<? extends Result<?>> afterIteration(
       BenchmarkParams params, IterationParams iteration, IterationResult result) {
     // The option -wmb also warms other benchmarks up.
     if (!(request.name + "/").startsWith(params.getBenchmark() + "/")) return Collections.emptyList();
