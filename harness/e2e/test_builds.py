@@ -68,33 +68,36 @@ def start_without_ending(project, *arguments):
     return process, open(reader)
 
 
+def read_until(stream, text):
+    """Returns the lines up to the first one that has the text."""
+    lines = ""
+    for line in stream:
+        lines += line
+        if text in line:
+            return lines
+    raise AssertionError(f"no line has '{text}':\n{lines}")
+
+
 def test_a_second_one_waits_and_builds_versions_of_its_own(project):
     """Both check out into one folder: without a lock one would compile what the other has checked out. A command skips what another
     has stored, and takes the builds of one that has ended, so each has its own database, and neither ends before both have built."""
     marker, go = project.folder.parent / "building", project.folder.parent / "go"
-    marker.touch()
-
-    def wait_for_builds(count):
-        deadline = time.monotonic() + 120
-        while len(marker.read_text()) < count and time.monotonic() < deadline:
-            time.sleep(0.01)
-
-    for nanoseconds in 1000, 1100:
-        build = f"echo >> '{marker}'; until [ -e '{go}' ]; do sleep 0.05; done; cp nanoseconds times.txt"
-        commit(project, None, build, nanoseconds=f"work {nanoseconds}\n")
-    command = "backfill", "HEAD~2..HEAD", "--launches", "1", "--json"
-    first = start_without_ending(project, *command)
-    wait_for_builds(1)
-    second = start_without_ending(project, *command, "--db", project.db.with_name("second.db"))
-    assert any("another swarmperf is building commits of this project; waiting for it" in line for line in second[0].stderr)
+    build = f"touch '{marker}'; until [ -e '{go}' ]; do sleep 0.05; done; cp nanoseconds times.txt"
+    commits = [commit(project, None, build, nanoseconds=f"work {nanoseconds}\n")[:10] for nanoseconds in (1000, 1100)]
+    command = "backfill", "HEAD~2..HEAD", "--launches", "1", "--json", "--filter", "work"
+    first, first_out = start_without_ending(project, *command)
+    while not marker.exists() and first.poll() is None:
+        time.sleep(0.01)
+    second, second_out = start_without_ending(project, *command, "--db", project.db.with_name("second.db"))
+    read_until(second.stderr, "another swarmperf is building commits of this project; waiting for it")
     go.touch()
-    wait_for_builds(6)  # Each builds both commits, and the start of the range.
+    logs = [read_until(process.stderr, f"compare  {commits[1]}") for process in (first, second)]
     with ThreadPoolExecutor() as pool:
-        outputs = list(pool.map(lambda pipe: pipe.read(), (first[1], second[1])))
-    for (process, _), out in zip((first, second), outputs):
+        outputs = list(pool.map(lambda pipe: pipe.read(), (first_out, second_out)))
+    for process, log, out in zip((first, second), logs, outputs):
         err = process.communicate(timeout=120)[1]
-        assert [round(r["measured"][0]["median"] * 1e9, -1) for r in json.loads(out)["results"]] == [1000, 1100], err
-    assert marker.read_text() == "\n" * 6, "their benchmarks mustn't see each other's files"
+        assert [round(r["measured"][0]["median"] * 1e9, -1) for r in json.loads(out)["results"]] == [1000, 1100], log + err
+        assert all(f"building {commit}" in log for commit in commits), "their benchmarks mustn't see each other's files"
 
 
 def test_suites_may_share_an_executable_and_patterns_may_overlap(project):

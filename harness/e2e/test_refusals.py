@@ -13,7 +13,6 @@ import scripted
 from conftest import BENCH_TOML, TOOL
 
 
-
 @pytest.mark.parametrize(
     "arguments, code, part",
     [
@@ -207,11 +206,11 @@ def test_a_full_disk_keeps_what_had_finished(project, stranger, tmp_path):
 
 
 def processes_of(project):
-    """Returns the scripted suites and their launchers that are running in the project's folder."""
+    """Returns the processes that have inherited the stepper's variable."""
     found = []
     for process in Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
-            if (process / "cwd").readlink() == project.folder and b"scripted_times" in (process / "cmdline").read_bytes():
+            if project.environment["SCRIPTED_STEPS"].encode() in (process / "environ").read_bytes():
                 found.append(process.name)
     return found
 

@@ -214,7 +214,7 @@ std::string with_python_environment(const std::string& command, const Search& se
   const std::vector<PythonSetup> setups = own_environment_setups(files, {});
   if (setups.empty()) return "";
   std::string problem = run_python_setup(setups[0], search.say);
-  const std::string own_command = in_own_environment(command);
+  std::string own_command = in_own_environment(command);
   if (problem.empty() && own_command == command) problem = "the command doesn't start their Python";
   if (problem.empty()) problem = how_it_ended(run_with_arguments(own_command, {}));
   if (!problem.empty()) {

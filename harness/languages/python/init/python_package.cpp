@@ -182,7 +182,7 @@ bool installs_with_uv() {
 std::string install_python_setup(const PythonSetup& python_setup) {
   const std::string folder = install_folder_of(python_setup);
   refuse_users_folder(folder);
-  const std::string error = run_and_get_error(python_setup.commands);
+  std::string error = run_and_get_error(python_setup.commands);
   if (fs::is_directory(folder)) mark_build_folder(folder);
   return error;
 }
