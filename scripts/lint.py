@@ -32,7 +32,8 @@ CHECKS = ("-*,bugprone-*,-bugprone-easily-swappable-parameters,-bugprone-narrowi
           "-bugprone-implicit-widening-of-multiplication-result,performance-*,-performance-enum-size")
 CLANG_TIDY = "clang-tidy-14", "--quiet", "-p", "build/release/lint", "--warnings-as-errors=*", f"--checks={CHECKS}", "--extra-arg=-Wno-everything"
 # Asio doesn't notice clang 14's coroutines, and SIMDe has to imitate SSE as it does on arm64.
-HEADER_FLAGS = "-std=c++20", '-DSWARMPERF_VERSION="0"', "-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE", "-DSIMDE_NO_NATIVE"
+HEADER_FLAGS = ("-std=c++20", '-DSWARMPERF_VERSION="0"', "-DASIO_HAS_CO_AWAIT", "-DASIO_HAS_STD_COROUTINE", "-DSIMDE_NO_NATIVE",
+                "-DSIMDE_NO_CHECK_IMMEDIATE_CONSTANT")
 # These headers define the same names as others, so they're read one by one: those of sample projects, and the stand-in for SSE.
 LONE_HEADER = re.compile(r"ci/|docs/|kernels/isa/sse_on_neon\.h")
 # These files are input for other tools, whose headers and packages aren't here.
