@@ -143,6 +143,7 @@ TEST_F(DeclaredMetrics, NearZeroOnlyTheLeastChangeCounts) {
   sides_.policy.overrides = {
       {.benchmarks = "*", .lane = "", .minimum = parse_minimum("100B", "minimum"), .metric = size.name}};
   for (const MetricInfo& metric : {counter, size}) {
+    launcher_.listed_metrics = {metric};
     for (const double base : {-5.0, 0.0, 5.0}) {
       for (const double head : {30.0, 200.0}) {
         report(metric, [&](bool is_head, double) { return (is_head ? head : base) + heavy_tailed(); });

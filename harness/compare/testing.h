@@ -68,6 +68,7 @@ class ScriptedLauncher final : public Launcher {
   bool gives_long_turns = true;  // The kernel can give a long pair long turns.
   // Returns the counters of one run of base (0) or head (1). If it's set, a run's calls depend on its length.
   std::function<std::map<std::string, double>(std::size_t side, double calls)> counters;
+  std::vector<MetricInfo> listed_metrics;         // Each benchmark declares these through the suite protocol.
   std::function<bool(std::size_t side)> crashes;  // It's asked for each run of a benchmark's pair.
   std::vector<Task> paired_tasks;                 // the task of each pair that had counters, or was long
 
@@ -83,6 +84,7 @@ class ScriptedLauncher final : public Launcher {
       const bool is_threaded = has_threads && suite.name != "control";
       b.single_threaded = b.twin = !is_threaded;
       if (is_threaded || (reads_wall_clock && suite.name != "control")) b.clock = wall_clock;
+      if (suite.name != "control") b.metrics = listed_metrics;
       listing.benchmarks.push_back(b);
     };
     if (unlisted.contains(suite.name + " " + suite.command.at(0)))
@@ -249,11 +251,12 @@ class ScriptedLauncher final : public Launcher {
     const double calls = std::max(1.0, std::round(task.measured_s / launch.samples[0].values[0]));
     launch.samples[0].iterations = std::int64_t(calls);
     Series series = launch.samples[0].series;
-    series.unit = "1";
     series.kind = MetricKind::count;
     series.primary = series.judged = false;
     for (const auto& [name, value] : counters(side, calls)) {
       series.metric = name;
+      const auto declared = std::ranges::find(task.base.metrics, name, &MetricInfo::name);
+      series.unit = declared == task.base.metrics.end() ? "1" : declared->unit;
       launch.samples.push_back({series, std::int64_t(calls), {value}});
     }
     apply_directions((side == 0 ? task.base_arm : task.head_arm)->suite, launch.samples);
