@@ -77,6 +77,7 @@ class Project:
         self.folder = folder
         self.tool = tool
         self.shares_machine = False  # for tests whose answers a busy machine doesn't change, such as counts
+        self.makes_up_times = False  # for tests whose own suites report made-up times
         self.db = folder.parent / "store.db"
         self.environment = dict(os.environ, SWARMPERF_CACHE=str(folder.parent / "cache"), SWARMPERF_DB=str(self.db), NO_COLOR="1",
                                 COLUMNS="250", PYTEST_ADDOPTS=WITHOUT_XDIST)
@@ -100,7 +101,7 @@ class Project:
             kinds = {suite.get("kind") for suite in tomllib.loads((self.folder / "bench.toml").read_text())["suite"]}
         except (OSError, ValueError, KeyError, TypeError, AttributeError):  # Some tests have no such file, or a broken one.
             kinds = set()
-        return kinds == {"metric"} or (self.folder / "suite.sh").exists()
+        return self.makes_up_times or kinds == {"metric"} or (self.folder / "suite.sh").exists()
 
     def lock(self, verb=""):
         """Tests that judge real times take turns with the machine's one lock; all others run side by side. `run` judges nothing.

@@ -33,7 +33,7 @@ json.dump({"context": {"swarmperf": json.dumps(declared)}, "benchmarks": entries
 @pytest.fixture
 def odd(project, tmp_path):
     """Compares two sides of the suite that behaves as the given Python text says; returns the answer of ab."""
-    project.shares_machine = True
+    project.makes_up_times = True
     folder = tmp_path / "odd"
     folder.mkdir()
     (folder / "suite.py").write_text(SUITE)
@@ -105,6 +105,7 @@ def test_twins_that_did_not_run_together_are_repeated_and_said(odd):
     with sqlite3.connect(odd.project.db) as store:
         kept = store.execute("SELECT count(*) FROM launch WHERE failure LIKE 'repeated:%' AND benchmarks = 'odd'").fetchone()[0]
         counted = store.execute("SELECT count(*) FROM launch WHERE failure = '' AND benchmarks = 'odd' AND side <> 'solo'").fetchone()[0]
+        assert store.execute("SELECT count(steal) FROM launch").fetchone()[0] == 0, "the real machine's steal time isn't read"
     assert (kept, counted) == (8, 8), "nothing is dropped in silence"
 
 

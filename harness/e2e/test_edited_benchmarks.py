@@ -80,6 +80,7 @@ func BenchmarkEncode(b *testing.B) {
 @pytest.mark.parametrize("size, time, verdict", [(700, 1000, "same"), (2000, 2000, "slower")])
 def test_times_are_not_scaled_by_the_output_of_the_code_under_test(theirs: Project, size: int, time: int, verdict: str) -> None:
     library = "package shop\n\nvar Bytes, Nanoseconds = %d.0, %d.0\n"
+    theirs.makes_up_times = True
     commit(theirs, GO | {"shop.go": library % (1000, 1000), "shop_test.go": ENCODING})
     commit(theirs, {"shop.go": library % (size, time)})
     result = gate(theirs, "--no-cause")
