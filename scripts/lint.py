@@ -171,7 +171,8 @@ def go_vet(folder: str) -> str:
     with tempfile.NamedTemporaryFile("w") as overlay:
         json.dump({"Replace": {str(testing / file.name): str(file) for file in (ROOT / folder).glob("*.go")}}, overlay)
         overlay.flush()
-        return run(["go", "vet", f"-overlay={overlay.name}", "testing"])
+        # Some files are only compiled for Linux, and others only for the rest.
+        return "".join(run(["env", f"GOOS={system}", "go", "vet", f"-overlay={overlay.name}", "testing"]) for system in ("linux", "darwin"))
 
 
 def missing_programs(checker: str) -> list[str]:

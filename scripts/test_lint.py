@@ -31,6 +31,7 @@ MISTAKES = {
     "new script without types": ("tsc", "packaging/new.mjs", 'export {twice} from "./loose.mjs";\n', UNTYPED),
     "earlier script": ("tsc", "packaging/loose.mjs", UNTYPED, UNTYPED + "twice(1, 2).foo();\n"),
     "Go": ("go vet", GO_HOOK, "package testing\n\nfunc ownNew(b *B) { b.N = 1 }\n", "package testing\n\nfunc ownNew(b *B) { b.N = b.N }\n"),
+    "Go for other systems": ("go vet", GO_HOOK, "package testing\n", "//go:build !linux\n\npackage testing\n\nfunc ownNew(b *B) { b.N = b.N }\n"),
     "Go's format": ("gofmt", GO_HOOK, "package testing\n", "package   testing\n"),
     "Java": ("javac", JAVA_HOOK, "class New { int one = 1 / 1; }\n", "class New { int one = 1 / 0; }\n"),
 }
