@@ -63,7 +63,7 @@ def test_bisect_takes_a_new_benchmark_and_counts_a_timeout_as_bad(theirs):
     theirs.shares_machine = True
     theirs.write(cost_dot_sh=". ./work.sh")
     name = theirs.call("list", "--json").json["results"][0]["benchmark"]
-    result = theirs.call("bisect", name, commits[0], "--head-files", "cost.sh", "--timeout", "5s", "--json")
+    result = theirs.call("bisect", name, commits[0], "--head-files", "cost.sh", "--timeout", "2s", "--json")
     assert result.code == 0 and result.json["found"]["commit"] == commits[2], result.out + result.err
 
 
