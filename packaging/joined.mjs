@@ -6,6 +6,8 @@ import {join} from "node:path";
 const staticImport = /^import \{([^}]*)\} from "\.\/([\w.]+)\.mjs";\n/gm;
 // JSDoc names a type as import("./file.mjs").Type, which loads nothing.
 const dynamicImport = /\b(?:import|URL)\((?:\/\*.*?\*\/ *)?"\.\/([\w.]+)\.mjs"(?!\)\.[A-Z])/g;
+const typeImport = /\bimport\("\.\/[\w.]+\.mjs"\)\.(?=[A-Z])/g;
+const builtInImport = /^import \{([^}]*)\} from "(node:[\w/]+)";\n/gm;
 const declaration = /^export ((?:async )?function|class|const) (\w+)/gm;
 
 const libraryName = (name) => `library_${name.replaceAll("-", "_")}`;
@@ -18,6 +20,17 @@ function assertJoinable(name, text) {
 
 // Rewrites a script's imports to refer to the scripts that precede it in the joined file.
 const rewriteImports = (text) => text.replace(staticImport, (_, names, from) => `const {${names.replaceAll(" as ", ": ")}} = $${from};\n`);
+
+// Puts a script into a function that returns its exports. An import can't be in a function, so those of Node's modules go before it.
+function wrapped(name, body, exported) {
+  const imports = [];
+  const inner = body.replace(/^export /gm, "").replace(builtInImport, (_, names, from) => {
+    const namespace = `$${name}$${imports.length}`;
+    imports.push(`import * as ${namespace} from "${from}";\n`);
+    return `const {${names.replaceAll(" as ", ": ")}} = ${namespace};\n`;
+  });
+  return `${imports.join("")}const $${name} = (() => {\n${inner}\nreturn {${exported.join(", ")}};\n})();\n`;
+}
 
 // Converts a library's scripts to the runtime's style, for the `replaced` argument of joinedScripts(). The scripts are found by following imports,
 // starting from `names`.
@@ -47,10 +60,10 @@ export function joinedScripts(folder, roots, replaced = {}) {
       const text = read(name);
       for (const [, , next] of text.matchAll(staticImport)) addScript(next);
       for (const [, next] of text.matchAll(dynamicImport)) pending.push(next);
-      const body = rewriteImports(text);
+      const body = rewriteImports(text).replace(typeImport, "");  // The package doesn't have those files.
       assertJoinable(name, body);
       const names = [...text.matchAll(declaration)].map(([, , declared]) => declared);
-      parts.set(name, name === root ? body : `const $${name} = (() => {\n${body.replace(/^export /gm, "")}\nreturn {${names.join(", ")}};\n})();\n`);
+      parts.set(name, name === root ? body : wrapped(name, body, names));
     };
     addScript(root);
     results.set(root, [...parts.values()].join("\n"));

@@ -12,6 +12,7 @@
  */
 
 const builtInTypes = ["DOMException", "AggregateError", "EvalError", "RangeError", "ReferenceError", "SyntaxError", "TypeError", "URIError"];
+const maxKeptFieldSize = 4096;
 const standardKeys = ["name", "message", "stack"];
 
 /** Returns the function's result, or `fallback` if it throws. @template T @param {() => T} work @param {T} fallback */
@@ -53,7 +54,7 @@ export function encodeError(thrown, parents = []) {
   /** @param {string} key */
   const text = (key) => attempt(() => (typeof thrown[key] === "string" ? thrown[key] : undefined), undefined);
   return {
-    type: builtInTypes.find((type) => attempt(() => thrown instanceof globalThis[type], false)) ?? "Error",
+    type: builtInTypes.find((type) => attempt(() => thrown instanceof Reflect.get(globalThis, type), false)) ?? "Error",
     name: text("name") ?? "Error", message: attempt(() => messageOf(thrown), "an object that can't be printed"), stack: text("stack"), fields,
   };
 }
@@ -64,13 +65,29 @@ const decodeField = (field) => ("error" in field ? decodeError(field.error) : "l
 /** Returns an Error, even if the original was another kind of value. @param {EncodedError} encoded @returns {Error} */
 export function decodeError({type, name, message, stack, fields}) {
   const error = type === "DOMException" ? new DOMException(message, name)
-    : type === "AggregateError" ? new AggregateError([], message) : new globalThis[type](message);
+    : type === "AggregateError" ? new AggregateError([], message) : new (Reflect.get(globalThis, type))(message);
   /** @type {(key: string, value: unknown, enumerable: boolean) => void} */
   const define = (key, value, enumerable) => Object.defineProperty(error, key, {value, enumerable, writable: true, configurable: true});
   if (error.name !== name) define("name", name, false);
   if (stack !== undefined) define("stack", stack, false);
   for (const [key, isEnumerable, field] of fields) define(key, decodeField(field), isEnumerable);
   return error;
+}
+
+/** Returns an error without its large fields, to be kept for long. @param {EncodedError} encoded @returns {EncodedError} */
+export function withoutLargeFields(encoded) {
+  /** @type {(field: EncodedField) => boolean} */
+  const fits = (field) => {
+    let size = 0;
+    // This stops at the limit, and at anything whose size it can't see, such as a Map or a buffer.
+    const count = (/** @type {string} */ key, /** @type {any} */ value) => {
+      const isOpaque = typeof value === "object" && value !== null && !Array.isArray(value) && value.constructor !== Object;
+      if (isOpaque || (size += key.length + (typeof value === "string" ? value.length : 8)) > maxKeptFieldSize) throw new RangeError("too large");
+      return typeof value === "bigint" ? 0 : value;
+    };
+    return attempt(() => Boolean(JSON.stringify(field, count)), false);
+  };
+  return {...encoded, fields: encoded.fields.filter(([, , field]) => fits(field))};
 }
 
 /** @param {string} name @param {string} message */

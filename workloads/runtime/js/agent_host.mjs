@@ -1,19 +1,26 @@
 // The receiving side of a worker. It reads the frames of the main thread and of the other workers, puts messages into mailboxes,
 // and sends answers back. Messages between its own agents take the same path, through a channel that is only a function call.
-import {Channel, Frame, defer, readBatch, workerIndexOf} from "./agent_channel.mjs";
+import {Frame, flushChannels, flushMessages} from "./agent_channel.mjs";
 import {DeadlockDetector} from "./agent_deadlocks.mjs";
-import {decodeError, encodeError, killedWorkerError, retiredError, unknownAgentError} from "./agent_errors.mjs";
+import {decodeError, encodeError, killedWorkerError, retiredError} from "./agent_errors.mjs";
 import {Message, Peer, plainAsk} from "./agent_message.mjs";
 import {Ordering} from "./agent_ordering.mjs";
 import {Outbox} from "./agent_outbox.mjs";
+import {Peers} from "./agent_peers.mjs";
 import {Recovery} from "./agent_recovery.mjs";
 import {AgentRunner} from "./agent_runner.mjs";
 import {Scheduler} from "./agent_scheduler.mjs";
-import {copyOf} from "./message_copy.mjs";
+import {timers} from "./agent_timers.mjs";
+import {DropCounter, StoppedAgents} from "./agent_undeliverable.mjs";
+import {WorkerFlags} from "./agent_worker_flags.mjs";
+import {LinkedQueue} from "./linked_queue.mjs";
+import {copyOf, isSmall} from "./message_copy.mjs";
 
 /**
+ * @typedef {import("./agent_channel.mjs").Channel} Channel
  * @typedef {import("./agent_errors.mjs").EncodedError} EncodedError
- * @typedef {{agent: number, name: string, data: unknown, saved: unknown}} Start
+ * @typedef {{sender: string, id: number}} AskId
+ * @typedef {{agent: number, name: string, data: unknown, saved: unknown, savedIn: AskId | null}} Start
  * @typedef {object} HostOptions
  * @property {number} index
  * @property {number} size
@@ -21,8 +28,11 @@ import {copyOf} from "./message_copy.mjs";
  * @property {string} mainName
  * @property {number | null} mailboxCapacity
  * @property {number} handlerTimeout
- * @property {Int32Array | null} [removals] counts the commands to remove an agent that the main thread has posted
+ * @property {Int32Array} [flags] the memory of this worker's WorkerFlags
  */
+
+/** @param {string} message @returns {EncodedError} */
+const tooDeepError = (message) => ({type: "Error", name: "Error", message: `${message}: it's nested too deeply for the receiving thread`, stack: undefined, fields: []});
 
 const maxSpareMessages = 256;
 
@@ -38,15 +48,14 @@ class LocalChannel {
   send(room, id, value) { this.#host.receiveLocal(room, id, value); }
   /** @type {import("./agent_channel.mjs").FrameHandler} */
   write(type, agent, id, value, extra) { this.#host.receive(this.#host.local, type, agent, id, value, extra); }
-  /** @type {import("./agent_channel.mjs").FrameHandler} */
-  writeNow(type, agent, id, value, extra) { this.write(type, agent, id, type === Frame.answer ? copyOf(value) : value, extra); }
+  /** @type {Channel["writeNow"]} */
+  writeNow(type, agent, id, value) { this.write(type, agent, id, type === Frame.answer ? copyOf(value) : value, null); }
   /** @param {object} command */
   control(command) { this.write(Frame.control, 0, 0, command, null); }
   /** @param {number} agent */
   freeRoom(agent) { this.#host.outbox.receive(Frame.room, agent, 0, 1); }
   transfer() {}
   flush() {}
-  close() {}
 }
 
 export class AgentHost {
@@ -57,45 +66,50 @@ export class AgentHost {
   recovery = new Recovery(this);
   ordering = new Ordering(this);
   #deadlocks = new DeadlockDetector(this);
-  /** The reason why each agent has failed for good. @type {Map<number, EncodedError>} */
-  #lostAgents = new Map();
-  /** @type {Peer[]} */
-  #workers;
-  /** @type {import("./agent_channel.mjs").ChannelLike[]} */
-  #channels;
+  stoppedAgents = new StoppedAgents();
+  #drops = new DropCounter((command) => this.tellMain(command));
+  /** Asks that wait for their senders' earlier messages (agent_outbox.mjs). @type {LinkedQueue<Message>} */
+  #parked = new LinkedQueue();
+  /** The message whose handler is on the stack, unless it's a neighbour's sent message. @type {Message | null} */
+  executing = null;
   #kinds;
   #limitsAsks;
   #received = 0;
   #lastUnknownAgent = 0;
+  /** Whether the main thread believes that this worker is idle, and may let the program end. */
+  #seemsIdle = false;
 
-  /** @param {Channel} toMain @param {Record<string, any>} kinds @param {HostOptions} options */
-  constructor(toMain, kinds, {index, size, name, mainName, mailboxCapacity, handlerTimeout, removals}) {
-    this.scheduler = new Scheduler(removals);
+  /** @param {import("./serve.mjs").WorkerPlatform} platform @param {Channel} toMain @param {Record<string, any>} kinds @param {HostOptions} options */
+  constructor(platform, toMain, kinds, {index, size, name, mainName, mailboxCapacity, handlerTimeout, flags}) {
+    this.platform = platform;
+    this.toMain = toMain;
+    this.flags = new WorkerFlags(flags);
     this.main = new Peer(mainName, toMain);
     this.local = new Peer(name, new LocalChannel(this));
-    this.#workers = Array.from({length: size}, (_, i) => (i === index ? this.local : new Peer("", new Channel())));
-    this.#channels = this.#workers.map(({channel}) => channel);
-    this.outbox = new Outbox(this.#channels, mailboxCapacity);
+    this.peers = new Peers(this, index, size);
+    this.scheduler = new Scheduler(this.flags, size > 1 ? this.peers : null, platform.scope, () => {
+      if (this.#seemsIdle) toMain.control({kind: "active"});
+      this.#seemsIdle = false;
+    });
+    this.outbox = new Outbox(this.peers.channels, mailboxCapacity);
     this.handlerTimeout = handlerTimeout;
     this.#kinds = kinds;
     this.#limitsAsks = mailboxCapacity !== null;
   }
-
-  /** Returns the thread on which an agent lives. @param {number} agent @returns {Peer} */
-  peerOf(agent) { return this.#workers[workerIndexOf(agent, this.#workers.length)]; }
 
   /** Handles one frame. @param {Peer} sender @param {number} type @param {number} agent @param {number} id @param {any} value @param {any} extra */
   receive(sender, type, agent, id, value, extra) {
     if (type === Frame.send || type === Frame.ask) {
       const message = new Message(sender, agent, id, value, type === Frame.ask ? extra ?? plainAsk : null);
       ++this.#received;
-      sender.lastReceivedId = id;
+      if (id > sender.lastReceivedId) sender.lastReceivedId = id;
       if (type === Frame.ask) sender.asks.set(id, message);
-      if (sender === this.local || !(this.recovery.isActive || extra?.isRepeated)) return this.deliver(message);
-      this.recovery.hold(message);
-      this.recovery.advance();
+      if (!extra?.isParked) return this.#admit(message);
+      this.#parked.push(message);
+      this.#deadlocks.follow(message);
     } else if (type === Frame.cancel) {
-      if (sender.asks.has(id)) this.cancel(sender.asks.get(id), decodeError(value));
+      const message = sender.asks.get(id);
+      if (message !== undefined) this.#cancel(message, decodeError(value));
     } else if (type === Frame.control) {
       this.#obey(sender, id, value);
     } else {
@@ -107,7 +121,7 @@ export class AgentHost {
   /** Handles a neighbour's sent message as receive() would, but without looking anything up. @type {Channel["send"]} */
   receiveLocal(room, id, value) {
     if (room.runner === null || room.runner.isRemoved) room.runner = this.agents.get(room.agent) ?? null;
-    if (room.runner === null || this.recovery.isActive) return this.receive(this.local, Frame.send, room.agent, id, value, null);
+    if (room.runner === null) return this.receive(this.local, Frame.send, room.agent, id, value, null);
     const message = this.#spareMessages.pop() ?? new Message(this.local, 0, 0, undefined, null);
     message.agent = room.agent;
     message.id = id;
@@ -128,19 +142,17 @@ export class AgentHost {
   deliver(message) {
     const agent = this.agents.get(message.agent);
     // A neighbour that keeps sending to a missing agent has to wait for the event loop now and then, or it would block the worker.
-    if (agent === undefined) return message.sender === this.local ? defer(() => this.#bounce(message)) : this.#bounce(message);
-    if (message.sender === null) return void agent.create(message, this.#kinds);
+    if (agent === undefined) return message.sender === this.local ? timers.defer(() => this.#bounce(message)) : this.#bounce(message);
+    if (message.isStart) return agent.create(message, this.#kinds);
     agent.enqueue(message);
-    // The sender may wait for an agent whose start is still being held.
-    if (this.recovery.isActive && agent.start?.queue) this.recovery.release(agent.start);
-    if (message.ask !== null && message.ask.asker !== 0 && agent.current?.awaited?.size > 0) this.#deadlocks.follow(message);
+    if (message.ask !== null && message.ask.asker !== 0 && agent.current?.awaited?.size) this.#deadlocks.follow(message);
   }
 
   /** Takes a message out of its queue, and gives the room back to its sender. @param {Message} message */
   dequeue(message) {
     message.queue?.remove(message);
     if (message.room !== null) this.outbox.freeRoom(message.room, 1);
-    else if (message.sender !== null && (message.ask === null || this.#limitsAsks)) message.sender.channel.freeRoom(message.agent);
+    else if (message.ask === null ? !message.isStart : this.#limitsAsks) message.sender.channel.freeRoom(message.agent);
   }
 
   /** Marks a message as dealt with. If it hasn't begun, it never will. @param {Message} message */
@@ -160,7 +172,7 @@ export class AgentHost {
     try {
       this.#reply(message, Frame.answer, value);
     } catch (problem) {
-      return this.reject(message, new Error(`the answer cannot be sent: ${problem.message}`));
+      return this.reject(message, new Error(`the answer cannot be sent: ${encodeError(problem).message}`));
     }
     this.settle(message);
   }
@@ -172,95 +184,168 @@ export class AgentHost {
     if (message.ask !== null) this.#reply(message, Frame.failure, encodeError(reason));
   }
 
+  /** Settles an ask that this worker has found to be cancelled or too late. @param {Message} message @param {Error} reason */
+  expire(message, reason) {
+    this.#cancel(message, reason);
+    if (reason.name === "TimeoutError") this.#reply(message, Frame.expired, null);
+  }
+
+  /** @param {AgentRunner} runner @param {number} agent @param {unknown} value */
+  save(runner, agent, value) {
+    const {current} = runner, savedIn = current?.ask && current.sender !== this.local ? {sender: current.sender.name, id: current.id} : null;
+    flushMessages();  // The saved state may say that earlier messages have been sent.
+    const fallback = isSmall(value) ? null : {kind: "report", source: "save", agent, error: tooDeepError("the state cannot be saved")};
+    this.toMain.control({kind: "saved", agent, value, savedIn}, fallback);
+    if (savedIn !== null && current?.sender !== this.main) runner.savedIn = current;
+  }
+
+  /** Posts a command, after the messages that agents have sent before. @param {{kind: string, error?: EncodedError} & Record<string, unknown>} command */
+  tellMain(command) {
+    flushMessages();
+    this.toMain.control(command, command.error?.fields.length ? {...command, error: {...command.error, fields: []}} : null);
+  }
+
+  /** Posts what the dying worker still has, and what it was doing. */
+  onExit() {
+    const runners = [...this.agents.values()], {executing} = this;
+    flushChannels();
+    this.#drops.report();
+    // A suspect on this worker can cause a neighbour's message, or make another worker send one.
+    const isFromOutside = executing !== null && (executing.sender === this.main || (executing.sender !== this.local && executing.ask !== null));
+    /** @type {import("./agent_blame.mjs").ExitState} */
+    const state = {
+      wasInHandler: executing !== null, isUnrelated: isFromOutside && !this.recovery.running.has(executing),
+      runningCount: runners.filter(({current}) => current !== null).length, hasProgressed: runners.some(({hasProgressed}) => hasProgressed),
+    };
+    this.toMain.control({kind: "exit", state});
+  }
+
+  /** @param {Message} message */
+  #admit(message) {
+    if (message.sender === this.local) this.deliver(message);
+    else this.recovery.admit(message);
+  }
+
   /** Settles an ask whose sender no longer waits. @param {Message} message @param {unknown} reason */
-  cancel(message, reason) {
+  #cancel(message, reason) {
     const hasBegun = message.queue === null;
     this.settle(message);
     if (hasBegun) message.abort(reason);
   }
 
-  /** Reports an error that no caller gets. @param {string} source @param {number} agent @param {unknown} error */
-  report(source, agent, error) { this.main.channel.control({kind: "report", source, agent, error: encodeError(error)}); }
-
-  /** @param {Message} message @param {number} type @param {unknown} value */
-  #reply({sender, agent, id}, type, value) {
-    if (sender === this.main) this.ordering.announceMessages(this.#workers);
-    sender.channel.writeNow(type, agent, id, value, null);
+  /** @param {Message} message @param {number} type @param {any} value */
+  #reply(message, type, value) {
+    const {sender, agent, id} = message;
+    if (sender === this.local) return sender.channel.writeNow(type, agent, id, value, null);
+    if (this.peers.all.length > 1) flushMessages();  // An ask that has been answered isn't repeated, so its messages must be safe by then.
+    if (sender === this.main) this.ordering.announceMessages(this.peers.all);
+    const replacement = isSmall(value) ? null : type === Frame.answer ? tooDeepError("the answer cannot be sent") : {...value, fields: []};
+    sender.channel.writeNow(type, agent, id, value, replacement && [Frame.failure, agent, id, replacement, null]);
+    const runner = sender === this.main ? undefined : this.agents.get(agent);
+    if (runner?.savedIn !== message) return;
+    // After a crash, the agent then doesn't have to wait for the sender's word that this ask won't be repeated (agent_recovery.mjs).
+    runner.savedIn = null;
+    this.toMain.controlLater({kind: "answered", agent});
   }
 
   /** Refuses a message to an agent that doesn't exist. @param {Message} message */
   #bounce(message) {
-    const {agent} = message, reason = this.#lostAgents.has(agent) ? decodeError(this.#lostAgents.get(agent)) : unknownAgentError(agent);
+    const {agent} = message, reason = this.stoppedAgents.errorFor(agent), isNew = agent !== this.#lastUnknownAgent;
+    if (message.isSettled) return;
     this.dequeue(message);
     this.reject(message, reason);
-    if (message.ask !== null || agent === this.#lastUnknownAgent) return;
-    this.#lastUnknownAgent = agent;  // A stream of messages gets one report.
-    this.report("undeliverable", agent, reason);
+    if (message.ask !== null) return;
+    // Only a stopped agent's messages are all counted. A stream of messages to any other gets one report.
+    this.#lastUnknownAgent = agent;
+    if (isNew || this.stoppedAgents.agents.has(agent)) this.#drops.add(agent, reason);
+    if (isNew) this.#drops.report();
   }
 
   /** @param {Peer} sender @param {number} id @param {any} command */
   #obey(sender, id, command) {
     switch (command.kind) {
-      case "start": return this.deliver(this.#prepareStart(command));
+      case "start": return this.deliver(this.#prepareStart(command, 0));
       case "restore":
-        this.#lostAgents = command.lostAgents;
-        for (const start of command.starts) this.recovery.hold(this.#prepareStart(start));
-        return this.recovery.advance();
+        for (const address of command.peers) this.peers.connect(address);
+        for (const [agent, error] of command.stoppedAgents) this.stoppedAgents.add(agent, error && decodeError(error));
+        this.recovery.restore(command.starts.map((/** @type {Start} */ start) => this.#prepareStart(start, -1)), command.isolation);
+        return this.peers.sleep();
+      case "stopped": return this.#onStopped(command.agent, decodeError(command.error));
       case "remove": return this.#remove(command);
-      case "connect": return this.#connect(command);
-      case "waitFor": return this.ordering.waitFor(this.#workers[command.index], id);
+      case "reconnect": return this.#reconnect(command);
+      case "repeated": return this.recovery.onRepeated(sender);
+      case "unpark": return this.#unpark(sender.asks.get(id));
+      case "waitFor": return this.ordering.waitFor(this.peers.all[command.index], id);
       case "probe": return this.#deadlocks.follow(sender.asks.get(id), command.probe);
       case "breakCycle": return this.#deadlocks.breakCycle(command.victim);
-      case "status": {
-        const isIdle = !this.recovery.isActive && [...this.agents.values()].every((agent) => agent.isIdle) && this.outbox.isIdle;
-        return sender.channel.control({kind: "status", activity: isIdle ? this.#received + this.outbox.nextId : null});
-      }
+      case "status": return this.#reportStatus(command.isDraining);
     }
   }
 
-  /** @param {Start} start */
-  #prepareStart(start) {
-    if (!this.agents.has(start.agent)) this.agents.set(start.agent, new AgentRunner(this));
-    return this.agents.get(start.agent).start = new Message(null, start.agent, 0, start, null);
+  /** @param {Message | undefined} message */
+  #unpark(message) {
+    if (message?.queue !== this.#parked) return;
+    this.#parked.remove(message);
+    this.#admit(message);
   }
 
-  /** @param {{agent: number, error: EncodedError | null, isLost: boolean}} command has no error if the agent was retired */
-  #remove({agent, error, isLost}) {
+  /** @param {boolean} isDraining whether handlers count even if their asks have been cancelled */
+  #reportStatus(isDraining) {
+    let isIdle = !this.recovery.isHolding && this.outbox.isIdle;
+    for (const agent of this.agents.values()) if (!(isIdle &&= isDraining ? agent.isIdle : !agent.hasOpenMessages)) break;
+    if (isIdle) this.#drops.report();
+    this.#seemsIdle = isIdle;
+    this.toMain.control({kind: "status", activity: isIdle ? this.#received + this.outbox.nextId : null});
+  }
+
+  /** @param {Start} start @param {number} id */
+  #prepareStart(start, id) {
+    const runner = this.agents.get(start.agent) ?? new AgentRunner(this);
+    this.agents.set(start.agent, runner);
+    return runner.start = new Message(this.main, start.agent, id, start, null);
+  }
+
+  /** An agent on any worker has failed for good. @param {number} agent @param {Error} reason */
+  #onStopped(agent, reason) {
+    this.stoppedAgents.add(agent, reason);
+    this.outbox.reject([...this.outbox.waiting].filter((request) => request.agent === agent), reason);
+  }
+
+  /** @param {{agent: number, error: EncodedError | null}} command has no error if the agent was retired */
+  #remove({agent, error}) {
     const runner = this.agents.get(agent), reason = error === null ? retiredError(agent) : decodeError(error);
-    this.scheduler.onRemoval();
-    if (isLost) this.#lostAgents.set(agent, error);
+    this.flags.onRemoval();
     if (runner === undefined) return;
     this.agents.delete(agent);
     runner.isRemoved = true;
     runner.stop(reason);
-    while (runner.mailbox.first !== null) this.reject(runner.mailbox.first, reason);
+    for (let message; (message = runner.mailbox.first) !== null;) {
+      if (message.ask === null) this.#drops.add(agent, reason);
+      this.reject(message, reason);
+    }
+    this.#drops.report();
+    this.recovery.forget(agent);
   }
 
-  /**
-   * Opens the channel to another worker. If there was one before, that worker has died.
-   * @param {{index: number, name: string, port: any, death?: {error: EncodedError, sender?: string, id?: number}}} command
-   */
-  #connect({index, name, port, death}) {
-    const old = this.#workers[index], isRestart = old.port !== null;
-    const channel = isRestart ? new Channel() : /** @type {Channel} */ (old.channel);
-    const peer = this.#workers[index] = new Peer(name, channel);
-    peer.port = port;
-    this.#channels[index] = channel;
-    channel.connect((batch, transfer) => port.postMessage(batch, transfer));
-    const handle = this.receive.bind(this, peer);
-    const read = (/** @type {unknown} */ batch) => {
-      if (this.#workers[index] !== peer) return;
-      readBatch(batch, handle);
+  /** Another worker has died. @param {{address: import("./agent_link.mjs").PeerAddress, error: EncodedError, culprit: AskId | null}} command */
+  #reconnect({address, error, culprit}) {
+    const reason = decodeError(error), askerDied = new Error(`the asking agent's worker died: ${reason.message}`);
+    let isDone = false;
+    this.peers.reconnect(address, ({peer: old, channel}) => {
+      const blamed = culprit?.sender === this.local.name && this.outbox.requests.get(culprit.id);
+      if (blamed) this.outbox.reject([blamed], killedWorkerError(reason));
+      this.outbox.repeatAsks(address.index, channel.close());
+      // The asker may never have meant to wait, so its asks still run. Their signals let handlers skip work that nobody needs.
+      for (const message of [...old.asks.values()]) {
+        if (message.queue === null || message.queue === this.#parked) this.#cancel(message, askerDied);
+        else message.abort(askerDied);
+      }
+      this.recovery.onRepeated(old);
+      this.peers.sleep();  // The dead worker may have cleared the flag without waking this one.
+      isDone = true;
       this.ordering.resume();
-    };
-    if (port.on) port.on("message", read);  // Node's own interface saves creating an event for each batch.
-    else port.onmessage = (/** @type {MessageEvent} */ {data}) => read(data);
-    if (!isRestart) return;
-    old.channel.close();
-    old.port.close();
-    const reason = decodeError(death.error);
-    if (death.sender === this.local.name) this.outbox.reject(({id}) => id === death.id, killedWorkerError(reason));
-    this.outbox.repeatAsks(index);
-    for (const message of [...old.asks.values()]) this.cancel(message, new Error(`the asking agent's worker died: ${reason.message}`));
+    });
+    // The main thread's next frames may make agents send to the new worker.
+    this.ordering.holdUntil(() => isDone);
   }
 }

@@ -1,17 +1,19 @@
 // A message on the worker that has received it. The start of an agent is represented as a message, too, because the agent's
 // factory can ask other agents and kill its worker, just as a handler can.
+import {timers} from "./agent_timers.mjs";
 
 /**
  * @typedef {object} AskOptions
- * @property {number} deadline as by Date.now(), which all threads have in common
+ * @property {number} deadline on the clock of agent_timers.mjs
  * @property {Int32Array | null} cancelled a flag in shared memory, which the sender sets when its signal aborts
  * @property {number} asker the agent whose handler waits for the answer, or 0
  * @property {number} depth the length of the chain of asks that ends with this one
  * @property {boolean} isRepeated whether the ask was unanswered when the receiver's worker died
+ * @property {boolean} isParked whether the ask stays out of the mailbox until the sender's earlier messages have got room
  */
 
 /** @type {AskOptions} */
-export const plainAsk = {deadline: Infinity, cancelled: null, asker: 0, depth: 0, isRepeated: false};
+export const plainAsk = {deadline: Infinity, cancelled: null, asker: 0, depth: 0, isRepeated: false, isParked: false};
 
 /** A thread that sends messages to this one, or this thread itself. */
 export class Peer {
@@ -21,8 +23,6 @@ export class Peer {
   lastReceivedId = 0;
   /** This thread's messages to it, up to this id, can no longer be overtaken (agent_ordering.mjs). */
   lastConfirmedId = 0;
-  /** @type {MessagePort | null} */
-  port = null;
 
   /**
    * @param {string} name is unique, also among restarts of a worker and runs of the program
@@ -35,9 +35,15 @@ export class Peer {
 }
 
 export class Message {
-  /** @param {Peer | null} sender is null for a start @param {number} agent @param {number} id @param {any} value @param {AskOptions | null} ask */
+  /**
+   * @param {Peer} sender @param {number} agent @param {number} id is 0 for a start, and -1 for a start after the worker's death
+   * @param {any} value @param {AskOptions | null} ask
+   */
   constructor(sender, agent, id, value, ask) {
-    this.previous = this.next = null;
+    /** @type {Message | null} */
+    this.previous = null;
+    /** @type {Message | null} */
+    this.next = null;
     /** The queue in which the message waits, until it begins. @type {import("./linked_queue.mjs").LinkedQueue<Message> | null} */
     this.queue = null;
     this.sender = sender;
@@ -58,8 +64,10 @@ export class Message {
     this.cancellation = null;
   }
 
-  /** The value of `self.messageId`. */
-  get uniqueId() { return this.sender === null ? undefined : `${this.sender.name}-${this.id}`; }
+  get isStart() { return this.id <= 0; }
+
+  /** Identifies the message on all threads, also if it's repeated. */
+  get key() { return this.isStart ? `start-${this.agent}` : `${this.sender.name}-${this.id}`; }
 
   get signal() {
     const state = this.cancellation ??= {controller: null, isAborted: false, reason: undefined};
@@ -80,6 +88,6 @@ export class Message {
     const {ask} = this;
     if (ask === null) return null;
     if (ask.cancelled !== null && Atomics.load(ask.cancelled, 0) !== 0) return new DOMException("the ask was cancelled", "AbortError");
-    return ask.deadline !== Infinity && Date.now() >= ask.deadline ? new DOMException("the ask has timed out", "TimeoutError") : null;
+    return ask.deadline !== Infinity && timers.now() >= ask.deadline ? new DOMException("the ask has timed out", "TimeoutError") : null;
   }
 }

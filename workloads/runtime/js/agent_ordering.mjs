@@ -2,14 +2,19 @@
 // thread. The main thread's next message travels on another channel, and could overtake the agent's. So the answer names the last
 // message that may still be on its way, and that message's worker reads nothing more from the main thread until it has arrived.
 import {Frame} from "./agent_channel.mjs";
+import {timers} from "./agent_timers.mjs";
 
 /** @typedef {import("./agent_message.mjs").Peer} Peer */
 
+const lostMessageMs = 1000;
+
 export class Ordering {
   #host;
-  /** The message that the main thread's frames wait for. @type {{peer: Peer, id: number} | null} */
+  /** Returns whether the main thread's frames may go on. It's null unless they're held. @type {(() => boolean) | null} */
+  #condition = null;
+  /** @type {{peer: Peer, id: number} | null} */
   #awaited = null;
-  /** @type {[type: number, agent: number, id: number, value: any, extra: any][]} */
+  /** @type {import("./agent_channel.mjs").FrameValues[]} */
   #frames = [];
 
   /** @param {import("./agent_host.mjs").AgentHost} host */
@@ -21,31 +26,38 @@ export class Ordering {
       const id = peer.channel.lastMessageId;
       if (id <= peer.lastConfirmedId) continue;
       peer.lastConfirmedId = id;
-      peer.channel.flush();
-      this.#host.main.channel.write(Frame.control, 0, 0, {kind: "sent", value: {to: peer.name, id}}, null);
+      this.#host.toMain.controlLater({kind: "sent", to: peer.name, id});
     }
   }
 
   /** Holds the main thread's further frames, unless the message has arrived already. @param {Peer} peer @param {number} id */
   waitFor(peer, id) {
-    if (peer.lastReceivedId < id) this.#awaited = {peer, id};
+    const awaited = this.#awaited = {peer, id};
+    this.holdUntil(() => peer.lastReceivedId >= awaited.id);
+  }
+
+  /** Holds the main thread's further frames until resume() finds the condition true. @param {() => boolean} condition */
+  holdUntil(condition) {
+    if (!condition()) this.#condition = condition;
   }
 
   /** Handles a frame of the main thread, now or later. @type {import("./agent_channel.mjs").FrameHandler} */
   receiveFromMain = (type, agent, id, value, extra) => {
-    if (this.#awaited === null) this.#host.receive(this.#host.main, type, agent, id, value, extra);
-    else this.#frames.push([type, agent, id, value, extra]);
-    // A worker has died, so the message may never arrive.
-    if (this.#awaited !== null && type === Frame.control && value.kind === "connect") this.#release();
+    if (this.#condition === null) return this.#host.receive(this.#host.main, type, agent, id, value, extra);
+    this.#frames.push([type, agent, id, value, extra]);
+    const awaited = this.#awaited;
+    if (type !== Frame.control || value.kind !== "reconnect" || awaited === null) return;
+    // A browser may discard the last messages of a worker that it terminates.
+    timers.sleep(lostMessageMs).then(() => {
+      awaited.id = 0;
+      this.resume();
+    });
   };
 
   /** Runs after each batch from another worker. */
   resume() {
-    if (this.#awaited !== null && this.#awaited.peer.lastReceivedId >= this.#awaited.id) this.#release();
-  }
-
-  #release() {
-    this.#awaited = null;
+    if (!this.#condition?.()) return;
+    this.#condition = null;
     for (const frame of this.#frames.splice(0)) this.receiveFromMain(...frame);
   }
 }

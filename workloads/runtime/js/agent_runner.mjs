@@ -1,13 +1,18 @@
 // One agent on its worker: its mailbox, its handler, and the `self` that its code sees. The mailbox outlives a failure of the
-// agent. The main thread, which has the saved state, decides whether the agent starts again (agent_team.mjs).
-import {encodeError, namedError} from "./agent_errors.mjs";
+// agent. The main thread, which has the saved state, decides whether the agent starts again (agent_supervisor.mjs).
+import {awaitAgentCode} from "./agent_await_check.mjs";
+import {encodeError, namedError, retiredError} from "./agent_errors.mjs";
 import {Yield} from "./agent_scheduler.mjs";
+import {startTimeout} from "./agent_timers.mjs";
 import {LinkedQueue} from "./linked_queue.mjs";
 
 /**
  * @typedef {import("./agent_message.mjs").Message} Message
  * @typedef {import("./agent_host.mjs").AgentHost} AgentHost
  */
+
+/** `ids.map(self.ask)` passes an array as the third argument, which isn't meant as options. @param {unknown} options */
+const optionsOf = (options) => (typeof options === "object" && options !== null && !Array.isArray(options) ? options : undefined);
 
 /** The second argument of an agent's factory (Self in index.d.ts). Its methods are closures, so that they can be destructured. */
 class Self {
@@ -17,34 +22,37 @@ class Self {
 
   /** @param {AgentRunner} runner @param {AgentHost} host @param {Message} start */
   constructor(runner, host, start) {
-    [this.#runner, this.#host, this.#start] = [runner, host, start];
-    const {agent} = start;
-    // A failed instance may still have timers or a waiting handler. It must not act in the name of its successor.
-    const isReplaced = () => runner.start !== start;
-    /** @type {(method: "ask" | "sendWhenRoom") => (to: number, message: unknown, options?: object) => Promise<any>} */
-    const waiting = (method) => (to, message, options) => {
-      if (isReplaced()) return Promise.reject(new Error(`this instance of agent ${agent} has failed, and can't send any more messages`));
-      const promise = host.outbox[method](to, message, options, runner.current);
-      host.recovery.advance();
-      return promise;
-    };
+    this.#runner = runner;
+    this.#host = host;
+    this.#start = start;
+    const {agent} = start, {flags, outbox} = host;
+    // An instance that has failed or been retired may still have timers or a waiting handler, which must not act any more.
+    const isStopped = () => runner.start !== start || (flags.pendingRemovals > 0 && flags.isBeingRemoved(agent) && host.agents.has(agent));
+    const refuse = () => Promise.reject(runner.start === start || runner.isRemoved ? retiredError(agent)
+      : new Error(`this instance of agent ${agent} has failed, and can't send any more messages`));
     this.agent = agent;
     this.saved = start.value.saved;
-    this.save = (/** @type {unknown} */ value) => { if (!isReplaced()) host.main.channel.control({kind: "saved", agent, value}); };
-    /** @type {(to: number, message: unknown, options?: object) => boolean} */
-    this.send = (to, message, options) => !isReplaced() && host.outbox.send(to, message, options);
-    this.sendWhenRoom = waiting("sendWhenRoom");
-    this.ask = waiting("ask");
+    this.save = (/** @type {unknown} */ value) => { if (!isStopped()) host.save(runner, agent, value); };
+    /** @type {(to: number, message: unknown, options?: unknown) => boolean} */
+    this.send = (to, message, options) => !isStopped() && outbox.send(to, message, optionsOf(options));
+    /** @type {(to: number, message: unknown, options?: unknown) => Promise<void>} */
+    this.sendWhenRoom = (to, message, options) => {
+      if (isStopped()) return refuse();
+      if (host.stoppedAgents.agents.has(to)) return Promise.reject(host.stoppedAgents.errorFor(to));
+      return outbox.sendWhenRoom(to, message, optionsOf(options), agent, runner.current);
+    };
+    /** @type {(to: number, message: unknown, options?: unknown) => Promise<any>} */
+    this.ask = (to, message, options) => (isStopped() ? refuse() : outbox.ask(to, message, optionsOf(options), agent, runner.current));
   }
 
   get #message() { return (this.#runner.start === this.#start && this.#runner.current) || this.#start; }
 
-  get messageId() { return this.#message.uniqueId; }
+  get messageId() { return this.#message.isStart ? undefined : this.#message.key; }
 
   get signal() {
     // A handler that computes without a pause can't receive a cancellation, but it can poll this getter.
     const message = this.#message, reason = message.isSettled ? null : message.expiry();
-    if (reason !== null) this.#host.cancel(message, reason);
+    if (reason !== null) this.#host.expire(message, reason);
     return message.signal;
   }
 }
@@ -61,36 +69,58 @@ export class AgentRunner {
   /** The message or start that is running. @type {Message | null} */
   current = null;
   isRemoved = false;
+  /** The ask from another worker in which the agent has saved, until it's settled. @type {Message | null} */
+  savedIn = null;
+  /** Whether the current instance has got past a message. */
+  hasProgressed = false;
+  #isPaused = false;
   /** @type {((message: unknown) => any) | null} */
   #handler = null;
   #host;
-  /** Whether the current instance has got past a message. */
-  #hasProgressed = false;
 
   /** @param {AgentHost} host */
   constructor(host) { this.#host = host; }
 
   get isIdle() { return this.#handler !== null && this.current === null && this.mailbox.first === null; }
 
+  /** Whether the agent has a message whose sender hasn't given up. */
+  get hasOpenMessages() { return this.mailbox.first !== null || (this.current !== null && !this.current.isSettled && !this.current.isStart); }
+
   /** Calls the agent's factory. @param {Message} start @param {Record<string, any>} kinds the script's exports */
-  async create(start, kinds) {
-    const host = this.#host, {agent, value: {name, data}} = start;
+  create(start, kinds) {
+    const host = this.#host, {agent, value: {name, data}} = start, self = new Self(this, host, start);
+    const onProblem = (/** @type {unknown} */ problem) => { if (this.current === start) this.#fail("start", problem); };
+    const onHandler = (/** @type {any} */ handler) => {
+      if (typeof handler !== "function") return onProblem(new TypeError(`${name}() returned no function that answers messages`));
+      if (this.current !== start) return;
+      this.#handler = handler;
+      host.tellMain({kind: "started", agent});
+      host.settle(start);
+      this.#endTurn();
+    };
     this.current = start;
+    start.value = null;
     host.recovery.begin(start);
     try {
       if (typeof kinds[name] !== "function") throw new RangeError(`kind: "${name}"; the script exports ${Object.keys(kinds).join(", ") || "nothing"}`);
-      const handler = await kinds[name](data, new Self(this, host, start));
-      if (typeof handler !== "function") throw new TypeError(`${name}() returned no function that answers messages`);
-      if (this.current !== start) return;
-      this.#handler = handler;
-      host.main.channel.control({kind: "started", agent});
-      host.settle(start);
-      this.#endTurn();
+      host.platform.scope.run(() => awaitAgentCode(kinds[name](data, self), onHandler, onProblem));
+      host.recovery.onWait(start);
     } catch (problem) {
-      if (this.current === start) this.#fail("start", problem);
-    } finally {
-      start.value = null;
+      onProblem(problem);
     }
+  }
+
+  /** Keeps the agent from handling messages until resume(). */
+  pause() { this.#isPaused = true; }
+
+  /** @param {Message | null} first the message to handle first */
+  resume(first) {
+    if (first?.queue === this.mailbox) {
+      this.mailbox.remove(first);
+      this.mailbox.unshift(first);
+    }
+    this.#isPaused = false;
+    if (this.current === null) this.#endTurn();
   }
 
   /** @param {Message} message */
@@ -102,7 +132,7 @@ export class AgentRunner {
   /** Handles the next message, and returns a value of Yield. */
   runTurn() {
     const host = this.#host, message = this.mailbox.first, handler = this.#handler;
-    if (message === null || handler === null) return Yield.nothing;
+    if (message === null || handler === null || this.#isPaused) return Yield.nothing;
     this.current = message;
     if (message.room === null) return this.#runOther(message, handler);
     // Messages between neighbours are the most frequent, and V8 compiles this short path into one piece.
@@ -115,7 +145,7 @@ export class AgentRunner {
       this.#onThrow(message, problem);
       return Yield.microtasks;
     }
-    this.#hasProgressed = true;
+    this.hasProgressed = true;
     this.#endTurn();
     host.recycle(message);
     return Yield.nothing;
@@ -125,17 +155,21 @@ export class AgentRunner {
   #runOther(message, handler) {
     const host = this.#host;
     host.dequeue(message);
-    if (message.expiry() !== null) {
-      host.settle(message);
+    const expiry = message.expiry();
+    if (expiry !== null) {
+      host.expire(message, expiry);
       this.#endTurn();
       return Yield.nothing;
     }
     host.recovery.begin(message);
     let result;
     try {
+      host.executing = message;
       result = handler(message.value);
+      host.executing = null;
       if (typeof result?.then === "function") return this.#await(message, result);
     } catch (problem) {
+      host.executing = null;
       this.#onThrow(message, problem);
       return Yield.microtasks;
     }
@@ -143,29 +177,32 @@ export class AgentRunner {
     return message.sender === host.local ? Yield.microtasks : Yield.nothing;
   }
 
-  /** Ends the current instance. Its running message is rejected, and its signals abort. @param {Error} reason */
+  /** Ends the current instance. Its running message and its messages that wait for room are rejected, and its signals abort. @param {unknown} reason */
   stop(reason) {
-    const {current, start} = this;
-    this.current = this.#handler = null;
+    const {current, start} = this, {outbox} = this.#host;
+    this.current = this.#handler = this.savedIn = null;
     for (const message of [current, start]) {
       if (message === null) continue;
       this.#host.reject(message, reason);
       message.abort(reason);
     }
+    this.start = null;
+    outbox.reject([...outbox.waiting].filter(({sender}) => sender === start?.agent), reason);
   }
 
   /** @param {Message} message @param {PromiseLike<unknown>} result */
   #await(message, result) {
-    const {handlerTimeout, local} = this.#host;
-    const timer = handlerTimeout === Infinity ? undefined : setTimeout(() => {
+    const {handlerTimeout, local, recovery} = this.#host;
+    const stopTimer = handlerTimeout === Infinity ? null : startTimeout(handlerTimeout, () => {
       if (this.current !== message) return;
       this.#fail("handlerTimeout", namedError("TimeoutError", `agent ${message.agent} didn't finish a message within ${handlerTimeout} ms (handlerTimeout)`));
-    }, handlerTimeout);
-    Promise.resolve(result).then((value) => {
-      clearTimeout(timer);
+    });
+    recovery.onWait(message);
+    awaitAgentCode(result, (value) => {
+      stopTimer?.();
       if (this.current === message) this.#onReturn(message, value);
     }, (problem) => {
-      clearTimeout(timer);
+      stopTimer?.();
       if (this.current === message) this.#onThrow(message, problem);
     });
     // An answer that is only a few microtasks away should leave the thread before a neighbour begins a long turn.
@@ -175,7 +212,7 @@ export class AgentRunner {
   /** @param {Message} message @param {unknown} value */
   #onReturn(message, value) {
     if (message.ask !== null) this.#host.answer(message, value);
-    this.#hasProgressed = true;
+    this.hasProgressed = true;
     this.#endTurn();
   }
 
@@ -185,7 +222,7 @@ export class AgentRunner {
     if (!message.isSettled) {
       this.#host.reject(message, problem);
     } else if (![problem, problem?.cause].includes(message.signal.reason)) {
-      this.#host.report("cancelledHandler", message.agent, problem);
+      this.#host.tellMain({kind: "report", source: "cancelledHandler", agent: message.agent, error: encodeError(problem)});
     }
     this.#endTurn();
   }
@@ -197,10 +234,8 @@ export class AgentRunner {
 
   /** @param {"start" | "handler" | "handlerTimeout"} source @param {any} problem */
   #fail(source, problem) {
-    const {start} = this;
-    this.#host.main.channel.control({kind: "failed", agent: start.agent, source, error: encodeError(problem), hasProgressed: this.#hasProgressed});
-    this.#hasProgressed = false;
+    this.#host.tellMain({kind: "failed", agent: this.start?.agent, source, error: encodeError(problem), hasProgressed: this.hasProgressed});
+    this.hasProgressed = false;
     this.stop(problem);
-    this.start = null;
   }
 }

@@ -1,31 +1,33 @@
 // The main thread's record of the agents. It keeps each agent's data and saved state, starts a failed agent again, and gives up
-// on one that fails too often. The rules are those of the C++ runtime (workloads/runtime/agents/agent_slot.cpp).
+// on one that fails too often.
 import {Frame, workerIndexOf} from "./agent_channel.mjs";
-import {encodeError, retiredError, unknownAgentError} from "./agent_errors.mjs";
+import {decodeError, encodeError, retiredError, withoutLargeFields} from "./agent_errors.mjs";
+import {Placement} from "./agent_placement.mjs";
+import {RestartPolicy} from "./agent_restart_policy.mjs";
+import {timers} from "./agent_timers.mjs";
+import {StoppedAgents, stoppedError} from "./agent_undeliverable.mjs";
 import {copyOf} from "./message_copy.mjs";
 
-const restartWindowMs = 60_000;
-const firstPauseMs = 10, maxPauseMs = 5000;
-
 /**
- * @typedef {(error: Error, source: string, agent: number | undefined, description: string) => void} Report
+ * @typedef {(error: Error, context: import("./index.js").ErrorContext) => void} Report
+ * @typedef {{name: string, data: unknown, worker: number | undefined, resolve: (agent: number) => void, reject: (error: Error) => void}} Spawn
  * @typedef {object} AgentRecord
  * @property {import("./agent_host.mjs").Start} start
- * @property {{resolve: (agent: number) => void, reject: (error: Error) => void} | null} spawn is null once the agent has started
- * @property {number[]} failures the times of its recent failures
- * @property {number} nextPauseMs
- * @property {any} timer is set during the pause before a restart
+ * @property {Spawn | null} spawn is null once the agent has started
+ * @property {RestartPolicy | null} policy is null until the agent has failed
+ * @property {boolean} isPausing whether the agent waits for its restart
  */
 
-/** @type {Record<string, string>} */
 const failureDescriptions = {start: "threw while it was starting again", handler: "threw on a sent message", handlerTimeout: "didn't finish a message in time"};
 
 export class Supervisor {
   /** @type {Map<number, AgentRecord>} */
   #records = new Map();
-  /** The reason why each agent has failed for good. @type {Map<number, Error>} */
-  #lostAgents = new Map();
-  /** For each worker, the number of its agents and the number that its next agent gets. */
+  #stoppedAgents = new StoppedAgents();
+  #placement = new Placement();
+  /** The calls of spawn() that have no worker yet. They're placed together. @type {Spawn[]} */
+  #unplaced = [];
+  /** For each worker, its agents and the number that its next agent gets. @type {{agents: Map<number, AgentRecord>, nextAgent: number}[]} */
   #workers;
   #threads;
   #outbox;
@@ -38,33 +40,31 @@ export class Supervisor {
    * @param {import("./agent_outbox.mjs").Outbox} outbox @param {{size: number, maxRestarts: number}} options @param {Report} report
    */
   constructor(threads, outbox, {size, maxRestarts}, report) {
-    this.#workers = Array.from({length: size}, (_, index) => ({agents: new Set(), nextAgent: index + 1}));
-    [this.#threads, this.#outbox, this.#maxRestarts, this.#report] = [threads, outbox, maxRestarts, report];
+    this.#workers = Array.from({length: size}, (_, index) => ({agents: new Map(), nextAgent: index + 1}));
+    this.#threads = threads;
+    this.#outbox = outbox;
+    this.#maxRestarts = maxRestarts;
+    this.#report = report;
   }
 
-  /** @param {string} name @param {unknown} data @returns {Promise<number>} */
-  spawn(name, data) {
-    const worker = this.#workers.reduce((best, one) => (one.agents.size < best.agents.size ? one : best));
-    const agent = worker.nextAgent, start = {agent, name, data: copyOf(data), saved: undefined};
-    worker.nextAgent += this.#workers.length;
-    worker.agents.add(agent);
-    ++this.pendingSpawns;
+  /** @param {string} name @param {unknown} data @param {number} [worker] @returns {Promise<number>} */
+  spawn(name, data, worker) {
     return new Promise((resolve, reject) => {
-      this.#records.set(agent, {start, spawn: {resolve, reject}, failures: [], nextPauseMs: 0, timer: null});
-      this.#start(agent);
+      if (this.#unplaced.push({name, data: copyOf(data), worker, resolve, reject}) === 1) Promise.resolve().then(() => this.#placeAll());
+      ++this.pendingSpawns;
     });
   }
 
   /** Throws unless the agent can receive messages. @param {number} agent */
   assertExists(agent) {
-    if (!this.#records.has(agent)) throw this.#lostAgents.get(agent) ?? unknownAgentError(agent);
+    if (!this.#records.has(agent)) throw this.#stoppedAgents.errorFor(agent);
   }
 
   /** @param {number} agent */
   retire(agent) {
-    if (!this.#records.has(agent)) return false;
-    this.#remove(agent, null, false);
-    return true;
+    const record = this.#records.get(agent);
+    if (record) this.#remove(record, null);
+    return record !== undefined;
   }
 
   /** @param {number} agent */
@@ -73,61 +73,96 @@ export class Supervisor {
     if (record) this.#takeSpawn(record)?.resolve(agent);
   }
 
-  /** @param {number} agent @param {unknown} value */
-  onSaved(agent, value) {
-    if (this.#records.has(agent)) this.#records.get(agent).start.saved = value;
+  /** @param {number} agent @param {unknown} value @param {import("./agent_host.mjs").AskId | null} savedIn the ask that the agent is handling */
+  onSaved(agent, value, savedIn) {
+    const start = this.#records.get(agent)?.start;
+    if (start === undefined) return;
+    start.saved = value;
+    start.savedIn = savedIn ?? start.savedIn;
   }
 
-  /** @param {number} agent @param {string} source @param {Error} error @param {boolean} hasProgressed since its last start */
+  /** @param {number} agent has answered the ask in which it saved last */
+  onAnswered(agent) {
+    const start = this.#records.get(agent)?.start;
+    if (start) start.savedIn = null;
+  }
+
+  /** @param {number} agent @param {keyof typeof failureDescriptions} source @param {Error} error @param {boolean} hasProgressed since its last start */
   onFailed(agent, source, error, hasProgressed) {
-    const record = this.#records.get(agent), now = performance.now();
-    if (record?.spawn) return this.#remove(agent, error, false);
-    const failure = `agent ${agent} ${failureDescriptions[source]}`;
-    if (record === undefined) return this.#report(error, source, agent, `${failure}, and has been retired since`);
-    record.failures = [...record.failures.filter((time) => now - time < restartWindowMs), now];
-    if (record.failures.length > this.#maxRestarts) {
-      return this.#giveUp(agent, error, source, `${failure}, and has been stopped, because maxRestarts allows only ${this.#maxRestarts} restarts a minute`);
+    const record = this.#records.get(agent), failure = `agent ${agent} ${failureDescriptions[source]}`;
+    if (record?.spawn) return this.#remove(record, error);
+    if (record === undefined) return this.#report(error, {source, agent, description: `${failure}, and has been retired since`});
+    const policy = record.policy ??= new RestartPolicy(this.#maxRestarts);
+    if (!policy.allowsRestart()) {
+      this.#report(error, {source, agent, description: `${failure}, and has been stopped, because maxRestarts allows only ${this.#maxRestarts} restarts a minute`});
+      return this.#giveUp(record, error);
     }
-    this.#report(error, source, agent, `${failure}, and is restarted from its saved state`);
-    // Pauses keep a short outage from using up the restarts. They don't count towards the minute.
-    const pauseMs = hasProgressed ? 0 : record.nextPauseMs;
-    record.nextPauseMs = Math.min(maxPauseMs, Math.max(firstPauseMs, 2 * pauseMs));
-    if (pauseMs === 0) return this.#start(agent);
-    record.failures = record.failures.map((time) => time + pauseMs);
-    record.timer = setTimeout(() => this.#start(agent), pauseMs);
-    record.timer.unref?.();
+    this.#report(error, {source, agent, description: `${failure}, and is restarted from its saved state`});
+    const pauseMs = policy.nextPauseMs(hasProgressed);
+    if (pauseMs === 0) return this.#start(record);
+    record.isPausing = true;
+    timers.sleep(pauseMs).then(() => { if (record.isPausing) this.#start(record); });
   }
 
-  /**
-   * Recreates the agents of a worker that has been restarted.
-   * @param {number} index @param {{agent: number, error: Error} | null} culprit the agent whose start has killed the worker
-   */
-  restore(index, culprit) {
-    const {agents} = this.#workers[index];
-    if (agents.has(culprit?.agent)) {
-      const {agent, error} = culprit;
-      if (this.#records.get(agent).spawn !== null) this.#remove(agent, error, false);
-      else this.#giveUp(agent, error, "start", `agent ${agent} killed its worker while it was starting again, and has been stopped`);
+  /** Stops an agent whose start has killed its worker twice. @param {number} agent @param {Error} error */
+  blame(agent, error) {
+    const record = this.#records.get(agent);
+    if (record?.spawn === null) {
+      this.#report(error, {source: "start", agent, description: `agent ${agent} killed its worker while it was starting again, and has been stopped`});
     }
-    const records = [...agents].map((agent) => this.#records.get(agent));
-    for (const {timer} of records) clearTimeout(timer);
-    this.#threads[index].channel.control({
-      kind: "restore", starts: records.map(({start}) => start),
-      lostAgents: new Map([...this.#lostAgents].map(([agent, error]) => [agent, encodeError(error)])),
-    });
+    if (record) this.#giveUp(record, error);
+  }
+
+  /** Stops all agents of a worker. Returns how many there were. @param {number} index @param {Error} error */
+  stopAgentsOn(index, error) {
+    const records = [...this.#workers[index].agents.values()];
+    for (const record of records) this.#giveUp(record, error);
+    return records.length;
+  }
+
+  /** Returns what a new worker needs to recreate its agents. @param {number} index */
+  stateOf(index) {
+    const records = [...this.#workers[index].agents.values()];
+    for (const record of records) record.isPausing = false;
+    return {starts: records.map(({start}) => start), stoppedAgents: this.#stoppedAgents.encode()};
   }
 
   /** @param {Error} reason */
   close(reason) {
+    for (const {reject} of this.#unplaced.splice(0)) reject(reason);
     for (const record of this.#records.values()) {
-      clearTimeout(record.timer);
+      record.isPausing = false;
       this.#takeSpawn(record)?.reject(reason);
     }
     this.#records.clear();
+    for (const {agents} of this.#workers) agents.clear();
   }
 
-  /** @param {number} agent */
-  #start(agent) { this.#outbox.channelOf(agent).write(Frame.control, agent, 0, {kind: "start", ...this.#records.get(agent).start}, null); }
+  #placeAll() {
+    const spawns = this.#unplaced.splice(0);
+    for (let first = 0, end = 1; first < spawns.length; first = end++) {
+      const {name, worker} = spawns[first];
+      while (worker === undefined && spawns[end]?.name === name && spawns[end].worker === undefined) ++end;
+      const indexes = worker === undefined ? this.#placement.choose(name, end - first, this.#workers.map(({agents}) => agents.size)) : [worker];
+      for (const [i, index] of indexes.entries()) this.#add(spawns[first + i], index);
+    }
+  }
+
+  /** @param {Spawn} spawn @param {number} index */
+  #add(spawn, index) {
+    const worker = this.#workers[index], agent = worker.nextAgent;
+    const record = {start: {agent, name: spawn.name, data: spawn.data, saved: undefined, savedIn: null}, spawn, policy: null, isPausing: false};
+    worker.nextAgent += this.#workers.length;
+    worker.agents.set(agent, record);
+    this.#records.set(agent, record);
+    this.#start(record);
+  }
+
+  /** @param {AgentRecord} record */
+  #start(record) {
+    record.isPausing = false;
+    this.#outbox.channelOf(record.start.agent).write(Frame.control, record.start.agent, 0, {kind: "start", ...record.start}, null);
+  }
 
   /** @param {AgentRecord} record */
   #takeSpawn(record) {
@@ -137,22 +172,25 @@ export class Supervisor {
     return spawn;
   }
 
-  /** @param {number} agent @param {Error} cause @param {string} source @param {string} description */
-  #giveUp(agent, cause, source, description) {
-    this.#report(cause, source, agent, description);
-    const error = new Error(`agent ${agent} could not be started again`, {cause});
-    this.#lostAgents.set(agent, error);
-    this.#remove(agent, error, true);
+  /** @param {AgentRecord} record @param {Error} cause */
+  #giveUp(record, cause) {
+    if (record.spawn !== null) return this.#remove(record, cause);
+    const {agent} = record.start, kept = stoppedError(agent, {cause: decodeError(withoutLargeFields(encodeError(cause)))});
+    const command = {kind: "stopped", agent, error: encodeError(kept)};
+    this.#stoppedAgents.add(agent, kept);
+    // Senders hear of it before the agent's mailbox is emptied, which would give them room.
+    for (const {channel} of this.#threads) channel.control(command);
+    this.#remove(record, stoppedError(agent, {cause}));
   }
 
-  /** @param {number} agent @param {Error | null} error is null if the agent is retired @param {boolean} isLost */
-  #remove(agent, error, isLost) {
-    const record = this.#records.get(agent), reason = error ?? retiredError(agent), index = workerIndexOf(agent, this.#workers.length);
-    clearTimeout(record.timer);
+  /** @param {AgentRecord} record @param {Error | null} error is null if the agent is retired */
+  #remove(record, error) {
+    const {agent} = record.start, reason = error ?? retiredError(agent), index = workerIndexOf(agent, this.#workers.length);
+    record.isPausing = false;
     this.#records.delete(agent);
     this.#workers[index].agents.delete(agent);
     this.#takeSpawn(record)?.reject(reason);
-    this.#outbox.reject((request) => request.agent === agent, reason);
-    this.#threads[index].removeAgent({agent, error: error && encodeError(error), isLost});
+    this.#outbox.reject([...this.#outbox.requests.values()].filter((request) => request.agent === agent), reason);
+    this.#threads[index].removeAgent(agent, error && encodeError(error));
   }
 }

@@ -1,54 +1,72 @@
 // The main thread's handle on one worker thread, from its start to its death. A restarted worker gets a new one.
-import {Channel, readBatch, sharedCounter} from "./agent_channel.mjs";
+import {BatchReader, Channel} from "./agent_channel.mjs";
 import {decodeError} from "./agent_errors.mjs";
+import {WorkerFlags} from "./agent_worker_flags.mjs";
 
 const minStartTimeoutMs = 60_000;  // A worker gets at least this long to load its script.
 
 /**
- * @typedef {{post: (message: unknown, transfer?: any[]) => void, stop: () => unknown}} WorkerHandle
- * @typedef {(onMessage: (message: any) => void, onExit: (reason: Error) => void) => WorkerHandle} StartWorker
+ * @typedef {object} WorkerHandle
+ * @property {(message: unknown, transfer?: any[]) => void} post
+ * @property {(reason: Error) => void} kill ends the worker, and calls `onExit` once its last messages have arrived
+ * @property {() => unknown} stop
+ * @typedef {{onMessage: (message: any) => void, onUnreadable: () => void, onExit: (reason: unknown) => void}} WorkerEvents
+ * @typedef {(createWorker: (() => unknown) | null, events: WorkerEvents) => WorkerHandle} StartWorker
  * @typedef {object} ThreadListener
  * @property {import("./agent_channel.mjs").FrameHandler} onFrame
  * @property {() => void} onReady
  * @property {(error: Error) => void} onLoadError
- * @property {(reason: Error) => void} onDeath
+ * @property {(reason: unknown) => void} onDeath
  * @property {(call: import("./shared_steps.mjs").StepsCall) => Promise<unknown>} onStepsCall
  */
 
 export class WorkerThread {
-  /** The channel keeps its frames until the worker has loaded the script. */
-  channel = new Channel();
+  /**
+   * Frames wait in this port until the worker has loaded the script. They can't wait on this thread, because Node refuses to
+   * transfer the port to another worker once that one has died.
+   */
+  #ports = new MessageChannel();
+  channel = new Channel((batch, transfer) => void this.#ports.port1.postMessage(batch, transfer));
+  flags = new WorkerFlags();
   isReady = false;
-  /** The start or ask to blame if the worker dies now (agent_recovery.mjs). @type {{agent: number, sender: string | null, id: number} | null} */
-  suspect = null;
-  #worker;
-  #listener;
-  #removals = sharedCounter();
+  /** @type {import("./agent_blame.mjs").ExitState | null} */
+  exitState = null;
+  /** @type {WorkerHandle | null} */
+  #worker = null;
   #isStopped = false;
   #silentChecks = 0;
   /** @type {((activity: number | null) => void)[]} */
   #statusCallbacks = [];
 
+  /** @param {string} name @param {import("./agent_blame.mjs").SuspectTracker} suspects */
+  constructor(name, suspects) {
+    this.name = name;
+    this.suspects = suspects;
+  }
+
   /**
-   * @param {StartWorker} startWorker @param {string | null} script @param {import("./agent_host.mjs").HostOptions} options
-   * @param {ThreadListener} listener
+   * @param {(events: WorkerEvents) => WorkerHandle} startWorker @param {string | null} script
+   * @param {import("./agent_host.mjs").HostOptions} options @param {ThreadListener} listener
    */
-  constructor(startWorker, script, options, listener) {
-    this.name = options.name;
-    this.#listener = listener;
-    this.#worker = startWorker((message) => {
-      if (this.#isStopped) return;
-      this.#silentChecks = 0;
-      if (readBatch(message, listener.onFrame)) return;
-      if (message?.kind === "hello") this.#worker.post({kind: "begin", script, options: {...options, removals: this.#removals}});
-      if (message?.kind === "failed to begin") listener.onLoadError(decodeError(message.error));
-      if (message?.kind === "steps") listener.onStepsCall(message).then((reply) => this.#worker.post(reply));
-      if (message?.kind === "ready") {
-        this.isReady = true;
-        this.channel.connect(this.#worker.post);
-        listener.onReady();
-      }
-    }, (reason) => { if (!this.#isStopped) listener.onDeath(reason); });
+  start(startWorker, script, options, listener) {
+    if (this.#isStopped) return;
+    const reader = new BatchReader(listener.onFrame), port = this.#ports.port2;
+    const worker = this.#worker = startWorker({
+      onMessage: (message) => {
+        if (this.#isStopped) return;
+        this.#silentChecks = 0;
+        if (reader.read(message)) return;
+        if (message?.kind === "hello") worker.post({kind: "begin", script, options: {...options, flags: this.flags.memory}, port}, [port]);
+        if (message?.kind === "failed to begin") listener.onLoadError(decodeError(message.error));
+        if (message?.kind === "steps") listener.onStepsCall(message).then((reply) => worker.post(reply));
+        if (message?.kind === "ready") {
+          this.isReady = true;
+          listener.onReady();
+        }
+      },
+      onUnreadable: () => { if (!this.#isStopped && !reader.readFallback()) worker.kill(new Error("it sent a message that cannot be read")); },
+      onExit: (reason) => { if (!this.#isStopped) listener.onDeath(reason); },
+    });
   }
 
   /**
@@ -57,20 +75,24 @@ export class WorkerThread {
    * @param {number} intervalMs the time between two calls @param {number} turnLimit
    */
   checkForHang(intervalMs, turnLimit) {
+    if (this.#worker === null) return;
     const limit = this.isReady ? turnLimit : Math.max(minStartTimeoutMs, turnLimit);
     if (this.#silentChecks === 0) this.#worker.post({kind: "ping"});
-    if (this.#silentChecks++ * intervalMs >= limit) this.#listener.onDeath(new Error(`it did not react for ${limit} ms (turnLimit)`));
+    if (this.#silentChecks++ * intervalMs >= limit) this.#worker.kill(new Error(`it did not react for ${limit} ms (turnLimit)`));
   }
 
-  /** @param {{agent: number, error: import("./agent_errors.mjs").EncodedError | null, isLost: boolean}} command */
-  removeAgent(command) {
-    if (this.#removals !== null) Atomics.add(this.#removals, 0, 1);
-    this.channel.control({kind: "remove", ...command});
+  /** @param {number} agent @param {import("./agent_errors.mjs").EncodedError | null} error */
+  removeAgent(agent, error) {
+    this.flags.announceRemoval(agent);
+    this.channel.control({kind: "remove", agent, error});
   }
 
-  /** Resolves to the number of messages that the worker has sent and received, or to null if it's busy. @returns {Promise<number | null>} */
-  status() {
-    this.channel.control({kind: "status"});
+  /**
+   * Resolves to the number of messages that the worker has sent and received, or to null if it's busy.
+   * @param {boolean} isDraining @returns {Promise<number | null>}
+   */
+  status(isDraining) {
+    this.channel.control({kind: "status", isDraining});
     return new Promise((resolve) => { this.#statusCallbacks.push(resolve); });
   }
 
@@ -79,8 +101,10 @@ export class WorkerThread {
 
   async stop() {
     this.#isStopped = true;
+    this.flags.markDead();
     this.channel.close();
+    this.#ports.port1.close();
     while (this.#statusCallbacks.length > 0) this.onStatus(null);
-    await this.#worker.stop();
+    await this.#worker?.stop();
   }
 }

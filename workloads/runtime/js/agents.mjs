@@ -2,16 +2,21 @@
 //
 // A script exports a factory function for each kind of agent. The factory is called when an agent starts, and returns the
 // agent's message handler (index.d.ts documents both).
-import {maxTimerMs} from "./agent_outbox.mjs";
 import {Team} from "./agent_team.mjs";
+import {maxTimerMs} from "./agent_timers.mjs";
 import {assertOptions, isWhole} from "./arrays.mjs";
+
+/**
+ * @typedef {import("./entry.mjs").Platform} Platform
+ * @typedef {import("./agent_outbox.mjs").Options} Options
+ */
 
 const maxWorkers = 64;
 
-/** @param {any} plan */
+/** @param {any} plan @param {Platform} platform */
 function validatedOptions(plan = {}, {cores, base}) {
   assertOptions(plan, ["script", "worker", "workers", "turnLimit", "handlerTimeout", "mailboxCapacity", "maxRestarts", "onError"], "plan");
-  const {script = null, worker = null, workers, turnLimit = 60_000, handlerTimeout = Infinity, mailboxCapacity = null, maxRestarts = 3, onError = null} = plan;
+  const {script = null, worker = null, workers, turnLimit = 60_000, handlerTimeout = Infinity, mailboxCapacity = null, maxRestarts = null, onError = null} = plan;
   if ((script === null) === (worker === null)) throw new TypeError("createAgents: want either script, the address of a module, or worker, a function that starts one");
   if (worker !== null && typeof worker !== "function") throw new TypeError("worker: want a function that returns a new Worker");
   if (script !== null && typeof script !== "string" && !(script instanceof URL)) throw new TypeError("script: want a URL or a string");
@@ -22,7 +27,9 @@ function validatedOptions(plan = {}, {cores, base}) {
   if (![null, Infinity].includes(mailboxCapacity) && !isWhole(mailboxCapacity, Infinity)) {
     throw new RangeError(`mailboxCapacity: ${mailboxCapacity}; want a number of messages from 1 up, or Infinity`);
   }
-  if (maxRestarts !== Infinity && !isWhole(maxRestarts, Infinity, 0)) throw new RangeError(`maxRestarts: ${maxRestarts}; want a whole number from 0 up, or Infinity`);
+  if (![null, Infinity].includes(maxRestarts) && !isWhole(maxRestarts, Infinity, 0)) {
+    throw new RangeError(`maxRestarts: ${maxRestarts}; want a whole number from 0 up, or Infinity`);
+  }
   if (onError !== null && typeof onError !== "function") throw new TypeError("onError: want a function that takes an error");
   return {
     script: script === null ? null : new URL(String(script), base()).href, worker, size, turnLimit, mailboxCapacity, maxRestarts, onError,
@@ -30,12 +37,23 @@ function validatedOptions(plan = {}, {cores, base}) {
   };
 }
 
-const finalizer = new FinalizationRegistry((team) => team.closeWhenIdle());
+/** @param {any} options @param {number} workers @returns {import("./index.js").SpawnOptions} */
+function validatedPlace(options, workers) {
+  // `kinds.map(spawn)` passes an array as the third argument, which isn't meant as options.
+  if (options === undefined || Array.isArray(options)) return {};
+  assertOptions(options, ["worker", "near"], "options");
+  const {worker, near} = options;
+  if (worker !== undefined && near !== undefined) throw new TypeError("options: want either worker or near");
+  if (worker !== undefined && !isWhole(worker, workers - 1, 0)) throw new RangeError(`worker: ${worker}; want 0 to ${workers - 1}`);
+  return {worker, near};
+}
+
+const finalizer = new FinalizationRegistry((/** @type {Team} */ team) => team.closeWhenIdle());
 
 class Agents {
   #team;
 
-  // Resolves when every worker has loaded the script.
+  /** Resolves when every worker has loaded the script. @param {Platform} platform @param {import("./agent_team.mjs").TeamOptions} plan */
   static async start(platform, plan) {
     const team = new Team(platform, plan);
     try {
@@ -47,6 +65,7 @@ class Agents {
     return new Agents(team);
   }
 
+  /** @param {Team} team */
   constructor(team) {
     this.#team = team;
     finalizer.register(this, team, this);
@@ -55,23 +74,31 @@ class Agents {
   get workers() { return this.#team.size; }
   get restarts() { return this.#team.restarts; }
 
-  async spawn(kind, data) {
+  /** @param {string} kind @param {unknown} [data] @param {unknown} [options] */
+  async spawn(kind, data, options) {
     if (typeof kind !== "string") throw new TypeError("kind: want the name of a function that the script exports");
-    return this.#team.spawn(kind, data);
+    return this.#team.spawn(kind, data, validatedPlace(options, this.workers));
   }
 
-  // This isn't an async function, which would create a second promise for each ask.
+  /**
+   * This isn't an async function, which would create a second promise for each ask.
+   * @param {number} agent @param {unknown} [message] @param {Options} [options]
+   */
   ask(agent, message, options) {
     try {
-      return this.#team.ask(agent, message, options);
+      return this.#team.outboxFor(agent).ask(agent, message, options);
     } catch (problem) {
       return Promise.reject(problem);
     }
   }
 
-  send(agent, message, options) { return this.#team.send("send", agent, message, options); }
-  async sendWhenRoom(agent, message, options) { await this.#team.send("sendWhenRoom", agent, message, options); }
+  /** @param {number} agent @param {unknown} [message] @param {Options} [options] */
+  send(agent, message, options) { return this.#team.outboxFor(agent).send(agent, message, options); }
 
+  /** @param {number} agent @param {unknown} [message] @param {Options} [options] */
+  async sendWhenRoom(agent, message, options) { await this.#team.outboxFor(agent).sendWhenRoom(agent, message, options); }
+
+  /** @param {number} agent */
   retire(agent) { return this.#team.retire(agent); }
 
   /** @param {any} [options] */
@@ -86,4 +113,5 @@ class Agents {
   [Symbol.asyncDispose ?? Symbol.for("Symbol.asyncDispose")]() { return this.close(); }
 }
 
+/** @param {unknown} _ @param {Platform} platform @param {unknown} plan */
 export const createAgents = (_, platform, plan) => Agents.start(platform, validatedOptions(plan, platform));

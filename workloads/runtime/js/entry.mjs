@@ -5,6 +5,21 @@
 // Otherwise the user would see a syntax error in an unfamiliar file.
 import {modules} from "./modules.mjs";
 
+/**
+ * @typedef {"relaxed" | "simd" | "scalar"} Variant
+ * @typedef {object} Platform
+ * @property {(url: URL, integrity: string, name: string) => Promise<WebAssembly.Module>} compile
+ * @property {import("./agent_thread.mjs").StartWorker} startWorker
+ * @property {import("./agent_timers.mjs").Timers} timers
+ * @property {() => void} allowRelaxed
+ * @property {() => Promise<{MatmulTeam: import("./parallel_product.mjs").TeamClass, defaultThreads: () => number}> | null} matmulTeam
+ * @property {(path: string) => Promise<unknown>} [openSteps]
+ * @property {() => number} cores
+ * @property {() => URL | string} base
+ * @property {() => string} threads returns why threads can't share memory, or ""
+ * @typedef {(importScript: () => Promise<any>, name: string, ...moduleNames: string[]) => (...args: any[]) => Promise<any>} Factory
+ */
+
 const browserTooOld = "swarmperf needs a browser with WebAssembly, 64-bit integers and private methods: Chrome 85, Firefox 90, Safari 15, or newer";
 const modulesMissing = "swarmperf was installed from git without Emscripten, so only swarmperf/models and createAgents() work. "
   + "Run apt-get install emscripten binaryen cmake ninja-build libxsimd-dev and install it again, or install a .tgz that was built elsewhere";
@@ -30,15 +45,19 @@ function assertEngine() {
 }
 
 // Awaits an import, and turns a syntax error into the message that the browser is too old.
+/** @param {Promise<any>} importing */
 const explainSyntaxError = (importing) => importing.catch((problem) => {
   throw problem instanceof SyntaxError ? new Error(browserTooOld, {cause: problem}) : problem;
 });
 
 // `platform` compiles files, starts workers, and so on. index.mjs and node.mjs each provide one.
+/** @param {Platform} platform */
 export function entry(platform) {
   const loaded = new Map();
+  /** @type {{folder: URL | null, variant: Variant | null}} */
   const settings = {folder: null, variant: null};
 
+  /** @type {Variant | null} */
   let fastest = null;
 
   function variant() {
@@ -50,12 +69,13 @@ export function entry(platform) {
     return settings.variant || fastest;
   }
 
+  /** @param {string} name */
   function module(name) {
     const cached = loaded.get(name);
     if (cached) return cached;
     if (!modules[name]) return Promise.reject(new Error(modulesMissing));
     const {url, integrity} = modules[name][variant()];
-    const from = settings.folder === null ? url : new URL(url.pathname.split("/").pop(), settings.folder);
+    const from = settings.folder === null ? url : new URL(url.pathname.replace(/.*\//, ""), settings.folder);
     const compiling = platform.compile(from, integrity, name);
     loaded.set(name, compiling);
     compiling.catch(() => loaded.delete(name));  // so that the next call tries again
@@ -63,11 +83,13 @@ export function entry(platform) {
   }
 
   // `importScript` imports the script that exports `name`. The WebAssembly modules that it needs are fetched in parallel.
+  /** @type {Factory} */
   const factory = (importScript, name, ...moduleNames) => async (...args) => {
     assertEngine();
     const [script, ...compiled] = await Promise.all([explainSyntaxError(importScript()), ...moduleNames.map(module)]);
     return script[name](compiled, ...args);
   };
+  /** @type {Factory} */
   const platformFactory = (importScript, name, ...moduleNames) => factory(importScript, name, ...moduleNames).bind(null, platform);
 
   return {

@@ -151,6 +151,14 @@ export interface AskOptions {
   signal?: AbortSignal;
 }
 
+/** Agents that talk a lot are faster on the same worker. Give at most one of these. */
+export interface SpawnOptions {
+  /** The index of the worker, from 0 to `agents.workers` - 1. */
+  worker?: number;
+  /** An agent whose worker the new one shares. */
+  near?: number;
+}
+
 /** An agent's context. It's the second argument of the function that creates the agent. */
 export interface Self<Saved = unknown> {
   readonly agent: number;
@@ -163,6 +171,7 @@ export interface Self<Saved = unknown> {
   save(value: Saved): void;
   /** Like Agents.send(), but a message to an agent that no longer exists is dropped, and reported to `onError`. */
   send(agent: number, message?: unknown, options?: SendOptions): boolean;
+  /** Rejects if the receiver has failed too often, and has been stopped. */
   sendWhenRoom(agent: number, message?: unknown, options?: SendOptions & AskOptions): Promise<void>;
   /** Asks another agent. Rejects if that one has asked this agent, directly or through others, and waits for the answer. */
   ask(agent: number, message: unknown, options?: AskOptions): Promise<any>;
@@ -172,11 +181,13 @@ export interface Self<Saved = unknown> {
 export type Kind = (data: any, self: Self<any>) => ((message: any) => unknown) | Promise<(message: any) => unknown>;
 
 export interface ErrorContext {
-  source: "handler" | "handlerTimeout" | "cancelledHandler" | "start" | "unhandledRejection" | "undeliverable" | "worker";
+  source: "handler" | "handlerTimeout" | "cancelledHandler" | "start" | "unhandledRejection" | "undeliverable" | "save" | "worker";
   /** It's undefined for the sources "unhandledRejection" and "worker". */
   agent: number | undefined;
   /** A sentence about what happened, and what was done about it. */
   description: string;
+  /** For the source "undeliverable", the number of sent messages that were dropped since the last report. */
+  dropped?: number;
 }
 
 export interface AgentsPlan {
@@ -192,7 +203,10 @@ export interface AgentsPlan {
   handlerTimeout?: number;
   /** The number of messages that each thread may have waiting for one agent. Default: 1024 for send(), and no limit for ask(). */
   mailboxCapacity?: number;
-  /** How often an agent is restarted within a minute. After a further failure, it's stopped. Default: 3. */
+  /**
+   * How often an agent or a worker is restarted within a minute. After a further failure, the agent or the worker's agents are stopped.
+   * Default: 3, and a worker's death in the middle of a message doesn't count.
+   */
   maxRestarts?: number;
   /** Gets the errors that no caller gets. Default: they're printed with console.error(). */
   onError?: (error: Error, context: ErrorContext) => void;
@@ -203,8 +217,8 @@ export interface Agents extends AsyncDisposable {
   readonly workers: number;
   /** The number of times that a worker died and was restarted. */
   readonly restarts: number;
-  /** Starts an agent on the worker that has the fewest agents. Resolves to its number, which may be sent to other agents. */
-  spawn(kind: string, data?: unknown): Promise<number>;
+  /** Starts an agent, and resolves to its number, which may be sent to other agents. By default, many agents of one kind are placed in blocks. */
+  spawn(kind: string, data?: unknown, options?: SpawnOptions): Promise<number>;
   /** Delivers a message at most once, in order for each sender. Returns false, and sends nothing, if the mailbox is full. */
   send(agent: number, message?: unknown, options?: SendOptions): boolean;
   /** Resolves when the message has been sent. */
@@ -223,7 +237,8 @@ export type Address<Message, Answer> = number & {readonly [handler]: (message: M
 /** The type that spawn() returns for a kind of agent. */
 export type AddressOf<K> = K extends (...args: any[]) => infer Created
   ? Awaited<Created> extends (message: infer Message) => infer Answer ? Address<Message, Awaited<Answer>> : never : never;
-type DataOf<K> = K extends (data: infer Data, ...rest: any[]) => unknown ? (undefined extends Data ? [data?: Data] : [data: Data]) : never;
+type DataOf<K> = K extends (data: infer Data, ...rest: any[]) => unknown
+  ? (undefined extends Data ? [data?: Data, options?: SpawnOptions] : [data: Data, options?: SpawnOptions]) : never;
 type MessageOf<To, Options> = To extends Address<infer Message, unknown>
   ? (undefined extends Message ? [message?: Message, options?: Options] : [message: Message, options?: Options]) : never;
 

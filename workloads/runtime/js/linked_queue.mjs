@@ -23,6 +23,14 @@ export class LinkedQueue {
     }
   }
 
+  /** Adds an item ahead of all others. @param {Item} item */
+  unshift(item) {
+    if (this.first === null) return this.push(item);
+    item.queue = this;
+    item.next = this.first;
+    this.first = this.first.previous = item;
+  }
+
   /** @param {Item} item must be in this queue */
   remove(item) {
     const {previous, next} = item;

@@ -27,6 +27,7 @@ function copyTree(value, seen) {
   }
   const isShortArray = prototype === Array.prototype && value.length <= maxArrayLength;
   if (!isShortArray && prototype !== Object.prototype) return unsupported;
+  /** @type {any} */
   const copy = isShortArray ? new Array(value.length) : {};
   for (const key of Object.keys(value)) {
     const field = value[key], copied = isImmutable(field) ? field : copyTree(field, seen);
@@ -35,6 +36,20 @@ function copyTree(value, seen) {
   }
   return copy;
 }
+
+/** Returns how many more objects would fit after those of the value, or a negative number. @param {any} value @param {number} room @returns {number} */
+function roomAfter(value, room) {
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return room;
+  const prototype = Object.getPrototypeOf(value);
+  if (room === 0 || !(prototype === Object.prototype || (prototype === Array.prototype && value.length <= maxArrayLength))) return -1;
+  --room;
+  let fields = 0;
+  for (const key in value) if (++fields > maxArrayLength || (room = roomAfter(value[key], room)) < 0) return -1;
+  return room;
+}
+
+/** Returns true only for a value that is so small that every thread's stack is deep enough to read it. @param {unknown} value */
+export const isSmall = (value) => roomAfter(value, maxObjects) >= 0;
 
 /** Throws a DataCloneError if the value can't be copied. @template T @param {T} value @returns {T} */
 export function copyOf(value) {

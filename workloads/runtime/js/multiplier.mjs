@@ -14,7 +14,7 @@ class Multiplier {
   #round = 0;
   #busy = false;
 
-  /** @param {any} sizes */
+  /** @param {WebAssembly.Module[]} modules @param {import("./entry.mjs").Platform} platform @param {any} sizes */
   static async start([module], platform, sizes = {}) {
     assertOptions(sizes, ["m", "n", "k", "threads"], "sizes");
     const {m, n, k, threads = Math.min(64, platform.cores())} = sizes;
@@ -24,19 +24,23 @@ class Multiplier {
     if (bytes > bytesMax) throw new RangeError(`n, k: ${n}, ${k}; each thread would need ${bytes} bytes, and has ${bytesMax}`);
     const whyNoThreads = platform.threads();
     if (whyNoThreads !== "") throw new Error(`createMultiplier: no threads, because ${whyNoThreads}`);
+    /** @param {number} count */
     const sharedFloats = (count) => new Float32Array(new SharedArrayBuffer(4 * count));
     const job = {module, m, n, k, a: sharedFloats(m * k), b: sharedFloats(k * n), c: sharedFloats(m * n)};
     const team = new Team(platform, {script: null, worker: null, size: threads, turnLimit: Infinity});
     try {
-      return new Multiplier(job, team, await Promise.all(Array.from({length: threads}, () => team.spawn("multiplier", job))));
+      return new Multiplier(job, team, await Promise.all(Array.from({length: threads}, (_, worker) => team.spawn("multiplier", job, {worker}))));
     } catch (problem) {
       team.close();
       throw problem;
     }
   }
 
+  /** @param {{m: number, a: Float32Array, b: Float32Array, c: Float32Array}} job @param {Team} team @param {number[]} threads */
   constructor({m, a, b, c}, team, threads) {
-    [this.#rows, this.#team, this.#threads] = [m, team, threads];
+    this.#rows = m;
+    this.#team = team;
+    this.#threads = threads;
     Object.assign(this, {a, b, c});
   }
 
@@ -45,11 +49,12 @@ class Multiplier {
     this.#busy = true;
     const round = ++this.#round;
     let next = 0;
+    /** @param {number} thread */
     const work = async (thread) => {
       while (next < this.#rows) {
         const first = next;
         next += blockRows;
-        await this.#team.ask(thread, {round, block: {first, rows: Math.min(blockRows, this.#rows - first)}});
+        await this.#team.outboxFor(thread).ask(thread, {round, block: {first, rows: Math.min(blockRows, this.#rows - first)}});
       }
     };
     try {
@@ -64,4 +69,5 @@ class Multiplier {
   [Symbol.asyncDispose ?? Symbol.for("Symbol.asyncDispose")]() { return this.close(); }
 }
 
+/** @param {WebAssembly.Module[]} modules @param {import("./entry.mjs").Platform} platform @param {unknown} sizes */
 export const createMultiplier = (modules, platform, sizes) => Multiplier.start(modules, platform, sizes);

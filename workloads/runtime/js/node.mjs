@@ -6,13 +6,15 @@ import {setFlagsFromString} from "node:v8";
 import {Worker} from "node:worker_threads";
 
 import {entry} from "./entry.mjs";
+import {nodeTimers} from "./node_timers.mjs";
 
+/** @type {import("./entry.mjs").Platform["compile"]} */
 async function compile(url, _, name) {
   let bytes;
   try {
     bytes = await readFile(url);
   } catch (problem) {
-    throw new Error(`swarmperf cannot read ${name}.wasm: ${problem.message}; install the package again`, {cause: problem});
+    throw new Error(`swarmperf cannot read ${name}.wasm: ${/** @type {Error} */ (problem).message}; install the package again`, {cause: problem});
   }
   return WebAssembly.compile(bytes);
 }
@@ -27,19 +29,38 @@ function allowRelaxed() {
   }
 }
 
-function startWorker(createWorker, onMessage, onExit) {
-  const worker = createWorker ? createWorker() : new Worker(new URL("./node_worker.mjs", import.meta.url), {workerData: "swarmperf agents"});
-  worker.on("message", onMessage);
+const killTimeoutMs = 1000;  // A thread that's stuck in a system call doesn't exit, but it runs no more JavaScript either.
+
+function newWorker() {
+  const options = {workerData: "swarmperf agents"};
+  // A worker inherits --input-type, which Node refuses for a file. Dropping the option would mean dropping the others, too.
+  if (!`${process.execArgv} ${process.env.NODE_OPTIONS}`.match(/--input[-_]type/)) return new Worker(new URL("./node_worker.mjs", import.meta.url), options);
+  return new Worker(`import(${JSON.stringify(new URL("./node_worker.mjs", import.meta.url))})`, {...options, eval: true});
+}
+
+/** @type {import("./agent_thread.mjs").StartWorker} */
+function startWorker(createWorker, {onMessage, onUnreadable, onExit}) {
+  const worker = createWorker ? /** @type {Worker} */ (createWorker()) : newWorker();
+  worker.on("message", onMessage).on("messageerror", onUnreadable);
   // The error event may arrive before the last messages, but the exit event comes after them.
+  /** @type {unknown} */
   let reason = null;
-  worker.once("error", (problem) => { reason = problem; });
+  worker.on("error", (problem) => { reason = reason ?? problem; });
   worker.once("exit", (code) => onExit(reason || new Error(`it ended with code ${code}`)));
   worker.unref();  // lets a program exit even if it doesn't call close()
-  return {post: (message, transfer) => worker.postMessage(message, transfer), stop: () => worker.terminate()};
+  return {
+    post: (message, transfer) => worker.postMessage(message, transfer),
+    stop: () => worker.terminate(),
+    kill(error) {
+      reason = reason ?? error;
+      worker.terminate();
+      nodeTimers.sleep(killTimeoutMs).then(() => nodeTimers.defer(() => onExit(reason)));
+    },
+  };
 }
 
 export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, configure, support} = entry({
-  compile, startWorker, allowRelaxed,
+  compile, startWorker, allowRelaxed, timers: nodeTimers,
   matmulTeam: () => import("./matmul_team.mjs"),
   openSteps: async (path) => (await import("./node_models.mjs")).openSteps(path),
   cores: () => (availableParallelism ? availableParallelism() : cpus().length),

@@ -1,15 +1,39 @@
 // The Node entry point of "swarmperf/worker". worker.mjs is the browser's version.
-import {parentPort, workerData} from "node:worker_threads";
+import {parentPort, receiveMessageOnPort, workerData} from "node:worker_threads";
 
+import {createAsyncScope} from "./node_async_scope.mjs";
+import {nodeTimers} from "./node_timers.mjs";
 import {serveAgents} from "./serve.mjs";
 import {connectToSharedSteps} from "./shared_steps.mjs";
 
-/** @type {import("./serve.mjs").WorkerPlatform} */
-const platform = {
-  post: (message, transfer) => parentPort.postMessage(message, transfer),
-  listen: (listener) => parentPort.on("message", listener),
-  onUnhandledRejection: (listener) => process.on("unhandledRejection", listener),
-};
+/** @typedef {import("./serve.mjs").WorkerPlatform} WorkerPlatform */
+
+/** @type {WorkerPlatform["openInbox"]} */
+function openInbox(webPort, onBatch, onUnreadable) {
+  // Node's own interface saves creating an event for each batch.
+  const port = /** @type {import("node:worker_threads").MessagePort} */ (/** @type {unknown} */ (webPort));
+  port.on("message", onBatch).on("messageerror", onUnreadable);
+  function readWaiting() {
+    for (let received; ;) {
+      try {
+        received = receiveMessageOnPort(port);
+      } catch {
+        onUnreadable();
+        continue;
+      }
+      if (received === undefined) return;
+      onBatch(received.message);
+    }
+  }
+  return {
+    readWaiting,
+    close(done) {
+      readWaiting();
+      port.close();
+      done();
+    },
+  };
+}
 
 /**
  * A worker holds its output back until the main thread has confirmed the previous write, and loses it if it's stopped before.
@@ -27,6 +51,16 @@ function unbuffer(stream) {
 
 /** @param {Record<string, any> | null} kinds */
 export function serve(kinds) {
+  const parent = /** @type {import("node:worker_threads").MessagePort} */ (parentPort);
+  /** @type {WorkerPlatform} */
+  const platform = {
+    post: (message, transfer) => parent.postMessage(message, transfer),
+    listen: (listener) => parent.on("message", listener),
+    onUnhandledRejection: (listener) => process.on("unhandledRejection", listener),
+    onExit: (listener) => process.on("exit", listener),
+    crash: (error) => process.nextTick(() => { throw error; }),
+    openInbox, scope: createAsyncScope(), timers: nodeTimers,
+  };
   [process.stdout, process.stderr].forEach(unbuffer);
   connectToSharedSteps(platform);
   serveAgents(platform, kinds);

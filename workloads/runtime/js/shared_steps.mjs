@@ -4,6 +4,7 @@ import {decodeError, encodeError} from "./agent_errors.mjs";
 
 /**
  * @typedef {{kind: "steps", id: number, path: string, method: string, args: string}} StepsCall
+ * @typedef {{resolve: (value: any) => void, reject: (error: Error) => void}} PendingCall
  * @typedef {{steps: Promise<any>, users: object[]}} SharedFile has an entry in `users` for each open proxy
  */
 
@@ -12,18 +13,18 @@ const sharedStepsKey = Symbol.for("swarmperf.openSharedSteps");
 
 /** Runs in the worker. @param {Pick<import("./serve.mjs").WorkerPlatform, "post" | "listen">} platform */
 export function connectToSharedSteps({post, listen}) {
-  /** @type {Map<number, {resolve: (value: any) => void, reject: (error: Error) => void}>} */
+  /** @type {Map<number, PendingCall>} */
   const pending = new Map();
   let nextId = 1;
   listen((message) => {
     if (message?.kind !== "steps") return;
-    const {resolve, reject} = pending.get(message.id);
+    const {resolve, reject} = /** @type {PendingCall} */ (pending.get(message.id));
     pending.delete(message.id);
     if (message.error) reject(decodeError(message.error));
     else resolve(message.value);
   });
 
-  globalThis[sharedStepsKey] = async (/** @type {string} */ path) => {
+  /** @type {any} */ (globalThis)[sharedStepsKey] = async (/** @type {string} */ path) => {
     /** @type {Promise<void> | null} */
     let closed = null;
     /** @type {(method: string) => (...args: unknown[]) => Promise<any>} */
@@ -46,14 +47,14 @@ export class SharedSteps {
   /** Resolves when the files that are being closed have released their locks. @type {Promise<unknown>} */
   #closing = Promise.resolve();
 
-  /** @param {(path: string) => Promise<any>} openSteps */
-  constructor(openSteps) { this.#openSteps = openSteps; }
+  /** @param {(path: string) => Promise<any>} openSteps is missing in browsers, whose workers open their steps themselves */
+  constructor(openSteps = () => Promise.reject(new Error("only Node shares files of steps"))) { this.#openSteps = openSteps; }
 
   /** Carries out a proxy's call, and returns the reply. @param {object} user the worker @param {StepsCall} call */
   async handle(user, {id, path, method, args}) {
     try {
       const value = await (method === "open" ? this.#open(user, path) : method === "close" ? this.#release(user, path)
-        : this.#files.get(path).steps.then((steps) => steps[method](...JSON.parse(args))));
+        : this.#fileAt(path).steps.then((steps) => steps[method](...JSON.parse(args))));
       return {kind: "steps", id, value};
     } catch (problem) {
       return {kind: "steps", id, error: encodeError(problem)};
@@ -68,10 +69,13 @@ export class SharedSteps {
     await this.#closing;
   }
 
+  /** @param {string} path is open */
+  #fileAt(path) { return /** @type {SharedFile} */ (this.#files.get(path)); }
+
   /** @param {object} user @param {string} path */
   async #open(user, path) {
     if (!this.#files.has(path)) this.#files.set(path, {steps: this.#closing.then(() => this.#openSteps(path)), users: []});
-    const file = this.#files.get(path);
+    const file = this.#fileAt(path);
     file.users.push(user);
     try {
       await file.steps;
@@ -83,7 +87,7 @@ export class SharedSteps {
 
   /** @param {object} user @param {string} path */
   #release(user, path) {
-    const {steps, users} = this.#files.get(path);
+    const {steps, users} = this.#fileAt(path);
     users.splice(users.indexOf(user), 1);
     if (users.length > 0) return undefined;
     this.#files.delete(path);

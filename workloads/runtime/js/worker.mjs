@@ -1,6 +1,28 @@
 // The browser entry point of "swarmperf/worker". A bundled worker script imports serve() from here. If this file is itself
 // the worker's script, it loads the agents' script by URL instead.
+import {browserTimers} from "./browser_timers.mjs";
 import {serveAgents} from "./serve.mjs";
+
+const quietMs = 20;
+
+/** @type {import("./serve.mjs").WorkerPlatform["openInbox"]} */
+function openInbox(port, onBatch, onUnreadable) {
+  let quietRounds = 0;
+  port.onmessage = ({data}) => {
+    quietRounds = 0;
+    onBatch(data);
+  };
+  port.onmessageerror = onUnreadable;
+  return {
+    readWaiting: null,
+    // A browser can't tell whether a port is empty. The dead worker's batches are all queued by now, and only need the event loop.
+    async close(done) {
+      for (quietRounds = 0; quietRounds < 2; ++quietRounds) await browserTimers.sleep(quietMs);
+      port.close();
+      done();
+    },
+  };
+}
 
 /** @type {import("./serve.mjs").WorkerPlatform} */
 const platform = {
@@ -10,6 +32,15 @@ const platform = {
     event.preventDefault();
     listener(event.reason);
   }),
+  // An uncaught exception doesn't end a worker in a browser, so the main thread asks it to stop (index.mjs).
+  onExit: (listener) => platform.listen((message) => {
+    if (message?.kind !== "halt") return;
+    listener();
+    platform.post({kind: "halted"});
+    globalThis.close();
+  }),
+  crash: (error) => browserTimers.defer(() => { throw error; }),
+  openInbox, scope: {run: (work) => work(), isDirty: false}, timers: browserTimers,
 };
 
 /** @param {Record<string, any>} kinds */
