@@ -89,6 +89,12 @@ if(NOT EMSCRIPTEN)
   add_dependencies(workloads_tests workloads_old_paths)
   unoptimised(workloads_old_paths)
 
+  # runtime/js/agent_bank.test.mjs runs its generated programs on the C++ agents with this.
+  add_executable(bank_driver runtime/agents/bank_driver/main.cpp)
+  target_link_libraries(bank_driver PRIVATE agents nlohmann_json::nlohmann_json)
+  add_dependencies(workloads_tests bank_driver)
+  unoptimised(bank_driver)
+
   if(remote)  # what happens where one of several processes is killed
     add_executable(kill_study runtime/remote/kill_study/main.cpp)
     add_executable(group_study runtime/agreement/group_study/main.cpp)
