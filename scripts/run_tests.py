@@ -40,7 +40,8 @@ LONGEST = ["packaging/test_install.py", "scripts/test_lint.py",
 RESULTS = ROOT / "build/test-results"  # Each tier has a folder there for the runners' own files, which stay until its next run.
 # These expressions select the Python tests of each tier by their markers (pytest.ini).
 TIERS = {"default": "not weekly and not extended", "extended": "extended and not weekly", "changed": "not weekly", "weekly": "weekly"}
-EXTENDED_NODE_TESTS = ["workloads/runtime/js/bundle.test.mjs", "workloads/runtime/js/package.test.mjs", "workloads/peers/node/peers.test.mjs"]
+EXTENDED_NODE_TESTS = ["workloads/runtime/js/bundle.test.mjs", "workloads/runtime/js/package.test.mjs", "workloads/peers/node/peers.test.mjs",
+                       "workloads/runtime/js/earlier_versions.test.mjs"]
 OTHER_TIER = "not run: other people's tools in all their forms, packages and clang-tidy; scripts/test --extended runs them"
 # Each runner needs this call of scripts/build, and those above it.
 BUILDS = {END_TO_END: ("release", "e2e_programs"), "node": ("wasm",), "c++": ("release",), OTHER_PYTHON: ("release",)}
