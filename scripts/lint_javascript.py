@@ -13,7 +13,7 @@ LOOSE_FOLDERS = (
     "harness/report/app/",
     "packaging/",
     "workloads/peers/node/",
-    "workloads/runtime/js/",
+    "workloads/runtime/js/fixture/",
     "workloads/wasm/",
 )
 STRICT_SINCE = "1264f0a9"

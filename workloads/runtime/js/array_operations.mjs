@@ -7,11 +7,17 @@ import {closed, instanceOf} from "./instance.mjs";
 import {ParallelProduct} from "./parallel_product.mjs";
 import {PackedMatrix} from "./wasm_array.mjs";
 
+/**
+ * @typedef {import("./compute.mjs").Operand} Operand
+ * @typedef {import("./compute.mjs").Output} Output
+ */
+
 class ArrayOperations {
   #compute;
   #daa;
   #parallel;
 
+  /** @param {WebAssembly.Instance} neural @param {WebAssembly.Instance} daa @param {ParallelProduct} parallel */
   constructor(neural, daa, parallel) {
     this.#compute = new Compute(neural);
     this.#daa = new Daa(daa);
@@ -20,21 +26,24 @@ class ArrayOperations {
 
   get threads() { return this.#parallel.threads; }
 
+  /** @param {number | Float32Array | number[]} contents */
   allocate(contents) { return this.#compute.allocate(contents); }
-  /** @param {any} sizes */
+  /** @param {Operand} b @param {any} sizes */
   pack(b, sizes = {}) {
     assertOptions(sizes, ["k", "n"], "sizes");
     return this.#compute.pack(b, sizes);
   }
 
-  /** @param {any} [options] */
+  /** @param {Operand} values @param {string} operation @param {{out?: Output}} [options] */
   map(values, operation, options) {
     if (options !== undefined) assertOptions(options, ["out"], "options");
     return this.#compute.map(values, operation, options?.out);
   }
+  /** @param {Operand} values @param {string} operation */
   reduce(values, operation) { return this.#compute.reduce(values, operation); }
+  /** @param {Operand} a @param {Operand} b */
   dot(a, b) { return this.#compute.dot(a, b); }
-  /** @param {any} sizes */
+  /** @param {Operand} a @param {Operand | PackedMatrix} b @param {any} sizes */
   multiply(a, b, sizes = {}) {
     assertOptions(sizes, ["m", "n", "k", "count", "out"], "sizes");
     const compute = this.#compute;
@@ -43,12 +52,12 @@ class ArrayOperations {
     const product = this.#parallel.multiply(compute.numbersOf(a, "a"), compute.numbersOf(b, "b"), sizes);
     return product === null ? compute.matmuls(a, b, sizes) : this.#store(product, sizes.out);
   }
-  /** @param {any} sizes */
+  /** @param {Operand} grid @param {any} sizes */
   stencil(grid, sizes = {}) {
     assertOptions(sizes, ["rows", "columns", "centre", "edge", "out"], "sizes");
     return this.#compute.stencil(grid, sizes);
   }
-  /** @param {any} options */
+  /** @param {Operand[]} gradients @param {string} operation @param {{trim?: number, out?: Output}} options */
   merge(gradients, operation = "mean", options = {}) {
     assertOptions(options, ["trim", "out"], "options");
     const compute = this.#compute, {trim = 0, out} = options;
@@ -58,11 +67,13 @@ class ArrayOperations {
     assertOut(out, gradients[0].length);
     return this.#store(this.#daa.merge(gradients.map((gradient) => compute.numbersOf(gradient, "a gradient")), operation, {trim}), out);
   }
+  /** @param {ArrayLike<boolean | number>} votes @param {ArrayLike<number>} stakes */
   tally(votes, stakes) { return this.#daa.tally(votes, stakes); }
 
+  /** @param {Float32Array} result @param {Output} [out] */
   #store(result, out) {
     if (out === undefined) return result;
-    this.#compute.numbersOf(out, "out").set(result);
+    /** @type {Float32Array} */ (this.#compute.numbersOf(out, "out")).set(result);
     return out;
   }
 
@@ -75,7 +86,7 @@ class ArrayOperations {
   [dispose]() { this.close(); }
 }
 
-/** @param {any} plan */
+/** @param {WebAssembly.Module[]} modules @param {import("./entry.mjs").Platform} platform @param {{threads?: number}} plan */
 export async function createArrays(modules, platform, plan = {}) {
   assertOptions(plan, ["threads"], "plan");
   if (plan.threads !== undefined && !isWhole(plan.threads, 64)) throw new RangeError(`threads: ${plan.threads}; want 1 to 64`);

@@ -14,12 +14,20 @@ import {assertNumbers, assertOneOf, assertSizes, isWhole} from "./arrays.mjs";
 import {closed, instantiate} from "./instance.mjs";
 import {PackedMatrix, WasmArray, WasmMemory} from "./wasm_array.mjs";
 
+/**
+ * @typedef {WasmArray | Float32Array | number[]} Operand
+ * @typedef {WasmArray | Float32Array} Output
+ * @typedef {{count?: number, m: number, n: number, k: number, out?: Output}} Sizes
+ */
+
 const maps = ["relu", "sigmoid", "tanh"];
 const reductions = ["sum", "max"];
 const maxSize = 2 ** 24 - 1;
 
+/** @param {unknown} values @param {string} what */
 export const assertOperand = (values, what) => { if (!(values instanceof WasmArray)) assertNumbers(values, what); };
 
+/** @param {unknown} values @param {number[]} sizes @param {string} what */
 export function assertShape(values, sizes, what) {
   if (!(values instanceof WasmArray)) return assertSizes(values, sizes, what);
   let length = 1;
@@ -27,6 +35,7 @@ export function assertShape(values, sizes, what) {
   if (values.length !== length) throw new RangeError(`${what}: ${values.length} values are not ${sizes.map(String).join(" x ")}`);
 }
 
+/** @param {unknown} out @param {number} length */
 export function assertOut(out, length) {
   if (out === undefined) return;
   if (!(out instanceof WasmArray || out instanceof Float32Array)) throw new TypeError("out: want a Float32Array, or an array from allocate()");
@@ -37,12 +46,14 @@ export class Compute {
   #exports;
   #memory;
 
+  /** @param {WebAssembly.Module | WebAssembly.Instance} module */
   constructor(module) {
     this.#exports = {...instantiate(module)};  // V8 reads the properties of an ordinary object faster.
     this.#memory = new WasmMemory(this.#exports);
   }
 
   // Returns an array that stays in the module. `contents` is its length, or the numbers to copy in.
+  /** @param {number | Float32Array | number[]} contents */
   allocate(contents) {
     const isLength = typeof contents === "number";
     if (!isLength) assertNumbers(contents, "values");
@@ -54,6 +65,7 @@ export class Compute {
   }
 
   // Returns a copy of the k x n matrix b, in the order in which the product reads it.
+  /** @param {Operand} b @param {{k: number, n: number}} sizes */
   pack(b, {k, n}) {
     assertShape(b, [k, n], "b");
     if (k === 0 || n === 0) throw new RangeError(`k, n: ${k}, ${n}; want sizes from 1 up`);
@@ -65,6 +77,7 @@ export class Compute {
     return new PackedMatrix(this.#memory, this.#memory.adopt(pointer, bytes, "neural_free_packed", pointer), k, n);
   }
 
+  /** @param {Operand} x @param {string} how @param {Output} [out] */
   map(x, how, out) {
     assertOneOf(maps, how, "map");
     assertOperand(x, "map");
@@ -73,12 +86,14 @@ export class Compute {
   }
 
   // max passes over NaN; of none it is -Infinity.
+  /** @param {Operand} x @param {string} how */
   reduce(x, how) {
     assertOneOf(reductions, how, "reduce");
     assertOperand(x, "reduce");
     return this.#withInputs([x], (exports, at) => (how === "sum" ? exports.neural_sum : exports.neural_max)(at[0], x.length));
   }
 
+  /** @param {Operand} a @param {Operand} b */
   dot(a, b) {
     assertOperand(a, "a");
     assertOperand(b, "b");
@@ -87,6 +102,7 @@ export class Compute {
   }
 
   // The caller has checked that there are 1 to 64 arrays of equal length.
+  /** @param {Operand[]} arrays @param {Output} [out] */
   mean(arrays, out) {
     const {length} = arrays[0];
     return this.#produce(arrays, length, out, (exports, addresses, to) => {
@@ -95,12 +111,14 @@ export class Compute {
     });
   }
 
+  /** @param {Operand} grid @param {{rows: number, columns: number, centre: number, edge: number, out?: Output}} sizes */
   stencil(grid, {rows, columns, centre, edge, out}) {
     assertShape(grid, [rows, columns], "grid");
     assertNumbers([centre, edge], "centre and edge");
     return this.#produce([grid], grid.length, out, (exports, at, to) => exports.neural_stencil(at[0], to, rows, columns, centre, edge));
   }
 
+  /** @param {Operand} a @param {Operand | PackedMatrix} b @param {Sizes} sizes */
   matmuls(a, b, sizes) {
     if (b instanceof PackedMatrix) return this.#multiplyPacked(a, b, sizes);
     const {count = 1, m, n, k, out} = sizes;
@@ -109,6 +127,7 @@ export class Compute {
     return this.#produce([a, b], count * m * n, out, (exports, at, to) => exports.neural_matmuls(at[0], at[1], to, count, m, n, k));
   }
 
+  /** @param {Operand} a @param {PackedMatrix} b @param {Partial<Sizes>} sizes */
   #multiplyPacked(a, b, {count = 1, k = b.k, n = b.n, m = a?.length / k, out}) {
     if (count !== 1 || k !== b.k || n !== b.n) throw new RangeError(`count, k, n: ${count}, ${k}, ${n}; the packed matrix is 1 x ${b.k} x ${b.n}`);
     assertShape(a, [m, k], "a");
@@ -116,6 +135,7 @@ export class Compute {
   }
 
   // Returns the numbers of an operand for code outside this module. The result is only valid until the next operation.
+  /** @param {Operand} values @param {string} what */
   numbersOf(values, what) {
     if (!(values instanceof WasmArray)) return values;
     const start = values.addressIn(this.#memory, what) / 4;
@@ -123,16 +143,19 @@ export class Compute {
   }
 
   // Returns the inputs' addresses if all of them are in the module, and otherwise null.
+  /** @param {Operand[]} inputs */
   #addressesOf(inputs) {
     const addresses = new Array(inputs.length);
     for (let i = 0; i < inputs.length; ++i) {
-      if (!(inputs[i] instanceof WasmArray)) return null;
-      addresses[i] = inputs[i].addressIn(this.#memory, "an input");
+      const input = inputs[i];
+      if (!(input instanceof WasmArray)) return null;
+      addresses[i] = input.addressIn(this.#memory, "an input");
     }
     return addresses;
   }
 
   // Returns the result of `kernel(exports, addresses)`.
+  /** @template T @param {Operand[]} inputs @param {(exports: any, addresses: number[]) => T} kernel */
   #withInputs(inputs, kernel) {
     void this.#exports.memory;
     const addresses = this.#addressesOf(inputs);
@@ -140,6 +163,7 @@ export class Compute {
   }
 
   // Does the same for inputs of which some have to be copied in.
+  /** @template T @param {Operand[]} inputs @param {(exports: any, addresses: number[]) => T} kernel */
   #withCopies(inputs, kernel) {
     const start = this.#memory.allocateTemporary(inputs.reduce((bytes, input) => bytes + (input instanceof WasmArray ? 0 : 4 * input.length), 4));
     let next = start;
@@ -156,11 +180,12 @@ export class Compute {
   }
 
   // Calls `kernel(exports, addresses, to)`, which writes `length` floats. Returns them in `out`, or else in a new Float32Array.
+  /** @param {Operand[]} inputs @param {number} length @param {Output | undefined} out @param {(exports: any, addresses: number[], to: number) => void} kernel */
   #produce(inputs, length, out, kernel) {
     assertOut(out, length);
     const addresses = out instanceof WasmArray ? this.#addressesOf(inputs) : null;
     if (addresses === null) return this.#produceWithCopies(inputs, length, out, kernel);
-    const to = out.addressIn(this.#memory, "out");
+    const to = /** @type {WasmArray} */ (out).addressIn(this.#memory, "out");
     for (let i = 0; i < inputs.length; ++i) {
       // A kernel must not write over numbers that it has yet to read.
       if (addresses[i] < to + 4 * length && to < addresses[i] + 4 * inputs[i].length) return this.#produceWithCopies(inputs, length, out, kernel);
@@ -169,6 +194,7 @@ export class Compute {
     return out;
   }
 
+  /** @param {Operand[]} inputs @param {number} length @param {Output | undefined} out @param {(exports: any, addresses: number[], to: number) => void} kernel */
   #produceWithCopies(inputs, length, out, kernel) {
     return this.#withInputs(inputs, (exports, addresses) => {
       const to = this.#memory.allocateTemporary(4 * length + 4);
@@ -176,7 +202,7 @@ export class Compute {
         kernel(exports, addresses, to);
         const result = this.#memory.floats.subarray(to / 4, to / 4 + length);
         if (out === undefined) return result.slice();
-        this.numbersOf(out, "out").set(result);
+        /** @type {Float32Array} */ (this.numbersOf(out, "out")).set(result);
         return out;
       } finally {
         exports.free(to);

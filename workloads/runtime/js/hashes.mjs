@@ -4,7 +4,9 @@ import {Sha256} from "./crypto.mjs";
 import {instanceOf} from "./instance.mjs";
 
 class Hashes extends closing(Sha256) {
+  /** @param {Uint8Array} message */
   sha256(message) { return this.digest(message); }
 }
 
+/** @param {WebAssembly.Module[]} modules */
 export const createHashes = async ([crypto]) => new Hashes(await instanceOf(crypto));

@@ -12,4 +12,5 @@ class Ledger extends closing(Tokens) {
   }
 }
 
+/** @param {WebAssembly.Module[]} modules */
 export const createLedger = async ([economics]) => new Ledger(await instanceOf(economics));

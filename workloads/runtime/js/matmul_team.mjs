@@ -20,9 +20,14 @@ import {bytesMax} from "./allocate.mjs";
 import {isWhole} from "./arrays.mjs";
 import {Control, Multiplier, instanceBytes} from "./matmul_share.mjs";
 
+/**
+ * @typedef {{m: number, n: number, k: number}} Shape
+ */
+
 // Each thread packs all of B, so more than eight threads gain little. A caller on a worker thread is presumably parallel already.
 export const defaultThreads = () => (isMainThread ? Math.max(1, Math.min(8, os.availableParallelism?.() ?? os.cpus().length)) : 1);
 
+/** @param {Shape} shape */
 function assertShape({m, n, k}) {
   if (![m, n, k].every((size) => isWhole(size, 2 ** 14))) throw new RangeError(`${m} x ${n} x ${k}: want sizes from 1 to 16384`);
   const bytes = instanceBytes({n, k});
@@ -30,17 +35,26 @@ function assertShape({m, n, k}) {
 }
 
 export class MatmulTeam {
+  /** @type {any} */
   #job;
-  #control;
+  #control = new Control(0);
   #multiplier;
+  /** @type {Worker[]} */
   #helpers = [];
+  /** @type {import("node:worker_threads").MessagePort[]} */
   #ports = [];  // send jobs to the helpers; their errors are polled from here, because run() blocks the event loop
   #memory = new SharedArrayBuffer(0);  // holds a, b and c
+  /** @type {any} */
   #helperError;
   #closed = false;
+  /** @type {Float32Array} */
+  a = new Float32Array(0);
+  b = this.a;
+  c = this.a;
 
   // `module` is the compiled neural.wasm. Throws a RangeError unless each size is 1 to 16384, `threads` is 1 to 64, and B and
   // its packed copy fit in an instance's memory.
+  /** @param {WebAssembly.Module} module @param {Shape & {threads?: number}} shape */
   constructor(module, {m, n, k, threads = 2}) {
     assertShape({m, n, k});
     if (!isWhole(threads, 64)) throw new RangeError(`threads: ${threads}; want 1 to 64`);
@@ -55,6 +69,7 @@ export class MatmulTeam {
     }
   }
 
+  /** @param {Shape & {threads: number}} shape */
   #setJob({m, n, k, threads}) {
     const bytes = 4 * (m * k + k * n + m * n);
     // A sleeping helper never runs its garbage collector, so old buffers would pile up. Reuse the buffer, and grow it in large steps.
@@ -66,6 +81,7 @@ export class MatmulTeam {
     this.#job = {m, n, k, threads, a: this.a, b: this.b, c: this.c, counters: this.#control.memory};
   }
 
+  /** @param {object} job @param {number} index */
   #startHelper(job, index) {
     const {port1, port2: port} = new MessageChannel();
     // The program's own options, such as --import and --input-type, aren't meant for this script.
@@ -80,6 +96,7 @@ export class MatmulTeam {
   }
 
   // Prepares for products of another shape, on the first `threads` threads. The values in a, b and c are then undefined.
+  /** @param {Shape & {threads?: number}} shape */
   reshape({m, n, k, threads = this.#helpers.length + 1}) {
     if (Object.entries({m, n, k, threads}).every(([key, value]) => this.#job[key] === value)) return;
     assertShape({m, n, k});

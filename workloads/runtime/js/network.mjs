@@ -6,6 +6,10 @@ import {instanceOf} from "./instance.mjs";
 import {Mlp} from "./mlp.mjs";
 import {networkOf, savedNetwork} from "./saved_network.mjs";
 
+/**
+ * @typedef {Float32Array | number[]} Numbers
+ */
+
 const predictionsBeforePacking = 2;  // with no training in between; packing costs as much as one unpacked prediction
 
 class Network {
@@ -16,13 +20,17 @@ class Network {
   #predictions = 0;
   #open = true;
 
+  /** @param {WebAssembly.Instance} module @param {import("./index.js").NetworkPlan} plan */
   constructor(module, {widths, hidden = "relu", batchMax = 64, seed = 1}) {
     this.#net = new Mlp(module, {widths, hidden, batchMax, seed});
-    [this.#widths, this.#hidden, this.#batchMax] = [Array.from(widths), hidden, batchMax];
+    this.#widths = Array.from(widths);
+    this.#hidden = hidden;
+    this.#batchMax = batchMax;
   }
 
   get widths() { return this.#widths.slice(); }
 
+  /** @param {Numbers} inputs */
   predict(inputs) {
     if (++this.#predictions === predictionsBeforePacking) this.#pack();
     const valuesPerBatch = this.#batchMax * this.#widths[0];
@@ -48,7 +56,7 @@ class Network {
     }
   }
 
-  /** @param {any} training */
+  /** @param {Numbers} inputs @param {ArrayLike<number>} labels @param {import("./index.js").Training} training */
   train(inputs, labels, training = {}) {
     assertOptions(training, ["rate", "rule"], "training");
     const {rate = 0.1, rule = "descent"} = training;
@@ -56,8 +64,11 @@ class Network {
     return this.#net.train(inputs, labels, rate, rule);
   }
 
+  /** @param {number} layer */
   weights(layer) { return this.#net.weights(layer); }
+  /** @param {number} layer */
   bias(layer) { return this.#net.bias(layer); }
+  /** @param {number} layer @param {Numbers} weights @param {Numbers} bias */
   setLayer(layer, weights, bias) {
     this.#predictions = 0;
     this.#net.setLayer(layer, weights, bias);
@@ -76,9 +87,10 @@ class Network {
   [dispose]() { this.close(); }
 }
 
+/** @param {WebAssembly.Module[]} modules @param {unknown} plan */
 export const createNetwork = async ([mlp], plan) => new Network(await instanceOf(mlp), planWithSeed(plan, ["widths", "hidden", "batchMax"]));
 
-/** @param {any} options */
+/** @param {WebAssembly.Module[]} modules @param {unknown} bytes @param {{batchMax?: number}} options */
 export async function loadNetwork([mlp], bytes, options = {}) {
   assertOptions(options, ["batchMax"], "options");
   const {plan, layers} = networkOf(bytes);

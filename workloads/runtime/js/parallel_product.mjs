@@ -3,6 +3,12 @@
 import {assertSizes} from "./arrays.mjs";
 import {blockRows, instanceBytes} from "./matmul_share.mjs";
 
+/**
+ * @typedef {import("./matmul_team.mjs").Shape} Shape
+ * @typedef {import("./matmul_team.mjs").MatmulTeam} Team
+ * @typedef {new (module: WebAssembly.Module, shape: Shape & {threads: number}) => Team} TeamClass
+ */
+
 const minMultiplications = 2 ** 26;  // about 5 ms on one thread; starting a thread costs several times as much
 const minSize = 128;  // in each dimension; below this, the extra copying costs as much as a second thread saves
 const maxSize = 2 ** 14;
@@ -10,16 +16,19 @@ const maxBytes = 2 ** 30;  // for all threads together, each of which has two co
 const floatsPerPage = 1024;
 
 // Threads aren't garbage collected, so this terminates them if their owner is collected without being closed.
-const finalizer = new FinalizationRegistry((team) => team.close());
+const finalizer = new FinalizationRegistry((/** @type {Team} */ team) => team.close());
 
 export class ParallelProduct {
   #MatmulTeam;
   #module;
+  /** @type {Team | null} */
   #team = null;
 
   /** @param {any} MatmulTeam is passed in, because browsers can't import it. @param {WebAssembly.Module} module @param {number} threads */
   constructor(MatmulTeam, module, threads) {
-    [this.#MatmulTeam, this.#module, this.threads] = [MatmulTeam, module, threads];
+    this.#MatmulTeam = MatmulTeam;
+    this.#module = module;
+    this.threads = threads;
   }
 
   /** @param {{count?: number, m: number, n: number, k: number}} sizes */
@@ -29,6 +38,7 @@ export class ParallelProduct {
     return this.#threadsFor({m, n, k}) >= 2 && m * n * k >= minMultiplications && count !== 0;
   }
 
+  /** @param {Shape} shape */
   #threadsFor({m, n, k}) { return Math.min(this.threads, Math.ceil(m / blockRows), Math.floor(maxBytes / instanceBytes({n, k}))); }
 
   /**
@@ -39,6 +49,7 @@ export class ParallelProduct {
     assertSizes(a, [count, m, k], "a");
     assertSizes(b, [count, k, n], "b");
     const results = new Float32Array(count * m * n);
+    /** @param {Float32Array} values @param {number} i @param {number} size */
     const matrix = (values, i, size) => (count === 1 ? values : values.slice(i * size, (i + 1) * size));
     const team = this.#tryOrFallBack(() => this.#teamFor({m, n, k}, this.#threadsFor({m, n, k})));
     for (let i = 0; team !== null && i < count; ++i) {
@@ -52,9 +63,10 @@ export class ParallelProduct {
     return team && results;
   }
 
+  /** @param {Shape} shape @param {number} threads */
   #teamFor(shape, threads) {
     if (this.#team === null) {
-      this.#team = new this.#MatmulTeam(this.#module, {...shape, threads: this.threads});
+      this.#team = /** @type {Team} */ (new this.#MatmulTeam(this.#module, {...shape, threads: this.threads}));
       finalizer.register(this, this.#team, this);
     }
     this.#team.reshape({...shape, threads});
@@ -63,6 +75,7 @@ export class ParallelProduct {
 
   // Runs `work`. If it throws, switches to a single thread and returns null. Node's permission model may forbid threads, and a
   // bundler may omit their script.
+  /** @template T @param {() => T} work */
   #tryOrFallBack(work) {
     try {
       return work();

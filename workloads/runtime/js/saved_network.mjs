@@ -7,9 +7,12 @@ const formatName = "swarmperf network";
 const activations = ["identity", "relu", "sigmoid", "tanh"];
 const maxHeaderBytes = 2 ** 20;
 
+/** @param {{widths: number[], hidden: string}} plan @param {{weights: Float32Array, bias: Float32Array}[]} layers */
 export function savedNetwork({widths, hidden}, layers) {
+  /** @type {Record<string, object>} */
   const header = {__metadata__: {format: formatName, hidden}};
   let size = 0;
+  /** @param {string} name @param {number[]} shape @param {Float32Array} values */
   const addTensor = (name, shape, values) => {
     header[name] = {dtype: "F32", shape, data_offsets: [size, size + 4 * values.length]};
     size += 4 * values.length;
@@ -33,6 +36,7 @@ export function savedNetwork({widths, hidden}, layers) {
   return bytes;
 }
 
+/** @param {Uint8Array} bytes */
 function parseHeader(bytes) {
   const length = bytes.length < 8 ? 0 : Number(new DataView(bytes.buffer).getBigUint64(0, true));
   if (length < 2 || length > Math.min(maxHeaderBytes, bytes.length - 8)) throw new RangeError("bytes: this is no safetensors file");
@@ -43,17 +47,20 @@ function parseHeader(bytes) {
   }
 }
 
+/** @param {ReturnType<typeof parseHeader>} file @param {string} name */
 function readTensor({header, data}, name) {
   const {dtype, shape, data_offsets: offsets} = header[name] ?? {};
+  /** @param {unknown} values @param {number} count */
   const areSizes = (values, count) => Array.isArray(values) && values.length === count && values.every((value) => Number.isSafeInteger(value) && value >= 0);
   if (dtype !== "F32" || !areSizes(shape, name.endsWith("bias") ? 1 : 2) || !areSizes(offsets, 2)) throw new RangeError(`bytes: ${name} is damaged`);
   const [begin, end] = offsets;
   if (end > data.length) throw new RangeError(`bytes: ${name} ends after the file, which was cut off`);
-  if (end - begin !== 4 * shape.reduce((product, size) => product * size, 1)) throw new RangeError(`bytes: ${name} is damaged`);
+  if (end - begin !== 4 * /** @type {number[]} */ (shape).reduce((product, size) => product * size, 1)) throw new RangeError(`bytes: ${name} is damaged`);
   return {shape, values: new Float32Array(data.slice(begin, end).buffer)};
 }
 
 // Returns {plan: {widths, hidden}, layers: [{weights, bias}]}, or throws a RangeError that describes the problem.
+/** @param {unknown} input */
 export function networkOf(input) {
   const isView = ArrayBuffer.isView(input);
   if (!isView && !(input instanceof ArrayBuffer)) throw new TypeError("bytes: want a Uint8Array or an ArrayBuffer, as save() returned or a file has it");

@@ -5,4 +5,5 @@ import {instanceOf} from "./instance.mjs";
 
 const ClosableSwarm = closing(Swarm);
 
+/** @param {WebAssembly.Module[]} modules @param {unknown} plan */
 export const createSwarm = async ([coordination], plan) => new ClosableSwarm(await instanceOf(coordination), planWithSeed(plan, ["seats", "warm"]));

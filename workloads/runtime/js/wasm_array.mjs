@@ -67,7 +67,7 @@ export class WasmMemory {
     this.#exports?.[destructor](pointer);
   }
 
-  close() { this.#exports = this.#floats = null; }
+  close() { this.#exports = this.#floats = /** @type {any} */ (null); }
 }
 
 /** The part that arrays and packed matrices have in common. */

@@ -3,6 +3,7 @@
 export const pixels = 64;
 const testImageCount = 357;
 
+/** @param {URL} url */
 async function fetchText(url) {
   const response = await fetch(url);
   if (!response.ok) throw new Error(`${url.href}: the server answered ${response.status}`);
@@ -12,6 +13,7 @@ async function fetchText(url) {
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).text();
 }
 
+/** @param {number[][]} rows */
 const toDataset = (rows) => ({
   count: rows.length,
   x: Float32Array.from(rows.flatMap((row) => row.slice(0, pixels).map((value) => value / 16))),
@@ -27,9 +29,11 @@ export async function digits() {
 
 // Preprocesses a drawing in the same way as the training images: scales the digit's bounding box to 32 x 32 points, and counts the ink
 // in each block of 4 x 4. Returns null for an empty drawing.
+/** @param {HTMLCanvasElement} canvas */
 export function pixelsOf(canvas) {
   const size = canvas.width;
-  const {data} = canvas.getContext("2d").getImageData(0, 0, size, size);
+  const {data} = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d")).getImageData(0, 0, size, size);
+  /** @param {number} x @param {number} y */
   const isInk = (x, y) => x >= 0 && y >= 0 && x < size && y < size && data[4 * (y * size + x)] > 127;
   let [left, top, right, bottom] = [size, size, -1, -1];
   for (let y = 0; y < size; ++y) {

@@ -6,14 +6,17 @@ import {PlainNetwork} from "./plain_network.mjs";
 
 const widths = [pixels, 256, 128, 10];
 const batch = 32, rate = 0.1, timeSliceMs = 6, testEveryMs = 250, shownImageCount = 40;
-/** @returns {any} */
+/** @param {string} id @returns {any} */
 const $ = (id) => document.getElementById(id);
 
 const {learn, test} = /** @type {any} */ (await digits().catch(showError));
+/** @param {Float32Array} row */
 const argmax = (row) => row.indexOf(Math.max(...row));
+/** @param {Float32Array} probabilities */
 const predictedDigits = (probabilities) => Array.from({length: probabilities.length / 10},
   (_, i) => argmax(probabilities.subarray(10 * i, 10 * i + 10)));
 
+/** @param {Error} problem */
 function showError(problem) {
   $("problem").hidden = false;
   $("problem").textContent = problem.message;
@@ -26,9 +29,12 @@ class Competitor {
   ms = 0;
   next = 0;
   lastEvaluatedMs = -Infinity;
+  /** @type {number[][]} */
   points = [];
+  /** @type {number[]} */
   answers = [];
 
+  /** @param {string} name @param {(x: Float32Array, labels: Uint32Array) => unknown} train @param {(x: Float32Array) => Float32Array} predict */
   constructor(name, train, predict) {
     this.name = name;
     this.train = train;
@@ -52,13 +58,17 @@ class Competitor {
     const correct = this.answers.filter((answer, i) => answer === test.labels[i]).length;
     this.points.push([this.ms / 1000, 100 * correct / test.count]);
     $(`${this.name}-rate`).textContent = Math.round(this.perSecond).toLocaleString("en");
-    $(`${this.name}-right`).textContent = this.points.at(-1)[1].toFixed(1);
+    $(`${this.name}-right`).textContent = (100 * correct / test.count).toFixed(1);
   }
 
   get perSecond() { return this.ms === 0 ? 0 : 1000 * this.images / this.ms; }
 }
 
-let net, competitors, running = true;
+/** @type {import("../index.js").Network} */
+let net;
+/** @type {Competitor[]} */
+let competitors;
+let running = true;
 
 async function restart() {
   const previous = net;
@@ -75,7 +85,7 @@ async function restart() {
 const images = Array.from({length: shownImageCount}, (_, i) => {
   const figure = document.createElement("figure");
   const canvas = Object.assign(document.createElement("canvas"), {width: 8, height: 8});
-  const context = canvas.getContext("2d");
+  const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
   const image = context.createImageData(8, 8);
   for (let p = 0; p < pixels; ++p) image.data.set([0, 0, 0].fill(255 * test.x[i * pixels + p]).concat(255), 4 * p);
   context.putImageData(image, 0, 0);
@@ -89,6 +99,7 @@ function drawChart() {
   const canvas = $("chart"), context = canvas.getContext("2d"), style = getComputedStyle(document.documentElement);
   const {width, height} = canvas;
   const seconds = Math.max(5, ...competitors.map(({points}) => points.at(-1)?.[0] ?? 0));
+  /** @param {number[]} point */
   const toCanvas = ([x, y]) => [90 + (width - 110) * x / seconds, height - 40 - (height - 60) * y / 100];
   context.clearRect(0, 0, width, height);
   context.font = "24px system-ui, sans-serif";
@@ -115,7 +126,7 @@ function show() {
   drawChart();
   if (plain.ms > 0) $("ratio").textContent = `${(own.perSecond / plain.perSecond).toFixed(1)} times as fast`;
   images.forEach((caption, i) => {
-    caption.textContent = own.answers[i];
+    caption.textContent = String(own.answers[i] ?? "");
     caption.className = own.answers[i] === test.labels[i] ? "" : "wrong";
   });
   const drawn = pixelsOf($("pad"));
@@ -136,12 +147,12 @@ $("again").onclick = restart;
 
 const pad = $("pad").getContext("2d", {willReadFrequently: true});
 Object.assign(pad, {strokeStyle: "#fff", lineWidth: 20, lineCap: "round", lineJoin: "round"});
-$("pad").onpointerdown = ({offsetX, offsetY, pointerId}) => {
+$("pad").onpointerdown = (/** @type {PointerEvent} */ {offsetX, offsetY, pointerId}) => {
   $("pad").setPointerCapture(pointerId);
   pad.beginPath();
   pad.moveTo(offsetX, offsetY);
 };
-$("pad").onpointermove = ({buttons, offsetX, offsetY}) => {
+$("pad").onpointermove = (/** @type {PointerEvent} */ {buttons, offsetX, offsetY}) => {
   if (buttons === 0) return;
   pad.lineTo(offsetX, offsetY);
   pad.stroke();

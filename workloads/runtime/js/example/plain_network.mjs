@@ -6,6 +6,7 @@ export class PlainNetwork {
   #layers;
 
   // `layers` is [{weights, bias}], and is copied. The weights have a row for each input.
+  /** @param {number[]} widths @param {{weights: Float32Array, bias: Float32Array}[]} layers @param {number} batchMax */
   constructor(widths, layers, batchMax) {
     this.#widths = widths;
     this.#layers = layers.map(({weights, bias}, i) => ({
@@ -16,6 +17,7 @@ export class PlainNetwork {
   }
 
   // Returns the probabilities, as a view that the next call overwrites.
+  /** @param {Float32Array} inputs */
   predict(inputs) {
     const rows = inputs.length / this.#widths[0];
     let x = inputs;
@@ -36,19 +38,21 @@ export class PlainNetwork {
       }
       x = out;
     });
-    return x.subarray(0, rows * this.#widths.at(-1));
+    return x.subarray(0, rows * this.#widths[this.#layers.length]);
   }
 
+  /** @param {Float32Array} inputs @param {Uint32Array} labels @param {number} rate */
   train(inputs, labels, rate) {
     const probabilities = this.predict(inputs);
-    const [rows, classes] = [labels.length, this.#widths.at(-1)];
-    const outputGradient = this.#layers.at(-1).gradient;
+    const [rows, classes] = [labels.length, this.#widths[this.#layers.length]];
+    const outputGradient = this.#layers[this.#layers.length - 1].gradient;
     for (let r = 0; r < rows; ++r) {
       for (let j = 0; j < classes; ++j) outputGradient[r * classes + j] = (probabilities[r * classes + j] - (labels[r] === j ? 1 : 0)) / rows;
     }
     for (let layer = this.#layers.length - 1; layer >= 0; --layer) this.#backward(layer, layer === 0 ? inputs : this.#layers[layer - 1].out, rows, rate);
   }
 
+  /** @param {number} layer @param {Float32Array} x @param {number} rows @param {number} rate */
   #backward(layer, x, rows, rate) {
     const {weights, bias, gradient, step} = this.#layers[layer];
     const [inputWidth, outputWidth] = [this.#widths[layer], this.#widths[layer + 1]];
@@ -71,6 +75,7 @@ export class PlainNetwork {
   }
 }
 
+/** @param {Float32Array} values @param {number} at @param {number} count */
 function softmax(values, at, count) {
   let max = -Infinity;
   for (let j = 0; j < count; ++j) max = Math.max(max, values[at + j]);
