@@ -1,4 +1,5 @@
-// Asking, spawning and recovery with createAgents(), on one worker. The last two do the work of the native benchmarks of the same name.
+// Asking, spawning and recovery with createAgents(), on one worker. Spawning and recovery do the work of the native benchmarks of the same name.
+// One more recovery has agents that wait.
 import {createAgents} from "../runtime/js/node.mjs";
 import {script} from "./agent_swarm.mjs";
 import {prepareClassifiers, repeated} from "./classifiers.mjs";
@@ -41,6 +42,33 @@ async function recovery(context, count, fault) {
   };
 }
 
+const waitingAgents = 25, modelCallMs = 400;
+
+/**
+ * In one operation, a worker exits while 25 of its agents wait for a slow call, and all their asks are answered. The metric is the time
+ * from the crash until an idle neighbour has answered.
+ * @param {Context} context
+ */
+async function recoveryWhileWaiting(context) {
+  const {agents, tally, spawn, classify, check, close} = await prepareClassifiers(context, 1);
+  const waiters = await Promise.all(Array.from({length: waitingAgents}, () => agents.spawn("waiter"))), [crasher, neighbour] = [await spawn(), await spawn()];
+  let operations = 0, longestNs = 0;
+  const run = repeated(async () => {
+    const calls = Promise.all(waiters.map((agent) => agents.ask(agent, modelCallMs)));
+    await classify(neighbour, 0);  // The calls have begun by now.
+    const startMs = performance.now();
+    agents.send(crasher, "exit");
+    await classify(neighbour, 0);
+    longestNs = Math.max(longestNs, 1e6 * (performance.now() - startMs));
+    tally.wrong += (await calls).filter((answer) => answer !== modelCallMs).length;
+    ++operations;
+  });
+  return {
+    run, close, itemsPerOp: waitingAgents, metrics: {recovery_ns: () => longestNs},
+    check: () => (agents.restarts === operations ? check() : `the worker was restarted ${agents.restarts} times, not ${operations}`),
+  };
+}
+
 const threaded = {clock: "wall", threads: "multi"};
 const recoveryMetrics = [{name: "recovery_ns", unit: "ns", kind: "time", tail: true}];
 
@@ -61,5 +89,9 @@ export default [
   {
     name: "scalability/recovery/createAgents/worker/agents=50", ...threaded, tags: ["two-cores"], metrics: recoveryMetrics,
     make: (/** @type {Context} */ context) => recovery(context, 50, "exit"),
+  },
+  {
+    name: `scalability/recovery/createAgents/waiting/agents=${waitingAgents}`, ...threaded, tags: ["two-cores"], metrics: recoveryMetrics,
+    make: recoveryWhileWaiting,
   },
 ];

@@ -1,4 +1,4 @@
-// A swarm as a program would write it: agents from createAgents(), with default options. It runs the jobs of swarm_jobs.mjs.
+// A swarm as a program would write it: agents from createAgents(), placed in blocks as natively. It runs the jobs of swarm_jobs.mjs.
 import {createAgents} from "../runtime/js/node.mjs";
 import {settingsOf} from "./swarm_agent.mjs";
 import {SwarmJobs, sharedMemory} from "./swarm_jobs.mjs";
@@ -20,7 +20,8 @@ export async function startSwarm(context, shape) {
   };
   const agents = await createAgents({script, workers: shape.workers, onError});
   const settings = settingsOf(context);
-  addresses.set(await Promise.all(Array.from(addresses, (_, index) => agents.spawn("member", {index, settings, shape, shared, addresses, running}))));
+  addresses.set(await Promise.all(Array.from(addresses, (_, index) =>
+    agents.spawn("member", {index, settings, shape, shared, addresses, running}, {worker: Math.floor(index * agents.workers / shape.agents)}))));
   return {
     jobs,
     /** Performs the tasks 0 to tasks - 1. @param {number} tasks */

@@ -64,7 +64,7 @@ const isGated = (shape) => (hasOverhead(shape) ? [5, 50].includes(shape.agents)
 /** @param {Shape} shape */
 const cell = (shape) => ({
   name: `scalability/agents/pattern=${shape.pattern}/task=${shape.task}/agents=${shape.agents}/workers=${shape.workers ?? "all"}${shape.copiesData ? "/data=copied" : ""}`,
-  version: 2, tags: isGated(shape) ? [] : ["grid"], clock: "wall", threads: "multi",
+  version: 3, tags: isGated(shape) ? [] : ["grid"], clock: "wall", threads: "multi",
   metrics: [
     ...["latency_p99_ns", "cold_latency_p99_ns"].map((name) => ({name, unit: "ns", kind: "time", tail: true})),
     ...(hasOverhead(shape) ? [{name: "overhead", unit: "1", kind: "share", least_change: 0.05}] : []),

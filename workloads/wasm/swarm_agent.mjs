@@ -62,6 +62,9 @@ export async function classifier(settings) {
   };
 }
 
+/** Waits like an agent that calls a language model. */
+export const waiter = () => (/** @type {number} */ ms) => new Promise((resolve) => { setTimeout(resolve, ms, ms); });
+
 export const incrementer = () => (/** @type {number} */ number) => number + 1;
 
 /** Exchanges ten messages with a partner, or else returns the memory of its worker (agents_memory.mjs). @param {unknown} _ @param {Self} self */
