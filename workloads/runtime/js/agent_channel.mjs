@@ -15,6 +15,7 @@ export const Frame = {
   control: 7,  // The value is an object with a `kind`, for everything that is rare.
   expired: 8,  // The receiver has found that an ask's deadline has passed.
   fallback: 9,  // The value is a frame that replaces the next batch if that can't be read.
+  saved: 10,  // The value is an agent's state. If it's handling another thread's ask, the id is that ask's, and the extra data name its sender.
 };
 
 /**
@@ -153,12 +154,12 @@ export class Channel {
   /**
    * Posts a frame at once, after the queued ones. Throws if the value can't be copied. A value that's nested too deeply for the
    * receiver's stack would take its whole batch with it, so a frame that has a fallback travels alone.
-   * @param {number} type @param {number} agent @param {number} id @param {unknown} value @param {FrameValues | null} fallback
+   * @param {number} type @param {number} agent @param {number} id @param {unknown} value @param {FrameValues | null} fallback @param {unknown} extra
    */
-  writeNow(type, agent, id, value, fallback) {
+  writeNow(type, agent, id, value, fallback, extra = null) {
     if (fallback !== null) this.writeNow(Frame.fallback, 0, 0, fallback, null);
     const start = this.#batch.length;
-    this.#batch.push(type, agent, id, value, null);
+    this.#batch.push(type, agent, id, value, extra);
     try {
       this.flush();
     } catch (problem) {

@@ -192,11 +192,11 @@ export class AgentHost {
 
   /** @param {AgentRunner} runner @param {number} agent @param {unknown} value */
   save(runner, agent, value) {
-    const {current} = runner, savedIn = current?.ask && current.sender !== this.local ? {sender: current.sender.name, id: current.id} : null;
+    const {current} = runner, ask = current?.ask && current.sender !== this.local ? current : null;
     flushMessages();  // The saved state may say that earlier messages have been sent.
-    const fallback = isSmall(value) ? null : {kind: "report", source: "save", agent, error: tooDeepError("the state cannot be saved")};
-    this.toMain.control({kind: "saved", agent, value, savedIn}, fallback);
-    if (savedIn !== null && current?.sender !== this.main) runner.savedIn = current;
+    const report = isSmall(value) ? null : {kind: "report", source: "save", agent, error: tooDeepError("the state cannot be saved")};
+    this.toMain.writeNow(Frame.saved, agent, ask?.id ?? 0, value, report && [Frame.control, 0, 0, report, null], ask?.sender.name);
+    if (ask !== null && ask.sender !== this.main) runner.savedIn = ask;
   }
 
   /** Posts a command, after the messages that agents have sent before. @param {{kind: string, error?: EncodedError} & Record<string, unknown>} command */

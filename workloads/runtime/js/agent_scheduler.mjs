@@ -71,7 +71,7 @@ export class Scheduler {
       const next = agent.runTurn(), hasRead = peers !== null && peers.exchange();
       if (next === Yield.nothing && !hasRead && !scope.isDirty) continue;
       if (next === Yield.eventLoop) this.#awaitsNextSlice = true;
-      else resolved.then(this.#run);
+      else resolved.then(scope.isDirty ? this.#run : this.#runTurns);  // A promise inherits the empty context.
       return;
     }
     this.isAwake = false;

@@ -216,7 +216,11 @@ export class Team {
     const {script, worker, size, mailboxCapacity, handlerTimeout} = this.#options, thread = this.#threads[index];
     const options = {index, size, name: thread.name, mainName: this.#name, mailboxCapacity, handlerTimeout};
     thread.start((events) => this.#platform.startWorker(worker, events), script, options, {
-      onFrame: (type, agent, id, value) => (type === Frame.control ? this.#onCommand(index, value) : this.#outbox.receive(type, agent, id, value)),
+      onFrame: (type, agent, id, value, sender) => {
+        if (type === Frame.control) this.#onCommand(index, value);
+        else if (type === Frame.saved) this.#supervisor.onSaved(agent, value, id === 0 ? null : {sender, id});
+        else this.#outbox.receive(type, agent, id, value);
+      },
       onReady: () => { if (this.#threads.every(({isReady}) => isReady)) this.#readyCallbacks?.resolve(); },
       onLoadError: (error) => this.#fail(new Error(`the agents' script cannot be loaded: ${error.message}`, {cause: error})),
       onDeath: (reason) => this.#onDeath(index, reason instanceof Error ? reason : decodeError(encodeError(reason))),
@@ -228,7 +232,6 @@ export class Team {
   #onCommand(index, command) {
     const {agent, source, error, dropped} = command, thread = this.#threads[index];
     switch (command.kind) {
-      case "saved": return this.#supervisor.onSaved(agent, command.value, command.savedIn);
       case "answered": return this.#supervisor.onAnswered(agent);
       case "started": return this.#supervisor.onStarted(agent);
       case "failed": return this.#supervisor.onFailed(agent, source, decodeError(error), command.hasProgressed);

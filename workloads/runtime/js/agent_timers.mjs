@@ -20,6 +20,13 @@ export const timers = /** @type {Timers} */ ({});
  * @param {number} ms @param {() => void} callback
  */
 export function startTimeout(ms, callback) {
+  if (setTimeout !== timers.setTimeout) return startMockedTimeout(ms, callback);
+  const clear = clearTimeout, timer = setTimeout(callback, ms);
+  return () => clear(timer);
+}
+
+/** @param {number} ms @param {() => void} callback */
+function startMockedTimeout(ms, callback) {
   /** @type {(() => void) | null} */
   let pending = callback;
   const expire = () => {
@@ -30,9 +37,8 @@ export function startTimeout(ms, callback) {
   const clear = clearTimeout, timer = setTimeout(expire, ms);
   const stop = () => {
     pending = null;
-    if (clear === clearTimeout || isReal) clear(timer);  // A mock that has been removed may confuse this timer with a newer one.
+    if (clear === clearTimeout) clear(timer);  // A mock that has been removed may confuse this timer with a newer one.
   };
-  const isReal = setTimeout === timers.setTimeout;
-  if (!isReal) timers.sleep(ms).then(expire);
+  timers.sleep(ms).then(expire);
   return stop;
 }
