@@ -13,6 +13,7 @@
 #include "harness/config/config.h"
 #include "harness/git/git.h"
 #include "harness/store/maintenance.h"
+#include "harness/store/run_file_merge.h"
 #include "harness/store/run_files.h"
 #include "harness/store/store.h"
 #include "harness/support/error.h"
@@ -148,13 +149,13 @@ void merge_blobs(std::span<const NamedBlob> all, const std::string& into, const 
   }
   output = cat_files("--batch", files);
   const std::string one = folder + "/run.db";
+  RunFileMerge joined(into);
   for (const auto& [name, hash] : files) {
     std::string bytes(next_size(output), '\0');
     output.read(bytes.data(), std::ssize(bytes)).ignore();
     std::ofstream(one, std::ios::binary) << bytes;
     try {
-      check_run_file(one);
-      merge(into, one, Durability::none);
+      joined.add(one);
     } catch (const Error& error) {
       if (error.is_interrupt()) throw;
       leave_out(name, error.what());
@@ -182,7 +183,6 @@ bool merge_history_branch(const std::string& db, const HistoryNote& say) {
       say(fmt::format("history  reading the branch {}: {} of {} runs", history_branch, done + count, missing.size()));
     const TemporaryFolder folder;
     const std::string joined = folder.path + "/joined.db";
-    open_sqlite(joined, Access::write);
     merge_blobs(std::span(missing).subspan(done, count), joined, folder.path, say);
     merge(db, joined);
   }

@@ -9,6 +9,7 @@
 #include <filesystem>
 
 #include "harness/store/readable_file.h"
+#include "harness/store/row_ids.h"
 #include "harness/store/schema.h"
 #include "harness/support/error.h"
 
@@ -128,6 +129,7 @@ void Connection::prepare_schema(Access access) {
   database_.exec("PRAGMA synchronous = FULL");
   database_.exec("PRAGMA foreign_keys = ON");
   if (version < int(schemas.size())) migrate(version, empty);
+  repair_huge_ids(*this);
 }
 
 // Somebody's tool may have left the file in WAL. It stays so while another connection has it open, and serves as well.

@@ -1,34 +1,57 @@
-// Rows get new ids by an offset, and what both databases know (machines, builds, arms, series) is found by its keys.
+// New rows are numbered consecutively. Machines, builds, arms and series that both databases have are found by their
+// keys.
 #include <fmt/format.h>
 #include <sqlite3.h>
 
 #include <filesystem>
 
+#include "harness/store/attached_merge.h"
 #include "harness/store/connection.h"
 #include "harness/store/ids.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/readable_file.h"
+#include "harness/store/row_ids.h"
 #include "harness/support/error.h"
 
 namespace harness {
 namespace {
 
-// Temporary tables old -> new id, filled by natural keys.
+// These map old ids to new ones. They outlive a merge, because creating them takes longer than merging a small file.
+const std::string id_maps = [] {
+  std::string sql;
+  for (const char* table : {"machine", "build", "arm", "series", "session", "launch"}) {
+    sql += fmt::format(
+        "CREATE TEMP TABLE IF NOT EXISTS to_{0}(old INTEGER PRIMARY KEY, new INTEGER, is_new INTEGER);"
+        "DELETE FROM to_{0};",
+        table);
+  }
+  return sql;
+}();
+
+// Returns the expression for the id of a new row `o`. A copy into an empty table keeps the numbers that people know, if
+// the highest is at most `max_kept`.
+std::string new_id(const std::string& table, const std::string& time, const std::string& max_kept = "0") {
+  return fmt::format(
+      "CASE WHEN NOT EXISTS (SELECT 1 FROM main.{0}) AND (SELECT max(id) FROM other.{0}) <= {2} THEN o.id "
+      "ELSE (SELECT coalesce(max(id), 0) FROM main.{0}) + row_number() OVER (ORDER BY {1}) END",
+      table, order_of_addition("o", time), max_kept);
+}
+
 const std::string known_things =
     fmt::format(R"(
   INSERT OR IGNORE INTO main.machine({machine}) SELECT {machine} FROM other.machine;
   INSERT OR IGNORE INTO main.build({build}, subject, author) SELECT {build}, subject, author FROM other.build;
   UPDATE main.build AS m SET subject = o.subject, author = o.author FROM other.build o
     WHERE m.key = o.key AND m.subject = '' AND m.author = '';
-  CREATE TEMP TABLE to_machine AS SELECT o.id AS old, m.id AS new FROM other.machine o JOIN main.machine m USING (fingerprint);
-  CREATE TEMP TABLE to_build AS SELECT o.id AS old, m.id AS new FROM other.build o JOIN main.build m USING (key);
+  INSERT INTO to_machine(old, new) SELECT o.id AS old, m.id AS new FROM other.machine o JOIN main.machine m USING (fingerprint);
+  INSERT INTO to_build(old, new) SELECT o.id AS old, m.id AS new FROM other.build o JOIN main.build m USING (key);
   INSERT OR IGNORE INTO main.code_identity SELECT b.new, c.lane, c.benchmark, c.hash FROM other.code_identity c
     JOIN to_build b ON b.old = c.build;
   INSERT OR IGNORE INTO main.arm(build, impl, lane) SELECT b.new, impl, lane FROM other.arm JOIN to_build b ON b.old = build;
-  CREATE TEMP TABLE to_arm AS SELECT o.id AS old, m.id AS new FROM other.arm o JOIN to_build b ON b.old = o.build
+  INSERT INTO to_arm(old, new) SELECT o.id AS old, m.id AS new FROM other.arm o JOIN to_build b ON b.old = o.build
     JOIN main.arm m ON m.build = b.new AND m.impl = o.impl AND m.lane = o.lane;
   INSERT OR IGNORE INTO main.series({series}) SELECT {series} FROM other.series;
-  CREATE TEMP TABLE to_series AS SELECT o.id AS old, m.id AS new FROM other.series o
+  INSERT INTO to_series(old, new) SELECT o.id AS old, m.id AS new FROM other.series o
     JOIN main.series m USING (benchmark, version, metric, impl, lane, clock, mode, machine_class);
 )",
                 fmt::arg("machine", columns<Machine>()), fmt::arg("build", columns<Build>()),
@@ -36,30 +59,29 @@ const std::string known_things =
 
 const std::string sessions =
     fmt::format(R"(
-  CREATE TEMP TABLE to_session AS
-    SELECT o.id AS old, o.id + (SELECT coalesce(max(id), 0) FROM main.session) AS new, 1 AS is_new
+  INSERT INTO to_session SELECT o.id, {id}, 1
     FROM other.session o WHERE o.state <> 'running' AND NOT EXISTS (SELECT 1 FROM main.session m WHERE m.uuid = o.uuid);
   INSERT INTO to_session SELECT o.id, m.id, 0 FROM other.session o JOIN main.session m USING (uuid);
-  CREATE INDEX temp.to_session_old ON to_session(old);
   INSERT INTO main.session(id, parent, machine, base, head, {session}, {conclusion})
     SELECT s.new, (SELECT p.new FROM to_session p WHERE p.old = o.parent), m.new,
            (SELECT b.new FROM to_build b WHERE b.old = o.base), (SELECT h.new FROM to_build h WHERE h.old = o.head),
            {session}, {conclusion}
-    FROM other.session o JOIN to_session s ON s.old = o.id AND s.is_new JOIN to_machine m ON m.old = o.machine ORDER BY o.id;
+    FROM other.session o JOIN to_session s ON s.old = o.id AND s.is_new JOIN to_machine m ON m.old = o.machine ORDER BY s.new;
 )",
+                fmt::arg("id", new_id("session", "started_ns", "2 * (SELECT count(*) FROM other.session)")),
                 fmt::arg("session", columns<Session>()), fmt::arg("conclusion", columns<Conclusion>()));
 
-const std::string measured = fmt::format(R"(
-  CREATE TEMP TABLE shift AS SELECT coalesce(max(id), 0) AS by FROM main.launch;
-  INSERT INTO main.launch(id, session, arm, {launch}) SELECT l.id + shift.by, s.new, a.new, {launch}
-    FROM other.launch l JOIN to_session s ON s.old = l.session AND s.is_new JOIN to_arm a ON a.old = l.arm, shift ORDER BY l.id;
-  INSERT INTO main.sample SELECT x.launch + shift.by, e.new, x.iterations, x.data
-    FROM other.sample x JOIN other.launch l ON l.id = x.launch JOIN to_session s ON s.old = l.session AND s.is_new
-    JOIN to_series e ON e.old = x.series, shift;
+const std::string measured =
+    fmt::format(R"(
+  INSERT INTO to_launch(old, new) SELECT o.id, {id} FROM other.launch o JOIN to_session s ON s.old = o.session AND s.is_new;
+  INSERT INTO main.launch(id, session, arm, {launch}) SELECT t.new, s.new, a.new, {launch} FROM other.launch l
+    JOIN to_launch t ON t.old = l.id JOIN to_session s ON s.old = l.session JOIN to_arm a ON a.old = l.arm ORDER BY t.new;
+  INSERT INTO main.sample SELECT t.new, e.new, x.iterations, x.data
+    FROM other.sample x JOIN to_launch t ON t.old = x.launch JOIN to_series e ON e.old = x.series;
   INSERT INTO main.thinned SELECT s.new, e.new, t.side, b.new, t.data FROM other.thinned t
     JOIN to_session s ON s.old = t.session AND s.is_new JOIN to_series e ON e.old = t.series JOIN to_build b ON b.old = t.build;
 )",
-                                         fmt::arg("launch", columns<Launch>()));
+                fmt::arg("id", new_id("launch", "started_ns")), fmt::arg("launch", columns<Launch>()));
 
 const std::string decided =
     fmt::format(R"(
@@ -67,21 +89,24 @@ const std::string decided =
     FROM other.verdict v JOIN to_session s ON s.old = v.session AND s.is_new JOIN to_series e ON e.old = v.series ORDER BY v.id;
   INSERT INTO main.finding(session, {finding}) SELECT s.new, {finding}
     FROM other.finding f JOIN to_session s ON s.old = f.session AND s.is_new ORDER BY f.id;
+)",
+                fmt::arg("verdict", columns<Verdict>()), fmt::arg("acceptance", columns<Acceptance>()),
+                fmt::arg("finding", columns<Finding>()));
+
+const std::string ideas = R"(
   CREATE TEMP TABLE ideas AS SELECT * FROM other.idea ORDER BY id;
   UPDATE ideas SET id = NULL, session = (SELECT s.new FROM to_session s WHERE s.old = session);
   DELETE FROM main.idea WHERE answer = '' AND (start, started_ns, process) IN  -- it was merged while it was measured
     (SELECT start, started_ns, process FROM ideas WHERE answer <> '');
   INSERT OR IGNORE INTO main.idea SELECT * FROM ideas ORDER BY rowid;
-)",
-                fmt::arg("verdict", columns<Verdict>()), fmt::arg("acceptance", columns<Acceptance>()),
-                fmt::arg("finding", columns<Finding>()));
+)";
 
 // Regressions, trends and scorecards can be newer than the last merge although their sessions aren't. Those that name a
 // session that is still running wait for the next merge.
 
 // Both databases have the same regression if the same session showed it first, and gate or trend opened it in both for
 // the same kind of change, which its first event names.
-const std::string regressions = R"(
+const std::string regressions = fmt::format(R"(
   CREATE TEMP TABLE to_regression AS
     SELECT r.id AS old, e.new AS series, s.new AS session, 0 AS is_new,
       (SELECT id FROM (SELECT m.id AS id, m.opened_ns = r.opened_ns AS is_as_old FROM main.regression m
@@ -90,7 +115,9 @@ const std::string regressions = R"(
              IS (SELECT note FROM other.regression_event WHERE regression = r.id ORDER BY id LIMIT 1))
         ORDER BY is_as_old DESC, id LIMIT 1) AS new
     FROM other.regression r JOIN to_session s ON s.old = r.session JOIN to_series e ON e.old = r.series;
-  UPDATE to_regression SET is_new = 1, new = old + (SELECT coalesce(max(id), 0) FROM main.regression) WHERE new IS NULL;
+  UPDATE to_regression SET is_new = 1, new = numbered.id
+    FROM (SELECT o.id AS old_id, {} AS id FROM other.regression o JOIN to_regression t ON t.old = o.id AND t.new IS NULL) AS numbered
+    WHERE old = numbered.old_id;
   INSERT INTO main.regression SELECT t.new, t.series, r.state, r.opened_by, t.session, r.opened_ns, r.changed_ns,
       r.commit_before, r.commit_after, r.change, r.owner, r.note
     FROM other.regression r JOIN to_regression t ON t.old = r.id WHERE t.is_new ORDER BY r.id;
@@ -104,7 +131,8 @@ const std::string regressions = R"(
       (SELECT 1 FROM main.regression_event m WHERE m.regression = t.new AND m.session IS s.new
          AND (m.at_ns, m.state, m.who, m.note) = (v.at_ns, v.state, v.who, v.note))
     ORDER BY v.id;
-)";
+)",
+                                            new_id("regression", "opened_ns", "1000000"));
 
 // When trend last looked at a series. Early versions only noted what it found.
 std::string time_of_look(const std::string& database, const std::string& series) {
@@ -130,22 +158,24 @@ const std::string trends =
     session = (SELECT s.new FROM to_session s WHERE s.old = session),
     lo_session = (SELECT s.new FROM to_session s WHERE s.old = lo_session),
     hi_session = (SELECT s.new FROM to_session s WHERE s.old = hi_session),
-    end_session = (SELECT s.new FROM to_session s WHERE s.old = end_session),
-    cohort = cohort + (SELECT coalesce(max(cohort), 0) FROM main.change_point);
+    end_session = (SELECT s.new FROM to_session s WHERE s.old = end_session);
+  CREATE TEMP TABLE to_cohort AS SELECT cohort AS old,
+    (SELECT coalesce(max(cohort), 0) FROM main.change_point) + row_number() OVER (ORDER BY cohort) AS new FROM changes GROUP BY cohort;
+  UPDATE changes SET cohort = t.new FROM to_cohort t WHERE t.old = cohort;
   INSERT INTO main.change_point SELECT * FROM changes ORDER BY rowid;
 )",
                 fmt::arg("there", time_of_look("other", "e.old")), fmt::arg("here", time_of_look("main", "e.new")));
 
 const std::string scorecards = [] {
-  std::string sql = R"(
-  CREATE TEMP TABLE to_scorecard AS
-    SELECT c.id AS old, c.id + (SELECT coalesce(max(id), 0) FROM main.scorecard) AS new FROM other.scorecard c
-    WHERE (c.session IS NULL OR c.session IN (SELECT old FROM to_session)) AND NOT EXISTS
-      (SELECT 1 FROM main.scorecard m WHERE (m.at_ns, m.machine_class, m.policy) = (c.at_ns, c.machine_class, c.policy));
+  std::string sql = fmt::format(R"(
+  CREATE TEMP TABLE to_scorecard AS SELECT o.id AS old, {} AS new FROM other.scorecard o
+    WHERE (o.session IS NULL OR o.session IN (SELECT old FROM to_session)) AND NOT EXISTS
+      (SELECT 1 FROM main.scorecard m WHERE (m.at_ns, m.machine_class, m.policy) = (o.at_ns, o.machine_class, o.policy));
   INSERT INTO main.scorecard SELECT t.new, c.at_ns, (SELECT s.new FROM to_session s WHERE s.old = c.session),
       (SELECT b.new FROM to_build b WHERE b.old = c.build), c.machine_class, c.policy
     FROM other.scorecard c JOIN to_scorecard t ON t.old = c.id ORDER BY c.id;
-)";
+)",
+                                new_id("scorecard", "at_ns"));
   for (const char* part : {"budget_result", "metric_value", "score"}) {
     sql += fmt::format(R"(
   CREATE TEMP TABLE {0}s AS SELECT * FROM other.{0} WHERE scorecard IN (SELECT old FROM to_scorecard);
@@ -182,12 +212,7 @@ std::int64_t count(Connection& c, const std::string& sql) {
   return row.getColumn(0).getInt64();
 }
 
-Merged copy_sessions(Connection& c, const std::string& from) {
-  c.run("ATTACH DATABASE ? AS other", readable_file(from));
-  refuse_other_units(c);
-  SQLite::Transaction transaction(c.database());
-  c.database().exec(known_things);
-  c.database().exec(sessions);
+Merged count_merged(Connection& c) {
   Merged merged;
   merged.sessions = count(c, "SELECT count(*) FROM to_session WHERE is_new");
   const char* const differing =
@@ -201,15 +226,33 @@ Merged copy_sessions(Connection& c, const std::string& from) {
     while (row.executeStep()) merged.conflicts.push_back(text(row.getColumn(0)));
   }
   merged.known -= std::int64_t(merged.conflicts.size());
-  const std::int64_t before = count(c, "SELECT count(*) FROM main.launch");
-  c.database().exec(measured);
-  for (const std::string& sql : {decided, regressions, trends, scorecards}) c.database().exec(sql);
-  merged.launches = count(c, "SELECT count(*) FROM main.launch") - before;
-  transaction.commit();
+  merged.launches = count(c, "SELECT count(*) FROM to_launch");
   return merged;
 }
 
 }  // namespace
+
+AttachedDatabase::AttachedDatabase(Connection& connection, const std::string& path) : connection_(connection) {
+  connection.run("ATTACH DATABASE ? AS other", path);
+}
+
+AttachedDatabase::~AttachedDatabase() { connection_.database().tryExec("DETACH DATABASE other"); }
+
+Merged merge_attached(Connection& c, MergedRows rows) {
+  refuse_other_units(c);
+  c.database().exec(id_maps);
+  SQLite::Transaction transaction(c.database());
+  c.database().exec(known_things);
+  c.database().exec(sessions);
+  c.database().exec(measured);
+  c.database().exec(decided);
+  const Merged merged = rows == MergedRows::all ? count_merged(c) : Merged();
+  if (rows == MergedRows::all) {
+    for (const std::string& sql : {ideas, regressions, trends, scorecards}) c.database().exec(sql);
+  }
+  transaction.commit();
+  return merged;
+}
 
 Merged merge(const std::string& into, const std::string& from) { return merge(into, from, Durability::full); }
 
@@ -222,7 +265,8 @@ Merged merge(const std::string& into, const std::string& from, Durability durabi
   try {
     if (durability == Durability::none)
       c.database().exec("PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY; PRAGMA temp_store = MEMORY");
-    return copy_sessions(c, from);
+    const AttachedDatabase attached(c, readable_file(from));
+    return merge_attached(c, MergedRows::all);
   } catch (const SQLite::Exception& error) {
     // SQLite does not say which of the two is malformed.
     const bool is_of_other = (error.getErrorCode() & 0xff) == SQLITE_CORRUPT && is_damaged(from);

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
-#include <set>
+#include <tuple>
 
 #include "harness/store/connection.h"
 #include "harness/store/readable_file.h"
@@ -48,7 +48,10 @@ constexpr const char* copy_rows = R"(
 std::vector<RunFile> run_files_of(std::span<const Session> sessions) {
   std::vector<RunFile> files;
   std::map<std::int64_t, std::size_t> file_of;  // by session
-  for (const Session& session : sessions) {
+  // Huge ids may be random (row_ids.h), and a run has to come before its comparisons.
+  std::vector<Session> by_age(sessions.begin(), sessions.end());
+  std::ranges::sort(by_age, {}, [](const Session& s) { return std::tuple(s.parent.has_value(), s.started_ns, s.id); });
+  for (const Session& session : by_age) {
     const bool is_run = !session.parent && (session.kind == SessionKind::run || session.kind == SessionKind::import);
     if (session.state != SessionState::done || (!is_run && !file_of.contains(session.parent.value_or(0)))) continue;
     const std::size_t index = file_of[session.id] = is_run ? files.size() : file_of.at(*session.parent);
@@ -68,30 +71,6 @@ std::string uuid_in(const std::string& name) {
   const std::size_t dash = name.find('-', name.rfind('/') + 1);
   if (dash == std::string::npos || !name.ends_with(ending)) return "";
   return name.substr(dash + 1, name.size() - ending.size() - dash - 1);
-}
-
-void check_run_file(const std::string& path) try {
-  static const std::set<std::string> own_tables = [] {
-    const TemporaryFolder folder;
-    Connection fresh(folder.path + "/empty.db", Access::write);
-    std::set<std::string> names;
-    for (SQLite::Statement& row = fresh.query("SELECT name FROM sqlite_master WHERE type = 'table'");
-         row.executeStep();)
-      names.insert(row.getColumn(0).getString());
-    return names;
-  }();
-  const SQLite::Database file(path);
-  SQLite::Statement object(
-      file,
-      "SELECT lower(name), sql LIKE 'CREATE VIEW %' FROM sqlite_master WHERE sql NOT LIKE 'CREATE TABLE %' "
-      "AND sql NOT LIKE 'CREATE INDEX %' AND sql NOT LIKE 'CREATE UNIQUE INDEX %'");
-  while (object.executeStep()) {
-    const std::string name = object.getColumn(0).getString();
-    if (object.getColumn(1).getInt() == 0 || own_tables.contains(name))
-      throw Error(Exit::store, fmt::format("it has a foreign schema: {} isn't a plain table", name.substr(0, 60)));
-  }
-} catch (const SQLite::Exception& error) {
-  throw Error(Exit::store, error.what());
 }
 
 void write_run_file(const std::string& from, const RunFile& file, const std::string& folder) try {

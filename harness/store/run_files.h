@@ -22,9 +22,6 @@ std::vector<RunFile> run_files_of(std::span<const Session> sessions);
 // Returns the UUID in a file's name, or "" if it's the name of something else.
 std::string uuid_in(const std::string& name);
 
-// Throws Error(store) unless the file only has plain tables where we read, because SQLite would run anything else.
-void check_run_file(const std::string& path);
-
 // Writes the file below `folder`, with the sessions of the database `from`.
 void write_run_file(const std::string& from, const RunFile& file, const std::string& folder);
 
