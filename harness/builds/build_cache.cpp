@@ -19,6 +19,7 @@
 #include "harness/builds/builder.h"
 #include "harness/builds/manifest.h"
 #include "harness/builds/sealed_tree.h"
+#include "harness/git/cache_lease.h"
 #include "harness/process/opened_files.h"
 
 namespace harness {
@@ -71,14 +72,16 @@ bool claim_build(const std::string& folder) {
   return true;
 }
 
-void remove_build(const Repository& repository, const std::string& key) {
-  const std::string folder = repository.build_folder(key);
+namespace {
+
+void remove_version(const fs::path& project, const std::string& key) {
+  const std::string folder = project / "copies" / key;
   std::error_code ignored;
   // Rename it first, so that an interruption can't leave a partial tree under the name of a complete one.
   fs::rename(folder, folder + ".removed", ignored);
   for (const char* part : {"copies", "source", "indices"}) {
     std::vector<fs::path> paths;
-    for (const fs::directory_entry& entry : fs::directory_iterator(project_cache(repository) / part, ignored)) {
+    for (const fs::directory_entry& entry : fs::directory_iterator(project / part, ignored)) {
       const bool is_kept = entry.path() == claim_file(folder) || entry.path().extension() == ".traces";
       if (entry.path().filename().string().starts_with(key) && !is_kept) paths.push_back(entry.path());
     }
@@ -86,25 +89,106 @@ void remove_build(const Repository& repository, const std::string& key) {
   }
 }
 
-void prune_builds(const Repository& repository, const CacheLimit& limit) {
-  std::vector<std::pair<fs::file_time_type, std::string>> builds;
+// A kept version, or the folder of a checkout that has none.
+struct CacheEntry {
+  fs::file_time_type last_used;
+  fs::path project;
+  std::string key = {};
+  std::uint64_t bytes = 0;
+};
+
+std::vector<fs::path> manifests_in(const fs::path& folder) {
+  std::vector<fs::path> manifests;
   std::error_code ignored;
-  for (const fs::directory_entry& entry : fs::directory_iterator(repository.build_folder(""), ignored)) {
-    if (entry.path().extension() == ".files") builds.emplace_back(entry.last_write_time(ignored), entry.path().stem());
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
+    if (entry.path().extension() == ".files") manifests.push_back(entry.path());
   }
-  std::sort(builds.begin(), builds.end(), std::greater<>());
+  return manifests;
+}
+
+// The folders in which a checkout's versions are built stay as long as the newest version does, so they count for it.
+void add_entries(const fs::path& project, std::vector<CacheEntry>& all) {
+  std::error_code ignored;
+  std::map<std::string, CacheEntry> own;
+  for (const fs::path& manifest : manifests_in(project / "copies")) {
+    const std::string key = manifest.stem();
+    const int copies = fs::exists(project / "source" / key, ignored) ? 2 : 1;
+    own[key] = {fs::last_write_time(manifest, ignored), project, key,
+                std::uint64_t(copies) * manifest_bytes(project / "copies" / key)};
+  }
+  if (own.empty()) own[""] = {fs::last_write_time(project, ignored), project};
+  CacheEntry& newest =
+      std::ranges::max_element(own, {}, [](const auto& entry) { return entry.second.last_used; })->second;
+  for (const fs::path& manifest : manifests_in(project / "source")) {
+    if (!own.contains(manifest.stem())) newest.bytes += manifest_bytes(project / "source" / manifest.stem());
+  }
+  for (auto& [key, entry] : own) all.push_back(std::move(entry));
+}
+
+// The user may keep other things in the cache's folder, so only folders with our name and our files count.
+bool is_project_cache(const fs::path& folder) {
+  const std::string name = folder.stem();
+  std::error_code ignored;
+  return name.size() == 16 && name.find_first_not_of("0123456789abcdef") == std::string::npos &&
+         !fs::is_symlink(folder, ignored) &&
+         (folder.extension() == ".removed" ||
+          (!folder.has_extension() && fs::exists(folder / "repository/objects", ignored)));
+}
+
+void remove_if_unused(const fs::path& project) {
+  const fs::path removed = fs::path(project).replace_extension(".removed");
+  if_not_leased(project, [&] {
+    std::error_code ignored;
+    if (project != removed && !manifests_in(project / "copies").empty()) return;
+    fs::rename(project, removed, ignored);  // Nobody finds half of it then, even after a kill.
+    try {
+      remove_tree(removed);
+    } catch (const fs::filesystem_error&) {
+      return;  // Another user's files mustn't fail this build.
+    }
+  });
+}
+
+void evict(const CacheEntry& entry, const CacheLimit& limit) {
+  if (entry.key.empty()) return;
+  const std::string folder = entry.project / "copies" / entry.key;
+  const int file = lock_build(folder);
+  if (file < 0 && !(limit.includes_own && claim_build(folder))) return;
+  remove_version(entry.project, entry.key);
+  remove_tree(folder + ".traces");
+  std::error_code ignored;
+  fs::remove(claim_file(folder), ignored);
+  if (file >= 0) close(file);
+}
+
+}  // namespace
+
+void remove_build(const Repository& repository, const std::string& key) {
+  remove_version(project_cache(repository), key);
+}
+
+void prune_builds(const Repository& repository, const CacheLimit& limit) {
+  const fs::path own = project_cache(repository);
+  std::vector<CacheEntry> entries;
+  add_entries(own, entries);
+  std::error_code ignored;
+  for (const fs::path& other : fs::directory_iterator(own.parent_path(), ignored)) {
+    if (!limit.covers_all_checkouts || other == own || !is_project_cache(other)) continue;
+    other.has_extension() ? remove_if_unused(other) : add_entries(other, entries);
+  }
+  std::ranges::sort(entries, std::greater<>(), &CacheEntry::last_used);
   std::uint64_t bytes = 0;
   std::size_t count = 0;
-  for (const auto& [last_used, key] : builds) {
-    const std::string folder = repository.build_folder(key);
-    bytes += manifest_bytes(folder) * (fs::exists(repository.source_folder(key)) ? 2 : 1);
+  for (const CacheEntry& entry : entries) {
+    bytes += entry.bytes;
     if (++count <= limit.builds && bytes <= limit.bytes) continue;
-    const int file = lock_build(folder);
-    if (file < 0 && !(limit.includes_own && claim_build(folder))) continue;
-    remove_build(repository, key);
-    remove_tree(folder + ".traces");
-    fs::remove(claim_file(folder), ignored);
-    if (file >= 0) close(file);
+    try {
+      evict(entry, limit);
+    } catch (const fs::filesystem_error&) {
+      if (entry.project == own)
+        throw;  // Another checkout's folder may be another user's, or may just have been removed.
+    }
+    if (entry.project != own) remove_if_unused(entry.project);
   }
 }
 

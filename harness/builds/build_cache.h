@@ -1,4 +1,4 @@
-// Keeps the cache of a project's builds within its limit, and remembers how the project has to be built.
+// Keeps the cache of builds within its limit, and remembers how a project has to be built.
 #pragma once
 
 #include <cstddef>
@@ -21,9 +21,11 @@ struct CacheLimit {
   std::uint64_t bytes = std::uint64_t{10} << 30;
   std::size_t builds = 64;
   bool includes_own = false;  // This process is done with the builds that it has claimed.
+  bool covers_all_checkouts = true;
 };
 
-// Removes the least recently used builds until the cache is within `limit`. Claimed builds are kept.
+// Removes the least recently used builds until the cache is within `limit`. Claimed builds are kept. Another
+// checkout's whole folder goes with its last build.
 void prune_builds(const Repository& repository, const CacheLimit& limit = {});
 
 // Whether each version is built in a folder of its own, which is necessary if benchmarks use absolute paths into the

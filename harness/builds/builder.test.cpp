@@ -6,6 +6,7 @@
 #include "harness/binary/code_record.h"
 #include "harness/builds/build_cache.h"
 #include "harness/builds/manifest.h"
+#include "harness/git/cache_lease.h"
 #include "harness/git/testing.h"
 #include "harness/process/file_lock.h"
 #include "harness/support/error.h"
@@ -215,6 +216,29 @@ TEST_F(Builds, ArePrunedOldestFirstUnlessClaimed) {
                         fs::file_time_type::clock::now() - std::chrono::hours('e' - name));
   prune_builds(repository_, {.bytes = 250});
   for (const char name : {'a', 'b', 'c', 'd'}) EXPECT_EQ(fs::exists(folder_of(name)), name != 'b') << name;
+}
+
+TEST_F(Builds, ArePrunedAcrossCheckoutsWhoseFoldersGoWithTheirLastBuild) {
+  const fs::path cache = fs::path(repository_.lock_file()).parent_path().parent_path();
+  const auto add_checkout = [&](char name, int age_h) {
+    const fs::path project = cache / std::string(16, name), build = project / "copies" / std::string(32, name);
+    fs::create_directories(build);
+    fs::create_directories(project / "repository/objects");
+    write_manifest({{"file", {.hash = "f0", .bytes = 100}}}, build);
+    fs::last_write_time(manifest_file(build), fs::file_time_type::clock::now() - std::chrono::hours(age_h));
+    return project;
+  };
+  const fs::path newest = add_checkout('a', 1), deleted = add_checkout('b', 2), in_use = add_checkout('c', 3);
+  const fs::path foreign = cache / std::string(16, 'd');
+  fs::create_directories(foreign);
+  lease_cache_folder(in_use);
+  prune_builds(repository_, {.builds = 0, .covers_all_checkouts = false});
+  EXPECT_TRUE(fs::exists(deleted));
+  prune_builds(repository_, {.bytes = 150});
+  EXPECT_FALSE(fs::is_empty(newest / "copies"));
+  EXPECT_FALSE(fs::exists(deleted));
+  EXPECT_TRUE(fs::is_empty(in_use / "copies"));
+  EXPECT_TRUE(fs::exists(foreign));
 }
 
 // A default such as -O2 only applies if CFLAGS isn't set.

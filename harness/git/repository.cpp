@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "harness/git/cache_lease.h"
 #include "harness/git/checked_git.h"
 #include "harness/git/git.h"
 #include "harness/git/native_sources.h"
@@ -181,6 +182,7 @@ Repository::Repository(const std::string& folder, const std::string& cache_folde
       whole_file(common_folder(clone_) / "info/attributes").value_or("");
   if (const char* const skips = std::getenv("GIT_LFS_SKIP_SMUDGE")) conversions_ += fmt::format("\nskips {}", skips);
   own_ = cache_folder + fmt::format("/{:016x}", XXH64(root_.data(), root_.size(), 0));
+  lease_cache_folder(own_);
   std::error_code failed;
   fs::create_directories(build_folder(""), failed);
   if (failed) {
