@@ -6,6 +6,7 @@
 #include "harness/stats/summary.h"
 #include "harness/trend/alarm.h"
 #include "harness/trend/drift.h"
+#include "harness/trend/plain_levels.h"
 #include "harness/trend/short_series.h"
 #include "harness/trend/spikes.h"
 #include "harness/trend/steps.h"
@@ -131,6 +132,7 @@ Told told(const std::vector<double>& y, double noise) {
     t = told_by_density(y);
     if (y.size() > few_points) add_steps_at_ends(t.values, noise, t.steps);
   }
+  if (std::vector<Step> plain = find_plain_levels(y); plain.size() > t.steps.size()) t = {{}, std::move(plain), y, 0};
   place_exactly(t.values, t.steps);
   Starts starts;
   for (const Step& step : t.steps) starts.push_back(step.position);

@@ -21,6 +21,12 @@ bool ends_far_off(std::span<const double> values, bool more_is_better, std::span
     return c.kind == Class::step && c.hi + max_new_runs >= values.size();
   };
   if (std::ranges::any_of(changes, is_new_step)) return false;
+  // Only the newest level says what's usual, even if the benchmark was once as slow as it is now.
+  std::size_t level_begin = 0;
+  for (const Change& c : changes) {
+    if (c.kind == Class::step && c.hi + steady_runs + max_new_runs <= values.size()) level_begin = c.hi;
+  }
+  values = values.subspan(level_begin);
   for (std::size_t count = 1; count <= max_new_runs && count + steady_runs <= values.size(); ++count) {
     const auto earlier = values.first(values.size() - count);
     const auto [low, high] = std::ranges::minmax(earlier.last(std::min(earlier.size(), 4 * steady_runs)));
