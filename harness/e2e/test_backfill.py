@@ -5,6 +5,7 @@ import sqlite3
 from itertools import groupby
 
 import pytest
+import scripted
 from conftest import WORK_H
 
 from scripted import Stepper, row, state
@@ -156,3 +157,25 @@ def test_mistakes_are_refused_before_anything_is_built(project, arguments, said)
     row(project, [1000, 1000])
     result = project.call("backfill", *arguments)
     assert result.code == 2 and said in result.err and "building" not in result.err
+
+
+def commits_before_their_benchmark(project):
+    """Returns the commits; the third one is slower, and only the last one has the script that measures."""
+    for name in "bench.toml", "bench.cpp", "work.h":
+        (project.folder / name).unlink()
+    files, commits = scripted.files({"work": 1}), []
+    for time in 1000, 1001, 1500, 1501:
+        project.write(times_dot_txt=f"work {time}\n", declaration_dot_json=files["declaration.json"])
+        commits.append(project.commit(f"takes {time}"))
+    project.write(suite_dot_sh=files["suite.sh"], bench_dot_toml=files["bench.toml"])
+    return [*commits, project.commit("Add a benchmark")]
+
+
+@pytest.mark.parametrize("more", [[], ["--head-files", "suite.sh"]])
+def test_commits_before_the_first_benchmark_take_todays_files(project, more):
+    commits = commits_before_their_benchmark(project)
+    for last in commits[1], "HEAD":
+        filled = project.call("backfill", f"{commits[0]}..{last}", "--processes", "1", "--json", *more)
+        assert filled.code == 0 and all(row["session"] for row in filled.json["results"]), filled.err
+    (step,) = project.call("trend", "--json").json["results"]
+    assert (step["commit_before"], step["commit_after"], step["points"]) == (commits[1], commits[2], 5)

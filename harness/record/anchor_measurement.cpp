@@ -15,6 +15,7 @@
 #include "harness/git/git.h"
 #include "harness/model/platforms.h"
 #include "harness/record/backfill_stored.h"
+#include "harness/record/borrowed_benchmarks.h"
 #include "harness/record/least_changes.h"
 #include "harness/runs/anchored_history.h"
 #include "harness/runs/branch_history.h"
@@ -217,7 +218,27 @@ class AnchorMeasurement {
     return changed == known ? std::set<std::string>() : changed;
   }
 
+  std::vector<std::string> borrowed_files(const std::string& commit) const {
+    const auto run = std::ranges::find(points_, commit, [](const Session& s) { return s.head->commit; });
+    return run == points_.end() ? std::vector<std::string>() : borrowed_files_of(*run->head);
+  }
+
+  // If a commit has borrowed its benchmarks, both run the same ones: today's, or else those of the newer commit.
+  void add_borrowed_files(Request& request, const std::string& base, const std::string& head) const {
+    const std::vector<std::string> of_head = borrowed_files(head);
+    std::set<std::string> files(of_head.begin(), of_head.end());
+    if (!files.empty()) request.head_files_from = "";
+    for (const std::string& file : borrowed_files(base)) {
+      if (!of_head.empty() || git("cat-file -e " + quoted(head + ":./" + file), find_project(".")).exit == 0)
+        files.insert(file);
+    }
+    request.head_files.insert(request.head_files.end(), files.begin(), files.end());
+  }
+
   void measure_point(std::size_t point) {
+    // An anchor that borrows files would hide later changes of those files.
+    if (!borrowed_files(commit_of(point - 1)).empty() && borrowed_files(commit_of(point)).empty())
+      return link(commit_of(point - 1), point);
     const std::optional<std::set<std::string>> changed = changed_benchmarks(point);
     if (!changed) return;
     // A new benchmark needs a new anchor, so pairs with the old one would be wasted.
@@ -287,6 +308,7 @@ class AnchorMeasurement {
                     .head_files = new_benchmark_files_[point],
                     .find_causes = role == HistoryRole::step};
     request.measuring.filter = filter;
+    add_borrowed_files(request, base, commit_of(point));
     if (has_metric(policy_.metrics, Metric::declared)) request.metrics.emplace_back(Metric::declared);
     if (end_) request.measuring.time_limit_s = std::max(1.0, seconds_until(tools_.launcher, *end_));
     options.parent = points_[point].id;

@@ -1,6 +1,7 @@
 #include "harness/record/backfill_range.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -16,6 +17,7 @@
 #include "harness/process/machine.h"
 #include "harness/record/anchor_measurement.h"
 #include "harness/record/backfill_stored.h"
+#include "harness/record/borrowed_benchmarks.h"
 #include "harness/record/detected_configuration.h"
 #include "harness/record/earlier_code.h"
 #include "harness/record/least_changes.h"
@@ -46,9 +48,9 @@ std::pair<std::string, std::string> split_commit_range(const std::string& range)
 
 std::string backfill_key(const BackfillRequest& r) {
   const MeasurementOptions& m = r.measuring;
-  return with_configuration(
-      nlohmann::json{{"filter", m.filter.patterns()}, {"lanes", m.lanes}, {"metrics", r.metrics}}.dump(),
-      r.configuration);
+  nlohmann::json key = {{"filter", m.filter.patterns()}, {"lanes", m.lanes}, {"metrics", r.metrics}};
+  if (!r.head_files.empty()) key["head_files"] = r.head_files;
+  return with_configuration(key.dump(), r.configuration);
 }
 
 // A commit that was built, and has the requested benchmarks.
@@ -201,39 +203,69 @@ class Backfill {
     prepared.tasks = tasks_of(prepared.arms, selection_);
   }
 
+  // Throws Error if the commit doesn't build, or has none of the requested benchmarks.
+  void prepare(PreparedCommit& prepared, const std::vector<std::string>& borrowed_files) {
+    prepared = {.position = prepared.position, .checkout = repository_.resolve(commits_[prepared.position].id)};
+    Checkout& checkout = prepared.checkout;
+    checkout.label = short_commit(checkout.commit);
+    const std::string own_tree = checkout.tree;
+    if (!borrowed_files.empty())
+      checkout = repository_.with_files_of(checkout, repository_.resolve(""), borrowed_files);
+    checkout.dirty = checkout.tree != own_tree;
+    bool was_absent = false;
+    const Config config = without(config_of(repository_, checkout, current_config_, was_absent), unneeded_);
+    prepared.side = built_version(repository_, checkout, config, is_timed_ ? Layout::shuffled : Layout::as_built, say_);
+    // The run stands for the commit, because only the benchmarks come from elsewhere.
+    if (std::exchange(prepared.side.build.dirty, false))
+      prepared.side.build.details = with_borrowed_files(prepared.side.build.details, borrowed_files);
+    // The cache identifies a build by its tree, but a reverted tree is a different point in the history.
+    prepared.side.build.key += "-" + checkout.commit.substr(0, 12);
+    if (!request_.configuration.empty())
+      prepared.side.build.key += "-" + hash_text(request_.configuration).substr(0, 8);
+    limit_launches(request_.measuring, prepared.side.suites);
+    list(prepared);
+    prepared.code = std::make_unique<BuildCode>(prepared.side);
+    reuse_surveys(prepared.side, *prepared.code, prepared.tasks, nearest_runs(prepared.position), tools_.store,
+                  repository_);
+    const std::vector<SuiteSpec> listed = prepared.side.suites;
+    const BuiltCommit commit{&prepared.side, &checkout};
+    ensure_isolation({&commit, 1}, repository_, selection_, request_.measuring, tools_.launcher, tools_.listener);
+    if (!std::ranges::equal(listed, prepared.side.suites, {}, &SuiteSpec::command, &SuiteSpec::command)) list(prepared);
+    store_least_changes(prepared.tasks, prepared.side.build);
+  }
+
+  // Returns the error if it only concerns this commit. Any other error ends the backfill.
+  std::optional<Error> try_to_prepare(PreparedCommit& prepared, const std::vector<std::string>& borrowed_files) try {
+    prepare(prepared, borrowed_files);
+    return std::nullopt;
+  } catch (const Error& error) {
+    if (!is_commit_specific(error)) throw;
+    return error;
+  }
+
   std::optional<PreparedCommit> build(std::size_t position) {
     PreparedCommit prepared{.position = position};
-    try {
-      Checkout& checkout = prepared.checkout = repository_.resolve(commits_[position].id);
-      checkout.label = short_commit(checkout.commit);
-      bool was_absent = false;
-      const Config config = without(config_of(repository_, checkout, current_config_, was_absent), unneeded_);
-      prepared.side =
-          built_version(repository_, checkout, config, is_timed_ ? Layout::shuffled : Layout::as_built, say_);
-      // The cache identifies a build by its tree, but a reverted tree is a different point in the history.
-      prepared.side.build.key += "-" + checkout.commit.substr(0, 12);
-      if (!request_.configuration.empty())
-        prepared.side.build.key += "-" + hash_text(request_.configuration).substr(0, 8);
-      limit_launches(request_.measuring, prepared.side.suites);
-      list(prepared);
-      prepared.code = std::make_unique<BuildCode>(prepared.side);
-      reuse_surveys(prepared.side, *prepared.code, prepared.tasks, nearest_runs(position), tools_.store, repository_);
-      const std::vector<SuiteSpec> listed = prepared.side.suites;
-      const BuiltCommit commit{&prepared.side, &checkout};
-      ensure_isolation({&commit, 1}, repository_, selection_, request_.measuring, tools_.launcher, tools_.listener);
-      if (!std::ranges::equal(listed, prepared.side.suites, {}, &SuiteSpec::command, &SuiteSpec::command))
-        list(prepared);
-      store_least_changes(prepared.tasks, prepared.side.build);
-      return prepared;
-    } catch (const Error& error) {
-      // A problem with one commit only skips that commit. Any other error ends the backfill.
-      if (!is_commit_specific(error)) throw;
-      const bool lacks_benchmark = !prepared.arms.empty() && !any_matches(prepared.arms, selection_.filter);
-      const std::string why = lacks_benchmark ? "the commit has no such benchmark" : commit_failure_reason(error);
-      say_(fmt::format("skipped  {} {}: {}", short_commit(commits_[position].id), commits_[position].subject, why));
-      record_skipped(position, error, why);
-      return std::nullopt;
+    const std::optional<Error> error = try_to_prepare(prepared, request_.head_files);
+    if (!error) return prepared;
+    const std::string commit = short_commit(commits_[position].id);
+    const bool lacks_benchmark = !prepared.arms.empty() && !any_matches(prepared.arms, selection_.filter);
+    std::string why = lacks_benchmark ? "the commit has no such benchmark" : commit_failure_reason(*error);
+    if (request_.head_files.empty() && current_config_) {
+      if (!lender_) lender_.emplace(repository_, *current_config_);
+      const std::vector<std::vector<std::string>> attempts =
+          lender_->files_to_try(repository_.resolve(commits_[position].id), !lacks_benchmark);
+      for (const std::vector<std::string>& files : attempts) {
+        say_(fmt::format("note: {} lacks the benchmarks, so it takes today's {}{}", commit, files[0],
+                         files.size() == 1 ? "" : " and " + number_of(files.size() - 1, "more file")));
+        const std::optional<Error> failure = try_to_prepare(prepared, files);
+        if (!failure) return prepared;
+        why = "it lacks the benchmarks, and with today's files, " + commit_failure_reason(*failure);
+      }
+      result_.lacks_benchmark_files = result_.lacks_benchmark_files || !attempts.empty();
     }
+    say_(fmt::format("skipped  {} {}: {}", commit, commits_[position].subject, why));
+    record_skipped(position, *error, why);
+    return std::nullopt;
   }
 
   void record_skipped(std::size_t position, const Error& error, const std::string& why) {
@@ -318,6 +350,7 @@ class Backfill {
   std::size_t with_ratios_ = 0;       // the number of commits that measure_ratios() has covered
   Selection selection_;
   std::optional<Config> current_config_;  // for commits without a bench.toml
+  std::optional<BenchmarkLender> lender_;
   std::vector<LineCommit> commits_;
   std::set<std::string> unneeded_;  // suites without a requested benchmark
   std::size_t first_result_ = 0;    // 1 if the commits begin with the start of the range

@@ -24,6 +24,8 @@ struct BackfillRequest {
   std::string configuration = {};       // "": by the environment (detected_configuration.h)
   std::vector<std::string> paths = {};  // pathspecs; if given, only the commits that change them are measured
   bool own_only = false;
+  // Every commit takes these from the work tree. Without them, a commit that has no benchmark takes their files.
+  std::vector<std::string> head_files = {};
 };
 
 struct BackfilledCommit {
@@ -40,6 +42,7 @@ struct Backfilled {
   std::vector<ComparisonResult> steps = {};  // commits that looked changed, each compared with the previous point
   std::string newest = {};                   // the last commit of the range
   std::string start = {};                    // the commit before the range, if it was measured now
+  bool lacks_benchmark_files = false;        // A commit had no benchmark, and didn't run with today's either.
 };
 
 // Throws Error where the question cannot be asked, and where no commit of the range has a run in the end.

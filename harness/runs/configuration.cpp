@@ -21,7 +21,8 @@ bool read_request(const std::string& text, RunPurpose& request) {
   const bool is_named = details.contains(key) && details[key].is_string();
   if (is_named) request.configuration = details[key];
   details.erase(key);
-  if (details.size() != 3 || !details.contains("filter") || !details.contains("lanes") || !details.contains("metrics"))
+  if (details.size() != 3 + details.count("head_files") || !details.contains("filter") || !details.contains("lanes") ||
+      !details.contains("metrics"))
     return is_named;
   request.backfill = text_of(details);
   request.is_whole_suite =
