@@ -41,18 +41,18 @@ void for_each_step(const Backfilled& filled, const auto& visit) {
   }
 }
 
-// A confirmed step doesn't have to wait for the next `trend`.
+// Other programs read the list from the database, so a confirmed step doesn't wait for the next `trend`.
 void open_regressions(const Backfilled& filled, Store& store) {
   std::vector<std::string> patterns;
-  double tolerance = 1;
   for_each_step(filled, [&](const ComparisonResult&, const Verdict& verdict, const auto&) {
     patterns.push_back("is:" + verdict.series.benchmark);
-    tolerance = std::min(tolerance, verdict.series.exact ? Policy().tolerance : verdict.tolerance);
   });
   if (patterns.empty()) return;
-  BranchHistory history(store, BranchLine::of("", filled.newest));
-  trend::ScanResult scan =
-      trend::scan_project({.filter = Filter(patterns), .tolerance = tolerance}, history, find_project("."));
+  const std::string project = find_project(".");
+  BranchHistory history(store, project, filled.newest);
+  trend::ScanRequest request = trend::project_request(project);
+  request.filter = Filter(patterns);
+  trend::ScanResult scan = trend::scan_project(request, history, project);
   trend::store(scan, history);
 }
 
@@ -73,6 +73,8 @@ void print_text(const Backfilled& filled, bool is_timed) {
                visible(name_with_metric(verdict.series)), effect_text(verdict), short_commit(step.head.commit));
     if (cause) fmt::print("    {}\n", visible(cause_text(*cause)));
   });
+  if (filled.lacks_benchmark_files)
+    fmt::print("to choose the files that old commits take from your checkout: --head-files PATH,PATH\n");
   // Counts are never the first metric of a benchmark.
   fmt::print("to see where the history changed: swarmperf trend{}\n", is_timed ? "" : " --all-metrics");
 }
@@ -129,7 +131,8 @@ Exit backfill(BackfillOptions options) {
   const Backfilled filled = filled_in(options.request, *store, progress);
   progress.clear();
   if (options.kept_builds > 0)
-    prune_builds(repository_here(store->path()), {.builds = options.kept_builds, .includes_own = true});
+    prune_builds(repository_here(store->path()),
+                 {.builds = options.kept_builds, .includes_own = true, .covers_all_checkouts = false});
   open_regressions(filled, *store);
   options.common.json ? print_json(filled) : print_text(filled, needs_launches(options.request.metrics));
   return Exit::ok;
@@ -157,9 +160,13 @@ VERB("backfill", "Measure earlier commits", [](App app) {
   app.add_option("--paths", options->request.paths,
                  "only commits that change these files: a pathspec of git; repeatable")
       .repeatable();
+  app.add_option("--head-files", options->request.head_files,
+                 "files or folders that every commit takes from your checkout (default: the benchmarks' files, for "
+                 "commits without any)")
+      .list();
   app.add_flag("--own-only", options->request.own_only, "leave out competitors and reference implementations");
   app.add_option("--keep-builds", options->kept_builds,
-                 "afterwards, remove all but this many recently used builds from the cache")
+                 "afterwards, remove all but this many recently used builds of this checkout")
       .within(1, 1000);
   options->common.add_selection(app);
   options->common.add_measuring(app);

@@ -9,10 +9,12 @@
 #include "harness/compare/regression_tracker.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
+#include "harness/runs/branch_history.h"
 #include "harness/screens/bisect_screen.h"
 #include "harness/text/command_line.h"
 #include "harness/text/metric_direction.h"
 #include "harness/text/progress.h"
+#include "harness/trend/scan.h"
 
 namespace cli::bisect_verb {
 namespace {
@@ -33,15 +35,19 @@ void choose_metric(const std::string& name, BisectRequest& request) {
 
 // Takes benchmark, lane and blame range from a stored regression.
 void take_regression(BisectOptions& options, Store& store) {
-  const Regression found = regression_of(store, options.regression);
+  const std::string project = find_project(".");
+  BranchHistory history(store, project, "");
+  const std::vector<Regression> listed = trend::all_regressions(trend::update_regressions(history, project));
+  const auto on_branch = std::ranges::find(listed, options.regression, &Regression::id);
+  const Regression found = on_branch == listed.end() ? regression_of(store, options.regression) : *on_branch;
   if (found.commit_before.empty() || found.commit_after.empty()) {
     throw Error(Exit::usage, fmt::format("regression #{} has no known commit at {} of its range; name the commits "
                                          "yourself: swarmperf bisect BENCHMARK GOOD BAD",
                                          found.id, found.commit_before.empty() ? "the start" : "the end"));
   }
   const std::vector<StoredSeries> series = store.history().series();
-  const auto its =
-      std::find_if(series.begin(), series.end(), [&](const StoredSeries& s) { return s.id == found.series; });
+  const auto its = std::find_if(series.begin(), series.end(),
+                                [&](const StoredSeries& s) { return s.id == BranchHistory::stored_id(found.series); });
   if (its == series.end() || !(its->series.primary || its->series.judged || its->series.mode == Mode::insn) ||
       its->series.impl != own_impl) {
     throw Error(
@@ -89,7 +95,7 @@ Exit bisect(BisectOptions options) {
   if (!options.tolerance.empty()) options.request.tolerance = parse_share(options.tolerance, "--tolerance");
   options.common.measuring();  // refuses mistakes before the store is opened
   Progress progress(options.common.quiet);
-  if (options.regression != 0) add_team_regressions(options.common);
+  if (options.regression != 0) add_team_history(options.common);
   const auto store = open_store_for_writing(options.common);
   if (options.regression != 0) take_regression(options, *store);
   options.request.measuring = options.common.measuring();

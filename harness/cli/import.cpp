@@ -24,6 +24,7 @@
 #include "harness/runs/conditions.h"
 #include "harness/runs/configuration.h"
 #include "harness/runs/failed_runs.h"
+#include "harness/runs/import_sources.h"
 #include "harness/runs/known_names.h"
 #include "harness/store/bulk.h"
 #include "harness/support/hash_text.h"
@@ -134,12 +135,8 @@ void complete(Record& record, const std::string& path, const Measured& measured)
 }
 
 // Benchmarks go on under the name that the database has for them, though another package has one of that name now.
-void name_as_stored(const std::string& db, std::vector<Record>& records) {
-  std::error_code none;
-  const bool is_any =
-      std::any_of(records.begin(), records.end(), [](const Record& r) { return r.session.uuid.empty(); });
-  if (!is_any || !fs::exists(db, none)) return;
-  const auto store = open_sqlite(db, Access::read);
+void name_as_stored(Store* store, std::vector<Record>& records) {
+  if (store == nullptr) return;
   KnownNames known;
   for (const StoredSeries& stored : store->history().series()) known.add(stored.series.benchmark);
   for (const Session& session : store->sessions()) {
@@ -192,8 +189,20 @@ std::vector<Record> read_all(const Options& options) {
       throw Error(Exit::usage, fmt::format("cannot read {}: {}; nothing was imported", file, error.what()));
     }
   }
-  name_as_stored(store_path_allowing_empty(options.common), records);
-  for (std::size_t i = 0; i < records.size(); ++i) complete(records[i], paths[i], measured);
+  const std::string db = store_path_allowing_empty(options.common);
+  const auto is_foreign = [](const Record& record) { return record.session.uuid.empty(); };
+  std::error_code ignored;
+  // The file may still be empty, and only a writer creates the tables.
+  const std::unique_ptr<Store> store =
+      std::ranges::any_of(records, is_foreign) && fs::exists(db, ignored) ? open_sqlite(db, Access::write) : nullptr;
+  name_as_stored(store.get(), records);
+  for (std::size_t begin = 0, end = 0; begin < records.size(); begin = end) {
+    const bool needs_source = is_foreign(records[begin]);
+    for (; end < records.size() && paths[end] == paths[begin]; ++end) complete(records[end], paths[end], measured);
+    if (needs_source)
+      separate_sources(std::span(records).subspan(begin, end - begin), paths[begin], std::span(records).first(begin),
+                       store.get());
+  }
   if (records.size() > 1 && !(options.label + options.commit).empty())
     throw Error(Exit::usage,
                 fmt::format("--label and --commit describe one session, but the files hold {}; import them one by one",

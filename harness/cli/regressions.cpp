@@ -18,9 +18,11 @@
 #include "harness/git/commits.h"
 #include "harness/process/machine.h"
 #include "harness/runs/branch_history.h"
+#include "harness/runs/plain_runs.h"
 #include "harness/screens/acceptance_advice.h"
 #include "harness/stats/summary.h"
 #include "harness/store/liveness.h"
+#include "harness/store/readable_file.h"
 #include "harness/store/shared/address.h"
 #include "harness/store/store.h"
 #include "harness/text/json.h"
@@ -43,7 +45,8 @@ struct Options {
 };
 
 Series series_of(const Regression& r, const std::vector<StoredSeries>& all) {
-  const auto found = std::find_if(all.begin(), all.end(), [&](const StoredSeries& s) { return s.id == r.series; });
+  const auto found = std::find_if(all.begin(), all.end(),
+                                  [&](const StoredSeries& s) { return s.id == (r.series & ~earlier_runs_bit); });
   if (found != all.end()) return with_direction(found->series);
   Series gone;
   gone.benchmark = "(benchmark no longer stored)";
@@ -53,8 +56,10 @@ Series series_of(const Regression& r, const std::vector<StoredSeries>& all) {
 // What the database says of a regression beyond its own row: by how much it is slower today, and since when.
 class Present {
  public:
-  Present(Store& store, History& history) {
+  Present(Store& store, History& history, const trend::ScanResult& scan) {
     for (ChangePoint& c : history.change_points()) changes_[c.series].push_back(std::move(c));
+    for (const SeriesHistory& h : scan.histories) changes_[h.stored.id].clear();
+    for (const ChangePoint& c : scan.changes) changes_[c.series].push_back(c);
     for (const Session& s : store.sessions()) {
       const bool has_time = s.head && s.head->commit_time_s;
       when_ns_[s.id] = has_time ? *s.head->commit_time_s * 1'000'000'000 : s.started_ns;
@@ -147,8 +152,9 @@ std::string write_acceptance(const Regression& r, BranchHistory& history, const 
 Exit change(const Options& options) {
   const auto store = open_sqlite(store_path(options.common), Access::write);
   BranchHistory history(*store, find_project("."), options.branch);
+  const trend::ScanResult scan = trend::update_regressions(history, find_project("."));
   Regression r = regression_of(*store, options.id);
-  for (const Regression& on_branch : history.regressions()) {
+  for (const Regression& on_branch : trend::all_regressions(scan)) {
     if (on_branch.id == r.id) r = on_branch;
   }
   const bool accepts = options.action == "accept", owns = options.action == "own", reopens = options.action == "reopen";
@@ -174,8 +180,8 @@ Exit change(const Options& options) {
       r, {r.id, r.changed_ns, r.state, std::nullopt, options.owner.empty() ? "somebody" : options.owner, options.note});
   if (options.common.json) {
     json out = json_head(this_machine());
-    out["results"] =
-        json::array({json_of(r, series_of(r, history.series()), history, Present(*store, history), find_project("."))});
+    out["results"] = json::array(
+        {json_of(r, series_of(r, history.series()), history, Present(*store, history, scan), find_project("."))});
     if (!file.empty()) out["file"] = file;
     fmt::print("{}", json_text(out));
   } else {
@@ -190,13 +196,16 @@ Exit change(const Options& options) {
 }
 
 Exit show(const Options& options) {
-  const auto store = open_sqlite(store_path(options.common), Access::read);
+  const std::string path = store_path(options.common);
+  open_sqlite(path, Access::read);  // This refuses a missing file, which a writer would create.
+  const auto store = open_sqlite(path, best_access(path));
   const Filter filter(options.common.filter);
   const std::string project = find_project(".");
   BranchHistory history(*store, project, options.branch);
   const std::vector<StoredSeries> series = history.series();
-  const std::vector<Regression> regressions = history.regressions();
-  const Present present(*store, history);
+  const trend::ScanResult scan = trend::update_regressions(history, project);
+  const std::vector<Regression> regressions = trend::all_regressions(scan);
+  const Present present(*store, history, scan);
   json out = json_head(this_machine());
   out["results"] = json::array();
   std::vector<std::vector<std::string>> rows;
@@ -215,7 +224,7 @@ Exit show(const Options& options) {
     const bool is_open = r.state == RegressionState::open || r.state == RegressionState::reopened;
     can_bisect = can_bisect ||
                  (is_open && !present.is_drift(r) && can_be_bisected(what, r.commit_before, r.commit_after, project));
-    rows.push_back({fmt::format("#{}", r.id), screen_word(r.state), name_with_metric(what), what.lane,
+    rows.push_back({r.id == 0 ? "-" : fmt::format("#{}", r.id), screen_word(r.state), name_with_metric(what), what.lane,
                     size_text(r, what, present, level_before(*store, history, r, what)),
                     trend::age_text(now_ns() - present.since_ns(r)), blame, r.owner, r.note});
     if (options.common.json) out["results"].push_back(json_of(r, what, history, present, project));
@@ -264,7 +273,7 @@ VERB("regressions", "List what became slower and still is", [](App app) {
       throw Error(Exit::usage, fmt::format("no regression was given: swarmperf regressions {} ID", options->action));
     if (options->writes_file && options->action != "accept")
       throw Error(Exit::usage, "--write-file belongs to: swarmperf regressions accept ID");
-    add_team_regressions(options->common, options->branch);
+    add_team_history(options->common);
     return options->action.empty() ? show(*options) : change(*options);
   };
 });

@@ -107,7 +107,7 @@ VERB("report", "Write an HTML report that opens offline", [](App app) {
   app.add_option("-o,--out", options->out, "file to write (default: report.html)");
   app.add_option("--session", options->session, "session to report: a number, a uuid or @last (default: the newest)");
   app.add_option("--baseline", options->baseline, "earlier session to compare with (default: the run before)");
-  app.add_option("--branch", options->branch, "branch whose history to show (default: the one that is checked out)");
+  app.add_option("--branch", options->branch, "show this branch's history instead of the newest session");
   options->common.add_repository(app);
   app.add_option("--markdown", options->markdown, "also write a summary as Markdown to this file");
   app.add_option("--figures", options->figures,

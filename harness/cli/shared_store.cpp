@@ -13,7 +13,6 @@
 #include "harness/git/commits.h"
 #include "harness/process/hidden_variables.h"
 #include "harness/process/interrupt.h"
-#include "harness/runs/branch_history.h"
 #include "harness/runs/history_branch.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/shared/address.h"
@@ -22,7 +21,6 @@
 #include "harness/support/error.h"
 #include "harness/text/command_line.h"
 #include "harness/text/printable_text.h"
-#include "harness/trend/scan.h"
 
 namespace cli {
 namespace {
@@ -92,15 +90,6 @@ bool add_team_history(const Common& common) {
   if (is_shared(name) || !common.db.empty() || is_read_only(name)) return false;
   return merge_history_branch(name,
                               [](const std::string& line) { std::fputs((visible(line) + "\n").c_str(), stderr); });
-}
-
-void add_team_regressions(const Common& common, const std::string& branch) {
-  if (!add_team_history(common)) return;
-  const auto store = open_sqlite(store_name(common), Access::write);
-  const std::string project = find_project(".");
-  BranchHistory history(*store, project, branch);
-  trend::ScanResult scan = trend::scan_project({.reference = "naive"}, history, project);
-  trend::store(scan, history);
 }
 
 void make_transfers_interruptible() { Server::each_step = throw_if_interrupted; }

@@ -25,8 +25,6 @@ std::string store_path_allowing_empty(const Common& common);
 // Adds the runs of the team's branch (runs/history_branch.h) to the database. A server, a read-only file and
 // one that --db names stay as they are. Returns whether it has read the branch.
 bool add_team_history(const Common& common);
-// Also updates the regressions, which the branch doesn't store.
-void add_team_regressions(const Common& common, const std::string& branch = "");
 
 // Makes Ctrl-C interrupt transfers to and from a server.
 void make_transfers_interruptible();

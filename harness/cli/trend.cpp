@@ -31,6 +31,7 @@
 #include "harness/support/whole_file.h"
 #include "harness/text/json.h"
 #include "harness/text/metric_direction.h"
+#include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/rate.h"
 #include "harness/text/text.h"
@@ -147,7 +148,7 @@ constexpr std::string_view no_reference = "none";  // the word for it
 struct Options {
   Common common;
   std::vector<std::string> inputs, impls = {"own"};
-  std::string reference = "naive", tolerance = "5%", branch;
+  std::string reference = "naive", tolerance, branch;
   bool classes = false, secondary = false, dry = false, all = false;
 };
 
@@ -158,6 +159,7 @@ class Named {
     for (const SeriesHistory& h : looked.histories) by_series_.emplace(h.stored.id, &h.stored.series);
   }
   const Series& operator[](std::int64_t series) const { return *by_series_.at(series); }
+  bool has(std::int64_t series) const { return by_series_.contains(series); }
 
  private:
   std::unordered_map<std::int64_t, const Series*> by_series_;
@@ -251,7 +253,7 @@ std::string changes_table(const trend::ScanResult& looked, bool classes) {
 
 void print_text(const trend::ScanResult& looked, const std::vector<ResultsByMachine>& machines, const std::string& db,
                 const std::string& project, const Options& options) {
-  if (looked.short_ones < looked.histories.size()) {
+  if (looked.short_ones < looked.histories.size() || !trend::slower(looked).empty()) {
     const TrendScreen screen{.room = screen_width(),
                              .utf8 = verdict_word(Shown::slower) == verdict_word(Shown::slower, true),
                              .all = options.all,
@@ -264,7 +266,7 @@ void print_text(const trend::ScanResult& looked, const std::vector<ResultsByMach
   }
   const Named named(looked);
   for (const trend::Turn& t : looked.turns) {
-    if (t.regression.state != RegressionState::fixed) continue;
+    if (t.regression.state != RegressionState::fixed || !named.has(t.regression.series)) continue;
     const Series& s = named[t.regression.series];
     fmt::print("fixed: {} ({})\n", visible(name_with_metric(s) + " " + s.lane), visible(t.event.note));
   }
@@ -309,11 +311,13 @@ void print_json(const trend::ScanResult& looked, const std::vector<ResultsByMach
   out["far_off"] = looked.far_off;
   out["machines"] = screens::machines_as_json(machines);
   out["turns"] = nlohmann::json::array();
-  for (const trend::Turn& t : looked.turns)
+  for (const trend::Turn& t : looked.turns) {
+    if (!named.has(t.regression.series)) continue;
     out["turns"].push_back({{"regression", t.regression.id},
                             {"benchmark", named[t.regression.series].benchmark},
                             {"state", t.regression.state},
                             {"note", t.event.note}});
+  }
   out["not_stored"] = not_stored;
   out["findings"] = json_of(looked.findings);
   fmt::print("{}", json_text(out));
@@ -352,12 +356,16 @@ Exit trend_verb(const Options& options) {
   const std::string path = store_path(options.common);
   const auto db = open_sqlite(path, options.dry ? Access::read : best_access(path));
   const std::string project = find_project(".");
-  const trend::ScanRequest request{.filter = Filter(options.common.filter),
-                                   .lanes = options.common.lanes,
-                                   .impls = options.impls,
-                                   .reference = options.reference == no_reference ? "" : options.reference,
-                                   .tolerance = parse_share(options.tolerance, "--tolerance"),
-                                   .secondary = options.secondary};
+  trend::ScanRequest request = trend::project_request(project);
+  request.filter = Filter(options.common.filter);
+  request.lanes = options.common.lanes;
+  request.impls = options.impls;
+  request.reference = options.reference == no_reference ? "" : options.reference;
+  request.secondary = options.secondary;
+  if (!options.tolerance.empty()) {
+    request.tolerance = parse_share(options.tolerance, "--tolerance");
+    request.policy.reset();
+  }
   BranchHistory history(*db, project, options.branch);
   trend::ScanResult looked = trend::scan_project(request, history, project);
   if (looked.histories.empty()) {
@@ -386,6 +394,8 @@ Exit trend_verb(const Options& options) {
   } else {
     print_text(looked, machines, db->path(), project, options);
     if (!history.other_commits().empty()) fmt::print("{}\n", other_branches_text(history));
+    if (const std::size_t count = history.count_uncommitted_runs(); count > 0)
+      fmt::print("{} of uncommitted files {} left out\n", number_of(count, "run"), count == 1 ? "is" : "are");
     if (!not_stored.empty()) fmt::print("this result was not stored: {}\n", visible(not_stored));
   }
   return Exit::ok;
@@ -402,7 +412,9 @@ VERB("trend", "Find when benchmarks changed", [](App app) {
       "--reference", options->reference,
       "show values relative to this implementation, if the suite has it; none turns it off (default: naive)");
   app.add_option("--impl", options->impls, "implementations to look at (default: own)").list();
-  app.add_option("--tolerance", options->tolerance, "report slowdowns from this size on as regressions (default: 5%)");
+  app.add_option(
+      "--tolerance", options->tolerance,
+      "report slowdowns from this size on as regressions (default: 5%, or the gate's tolerance if that's smaller)");
   app.add_flag("--all-metrics", options->secondary, "look at all metrics, not only the main one of each benchmark");
   app.add_flag("--dry-run", options->dry, "do not store the result");
   options->common.add_selection(app);

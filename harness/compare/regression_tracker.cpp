@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "harness/runs/gate_findings.h"
 #include "harness/stats/summary.h"
 #include "harness/store/liveness.h"
 #include "harness/support/error.h"
@@ -16,6 +17,22 @@ namespace {
 
 constexpr const char* bisect_event_author = "bisect";  // marks the events that a bisection recorded
 constexpr std::size_t min_commit_hash_length = 40;
+
+// Two branches may have one base, and the gate of one says nothing about the other.
+std::vector<Regression> regressions_of_change(Store& store, const Session& gate) {
+  std::vector<Regression> own = store.history().regressions();
+  std::erase_if(own, [](const Regression& r) { return r.opened_by != Finder::gate; });
+  if (own.empty()) return own;
+  const std::vector<Session> sessions = store.sessions();
+  const BranchLine no_line;
+  ChangeTracker changes("", no_line);
+  std::erase_if(own, [&](const Regression& r) {
+    const auto first = std::ranges::lower_bound(sessions, r.session, {}, &Session::id);
+    return first == sessions.end() || !is_same_change(*first, gate, changes);
+  });
+  for (Regression& r : own) r.commit_before = gate.base->commit;  // A history may have narrowed the range.
+  return own;
+}
 
 }  // namespace
 
@@ -66,7 +83,6 @@ std::vector<std::int64_t> record_cause(Store& store, const Series& series, const
     if (r.state == RegressionState::fixed || !series_ids.contains(r.series) || cause_of(store, r.id) == culprit.id)
       continue;
     if (!is_between(project, r.commit_before, culprit.id, r.commit_after)) continue;
-    // The commit range stays unchanged, because a gate uses the range to recognise its regression.
     r.note += fmt::format("{}caused by {} {}", r.note.empty() ? "" : "; ", short_commit(culprit.id), culprit.subject);
     r.changed_ns = now_ns();
     store.history().save(r, {r.id, r.changed_ns, r.state, session, bisect_event_author, culprit.id});
@@ -76,7 +92,8 @@ std::vector<std::int64_t> record_cause(Store& store, const Series& series, const
 }
 
 void update_regressions(Store& store, const Session& session, std::span<const Verdict> verdicts) {
-  const std::vector<Regression> known = store.history().regressions();
+  if (session.head && session.head->dirty) return;  // Uncommitted files are on no branch.
+  const std::vector<Regression> known = regressions_of_change(store, session);
   for (const Verdict& v : verdicts) {
     if (v.verdict != VerdictKind::slower && v.verdict != VerdictKind::same && v.verdict != VerdictKind::faster)
       continue;

@@ -24,7 +24,7 @@ READERS = {
     "trend --dry-run": "parse",
     "targets --file targets.toml": "quick",
     "compare 1 12": "+98.0 %",
-    "regressions": "no open regression",
+    "regressions": "open   parse",
     "baseline last-good": "",
     "watch --once": "",
     "db check": "no problem",

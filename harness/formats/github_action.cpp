@@ -97,12 +97,13 @@ Sample sample_of(const Row& row, const std::string& tool, const std::string& whe
   return sample;
 }
 
-void add_sample(Launch& launch, Sample sample, const std::string& where) {
+using SampleIndex = std::map<std::pair<std::string, std::string>, std::size_t>;  // by benchmark and metric
+
+void add_sample(Launch& launch, SampleIndex& index, Sample sample, const std::string& where) {
   const Series& series = sample.series;
-  const auto same = std::find_if(launch.samples.begin(), launch.samples.end(), [&](const Sample& earlier) {
-    return earlier.series.benchmark == series.benchmark && earlier.series.metric == series.metric;
-  });
-  if (same != launch.samples.end()) {
+  if (const auto [known, is_new] = index.try_emplace({series.benchmark, series.metric}, launch.samples.size());
+      !is_new) {
+    Sample* const same = &launch.samples[known->second];
     if (!(same->series == series))
       throw BadFormat(where + "'" + series.benchmark + "' appears twice, with different units");
     same->values.push_back(sample.values[0]);
@@ -141,11 +142,12 @@ Record read_entry(const json& entry, const std::function<std::string(const std::
   Launch launch = foreign_launch(0, lane);
   SkippedRecords left_out;
   const Rows rows(benches);
+  SampleIndex index;
   for (const json& bench : benches) {
     left_out.attempt(where, [&] {
       for (Row& row : rows.of(bench, where)) {
         row.name = full_name(row.name);
-        left_out.attempt(where, [&] { add_sample(launch, sample_of(row, tool, where), where); });
+        left_out.attempt(where, [&] { add_sample(launch, index, sample_of(row, tool, where), where); });
       }
     });
   }
@@ -191,6 +193,8 @@ std::vector<Record> read(const Input& input) {
   const json& suites = member(document, "entries", "");
   if (!suites.is_object()) throw BadFormat("\"entries\" must be an object");
   const std::map<std::string, std::string> owners = owners_of(suites);
+  const std::string address = string_or(document, "repoUrl");
+  const std::string repository = address.empty() ? "" : address.substr(address.rfind('/') + 1) + ": ";
   std::vector<Record> records;
   SkippedRecords left_out;
   for (const auto& one : suites.items()) {
@@ -203,7 +207,11 @@ std::vector<Record> read(const Input& input) {
     std::size_t number = 0;
     for (const json& entry : one.value()) {
       const std::string where = at_record(++number, suite);
-      left_out.attempt(where, [&] { records.push_back(read_entry(entry, full_name, where)); });
+      left_out.attempt(where, [&] {
+        records.push_back(read_entry(entry, full_name, where));
+        records.back().session.details =
+            json{{"source", repository + suite}}.dump(-1, ' ', false, json::error_handler_t::replace);
+      });
     }
   }
   Record none;

@@ -170,7 +170,7 @@ void add_run_headline(const ReportData& report, json& page) {
   if (!add_targets_headline(page)) append_headline(page, number_of(names.size(), "benchmark") + " measured");
   if (failed > 0) append_headline(page, ", " + number_of(failed, "run") + " failed", worse);
   add_supporting_sentence(page, unfinished_session_text(s));
-  if (!names.empty())
+  if (!names.empty() && report.shows_branch())
     add_supporting_sentence(page,
                             "With another `swarmperf run` on the same kind of machine, this page shows a history.");
 }
@@ -211,6 +211,7 @@ void add_other_branches(const ReportData& report, json& page) {
   for (const std::string& name : other_branches(report)) {
     ReportOptions options = report.options;
     options.branch = name;
+    options.session.clear();
     const ReportData other = *load_report_data(*report.store, options);
     if (!other.has_history()) continue;
     json own = common_facts("history", options);
@@ -223,6 +224,18 @@ void add_other_branches(const ReportData& report, json& page) {
   const std::string branch =
       report.options.branch.empty() ? branch_here(report.options.project) : report.options.branch;
   page["branch"] = visible(branch.empty() ? "HEAD" : branch);
+}
+
+json profile_page(const ReportData& report) {
+  json page = common_facts("empty", report.options);
+  add_profiles(report, page);
+  page["kicker"] = json::array({"swarmperf"});
+  page["entry"] = {{"kind", "empty"}};
+  const bool has_samples = page.contains("profiles");
+  append_headline(page, has_samples ? "Profile of " + page["profiles"][0]["name"].get<std::string>()
+                                    : "This profile has no samples");
+  add_supporting_sentence(page, unfinished_session_text(report.measured.session));
+  return page;
 }
 
 }  // namespace
@@ -283,17 +296,7 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
 
 json facts(Store& store, const ReportOptions& options) {
   std::optional<ReportData> found = load_report_data(store, options);
-  // A profile gets a page of its own if it's asked for, or if there's nothing else.
-  if (!found || found->measured.session.kind == SessionKind::profile) {
-    json page = common_facts("empty", options);
-    add_profiles({.store = &store, .sessions = found ? std::vector{found->measured.session} : store.sessions()}, page);
-    page["kicker"] = json::array({"swarmperf"});
-    page["entry"] = {{"kind", "empty"}};
-    if (page.contains("profiles")) {
-      append_headline(page, "Profile of " + page["profiles"][0]["name"].get<std::string>());
-      return page;
-    }
-  }
+  if (found && found->measured.session.kind == SessionKind::profile) return profile_page(*found);
   if (!found) {
     json page = common_facts("empty", options);
     append_headline(page, "Nothing to report yet");
@@ -312,16 +315,15 @@ json facts(Store& store, const ReportOptions& options) {
   const bool is_comparison = report.is_comparison(), has_history = report.has_history();
   json page = common_facts(is_comparison ? "comparison" : has_history ? "history" : "run", options);
   page["entry"] = index_entry_of(report);
-  add_targets(report, page);
-  if (is_comparison) add_comparison(report, page);
+  is_comparison ? add_comparison(report, page) : add_targets(report, page);
   add_history(report, page);
-  for (const auto add : {add_peers, add_platforms, add_growth, add_profiles, add_processes, add_earlier, add_values,
-                         add_slowdowns, add_machines, add_memory, add_ideas, add_method, add_environment})
+  for (const auto add : {add_peers, add_platforms, add_growth, add_processes, add_earlier, add_values, add_slowdowns,
+                         add_machines, add_memory, add_ideas, add_method, add_environment})
     add(report, page);
   is_comparison ? add_comparison_headline(report, page)
   : has_history ? add_history_headline(report, page)
                 : add_run_headline(report, page);
-  if (!is_comparison) add_other_branches(report, page);
+  if (report.shows_branch()) add_other_branches(report, page);
   return page;
 }
 

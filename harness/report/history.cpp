@@ -137,7 +137,8 @@ json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axi
   const std::string text = is_variance_change ? fmt::format("noise x{:.2f}", std::exp(c.change))
                                               : change_text(c.change, series, c.reference.empty() ? c.before : 0);
   const std::size_t at = axis.position(c.session).value_or(0);
-  const std::size_t end = c.end_session ? axis.position(*c.end_session).value_or(at) : axis.size() - 1;
+  const std::size_t end =
+      c.end_session && c.kind != ChangeKind::step ? axis.position(*c.end_session).value_or(at) : axis.size() - 1;
   const RowValues levels = shown_levels(c.before, c.after, c.change, h);
   return {
       {"at", at},
@@ -389,24 +390,13 @@ std::string edited_functions_text(const Block& block, const trend::BlockName& na
                                                     block.entries[0].history->stored.series.benchmark));
 }
 
-// Omits slowdowns that this comparison found itself: the page begins with them, and the history may lack their commits.
-std::vector<Block> earlier_slowdowns(const ReportData& report) {
-  std::vector<Block> blocks = trend::slower(report.trends);
-  if (!report.is_comparison()) return blocks;
-  for (Block& block : blocks)
-    std::erase_if(block.entries,
-                  [&](const CurrentChange& current) { return current.session == report.measured.session.id; });
-  std::erase_if(blocks, [](const Block& block) { return block.entries.empty(); });
-  return blocks;
-}
-
 }  // namespace
 
 void add_history(const ReportData& report, json& page) {
   if (!report.has_history()) return;
   const TimeAxis axis(report);
   BenchmarkCharts charts(report, axis);
-  const std::vector<Block> slower = earlier_slowdowns(report), faster = trend::faster(report.trends),
+  const std::vector<Block> slower = trend::slower(report.trends), faster = trend::faster(report.trends),
                            changed = trend::changed(report.trends);
   struct Section {
     const char* key;

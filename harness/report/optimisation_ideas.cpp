@@ -29,6 +29,12 @@ void add_ideas(const ReportData& report, json& page) {
   if (ideas.empty()) return;
   const std::string start = ideas.back().start;
   std::erase_if(ideas, [&](const Idea& i) { return i.start != start; });
+  const Session& session = report.measured.session;
+  const auto has_judged = [&](const Idea& idea) {
+    return (session.head && session.head->commit == idea.commit) ||
+           (idea.started_ns <= session.started_ns && session.started_ns <= idea.ended_ns.value_or(0));
+  };
+  if (report.is_comparison() && std::ranges::none_of(ideas, has_judged)) return;
   Table table{.id = "ideas",
               .title = "What the optimisation loop kept",
               .columns = {{"Idea", "text"},

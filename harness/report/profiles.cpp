@@ -26,7 +26,7 @@ using namespace harness;
 
 constexpr double min_box_width = 0.004;          // a fraction of the total; narrower boxes are invisible
 constexpr double min_highlighted_change = 0.02;  // a fraction of the total; smaller changes aren't highlighted
-constexpr std::size_t max_profiles = 20, max_profile_functions = 15, max_call_depth = 40;
+constexpr std::size_t max_profile_functions = 15, max_call_depth = 40;
 
 // Holds the time of one operation in each round. `base` is empty if only one version was profiled.
 struct Times {
@@ -221,22 +221,17 @@ class Profile {
 }  // namespace
 
 void add_profiles(const ReportData& report, json& page) {
-  std::set<std::string> shown_ids;
-  for (auto s = report.sessions.rbegin(); s != report.sessions.rend() && shown_ids.size() < max_profiles; ++s) {
-    if (s->kind != SessionKind::profile) continue;
-    const std::vector<Launch> launches = report.store->launches(s->id);
-    const Profile profile(launches);
-    if (profile.empty()) continue;
-    if (!shown_ids.insert(address_of(profile.series())).second) continue;
-    json entry = named(profile.series(), report);
-    entry.update({{"paired", profile.is_paired()},
-                  {"answer", visible(s->conclusion.headline)},
-                  {"versions", versions_of(*s)},
-                  {"functions", profile.functions()},
-                  {"width", profile.width_meaning()},
-                  {"calls", profile.calls(report.store->findings(s->id))}});
-    page["profiles"].push_back(std::move(entry));
-  }
+  const Session& session = report.measured.session;
+  const Profile profile(report.measured.launches);
+  if (profile.empty()) return;
+  json entry = named(profile.series(), report);
+  entry.update({{"paired", profile.is_paired()},
+                {"answer", visible(session.conclusion.headline)},
+                {"versions", versions_of(session)},
+                {"functions", profile.functions()},
+                {"width", profile.width_meaning()},
+                {"calls", profile.calls(report.findings)}});
+  page["profiles"].push_back(std::move(entry));
 }
 
 }  // namespace page

@@ -8,6 +8,7 @@
 #include "harness/config/config.h"
 #include "harness/config/policy.h"
 #include "harness/runs/branch_history.h"
+#include "harness/store/liveness.h"
 #include "harness/support/error.h"
 
 namespace page {
@@ -15,11 +16,7 @@ namespace {
 
 using namespace harness;
 
-constexpr const char* default_reference = "naive";  // the implementation that `trend` divides by
-
-bool has_own_report(const Session& s) {
-  return s.kind != SessionKind::confirm && s.kind != SessionKind::profile && !s.parent;
-}
+bool has_own_report(const Session& s) { return s.kind != SessionKind::confirm && !s.parent; }
 
 bool is_run(const Session& s) { return s.kind == SessionKind::run || (s.kind == SessionKind::import && !s.base); }
 
@@ -29,14 +26,15 @@ Session session_named(const std::vector<Session>& all, const std::string& name) 
               fmt::format("session '{}' is not in this database; to list the sessions: swarmperf log", name));
 }
 
-std::optional<Session> run_before(const std::vector<Session>& all, const Session& session) {
-  std::optional<Session> found;
-  for (const Session& s : all) {
-    const bool is_before = std::pair(s.started_ns, s.id) < std::pair(session.started_ns, session.id);
-    if (is_run(s) && s.state == SessionState::done && is_before && (!found || found->started_ns <= s.started_ns))
-      found = s;
-  }
-  return found;
+// The runs of backfill are points of a history, so their page is that of the branch.
+std::optional<Session> default_session(const std::vector<Session>& all, const BranchHistory& history,
+                                       bool wants_history) {
+  std::optional<Session> newest = session_by_name(all, "");
+  if (!newest || (!wants_history && run_purpose_of(newest->details).backfill.empty())) return newest;
+  std::vector<Session> runs = all;
+  std::erase_if(
+      runs, [&](const Session& s) { return !is_run(s) || !history.has_run(s.id) || s.state != SessionState::done; });
+  return runs.empty() ? newest : session_by_name(runs, "");
 }
 
 // Uses the same order as the terminal output.
@@ -54,6 +52,8 @@ bool ReportData::is_comparison() const {
   return s.kind == SessionKind::ab || s.kind == SessionKind::gate || s.kind == SessionKind::confirm ||
          (s.kind == SessionKind::import && s.base);
 }
+
+bool ReportData::shows_branch() const { return history && run && history->has_run(run->session.id); }
 
 bool ReportData::has_history() const {
   return std::any_of(trends.histories.begin(), trends.histories.end(),
@@ -80,7 +80,10 @@ std::optional<Session> session_by_name(const std::vector<Session>& all, const st
   }
   if (matches.empty() || (!name.empty() && matches.size() > 1)) return std::nullopt;
   return **std::max_element(matches.begin(), matches.end(), [](const Session* a, const Session* b) {
-    const auto rank = [](const Session& s) { return std::tuple(s.state == SessionState::done, s.started_ns, s.id); };
+    const auto rank = [](const Session& s) {
+      const bool has_ended = s.state != SessionState::running || !is_alive(s.process, s.process_started);
+      return std::tuple(has_ended, s.started_ns, s.id);
+    };
     return rank(*a) < rank(*b);
   });
 }
@@ -88,8 +91,9 @@ std::optional<Session> session_by_name(const std::vector<Session>& all, const st
 std::optional<ReportData> load_report_data(Store& store, const ReportOptions& options) {
   ReportData report{.store = &store, .options = options, .sessions = store.sessions()};
   const auto load = [&](const Session& s) { return SessionData{s, store.launches(s.id)}; };
+  report.history = std::make_shared<BranchHistory>(store, options.project, options.branch);
   if (options.session.empty()) {
-    const std::optional<Session> newest = session_by_name(report.sessions, "");
+    const std::optional<Session> newest = default_session(report.sessions, *report.history, !options.branch.empty());
     if (!newest) return std::nullopt;
     report.measured = load(*newest);
   } else {
@@ -100,13 +104,9 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   report.verdicts = store.verdicts(session.id);
   sort_worst_first(report.verdicts);
   report.findings = store.findings(session.id);
-  if (!report.is_comparison()) {
-    report.run = report.measured;
-  } else if (const std::optional<Session> before = run_before(report.sessions, session)) {
-    report.run = load(*before);
-  }
-  report.history = std::make_shared<BranchHistory>(store, options.project, options.branch);
-  report.trends = trend::scan_project({.reference = default_reference}, *report.history, options.project);
+  if (is_run(session)) report.run = report.measured;
+  if (report.shows_branch())
+    report.trends = trend::scan_project(trend::project_request(options.project), *report.history, options.project);
   report.commits = trend::commits_of(report.trends, store.path(), options.project);
   report.now_ns = session.ended_ns.value_or(session.started_ns);
   for (const SeriesHistory& h : report.trends.histories) {

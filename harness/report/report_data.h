@@ -1,5 +1,6 @@
-// Loads the data of a report: one session, the history that it belongs to, and related records. Each section of the
-// report is built by a source file that reads this data and adds keys to the page's JSON (see README.md).
+// Decides what a report shows, and loads it: one session with those that it started, and only for a run of the branch
+// also that branch's history. Each section of the report is built by a source file that reads this data and adds keys
+// to the page's JSON (see README.md).
 #pragma once
 
 #include <cstdint>
@@ -24,7 +25,8 @@ namespace page {
 using nlohmann::json;
 
 struct ReportOptions {
-  std::string session = {};     // a number, a uuid or a uuid prefix; "" means the newest finished session
+  std::string session =
+      {};  // a number, a uuid or a uuid prefix; "" means the newest session, or with `branch` its newest run
   std::string baseline = {};    // an earlier session whose values are also shown, or ""
   std::string repository = {};  // the project's URL, for links to commits, or ""
   std::string project = {};     // the folder with bench.toml, whose repository has the commits, or ""
@@ -55,7 +57,7 @@ struct ReportData {
   SessionData measured = {};
   std::vector<harness::Verdict> verdicts = {};  // worst first
   std::vector<harness::Finding> findings = {};
-  std::optional<SessionData> run = {};       // supplies absolute values: this session, or the run before a comparison
+  std::optional<SessionData> run = {};       // this session, if it has absolute values
   std::optional<SessionData> baseline = {};  // set if the options name one
   std::shared_ptr<harness::BranchHistory> history = {};
   trend::ScanResult trends = {};
@@ -64,12 +66,13 @@ struct ReportData {
   std::map<std::string, std::set<std::string>> platforms = {};  // by benchmark
 
   bool is_comparison() const;
+  bool shows_branch() const;
   bool has_history() const;  // true if some benchmark was measured twice
   void find_platforms();     // fills `platforms` from the session's launches
 };
 
-// Returns the session with that name, or the newest finished session if `name` is empty. Returns nothing unless exactly
-// one matches.
+// Returns the session with that name, or the newest one that has ended if `name` is empty. Returns nothing unless
+// exactly one matches.
 std::optional<harness::Session> session_by_name(const std::vector<harness::Session>& all, const std::string& name);
 
 // Returns nothing if no session has a report of its own. Throws Error(usage) for an unknown session name.

@@ -16,6 +16,7 @@
 #include "harness/runs/branch_history.h"
 #include "harness/runs/earlier_run.h"
 #include "harness/runs/kept_build_changes.h"
+#include "harness/runs/plain_runs.h"
 #include "harness/runs/summary.h"
 #include "harness/stats/contrast.h"
 #include "harness/text/metric_direction.h"
@@ -143,15 +144,11 @@ void add_values(const ReportData& report, json& page) {
 }
 
 void add_slowdowns(const ReportData& report, json& page) {
+  if (!report.shows_branch()) return;
   std::map<std::int64_t, const Series*> series;
   const std::vector<StoredSeries> stored = report.history->series();
   for (const StoredSeries& s : stored) series[s.id] = &s.series;
-  std::vector<Regression> all = report.trends.regressions;
-  std::set<std::int64_t> scanned_ids;
-  for (const Regression& r : all) scanned_ids.insert(r.id);
-  for (Regression& r : report.history->regressions()) {
-    if (!scanned_ids.contains(r.id)) all.push_back(std::move(r));  // its series wasn't scanned or has no history
-  }
+  std::vector<Regression> all = trend::all_regressions(report.trends);
   const auto rank = [](const Regression& r) {
     return std::pair(r.state == RegressionState::fixed          ? 2
                      : r.state == RegressionState::acknowledged ? 1
@@ -171,7 +168,7 @@ void add_slowdowns(const ReportData& report, json& page) {
                           {"Owner", "text"},
                           {"History", "text"}}};
   for (const Regression& r : all) {
-    const auto found = series.find(r.series);
+    const auto found = series.find(r.series & ~earlier_runs_bit);
     if (found == series.end()) continue;
     const Series s = with_direction(*found->second);
     const std::string state = screen_word(r.state);

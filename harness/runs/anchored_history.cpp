@@ -7,7 +7,9 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/runs/branch_history.h"
 #include "harness/runs/metric_levels.h"
+#include "harness/runs/plain_runs.h"
 #include "harness/stats/summary.h"
 #include "harness/store/code_history.h"
 
@@ -154,11 +156,14 @@ std::vector<MeasuredPoint> points_of(const std::vector<SeriesHistory>& histories
   return all;
 }
 
-// A commit may have several runs. The one that its comparisons belong to stands for it, or else the first.
+// A commit may have several runs of backfill. The one that its comparisons belong to stands for it, or else the first.
 std::vector<MeasuredPoint> one_for_each_commit(const std::vector<MeasuredPoint>& all,
-                                               const std::set<std::int64_t>& compared_runs) {
+                                               const std::set<std::int64_t>& compared_runs, History& history) {
+  const auto* const branch = dynamic_cast<BranchHistory*>(&history);
   std::map<std::string, const MeasuredPoint*> chosen;
   for (const MeasuredPoint& measured : all) {
+    const std::int64_t session = measured.point->session;
+    if (branch != nullptr && !branch->is_backfill(session) && !compared_runs.contains(session)) continue;
     if (measured.point->dirty || measured.point->commit.empty()) continue;
     const auto [known, is_new] = chosen.try_emplace(measured.point->commit, &measured);
     if (!compared_runs.contains(known->second->point->session) && compared_runs.contains(measured.point->session))
@@ -184,7 +189,7 @@ std::vector<SeriesHistory> join_benchmark(std::vector<SeriesHistory> histories, 
                                           const std::set<std::int64_t>& compared_runs,
                                           const std::set<std::string>& editing_commits) {
   const std::vector<MeasuredPoint> all = points_of(histories, history),
-                                   commits = one_for_each_commit(all, compared_runs);
+                                   commits = one_for_each_commit(all, compared_runs, history);
   Levels levels(ratio_key(histories[0].stored.series), commits, comparisons);
   if (!levels.has_ratios()) return histories;
   std::map<std::string, std::size_t> anchored;  // positions among `commits`
@@ -201,17 +206,16 @@ std::vector<SeriesHistory> join_benchmark(std::vector<SeriesHistory> histories, 
   std::vector<SeriesHistory> joined;
   for (const SeriesHistory& h : histories) joined.push_back({h.stored, h.reference, {}, {}, h.parts, h.hosts});
   SeriesHistory& line = joined[main];
+  SeriesHistory earlier_runs = line;
   line.reference.clear();
   const auto facts = std::make_shared<AnchoredLine>();
   for (const auto& [point, index, code] : all) {
     const auto found = point->dirty ? anchored.end() : anchored.find(point->commit);
     if (found == anchored.end()) {
-      if (index == main && !facts->points.empty() && facts->points.back())
-        continue;  // It's only among the absolute times.
-      const double value = histories[index].values[std::size_t(point - histories[index].points.data())];
-      joined[index].points.push_back(*point);
-      joined[index].values.push_back(index == main ? stats::median(point->launches) : value);
-      if (index == main) facts->points.emplace_back();
+      if (index == main && !line.points.empty()) continue;  // It's only among the absolute times.
+      SeriesHistory& own = index == main ? earlier_runs : joined[index];
+      own.points.push_back(*point);
+      own.values.push_back(histories[index].values[std::size_t(point - histories[index].points.data())]);
       continue;
     }
     if (commits[found->second].point != point) continue;
@@ -235,6 +239,7 @@ std::vector<SeriesHistory> join_benchmark(std::vector<SeriesHistory> histories, 
   facts->absolute = std::move(histories);
   line.anchored = facts;
   std::erase_if(joined, [](const SeriesHistory& h) { return h.points.empty(); });
+  if (std::optional<SeriesHistory> own = as_earlier_runs(std::move(earlier_runs))) joined.push_back(std::move(*own));
   return joined;
 }
 

@@ -30,14 +30,14 @@ struct ConfirmedStep {
 };
 
 struct AnchoredLine {
-  std::vector<std::optional<AnchoredPoint>> points;  // one for each point of the history; none for an absolute time
+  std::vector<std::optional<AnchoredPoint>> points;  // one for each point of the history
   std::vector<ConfirmedStep> steps;
   std::vector<SeriesHistory> absolute;  // the times as they were measured, on each kind of machine
 };
 
 // Replaces the points that have ratios by one history for each benchmark, scaled to the times of the machine that
-// measured most of them. That machine's earlier points begin the line, but no absolute time follows a ratio. Points of
-// other machines keep their own histories.
+// measured most of them. No absolute time is part of it: that machine's earlier points get a line of their own
+// (plain_runs.h), and those of other machines keep their histories.
 std::vector<SeriesHistory> join_by_anchors(std::vector<SeriesHistory> histories, History& history);
 
 // Returns the hash of the benchmark's code at each point, or "" if the hash is unknown.

@@ -8,6 +8,9 @@
 #include <utility>
 
 #include "harness/git/commits.h"
+#include "harness/runs/import_sources.h"
+#include "harness/runs/plain_runs.h"
+#include "harness/runs/same_machine.h"
 #include "harness/support/error.h"
 
 namespace harness {
@@ -23,43 +26,57 @@ std::string commit_of(const Session& session) { return session.head ? session.he
 }  // namespace
 
 BranchHistory::BranchHistory(Store& store, BranchLine line)
-    : store_(store), all_(store.history()), line_(std::move(line)) {
-  select(store.sessions());
+    : store_(store), all_(store.history()), sessions_(store.sessions()), line_(std::move(line)), changes_("", line_) {
+  select();
   follow_renames("");
 }
 
 BranchHistory::BranchHistory(Store& store, const std::string& folder, const std::string& branch)
-    : store_(store), all_(store.history()), line_(BranchLine::of(folder, branch.empty() ? "HEAD" : branch)) {
+    : store_(store),
+      all_(store.history()),
+      sessions_(store.sessions()),
+      line_(BranchLine::of(folder, branch.empty() ? "HEAD" : branch)),
+      changes_(folder, line_) {
   if (!branch.empty() && line_.commits().empty())
     throw Error(Exit::usage,
                 fmt::format("--branch {}: there's no such branch here; to list them: git branch --all", branch));
-  const std::vector<Session> sessions = store.sessions();
   std::set<std::string> commits;
-  for (const Session& session : sessions) commits.insert(commit_of(session));
+  for (const Session& session : sessions_)
+    commits.insert({commit_of(session), session.base ? session.base->commit : ""});
   const auto is_on_line = [&](const std::string& commit) { return line_.position_of(commit).has_value(); };
   const bool is_unrelated = branch.empty() && !line_.commits().empty() && std::ranges::none_of(commits, is_on_line) &&
                             !knows_any(folder.empty() ? "." : folder, {commits.begin(), commits.end()});
   if (is_unrelated) line_ = BranchLine();
-  select(sessions);
+  select();
   follow_renames(folder);
 }
 
-void BranchHistory::select(const std::vector<Session>& sessions) {
-  std::map<std::int64_t, RunPurpose> requests = run_purposes_of(sessions);
-  follow_configurations(sessions, requests);
+void BranchHistory::select() {
+  std::map<std::int64_t, RunPurpose> requests = run_purposes_of(sessions_);
+  follow_configurations(sessions_, requests);
+  const bool has_committed_runs = std::ranges::any_of(sessions_, [&](const Session& s) {
+    return s.kind == SessionKind::run && s.head && !s.head->dirty && line_.position_of(s.head->commit);
+  });
   std::map<std::size_t, std::vector<const Session*>> by_position;
   std::set<std::string> seen_commits;
-  for (const Session& session : sessions) {
+  for (const Session& session : sessions_) {
     const std::string commit = commit_of(session);
     const std::optional<std::size_t> position = line_.position_of(commit);
     const auto request = requests.find(session.id);
+    const bool is_run = request != requests.end();
+    if (session.head && session.head->dirty && (is_run ? has_committed_runs : session.kind == SessionKind::gate)) {
+      uncommitted_sessions_.insert(session.id);
+      uncommitted_runs_ += is_run && position ? 1 : 0;
+      if (is_run) other_sessions_.insert(session.id);
+      continue;
+    }
     if (!position && !commit.empty() && !line_.commits().empty() &&
         !line_.may_precede(session.head->commit_time_s.value_or(0))) {
       other_sessions_.insert(session.id);
-      if (request != requests.end() && seen_commits.insert(commit).second) other_commits_.push_back(commit);
+      if (is_run && seen_commits.insert(commit).second) other_commits_.push_back(commit);
       continue;
     }
-    if (request == requests.end()) continue;
+    if (!is_run) continue;
     auto name = std::ranges::find(configurations_, request->second.configuration);
     if (name == configurations_.end()) name = configurations_.insert(name, request->second.configuration);
     runs_[session.id] = {name - configurations_.begin(), request->second.backfill};
@@ -77,11 +94,23 @@ void BranchHistory::select(const std::vector<Session>& sessions) {
         whole_runs_[run.configuration] = {session->id, time_s, session->head->key};
     }
   }
+  order_imports();
 }
 
-std::int64_t BranchHistory::stored_id(std::int64_t series) {
-  return series & ((std::int64_t{1} << configuration_shift) - 1);
+void BranchHistory::order_imports() {
+  std::set<std::tuple<std::int64_t, std::int64_t, std::int64_t>> in_order;  // as in points()
+  for (const Session& session : sessions_) {
+    const auto run = runs_.find(session.id);
+    if (session.kind != SessionKind::import || run == runs_.end() || !session.head) continue;
+    run->second.machine = without_clock_rate(session.machine.machine_class);
+    run->second.file = history_file_of(session);
+    const std::optional<std::int64_t> time_s = run->second.time_s ? run->second.time_s : session.head->commit_time_s;
+    in_order.emplace(time_s ? *time_s * 1'000'000'000 : session.started_ns, session.started_ns, session.id);
+  }
+  for (const auto& [time_ns, started_ns, id] : in_order) imports_.push_back(id);
 }
+
+std::int64_t BranchHistory::stored_id(std::int64_t series) { return series & (earlier_runs_bit - 1); }
 
 const std::string& BranchHistory::configuration_of(std::int64_t series) const {
   return configurations_.at(std::size_t(configuration_index(series)));
@@ -104,26 +133,6 @@ std::int64_t BranchHistory::series_in(std::int64_t stored, std::int64_t session)
 std::string BranchHistory::shown_lane(const std::string& lane, std::int64_t configuration) const {
   return configurations_.size() == 1 ? lane
                                      : lane_with_configuration(lane, configurations_[std::size_t(configuration)]);
-}
-
-std::optional<std::int64_t> BranchHistory::removal_of(const StoredSeries& series, const Point& last) {
-  if (retired_.contains(configuration_of(series.id)) && is_backfill(last.session)) return last.session;
-  const auto found = whole_runs_.find(configuration_index(series.id));
-  const auto last_run = runs_.find(last.session);
-  if (found == whole_runs_.end() || last_run == runs_.end() || last_run->second.backfill.empty()) return std::nullopt;
-  WholeRun& run = found->second;
-  if (run.time_s <= last.commit_time_s.value_or(run.time_s)) return std::nullopt;
-  if (!run.benchmarks) {
-    std::set<std::string>& names = run.benchmarks.emplace();
-    for (const CodeIdentity& code : code_of(run.build)) names.insert(code.benchmark);
-    for (const Launch& launch : store_.launches(run.session))
-      names.insert(launch.benchmarks.begin(), launch.benchmarks.end());
-    // A suite that couldn't be listed may still have the benchmark.
-    const auto is_about_suite = [](const Finding& finding) { return finding.code != edited_benchmark_code; };
-    if (std::ranges::any_of(store_.findings(run.session), is_about_suite)) names.clear();
-  }
-  if (run.benchmarks->empty() || run.benchmarks->contains(series.series.benchmark)) return std::nullopt;
-  return run.session;
 }
 
 std::vector<StoredSeries> BranchHistory::series() {
@@ -179,43 +188,14 @@ void BranchHistory::trend_looked(std::int64_t series, std::int64_t session, std:
 }
 
 void BranchHistory::trend_looked(std::span<const TrendLook> looks, std::int64_t at_ns) {
-  std::vector<TrendLook> stored;
-  for (const TrendLook& look : looks) stored.push_back({stored_id(look.series), look.session});
-  all_.trend_looked(stored, at_ns);
-}
-
-std::int64_t BranchHistory::save(const Regression& regression, const RegressionEvent& event) {
-  Regression stored = regression;
-  stored.series = stored_id(stored.series);
-  return all_.save(stored, event);
-}
-
-std::vector<Regression> BranchHistory::regressions() {
-  std::vector<Regression> own;
-  for (Regression& regression : all_.regressions()) {
-    if (other_sessions_.contains(regression.session)) continue;
-    regression.series = series_in(regression.series, regression.session);
-    // The stored state is that of the branch that changed it last.
-    if (regression.opened_by == Finder::trend && !other_sessions_.empty()) {
-      for (const RegressionEvent& event : events(regression.id)) {
-        if (!event.session || runs_.contains(*event.session)) regression.state = event.state;
-      }
-    }
-    own.push_back(std::move(regression));
+  std::map<std::int64_t, std::int64_t> newest;  // Several lines may come from one stored series.
+  for (const TrendLook& look : looks) {
+    std::int64_t& session = newest[stored_id(look.series)];
+    session = std::max(session, look.session);
   }
-  merge_nested(own);
-  return own;
-}
-
-std::size_t BranchHistory::count_regressions_elsewhere() {
-  return std::size_t(std::ranges::count_if(all_.regressions(),
-                                           [&](const Regression& r) { return other_sessions_.contains(r.session); }));
-}
-
-std::vector<RegressionEvent> BranchHistory::events(std::int64_t regression) {
-  std::vector<RegressionEvent> all = all_.events(regression);
-  std::erase_if(all, [&](const RegressionEvent& e) { return e.session && other_sessions_.contains(*e.session); });
-  return all;
+  std::vector<TrendLook> stored;
+  for (const auto& [series, session] : newest) stored.push_back({series, session});
+  all_.trend_looked(stored, at_ns);
 }
 
 void BranchHistory::keep_code(const Build& build, std::span<const CodeIdentity> code) {

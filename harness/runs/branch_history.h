@@ -1,5 +1,6 @@
-// Shows a database's history as that of one branch. It only has the points of the branch's first parents, in git's
-// order, and a regression only has the state that those points gave it. Each configuration gets series of its own.
+// Decides what belongs to a branch; every view of a history goes through it. It has the points of the branch's first
+// parents, in git's order, and the findings of the gates whose changes have reached it. A regression only has the state
+// that those and people gave it. Each configuration gets series of its own.
 #pragma once
 
 #include <map>
@@ -9,7 +10,9 @@
 #include <vector>
 
 #include "harness/git/branch_line.h"
+#include "harness/git/change_tracker.h"
 #include "harness/runs/configuration.h"
+#include "harness/runs/gate_findings.h"
 #include "harness/store/anchor_history.h"
 #include "harness/store/code_history.h"
 #include "harness/store/store.h"
@@ -23,12 +26,22 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
   // Follows `branch` in the repository around `folder`, or HEAD if it's "". Without a branch, all points are selected
   // if the repository has none of their commits. Throws Error(usage) if there's no such branch.
   BranchHistory(Store& store, const std::string& folder, const std::string& branch);
+  BranchHistory(const BranchHistory&) = delete;
+  BranchHistory& operator=(const BranchHistory&) = delete;
 
   const BranchLine& line() const { return line_; }
+  ChangeTracker& changes() { return changes_; }
+  bool has_run(std::int64_t session) const { return runs_.contains(session); }
+  // Runs of uncommitted files are left out, unless the branch has no others.
+  std::size_t count_uncommitted_runs() const { return uncommitted_runs_; }
   // Returns the measured commits that the line lacks, the most recently measured first.
   const std::vector<std::string>& other_commits() const { return other_commits_; }
-  // Returns the branch's newest run if that shows that the benchmark was removed after its `last` point.
-  std::optional<std::int64_t> removal_of(const StoredSeries& series, const Point& last);
+  // Returns a later run that shows that the benchmark was removed after the last of its points.
+  std::optional<std::int64_t> removal_of(const StoredSeries& series, std::span<const Point> points);
+  // Returns all names that the benchmark has had.
+  std::vector<std::string> names_of(const std::string& benchmark) const;
+  // Returns whether a series of this history is the same figure as `other`, on whichever kind of machine.
+  bool is_same_figure(Series other, std::int64_t series);
   // Returns the id that the database has for a series of this history.
   static std::int64_t stored_id(std::int64_t series);
   const std::string& configuration_of(std::int64_t series) const;
@@ -37,8 +50,8 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
   }
   // Returns false if the line went on in another configuration between these runs.
   bool have_one_configuration(std::int64_t session, std::int64_t other) const;
-  // Drops a gate's regression if the history has one whose commits nest with it.
-  void merge_nested(std::vector<Regression>& regressions);
+  const std::vector<GateFinding>& gate_findings();
+  std::optional<RegressionEvent> decision_on(std::int64_t regression);
   std::size_t count_regressions_elsewhere();
 
   std::vector<StoredSeries> series() override;
@@ -71,6 +84,7 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
     std::string backfill = {};
     // Commits may have equal or wrong times, so these are raised until they're in git's order.
     std::optional<std::int64_t> time_s = {};
+    std::string machine = {}, file = {};  // only for an import; see history_file_of()
   };
   // The newest run of a configuration that timed all benchmarks.
   struct WholeRun {
@@ -79,7 +93,12 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
     std::optional<std::set<std::string>> benchmarks = {};  // read on first use; empty if they're unknown
   };
 
-  void select(const std::vector<Session>& sessions);
+  void select();
+  void order_imports();
+  std::optional<std::int64_t> removal_from_imports(const StoredSeries& series, std::span<const Point> points);
+  const std::set<std::string>& benchmarks_of(std::int64_t session);
+  std::vector<Regression> regressions_of(const GateFinding& finding, const std::vector<Regression>& stored);
+  void apply_events(Regression& regression, std::int64_t known_ns);
   void follow_renames(const std::string& folder);
   void follow_configurations(const std::vector<Session>& sessions, std::map<std::int64_t, RunPurpose>& purposes);
   std::vector<std::int64_t> stored_parts(std::int64_t series) const;
@@ -91,9 +110,17 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
 
   Store& store_;
   History& all_;
+  const std::vector<Session> sessions_;
   BranchLine line_;
-  std::map<std::int64_t, Run> runs_;       // by session
-  std::set<std::int64_t> other_sessions_;  // Their commits aren't on the line.
+  ChangeTracker changes_;
+  std::optional<std::vector<GateFinding>> gate_findings_;  // found on first use
+  std::set<std::int64_t> arrived_gates_, uncommitted_sessions_;
+  std::size_t uncommitted_runs_ = 0;
+  std::vector<std::int64_t> imports_;  // in the order of the history
+  std::map<std::int64_t, std::set<std::string>> benchmarks_by_session_;
+  std::map<std::int64_t, Series> stored_series_;  // read on first use
+  std::map<std::int64_t, Run> runs_;              // by session
+  std::set<std::int64_t> other_sessions_;         // Their commits aren't on the line.
   std::vector<std::string> other_commits_, configurations_;
   std::map<std::int64_t, WholeRun> whole_runs_;  // by configuration
   std::map<std::string, std::string> new_names_;

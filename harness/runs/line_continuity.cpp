@@ -1,5 +1,5 @@
-// The parts of BranchHistory that keep a line and its regressions together: through a rename, into the next
-// configuration, and if both a gate and a backfill saw one slowdown.
+// The parts of BranchHistory that keep a line and its regressions together: through a rename, and into the
+// next configuration.
 #include <algorithm>
 #include <limits>
 #include <tuple>
@@ -105,31 +105,22 @@ bool BranchHistory::have_one_configuration(std::int64_t session, std::int64_t ot
   return age(session) == age(other);
 }
 
-void BranchHistory::merge_nested(std::vector<Regression>& regressions) {
-  if (std::ranges::none_of(regressions, [](const Regression& r) { return r.opened_by == Finder::gate; })) return;
-  std::map<std::int64_t, std::string> keys;
-  for (const StoredSeries& s : all_.series()) keys[s.id] = ratio_key(s.series);
-  const auto contains = [&](const Regression& outer, const Regression& inner) {
-    const auto at = [&](const std::string& commit) { return line_.position_of(commit); };
-    return at(outer.commit_before) && at(outer.commit_before) <= at(inner.commit_before) &&
-           at(inner.commit_before) < at(inner.commit_after) && at(inner.commit_after) <= at(outer.commit_after);
-  };
-  std::set<std::int64_t> merged;
-  for (const Regression& of_gate : regressions) {
-    if (of_gate.opened_by != Finder::gate) continue;
-    for (Regression& r : regressions) {
-      if (r.opened_by == Finder::gate || r.kind == ChangeKind::drift ||
-          keys[stored_id(r.series)] != keys[stored_id(of_gate.series)] ||
-          !(contains(of_gate, r) || contains(r, of_gate)))
-        continue;
-      merged.insert(of_gate.id);
-      if (r.owner.empty()) r.owner = of_gate.owner;
-      if (r.note.empty()) r.note = of_gate.note;
-      if (r.state == RegressionState::open && of_gate.state == RegressionState::acknowledged && contains(of_gate, r))
-        r.state = of_gate.state;
-    }
+std::vector<std::string> BranchHistory::names_of(const std::string& benchmark) const {
+  std::vector<std::string> names = {current_name(benchmark)};
+  for (const auto& [old, current] : new_names_) {
+    if (current == names[0]) names.push_back(old);
   }
-  std::erase_if(regressions, [&](const Regression& r) { return merged.contains(r.id); });
+  return names;
+}
+
+bool BranchHistory::is_same_figure(Series other, std::int64_t series) {
+  if (stored_series_.empty()) {
+    for (const StoredSeries& s : all_.series()) stored_series_[s.id] = s.series;
+  }
+  Series own = stored_series_[stored_id(series)];
+  own.benchmark = current_name(own.benchmark);
+  other.benchmark = current_name(other.benchmark);
+  return ratio_key(own) == ratio_key(other) && own.mode == other.mode && own.impl == other.impl;
 }
 
 }  // namespace harness

@@ -17,6 +17,18 @@ auto order_of(const Point& p) {
   return std::tuple(p.commit_time_s ? *p.commit_time_s * 1'000'000'000 : p.started_ns, p.started_ns, p.session);
 }
 
+// Repeating a scan mustn't write to the database, so the time at which a change was found doesn't count.
+bool are_stored(std::span<const ChangePoint> changes, std::span<const std::int64_t> series,
+                std::vector<ChangePoint> stored) {
+  const std::set<std::int64_t> replaced(series.begin(), series.end());
+  std::erase_if(stored, [&](const ChangePoint& c) { return !replaced.contains(c.series); });
+  const auto content = [](const ChangePoint& c) {
+    return std::tie(c.series, c.kind, c.session, c.lo_session, c.hi_session, c.end_session, c.commit_before,
+                    c.commit_after, c.before, c.after, c.change, c.p, c.points, c.reference, c.cohort);
+  };
+  return std::ranges::equal(changes, stored, {}, content, content);
+}
+
 }  // namespace
 
 std::vector<StoredSeries> SqliteHistory::series() {
@@ -91,7 +103,7 @@ std::optional<Point> SqliteHistory::newest(std::int64_t series) {
     std::int64_t before = INT64_MAX;
     while (true) {
       SQLite::Statement& last = connection_.query(
-          "SELECT max(id) FROM (SELECT id FROM session WHERE id < ?1 AND (EXISTS (SELECT 1 FROM launch JOIN sample ON "
+          "SELECT max(id) FROM (SELECT id FROM session WHERE id <= ?1 AND (EXISTS (SELECT 1 FROM launch JOIN sample ON "
           "sample.launch = launch.id AND sample.series = ?2 WHERE launch.session = session.id AND launch.side = "
           "'solo') "
           "OR EXISTS (SELECT 1 FROM thinned WHERE thinned.session = session.id AND thinned.series = ?2 AND "
@@ -103,7 +115,7 @@ std::optional<Point> SqliteHistory::newest(std::int64_t series) {
       std::vector<Point> found = read_points(
           connection_.query(fmt::format("{}session = ? AND series = ? ORDER BY launch", point_rows), *session, series));
       if (!found.empty()) return std::move(found.back());
-      before = *session;
+      before = *session - 1;
     }
   });
 }
@@ -139,6 +151,7 @@ std::vector<FailedLaunch> SqliteHistory::failures(const std::string& machine_cla
 void SqliteHistory::replace(std::span<const std::int64_t> series, std::span<const ChangePoint> changes) {
   connection_.guarded([&] {
     SQLite::Transaction transaction = connection_.transaction();
+    if (are_stored(changes, series, change_points())) return;
     for (const std::int64_t id : series) connection_.run("DELETE FROM change_point WHERE series = ?", id);
     for (const ChangePoint& c : changes) {
       connection_.run(
@@ -191,8 +204,11 @@ void SqliteHistory::trend_looked(std::span<const TrendLook> looks, std::int64_t 
   connection_.guarded([&] {
     SQLite::Transaction transaction = connection_.transaction();
     for (const TrendLook& look : looks) {
-      connection_.run("INSERT OR REPLACE INTO trend_look(series, session, at_ns) VALUES (?,?,?)", look.series,
-                      look.session, at_ns);
+      connection_.run(
+          "INSERT OR REPLACE INTO trend_look(series, session, at_ns) SELECT ?1, ?2, ?3 WHERE NOT EXISTS (SELECT 1 FROM "
+          "trend_look WHERE series = ?1 AND session = ?2 AND at_ns >= (SELECT coalesce(max(found_ns), 0) FROM "
+          "change_point WHERE series = ?1))",
+          look.series, look.session, at_ns);
     }
     transaction.commit();
   });
@@ -216,9 +232,50 @@ std::vector<Judged> SqliteHistory::judged(const std::string& machine_class) {
   });
 }
 
+namespace {
+
+// Two commands that run at the same time come to the same conclusions, and the second one has nothing to add.
+std::optional<std::int64_t> saved_by_another_process(Connection& connection, const Regression& r,
+                                                     const RegressionEvent& e) {
+  if (!e.session) return std::nullopt;
+  SQLite::Statement& row =
+      r.id == 0
+          ? connection.query(
+                "SELECT id FROM regression WHERE series = ? AND session = ? AND opened_by = ? AND ? = (SELECT note "
+                "FROM regression_event WHERE regression = regression.id ORDER BY id LIMIT 1)",
+                r.series, r.session, r.opened_by, e.note)
+          : connection.query(
+                "SELECT regression FROM (SELECT * FROM regression_event WHERE regression = ? ORDER BY at_ns DESC, id "
+                "DESC LIMIT 1) WHERE state = ? AND session = ? AND who = ? AND note = ?",
+                r.id, e.state, e.session, e.who, e.note);
+  const std::optional<std::int64_t> id = row.executeStep() ? whole(row.getColumn(0)) : std::nullopt;
+  row.tryReset();
+  return id;
+}
+
+}  // namespace
+
+std::vector<GateVerdict> SqliteHistory::gate_verdicts() {
+  return connection_.guarded([&] {
+    SQLite::Statement& row = connection_.query(fmt::format(
+        "WITH of_gates AS NOT MATERIALIZED (SELECT verdict.* FROM session JOIN verdict ON verdict.session = session.id "
+        "WHERE kind = 'gate' AND self_check <> 'failed') SELECT v.session, v.series, {}, {}, {} FROM of_gates AS v "
+        "JOIN series ON series.id = v.series WHERE benchmark IN (SELECT benchmark FROM of_gates JOIN series ON "
+        "series.id = of_gates.series WHERE verdict = 'slower' AND confirmed) ORDER BY v.session, v.id",
+        columns<Verdict>("v."), columns<Acceptance>("v."), columns<Series>("series.")));
+    std::vector<GateVerdict> all;
+    while (row.executeStep()) {
+      GateVerdict& one = all.emplace_back();
+      read_row(row, one.session, one.series, one.verdict, one.verdict.accepted, one.verdict.series);
+    }
+    return all;
+  });
+}
+
 std::int64_t SqliteHistory::save(const Regression& r, const RegressionEvent& e) {
   return connection_.guarded([&] {
     SQLite::Transaction transaction = connection_.transaction();
+    if (const std::optional<std::int64_t> known = saved_by_another_process(connection_, r, e)) return *known;
     std::int64_t id = r.id;
     if (id == 0) {
       connection_.run(
@@ -229,8 +286,8 @@ std::int64_t SqliteHistory::save(const Regression& r, const RegressionEvent& e) 
       id = connection_.database().getLastInsertRowid();
     } else {
       connection_.run(
-          "UPDATE regression SET state = ?, changed_ns = ?, commit_before = ?, commit_after = ?, change = ?, owner = "
-          "?, note = ? WHERE id = ?",
+          "UPDATE regression SET state = ?, changed_ns = ?, commit_before = ?, commit_after = ?, change = ?, "
+          "owner = coalesce(nullif(?, ''), owner), note = ? WHERE id = ?",
           r.state, r.changed_ns, r.commit_before, r.commit_after, r.change, r.owner, r.note, id);
     }
     connection_.run("INSERT INTO regression_event(regression, at_ns, state, session, who, note) VALUES (?,?,?,?,?,?)",

@@ -3,12 +3,13 @@
 
 #include "harness/store/anchor_history.h"
 #include "harness/store/code_history.h"
+#include "harness/store/gate_history.h"
 #include "harness/store/history.h"
 #include "harness/store/ids.h"
 
 namespace harness {
 
-class SqliteHistory final : public History, public CodeHistory, public AnchorHistory {
+class SqliteHistory final : public History, public CodeHistory, public AnchorHistory, public GateHistory {
  public:
   SqliteHistory(Connection& connection, Ids& ids) : connection_(connection), ids_(ids) {}
 
@@ -34,6 +35,8 @@ class SqliteHistory final : public History, public CodeHistory, public AnchorHis
 
   std::vector<HistoryComparison> history_comparisons() override;
   std::map<std::string, std::set<std::string>> editing_commits() override;
+
+  std::vector<GateVerdict> gate_verdicts() override;
 
  private:
   std::vector<Point> read_points(SQLite::Statement& row);

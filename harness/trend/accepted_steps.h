@@ -1,15 +1,15 @@
-// Marks the steps of a history that files in baselines/accepted/ cover, even if those files were deleted since.
+// Marks the regressions that the project has accepted in git: by a file in baselines/accepted/, even if that was
+// deleted since, or by a line in a commit's message.
 #pragma once
 
 #include <string>
 
-#include "harness/git/branch_line.h"
 #include "harness/trend/scan.h"
 
 namespace trend {
 
-// A file covers the steps between its base and its arrival on `line`. Other changes may have been merged in that time,
-// so its limit is used up, beginning with the newest step.
-void accept_by_files(ScanResult& scan, const std::string& project, const harness::BranchLine& line);
+// A file covers the steps between its base and its arrival on the branch. Other changes may have been merged in that
+// time, so its limit is used up, beginning with the newest step. What only another branch accepts is open again.
+void apply_acceptances(ScanResult& scan, harness::BranchHistory& history, const std::string& project);
 
 }  // namespace trend

@@ -37,7 +37,7 @@ bool is_of(const Regression& r, const ChangePoint& c, const Ranks& rank) {
   const auto at = rank.find(r.session), lo = rank.find(c.lo_session), hi = rank.find(c.hi_session);
   const bool inside =
       at != rank.end() && lo != rank.end() && hi != rank.end() && at->second >= lo->second && at->second <= hi->second;
-  return inside || (!c.commit_after.empty() && r.commit_after == c.commit_after);
+  return r.session == c.session || inside || (!c.commit_after.empty() && r.commit_after == c.commit_after);
 }
 
 // Whether points that came since outvote what opened it: no lasting change is seen there any more, and later ones do
@@ -47,7 +47,7 @@ bool is_gone(const Regression& r, std::span<const ChangePoint> lasting, const Ra
   double since = 0;
   for (const ChangePoint& c : lasting) {
     if (c.change > 0 && is_of(r, c, rank)) return false;
-    const auto at = rank.find(c.end_session.value_or(c.session));
+    const auto at = rank.find(c.kind == harness::ChangeKind::drift ? c.end_session.value_or(c.session) : c.session);
     if (at != rank.end() && at->second > rank.at(r.session)) since += c.change;
   }
   return !is_worse(since, tolerance);

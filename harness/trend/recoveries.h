@@ -13,8 +13,9 @@ struct Recovery {
   const harness::ChangePoint* last = nullptr;  // the last speed-up that reduced it, if any
 };
 
-// Returns one entry for each of the changes, which are in history order. A speed-up of about the size of an earlier
-// slowdown undoes that one, as a revert does. Any other counts for the newest slowdowns first.
+// Returns one entry for each of the changes, which are in history order. A step whose `end_session` is
+// that of a speed-up was reverted there. Otherwise, a speed-up of about the size of an earlier slowdown undoes that
+// one, and any other counts for the newest slowdowns first.
 std::vector<Recovery> recoveries_of(std::span<const harness::ChangePoint> changes);
 
 }  // namespace trend

@@ -8,12 +8,13 @@
 
 #include "harness/config/config.h"
 #include "harness/config/policy.h"
+#include "harness/gate/policy.h"
 #include "harness/git/commits.h"
-#include "harness/git/trailers.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/process/untimed.h"
 #include "harness/runs/branch_history.h"
+#include "harness/runs/plain_runs.h"
 #include "harness/runs/same_machine.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/summary.h"
@@ -28,7 +29,8 @@
 #include "harness/trend/known_noise.h"
 #include "harness/trend/located.h"
 #include "harness/trend/metric_steps.h"
-#include "harness/trend/recoveries.h"
+#include "harness/trend/plain_run_splitter.h"
+#include "harness/trend/regression_list.h"
 #include "harness/trend/sensitivity.h"
 
 namespace trend {
@@ -38,9 +40,6 @@ using namespace harness;
 
 constexpr Notice<std::string> unlinked_point{
     "H606", "commit {} couldn't be compared with an earlier one, so a change at that commit doesn't show", {"commit"}};
-
-constexpr Notice<std::size_t> runs_are_left_out{
-    "H607", "runs without pairs that follow the ratios of backfill are left out of their lines: {}", {"runs"}};
 
 bool is_requested(const ScanRequest& request, const Series& s) {
   const auto& lanes = request.lanes;
@@ -86,16 +85,6 @@ void narrow_to_known_commits(std::vector<ChangePoint>& changes, const SeriesHist
   }
 }
 
-// A regression that `trend` closed may be reopened. A regression that a person closed stays closed, and a later change
-// becomes a new regression. Events that a person created have no session.
-bool is_closed_by_a_person(History& history, const Regression& r) {
-  const std::vector<RegressionEvent> events = history.events(r.id);
-  // Assigning an owner afterwards adds another event with the same state.
-  const auto last_unfixed =
-      std::find_if(events.rbegin(), events.rend(), [](const auto& e) { return e.state != RegressionState::fixed; });
-  return last_unfixed != events.rbegin() && !last_unfixed.base()->session;
-}
-
 // Returns the values on the same scale as the changes, with larger meaning worse.
 std::vector<double> values_on_change_scale(const SeriesHistory& h) {
   const Series& s = h.stored.series;
@@ -114,34 +103,6 @@ double newest_level(const SeriesHistory& h) {
     if (std::isfinite(*value)) newest.push_back(*value);
   }
   return newest.empty() ? 0 : stats::median(newest);
-}
-
-// A plain run has other compiler flags than a backfill, and may be of an old build.
-void drop_plain_runs(SeriesHistory& h, const BranchHistory& branch) {
-  const auto is_backfill = [&](const Point& p) { return branch.is_backfill(p.session); };
-  if (std::ranges::count_if(h.points, is_backfill) < 2) return;
-  const std::ptrdiff_t first = std::ranges::find_if(h.points, is_backfill) - h.points.begin();
-  for (std::ptrdiff_t i = std::ssize(h.points); i-- > first;) {
-    if (is_backfill(h.points.begin()[i])) continue;
-    h.points.erase(h.points.begin() + i);
-    h.values.erase(h.values.begin() + i);
-  }
-}
-
-void note_runs_left_out(ScanResult& scan) {
-  std::set<std::int64_t> left_out;
-  for (const SeriesHistory& h : scan.histories) {
-    if (!h.anchored) continue;
-    std::set<std::string> commits;
-    for (const Point& p : h.points) commits.insert(p.commit);
-    for (const SeriesHistory& measured : h.anchored->absolute) {
-      if (measured.stored.series.machine_class != h.stored.series.machine_class) continue;
-      for (const Point& p : measured.points) {
-        if (!commits.contains(p.commit)) left_out.insert(p.session);
-      }
-    }
-  }
-  if (!left_out.empty()) scan.findings.push_back(runs_are_left_out("", left_out.size()));
 }
 
 // Returns whether a backfill has looked for this metric's steps in pairs. Its values move with the machine, so then
@@ -173,46 +134,56 @@ void drop_false_spikes(std::vector<Change>& changes, double tolerance) {
   });
 }
 
-// A confirmed slowdown is listed as fixed even if it was over before anybody looked.
-void add_fixed_slowdowns(std::span<const ChangePoint> changes, double limit, std::vector<Regression>& known,
-                         std::vector<Turn>& turns) {
-  const std::vector<Recovery> recoveries = recoveries_of(changes);
-  for (std::size_t i = 0; i < changes.size(); ++i) {
-    const ChangePoint& c = changes[i];
-    const auto is_it = [&](const Regression& r) { return r.session == c.session || r.commit_after == c.commit_after; };
-    if (c.kind != ChangeKind::step || c.change < limit || recoveries[i].last == nullptr ||
-        recoveries[i].remaining >= limit || std::ranges::any_of(known, is_it))
-      continue;
-    for (Turn& t : after_trend({}, {&c, 1}, {}, limit, now_ns(), {})) {
-      t.regression.state = t.event.state = RegressionState::fixed;
-      t.event.session = recoveries[i].last->session;
-      t.event.note = "the level is back";
-      known.push_back(t.regression);
-      turns.push_back(std::move(t));
+// Sizes can't tell equal slowdowns apart, so git decides which of them a speed-up reverts.
+void mark_reverted_steps(std::vector<ChangePoint>& changes, ChangeTracker& tracker) {
+  const auto range_of = [&](const ChangePoint& c) {
+    return c.kind == ChangeKind::step ? range_on(tracker.line(), c.commit_before, c.commit_after) : std::nullopt;
+  };
+  for (auto slowdown = changes.begin(); slowdown != changes.end(); ++slowdown) {
+    const std::optional<LineRange> own = slowdown->change > 0 ? range_of(*slowdown) : std::nullopt;
+    for (auto speed_up = slowdown; own && speed_up != changes.end() && !slowdown->end_session; ++speed_up) {
+      const std::optional<LineRange> range = speed_up->change < 0 ? range_of(*speed_up) : std::nullopt;
+      if (!range) continue;
+      const auto is_there = [&](std::size_t position) { return range->before < position && position <= range->after; };
+      if (is_there(tracker.revert_of(*own).value_or(0)) ||
+          std::ranges::any_of(tracker.named_reverts_of(*own), is_there))
+        slowdown->end_session = speed_up->session;
     }
   }
 }
 
+// The gate's tolerance only applies if it's stricter, so that a history shows at least what a gate would stop.
+double tolerance_for(const SeriesHistory& h, const ScanRequest& request) {
+  if (!request.policy || h.stored.series.exact) return request.tolerance;
+  Series series = h.stored.series;
+  series.lane = plain_lane(series.lane);
+  return std::min(request.tolerance, gate::tolerance_of(*request.policy, series, h.values).share);
+}
+
 // Returns the requested histories. A merged history takes the id of the series that already has regressions.
 std::vector<SeriesHistory> histories_of(const ScanRequest& request, History& history,
-                                        const std::map<std::int64_t, std::vector<Regression>>& stored_regressions) {
+                                        const std::vector<Regression>& regressions, std::vector<Finding>& findings) {
   const std::vector<StoredSeries> all = history.series();
   const ImplementationIndex index(all);
   std::vector<SeriesHistory> found;
+  PlainRunSplitter plain_runs(history);
   for (const StoredSeries& s : all) {
     if (!is_requested(request, s.series)) continue;
     SeriesHistory h = history_of(history, s, index, request.reference);
     if (h.points.empty()) continue;
-    if (const auto* branch = dynamic_cast<BranchHistory*>(&history); branch != nullptr && !s.series.primary)
-      drop_plain_runs(h, *branch);
     h.stored.series = with_direction(std::move(h.stored.series));
+    if (!has_anchored_ratio(s.series)) plain_runs.split(h);
     found.push_back(std::move(h));
   }
   found = join_by_anchors(join_machines(std::move(found)), history);
+  plain_runs.finish(found, findings);
+  std::set<std::int64_t> with_regressions;
+  for (const Regression& r : regressions) {
+    if (r.opened_by == Finder::trend) with_regressions.insert(r.series);
+  }
   for (SeriesHistory& h : found) {
-    const auto with_regressions =
-        std::find_if(h.parts.begin(), h.parts.end(), [&](std::int64_t id) { return stored_regressions.contains(id); });
-    if (with_regressions != h.parts.end()) h.stored.id = *with_regressions;
+    const auto part = std::ranges::find_if(h.parts, [&](std::int64_t id) { return with_regressions.contains(id); });
+    if (part != h.parts.end()) h.stored.id = *part | (h.stored.id & earlier_runs_bit);
   }
   return found;
 }
@@ -241,11 +212,11 @@ std::vector<Analysis> analyse(std::span<const SeriesHistory> histories) {
 
 ScanResult scan_histories(const ScanRequest& request, History& history) {
   ScanResult out;
-  std::map<std::int64_t, std::vector<Regression>> stored_regressions;  // by series
-  for (Regression& r : history.regressions()) stored_regressions[r.series].push_back(std::move(r));
+  std::vector<Regression> stored_regressions = history.regressions();
+  std::vector<HistoryFacts> facts;
   const std::int64_t now = now_ns();
   auto* const branch = dynamic_cast<BranchHistory*>(&history);
-  std::vector<SeriesHistory> histories = histories_of(request, history, stored_regressions);
+  std::vector<SeriesHistory> histories = histories_of(request, history, stored_regressions, out.findings);
   std::vector<Analysis> analyses = analyse(histories);
   const bool has_metrics =
       std::ranges::any_of(histories, [](const SeriesHistory& h) { return has_confirmed_steps_only(h.stored.series); });
@@ -267,7 +238,9 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
     const bool ends_with_ratio = h.anchored && h.anchored->points.back();
     const std::vector<std::string> codes = code_hashes_of(history, h);
     const bool has_one_code = !codes[0].empty() && std::ranges::count(codes, codes[0]) == std::ssize(codes);
-    if (has_direction && !ends_with_ratio && !has_one_code && !needs_pairs && !has_confirmed_step) {
+    const std::optional<std::int64_t> removal = branch == nullptr ? std::nullopt : branch->removal_of(s, h.points);
+    const bool has_ended = removal || has_earlier_runs_only(h);
+    if (has_direction && !has_ended && !ends_with_ratio && !has_one_code && !needs_pairs && !has_confirmed_step) {
       if (ends_far_off(h.values, s.series.better == Better::more, found)) {
         out.far_off.insert(s.series.benchmark);
       } else if (could_miss_large_change(h.values, noise, found)) {
@@ -275,32 +248,15 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
       }
     }
     std::vector<ChangePoint> changes = located(found, s, h.points, codes);
-    if (branch != nullptr) narrow_to_known_commits(changes, h, branch->line());
-    std::vector<std::int64_t> order;
-    for (const Point& p : h.points) order.push_back(p.session);
-    const double limit = stats::tolerance_on_scale(request.tolerance, s.series.kind, newest_level(h));
-    if (is_short) order.clear();  // too short to detect anything, so no regression changes state
-    std::vector<Regression> series_regressions;
-    for (const std::int64_t part : h.parts) {
-      for (Regression& r : stored_regressions[part]) {
-        r.series = s.id;
-        series_regressions.push_back(std::move(r));
-      }
+    if (branch != nullptr) {
+      narrow_to_known_commits(changes, h, branch->line());
+      mark_reverted_steps(changes, branch->changes());
     }
     // A counter of unknown direction has no regressions.
-    const std::span<const ChangePoint> directed_changes(changes.data(), has_direction ? changes.size() : 0);
-    const std::vector<double> levels = has_direction ? values_on_change_scale(h) : std::vector<double>();
-    const std::optional<std::int64_t> removal =
-        branch == nullptr ? std::nullopt : branch->removal_of(s, h.points.back());
-    for (Turn& t : removal ? after_removal(series_regressions, *removal, now)
-                           : after_trend(series_regressions, directed_changes, order, limit, now, levels)) {
-      if (t.regression.id != 0 && is_closed_by_a_person(history, t.regression)) continue;
-      std::erase_if(series_regressions, [&](const Regression& r) { return r.id != 0 && r.id == t.regression.id; });
-      series_regressions.push_back(t.regression);
-      out.turns.push_back(std::move(t));
-    }
-    if (has_confirmed_step) add_fixed_slowdowns(directed_changes, limit, series_regressions, out.turns);
-    out.regressions.insert(out.regressions.end(), series_regressions.begin(), series_regressions.end());
+    facts.push_back({has_direction ? changes : std::vector<ChangePoint>(),
+                     has_direction ? values_on_change_scale(h) : std::vector<double>(),
+                     stats::tolerance_on_scale(tolerance_for(h, request), s.series.kind, newest_level(h)), is_short,
+                     has_confirmed_step, removal});
     for (ChangePoint& c : changes) {
       c.reference = h.reference;
       c.found_ns = now;
@@ -312,8 +268,7 @@ ScanResult scan_histories(const ScanRequest& request, History& history) {
     }
     out.histories.push_back(std::move(h));
   }
-  if (branch != nullptr) branch->merge_nested(out.regressions);
-  note_runs_left_out(out);
+  list_regressions(out, facts, std::move(stored_regressions), history);
   std::map<std::int64_t, const Point*> by_session;
   for (const SeriesHistory& h : out.histories) {
     for (const Point& p : h.points) by_session.emplace(p.session, &p);
@@ -350,37 +305,43 @@ void find_rewritten(ScanResult& scan, const std::string& project) {
                                                      blamed_commits.size()));
 }
 
-void accept_by_trailers(ScanResult& scan, const std::string& project) {
+std::vector<Regression> all_regressions(const ScanResult& scan) {
+  std::vector<Regression> all = scan.regressions;
+  all.insert(all.end(), scan.other_regressions.begin(), scan.other_regressions.end());
+  std::ranges::stable_sort(all, {}, [](const Regression& r) { return std::pair(r.id == 0, r.id); });
+  return all;
+}
+
+bool is_same_entry(const Regression& one, const Regression& other) {
+  return one.id == other.id &&
+         (one.id != 0 || (one.series == other.series && one.session == other.session && one.kind == other.kind));
+}
+
+ScanRequest project_request(const std::string& project) {
+  ScanRequest request{.reference = "naive"};
   try {
-    const auto config = project.empty() ? std::nullopt : read_config(project, WithoutSuites::accepted);
-    if (!config || !config->policy.accepts_trailers) return;
+    if (const auto config = project.empty() ? std::nullopt : read_config(project, WithoutSuites::accepted))
+      request.policy = config->policy;
   } catch (const Error&) {
-    return;  // A mistake in bench.toml needn't hide the history.
+    // A mistake in bench.toml needn't hide the history.
   }
-  for (Turn& t : scan.turns) {
-    Regression& opened = t.regression;
-    if (opened.id != 0 || opened.state != RegressionState::open) continue;
-    const auto history = std::ranges::find(scan.histories, opened.series, [](auto& h) { return h.stored.id; });
-    if (history == scan.histories.end() || !history->stored.series.primary || !has_ratios(history->stored.series.kind))
-      continue;
-    for (const Trailer& trailer : trailers_between(project, opened.commit_before, opened.commit_after)) {
-      if (trailer.reason.empty() || !glob_matches(trailer.benchmarks, history->stored.series.benchmark) ||
-          std::expm1(opened.change) > trailer.limit)
-        continue;
-      t.event.state = opened.state = RegressionState::acknowledged;
-      t.event.note = opened.note = "accepted " + Acceptance{trailer.author, "", trailer.limit, trailer.reason}.text();
-    }
-    for (Regression& r : scan.regressions) {
-      if (r.id == 0 && r.series == opened.series && r.session == opened.session) r = opened;
-    }
-  }
+  return request;
 }
 
 ScanResult scan_project(ScanRequest request, BranchHistory& history, const std::string& project) {
   request.declared = gates_declared_metrics(project);
   ScanResult scan = scan_histories(request, history);
-  accept_by_trailers(scan, project);
-  accept_by_files(scan, project, history.line());
+  apply_acceptances(scan, history, project);
+  return scan;
+}
+
+ScanResult update_regressions(BranchHistory& history, const std::string& project) {
+  ScanResult scan = scan_project(project_request(project), history, project);
+  try {
+    store(scan, history);
+  } catch (const Error& error) {
+    if (error.exit != Exit::store) throw;
+  }
   return scan;
 }
 
@@ -397,12 +358,13 @@ void store(ScanResult& scan, History& history) {
   }
   history.trend_looked(scan_records, now_ns());
   for (Turn& t : scan.turns) {
-    const bool is_new = t.regression.id == 0;
-    t.regression.id = history.save(t.regression, t.event);
-    const auto unsaved = std::find_if(scan.regressions.begin(), scan.regressions.end(), [&](const Regression& r) {
-      return is_new && r.id == 0 && r.series == t.regression.series && r.session == t.regression.session;
-    });
-    if (unsaved != scan.regressions.end()) unsaved->id = t.regression.id;
+    const std::int64_t id = history.save(t.regression, t.event);
+    for (std::vector<Regression>* regressions : {&scan.regressions, &scan.other_regressions}) {
+      for (Regression& r : *regressions) {
+        if (is_same_entry(r, t.regression)) r.id = id;
+      }
+    }
+    t.regression.id = id;
   }
 }
 

@@ -176,6 +176,11 @@ std::vector<Record> read(const Input& input) {
 
   Record record = import_record(input.path, machine_of(context));
   record.session.machine.details = context.dump(-1, ' ', false, json::error_handler_t::replace);
+  if (context.contains("executable") && context["executable"].is_string()) {
+    const std::string path = context["executable"];
+    record.session.details =
+        json{{"source", path.substr(path.rfind('/') + 1)}}.dump(-1, ' ', false, json::error_handler_t::replace);
+  }
   if (context.contains("date") && context["date"].is_string()) {
     record.session.started_ns = parse_time(context["date"].get<std::string>()).value_or(0);
   }

@@ -1,0 +1,116 @@
+// The part of BranchHistory that decides which regressions a branch has, and in which state.
+#include <algorithm>
+#include <limits>
+
+#include "harness/runs/branch_history.h"
+#include "harness/runs/decisions.h"
+
+namespace harness {
+
+const std::vector<GateFinding>& BranchHistory::gate_findings() {
+  if (gate_findings_) return *gate_findings_;
+  auto* const gates = dynamic_cast<GateHistory*>(&all_);
+  const std::vector<GateVerdict> verdicts = gates == nullptr ? std::vector<GateVerdict>() : gates->gate_verdicts();
+  gate_findings_ = harness::gate_findings(sessions_, verdicts, all_.regressions(), changes_);
+  for (const GateFinding& finding : *gate_findings_) arrived_gates_.insert(finding.gates.begin(), finding.gates.end());
+  return *gate_findings_;
+}
+
+std::optional<RegressionEvent> BranchHistory::decision_on(std::int64_t regression) {
+  return last_decision(all_.events(regression));
+}
+
+// The stored state is that of the branch that changed it last. `known_ns` is when the regression got the state that it
+// has now, so that earlier events don't count.
+void BranchHistory::apply_events(Regression& regression, std::int64_t known_ns) {
+  for (const RegressionEvent& event : events(regression.id)) {
+    if (!event.session || event.who == "gate" || event.who == "bisect" || event.at_ns < known_ns) continue;
+    regression.state = event.state;
+    known_ns = event.at_ns;
+  }
+  const std::optional<RegressionEvent> decision = decision_on(regression.id);
+  if (decision && (regression.state != RegressionState::fixed || decision->at_ns >= known_ns))
+    regression.state = decision->state;
+}
+
+// Each stored entry of the finding is returned, because any of them may have an owner. A scan joins them.
+std::vector<Regression> BranchHistory::regressions_of(const GateFinding& finding,
+                                                      const std::vector<Regression>& stored) {
+  std::vector<Regression> entries;
+  for (const Regression& regression : stored) {
+    // This object may have numbered the finding since it looked for its entries.
+    const bool is_numbered_since =
+        regression.session == finding.gates[0] && regression.series == finding.slowdown.series;
+    if (is_numbered_since || std::ranges::count(finding.regressions, regression.id) > 0) entries.push_back(regression);
+  }
+  if (entries.empty()) {
+    Regression& entry = entries.emplace_back();
+    entry.opened_by = Finder::gate;
+    entry.opened_ns = entry.changed_ns = finding.changed_ns;
+  }
+  for (Regression& entry : entries) {
+    entry.series = series_in(finding.slowdown.series, 0);
+    entry.session = finding.gates[0];
+    entry.state = finding.state;
+    entry.commit_before = line_.commits()[finding.range.before].id;
+    entry.commit_after = line_.commits()[finding.range.after].id;
+    entry.change = finding.slowdown.verdict.change.value_or(std::numeric_limits<double>::infinity());
+    if (entry.id != 0) apply_events(entry, finding.changed_ns);
+  }
+  return entries;
+}
+
+std::vector<Regression> BranchHistory::regressions() {
+  const std::vector<Regression> stored = all_.regressions();
+  std::vector<Regression> own;
+  for (const GateFinding& finding : gate_findings())
+    std::ranges::move(regressions_of(finding, stored), std::back_inserter(own));
+  for (Regression regression : stored) {
+    if (other_sessions_.contains(regression.session) || uncommitted_sessions_.contains(regression.session)) continue;
+    if (regression.opened_by == Finder::gate) {
+      // Without git's word, as for a gate of two programs, only the stored state is known.
+      const auto gate = std::ranges::lower_bound(sessions_, regression.session, {}, &Session::id);
+      if (!line_.commits().empty() && (gate == sessions_.end() || (gate->head && !gate->head->commit.empty())))
+        continue;
+    } else {
+      apply_events(regression, 0);
+    }
+    regression.series = series_in(regression.series, regression.session);
+    own.push_back(std::move(regression));
+  }
+  std::ranges::stable_sort(own, {}, [](const Regression& r) { return std::pair(r.id == 0, r.id); });
+  return own;
+}
+
+std::size_t BranchHistory::count_regressions_elsewhere() {
+  const std::vector<Regression> own = regressions();
+  return std::size_t(std::ranges::count_if(all_.regressions(), [&](const Regression& r) {
+    return other_sessions_.contains(r.session) && !uncommitted_sessions_.contains(r.session) &&
+           r.state != RegressionState::fixed && std::ranges::count(own, r.id, &Regression::id) == 0;
+  }));
+}
+
+std::vector<RegressionEvent> BranchHistory::events(std::int64_t regression) {
+  gate_findings();
+  std::vector<RegressionEvent> all = all_.events(regression);
+  std::erase_if(all, [&](const RegressionEvent& e) {
+    return e.session && other_sessions_.contains(*e.session) && !arrived_gates_.contains(*e.session);
+  });
+  return all;
+}
+
+std::int64_t BranchHistory::save(const Regression& regression, const RegressionEvent& event) {
+  Regression stored = regression;
+  stored.series = stored_id(stored.series);
+  // A decision is recognised by its change of the state, and another branch may have left another state behind.
+  if (const std::vector<RegressionEvent> earlier = all_.events(regression.id); !event.session && !earlier.empty()) {
+    const std::vector<Regression> own = regressions();
+    const auto shown = std::ranges::find(own, regression.id, &Regression::id);
+    if (shown != own.end() && shown->state != earlier.back().state)
+      all_.save(stored,
+                {regression.id, event.at_ns, shown->state, shown->session, "branch", "its state on this branch"});
+  }
+  return all_.save(stored, event);
+}
+
+}  // namespace harness
