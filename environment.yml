@@ -48,6 +48,7 @@ dependencies:
   - flake8=7
   - gmock=1
   - gtest=1
+  - hypothesis=6
   - matplotlib-base=3
   - mypy=1
   - pip=26
