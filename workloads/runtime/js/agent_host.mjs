@@ -251,7 +251,6 @@ export class AgentHost {
   /** Refuses a message to an agent that doesn't exist. @param {Message} message */
   #bounce(message) {
     const {agent} = message, reason = this.stoppedAgents.errorFor(agent), isNew = agent !== this.#lastUnknownAgent;
-    if (message.isSettled) return;
     this.dequeue(message);
     this.reject(message, reason);
     if (message.ask !== null) return;

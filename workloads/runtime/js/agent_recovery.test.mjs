@@ -141,3 +141,15 @@ test("a retired agent sends nothing, even if its worker is too busy to hear of i
   counters[gate] = 1;
   assert.deepEqual(await agents.ask(recorder, "list"), []);
 }));
+
+test("an ask to a retired agent gives its room back, even if it's cancelled first", withAgents({mailboxCapacity: 1}, async (agents) => {
+  const [asker, gone] = [await agents.spawn("evaluator"), await agents.spawn("recorder")];
+  agents.retire(gone);
+  assert.equal(await agents.ask(asker, call(async (self, to) => {
+    const stop = new AbortController(), asked = self.ask(to, 1, {signal: stop.signal}).catch(() => {});
+    stop.abort();
+    await asked;
+    await new Promise(setImmediate);
+    return self.ask(to, 2).catch(({name}) => name);
+  }, gone)), "RangeError");
+}));

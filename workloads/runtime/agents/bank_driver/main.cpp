@@ -142,8 +142,13 @@ Agent client(Context& self, Bank* bank) {
       co_await transfer(self, *bank, step["payments"]);
     } else if (step["kind"] == "pay") {
       std::vector<Task<>> payments;
-      for (const json& payment : step["payments"]) payments.push_back(pay(self, *bank, payment));
-      co_await when_all(std::move(payments));
+      for (const json& payment : step["payments"]) {
+        payments.push_back(pay(self, *bank, payment));
+        // In C++, another task's message can pass one that waits for room, so the client awaits that one first.
+        if (payment["how"] != "sendWhenRoom" && &payment != &step["payments"].back()) continue;
+        co_await when_all(std::move(payments));
+        payments.clear();
+      }
       if (step["party"] >= 0) misbehave(*bank, step["ending"], step["gate"]);
     } else {
       misbehave(*bank, step["kind"], step["gate"]);
