@@ -13,8 +13,8 @@ import time
 from typing import Any
 
 import scripted
-import yaml
-from conftest import ROOT, Project, Result
+import yaml  # type: ignore
+from conftest import ROOT, Project, Result  # type: ignore  # mypy finds the root's conftest.py instead of this folder's.
 
 BUILD = r"""awk 'FILENAME ~ /^cases/ { name[$1] = $2 } FILENAME ~ /^src/ { growth[$1] += log($2) }
 END {
@@ -22,7 +22,8 @@ END {
     print name[id], 1000 * exp(growth[id]) > "times.txt"
     list = list (list ? "," : "") "{\\\"name\\\":\\\"" name[id] "\\\",\\\"tags\\\":[\\\"gate\\\"]}"
   }
-  print "{\"context\":{\"swarmperf\":\"{\\\"protocol\\\":1,\\\"threads\\\":\\\"single\\\",\\\"benchmarks\\\":[" list "]}\"},\"benchmarks\":[]}" > "declaration.json"
+  declared = "{\\\"protocol\\\":1,\\\"threads\\\":\\\"single\\\",\\\"benchmarks\\\":[" list "]}"
+  print "{\"context\":{\"swarmperf\":\"" declared "\"},\"benchmarks\":[]}" > "declaration.json"
 }' cases/* src/*
 """
 CONFIG = f"""schema = 1

@@ -38,6 +38,8 @@ SEQUENCES = {
     "two branches with one base": [("open_branch", 0, 1.3, False, "gate"), ("open_branch", 0, 2.0, True, "gate"), ("open_branch", 0, 1.0, False, "gate"),
                                    ("close_branch", 0, "abandon", False), ("close_branch", 1, "merge", False), ("close_branch", 0, "squash", False)],
     "revert of the older of two equal slowdowns": [("commit_and_push", 0, 1.3), ("commit_and_push", 0, 1.3), ("revert", 0)],
+    "merge of pruned comparisons": [("prune",), ("commit_and_push", 0, 1.3), ("merge_the_jobs_database",), ("clone_anew",), ("prune",),
+                                    ("merge_an_earlier_database",)],
     "acceptance before a rename": [("open_branch", 0, 1.3, False, "accept"), ("close_branch", 0, "rebase", True), ("rename_benchmark", 0), ("clone_anew",)],
 }
 

@@ -153,6 +153,7 @@ void merge_blobs(std::span<const NamedBlob> all, const std::string& into, const 
   for (const auto& [name, hash] : files) {
     std::string bytes(next_size(output), '\0');
     output.read(bytes.data(), std::ssize(bytes)).ignore();
+    fs::remove(one);  // ext4 writes a file to the disk at once if it replaces the contents of another.
     std::ofstream(one, std::ios::binary) << bytes;
     try {
       joined.add(one);

@@ -14,6 +14,13 @@
 #include "harness/support/error.h"
 
 namespace harness {
+namespace {
+
+// SQLite's statistics of its memory take a lock for each allocation, and parsing a schema makes thousands of them. This
+// has no effect if a program that links us has already used SQLite.
+[[maybe_unused]] const int memory_statistics = sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
+
+}  // namespace
 
 void refuse(const std::string& path, const SQLite::Exception& error) {
   std::string what = error.what();

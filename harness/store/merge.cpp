@@ -47,15 +47,8 @@ const std::string known_things =
   INSERT INTO to_build(old, new) SELECT o.id AS old, m.id AS new FROM other.build o JOIN main.build m USING (key);
   INSERT OR IGNORE INTO main.code_identity SELECT b.new, c.lane, c.benchmark, c.hash FROM other.code_identity c
     JOIN to_build b ON b.old = c.build;
-  INSERT OR IGNORE INTO main.arm(build, impl, lane) SELECT b.new, impl, lane FROM other.arm JOIN to_build b ON b.old = build;
-  INSERT INTO to_arm(old, new) SELECT o.id AS old, m.id AS new FROM other.arm o JOIN to_build b ON b.old = o.build
-    JOIN main.arm m ON m.build = b.new AND m.impl = o.impl AND m.lane = o.lane;
-  INSERT OR IGNORE INTO main.series({series}) SELECT {series} FROM other.series;
-  INSERT INTO to_series(old, new) SELECT o.id AS old, m.id AS new FROM other.series o
-    JOIN main.series m USING (benchmark, version, metric, impl, lane, clock, mode, machine_class);
 )",
-                fmt::arg("machine", columns<Machine>()), fmt::arg("build", columns<Build>()),
-                fmt::arg("series", columns<Series>()));
+                fmt::arg("machine", columns<Machine>()), fmt::arg("build", columns<Build>()));
 
 const std::string sessions =
     fmt::format(R"(
@@ -71,27 +64,36 @@ const std::string sessions =
                 fmt::arg("id", new_id("session", "started_ns", "2 * (SELECT count(*) FROM other.session)")),
                 fmt::arg("session", columns<Session>()), fmt::arg("conclusion", columns<Conclusion>()));
 
-const std::string measured =
+const std::string launches =
     fmt::format(R"(
+  INSERT OR IGNORE INTO main.arm(build, impl, lane) SELECT b.new, impl, lane FROM other.arm JOIN to_build b ON b.old = build;
+  INSERT INTO to_arm(old, new) SELECT o.id AS old, m.id AS new FROM other.arm o JOIN to_build b ON b.old = o.build
+    JOIN main.arm m ON m.build = b.new AND m.impl = o.impl AND m.lane = o.lane;
   INSERT INTO to_launch(old, new) SELECT o.id, {id} FROM other.launch o JOIN to_session s ON s.old = o.session AND s.is_new;
   INSERT INTO main.launch(id, session, arm, {launch}) SELECT t.new, s.new, a.new, {launch} FROM other.launch l
     JOIN to_launch t ON t.old = l.id JOIN to_session s ON s.old = l.session JOIN to_arm a ON a.old = l.arm ORDER BY t.new;
   INSERT INTO main.sample SELECT t.new, e.new, x.iterations, x.data
     FROM other.sample x JOIN to_launch t ON t.old = x.launch JOIN to_series e ON e.old = x.series;
-  INSERT INTO main.thinned SELECT s.new, e.new, t.side, b.new, t.data FROM other.thinned t
-    JOIN to_session s ON s.old = t.session AND s.is_new JOIN to_series e ON e.old = t.series JOIN to_build b ON b.old = t.build;
 )",
                 fmt::arg("id", new_id("launch", "started_ns")), fmt::arg("launch", columns<Launch>()));
 
-const std::string decided =
+const std::string thinned = R"(
+  INSERT INTO main.thinned SELECT s.new, e.new, t.side, b.new, t.data FROM other.thinned t
+    JOIN to_session s ON s.old = t.session AND s.is_new JOIN to_series e ON e.old = t.series JOIN to_build b ON b.old = t.build;
+)";
+
+const std::string verdicts =
     fmt::format(R"(
   INSERT INTO main.verdict(session, series, {verdict}, {acceptance}) SELECT s.new, e.new, {verdict}, {acceptance}
     FROM other.verdict v JOIN to_session s ON s.old = v.session AND s.is_new JOIN to_series e ON e.old = v.series ORDER BY v.id;
+)",
+                fmt::arg("verdict", columns<Verdict>()), fmt::arg("acceptance", columns<Acceptance>()));
+
+const std::string findings = fmt::format(R"(
   INSERT INTO main.finding(session, {finding}) SELECT s.new, {finding}
     FROM other.finding f JOIN to_session s ON s.old = f.session AND s.is_new ORDER BY f.id;
 )",
-                fmt::arg("verdict", columns<Verdict>()), fmt::arg("acceptance", columns<Acceptance>()),
-                fmt::arg("finding", columns<Finding>()));
+                                         fmt::arg("finding", columns<Finding>()));
 
 const std::string ideas = R"(
   CREATE TEMP TABLE ideas AS SELECT * FROM other.idea ORDER BY id;
@@ -212,6 +214,20 @@ std::int64_t count(Connection& c, const std::string& sql) {
   return row.getColumn(0).getInt64();
 }
 
+// Most files bring no new series, and then a single lookup for each is enough.
+void map_series(Connection& c) {
+  const char* const map_equal =
+      "INSERT OR IGNORE INTO to_series(old, new) SELECT o.id, m.id FROM other.series o JOIN main.series m USING "
+      "(benchmark, version, metric, impl, lane, clock, mode, machine_class) "
+      "WHERE o.kind = m.kind AND o.unit = m.unit AND NOT (o.better <> m.better AND o.judged AND m.judged)";
+  if (c.database().exec(map_equal) == count(c, "SELECT count(*) FROM other.series")) return;
+  refuse_other_units(c);
+  c.database().exec(
+      fmt::format("INSERT OR IGNORE INTO main.series({0}) SELECT {0} FROM other.series", columns<Series>()));
+  c.database().exec(map_equal);
+}
+
+// A comparison that came from a history's branch or was pruned has no values, and isn't a conflict either.
 Merged count_merged(Connection& c) {
   Merged merged;
   merged.sessions = count(c, "SELECT count(*) FROM to_session WHERE is_new");
@@ -219,7 +235,8 @@ Merged count_merged(Connection& c) {
       "SELECT m.uuid FROM to_session s JOIN main.session m ON m.id = s.new WHERE NOT s.is_new AND "
       "(SELECT count(*) FROM other.launch WHERE session = s.old) > (SELECT count(*) FROM main.launch WHERE session = "
       "s.new) "
-      "AND NOT EXISTS (SELECT 1 FROM main.thinned WHERE session = s.new)";
+      "AND NOT EXISTS (SELECT 1 FROM main.thinned WHERE session = s.new) AND (m.state <> 'done' OR EXISTS "
+      "(SELECT 1 FROM main.launch JOIN main.sample ON sample.launch = launch.id WHERE session = s.new))";
   merged.known = count(c, "SELECT count(*) FROM to_session WHERE NOT is_new");
   {
     SQLite::Statement row(c.database(), differing);
@@ -239,13 +256,16 @@ AttachedDatabase::AttachedDatabase(Connection& connection, const std::string& pa
 AttachedDatabase::~AttachedDatabase() { connection_.database().tryExec("DETACH DATABASE other"); }
 
 Merged merge_attached(Connection& c, MergedRows rows) {
-  refuse_other_units(c);
   c.database().exec(id_maps);
   SQLite::Transaction transaction(c.database());
   c.database().exec(known_things);
+  map_series(c);
   c.database().exec(sessions);
-  c.database().exec(measured);
-  c.database().exec(decided);
+  // Compiling a statement takes longer than running it on a small file, so empty tables are skipped.
+  for (const auto& [table, sql] :
+       {std::pair("launch", &launches), {"thinned", &thinned}, {"verdict", &verdicts}, {"finding", &findings}}) {
+    if (count(c, fmt::format("SELECT EXISTS (SELECT 1 FROM other.{})", table)) != 0) c.database().exec(*sql);
+  }
   const Merged merged = rows == MergedRows::all ? count_merged(c) : Merged();
   if (rows == MergedRows::all) {
     for (const std::string& sql : {ideas, regressions, trends, scorecards}) c.database().exec(sql);

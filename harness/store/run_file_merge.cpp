@@ -31,9 +31,10 @@ bool has_current_schema(SQLite::Database& database) {
 
 RunFileMerge::RunFileMerge(const std::string& path) : joined_(path, Access::write) {
   joined_.guarded([&] {
+    // Each id is looked up when it's copied, and nobody reads this database by series.
     joined_.database().exec(
         "PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY; PRAGMA temp_store = MEMORY; "
-        "PRAGMA main.locking_mode = EXCLUSIVE");
+        "PRAGMA main.locking_mode = EXCLUSIVE; PRAGMA foreign_keys = OFF; DROP INDEX thinned_by_series");
   });
 }
 
