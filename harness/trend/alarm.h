@@ -8,7 +8,7 @@
 namespace trend {
 
 inline constexpr std::size_t shortest_segment = 5;  // points
-inline constexpr double alarm_threshold = 9;        // + ln n, in log-likelihood
+inline constexpr double alarm_threshold = 9.05;     // + ln n, in log-likelihood
 
 // The gain that a change must reach: `dependence` of the noise, points of the shorter side.
 double threshold(std::size_t points, double dependence, std::size_t shorter_side);

@@ -16,6 +16,8 @@ constexpr double min_jump = 0.05, min_jump_in_noise = 6;          // between two
 constexpr double min_distance = 0.08, min_distance_in_noise = 9;  // between two levels
 constexpr double max_level_width = 0.45;                          // as a fraction of the smallest distance
 constexpr std::size_t max_outliers = 2;
+// A machine may be slow for some days, so a level between two others must last longer the closer it is to them.
+constexpr double min_length_times_distance = 1.25;
 
 struct PlainLevel {
   std::size_t begin;
@@ -56,6 +58,9 @@ std::vector<Step> find_plain_levels(std::span<const double> values) {
   for (std::size_t i = 1; i < levels.size(); ++i) {
     distance = std::min(distance, std::abs(levels[i].median - levels[i - 1].median));
     steps.push_back({levels[i].begin, levels[i].begin, levels[i].begin, 1});
+  }
+  for (std::size_t i = 1; i + 1 < levels.size(); ++i) {
+    if (double(levels[i + 1].begin - levels[i].begin) * distance < min_length_times_distance) return {};
   }
   const auto is_plain = [&](const PlainLevel& level) {
     return level.width <= max_level_width * distance && std::ranges::none_of(outliers, [&](double outlier) {

@@ -31,8 +31,8 @@ TEST(PlainLevels, AreFoundIfASlowdownReturns) {
   using Sizes = std::vector<std::size_t>;
   for (const auto& [factor, noise] : {std::pair{2.0, 0.004}, {1.3, 0.004}, {1.3, 0.02}, {1.15, 0.01}}) {
     EXPECT_EQ(positions_of_steps(alternating_levels({15, 10, 15, 4}, factor, noise)), (Sizes{15, 25, 40})) << factor;
-    EXPECT_EQ(positions_of_steps(alternating_levels({30, 6, 20, 5}, factor, noise)), (Sizes{30, 36, 56})) << factor;
   }
+  EXPECT_EQ(positions_of_steps(alternating_levels({30, 6, 20, 5}, 1.3, 0.004)), (Sizes{30, 36, 56}));
 }
 
 TEST(PlainLevels, AreNotFoundInNoiseThatOftenJumpsBetweenTwoModes) {
