@@ -52,6 +52,10 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
   bool have_one_configuration(std::int64_t session, std::int64_t other) const;
   const std::vector<GateFinding>& gate_findings();
   std::optional<RegressionEvent> decision_on(std::int64_t regression);
+  // A gate's entry only keeps its number against a history's entry for the same slowdown once people have seen it.
+  // Earlier versions hid it in that case, and people know the other number.
+  bool was_listed(std::int64_t regression);
+  void mark_as_listed(std::int64_t regression);
   std::size_t count_regressions_elsewhere();
 
   std::vector<StoredSeries> series() override;

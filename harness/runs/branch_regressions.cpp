@@ -4,8 +4,15 @@
 
 #include "harness/runs/branch_history.h"
 #include "harness/runs/decisions.h"
+#include "harness/store/liveness.h"
 
 namespace harness {
+namespace {
+
+// Events by this author only keep the books, so nobody sees them.
+constexpr const char* bookkeeper = "branch";
+
+}  // namespace
 
 const std::vector<GateFinding>& BranchHistory::gate_findings() {
   if (gate_findings_) return *gate_findings_;
@@ -94,9 +101,22 @@ std::vector<RegressionEvent> BranchHistory::events(std::int64_t regression) {
   gate_findings();
   std::vector<RegressionEvent> all = all_.events(regression);
   std::erase_if(all, [&](const RegressionEvent& e) {
-    return e.session && other_sessions_.contains(*e.session) && !arrived_gates_.contains(*e.session);
+    return e.session &&
+           (e.who == bookkeeper || (other_sessions_.contains(*e.session) && !arrived_gates_.contains(*e.session)));
   });
   return all;
+}
+
+bool BranchHistory::was_listed(std::int64_t regression) {
+  return std::ranges::any_of(all_.events(regression),
+                             [](const RegressionEvent& e) { return e.session && e.who == bookkeeper; });
+}
+
+void BranchHistory::mark_as_listed(std::int64_t regression) {
+  if (was_listed(regression)) return;
+  for (const Regression& r : all_.regressions()) {
+    if (r.id == regression) all_.save(r, {r.id, now_ns(), r.state, r.session, bookkeeper, "listed"});
+  }
 }
 
 std::int64_t BranchHistory::save(const Regression& regression, const RegressionEvent& event) {
@@ -108,7 +128,7 @@ std::int64_t BranchHistory::save(const Regression& regression, const RegressionE
     const auto shown = std::ranges::find(own, regression.id, &Regression::id);
     if (shown != own.end() && shown->state != earlier.back().state)
       all_.save(stored,
-                {regression.id, event.at_ns, shown->state, shown->session, "branch", "its state on this branch"});
+                {regression.id, event.at_ns, shown->state, shown->session, bookkeeper, "its state on this branch"});
   }
   return all_.save(stored, event);
 }

@@ -138,8 +138,10 @@ class RegressionLister {
 
   // One slowdown has several entries if a gate and a history both found it, or two databases that were merged.
   void join_duplicates(std::vector<Regression>& known) {
-    std::ranges::stable_sort(
-        known, {}, [](const Regression& r) { return std::tuple(r.id == 0, r.opened_by == Finder::gate, r.id); });
+    std::ranges::stable_sort(known, {}, [&](const Regression& r) {
+      const bool is_unseen = r.opened_by == Finder::gate && (branch_ == nullptr || !branch_->was_listed(r.id));
+      return std::tuple(r.id == 0, is_unseen, r.id);
+    });
     std::vector<Regression> kept;
     for (Regression& r : known) {
       const auto first = std::ranges::find_if(kept, [&](const Regression& other) {

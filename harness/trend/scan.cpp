@@ -366,6 +366,10 @@ void store(ScanResult& scan, History& history) {
     }
     t.regression.id = id;
   }
+  auto* const branch = dynamic_cast<BranchHistory*>(&history);
+  for (const Regression& r : all_regressions(scan)) {
+    if (branch != nullptr && r.opened_by == Finder::gate) branch->mark_as_listed(r.id);
+  }
 }
 
 }  // namespace trend
