@@ -7,6 +7,7 @@ from __future__ import annotations
 import hashlib
 import json
 import math
+import sqlite3
 import sys
 import tomllib
 import zlib
@@ -255,6 +256,11 @@ def main(folder: str) -> None:
         make(place / f"{name}.db")
         code = report(["--db", str(place / f"{name}.db"), "--out", str(place / f"{name}.html"), "--repository", "https://example.org/repo"])
         assert code == 0, name
+    # The gate's database ends with a profile, and a page shows one session.
+    (place / "gate.html").rename(place / "profile.html")
+    with sqlite3.connect(place / "gate.db") as database:
+        ((session,),) = database.execute("SELECT max(id) FROM session WHERE kind = 'gate' AND parent IS NULL")
+    assert report(["--db", str(place / "gate.db"), "--session", str(session), "--out", str(place / "gate.html")]) == 0
     assert report(["--index", folder]) == 0
 
 

@@ -64,6 +64,24 @@ Exit write_index(const Options& options) {
   return Exit::ok;
 }
 
+// Each figure is a file of its own, so a gate or a profile that ran last doesn't hide those of the history.
+nlohmann::json facts_for_figures(Store& store, page::ReportOptions options, const nlohmann::json& newest_page) {
+  if (newest_page["kind"] == "history" || newest_page["kind"] == "run") return newest_page;
+  nlohmann::json all = newest_page;
+  std::vector<Session> sessions = store.sessions();
+  std::erase_if(sessions, [](const Session& s) { return s.kind == SessionKind::profile; });
+  const std::optional<Session> last = page::session_by_name(sessions, "");
+  std::erase_if(sessions, [](const Session& s) {
+    return s.base || (s.kind != SessionKind::run && s.kind != SessionKind::import);
+  });
+  for (const std::optional<Session>& session : {page::session_by_name(sessions, ""), last}) {
+    if (!session) continue;
+    options.session = std::to_string(session->id);
+    all.update(page::facts(store, options));
+  }
+  return all;
+}
+
 Exit report(const Options& options) {
   if (!options.index.empty()) return write_index(options);
   const std::string& repository = options.common.repository;
@@ -74,12 +92,13 @@ Exit report(const Options& options) {
   const std::string db = readable_file(fs::absolute(path_to_show(options.common)).string());
   const auto store = open_sqlite(db, Access::read);  // refuses what is no store of ours, and brings an old one forward
   learn_commits(db);
-  const nlohmann::json facts = page::facts(*store, {.session = plain_name(options.session),
-                                                    .baseline = plain_name(options.baseline),
-                                                    .repository = repository,
-                                                    .project = find_project("."),
-                                                    .journal = readable_file(shared_journal(options.common)),
-                                                    .branch = options.branch});
+  const page::ReportOptions wanted{.session = plain_name(options.session),
+                                   .baseline = plain_name(options.baseline),
+                                   .repository = repository,
+                                   .project = find_project("."),
+                                   .journal = readable_file(shared_journal(options.common)),
+                                   .branch = options.branch};
+  const nlohmann::json facts = page::facts(*store, wanted);
   nlohmann::json written = {{"schema", 1}};
   std::string text;
   const auto write = [&](const char* key, const std::string& path, const std::string& content) {
@@ -94,7 +113,8 @@ Exit report(const Options& options) {
   if (!options.markdown.empty()) write("markdown", options.markdown, page::as_markdown(facts));
   if (!options.figures.empty()) {
     const std::string folder = fs::absolute(options.figures).string();
-    draw_figures(facts, folder);
+    draw_figures(wanted.session.empty() && wanted.branch.empty() ? facts_for_figures(*store, wanted, facts) : facts,
+                 folder);
     written["figures"] = folder;
     text += folder + "\n";
   }

@@ -41,6 +41,7 @@ SEQUENCES = {
     "merge of pruned comparisons": [("prune",), ("commit_and_push", 0, 1.3), ("merge_the_jobs_database",), ("clone_anew",), ("prune",),
                                     ("merge_an_earlier_database",)],
     "number of a gate's entry after a merge": [("gate_uncommitted_files", 0, 1.3, True), ("push",), ("merge_the_jobs_database",)],
+    "owner after a merge": [("commit_and_push", 0, 1.3), ("decide", 0, "own"), ("push",), ("merge_the_jobs_database",)],
     "acceptance before a rename": [("open_branch", 0, 1.3, False, "accept"), ("close_branch", 0, "rebase", True), ("rename_benchmark", 0), ("clone_anew",)],
 }
 

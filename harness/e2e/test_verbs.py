@@ -205,6 +205,7 @@ def test_every_table_fits_the_terminal(project):
     (project.folder / "baselines/targets.toml").write_text(
         f'[[target]]\nid = "a"\ntitle = "a long title of a target that needs room"\ntarget = "< 1 ns"\nbenchmark = "{name}"\n'
         '[[target]]\nid = "b"\ntitle = "b"\ntarget = "< 1 s"\nmissing = "a reason that is so long that it needs more than one line on a screen"\n')
+    project.commit("Add targets")
     commands = [("run", "--launches", "2"), ("list",), ("ab", "--base", base, "--all"), ("compare", "@last", "@last"), ("log",),
                 ("regressions",), ("targets",), ("doctor",)]
     assert project.call("gate", "--base", base, "-q").code == 1

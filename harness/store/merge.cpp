@@ -124,8 +124,12 @@ const std::string regressions = fmt::format(R"(
       r.commit_before, r.commit_after, r.change, r.owner, r.note
     FROM other.regression r JOIN to_regression t ON t.old = r.id WHERE t.is_new ORDER BY r.id;
   UPDATE main.regression AS m SET state = r.state, changed_ns = r.changed_ns, commit_before = r.commit_before,
-      commit_after = r.commit_after, change = r.change, owner = r.owner, note = r.note
+      commit_after = r.commit_after, change = r.change
     FROM to_regression t JOIN other.regression r ON r.id = t.old WHERE m.id = t.new AND r.changed_ns > m.changed_ns;
+  UPDATE main.regression AS m SET  -- A database in which nobody has decided anything takes no owner away.
+      owner = iif(r.owner <> '' AND (m.owner = '' OR r.changed_ns = m.changed_ns), r.owner, m.owner),
+      note = iif(r.note <> '' AND (m.note = '' OR r.changed_ns = m.changed_ns), r.note, m.note)
+    FROM to_regression t JOIN other.regression r ON r.id = t.old WHERE m.id = t.new;
   INSERT INTO main.regression_event(regression, at_ns, state, session, who, note)
     SELECT t.new, v.at_ns, v.state, s.new, v.who, v.note
     FROM other.regression_event v JOIN to_regression t ON t.old = v.regression LEFT JOIN to_session s ON s.old = v.session
