@@ -62,7 +62,7 @@ def test_a_new_clone_lists_the_slowdowns_that_remain_after_300_pushes(quick_tool
     model = TeamModel(quick_tool)
     try:
         for push in range(300):
-            if push in (160, 280):
+            if push in (165, 285):
                 model.revert([c for c in model.landed if not c.is_undone].index(model.open()[1]))
             else:
                 model.commit_and_push(push // 60, 1.3 if push % 30 == 10 else 1.0)
