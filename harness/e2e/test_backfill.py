@@ -179,3 +179,9 @@ def test_commits_before_the_first_benchmark_take_todays_files(project, more):
         assert filled.code == 0 and all(row["session"] for row in filled.json["results"]), filled.err
     (step,) = project.call("trend", "--json").json["results"]
     assert (step["commit_before"], step["commit_after"], step["points"]) == (commits[1], commits[2], 5)
+
+
+def test_a_mistyped_file_to_take_is_refused_before_any_build(project):
+    row(project, [1000, 1001])
+    refused = project.call("backfill", "HEAD~1..HEAD", "--head-files", "bench/nowhere.cpp")
+    assert refused.code == 2 and "--head-files: neither version has 'bench/nowhere.cpp'" in refused.err and "building" not in refused.err

@@ -89,6 +89,9 @@ class Backfill {
     commits_ = first_parents(repository_.root(), first, repository_.resolve(after).commit);
     result_.newest = commits_.back().id;
     if (!request_.paths.empty()) keep_commits_with_paths();
+    // This refuses a mistyped path before anything is built.
+    if (!request_.head_files.empty())
+      repository_.with_files_of(repository_.resolve(result_.newest), repository_.resolve(""), request_.head_files);
     std::vector<bool> is_stored;
     for (const LineCommit& commit : commits_) is_stored.push_back(stored_.has(commit.id));
     result_.known = std::size_t(std::count(is_stored.begin(), is_stored.end(), true));
