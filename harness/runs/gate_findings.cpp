@@ -165,7 +165,7 @@ class FigureFindings {
     if (is_reverted) close(finding, changes_.line().commits()[range.after].time_s * 1'000'000'000);
   }
 
-  // As in a history, a speed-up counts for the newest slowdowns first.
+  // A speed-up counts for the newest slowdowns first, as it does in a history.
   void recover_by(const GateVerdict& v) {
     const LineRange& range = range_of(v);
     if (explained_.upper_bound(range.before) != explained_.upper_bound(range.after)) return;
