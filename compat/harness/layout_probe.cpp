@@ -1,5 +1,5 @@
 // Implements probe_layouts() for programs that were written for an earlier version.
-#include "harness/compare/layout_probe.h"
+#include "harness/compare/times/layout_probe.h"
 
 #include <fmt/format.h>
 

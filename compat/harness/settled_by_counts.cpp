@@ -1,5 +1,5 @@
 // Implements settle_by_counts() for programs that were written for an earlier version.
-#include "harness/compare/settled_by_counts.h"
+#include "harness/compare/times/settled_by_counts.h"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/compare/core_sharing_notes.h"
+#include "harness/compare/times/core_sharing_notes.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/compare/counting.h"
+#include "harness/compare/metrics/counting.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/compare/launch_buffer.h"
+#include "harness/compare/times/launch_buffer.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/compare/resume.h"
+#include "harness/compare/times/resume.h"
 
 namespace harness {
 

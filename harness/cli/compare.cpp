@@ -15,7 +15,7 @@
 
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
-#include "harness/compare/recorded_pairs.h"
+#include "harness/compare/times/recorded_pairs.h"
 #include "harness/config/config.h"
 #include "harness/git/commits.h"
 #include "harness/model/notices.h"

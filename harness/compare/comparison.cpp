@@ -7,7 +7,7 @@
 #include "harness/compare/regression_tracker.h"
 #include "harness/compare/release_comparison.h"
 #include "harness/compare/shards.h"
-#include "harness/compare/stopping_rule.h"
+#include "harness/compare/times/stopping_rule.h"
 #include "harness/git/benchmark_declaration.h"
 #include "harness/process/step_log.h"
 #include "harness/versions/broken_base.h"

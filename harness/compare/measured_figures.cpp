@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "harness/compare/memory_comparison.h"
-#include "harness/compare/stopping_rule.h"
+#include "harness/compare/memory/memory_comparison.h"
+#include "harness/compare/times/stopping_rule.h"
 #include "harness/process/samples.h"
 #include "harness/process/step_log.h"
 #include "harness/process/untimed.h"

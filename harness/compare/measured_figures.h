@@ -5,11 +5,11 @@
 #include <optional>
 #include <span>
 
-#include "harness/compare/allocation_comparison.h"
-#include "harness/compare/counting.h"
-#include "harness/compare/heap_comparison.h"
 #include "harness/compare/measured_scope.h"
-#include "harness/compare/metric_comparison.h"
+#include "harness/compare/memory/allocation_comparison.h"
+#include "harness/compare/memory/heap_comparison.h"
+#include "harness/compare/metrics/counting.h"
+#include "harness/compare/metrics/metric_comparison.h"
 
 namespace harness {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/compare/metric_declarations.h"
+#include "harness/compare/metrics/metric_declarations.h"
 #include "harness/compare/shard_assignment.h"
 #include "harness/compare/ungated_benchmarks.h"
 #include "harness/impact/code_identities.h"

@@ -7,7 +7,7 @@
 
 #include "harness/compare/comparison.h"
 #include "harness/compare/diagnostics.h"
-#include "harness/compare/paired_measurement.h"
+#include "harness/compare/times/paired_measurement.h"
 #include "harness/impact/impact_analysis.h"
 #include "harness/versions/listed_versions.h"
 

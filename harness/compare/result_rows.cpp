@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <set>
 
-#include "harness/compare/alignment_note.h"
-#include "harness/compare/core_sharing_notes.h"
 #include "harness/compare/late_checks.h"
-#include "harness/compare/memory_comparison.h"
-#include "harness/compare/metric_declarations.h"
-#include "harness/compare/server_checks.h"
-#include "harness/compare/suspicious_speedups.h"
+#include "harness/compare/memory/memory_comparison.h"
+#include "harness/compare/metrics/metric_declarations.h"
+#include "harness/compare/times/alignment_note.h"
+#include "harness/compare/times/core_sharing_notes.h"
+#include "harness/compare/times/server_checks.h"
+#include "harness/compare/times/suspicious_speedups.h"
 #include "harness/gate/policy.h"
 #include "harness/impact/changed_files.h"
 #include "harness/impact/entered_functions.h"

@@ -6,9 +6,9 @@
 #include <algorithm>
 
 #include "harness/compare/diagnostics.h"
-#include "harness/compare/heap_runs.h"
-#include "harness/compare/memory_comparison.h"
-#include "harness/compare/metric_declarations.h"
+#include "harness/compare/memory/heap_runs.h"
+#include "harness/compare/memory/memory_comparison.h"
+#include "harness/compare/metrics/metric_declarations.h"
 #include "harness/model/notices.h"
 #include "harness/versions/likely_renames.h"
 #include "harness/versions/missing_data.h"

@@ -5,10 +5,10 @@
 #include <limits>
 #include <set>
 
-#include "harness/compare/observations.h"
 #include "harness/compare/shards.h"
-#include "harness/compare/stopping_rule.h"
 #include "harness/compare/testing.h"
+#include "harness/compare/times/observations.h"
+#include "harness/compare/times/stopping_rule.h"
 #include "harness/versions/unlisted_suites.h"
 
 namespace harness {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/compare/comparison_result.h"
-#include "harness/compare/stopping_rule.h"
+#include "harness/compare/times/stopping_rule.h"
 #include "harness/config/loop_rules.h"
 #include "harness/model/listener.h"
 #include "harness/optimise/gain_detection.h"

@@ -9,7 +9,7 @@
 #include <set>
 #include <utility>
 
-#include "harness/compare/counting.h"
+#include "harness/compare/metrics/counting.h"
 #include "harness/git/git.h"
 #include "harness/impact/benchmark_dependencies.h"
 #include "harness/impact/code_identities.h"

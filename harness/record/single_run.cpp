@@ -10,7 +10,7 @@
 #include <map>
 #include <set>
 
-#include "harness/compare/counting.h"
+#include "harness/compare/metrics/counting.h"
 #include "harness/git/sources.h"
 #include "harness/impact/code_identities.h"
 #include "harness/model/notices.h"

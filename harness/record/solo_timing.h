@@ -1,6 +1,6 @@
 // Times builds without pairing, for the history: each benchmark is calibrated, and then launched once in every round.
 // Several builds are interleaved, so that drift in the machine's speed doesn't look like a difference between them.
-// Counts don't drift, and are taken by compare/counting.h.
+// Counts don't drift, and are taken by compare/metrics/counting.h.
 #pragma once
 
 #include <cstdint>

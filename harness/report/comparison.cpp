@@ -8,9 +8,9 @@
 #include <map>
 #include <optional>
 
-#include "harness/compare/control_session.h"
 #include "harness/compare/edited_benchmarks.h"
-#include "harness/compare/runner.h"
+#include "harness/compare/times/control_session.h"
+#include "harness/compare/times/runner.h"
 #include "harness/gate/contrast.h"
 #include "harness/model/uncompared.h"
 #include "harness/report/cause.h"

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <set>
 
-#include "harness/compare/control_session.h"
+#include "harness/compare/times/control_session.h"
 #include "harness/config/policy.h"
 #include "harness/git/commit_names.h"
 #include "harness/report/comparison.h"

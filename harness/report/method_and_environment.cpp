@@ -6,7 +6,7 @@
 #include <cmath>
 #include <set>
 
-#include "harness/compare/control_session.h"
+#include "harness/compare/times/control_session.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/runs/summary.h"

@@ -7,7 +7,7 @@
 #include <map>
 #include <tuple>
 
-#include "harness/compare/control_session.h"
+#include "harness/compare/times/control_session.h"
 #include "harness/model/platforms.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"

@@ -1,6 +1,6 @@
 // Shows how far each process of the newest run is from the median, so that a benchmark's stability is easy to see.
 
-#include "harness/compare/control_session.h"
+#include "harness/compare/times/control_session.h"
 #include "harness/report/fixed_point.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"

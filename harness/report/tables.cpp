@@ -7,8 +7,8 @@
 #include <map>
 #include <set>
 
-#include "harness/compare/control_session.h"
 #include "harness/compare/regression_tracker.h"
+#include "harness/compare/times/control_session.h"
 #include "harness/config/policy.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"

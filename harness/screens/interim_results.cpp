@@ -4,7 +4,7 @@
 #include <map>
 #include <tuple>
 
-#include "harness/compare/control_session.h"
+#include "harness/compare/times/control_session.h"
 #include "harness/gate/rule.h"
 #include "harness/gate/verdict.h"
 #include "harness/stats/summary.h"

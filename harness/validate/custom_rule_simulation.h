@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "harness/compare/stopping_rule.h"
+#include "harness/compare/times/stopping_rule.h"
 #include "harness/validate/session.h"
 
 namespace validate {

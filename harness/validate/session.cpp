@@ -4,8 +4,8 @@
 #include <memory>
 #include <mutex>
 
-#include "harness/compare/long_runs.h"
-#include "harness/compare/runner.h"
+#include "harness/compare/times/long_runs.h"
+#include "harness/compare/times/runner.h"
 #include "harness/validate/custom_rule_simulation.h"
 
 namespace validate {

@@ -5,8 +5,8 @@
 #include <cmath>
 #include <memory>
 
-#include "harness/compare/long_runs.h"
-#include "harness/compare/runner.h"
+#include "harness/compare/times/long_runs.h"
+#include "harness/compare/times/runner.h"
 #include "harness/pairing/controls.h"
 #include "harness/support/error.h"
 #include "harness/validate/measured/study.h"

@@ -1,0 +1,213 @@
+#include "harness/compare/memory/leak_check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/compare/memory/allocation_counts.h"
+#include "harness/gate/leak_rule.h"
+#include "harness/gate/policy.h"
+#include "harness/model/memory_metrics.h"
+#include "harness/model/notice.h"
+#include "harness/text/effect_text.h"
+
+namespace harness {
+namespace {
+
+using gate::LeakCall;
+
+constexpr Notice<std::string, std::string, std::string, std::int64_t, std::string> benchmark_leaks{
+    "W172",
+    "it {}{}; the {} still grew after {} calls on {}",
+    {"effect", "place", "what", "calls", "lane"},
+    Urgency::urgent};
+
+// Holds one benchmark's runs of growing length, and judges each kind of leak by them.
+class LeakSearch {
+ public:
+  LeakSearch(const WatchedBenchmark& benchmark, const HeapRunner& runner) : benchmark_(&benchmark), runner_(&runner) {
+    keep(benchmark.first_run);
+  }
+
+  // Longer runs of a benchmark that leaks threads could bring the machine down, so its first leak ends the search.
+  bool is_open() const { return failed_run_.problem.empty() && has_any(LeakCall::open) && !has_any(LeakCall::leak); }
+
+  void add_second_run() {
+    const auto has_grown = [&](const LeakKind& kind) { return gate::needs_second_run(growth_of(kind)); };
+    if (is_open() || (failed_run_.problem.empty() && runner_->has_time() && std::ranges::any_of(leak_kinds, has_grown)))
+      add_run();
+  }
+
+  void follow_up() {
+    runner_->context.tools.listener.say(
+        fmt::format("confirm  running {} longer, to see whether its memory stops growing", benchmark_->task.head.name));
+    while (is_open()) add_run();
+  }
+
+  // Returns how long the quickest leak needs to outgrow any cache or pool.
+  double seconds_to_proof() const {
+    double seconds = HUGE_VAL;
+    for (const LeakKind& kind : leak_kinds) {
+      if (const double rate = judgement(kind).head; rate > 0)
+        seconds = std::min(seconds, kind.proof * runs_.back().seconds / (rate * growth_of(kind).back()[1].operations));
+    }
+    return seconds;
+  }
+
+  // `why_open` explains a search that isn't finished. Returns whether a leak fails the gate.
+  bool add_results(const std::string& why_open, MetricResults& results) const {
+    const Policy& policy = runner_->context.policy;
+    bool fails = false;
+    const bool has_leak = has_any(LeakCall::leak);
+    for (const LeakKind& kind : leak_kinds) {
+      if (runs_.size() > 1 && (&kind == &leak_kinds.back() || judgement(kind).head > 0))
+        runner_->store(benchmark_->series(kind.metric), runs_);
+      if (judgement(kind).call != LeakCall::leak) continue;
+      const RetainingLine line = runner_->find_line(*benchmark_, kind.metric);
+      const std::string place =
+          line.place.empty() ? "" : (kind.is_bytes() ? "allocated at " : "started at ") + line.place;
+      results.evidence.push_back(row_of(kind, place, line.requested_fraction));
+      const Verdict verdict = gate::decide(results.evidence.back(), policy, today());
+      if (verdict.verdict != VerdictKind::slower) continue;
+      fails |= shown_as(verdict) == Shown::slower && gate::fails_on(policy, verdict.series, Shown::slower);
+      results.findings.push_back(
+          benchmark_leaks(verdict.series.benchmark, effect_text(verdict), place.empty() ? "" : ", " + place,
+                          kind.is_bytes() ? "memory" : fmt::format("number of {}", kind.metric),
+                          std::llround(growth_of(kind).back()[1].operations), verdict.series.lane));
+    }
+    // A leaked thread also holds bytes. The next gate may confirm those, so `accept` has to know their size.
+    bool has_row_of_bytes = judgement(leak_kinds.back()).call == LeakCall::leak;
+    for (const LeakKind& kind : leak_kinds) {
+      if (!has_leak || judgement(kind).call != LeakCall::open) continue;
+      const gate::Evidence row = row_of(kind, "its other leak rules out longer runs");
+      if (!fails && gate::decide(row, policy, today()).accepted.empty()) continue;
+      results.evidence.push_back(row);
+      has_row_of_bytes |= &kind == &leak_kinds.back();
+    }
+    if (fails || has_row_of_bytes) return fails;
+    const char* const bytes = retained_metric;
+    const auto suspect =
+        std::ranges::find(leak_kinds, LeakCall::open, [&](auto& kind) { return judgement(kind).call; });
+    if (failed_run_.obstacle && !has_leak) {
+      results.evidence.push_back({.contrast = {benchmark_->series(bytes), {}, {}}, .obstacle = failed_run_.obstacle});
+    } else if (is_open()) {
+      results.evidence.push_back(row_of(*suspect, "it wasn't run for longer, because " + why_open));
+    } else if (const std::string why = why_no_verdict(); !why.empty()) {
+      results.evidence.push_back(benchmark_->unchecked_row(bytes, why));
+    } else {
+      const bool is_rough = gate::needs_second_run(growth_of(leak_kinds.back()));
+      results.evidence.push_back(row_of(leak_kinds.back(), is_rough ? "these figures include one-time costs" : ""));
+    }
+    return false;
+  }
+
+ private:
+  std::vector<gate::LeakRun> growth_of(const LeakKind& kind) const {
+    std::vector<gate::LeakRun> all;
+    for (const HeapRun& run : runs_) {
+      std::optional<gate::LeakRun> growth = leak_run_of(run.pair, kind.metric);
+      if (!growth) return {};
+      // A runtime's pool may add a thread now and then, but not in most calls.
+      for (gate::HeapGrowth& one : *growth) one.error_bytes += 0.5 + std::min(run.seconds, one.operations / 8);
+      all.push_back(*growth);
+    }
+    return all;
+  }
+
+  double tolerance_of(const LeakKind& kind) const {
+    return gate::tolerance_of(runner_->context.policy, benchmark_->series(kind.metric), {}).share;
+  }
+
+  gate::LeakJudgement judgement(const LeakKind& kind) const {
+    constexpr double min_handles_before_crash = 20;
+    const std::vector<gate::LeakRun> growth = growth_of(kind);
+    if (growth.empty()) return {};
+    gate::LeakJudgement judged = gate::judge_leak(growth, tolerance_of(kind), kind.proof);
+    // Files and threads that grow until the process fails need no other proof.
+    if (judged.call == LeakCall::open && !kind.is_bytes() && failed_run_.has_head_crashed() &&
+        growth.back()[1].bytes >= min_handles_before_crash)
+      judged.call = LeakCall::leak;
+    return judged;
+  }
+
+  bool has_any(LeakCall call) const {
+    return std::ranges::any_of(leak_kinds, [&](const LeakKind& kind) { return judgement(kind).call == call; });
+  }
+
+  void keep(const HeapRun& run) {
+    if (run.problem.empty()) return runs_.push_back(run);
+    failed_run_ = run;
+    if (!runs_.empty() || !run.has_head_crashed()) return;
+    // A quick benchmark uses up its files or threads at once, and only a few calls can show that.
+    constexpr double few_calls = 200;
+    const HeapRun brief =
+        runner_->run(benchmark_->task, std::min(run.seconds, few_calls * benchmark_->task.operation_s));
+    if (brief.problem.empty()) runs_.push_back(brief);
+  }
+
+  void add_run() {
+    // A quick leak gets shorter runs, and even a slow benchmark has to do more operations in each.
+    constexpr double step = 2.1;
+    double seconds =
+        std::max(step * runs_.back().seconds, std::min(gate::leak_run_seconds.at(runs_.size()), seconds_to_proof()));
+    // A tool that chooses its own iterations may just have had a slow moment.
+    for (int retries = 2;; --retries, seconds *= 1.5) {
+      keep(runner_->run(benchmark_->task, seconds));
+      if (retries == 0 || !failed_run_.problem.empty() || !has_any(LeakCall::fixed_length)) return;
+      runs_.pop_back();
+    }
+  }
+
+  gate::Evidence row_of(const LeakKind& kind, const std::string& note, double requested_fraction = 1) const {
+    const auto [call, base, head] = judgement(kind);
+    const double steps = head >= 10 ? 1 : head >= 0.5 ? 10 : 1e4;  // in each byte, file or thread
+    const auto rounded = [&](double value) { return std::round(steps * value * requested_fraction) / steps; };
+    gate::Evidence row = exact_memory_row(benchmark_->series(kind.metric), rounded(base), rounded(head),
+                                          call == LeakCall::leak   ? gate::Call::suspect
+                                          : call == LeakCall::none ? gate::Call::same
+                                                                   : gate::Call::unsure,
+                                          tolerance_of(kind));
+    row.judged.judgement.note = note;
+    return row;
+  }
+
+  std::string why_no_verdict() const {
+    if (runs_.empty()) return failed_run_.problem;
+    if (has_any(LeakCall::unsteady)) return "it retained more in each run, but not at a steady rate";
+    if (has_any(LeakCall::fixed_length))
+      return "it retains more, but its iterations are fixed, so a cache would look the same";
+    if (has_any(LeakCall::open)) {
+      return has_any(LeakCall::leak) ? "it retains more, but its other leak rules out longer runs"
+                                     : "it retains more in one run, but in the next, " + failed_run_.problem;
+    }
+    for (const CountedAllocations& one : runs_.back().pair) {
+      if (!one.count.heap.blind_spot.empty()) return one.count.heap.blind_spot;
+    }
+    return growth_of(leak_kinds.back()).empty() ? "its tool runs it too briefly to show a leak" : "";
+  }
+
+  const WatchedBenchmark* benchmark_;
+  const HeapRunner* runner_;
+  std::vector<HeapRun> runs_;
+  HeapRun failed_run_;  // It has no problem while the search can go on.
+};
+
+}  // namespace
+
+MetricResults check_for_leaks(std::span<const WatchedBenchmark> benchmarks, const HeapRunner& runner) {
+  std::vector<LeakSearch> searches;
+  for (const WatchedBenchmark& benchmark : benchmarks) searches.emplace_back(benchmark, runner).add_second_run();
+  // Long runs are expensive, so they end when the answer is known.
+  std::ranges::stable_sort(searches, {}, &LeakSearch::seconds_to_proof);
+  MetricResults results;
+  bool is_first = true, is_answer_known = false;
+  for (LeakSearch& search : searches) {
+    if (search.is_open() && (std::exchange(is_first, false) || (!is_answer_known && runner.has_time())))
+      search.follow_up();
+    is_answer_known |= search.add_results(is_answer_known ? "another leak was found first" : "time ran out", results);
+  }
+  return results;
+}
+
+}  // namespace harness

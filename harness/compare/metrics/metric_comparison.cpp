@@ -1,0 +1,243 @@
+#include "harness/compare/metrics/metric_comparison.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <regex>
+#include <set>
+#include <tuple>
+
+#include "harness/compare/metrics/metric_declarations.h"
+#include "harness/compare/metrics/reported_metric.h"
+#include "harness/compare/times/long_runs.h"
+#include "harness/compare/times/overruled_slowdowns.h"
+#include "harness/model/notice.h"
+#include "harness/process/adapter.h"
+#include "harness/text/effect_text.h"
+#include "harness/text/plural.h"
+#include "harness/text/quantity.h"
+
+namespace harness {
+namespace {
+
+constexpr Notice<std::string, std::string, std::string, std::string> metric_changed{
+    "N082", "{} {} ({}); to judge it, {}", {"metric", "effect", "values", "advice"}, Urgency::urgent};
+
+// These repeat the time or the allocations, or describe the tool's own work.
+bool is_covered_elsewhere(const Series& series) {
+  static const std::set<std::string> names = {
+      "MB/s", "B/op", "allocs/op", "items_per_second", "bytes_per_second", unsteady_times};
+  return series.primary || series.metric == "time" || (!series.judged && names.contains(series.metric));
+}
+
+// Returns the metrics that the old version has reported in any run, under the benchmark's new name.
+std::vector<Series> metrics_of(const BenchmarkState& benchmark) {
+  const PairedTask& measured = benchmark.measured;
+  if (benchmark.is_control || !measured.failure.empty() || measured.pairs.empty()) return {};
+  // Each number of a whole program is a benchmark of its own.
+  if (is_whole_program(measured.task.base_arm->suite.kind)) return {};
+  std::vector<Series> metrics;
+  std::set<std::string> names;
+  for (const auto* pair : all_pairs_of(benchmark)) {
+    for (const Sample& sample : (*pair)[0].samples) {
+      if (is_covered_elsewhere(sample.series) || !names.insert(sample.series.metric).second) continue;
+      metrics.emplace_back(sample.series).benchmark = primary_sample((*pair)[1]).series.benchmark;
+    }
+  }
+  return metrics;
+}
+
+bool is_named_like_tail(const Series& series) {
+  static const std::regex words(R"((^|[^a-z])p\d\d|percentile|latency|pause|(max|worst)[-_/]([num]?s\b|time))",
+                                std::regex::icase);
+  return !series.exact && std::regex_search(series.metric, words);
+}
+
+// Further pairs get processes of their own, because a neighbour could change the metric.
+PairedTask reduced_to(const ReportedMetric& metric, const PairedTask& paired) {
+  PairedTask reduced{.task = paired.task, .base_failure = paired.base_failure, .cores = paired.cores};
+  if (paired.task.base_arm == nullptr) return reduced;  // The benchmark has no pairs of this kind.
+  reduced.task.seen.reset();
+  reduced.task.grouping = Grouping::never;
+  reduced.pair_s = pair_cost_s(paired, 1);
+  for (const auto& pair : paired.pairs) {
+    if (auto values = metric.reduce(pair)) reduced.pairs.push_back(std::move(*values));
+  }
+  return reduced;
+}
+
+// A percentile from a shared core includes the other version's turns. If nobody has declared it as a tail, its pairs so
+// far are of no use.
+void start_again_in_turns(BenchmarkState& state) {
+  for (Task* task : {&state.measured.task, state.usual_task ? &*state.usual_task : &state.measured.task}) {
+    task->turns_for = NoSharingReason::tail_metric;
+    task->pairing = best_pairing(*task);
+  }
+  state.measured.pairs.clear();
+  state.fresh = {};
+  if (state.long_pairs.task.is_long) require_long_pair(state);
+}
+
+// A metric begins with the pairs that the time has had, so most need no others.
+BenchmarkState state_of_metric(const BenchmarkState& benchmark, const ReportedMetric& metric) {
+  BenchmarkState state{.measured = reduced_to(metric, benchmark.measured),
+                       .fresh = reduced_to(metric, benchmark.fresh),
+                       .usual_task = benchmark.usual_task,
+                       .long_pairs = reduced_to(metric, benchmark.long_pairs),
+                       .needs_long_run = benchmark.needs_long_run,
+                       .isolates_long_run = true,
+                       .has_quieter_pairs = benchmark.has_quieter_pairs,
+                       .skips_long_run = benchmark.skips_long_run,
+                       .has_long_runs_in_turn = benchmark.has_long_runs_in_turn,
+                       .metric = std::make_shared<const ReportedMetric>(metric)};
+  if (state.usual_task) state.usual_task->grouping = Grouping::never;
+  if (state.measured.task.pairing == Pairing::twin && is_named_like_tail(metric.series)) start_again_in_turns(state);
+  if (state.long_pairs.task.is_long && (metric.depends_on_length || metric.needs_more_calls)) {
+    switch_to_long_runs(state, {});
+    state.long_run_note = metric.needs_more_calls ? "judged by long runs, because short ones have too few calls for it"
+                                                  : "judged by long runs, because it depends on a run's length";
+  }
+  if (metric.is_sum) state.remark = "compared per call, because it adds up over the iterations";
+  return state;
+}
+
+void measure_metrics(std::span<BenchmarkState> metrics, const ComparisonContext& context, double limit_s) {
+  Tools& tools = context.tools;
+  SessionRule rule = session_rule(context);
+  rule.time_limit_s = limit_s;
+  const PairEvent store_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double) {
+    std::array stored = {pair[0], pair[1]};
+    for (Launch& launch : stored) {
+      if (launch.failure.empty()) set_aside(launch, Aside::apart, "a pair for another metric");
+    }
+    tools.store.add(context.session.id(), stored);
+    // The session's estimate would count a shared pair once for each metric.
+    tools.listener.show(done, HUGE_VAL, "metrics of " + task.name());
+  };
+  const auto announce = [&](std::span<BenchmarkState* const> suspects) {
+    tools.listener.say(fmt::format("confirm  measuring {} again", number_of(suspects.size(), "metric")));
+  };
+  run_session(metrics, tools.launcher, context.random, rule,
+              {.looked = store_pair, .rechecked = store_pair, .will_recheck = announce});
+}
+
+Finding metric_remark(const Verdict& verdict) {
+  const Series& series = verdict.series;
+  const std::string values = joined(quantity(verdict.base_median.value_or(0), series.unit, false), " -> ",
+                                    quantity(verdict.head_median.value_or(0), series.unit, false));
+  const std::string direction =
+      fmt::format(R"(add metrics = {{ {:?} = "less" }}, or "more", to its [[suite]], and )", series.metric);
+  Verdict plain = verdict;
+  plain.series.metric = "";  // The sentence begins with the metric.
+  return metric_changed(series.benchmark, series.metric,
+                        effect_text(plain) + (verdict.verdict == VerdictKind::unsure ? " (not confirmed)" : ""),
+                        values + " on " + series.lane,
+                        (series.judged ? "" : direction) + R"(add "declared" to the metrics of [gate])");
+}
+
+// A metric that doesn't fail the gate gets little time, but what all of its pairs show is still worth a remark.
+bool is_worth_remark(const Verdict& verdict, const BenchmarkState& state) {
+  if (verdict.verdict != VerdictKind::unsure)
+    return verdict.verdict == VerdictKind::slower || verdict.verdict == VerdictKind::faster;
+  const std::vector<double>& differences = state.judged.differences;
+  return state.fresh.pairs.empty() && differences.size() >= gate::thresholds.agreeing_pairs &&
+         gate::all_show_change(differences, state.judged.tolerance);
+}
+
+std::optional<Finding> too_few_calls(const BenchmarkState& state) {
+  const PairedTask& measured = state.measured;
+  const double needed = calls_for_percentile(measured.task.base, state.metric->series.metric);
+  if (measured.pairs.empty()) return std::nullopt;
+  const auto& [base, head] = measured.pairs.back();
+  const std::int64_t calls = std::min(base.samples[0].iterations, head.samples[0].iterations);
+  if (double(calls) >= needed) return std::nullopt;
+  return metric_warning(state.metric->series,
+                        fmt::format("a run had only {}, but this percentile needs {} calls, so it may miss slow ones; "
+                                    "raise long_run in its [[suite]]",
+                                    number_of(std::size_t(calls), "iteration"), needed));
+}
+
+bool is_same_metric(const Series& a, const Series& b) {
+  return std::tie(a.benchmark, a.lane, a.impl, a.metric) == std::tie(b.benchmark, b.lane, b.impl, b.metric);
+}
+
+// Adds a row for each gated metric, and findings for the others. A slowdown replaces its metric's row in `edits`.
+void add_metric_results(std::span<const BenchmarkState> metrics, const Policy& policy,
+                        std::vector<gate::Evidence>& edits, MetricResults& results) {
+  std::set<std::pair<const Arm*, std::string>> failed;
+  for (const BenchmarkState& state : metrics) {
+    const ReportedMetric& metric = *state.metric;
+    gate::Evidence evidence = gate::in_own_units(evidence_of(state), metric.scale, metric.series);
+    const Verdict verdict = gate::decide(evidence, policy, today());
+    const auto edit = std::ranges::find_if(
+        edits, [&](const gate::Evidence& row) { return is_same_metric(row.contrast.series, metric.series); });
+    if (verdict.verdict == VerdictKind::failed) {  // A crash concerns the whole benchmark, so one row is enough.
+      if (failed.emplace(state.measured.task.head_arm, state.name()).second) results.evidence.push_back(evidence);
+    } else if (!metric.is_gated) {
+      if (is_worth_remark(verdict, state)) results.findings.push_back(metric_remark(verdict));
+    } else if (verdict.verdict == VerdictKind::unsure && is_rarely_reported(state)) {
+      results.findings.push_back(metric_warning(metric.series, "most runs don't report it, so it isn't judged"));
+    } else if (edit == edits.end() || verdict.verdict == VerdictKind::slower) {
+      if (edit != edits.end()) {
+        evidence.remark = edit->obstacle->why;  // A change can't excuse itself by editing the declaration.
+        edits.erase(edit);
+      }
+      results.evidence.push_back(std::move(evidence));
+      if (const std::optional<Finding> warning = too_few_calls(state)) results.findings.push_back(*warning);
+    }
+  }
+}
+
+}  // namespace
+
+MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<const Task> selected,
+                              const ComparisonContext& context, double limit_s,
+                              const std::function<bool(const Series&)>& skips_metric) {
+  const std::string& only = context.request.metric_name;
+  std::vector<gate::Evidence> edits = edited_metrics(selected);
+  std::vector<BenchmarkState> metrics;
+  for (const BenchmarkState& benchmark : states) {
+    for (const Series& series : metrics_of(benchmark)) {
+      if ((!only.empty() && series.metric != only) || (skips_metric && skips_metric(series))) continue;
+      const auto is_its_row = [&](const gate::Evidence& row) { return is_same_metric(row.contrast.series, series); };
+      if (const std::optional<ReportedMetric> metric = examine_metric(benchmark, series, context.policy)) {
+        metrics.push_back(state_of_metric(benchmark, *metric));
+      } else if (series.judged && std::ranges::none_of(edits, is_its_row)) {
+        edits.push_back(dropped_metric(series));
+      }
+    }
+  }
+  if (!metrics.empty()) measure_metrics(metrics, context, limit_s);
+
+  MetricResults results{{}, find_overruled_slowdowns(metrics)};
+  add_metric_results(metrics, context.policy, edits, results);
+  if (!context.request.pair.empty() || !only.empty()) return results;
+  for (gate::Evidence& edit : edits) {
+    if (has_metric(context.policy.metrics, Metric::declared)) {
+      results.evidence.push_back(std::move(edit));
+    } else {
+      results.findings.push_back(metric_warning(edit.contrast.series, edit.obstacle->why));
+    }
+  }
+  for (Finding& finding : find_unmatched_declarations(states)) results.findings.push_back(std::move(finding));
+  return results;
+}
+
+std::vector<gate::Evidence> estimate_metrics(std::span<const BenchmarkState> states, const Policy& policy) {
+  std::vector<gate::Evidence> rows;
+  for (const BenchmarkState& benchmark : states) {
+    for (const Series& series : metrics_of(benchmark)) {
+      const std::optional<ReportedMetric> metric = examine_metric(benchmark, series, policy);
+      if (!metric || !metric->is_gated || metric->is_sum) continue;  // A history draws a sum as it was reported.
+      BenchmarkState state = state_of_metric(benchmark, *metric);
+      if (state.measured.pairs.empty()) continue;
+      state.needs_long_run = false;
+      state.judged = gate::judge(contrast_of(state.measured), gate::Tolerance(metric->scale.tolerance, true), true);
+      rows.push_back(gate::in_own_units(evidence_of(state), metric->scale, metric->series));
+    }
+  }
+  return rows;
+}
+
+}  // namespace harness

@@ -1,0 +1,20 @@
+// Explains why versions take turns instead of sharing a core. There's one finding per reason, however many benchmarks
+// it affects.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "harness/compare/times/runner.h"
+
+namespace harness {
+
+std::vector<Finding> core_sharing_notes(std::span<const BenchmarkState> states);
+
+// Warns if other programs used the cores that benchmarks with threads needed. A version that has lost its parallelism
+// is then hardly slower than one that still has it.
+std::optional<Finding> busy_cores_note(std::span<const BenchmarkState> states, double others_share);
+
+}  // namespace harness
+
+#include "compat/names/core_sharing_notes.h"

@@ -1,0 +1,345 @@
+#include "harness/compare/times/long_runs.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <vector>
+
+#include "harness/compare/metrics/reported_metric.h"
+#include "harness/gate/policy.h"
+#include "harness/model/warm_up.h"
+#include "harness/pairing/alignment_parts.h"
+#include "harness/pairing/batch_length.h"
+#include "harness/pairing/benchmark_function.h"
+#include "harness/pairing/groups.h"
+#include "harness/pairing/real_time_fallback.h"
+#include "harness/pairing/server_turns.h"
+#include "harness/process/runtime_traits.h"
+#include "harness/process/sweep_barrier.h"
+#include "harness/stats/summary.h"
+#include "harness/support/script_files.h"
+
+namespace harness {
+namespace {
+
+// If CPU time is below this fraction of real time, it can't be used instead of real time.
+constexpr double min_long_run_cpu_fraction = 0.97;
+
+using LongPair = std::array<Launch, 2>;
+
+// Returns how long a run has to be for the benchmark's declared percentiles.
+double seconds_for_percentiles(const PairedTask& measured) {
+  constexpr double max_s = 5;
+  if (measured.pairs.empty()) return 0;
+  double calls = 0;
+  for (const Sample& sample : measured.pairs[0][0].samples) {
+    if (sample.series.judged) calls = std::max(calls, calls_for_percentile(measured.task.base, sample.series.metric));
+  }
+  return std::min(max_s, percentile_call_factor * calls * measured.task.operation_s);
+}
+
+// A process has to end within the suite's limit, on half a core, even if it spends most of its time untimed. The
+// processes' own durations show that; a pair's cost may also include linking a layout.
+double long_run_seconds(const BenchmarkState& state) {
+  constexpr double runs_in_limit = 6;
+  const PairedTask& measured = state.measured;
+  const Task& task = measured.task;
+  const SuiteSpec& suite = task.base_arm->suite;
+  double slowdown = 1;
+  if (measures_as_long_as_asked(suite.kind) && task.measured_s > 0 && !measured.pairs.empty()) {
+    const auto& [base, head] = measured.pairs.back();
+    const double sharing = task.pairing == Pairing::alternate ? 1 : 2;
+    const double launch_s = 1e-9 * double(std::max(base.elapsed_ns, head.elapsed_ns)) / sharing;
+    const double fixed_s = (start_s(task) / double(measured.together) + task.prepared_s) * double(task.parts);
+    slowdown = (launch_s - fixed_s) / task.measured_s;
+  }
+  // A smaller slowdown may just be caused by a busy machine.
+  constexpr double significant_slowdown = 20;
+  return std::min(std::max(suite.long_run_s, seconds_for_percentiles(measured)),
+                  suite.limit_s / runs_in_limit / (slowdown < significant_slowdown ? 1 : slowdown));
+}
+
+// `start_share_s` is how much of a process's start the benchmark has to pay for.
+double short_run_seconds(const BenchmarkState& state, double start_share_s = 0) {
+  const Task& usual = *state.usual_task;
+  if (first_share(usual.base_arm->suite.kind) >= 1) return SuiteSpec().long_run_s;
+  // Four parts are quieter than one run, even if each is half as long.
+  const double factor = !state.has_quieter_pairs ? 1 : usual.parts > 1 ? 0.5 : 2;
+  return std::clamp((start_share_s + usual.prepared_s) / 2, factor * gate::thresholds.short_run_s,
+                    gate::thresholds.max_short_run_s);
+}
+
+void set_run_length(PairedTask& pairs, const Task& usual, double seconds) {
+  Task& task = pairs.task;
+  const Task resized = as_short_run(usual, seconds);
+  const double measured_s = double(task.parts) * resized.measured_s;
+  constexpr double min_cost_fraction = 0.2;  // because start-up takes time, too
+  pairs.pair_s = std::max(pairs.pair_s + 2 * (measured_s - task.measured_s) / double(pairs.cores),
+                          min_cost_fraction * pairs.pair_s);
+  task.iterations = resized.iterations;
+  task.batches = resized.batches;
+  task.min_time_s = resized.min_time_s;
+  task.measured_s = measured_s;
+}
+
+// Versions that take turns meet different noise, so they usually keep the medians of their batches. But if a runtime
+// needs long batches, one short run costs a fraction of them, and is closer in time to the other version's.
+bool prefers_short_runs(const Task& task) {
+  if (task.pairing == Pairing::twin) return !is_server(task);  // A server's load has turns of its own.
+  return task.turns_for == NoSharingReason::several_threads && start_s(task) < slow_start_s &&
+         least_repetition_s(task.base_arm->suite.kind) > gate::thresholds.short_run_s;
+}
+
+// One command line sets the warm-up and the time for all benchmarks, so those with special needs stay alone.
+bool sweeps_with_barrier(const Task& task) {
+  return can_use_sweep_barrier(task.base_arm->suite.kind, task.base_arm->listing) && task.prepared_s == 0 &&
+         !has_fixed_iterations(task.base);
+}
+
+// Suites that can't stay in step only share processes if they start slowly. In our own suites,
+// benchmarks in JavaScript would share the state of the engine's compiler, and a neighbour could change a metric such
+// as the size of the heap.
+bool joins_sweeps(const Task& task) {
+  const std::string& source = task.base.source;
+  const bool is_in_step = stays_in_step(task.base_arm->suite.kind) || sweeps_with_barrier(task) ||
+                          (task.base_arm->listing.sweeps && !is_javascript_file(source.substr(0, source.rfind(':'))));
+  return is_in_step && task.pairing == Pairing::twin && task.operation_s < gate::thresholds.short_run_s &&
+         std::ranges::all_of(task.base.metrics, &MetricInfo::exact) && task.grouping != Grouping::never;
+}
+
+void plan_short_runs(BenchmarkState& state) {
+  PairedTask& measured = state.measured;
+  const Task usual = measured.task;
+  if (!prefers_short_runs(usual)) return;
+  state.usual_task = usual;
+  measured.task = as_short_run(usual, short_run_seconds(state));
+  if (!state.is_control && joins_sweeps(usual)) measured.task.grouping = Grouping::always;
+  measured.task.measured_s = usual.measured_s;  // The planned cost is still that of the usual task.
+  set_run_length(measured, usual, short_run_seconds(state));
+}
+
+// Returns one benchmark of each function. The one with the median time is least likely to be a trivial case.
+std::vector<BenchmarkState*> one_of_each_function(std::span<BenchmarkState> states) {
+  std::map<BenchmarkFunction, std::vector<BenchmarkState*>> functions;
+  for (BenchmarkState& state : states) {
+    if (state.needs_long_run) functions[benchmark_function(state.measured.task)].push_back(&state);
+  }
+  std::vector<BenchmarkState*> chosen;
+  for (auto& [function, members] : functions) {
+    std::ranges::stable_sort(members, {}, [](const BenchmarkState* each) { return each->measured.task.operation_s; });
+    chosen.push_back(members[members.size() / 2]);
+  }
+  return chosen;
+}
+
+// An earlier benchmark in the same process can hide a slowdown, for example by filling a cache. So each long pair gets
+// processes of its own if that's cheap, and otherwise one of each function, unless a time limit is too short for it.
+void isolate_long_runs(std::span<BenchmarkState> states, double left_s) {
+  constexpr double cheap_s = 10, max_fraction_of_time = 0.25;
+  const auto isolate_within = [](const std::vector<BenchmarkState*>& chosen, double limit_s) {
+    double extra_s = 0;
+    for (const BenchmarkState* state : chosen) {
+      const PairedTask& task = state->measured;
+      if (!is_indivisible(task.task)) extra_s += pair_cost_s(task, 1) - task.pair_s;
+    }
+    for (BenchmarkState* state : chosen) state->isolates_long_run |= extra_s <= limit_s;
+  };
+  std::vector<BenchmarkState*> all;
+  for (BenchmarkState& state : states) all.push_back(&state);
+  isolate_within(all, std::min(cheap_s, max_fraction_of_time * left_s));
+  isolate_within(one_of_each_function(states), max_fraction_of_time * left_s);
+}
+
+std::array<double, 2> cpu_shares_of(const LongPair& pair) { return {cpu_share(pair[0]), cpu_share(pair[1])}; }
+
+bool has_waited(const Task& task, const LongPair& pair) {
+  return task.compares_clocks && std::ranges::min(cpu_shares_of(pair)) < min_long_run_cpu_fraction;
+}
+
+}  // namespace
+
+void plan_runs(std::span<BenchmarkState> states, double left_s) {
+  for (BenchmarkState& state : states) {
+    const Task& task = state.measured.task;
+    state.needs_long_run = has_plain_run(task) && !state.is_control && task.base_arm->suite.long_run_s > 0;
+  }
+  isolate_long_runs(states, left_s);
+  for (BenchmarkState& state : states) {
+    if (has_plain_run(state.measured.task)) plan_short_runs(state);
+    if (state.needs_long_run) require_long_pair(state);
+  }
+}
+
+void ration_long_pairs(std::span<BenchmarkState> states, const Policy& policy) {
+  const auto wanted = std::size_t(std::ranges::count_if(states, &BenchmarkState::needs_long_run));
+  if (wanted <= gate::thresholds.max_benchmarks_with_long_pairs) return;
+  const std::vector<BenchmarkState*> chosen = one_of_each_function(states);
+  for (BenchmarkState& state : states) {
+    const Task& task = state.measured.task;
+    if (!state.needs_long_run || std::ranges::count(chosen, &state) > 0 || is_server(task) ||
+        task.base_arm->suite.has_explicit_long_run || task.grouping == Grouping::never ||
+        gate::fails_on(policy, series_of(task.base, task.base_arm->listing.lane), Shown::unsure))
+      continue;
+    state.needs_long_run = false;
+    state.skips_long_run = true;
+    state.long_pairs = {};
+  }
+}
+
+void require_long_pair(BenchmarkState& state) {
+  state.needs_long_run = true;
+  state.skips_long_run = false;
+  state.long_pairs = planned_long_pairs(state);
+}
+
+void run_long_pairs_in_turn(BenchmarkState& state) {
+  const Task& task = state.long_pairs.task;
+  if (!task.is_long || task.pairing != Pairing::twin || is_server(task)) return;
+  state.has_long_runs_in_turn = true;
+  require_long_pair(state);
+}
+
+PairedTask planned_long_pairs(const BenchmarkState& state) {
+  const PairedTask& measured = state.measured;
+  Task task = state.usual_task.value_or(measured.task);
+  // The short pairs may have collided.
+  task.pairing = state.has_long_runs_in_turn ? Pairing::alternate : Pairing(measured.task.pairing);
+  task.turns_for = measured.task.turns_for;
+  if (!state.metric && !measured.pairs.empty() && std::isfinite(state.judged.judgement.estimate))
+    task.pilot_ratio = std::exp(state.judged.judgement.estimate);
+  PairedTask plain{.task = as_plain_run(std::move(task), long_run_seconds(state)), .cores = measured.cores};
+  const bool is_isolated = state.isolates_long_run && !is_indivisible(plain.task);
+  if (is_isolated) plain.task.grouping = Grouping::never;
+  const bool stays_in_group = start_s(plain.task) >= slow_start_s && !is_isolated;
+  plain.together = stays_in_group ? std::min(measured.together, largest_group_of(plain.task)) : 1;
+  plain.pair_s = pair_cost_s(measured, plain.together) +
+                 2 * std::max(0.0, plain.task.measured_s - measured.task.measured_s) / double(measured.cores);
+  return plain;
+}
+
+void make_pairs_quieter(BenchmarkState& state) {
+  // If the versions take turns, longer runs would only be further apart.
+  if (!state.usual_task || state.usual_task->pairing != Pairing::twin) return;
+  if (std::exchange(state.has_quieter_pairs, true)) return;
+  // The noise may be a sign that the barrier doesn't work with this program.
+  if (sweeps_with_barrier(*state.usual_task)) state.measured.task.grouping = state.usual_task->grouping;
+  state.measured.task.parts = state.usual_task->parts;
+  set_run_length(state.measured, *state.usual_task, short_run_seconds(state));
+}
+
+void fit_short_runs(std::span<const PairRequest> requests, bool is_urgent) {
+  const auto pairs_of = [](const PairRequest& request) -> PairedTask& { return *request.parts().front().first; };
+  for (const auto& group : groups_of(requests, [&](const PairRequest& r) -> const Task& { return pairs_of(r).task; })) {
+    for (const std::size_t i : group) {
+      const BenchmarkState& state = *requests[i].state;
+      PairedTask& pairs = pairs_of(requests[i]);
+      // A quick start is mostly the listing's own work, such as one call of each benchmark.
+      if (!state.usual_task || pairs.task.is_long || start_s(pairs.task) < slow_start_s) continue;
+      const double warm_up_s = warm_up_per_benchmark_s(pairs.task.base_arm->listing.lane);
+      const double start_share_s = is_urgent ? 0 : start_s(pairs.task) / double(group.size()) + warm_up_s;
+      set_run_length(pairs, *state.usual_task, short_run_seconds(state, start_share_s));
+    }
+  }
+}
+
+std::vector<double> long_run_differences(const PairedTask& long_pairs) {
+  std::vector<double> differences;
+  if (long_pairs.pairs.empty()) return differences;
+  const gate::Contrast contrast = contrast_of(long_pairs);
+  for (std::size_t i = 0; i < long_pairs.pairs.size(); ++i) {
+    const LongPair& pair = long_pairs.pairs[i];
+    const auto [base_share, head_share] =
+        has_waited(long_pairs.task, pair) ? cpu_shares_of(pair) : std::array{1.0, 1.0};
+    differences.push_back(stats::difference(contrast.base[i] / base_share, contrast.head[i] / head_share,
+                                            stats::scale_of(contrast.series.kind),
+                                            contrast.series.better == Better::more));
+  }
+  return differences;
+}
+
+void switch_to_long_runs(BenchmarkState& state, const gate::LongRunCheck& check) {
+  PairedTask plain = std::exchange(state.long_pairs, {});
+  if (!state.metric) plain.task.pilot_ratio = std::exp(check.mean);
+  const auto holds_for_most = [&](const auto& holds) {
+    return 2 * std::size_t(std::ranges::count_if(plain.pairs, holds)) > plain.pairs.size();
+  };
+  const bool uses_threads =
+      holds_for_most([](const LongPair& pair) { return pair[0].used_several_threads || pair[1].used_several_threads; });
+  if (holds_for_most([&](const LongPair& pair) { return has_waited(plain.task, pair); })) {
+    std::array<std::vector<double>, 2> shares;
+    for (const LongPair& pair : plain.pairs) {
+      for (const std::size_t side : {0u, 1u}) shares[side].push_back(cpu_share(pair[side]));
+    }
+    judge_by_real_time(plain.task, {stats::median(shares[0]), stats::median(shares[1])},
+                       uses_threads ? NoSharingReason::several_threads : NoSharingReason::nothing);
+    plain.pairs.clear();
+  } else if (uses_threads && plain.task.base.clock == wall_clock && plain.task.pairing == Pairing::twin) {
+    plain.task.turns_for = NoSharingReason::several_threads;
+    plain.task.pairing = best_pairing(plain.task);
+    plain.pairs.clear();
+  }
+  // The row will have the size that long runs show, so the note mustn't give another estimate of it.
+  state.long_run_note = fmt::format(
+      "judged by the means of long runs; short ones show {}, but they can miss a rare cost, and disturb caches and "
+      "branch prediction",
+      difference_text(state, check.short_change));
+  state.replaced = std::exchange(state.measured, std::move(plain));
+  state.replaced_change = check.short_change;
+  state.judged = {};
+  state.fresh = {};
+  state.recheck.reset();
+  state.usual_task.reset();
+  state.usual_pairs = 0;
+  state.needs_long_run = false;
+}
+
+void conclude_long_runs(BenchmarkState& state, const gate::Observations& seen) {
+  state.needs_long_run = gate::lacks_long_runs(seen);
+  if (seen.long_runs.empty()) return;
+  const gate::LongRunCheck check = gate::check_long_runs(seen);
+  const std::size_t pairs = seen.long_runs.size();
+  const double seconds = long_run_s(state.long_pairs.task);
+  if (check.agrees) {
+    if (seconds < 0.8 * state.measured.task.base_arm->suite.long_run_s)
+      state.long_run_note =
+          fmt::format("its long run was cut to {:.2g} s to fit into the suite's limit; raise that", seconds);
+  } else if (!state.needs_long_run) {
+    const auto [lowest, highest] = std::ranges::minmax(seen.long_runs);
+    state.long_run_note = fmt::format(
+        "{} of {} long runs showed up to {}; if that's a rare cost, a larger long_run in its [[suite]] measures it",
+        check.disagreeing, pairs, difference_text(state, check.mean > check.short_change ? highest : lowest));
+  } else if (check.short_change > seen.judged.tolerance && check.mean <= seen.judged.tolerance) {
+    state.long_run_contradiction = fmt::format(
+        "{} {}, and time ran out before more could settle it",
+        pairs == 1 ? "a long run shows" : fmt::format("{} long runs show", pairs), difference_text(state, check.mean));
+  } else {
+    state.long_run_note = fmt::format("long runs show {}", difference_text(state, check.mean));
+  }
+}
+
+std::string difference_text(const BenchmarkState& state, double difference) {
+  const ReportedMetric* const metric = state.metric.get();
+  if (metric != nullptr && !metric->scale.is_relative) {
+    if (std::abs(difference) <= metric->scale.tolerance) return "no change";
+    return difference > 0 ? "a worse value" : "a better value";
+  }
+  if (metric != nullptr && metric->series.better == Better::more) difference = 0 - difference;
+  const bool is_log_ratio = metric == nullptr || metric->scale.uses_ratios;
+  return fmt::format("{:+.1f} %", 100 * (is_log_ratio ? std::expm1(difference) : difference));
+}
+
+std::string method_note(const BenchmarkState& state) {
+  const auto& shares = state.measured.task.cpu_shares;
+  if (!shares) return state.long_run_note;
+  const auto waits = [](double share) { return share < min_long_run_cpu_fraction; };
+  const char* const why = waits((*shares)[0]) && waits((*shares)[1]) ? "both versions wait"
+                          : waits((*shares)[1])                      ? "the new version waits"
+                          : waits((*shares)[0])                      ? "the old version waits"
+                                                                     : "other threads do a part of the work";
+  return fmt::format("judged by real time, because {}{}{}", why, state.long_run_note.empty() ? "" : "; ",
+                     state.long_run_note);
+}
+
+}  // namespace harness

@@ -1,0 +1,427 @@
+#include "harness/compare/times/paired_measurement.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <iterator>
+#include <limits>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/compare/memory/memory_comparison.h"
+#include "harness/compare/metrics/metric_declarations.h"
+#include "harness/compare/times/control_session.h"
+#include "harness/compare/times/core_sharing_notes.h"
+#include "harness/compare/times/duration_estimate.h"
+#include "harness/compare/times/long_runs.h"
+#include "harness/compare/times/observations.h"
+#include "harness/compare/times/overruled_slowdowns.h"
+#include "harness/compare/times/remembered.h"
+#include "harness/compare/times/resume.h"
+#include "harness/compare/times/runner.h"
+#include "harness/compare/times/warm_up_check.h"
+#include "harness/compare/unmeasured_reasons.h"
+#include "harness/gate/notes.h"
+#include "harness/gate/policy.h"
+#include "harness/model/notices.h"
+#include "harness/pairing/deferred.h"
+#include "harness/pairing/overlap.h"
+#include "harness/pairing/server_turns.h"
+#include "harness/process/background_load.h"
+#include "harness/process/private_folders.h"
+#include "harness/process/runtime_traits.h"
+#include "harness/process/step_log.h"
+#include "harness/profile/cause_search.h"
+#include "harness/stats/summary.h"
+#include "harness/text/headline.h"
+#include "harness/text/plural.h"
+#include "harness/text/text.h"
+#include "harness/versions/benchmark_selection.h"
+
+namespace harness {
+namespace {
+
+// Example: "; both versions share a core, 4 pairs at once, or run one after the other"
+std::string pairings_text(std::span<const BenchmarkState> states, Launcher& launcher) {
+  std::set<Pairing> pairings;
+  for (const BenchmarkState& state : states) {
+    if (!state.is_control) pairings.insert(state.measured.task.pairing);
+  }
+  const std::size_t cores = launcher.places().size();
+  std::string text;
+  for (const auto& [pairing, description] :
+       {std::pair{Pairing::twin, cores == 1 ? fmt::format("share core {}", launcher.core())
+                                            : fmt::format("share a core, {} pairs at once", cores)},
+        {Pairing::lockstep, "take turns, batch by batch"},
+        {Pairing::alternate, "run one after the other"}}) {
+    if (pairings.contains(pairing)) text += (text.empty() ? "; both versions " : ", or ") + description;
+  }
+  return text;
+}
+
+constexpr double noisy_factor = 4;  // Noisy benchmarks need about 20 pairs instead of 4, but no more long ones.
+
+std::string limit_text(double estimate_s, const TimeForPairs& time) {
+  if (estimate_s > time.longest_s) return "more than the limit of " + duration_text(time.longest_s);
+  if (estimate_s > time.planned_s || time.planned_s == time.longest_s)
+    return "at most " + duration_text(time.longest_s);
+  return fmt::format("at most {}, or {} on a busy machine", duration_text(time.planned_s),
+                     duration_text(time.longest_s));
+}
+
+// Describes the plan of a comparison in one line, such as "plan   3 benchmarks and 2 self-checks; ...; 40 s to 80 s if
+// nothing changed, at most 5 min; seed 7". The estimate uses earlier comparisons on this kind of machine. If preparing
+// data takes most of the time, the line mentions that.
+std::string plan_text(std::span<const BenchmarkState> states, const std::string& pairings, double estimate_s,
+                      const TimeForPairs& time, std::uint64_t seed) {
+  std::size_t with_history = 0, controls = 0;
+  double total_s = 0, preparing_s = 0;
+  std::set<std::string> benchmarks;  // One that runs on several platforms counts once, as in the headline.
+  for (const BenchmarkState& state : states) {
+    const PairedTask& measured = state.measured;
+    with_history += state.usual_pairs > 0;
+    controls += state.is_control;
+    if (!state.is_control) benchmarks.insert(measured.task.base.name);
+    const double pairs = double(first_look_of(measured.task));
+    total_s += pairs * measured.pair_s;
+    preparing_s += pairs * 2 * measured.task.prepared_s / double(measured.cores);
+  }
+  return fmt::format(
+      "plan   {} and {}{}; {} to {} if nothing changed{}{}, {}; seed {}", number_of(benchmarks.size(), "benchmark"),
+      number_of(controls, "self-check"), pairings, duration_text(estimate_s),
+      duration_text(std::clamp(time.longest_s, estimate_s, noisy_factor * estimate_s)),
+      with_history > 0 ? " (judging by earlier sessions)" : "",
+      preparing_s > 0.5 * total_s ? ", most of it to prepare data (W125)" : "", limit_text(estimate_s, time), seed);
+}
+
+constexpr Notice<std::string, std::string> leaves_files_behind{
+    "W128",
+    "it left {} for its later runs, so work that it caches there wasn't measured; to start each run without it, add to "
+    "its [[suite]]: prepare = 'rm -rf \"{}\"'",
+    {"file", "removed"}};
+
+std::vector<std::vector<double>> batches_of(const PairedTask& task, std::size_t side) {
+  std::vector<std::vector<double>> batches;
+  for (const auto& pair : task.pairs) batches.push_back(primary_sample(pair[side]).values);
+  return batches;
+}
+
+// Returns the ratio of the two versions' batch durations, at least 1. Iterations aren't compared, because a slower
+// version needs fewer of them for the same time.
+double batch_duration_ratio(const PairedTask& task) {
+  std::vector<double> ratios;
+  for (const auto& [base, head] : task.pairs) {
+    if (batch_s(base) > 0 && batch_s(head) > 0) ratios.push_back(batch_s(head) / batch_s(base));
+  }
+  if (ratios.empty()) return 1;
+  const double median_ratio = stats::median(ratios);
+  return std::max(median_ratio, 1 / median_ratio);
+}
+
+std::vector<Finding> findings_of(const BenchmarkState& state) {
+  const PairedTask& task = state.measured;
+  std::vector<Finding> findings;
+  const std::string& name = task.name();
+  const std::size_t long_pairs = task.task.is_plain ? std::min<std::size_t>(state.long_pairs.disturbed, 1) : 0;
+  if (task.disturbed > 0) {
+    const bool could_take_turns = task.task.pairing == Pairing::twin && can_pair(task.task, Pairing::lockstep);
+    const auto& notice = could_take_turns ? notices::disturbed_together : notices::disturbed;
+    findings.push_back(notice(name, task.disturbed + long_pairs, task.pairs.size(), task.disturbance,
+                              task.repeated + state.long_pairs.repeated));
+  }
+  if (const std::optional<Finding> warm_up_warning = never_steady(task)) findings.push_back(*warm_up_warning);
+  const bool is_program = task.task.base_arm != nullptr && is_whole_program(task.task.base_arm->suite.kind);
+  // Plain runs are long enough for warm caches, and a version that waits has shorter batches on purpose.
+  const bool should_be_equal = task.task.iterations == 0 && !is_program && !task.task.is_plain && !task.task.cpu_shares;
+  if (const double ratio = batch_duration_ratio(task); should_be_equal && ratio > 2)
+    findings.push_back(notices::unequal_iterations(name, ratio));
+  if (is_program && task.task.head_arm != nullptr && task.task.head_arm->suite.prepare.empty()) {
+    if (const std::string file = left_in_own_folders(task.task.head_arm->suite); !file.empty())
+      findings.push_back(leaves_files_behind(name, file, file));
+  }
+  return findings;
+}
+
+// Notes for each benchmark whether a small change is real, where its noise comes from, and whether other programs
+// slowed it. Returns findings about disturbed pairs. With `is_one_build`, every difference is noise.
+std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_one_build) {
+  std::vector<Finding> findings;
+  std::vector<BenchmarkState*> judged;
+  std::vector<gate::Judged> judgements;
+  for (BenchmarkState& state : states) {
+    if (state.is_control || state.measured.pairs.empty() || !state.measured.failure.empty()) continue;
+    std::ranges::copy(findings_of(state), std::back_inserter(findings));
+    judged.push_back(&state);
+    judgements.push_back(state.judged);
+  }
+  const std::vector<bool> is_real_change = gate::small_changes(judgements);
+  for (std::size_t i = 0; i < judged.size(); ++i) {
+    const PairedTask& task = judged[i]->measured;
+    judged[i]->remark = is_real_change[i] && !is_one_build
+                            ? "a real change, but within the tolerance"
+                            : gate::noise_note(judgements[i], batches_of(task, 0), batches_of(task, 1));
+    if (const std::string note = gate::load_note(judgements[i], contrast_of(task)); !note.empty())
+      judged[i]->steps.push_back(note);
+  }
+  return findings;
+}
+
+TimeForPairs time_budget_for_pairs(std::span<const BenchmarkState> states, const TimeLimit& limit) {
+  double first_look_s = 0, confirmations_s = 0;
+  for (const BenchmarkState& state : states) {
+    first_look_s += state.measured.pair_s * double(first_look_of(state.measured.task));
+    if (state.needs_long_run) first_look_s += state.long_pairs.pair_s;
+    if (!state.is_control) confirmations_s += state.measured.pair_s * double(gate::confirmation_pairs(0));
+  }
+  return limit.for_pairs(first_look_s, confirmations_s);
+}
+
+// Predicts how many pairs each benchmark needs, from its noise in earlier comparisons on this kind of machine. A
+// benchmark whose values never vary needs only one pair.
+void predict_pairs_from_history(std::span<BenchmarkState> states, const RememberedSpreads& remembered,
+                                const SessionRule& rule) {
+  const double tolerance = rule.policy.tolerance;
+  for (BenchmarkState& state : states) {
+    const std::optional<double> spread = remembered.of(state.measured.task);
+    if (!spread || state.measured.task.seen) continue;
+    const bool will_agree = ends_if_pairs_agree(state, rule) && gate::fit_tolerance(*spread) < tolerance;
+    state.usual_pairs = will_agree ? double(gate::thresholds.agreeing_pairs) : gate::expected_pairs(*spread, tolerance);
+  }
+}
+
+// Returns text such as ", at +49 %", once there are a few pairs.
+std::string change_so_far(const PairedTask& task) {
+  constexpr std::size_t min_pairs = 3;
+  const gate::Contrast contrast = contrast_of(task);
+  if (contrast.base.size() < min_pairs || !has_ratios(contrast.series.kind)) return "";
+  const double base = stats::median(contrast.base), head = stats::median(contrast.head);
+  return base > 0 && head > 0 ? fmt::format(", at {:+.1f} %", 100 * (head / base - 1)) : "";
+}
+
+// Returns a text such as "BM_Parse takes 2.9 times as long" if the benchmark fails a gate; else "".
+std::string failure_reason(const BenchmarkState& slower, std::span<const BenchmarkState> states, const Policy& policy) {
+  const Verdict verdict = gate::decide(evidence_of(slower), policy, today());
+  // A server's result is only final after check_server().
+  const bool fails = shown_as(verdict) == Shown::slower && gate::fails_on(policy, verdict.series, Shown::slower) &&
+                     !is_server(slower.measured.task);
+  return fails && judge_controls(states).empty() ? reason(Result::slower, std::span(&verdict, 1)) : "";
+}
+
+// Judges the session's self-checks, and adds a blocking finding for each one that failed or didn't finish.
+SelfCheck self_check_of(std::span<const BenchmarkState> states, Diagnostics& diagnostics) {
+  const std::vector<Finding> failed = judge_controls(states), unfinished = unfinished_controls(states);
+  diagnostics.add_blocking(failed);
+  diagnostics.add_blocking(unfinished);
+  if (!failed.empty()) return SelfCheck::failed;
+  return unfinished.empty() ? SelfCheck::passed : SelfCheck::unfinished;
+}
+
+std::pair<const Arm*, std::string> benchmark_key(const Task& task) { return {task.head_arm, task.head.suite_name}; }
+
+}  // namespace
+
+SessionRule session_rule(const ComparisonContext& context) {
+  const Request& request = context.request;
+  // Times and declared metrics each get half of the error rate.
+  return {.policy = context.policy,
+          .versions = request.versions * (has_metric(context.policy.metrics, Metric::declared) ? 2 : 1),
+          .is_gate = request.kind == SessionKind::gate,
+          .is_thorough = request.is_thorough};
+}
+
+// Stores the pairs of a session. Confirmations get a session of their own, with new processes, layouts and start
+// orders.
+void TimeComparison::begin_session(std::span<BenchmarkState> states) {
+  Tools& tools = context_.tools;
+  time_ = time_budget_for_pairs(states, limit_);
+  rule_ = session_rule(context_);
+  rule_.time_limit_s = time_.usual_s;
+  rule_.planned_s = time_.planned_s;
+  rule_.longest_s = time_.longest_s;
+  rule_.precision = context_.request.precision.value_or(0);
+  const auto on_pair = [this, &tools](std::int64_t session, const PairedTask& task, std::span<const Launch> pair,
+                                      double done, double left_s) {
+    buffer_.add(session, pair);
+    update_plan(left_s);
+    tools.launcher.will_take(left_s);
+    tools.listener.show(done, left_s, fmt::format("pair {}  {}{}", ++pairs_so_far_, task.name(), change_so_far(task)));
+  };
+  const auto will_recheck = [this, &tools](std::span<BenchmarkState* const> suspects) {
+    std::set<std::string> names;
+    for (const BenchmarkState* suspect : suspects) names.insert(suspect->measured.task.base.name);
+    tools.listener.say(fmt::format("confirm  measuring {} again",
+                                   names.size() == 1 ? suspects[0]->name() : number_of(names.size(), "benchmark")));
+    if (confirmation_session_) return;
+    NewSession confirm = context_.wanted;
+    confirm.kind = SessionKind::confirm;
+    confirm.parent = context_.session.id();
+    confirm.seed = context_.random() >> 1;
+    confirmation_session_.emplace(tools.store, confirm);
+  };
+  session_ = start_session(
+      states, tools.launcher, context_.random, rule_,
+      {.looked = [this, on_pair](const auto&... pair) { on_pair(context_.session.id(), pair...); },
+       .rechecked = [this, on_pair](const auto&... pair) { on_pair(confirmation_session_->id(), pair...); },
+       .will_recheck = will_recheck});
+}
+
+// Measures until the first benchmark fails the gate, or else to the end.
+const BenchmarkState* TimeComparison::continue_session() {
+  const Request& request = context_.request;
+  const BenchmarkState* slower = nullptr;
+  const auto measure = [&] {
+    while ((slower = session_->next_slowdown()) != nullptr) {
+      const std::string why = failure_reason(*slower, results_.states, context_.policy);
+      // With a broken base, earlier commits may be the cause.
+      if (why.empty() || !request.broken_base.empty() || std::exchange(has_said_failure_, true)) continue;
+      context_.tools.listener.say(
+          fmt::format("slower  {}{}", why, request.kind == SessionKind::gate ? ", so the gate will fail" : ""));
+      results_.has_failed_fast = request.fail_fast;
+      return;
+    }
+  };
+  Deferred final_flush;
+  final_flush.set([&] { buffer_.store(); });
+  try {
+    if (!results_.interruption) finishing(final_flush, measure);
+  } catch (const Error& error) {
+    if (!error.is_interrupt()) throw;
+    results_.interruption = error;
+  }
+  if (results_.interruption || results_.has_failed_fast) {
+    session_->stop(results_.interruption.has_value());
+    slower = nullptr;
+  }
+  if (slower == nullptr) session_.reset();
+  return slower;
+}
+
+// Announces the plan as soon as its duration is known, and corrects it if that has passed.
+void TimeComparison::update_plan(double left_s) {
+  constexpr double min_correction_s = 10;
+  Tools& tools = context_.tools;
+  const double spent_s = seconds_since(tools.launcher, start_);
+  if (!announced_s_ && (!session_ || can_estimate_duration(results_.states))) {
+    const double total_s = spent_s + estimated_duration_s(results_.states, background_load_.share().value_or(0), rule_);
+    announced_s_ = noisy_factor * total_s;
+    tools.listener.say(plan_text(results_.states, pairings_, total_s, time_, context_.wanted.seed));
+  } else if (announced_s_ && spent_s > *announced_s_ && left_s >= min_correction_s) {
+    tools.listener.say(fmt::format("plan   this takes longer than announced: about {} more", duration_text(left_s)));
+    announced_s_ = spent_s + left_s;
+  }
+}
+
+void TimeComparison::calibrate(std::vector<Task> tasks) {
+  Tools& tools = context_.tools;
+  results_ = calibrate_benchmarks(std::move(tasks), limit_.for_calibration_s(), tools, context_.random);
+  std::vector<Task> controls = control_tasks(context_.policy.tolerance, tools.launcher, results_.control_arms);
+  if (controls.empty()) results_.diagnostics.add_blocking(std::vector{notices::no_self_check("")});
+  std::ranges::move(calibrate_self_checks(std::move(controls), tools, context_.random).states,
+                    std::back_inserter(results_.states));
+  plan_runs(results_.states, context_.policy.budget_s ? limit_.left_s() : std::numeric_limits<double>::infinity());
+  if (!context_.request.is_thorough && !context_.request.precision) ration_long_pairs(results_.states, context_.policy);
+}
+
+const BenchmarkState* TimeComparison::sweep_until_failure() {
+  Tools& tools = context_.tools;
+  std::vector<BenchmarkState>& states = results_.states;
+  if (context_.request.resume) {
+    restore_pairs(tools.store, context_.session.id(), states);
+    std::size_t restored_pairs = 0;
+    for (const BenchmarkState& state : states) restored_pairs += state.measured.pairs.size();
+    if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));
+  }
+  const RememberedSpreads spreads(tools.store, context_.session.record().machine.machine_class);
+  pairings_ = pairings_text(states, tools.launcher);  // places() mustn't be called while pairs run
+  start_ = tools.launcher.now();
+  begin_session(states);
+  predict_pairs_from_history(states, spreads, rule_);
+  update_plan(0);
+  return continue_session();
+}
+
+void TimeComparison::profile_early(const BenchmarkState& slower) {
+  constexpr double min_wait_s = 20, pairs_for_profile = 2, clear_share = 0.9;
+  if (!context_.request.find_causes || !context_.request.pair.empty() || context_.policy.budget_s) return;
+  const Verdict verdict = gate::decide(evidence_of(slower), context_.policy, today());
+  const double left_s = estimated_duration_s(results_.states, 0, rule_);
+  if (left_s < min_wait_s || !needs_cause(verdict)) return;
+  StepLog::begin("causes");
+  const double profile_s = pairs_for_profile * pair_cost_s(slower.measured, 1) * double(slower.measured.cores);
+  for (const Cause& cause : find_causes({{&verdict, &slower.measured}}, context_.sides, context_.tools,
+                                        std::max(cause_allowance_s(left_s), profile_s))) {
+    if (!cause.function.empty()) context_.tools.listener.say("cause    " + cause_text(cause));
+    if (cause.line || cause.share >= clear_share) results_.causes.push_back(cause);  // It needs no second profile.
+  }
+}
+
+void TimeComparison::settle_doubts() {
+  while (session_) continue_session();
+  if (!results_.interruption && !results_.has_failed_fast) update_plan(0);  // Time may have run out in the first round.
+  results_.others_share = background_load_.share().value_or(0);
+}
+
+void TimeComparison::add_long_pairs(std::span<const Task> tasks) {
+  std::vector<BenchmarkState*> originals;
+  std::vector<BenchmarkState> copies;
+  for (BenchmarkState& state : results_.states) {
+    if (!state.skips_long_run || std::ranges::count(tasks, benchmark_key(state.measured.task), benchmark_key) == 0)
+      continue;
+    originals.push_back(&state);
+    require_long_pair(copies.emplace_back(state));
+  }
+  if (copies.empty() || results_.interruption || results_.has_failed_fast) return;
+  begin_session(copies);
+  settle_doubts();
+  for (std::size_t i = 0; i < copies.size(); ++i) *originals[i] = std::move(copies[i]);
+}
+
+void TimeComparison::finish() {
+  std::vector<BenchmarkState>& states = results_.states;
+  if (confirmation_session_ && !results_.interruption) confirmation_session_->done();
+  confirmation_session_.reset();
+  results_.diagnostics.add(core_sharing_notes(states));
+  if (std::ranges::any_of(states, &BenchmarkState::is_control))
+    results_.self_check = self_check_of(states, results_.diagnostics);
+  results_.diagnostics.add(add_noise_notes(states, context_.sides.is_one_build));
+  results_.diagnostics.add(find_overruled_slowdowns(states));
+}
+
+PairedResults measure_without_times(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {
+  Tools& tools = context.tools;
+  PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_calibration_s(), tools, context.random);
+  std::vector<PairedTask*> programs;
+  for (BenchmarkState& state : results.states) {
+    const Task& task = state.measured.task;
+    const bool has_metrics = has_metric(context.policy.metrics, Metric::declared) && has_declared_metrics(task);
+    if (!has_metrics && !is_program(task)) state.measured.wanted = 1;  // This pair shows whether the new version runs.
+    programs.push_back(&state.measured);
+    if (!has_metrics || is_program(task)) continue;
+    plan_runs({&state, 1}, limit.left_s());
+    state.long_pairs.wanted = state.needs_long_run;
+    if (state.needs_long_run) programs.push_back(&state.long_pairs);
+  }
+  const Deadline end = after(tools.launcher, limit.left_s());
+  const Deadline start = tools.launcher.now();
+  take_pairs(programs, tools.launcher, context.random, end, [&](PairedTask& task, std::span<const Launch> pair) {
+    std::array stored = {pair[0], pair[1]};
+    for (Launch& launch : stored) {
+      if (task.task.is_long && launch.failure.empty()) set_aside(launch, Aside::apart, "a pair for another metric");
+    }
+    tools.store.add(context.session.id(), stored);
+    const double spent_s = seconds_since(tools.launcher, start);
+    const double left_s = std::min(estimated_duration_s(results.states, 0), std::max(0.0, limit.left_s()));
+    tools.listener.show(spent_s / (spent_s + left_s + 1e-9), left_s, task.name());
+  });
+  for (BenchmarkState& state : results.states) {
+    if (!state.long_pairs.failure.empty()) state.measured = std::exchange(state.long_pairs, {});
+  }
+  return results;
+}
+
+}  // namespace harness

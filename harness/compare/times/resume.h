@@ -1,0 +1,20 @@
+// Resumes an interrupted comparison from the pairs that it stored.
+#pragma once
+
+#include <span>
+
+#include "harness/compare/times/runner.h"
+#include "harness/store/store.h"
+
+namespace harness {
+
+// Reopens the newest unfinished session of this kind that compared these two builds. Throws Error(usage) if there is
+// none.
+Session reopen_newest(Store& store, SessionKind kind, const Build& base, const Build& head);
+
+// Restores each benchmark's stored pairs, and the iterations that they were measured with.
+void restore_pairs(Store& store, std::int64_t session, std::span<BenchmarkState> states);
+
+}  // namespace harness
+
+#include "compat/names/resume.h"
