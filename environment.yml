@@ -49,6 +49,7 @@ dependencies:
   - gmock=1
   - gtest=1
   - hypothesis=6
+  - libjemalloc=5
   - matplotlib-base=3
   - mypy=1
   - pip=26

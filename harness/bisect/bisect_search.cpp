@@ -267,8 +267,9 @@ class BisectSearch {
     if (comparison.verdicts.empty()) {
       throw Error(
           Exit::usage,
-          fmt::format("{} declares no metric '{}'; name one of its own, or time, instructions, allocations or memory",
-                      request_.benchmark, request_.metric_name));
+          fmt::format(
+              "{} declares no metric '{}'; name one of its own, or time, instructions, allocations, memory or peak",
+              request_.benchmark, request_.metric_name));
     }
     step.verdict = comparison.verdicts[0];
     if (is_time() && step.verdict->verdict == VerdictKind::failed && only_head_timed_out(step.session, sides)) {

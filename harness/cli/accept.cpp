@@ -34,7 +34,7 @@ struct Options {
   Common common;
   std::vector<std::string> benchmarks, limits, metrics, lanes;
   std::string reason, owner, until, base;
-  bool is_removal = false, is_for_this_change = false;
+  bool is_removal = false, is_for_this_change = false, is_exact = false;
 };
 
 // An option is given once for all benchmarks, or once for each.
@@ -43,14 +43,16 @@ std::string value_for(const std::vector<std::string>& values, std::size_t benchm
 }
 
 // Derives the limit from the newest comparison that judged the benchmark.
-double measured_limit(const std::string& benchmark, const std::string& lane, Store& store) {
+double measured_limit(const Acknowledgement& entry, Store& store) {
+  const std::string& benchmark = entry.benchmarks;
   const std::vector<Session> sessions = store.sessions();
   for (auto s = sessions.rbegin(); s != sessions.rend(); ++s) {
     if (s->kind != SessionKind::gate && s->kind != SessionKind::ab) continue;
     bool is_judged = false;
     std::optional<double> largest;
     for (const Verdict& v : store.verdicts(s->id)) {
-      if (!glob_matches(benchmark, v.series.benchmark) || !glob_matches(lane, v.series.lane)) continue;
+      if (!name_matches(benchmark, entry.is_exact, v.series.benchmark) || !glob_matches(entry.lane, v.series.lane))
+        continue;
       is_judged = true;
       const auto limit = v.verdict == VerdictKind::slower ? screens::limit_to_accept(v) : std::nullopt;
       if (limit) largest = std::max(largest.value_or(0), *limit);
@@ -66,15 +68,26 @@ double measured_limit(const std::string& benchmark, const std::string& lane, Sto
           benchmark));
 }
 
-// This is only a warning, because the benchmark may be new, or only measured elsewhere.
-void warn_about_unknown_benchmarks(const std::vector<std::string>& benchmarks, const Common& common) {
-  std::vector<std::string> stored_names;
+std::vector<std::string> stored_benchmarks(const Common& common) {
+  std::vector<std::string> names;
   try {
     for (const StoredSeries& stored : open_sqlite(store_path(common), Access::read)->history().series())
-      stored_names.push_back(stored.series.benchmark);
+      names.push_back(stored.series.benchmark);
   } catch (const Error& error) {
     if (error.exit != Exit::store) throw;
   }
+  return names;
+}
+
+// A text with * or ? is only a pattern if no benchmark has that very name.
+bool is_exact_name(const Options& o, std::size_t i) {
+  if (o.is_exact) return has_wildcard(o.benchmarks[i] + value_for(o.metrics, i));
+  return has_wildcard(o.benchmarks[i]) && std::ranges::count(stored_benchmarks(o.common), o.benchmarks[i]) > 0;
+}
+
+// This is only a warning, because the benchmark may be new, or only measured elsewhere.
+void warn_about_unknown_benchmarks(const std::vector<std::string>& benchmarks, const Common& common) {
+  const std::vector<std::string> stored_names = stored_benchmarks(common);
   if (stored_names.empty()) return;
   for (const std::string& benchmark : benchmarks) {
     const auto matches = [&](const std::string& name) { return glob_matches(benchmark, name); };
@@ -141,9 +154,10 @@ AcceptedFile measured_slowdowns(const Options& o) {
   }
   for (std::size_t i = 0; i < o.benchmarks.size(); ++i) {
     const std::size_t before = file.slowdowns.size();
+    const bool is_exact = is_exact_name(o, i);
     for (const AcceptedSlowdown& entry : measured) {
-      if (glob_matches(o.benchmarks[i], entry.benchmark) && glob_matches(value_for(o.metrics, i), entry.metric) &&
-          glob_matches(value_for(o.lanes, i), entry.platform))
+      if (name_matches(o.benchmarks[i], is_exact, entry.benchmark) &&
+          glob_matches(value_for(o.metrics, i), entry.metric) && glob_matches(value_for(o.lanes, i), entry.platform))
         file.slowdowns.push_back(entry);
     }
     if (file.slowdowns.size() == before)
@@ -169,6 +183,7 @@ Exit accept_this_change(const Options& o, const std::string& project) {
   for (std::size_t i = 0; i < o.benchmarks.size() && !o.limits.empty(); ++i) {
     file.slowdowns.push_back({o.benchmarks[i], value_for(o.lanes, i, "*"), value_for(o.metrics, i, "time"),
                               parse_slowdown_limit(value_for(o.limits, i), "--limit")});
+    file.slowdowns.back().is_exact = is_exact_name(o, i);
   }
   nlohmann::json entries = nlohmann::json::array();
   std::string summary;
@@ -232,9 +247,9 @@ Exit accept(const Options& o) {
   for (std::size_t i = 0; i < o.benchmarks.size(); ++i) {
     const std::string& benchmark = entry.benchmarks = o.benchmarks[i];
     entry.lane = value_for(o.lanes, i);
+    entry.is_exact = is_exact_name(o, i);
     if (!o.is_removal)
-      entry.limit =
-          store ? measured_limit(benchmark, entry.lane, *store) : parse_share(value_for(o.limits, i), "--limit");
+      entry.limit = store ? measured_limit(entry, *store) : parse_share(value_for(o.limits, i), "--limit");
     text += (text.empty() ? "" : "\n") + entry_text(entry);
     entries_json.push_back({{"benchmarks", benchmark},
                             {"lane", entry.lane},
@@ -282,6 +297,8 @@ VERB("accept", "Accept a slowdown that is intended", [](App app) {
       .repeatable();
   app.add_option("--base", options->base,
                  "with --this-change: the commit that it's slower than (default: as for gate)");
+  app.add_flag("--exact", options->is_exact,
+               "* and ? are part of the names (default: only if a stored benchmark has such a name)");
   app.add_flag("--removed", options->is_removal, "accept that they are removed, instead of slower");
   app.add_option("--until", options->until,
                  "last day on which it is accepted, such as 2027-03-31 (default: in 90 days)");

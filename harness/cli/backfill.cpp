@@ -149,7 +149,8 @@ VERB("backfill", "Measure earlier commits", [](App app) {
                  "number of processes per benchmark (default: 6, or as many as --budget allows)")
       .within(1, 1000);
   app.add_option("--metrics", options->metrics,
-                 "what to measure: time, instructions, allocations, memory (default: time)")
+                 "what to measure: time, instructions, allocations, memory, peak (default: time, and the gate's memory "
+                 "and peak)")
       .list();
   app.add_option(
       "--configuration", options->request.configuration,

@@ -29,7 +29,7 @@ struct BisectOptions {
 };
 
 void choose_metric(const std::string& name, BisectRequest& request) {
-  request.metric = Word<Metric>::find(name).value_or(Metric::declared);
+  request.metric = metric_named(name).value_or(Metric::declared);
   if (request.metric == Metric::declared) request.metric_name = name;
 }
 
@@ -118,7 +118,7 @@ VERB("bisect", "Find the commit that made it slower", [](App app) {
       "smallest difference between good and bad that counts (default: 5%, or bench.toml of the good commit)");
   app.add_option(
       "--metric", options->metric,
-      "what changed: time, instructions, allocations, memory, or the name of a declared metric (default: time)");
+      "what changed: time, instructions, allocations, memory, peak, or the metric that a row names (default: time)");
   app.add_option("--head-files", options->request.head_files,
                  "files or folders that every commit takes from your checkout, such as a new benchmark")
       .list();

@@ -18,6 +18,7 @@
 #include "harness/compare/times/recorded_pairs.h"
 #include "harness/config/config.h"
 #include "harness/git/commits.h"
+#include "harness/model/figure.h"
 #include "harness/model/notices.h"
 #include "harness/process/machine.h"
 #include "harness/runs/across_machines.h"
@@ -93,7 +94,7 @@ nlohmann::json json_of(const ComparedRuns& c) {
   for (const ComparedSeries& r : c.rows) {
     const Series& s = r.head.series;
     const bool rate = ratio_of_rate(0, s, r.base.median).has_value();
-    const bool ratios = has_ratios(s.kind) || rate;
+    const bool ratios = Figure(s).is_ratio() || rate;
     const bool turned = rate && s.better == Better::more;
     const auto finite = [&](double x) {
       if (!std::isfinite(x)) return nlohmann::json(nullptr);

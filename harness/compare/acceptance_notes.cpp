@@ -25,8 +25,8 @@ const char* unmatched_part(const AcceptedSlowdown& entry, std::span<const Verdic
   constexpr std::array parts = {"benchmark", "platform", "metric", "limit's unit"};
   std::size_t most = 0;
   for (const Verdict& v : verdicts) {
-    const std::array fits = {glob_matches(entry.benchmark, v.series.benchmark),
-                             glob_matches(entry.platform, v.series.lane), glob_matches(entry.metric, v.series.metric)};
+    const std::array fits = {entry.has_benchmark(v.series.benchmark), glob_matches(entry.platform, v.series.lane),
+                             entry.has_metric(v.series.metric)};
     most = std::max(most, std::size_t(std::ranges::find(fits, false) - fits.begin()));
   }
   return parts[most];
@@ -40,7 +40,7 @@ void note_acceptances(const Policy& policy, std::span<const Verdict> verdicts, s
   };
   for (const AcceptedSlowdown& entry : policy.accepted_slowdowns) {
     const auto is_in_other_shard = [&](const Verdict& v) {
-      return lacks_shard(v) && glob_matches(entry.benchmark, v.series.benchmark);
+      return lacks_shard(v) && entry.has_benchmark(v.series.benchmark);
     };
     const auto row = std::ranges::find_if(verdicts, [&](const Verdict& v) { return covers(entry, v.series); });
     if (row != verdicts.end()) {

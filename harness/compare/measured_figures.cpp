@@ -4,6 +4,7 @@
 
 #include "harness/compare/memory/memory_comparison.h"
 #include "harness/compare/times/stopping_rule.h"
+#include "harness/pairing/equal_calls.h"
 #include "harness/process/samples.h"
 #include "harness/process/step_log.h"
 #include "harness/process/untimed.h"
@@ -39,12 +40,12 @@ double allowance_s(bool can_fail, double spent_s, double left_s) {
   return can_fail ? std::max(left_s, share_s) : std::min(left_s, std::max(min_remark_s, share_s));
 }
 
-std::vector<Task> tasks_that_can_leak(std::span<const BenchmarkState> states) {
+std::vector<Task> tasks_that_can_leak(std::span<const BenchmarkState> states, Launcher& launcher) {
   std::vector<Task> tasks;
   for (const BenchmarkState& state : states) {
     const Task& task = state.measured.task;
     if (!state.is_control && !is_program(task) && !task.base.is_fresh_process && state.measured.failure.empty())
-      tasks.push_back(task);
+      tasks.emplace_back(task).equal_calls = plan_equal_calls(state.measured, launcher);
   }
   return tasks;
 }
@@ -115,8 +116,9 @@ MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScop
   });
   unless_interrupted(paired.interruption, [&] {
     const bool judges_memory = watches_heap(context.policy.metrics);
-    const std::vector<Task> tasks = judges_memory ? tasks_that_can_leak(paired.states) : figures.allocations.retaining;
-    if (input.is_history() || tasks.empty() || time_for(judges_memory) <= 0) return;
+    const std::vector<Task> tasks =
+        judges_memory ? tasks_that_can_leak(paired.states, context.tools.launcher) : figures.allocations.retaining;
+    if ((input.is_history() && !judges_memory) || tasks.empty() || time_for(judges_memory) <= 0) return;
     StepLog::begin("leaks");
     figures.heaps = compare_heaps(tasks, context, time_for(judges_memory));
   });

@@ -7,6 +7,7 @@
 
 #include "harness/compare/acceptance_notes.h"
 #include "harness/compare/edited_benchmarks.h"
+#include "harness/compare/metrics/metric_declarations.h"
 #include "harness/compare/result_rows.h"
 #include "harness/compare/selected_benchmarks.h"
 #include "harness/compare/times/requested_precision.h"
@@ -113,6 +114,7 @@ MeasuredComparison judge_rows(const ComparisonContext& context, const PlannedCom
   }
   for (std::size_t i = 0; i < verdicts.size(); ++i)
     rows.notes.add(gate::added_noise(rows.evidence[i].contrast, verdicts[i]));
+  rows.notes.add(find_unfit_minimums(context.policy, verdicts));
   rows.notes.add(mark_edited(verdicts, planned.edited));
   rows.notes.add(gate::ended_acknowledgements(context.policy, today()));
   result.session.conclusion.self_check = paired.self_check;

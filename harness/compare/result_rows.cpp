@@ -90,7 +90,7 @@ ResultRows rows_of_figures(const ComparisonInput& input, const MeasuredScope& sc
   add(figures.counted.evidence);
   rows.notes.add(figures.allocations.findings);
   if (figures.heaps.coverage_note) rows.notes.add(rows.coverage_notes.emplace_back(*figures.heaps.coverage_note));
-  if (watches_heap(input.context.policy.metrics) && !rows.signal &&
+  if (watches_heap(input.context.policy.metrics) && !rows.signal && !input.is_history() &&
       std::ranges::all_of(decide_each(rows.evidence, input.context.policy), is_unchecked_memory)) {
     std::vector<Finding> reasons = figures.heaps.rows.findings;
     if (figures.heaps.coverage_note) reasons.push_back(*figures.heaps.coverage_note);

@@ -45,21 +45,26 @@ TEST_F(Sessions, ConfirmASuspectWithNewPairsInASeparateSession) {
   EXPECT_EQ(store_->launches(confirm.id).size(), 2u * 2 * 13) << "all of them agree";
 }
 
-TEST_F(Sessions, LeaveASuspectUnsureIfNewPairsDoNotConfirmIt) {
+TEST_F(Sessions, ClearASuspectIfNewPairsAreWithinTheTolerance) {
   // The benchmark is slower until the first look, but not in later pairs.
   launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 1.07 : 1)(pair); }}};
   const ComparisonResult result = compare();
-  EXPECT_EQ(verdict(result, "a").verdict, "unsure");
-  EXPECT_FALSE(verdict(result, "a").confirmed.value_or(true));
-  EXPECT_THAT(verdict(result, "a").note, HasSubstr("20 more pairs did not confirm it"));
-  EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
+  EXPECT_EQ(verdict(result, "a").verdict, "same");
+  EXPECT_NEAR(verdict(result, "a").change.value_or(1), 0, 0.002);
+  EXPECT_EQ(verdict(result, "a").fresh_pairs, 20);
+  EXPECT_EQ(result.exits, std::vector{Exit::ok});
+}
+
+// The benchmark is faster until the first look. Later pairs neither confirm that, nor rule it out.
+std::pair<double, double> unconfirmed_speedup(std::size_t pair) {
+  return (pair < 8 ? scattered(1e-3, 0.93) : scattered(1e-3, 0.985, 0.12))(pair);
 }
 
 TEST_F(Sessions, PassWithAnUnconfirmedSpeedup) {
-  // The benchmark is faster until the first look, and then unchanged. An unconfirmed speedup shouldn't block a change.
+  // An unconfirmed speedup shouldn't block a change.
   for (const bool strict : {false, true}) {
     launcher_ = {};
-    launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.93 : 1)(pair); }}};
+    launcher_.benchmarks = {{"a", unconfirmed_speedup}};
     const ComparisonResult result = compare({.kind = SessionKind::gate, .strict = strict});
     EXPECT_EQ(verdict(result, "a").verdict, "unsure");
     EXPECT_THAT(verdict(result, "a").note, HasSubstr("looked faster (-7.0 %)"));
@@ -372,7 +377,7 @@ TEST_F(Sessions, SkipACommonFailureIfAnotherShardMeasuresSomething) {
 
 TEST_F(Sessions, KeepAStrictPolicyWhenShardsAreJoined) {
   // The benchmark looks faster, but new pairs don't confirm that.
-  launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.93 : 1)(pair); }}};
+  launcher_.benchmarks = {{"a", unconfirmed_speedup}};
   VersionPair sides = sides_of("suite", "");
   sides.policy.strict = true;
   sides.head.build.commit_time_s = 1;  // so that no shard uses the times of another

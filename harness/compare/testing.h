@@ -18,6 +18,8 @@
 #include <vector>
 
 #include "harness/compare/comparison.h"
+#include "harness/pairing/batch_length.h"
+#include "harness/pairing/equal_calls.h"
 #include "harness/pairing/launcher.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
@@ -68,7 +70,10 @@ class ScriptedLauncher final : public Launcher {
   bool gives_long_turns = true;  // The kernel can give a long pair long turns.
   // Returns the counters of one run of base (0) or head (1). If it's set, a run's calls depend on its length.
   std::function<std::map<std::string, double>(std::size_t side, double calls)> counters;
-  std::vector<MetricInfo> listed_metrics;         // Each benchmark declares these through the suite protocol.
+  std::vector<MetricInfo> listed_metrics;  // Each benchmark declares these through the suite protocol.
+  // If this is set, the suite chooses its own calls, as Google Benchmark does. It turns the time that a version is
+  // asked for into the time that it runs.
+  std::function<double(double asked_s)> run_length;
   std::function<bool(std::size_t side)> crashes;  // It's asked for each run of a benchmark's pair.
   std::vector<Task> paired_tasks;                 // the task of each pair that had counters, or was long
 
@@ -77,7 +82,7 @@ class ScriptedLauncher final : public Launcher {
     Listing listing;
     listing.start_s = suite.name == "control" ? 0 : start_s;
     listing.takes_several = listing.start_s > 0;
-    listing.fixed_iterations = !listing.takes_several;
+    listing.fixed_iterations = !listing.takes_several && (!run_length || suite.name == "control");
     const auto add = [&](const std::string& name) {
       Benchmark b;
       b.name = b.suite_name = name;
@@ -248,7 +253,14 @@ class ScriptedLauncher final : public Launcher {
 
   void add_counters(Launch& launch, const Task& task, std::size_t side) const {
     if (!counters || task.base.name.starts_with("control")) return;
-    const double calls = std::max(1.0, std::round(task.measured_s / launch.samples[0].values[0]));
+    LaunchRequest request;
+    request.iterations = task.iterations * task.batches;
+    request.min_time_s = long_run_s(task);
+    request.is_head = side == 1;
+    ask_for_equal_calls(task, long_run_s(task), max_duration_ratio, request);
+    const double run_s = run_length ? run_length(request.min_time_s) : request.min_time_s;
+    const double calls = request.iterations > 0 ? double(request.iterations)
+                                                : std::max(1.0, std::round(run_s / launch.samples[0].values[0]));
     launch.samples[0].iterations = std::int64_t(calls);
     Series series = launch.samples[0].series;
     series.kind = MetricKind::count;

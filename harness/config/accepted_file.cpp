@@ -8,6 +8,7 @@
 
 #include "harness/config/acknowledgement_toml.h"
 #include "harness/config/toml_reader.h"
+#include "harness/model/figure.h"
 #include "harness/support/trimmed.h"
 
 namespace harness {
@@ -25,14 +26,15 @@ std::string parse_commit_hash(const std::string& text, const std::string& what) 
 }
 
 AcceptedSlowdown read_accepted_slowdown(TomlReader& reader) {
-  for (const char* key : {"benchmark", "platform", "metric", "limit", "reason"}) reader.find(key);
+  for (const char* key : {"benchmark", "platform", "metric", "limit", "reason", "exact"}) reader.find(key);
   reader.refuse_unknown_keys();
   required_text(reader, "limit");
   return {.benchmark = required_text(reader, "benchmark"),
           .platform = required_text(reader, "platform"),
           .metric = required_text(reader, "metric"),
           .limit = reader.parsed("limit", parse_slowdown_limit).value_or(SlowdownLimit()),
-          .reason = required_text(reader, "reason")};
+          .reason = required_text(reader, "reason"),
+          .is_exact = reader.flag("exact", false)};
 }
 
 // Returns the base unit, and how many of it one of these is.
@@ -58,6 +60,12 @@ std::optional<double> amount_for(const SlowdownLimit& limit, const Series& serie
 }
 
 }  // namespace
+
+bool AcceptedSlowdown::has_benchmark(const std::string& name) const { return name_matches(benchmark, is_exact, name); }
+
+bool AcceptedSlowdown::has_metric(const std::string& name) const {
+  return metric == "*" || name_matches(metric, is_exact, name);
+}
 
 bool AcceptedSlowdown::overlaps(const AcceptedSlowdown& other) const {
   return benchmark == other.benchmark && metric == other.metric &&
@@ -92,6 +100,7 @@ std::string accepted_file_text(const AcceptedFile& file) {
     text += fmt::format("\n[[slowdown]]\nbenchmark = {}\nplatform = {}\nmetric = {}\nlimit = {}\nreason = {}\n",
                         quoted_toml(s.benchmark), quoted_toml(s.platform), quoted_toml(s.metric),
                         quoted_toml(slowdown_limit_text(s.limit)), quoted_toml(s.reason));
+    if (s.is_exact) text += "exact = true\n";
   }
   return text;
 }
@@ -136,7 +145,7 @@ std::string limit_unit_of(const Series& series) {
 }
 
 bool covers(const AcceptedSlowdown& accepted, const Series& series) {
-  return glob_matches(accepted.benchmark, series.benchmark) && glob_matches(accepted.metric, series.metric) &&
+  return accepted.has_benchmark(series.benchmark) && accepted.has_metric(series.metric) &&
          glob_matches(accepted.platform, series.lane) && amount_for(accepted.limit, series).has_value();
 }
 
@@ -165,8 +174,9 @@ SlowdownLimit total_limit(std::span<const AcceptedSlowdown> all, const Series& s
 }
 
 double allowed_change(const SlowdownLimit& limit, const Series& series, double base) {
-  if (series.kind == MetricKind::share) return limit.fraction + limit.amount;
-  if (!has_ratios(series.kind)) return limit.amount + (std::abs(base) + limit.amount) * limit.fraction;
+  const Figure figure(series);
+  if (!figure.is_ratio())
+    return limit.amount + figure.change_of_fraction(limit.fraction, std::abs(base) + limit.amount);
   return std::log1p(limit.fraction) + (base > 0 ? std::log1p(limit.amount / base) : 0);
 }
 

@@ -22,7 +22,8 @@ std::string needed(TomlReader& reader, const char* key) {
 Acknowledgement read_one(TomlReader& reader) {
   Acknowledgement a;
   // All keys are known before any complaint, so that a misspelt one is called unknown, and its neighbour not missing.
-  for (const char* key : {"benchmarks", "lane", "reason", "owner", "limit", "until", "removed"}) reader.find(key);
+  for (const char* key : {"benchmarks", "lane", "reason", "owner", "limit", "until", "removed", "exact"})
+    reader.find(key);
   reader.refuse_unknown_keys();
   a.benchmarks = needed(reader, "benchmarks");
   a.lane = reader.text("lane", "");
@@ -30,6 +31,7 @@ Acknowledgement read_one(TomlReader& reader) {
   a.owner = needed(reader, "owner");
   const auto limit = reader.parsed("limit", parse_share);
   a.is_removal = reader.flag("removed", false);
+  a.is_exact = reader.flag("exact", false);
   if (!limit && !a.is_removal) reader.fail_here("an [[acknowledged]] needs a limit, such as \"+12%\"");
   a.limit = limit.value_or(0);
   a.until = read_date(reader, "until");

@@ -20,6 +20,7 @@ std::string quoted_toml(const std::string& text) {
 
 std::string entry_text(const Acknowledgement& accepted) {
   std::string text = "[[acknowledged]]\nbenchmarks = " + quoted_toml(accepted.benchmarks) + "\n";
+  if (accepted.is_exact) text += "exact = true\n";
   if (!accepted.lane.empty()) text += "lane = " + quoted_toml(accepted.lane) + "\n";
   const std::string what =
       accepted.is_removal ? "removed = true" : fmt::format("limit = \"+{:g}%\"", 100 * accepted.limit);

@@ -129,7 +129,7 @@ void read_gate(TomlReader& reader, Policy& policy) {
   policy.tags = reader.texts("tags", policy.tags);
   const std::vector<std::string> metrics = reader.texts("metrics", {policy.metrics.begin(), policy.metrics.end()});
   if (const std::string wrong = unknown_metric(metrics); !wrong.empty()) reader.fail_here(wrong);
-  policy.metrics = {metrics.begin(), metrics.end()};
+  policy.metrics = parse_metrics(metrics, "");
   policy.strict = reader.flag("strict", policy.strict);
   policy.fail_on = read_fail_on(reader);
   policy.accepts_trailers = reader.flag("accept_trailers", false);
@@ -145,7 +145,16 @@ Override read_override(TomlReader& reader) {
   o.metric = reader.text("metric", "");
   o.tolerance = reader.parsed("tolerance", parse_share);
   o.critical = reader.parsed("critical", parse_share);
-  o.minimum = reader.parsed("minimum", parse_minimum);
+  const toml::node* const minimum = reader.find("minimum");
+  const double number = minimum != nullptr ? minimum->value_or(0.0) : 0;
+  o.minimum = number > 0 ? Minimum{number, MetricKind::count} : reader.parsed("minimum", parse_minimum);
+  if (minimum != nullptr && o.minimum && o.minimum->kind == MetricKind::count && o.metric.empty()) {
+    reader.fail(
+        minimum->source(),
+        fmt::format(
+            R"(minimum '{:g}' has no unit; write it like "20ns", or name its counter, such as metric = "retries")",
+            o.minimum->value));
+  }
   o.fail_on = read_fail_on(reader);
   reader.refuse_unknown_keys();
   if (o.benchmarks.empty()) reader.fail_here("an [[override]] needs benchmarks, such as \"core/*\"");

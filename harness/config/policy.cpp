@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/model/memory_metrics.h"
 #include "harness/support/error.h"
 #include "harness/text/unicode_normalization.h"
 
@@ -47,6 +48,10 @@ bool glob_matches(const std::string& pattern, const std::string& name) {
   return p == glob.size();
 }
 
+bool name_matches(const std::string& text, bool is_exact, const std::string& name) {
+  return is_exact ? to_nfc(text) == to_nfc(name) : glob_matches(text, name);
+}
+
 std::optional<std::string> new_name(const std::vector<Rename>& renames, const std::string& name) {
   for (const Rename& r : renames) {
     if (auto found = through(r.from, r.to, name)) return found;
@@ -70,11 +75,18 @@ std::string unknown_verdict(const std::vector<std::string>& verdicts) {
   return "";
 }
 
+std::optional<Metric> metric_named(const std::string& name) {
+  if (const auto metric = Word<Metric>::find(name)) return *metric;
+  if (name == peak_metric) return Metric::peak;
+  if (name == allocated_metric) return Metric::allocations;
+  return std::ranges::count(leak_kinds, name, &LeakKind::metric) > 0 ? std::optional(Metric::memory) : std::nullopt;
+}
+
 std::string unknown_metric(const std::vector<std::string>& metrics) {
   constexpr auto known = words_of(Metric{});
   if (metrics.empty()) return fmt::format("no metric was given; choose from {}", fmt::join(known, ", "));
   for (const std::string& metric : metrics) {
-    if (std::find(known.begin(), known.end(), metric) == known.end())
+    if (!metric_named(metric))
       return fmt::format("'{}' is not a metric; choose from {}", metric, fmt::join(known, ", "));
   }
   return "";
@@ -82,7 +94,10 @@ std::string unknown_metric(const std::vector<std::string>& metrics) {
 
 std::vector<Word<Metric>> parse_metrics(const std::vector<std::string>& metrics, const std::string& what) {
   if (const std::string wrong = unknown_metric(metrics); !wrong.empty()) throw Error(Exit::usage, what + wrong);
-  return {metrics.begin(), metrics.end()};
+  std::vector<Word<Metric>> parsed;
+  parsed.reserve(metrics.size());
+  for (const std::string& name : metrics) parsed.emplace_back(metric_named(name).value_or(Metric::time));
+  return parsed;
 }
 
 bool has_metric(std::span<const Word<Metric>> metrics, Metric metric) {

@@ -12,7 +12,7 @@
 
 namespace harness {
 
-// The smallest absolute change that counts: "20ns" is {2e-8, "time"}, "4KiB" is {4096, "bytes"}.
+// The smallest absolute change that counts: "20ns" is {2e-8, "time"}, "4KiB" is {4096, "bytes"}, 10 is {10, "count"}.
 struct Minimum {
   double value = 0;
   Word<MetricKind> kind;
@@ -45,6 +45,7 @@ struct Acknowledgement {
   double limit = 0;  // share: 0.12 is +12 %
   Date until{};
   bool is_removal = false;  // It accepts that the benchmarks are missing, instead of a slowdown.
+  bool is_exact = false;    // `benchmarks` is one name, even if it has * or ?.
   bool operator==(const Acknowledgement&) const = default;
 };
 
@@ -62,6 +63,9 @@ struct AcceptedSlowdown {
   SlowdownLimit limit = {};
   std::string reason = {};
   std::string base = {}, file = {};  // its file's base commit and path
+  bool is_exact = false;             // The benchmark and the metric are names, even if they have * or ?.
+  bool has_benchmark(const std::string& name) const;
+  bool has_metric(const std::string& name) const;
   // Whether both entries can apply to one figure.
   bool overlaps(const AcceptedSlowdown& other) const;
   bool operator==(const AcceptedSlowdown&) const = default;
@@ -98,10 +102,15 @@ struct Rename {
 
 // * is any text, ? one character; the pattern is over the whole name. An empty pattern matches everything.
 bool glob_matches(const std::string& pattern, const std::string& name);
+inline bool has_wildcard(const std::string& text) { return text.find_first_of("*?") != std::string::npos; }
+// Like glob_matches(), but an exact text only matches itself.
+bool name_matches(const std::string& text, bool is_exact, const std::string& name);
 // Returns the other name of a benchmark, or nothing if it wasn't renamed.
 std::optional<std::string> new_name(const std::vector<Rename>& renames, const std::string& name);
 std::optional<std::string> old_name(const std::vector<Rename>& renames, const std::string& name);
 
+// Takes a metric's own name, or that of one of its rows, such as "peak bytes".
+std::optional<Metric> metric_named(const std::string& name);
 // Returns what's wrong with such a list, or "".
 std::string unknown_metric(const std::vector<std::string>& metrics);
 // Converts the list. Throws Error(usage) if unknown_metric() finds a mistake; the message calls the list `what`.

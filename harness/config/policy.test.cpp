@@ -44,11 +44,12 @@ TEST(Rename, CarriesWhatTheStarStoodFor) {
   EXPECT_EQ(old_name(renames, "older"), std::nullopt);
 }
 
-TEST(Units, MinimumIsATimeOrASize) {
+TEST(Units, MinimumIsATimeASizeOrACount) {
   EXPECT_EQ(parse_minimum("20ns", "minimum").kind, "time");
   EXPECT_DOUBLE_EQ(parse_minimum("20ns", "minimum").value, 20e-9);
   EXPECT_EQ(parse_minimum("4 KiB", "minimum"), (Minimum{4096, "bytes"}));
-  for (const char* wrong : {"20", "20 KB", "-1ns", "ns", "0s", "5%", "1e400s"}) {
+  EXPECT_EQ(parse_minimum("20", "minimum"), (Minimum{20, "count"}));
+  for (const char* wrong : {"20 KB", "-1ns", "ns", "0s", "5%", "1e400s"}) {
     EXPECT_THROW(parse_minimum(wrong, "minimum"), Error) << wrong;
   }
 }

@@ -79,7 +79,25 @@ def test_patterns_units_and_windows_line_ends(project, name, limit, code, said):
     assert result.code == code and said in result.out and ("is accepted" in result.out) != said.startswith("check"), result.out + result.err
 
 
-def test_a_file_that_was_merged_is_never_edited(slower):
+@pytest.mark.parametrize("way", ["last gate", "name", "advice"])
+def test_a_name_with_a_star_only_accepts_itself(project, way):
+    base = scripted.commit(project, {"copy<char*>": 1000, "copy<char16_t>": 1000}, RULES)
+    project.git("switch", "-c", "change")
+    scripted.commit(project, {"copy<char*>": 2000, "copy<char16_t>": 1000}, RULES)
+    if way == "advice":
+        type_advice(project, base)
+    else:
+        assert project.call("gate", "--base", base).code == 1
+        named = ["copy<char*>", "--this-change", "--limit", "120%", "--base", base] if way == "name" else []
+        assert project.call("accept", "--reason", "checks", *named).code == 0
+    scripted.commit(project, {"copy<char*>": 2000, "copy<char16_t>": 1800}, RULES)
+    rows = project.call("gate", "--base", base, "--json").json["results"]
+    assert {row["benchmark"]: bool(row["acknowledged"]) for row in rows} == {"copy<char*>": True, "copy<char16_t>": False}
+
+
+@pytest.mark.parametrize("target", ["main", "develop"])
+def test_a_file_that_was_merged_is_never_edited(slower, target):
+    slower.git("branch", "-M", target)
     type_advice(slower, "v1")
     (file,) = slower.folder.glob("baselines/accepted/*")
     merged = file.read_text()

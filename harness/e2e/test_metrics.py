@@ -70,6 +70,34 @@ def test_an_override_can_name_a_metric(theirs):
     assert (rows["tokens"]["verdict"], rows["memory_bytes"]["verdict"]) == ("same", "slower")
 
 
+@pytest.mark.parametrize("minimum, verdict", [("10", "same"), ('"10"', "same"), ('"10B"', "slower")])
+def test_a_counter_can_have_a_minimum(theirs, minimum, verdict):
+    start(theirs, f'metrics = {{ misses = "less" }}\n{JUDGED}[[override]]\nbenchmarks = "*"\nmetric = "misses"\nminimum = {minimum}\n',
+          misses={"value": 0, "noise": 0})
+    result, rows = gate(theirs, misses={"value": 1, "noise": 0})
+    assert rows["misses"]["verdict"] == verdict and ("has another unit" in result.out) == (verdict == "slower")
+
+
+def test_a_counter_can_reach_zero_and_infinity(theirs):
+    start(theirs, 'metrics = { misses = "less" }\n' + JUDGED)
+    result, rows = gate(theirs, misses=float("inf"))
+    assert result.code == 1 and "the new one inf" in rows["misses"]["note"]
+    edit(theirs, misses={"value": 0, "noise": 0})
+    shown = theirs.call("gate", "--base", "HEAD", "--no-cause").out
+    assert "better" in shown and "x less" not in shown, shown
+
+
+def test_a_history_draws_a_count_where_its_runs_were(theirs):
+    first = start(theirs, 'metrics = { misses = "less" }\n' + JUDGED, misses={"value": 1e6, "noise": 3e4})
+    for value in 100, 200:
+        edit(theirs, misses={"value": value, "noise": 0.03 * value})
+        theirs.commit(f"{value} misses")
+    assert theirs.call("backfill", f"{first}..HEAD").code == 0
+    (regression,) = theirs.call("regressions", "--json").json["results"]
+    steps = [row for row in theirs.call("trend", "--json").json["results"] if row["metric"] == "misses"]
+    assert regression["metric"] == "misses" and sorted(row["after"] for row in steps) == pytest.approx([100, 200], rel=0.15), steps
+
+
 def test_the_declaration_of_the_base_decides(theirs):
     start(theirs)
     for edited in {"better": "more"}, {"least_change": 1e9}:

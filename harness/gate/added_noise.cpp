@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/model/figure.h"
 #include "harness/model/notice.h"
 
 namespace gate {
@@ -27,7 +28,7 @@ std::vector<harness::Finding> added_noise(const Contrast& contrast, const harnes
   constexpr std::size_t min_pairs = 12;
   constexpr double min_growth = 3, min_span_in_tolerances = 2;
   const bool is_open = verdict.verdict == harness::VerdictKind::unsure || verdict.verdict == harness::VerdictKind::same;
-  if (!is_open || !has_ratios(verdict.series.kind) || contrast.base.size() < min_pairs) return {};
+  if (!is_open || !harness::Figure(verdict.series).is_ratio() || contrast.base.size() < min_pairs) return {};
   const double base = central_span(contrast.base), head = central_span(contrast.head);
   if (!std::isfinite(head) || !(head > min_growth * base) || head < min_span_in_tolerances * verdict.tolerance)
     return {};

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "harness/gate/verdict.h"
+#include "harness/model/figure.h"
 
 namespace gate {
 
@@ -21,8 +22,8 @@ struct FigureScale {
   harness::Sample sample_for_rule(harness::Series series, double value) const;
 };
 
-// `values` needs at least one pair. `tolerance` is a fraction, and `least_change` has the unit of the values.
-FigureScale choose_scale(const Contrast& values, double tolerance, double least_change);
+// `tolerance` is a fraction.
+FigureScale choose_scale(Contrast values, const harness::Figure& figure, double tolerance);
 
 // Takes evidence about the samples of sample_for_rule(), and returns it in the terms of `series`.
 Evidence in_own_units(Evidence evidence, const FigureScale& scale, const harness::Series& series);

@@ -9,6 +9,7 @@
 
 #include "harness/gate/pairs_to_decide.h"
 #include "harness/gate/unsure.h"
+#include "harness/model/figure.h"
 #include "harness/stats/binomial.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/planning.h"
@@ -142,7 +143,7 @@ Judgement judge(std::span<const double> differences, double tolerance, bool fina
   const Counted seen = seen_at(*look, differences.size(), final);
   const auto interval = stats::signed_rank_interval(differences.first(seen.pairs), seen.error);
   j.lo = interval.lo - slack, j.estimate = interval.estimate, j.hi = interval.hi + slack, j.error = seen.error;
-  narrow_by_sign_test(differences.first(seen.pairs), tolerance, slack, has_ratios(measure.kind), j);
+  narrow_by_sign_test(differences.first(seen.pairs), tolerance, slack, harness::Figure(measure.kind).is_ratio(), j);
   const double half_width = 0.5 * (j.hi - j.lo);
   j.detectable = stats::detectable_change(half_width, j.error);
   const bool unchanged = j.lo == 0 && j.hi == 0;  // of counts that are 0 the tolerance is 0 as well
@@ -208,8 +209,13 @@ Confirmation confirm(std::span<const double> fresh, bool worse, double slack) {
   return {interval.lo - slack, interval.estimate, interval.hi + slack, stats::signed_rank_p_greater(turned)};
 }
 
+bool is_within_tolerance(const Confirmation& confirmation, double tolerance) {
+  return confirmation.lo > -tolerance && confirmation.hi < tolerance;
+}
+
 bool confirmed(const Confirmation& confirmation, double adjusted_p, double tolerance) {
-  return adjusted_p <= confirmation_error && std::abs(confirmation.estimate) >= tolerance / 2;
+  return adjusted_p <= confirmation_error && std::abs(confirmation.estimate) >= tolerance / 2 &&
+         !is_within_tolerance(confirmation, tolerance);
 }
 
 std::optional<Judgement> judge_exact(std::span<const double> base, std::span<const double> head, double difference,

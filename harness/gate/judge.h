@@ -86,7 +86,10 @@ struct Confirmation {
 // `slack` widens the interval as it does in judge(), and leaves p alone: the test is exact among ties.
 Confirmation confirm(std::span<const double> fresh, bool worse, double slack = 0);
 inline constexpr double confirmation_error = 0.01;
-// A suspect stands when its adjusted p is at most 1 % and its estimate at least half the tolerance.
+// Whether the new pairs' whole interval lies within the tolerance, which makes the verdict `same`.
+bool is_within_tolerance(const Confirmation& confirmation, double tolerance);
+// A suspect stands if its adjusted p is at most 1 %, its estimate is at least half the tolerance, and its interval
+// reaches the tolerance.
 bool confirmed(const Confirmation& confirmation, double adjusted_p, double tolerance);
 
 // Exact metrics: no interval, only a tolerance; nothing where the repeats of either arm disagree.

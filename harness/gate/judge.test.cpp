@@ -423,5 +423,17 @@ TEST(Judge, AsksForMorePairsThanThereAre) {
   EXPECT_GT(asked, 0);
 }
 
+TEST(Confirmation, WithinTheToleranceIsSameWithItsChange) {
+  Judged first;
+  first.judgement = {Call::suspect, 0.01, 0.055, 0.09, 0.004, 0.03, 0, ""};
+  first.tolerance = 0.05;
+  harness::Verdict verdict;
+  gate::apply({0.022, 0.033, 0.046, 0}, 0, 32, first, verdict);
+  EXPECT_EQ(verdict.verdict, "same");
+  EXPECT_EQ(verdict.change, 0.033);
+  gate::apply({0.03, 0.043, 0.056, 0}, 0, 32, first, verdict);
+  EXPECT_EQ(verdict.verdict, "slower");
+}
+
 }  // namespace
 }  // namespace gate

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "harness/gate/call_peak_rule.h"
+#include "harness/model/memory_metrics.h"
 #include "harness/model/notices.h"
 #include "harness/model/platforms.h"
 #include "harness/stats/summary.h"
@@ -53,6 +55,20 @@ bool fits(const std::string& benchmarks, const std::string& lane, const Series& 
   return glob_matches(benchmarks, s.benchmark) && glob_matches(lane, s.lane);
 }
 
+bool minimum_fits(const Override& o, const Series& series) {
+  if (!o.minimum || o.metric.empty()) return o.minimum && o.minimum->kind == series.kind;
+  if (o.minimum->kind == MetricKind::count) return series.kind != MetricKind::time;
+  // Bytes that may be zero or negative, such as a growth, are counts.
+  return o.minimum->kind == (series.unit.starts_with('B') ? MetricKind::bytes : MetricKind(series.kind));
+}
+
+Figure figure_of(const Policy& policy, const Series& series, double declared_minimum) {
+  Figure figure(series);
+  const std::optional<Minimum> minimum = in_force(policy, series).minimum;
+  figure.minimum = minimum ? minimum->value : is_call_peak(series) ? least_peak_change_bytes : declared_minimum;
+  return figure;
+}
+
 Override in_force(const Policy& policy, const Series& series) {
   Override sum;
   for (const Override& o : policy.overrides) {
@@ -60,10 +76,7 @@ Override in_force(const Policy& policy, const Series& series) {
     if (o.tolerance) sum.tolerance = o.tolerance;
     if (o.critical) sum.critical = o.critical;
     if (o.fail_on) sum.fail_on = o.fail_on;
-    // Bytes that may be zero or negative, such as a growth, are counts.
-    const MetricKind kind =
-        !o.metric.empty() && series.unit.starts_with('B') ? MetricKind::bytes : MetricKind(series.kind);
-    if (o.minimum && o.minimum->kind == kind) sum.minimum = o.minimum;
+    if (minimum_fits(o, series)) sum.minimum = o.minimum;
   }
   return sum;
 }
@@ -80,6 +93,7 @@ bool fails_on(const Policy& policy, const Series& series, Shown verdict) {
 }
 
 std::string minimum_text(const Minimum& m) {
+  if (m.kind == MetricKind::count) return fmt::format("{:g}", m.value);
   return m.kind == MetricKind::time ? fmt::format("{:g} ns", m.value * 1e9) : fmt::format("{:g} B", m.value);
 }
 

@@ -8,6 +8,7 @@
 
 #include "harness/config/policy.h"
 #include "harness/gate/decide.h"
+#include "harness/model/figure.h"
 #include "harness/model/model.h"
 
 namespace gate {
@@ -18,6 +19,10 @@ Tolerance tolerance_of(const harness::Policy& policy, const harness::Series& ser
 
 // What the overrides that fit a series say together: the last one wins, key by key.
 harness::Override in_force(const harness::Policy& policy, const harness::Series& series);
+// Whether the override has a minimum in the unit of the series. A plain number fits any named metric but a time.
+bool minimum_fits(const harness::Override& o, const harness::Series& series);
+// Returns the description of a series, with the minimum that's in force. An override wins over the suite's own.
+harness::Figure figure_of(const harness::Policy& policy, const harness::Series& series, double declared_minimum = 0);
 // Whether a rule for these benchmarks and lanes, both globs, is for the series.
 bool fits(const std::string& benchmarks, const std::string& lane, const harness::Series& series);
 std::string minimum_text(const harness::Minimum& minimum);

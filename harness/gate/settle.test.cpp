@@ -102,7 +102,7 @@ TEST(Settle, AnUnconfirmedChangeOfACountIsAShareOfItsBase) {
   of_ten.base_median = 10;
   of_none.base_median = 0;
   share.series.kind = "share";
-  const Confirmation fresh = confirm(values(20, 10), true);
+  const Confirmation fresh = {-1, 0, 1, 0.5};
   apply(fresh, 0.5, 20, first, of_ten);
   apply(fresh, 0.5, 20, first, of_none);
   first.judgement.estimate = 0.12;

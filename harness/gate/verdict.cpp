@@ -10,6 +10,7 @@
 #include "harness/gate/policy.h"
 #include "harness/gate/settle.h"
 #include "harness/gate/unsure.h"
+#include "harness/model/figure.h"
 #include "harness/model/memory_metrics.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
@@ -24,7 +25,7 @@ std::optional<double> finite(double value) { return std::isfinite(value) ? std::
 
 std::string change_text(double difference, const Verdict& v) {
   const double base = v.base_median.value_or(0);
-  if (v.series.better == Better::more) difference = -difference;  // show the direction in which the values moved
+  difference = Figure(v.series).turned(difference);
   if (!stats::has_shares(v.series.kind, base)) return fmt::format("{:+.3g}", difference);
   return fmt::format("{:+.1f} %", 100 * stats::tolerance_of_scale(difference, v.series.kind, base));
 }
@@ -69,9 +70,7 @@ Severity severity(double change, const Verdict& v) {
 double change_as_fraction(const Verdict& v) {
   constexpr double infinity = std::numeric_limits<double>::infinity();
   if (!v.change) return v.verdict == VerdictKind::slower ? infinity : v.verdict == VerdictKind::faster ? -infinity : 0;
-  if (has_ratios(v.series.kind)) return std::expm1(*v.change);
-  if (v.series.kind == MetricKind::share) return *v.change;
-  return *v.change / std::abs(v.base_median.value_or(0));
+  return Figure(v.series).fraction(*v.change, v.base_median.value_or(0));
 }
 
 std::string percent(double share) { return fmt::format("{:g} %", 100 * share); }
@@ -82,16 +81,14 @@ std::string joined(const std::string& before, const std::string& after) {
 
 void ignore_change_below_minimum(const Policy& policy, Verdict& v) {
   const Override o = in_force(policy, v.series);
-  const double share = std::abs(change_as_fraction(v));  // the minimum applies to speedups, too
-  const double base = v.base_median.value_or(0);
-  const double absolute = v.change && base != 0 ? share * std::abs(base) : std::abs(v.head_median.value_or(0) - base);
-  std::string why;
-  if (o.minimum && absolute < o.minimum->value)
-    why = "smaller than the least change that counts, " + minimum_text(*o.minimum);
-  if (why.empty()) return;
+  if (!o.minimum || !v.base_median) return;
+  const double base = *v.base_median;
+  const double head =
+      v.change && base != 0 ? Figure(v.series).value_after(base, *v.change) : v.head_median.value_or(HUGE_VAL);
+  if (std::abs(head - base) >= o.minimum->value) return;
   v.verdict = VerdictKind::same;
   v.severity = Severity::none;
-  v.note = joined(why, v.note);
+  v.note = joined("smaller than the least change that counts, " + minimum_text(*o.minimum), v.note);
 }
 
 void apply_critical_threshold(const Policy& policy, Verdict& v) {
@@ -113,7 +110,8 @@ std::optional<Acceptance> acceptance_by_trailers(const Policy& policy, const Ver
 std::optional<Acceptance> acceptance_by_file(const Policy& policy, Date today, const Series& series, bool is_removal) {
   std::optional<Acceptance> last;
   for (const Acknowledgement& a : policy.acknowledgements) {
-    if (a.is_removal == is_removal && fits(a.benchmarks, a.lane, series) && today <= a.until)
+    if (a.is_removal == is_removal && name_matches(a.benchmarks, a.is_exact, series.benchmark) &&
+        glob_matches(a.lane, series.lane) && today <= a.until)
       last = {a.owner, date_text(a.until), a.limit, a.reason};
   }
   return last;
@@ -273,7 +271,8 @@ void apply(const Confirmation& c, double adjusted_p, std::size_t pairs, const Ju
   const bool worse = first.judgement.call == Call::suspect;
   v.confirmed = confirmed(c, adjusted_p, first.tolerance) && (c.estimate > 0) == worse;
   v.fresh_pairs = std::int64_t(pairs);
-  if (!*v.confirmed) {
+  const bool is_same = pairs > 0 && is_within_tolerance(c, first.tolerance);
+  if (!*v.confirmed && !is_same) {
     v.verdict = VerdictKind::unsure;
     v.lacks_pairs = lacks_pairs(c, pairs, first);
     // A benchmark that looked faster may be slower after all, so the upper bound has to cover the new pairs.
@@ -283,14 +282,14 @@ void apply(const Confirmation& c, double adjusted_p, std::size_t pairs, const Ju
         why_unconfirmed(v, pairs, min_pairs_to_confirm(c, adjusted_p, pairs, first), change_text(c.estimate, v));
     return;
   }
-  v.verdict = worse ? VerdictKind::slower : VerdictKind::faster;
+  v.verdict = is_same ? VerdictKind::same : worse ? VerdictKind::slower : VerdictKind::faster;
   v.change = finite(c.estimate);
   v.lo = finite(c.lo);
   v.hi = finite(c.hi);
   v.p = adjusted_p;
   v.error = 0.01;
-  v.note.clear();
-  if (worse) v.severity = severity(c.estimate, v);
+  v.note = is_same && (c.lo > 0 || c.hi < 0) ? "a real change, but within the tolerance" : "";
+  if (worse && !is_same) v.severity = severity(c.estimate, v);
 }
 
 void apply_policy(const Policy& policy, Date today, Verdict& v) {
@@ -327,20 +326,19 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.base_failure = e.recheck->base_failure;
   } else if (e.recheck) {
     apply(e.recheck->confirmation, e.recheck->adjusted_p, e.recheck->pairs, e.judged, v);
-    if (e.recheck->recorded) v.note = recorded_note(v, *e.recheck, direction);
+    const bool is_settled = v.verdict != VerdictKind::unsure;
+    if (e.recheck->recorded && v.verdict != VerdictKind::same) v.note = recorded_note(v, *e.recheck, direction);
     if (e.recheck->is_first_look) {
       v.fresh_pairs.reset();
       v.error = e.judged.judgement.error;
-      v.note = v.confirmed.value_or(false)
-                   ? ""
-                   : fmt::format("looks {}, but {} pairs are too few to tell", direction, e.recheck->pairs);
+      v.note = is_settled ? "" : fmt::format("looks {}, but {} pairs are too few to tell", direction, e.recheck->pairs);
     }
-    if (v.confirmed.value_or(false) && !e.recheck->recorded && !e.recheck->is_first_look) {
+    if (is_settled && !e.recheck->recorded && !e.recheck->is_first_look) {
       // Use the new pairs' medians, so that their ratio matches the reported change.
-      v.base_median = e.recheck->base_median;
-      v.head_median = e.recheck->head_median;
+      v.base_median = finite(e.recheck->base_median);
+      v.head_median = finite(e.recheck->head_median);
     }
-    if (v.confirmed.value_or(false)) v.note = joined(v.note, e.remark);
+    if (is_settled) v.note = joined(v.note, e.remark);
   } else if (!e.long_run_contradiction.empty()) {
     v.note = fmt::format("short runs show {}, but {}; allow more time", change_text(v.change.value_or(0), v),
                          e.long_run_contradiction);

@@ -9,8 +9,13 @@
 
 namespace harness {
 
-// The most bytes that are alive during a call, above those at its start.
+// The most bytes that are alive during a call, above those at its start, or above the level that it first drops to.
 inline constexpr const char* peak_metric = "peak bytes";
+inline constexpr const char* allocated_metric = "allocated bytes";
+// These check our count against the kernel's, and have no rows. The first is the growth of the anonymous resident
+// memory. The others are how far that, and malloc's level, have risen at most since the first call began.
+inline constexpr const char *resident_growth = "resident growth", *resident_rise = "resident rise",
+                            *heap_rise = "heap rise";
 inline constexpr const char *files_metric = "open files", *sockets_metric = "open sockets",
                             *threads_metric = "running threads";
 

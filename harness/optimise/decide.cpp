@@ -6,6 +6,7 @@
 #include <limits>
 #include <string_view>
 
+#include "harness/model/figure.h"
 #include "harness/optimise/referee.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
@@ -40,7 +41,7 @@ std::string without_head_prefix(const std::string& failure) {
 
 std::optional<double> relative_change(const std::optional<double>& change, const Verdict& v) {
   if (!change) return std::nullopt;
-  if (harness::has_ratios(v.series.kind) || *change == 0) return std::expm1(*change);
+  if (harness::Figure(v.series).is_ratio() || *change == 0) return std::expm1(*change);
   return *change / std::abs(v.base_median.value_or(0));
 }
 

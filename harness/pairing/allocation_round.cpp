@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "harness/pairing/batch_length.h"
+#include "harness/pairing/equal_calls.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/process/language.h"
 #include "harness/support/temporary.h"
@@ -102,6 +103,13 @@ class CountingProcess {
     request.compares_clocks = task.pairing == Pairing::twin && arm_.suite.kind == SuiteKind::benchmark;
     request.same_seed = round.seed;
     request.is_head = is_head;
+    // Hooks have the job's operations, which are equal already.
+    if (round.retention_s > 0 && counter_.chooses_operations && language_of(arm_.suite.kind).is_linked &&
+        round.tasks.size() == 1) {
+      ask_for_equal_calls(task, round.retention_s, 1, request);
+      // Without its search for the iterations, Google Benchmark would have no warm-up.
+      if (task.equal_calls && request.told_by_time && arm_.suite.kind == SuiteKind::benchmark) request.batches = 2;
+    }
     return request;
   }
 

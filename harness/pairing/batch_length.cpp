@@ -31,8 +31,6 @@ Task as_plain_run(Task usual, double seconds) {
   task.min_time_s = seconds;
   task.measured_s = std::max(seconds, task.operation_s);
   if (task.iterations > 0) {
-    // Both versions do the same number of operations, so limit how long a much slower version takes.
-    constexpr double max_duration_ratio = 4;
     const double operation_s = task.operation_s * std::max(1.0, task.pilot_ratio / max_duration_ratio);
     const std::int64_t operations = std::max<std::int64_t>(1, std::llround(seconds / operation_s));
     if (task.base_arm->listing.fixed_iterations) {

@@ -5,6 +5,9 @@
 
 namespace harness {
 
+// If both versions make the same number of calls, a much slower one takes at most this many times the planned time.
+inline constexpr double max_duration_ratio = 4;
+
 // Whether a longer run of the benchmark may give a different result. Whole programs always run to their end.
 bool has_plain_run(const Task& usual);
 

@@ -14,6 +14,7 @@
 #include "harness/model/platforms.h"
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/batch_length.h"
+#include "harness/pairing/equal_calls.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/long_slices.h"
@@ -84,6 +85,7 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   request.compares_clocks = task.compares_clocks && task.is_plain;
   request.warms_up =
       std::ranges::any_of(tasks, needs_warm_up) && std::ranges::none_of(request.benchmarks, has_fixed_iterations);
+  ask_for_equal_calls(task, long_run_s(task), max_duration_ratio, request);
   // Use only a layout that LayoutDeck has assigned, because others may not be linked yet.
   if (task.held_layouts && !arm.suite.layouts.empty()) request.layout = (*task.held_layouts)[is_head];
   return request;

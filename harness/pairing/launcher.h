@@ -41,6 +41,13 @@ struct Effort {
 // When a benchmark shares its processes with others of its suite (groups.h).
 enum class Grouping { if_start_is_slow, always, never };
 
+// These speeds let a tool make the same number of calls in both versions (equal_calls.h).
+struct EqualCalls {
+  double base_call_s = 0;
+  double time_ratio = 1;      // head's time for a call, divided by base's
+  bool takes_number = false;  // Otherwise, the tool only takes a time.
+};
+
 // A benchmark and its calibration. If there's nothing to compare, head is unused.
 struct Task {
   Benchmark base, head;
@@ -75,6 +82,7 @@ struct Task {
   // The survey's runs of base and head, if they can serve as the calibration. The versions' footprints own them.
   std::array<const Launch*, 2> surveyed = {};
   std::string judged_metric = {};  // If set, this metric is judged instead of the primary one.
+  std::optional<EqualCalls> equal_calls = {};
 };
 
 using Random = std::mt19937_64;

@@ -32,6 +32,7 @@ struct AdapterRequest {
   // Asks for one unbroken run of `seconds` and a single value, its mean, without settings that could hide a cost.
   bool is_plain = false;
   bool has_long_run = false;  // a longer plain run follows, so this one may quieten the runtime's background work
+  std::int64_t calls = 0;     // If the tool takes a number of calls, this replaces `seconds`.
 };
 
 // The versions of a tool that are known to work (docs/formats.md). Error messages point out if a different version is

@@ -336,7 +336,7 @@ AllocationCount AllocationLog::count_in(const ClockReadings& clock, const TimedI
 // Some tools keep the inputs and results of a whole batch. Between two batches, the heap's lowest level has neither.
 void AllocationLog::add_growth(const ClockReadings& clock, std::size_t first, std::size_t last, double operations,
                                std::int64_t Reading::*level, HeapReport& heap) {
-  constexpr double error_bytes = 512;
+  constexpr double error_bytes = 512, resident_error_bytes = 128 << 10;
   const Reading &start = clock.readings[first], &end = clock.readings[last];
   heap.is_out_of_files = end.handles.is_out_of_files != 0;
   heap.figures[files_metric] = heap.figures[sockets_metric] = {0, operations};
@@ -348,6 +348,14 @@ void AllocationLog::add_growth(const ClockReadings& clock, std::size_t first, st
     return;
   }
   Retention& retention = heap.figures[retained_metric] = {double(end.*level - start.*level), operations, error_bytes};
+  if (const Reading& earliest = clock.readings[0]; earliest.handles.resident_bytes > 0) {
+    const auto growth = double(end.handles.resident_bytes - start.handles.resident_bytes);
+    std::int64_t top = earliest.live_bytes;
+    for (std::size_t i = 1; i <= last; ++i) top = std::max(top, clock.readings[i].peak.live_bytes);
+    heap.figures[resident_growth] = {growth, operations, resident_error_bytes};
+    heap.figures[resident_rise] = {double(end.handles.resident_peak - earliest.handles.resident_bytes)};
+    heap.figures[heap_rise] = {double(top - earliest.live_bytes)};
+  }
   add_live_stacks(
       clock.process, clock.header.calls, start.calls, end.calls,
       [&](const allocation_log::Stack& block) { return outlives(block, end) ? 1 : 0; }, retention);
@@ -369,7 +377,10 @@ void AllocationLog::raise_peak(const ClockReadings& clock, const TimedIntervals&
   const auto height_of = [&](const TimedIntervals::value_type& interval) {
     const std::int64_t start = clock.readings[interval.first].live_bytes;
     const std::int64_t growth = std::max<std::int64_t>(0, clock.readings[interval.second].live_bytes - start);
-    return double(top_of(interval).live_bytes - start - growth) + double(growth) / calls;
+    // A call that frees its last result before it builds the next one starts from below both ends.
+    const std::int64_t lower_end = std::min(start, clock.readings[interval.second].live_bytes);
+    const std::int64_t dip = std::max<std::int64_t>(0, lower_end - clock.readings[interval.second].trough_bytes);
+    return double(top_of(interval).live_bytes - start - growth + dip) + double(growth) / calls;
   };
   Retention& peak = heap.figures[peak_metric];
   const double known_bytes = peak.bytes;

@@ -1,7 +1,9 @@
 #include "harness/process/gbench_json.h"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
+#include <limits>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <stdexcept>
@@ -10,7 +12,12 @@ namespace harness {
 
 using nlohmann::json;
 
-std::string without_bare_numbers(const std::string& text) {
+namespace {
+
+// JSON has no infinity, so the largest number stands in for it.
+constexpr const char* largest_number = "1.7976931348623157e308";
+
+std::string replace_bare_numbers(const std::string& text, bool keeps_infinity) {
   std::string out;
   out.reserve(text.size());
   bool in_string = false;
@@ -28,7 +35,8 @@ std::string without_bare_numbers(const std::string& text) {
     for (const char* word : {"-NaN", "NaN", "-nan", "nan", "-Infinity", "Infinity", "-inf", "inf"}) {
       const std::size_t length = std::char_traits<char>::length(word);
       if (text.compare(i, length, word) == 0) {
-        out += "null";
+        const bool is_infinity = keeps_infinity && std::string_view(word).find("nf") != std::string_view::npos;
+        out += is_infinity ? (word[0] == '-' ? "-" : "") + std::string(largest_number) : "null";
         i += length;
         replaced = true;
         break;
@@ -41,7 +49,9 @@ std::string without_bare_numbers(const std::string& text) {
   return out;
 }
 
-namespace {
+double with_infinity(double value) {
+  return std::abs(value) == std::numeric_limits<double>::max() ? value * HUGE_VAL : value;
+}
 
 double unit_seconds(const std::string& unit) {
   if (unit == "ns") return 1e-9;
@@ -53,7 +63,8 @@ double unit_seconds(const std::string& unit) {
 
 double number(const json& entry, const char* key) {
   const auto found = entry.find(key);
-  return found != entry.end() && found->is_number() ? found->get<double>() : std::numeric_limits<double>::quiet_NaN();
+  return found != entry.end() && found->is_number() ? with_infinity(found->get<double>())
+                                                    : std::numeric_limits<double>::quiet_NaN();
 }
 
 // Never empty: an entry without an error is a measurement.
@@ -63,6 +74,8 @@ std::string words(const json& entry, const char* key) {
 }
 
 }  // namespace
+
+std::string without_bare_numbers(const std::string& text) { return replace_bare_numbers(text, false); }
 
 Entry read_entry(const json& from) {
   static const std::set<std::string> known = {
@@ -81,7 +94,7 @@ Entry read_entry(const json& from) {
   entry.cpu_time_s = number(from, "cpu_time") * unit;
   if (const double threads = number(from, "threads"); threads > 1) entry.threads = std::int64_t(threads);
   for (const auto& [key, value] : from.items()) {
-    if (value.is_number() && !known.contains(key)) entry.counters[key] = value.get<double>();
+    if (value.is_number() && !known.contains(key)) entry.counters[key] = with_infinity(value.get<double>());
   }
   return entry;
 }
@@ -95,7 +108,7 @@ bool tell_time_of_operation(Entry& entry, const json& context) {
 
 SuiteOutput parse_gbench_json(const std::string& text) {
   if (text.empty()) throw std::runtime_error("it wrote no results");
-  const json document = json::parse(without_bare_numbers(text), nullptr, false);
+  const json document = json::parse(replace_bare_numbers(text, true), nullptr, false);
   if (document.is_discarded()) {
     const std::size_t last = text.find_last_not_of(" \n\r\t");
     const bool opened =

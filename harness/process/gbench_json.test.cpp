@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <cmath>
+
 #include "harness/process/samples.h"
 
 namespace harness {
@@ -19,10 +21,10 @@ TEST(GbenchJson, ReadsTimesInSeconds) {
   EXPECT_EQ(out.entries[0].counters.at("hits"), 7);
 }
 
-TEST(GbenchJson, BareNanAndInfinityAreAbsentButStringsAreLeftAlone) {
+TEST(GbenchJson, BareNanIsAbsentAndInfinityIsKeptButStringsAreLeftAlone) {
   const auto out =
       parse_gbench_json(entry(R"("real_time":1,"cpu_time":1,"a":NaN,"b":-Infinity,"c":inf,"label":"NaN \" Infinity")"));
-  EXPECT_TRUE(out.entries[0].counters.empty());
+  EXPECT_EQ(out.entries[0].counters, (std::map<std::string, double>{{"b", -HUGE_VAL}, {"c", HUGE_VAL}}));
 }
 
 TEST(GbenchJson, AStringThatHoldsJsonIsLeftAlone) {

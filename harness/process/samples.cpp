@@ -125,6 +125,11 @@ void apply_directions(const SuiteSpec& suite, std::vector<Sample>& samples) {
       sample.series.better = metric.better;
     }
   }
+  // Infinity is the best or the worst value of a declared counter, but says nothing about any other.
+  std::erase_if(samples, [](Sample& sample) {
+    return !sample.series.judged && std::erase_if(sample.values, [](double value) { return std::isinf(value); }) > 0 &&
+           sample.values.empty();
+  });
 }
 
 const Sample* sample_of_metric(const Launch& launch, const std::string& metric) {

@@ -353,7 +353,8 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
                                                               .answer = folder_->path + "/answer",
                                                               .all = listing.benchmarks,
                                                               .is_plain = request_.is_plain,
-                                                              .has_long_run = request_.has_long_run});
+                                                              .has_long_run = request_.has_long_run,
+                                                              .calls = request_.iterations});
     command_.output = Command::Keep::whole;
     command_.added["SWARMPERF_LIMIT_S"] =
         fmt::format("{:.0f}", std::min(suite.limit_s, 1e9));  // Hooks end a warm-up in time.

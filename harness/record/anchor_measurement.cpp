@@ -126,7 +126,8 @@ class AnchorMeasurement {
       std::optional<ComparisonResult> result = compare_with(
           commit_of(i - 1), i, HistoryRole::step, suspects.filter(),
           {.skips_benchmark = [&](const auto&... benchmark) { return !suspects.has_benchmark(benchmark...); },
-           .skips_figure = [&](const Series& figure) { return !suspects.has_figure(figure); }});
+           .skips_figure = [&](const Series& figure) { return !suspects.has_figure(figure); }},
+          suspects);
       if (!result) continue;
       const bool is_refuted = std::ranges::any_of(result->verdicts, [&](const Verdict& v) {
         return v.verdict == VerdictKind::same && times.has_figure(v.series);
@@ -295,7 +296,8 @@ class AnchorMeasurement {
 
   // Returns nothing if one of the commits doesn't build or run.
   std::optional<ComparisonResult> compare_with(const std::string& base, std::size_t point, HistoryRole role,
-                                               const Filter& filter, ComparisonOptions options = {}) {
+                                               const Filter& filter, ComparisonOptions options = {},
+                                               const Suspects& suspects = {}) {
     tools_.listener.say(fmt::format("{}  {} against {}", role == HistoryRole::step ? "confirm" : "compare",
                                     short_commit(commit_of(point)), short_commit(base)));
     Request request{.base = {Source::Kind::ref, short_commit(base)},
@@ -310,6 +312,8 @@ class AnchorMeasurement {
     request.measuring.filter = filter;
     add_borrowed_files(request, base, commit_of(point));
     if (has_metric(policy_.metrics, Metric::declared)) request.metrics.emplace_back(Metric::declared);
+    if (std::ranges::any_of(suspects.figures, is_call_peak)) request.metrics.emplace_back(Metric::peak);
+    if (std::ranges::any_of(suspects.figures, leak_kind_of)) request.metrics.emplace_back(Metric::memory);
     if (end_) request.measuring.time_limit_s = std::max(1.0, seconds_until(tools_.launcher, *end_));
     options.parent = points_[point].id;
     options.history_role = text_of(role);
@@ -338,9 +342,9 @@ class AnchorMeasurement {
         std::ranges::any_of(all, [](const StoredSeries& s) { return s.id != BranchHistory::stored_id(s.id); });
     std::vector<SeriesHistory> histories;
     for (const StoredSeries& s : all) {
-      const bool is_followed = has_confirmed_steps_only(s.series)
-                                   ? s.series.primary || has_metric(policy_.metrics, Metric::declared)
-                                   : has_anchored_ratio(s.series);
+      const bool is_followed = has_confirmed_steps_only(s.series) ? s.series.primary || is_heap_metric(s.series) ||
+                                                                        has_metric(policy_.metrics, Metric::declared)
+                                                                  : has_anchored_ratio(s.series);
       if (!is_followed || !request_.measuring.filter.matches(s.series.benchmark)) continue;
       if (history.configuration_of(s.id) != request_.configuration && has_several_configurations) continue;
       histories.push_back(history_of(history, s, index, ""));
@@ -396,8 +400,11 @@ class AnchorMeasurement {
       const double* const now = level_at(h, points_[point]);
       if (!has_confirmed_steps_only(series) || now == nullptr || !before.contains(ratio_key(series))) continue;
       const double old = before[ratio_key(series)];
-      const double scale = series.kind == MetricKind::share ? 1 : std::min(std::abs(old), std::abs(*now));
-      const double tolerance = std::max(scale * tolerance_of(h), least_changes[series.benchmark + " " + series.metric]);
+      Series plain = series;
+      plain.lane = plain_lane(series.lane);
+      const Figure figure = gate::figure_of(policy_, plain, least_changes[series.benchmark + " " + series.metric]);
+      const double tolerance =
+          figure.allowed_at(gate::tolerance_of(policy_, plain, {}).share, std::min(std::abs(old), std::abs(*now)));
       if (std::abs(*now - old) > suspicious_fraction * tolerance &&
           (changed->empty() || changed->contains(series.benchmark)))
         jumps.push_back(series);
@@ -416,8 +423,7 @@ class AnchorMeasurement {
         const auto levels = levels_around(h, step.head.commit);
         if (verdict == step.verdicts.end() || !verdict->change || !levels) continue;
         const auto [before, now] = *levels;
-        const double change = (series.better == Better::more ? -1 : 1) *
-                              (has_ratios(series.kind) ? std::log(now / before) : now - before);
+        const double change = Figure(series).change(before, now);
         if (std::isfinite(change))
           std::tie(verdict->base_median, verdict->head_median, verdict->change) = std::tie(before, now, change);
       }

@@ -20,6 +20,7 @@
 #include "harness/record/borrowed_benchmarks.h"
 #include "harness/record/detected_configuration.h"
 #include "harness/record/earlier_code.h"
+#include "harness/record/heap_figures.h"
 #include "harness/record/least_changes.h"
 #include "harness/record/solo_timing.h"
 #include "harness/runs/branch_history.h"
@@ -289,6 +290,9 @@ class Backfill {
           time_alone({tools_, effort_, random_, seed_, is_counted_ ? 0.5 * limit_s : limit_s, request_.launches}, tasks)
               .failures;
     }
+    std::vector<Word<Metric>> followed = request_.metrics;
+    if (current_config_) std::ranges::copy(current_config_->policy.metrics, std::back_inserter(followed));
+    record_heap_figures(prepared.tasks, followed, prepared.session->id(), tools_, random_);
     const double left_s = limit_s > 0 ? std::max(1.0, limit_s - seconds_since(tools_.launcher, start)) : 0;
     std::string why = is_counted_ ? count(prepared, left_s) : "";
     if (!failures.empty()) why = failures[0].benchmark + ": " + failures[0].why;

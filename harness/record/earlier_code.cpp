@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "harness/model/memory_metrics.h"
 #include "harness/store/code_history.h"
 #include "harness/versions/file_footprints.h"
 
@@ -54,7 +55,8 @@ void reuse_launches(std::vector<TimedTask>& tasks, std::span<const Session> runs
       if (!has_code_of(codes, task, timed.code)) return false;
       std::vector<Launch> copies;
       std::ranges::copy_if(launches, std::back_inserter(copies), [&](const Launch& launch) {
-        return launch.mode == Mode::time && !set_aside(launch) && launch.impl == own_impl &&
+        const bool has_heap_figures = !launch.samples.empty() && is_heap_metric(launch.samples[0].series);
+        return (launch.mode == Mode::time || has_heap_figures) && !set_aside(launch) && launch.impl == own_impl &&
                launch.lane == task.base_arm->listing.lane && launch.benchmarks == std::vector{task.base.name};
       });
       const auto is_usable = [](const Launch& launch) { return launch.failure.empty() && !launch.samples.empty(); };

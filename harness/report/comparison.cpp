@@ -12,6 +12,7 @@
 #include "harness/compare/times/control_session.h"
 #include "harness/compare/times/runner.h"
 #include "harness/gate/contrast.h"
+#include "harness/model/figure.h"
 #include "harness/model/uncompared.h"
 #include "harness/report/cause.h"
 #include "harness/report/fixed_point.h"
@@ -91,7 +92,9 @@ StoredPairs::StoredPairs(const ReportData& report) {
 
 const StoredPairs::Rounds* StoredPairs::rounds_of(const Verdict& v) const {
   const ByArm& source =
-      v.confirmed.value_or(false) && !confirmation_pairs_.empty() ? confirmation_pairs_ : initial_pairs_;
+      v.confirmed.has_value() && (*v.confirmed || v.verdict == VerdictKind::same) && !confirmation_pairs_.empty()
+          ? confirmation_pairs_
+          : initial_pairs_;
   const auto found = source.find(pair_lookup_key(v.series.benchmark, v.series.impl, v.series.lane));
   return found == source.end() || found->second.empty() ? nullptr : &found->second;
 }
@@ -149,14 +152,14 @@ json StoredPairs::metrics(const Verdict& v) const {
 // Converts a change to the number that a chart shows: a percentage if the change is relative, and otherwise a
 // difference in the unit of the values.
 double chart_value(double change, const Series& series, double base) {
-  const double signed_change = series.better == Better::more ? -change : change;
+  const double signed_change = Figure(series).turned(change);
   if (const auto rate = ratio_of_rate(change, series, base)) return 100 * (*rate - 1);
-  if (has_ratios(series.kind)) return 100 * std::expm1(signed_change);
+  if (Figure(series).is_ratio()) return 100 * std::expm1(signed_change);
   return series.kind == MetricKind::share ? 100 * signed_change : signed_change;
 }
 
 bool is_in_percent(const Series& series, double base) {
-  return has_ratios(series.kind) || series.kind == MetricKind::share || ratio_of_rate(0, series, base);
+  return Figure(series).scale != Figure::Scale::difference || ratio_of_rate(0, series, base);
 }
 
 const char* tone_of(Shown shown) {

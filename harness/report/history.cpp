@@ -12,6 +12,7 @@
 
 #include "harness/compare/regression_tracker.h"
 #include "harness/config/policy.h"
+#include "harness/model/figure.h"
 #include "harness/model/platforms.h"
 #include "harness/report/cause.h"
 #include "harness/report/fixed_point.h"
@@ -157,7 +158,7 @@ json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axi
 // Changes of times and rates are shown as a percentage of the old value. Changes of fractions and counts are shown as
 // differences.
 bool has_relative_changes(const Series& series) {
-  return has_ratios(series.kind) || (series.kind == MetricKind::count && is_rate(series.unit));
+  return Figure(series).is_ratio() || (series.kind == MetricKind::count && is_rate(series.unit));
 }
 
 // A difference between two fractions is shown in percentage points.

@@ -10,7 +10,8 @@
 
 namespace harness {
 
-// `codes` has the hash of each point's code, or "". A point without pairs keeps its measured value.
+// `codes` has the hash of each point's code, or "". A point keeps its measured value if it has no pairs, or if they
+// lead to a value that no run was near.
 void level_metric(SeriesHistory& history, std::span<const std::string> codes,
                   std::span<const HistoryComparison> comparisons);
 

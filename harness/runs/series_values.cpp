@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "harness/model/figure.h"
 #include "harness/stats/summary.h"
 
 namespace harness {
@@ -32,7 +33,7 @@ SeriesHistory history_of(History& history, const StoredSeries& wanted, const Imp
                          const std::string& reference) {
   SeriesHistory h{wanted, "", history.points(wanted.id), {}};
   for (const Point& p : h.points) h.values.push_back(stats::median(p.launches));
-  const bool ratio = has_ratios(wanted.series.kind);
+  const bool ratio = Figure(wanted.series).is_ratio();
   const StoredSeries* pinned =
       reference.empty() || !ratio || wanted.series.impl == reference ? nullptr : twins.find(wanted.series, reference);
   if (pinned == nullptr) return h;

@@ -54,7 +54,9 @@ SessionDetails parse_session_details(const Session& session) {
                                                    word("metric"),
                                                    {number("fraction"), number("amount"), word("unit")},
                                                    "",
-                                                   word("base")});
+                                                   word("base"),
+                                                   "",
+                                                   member(one, "exact") == true});
   }
 
   const nlohmann::json judged = member(stored, "judged"), commit = member(judged, "commit");
@@ -83,7 +85,8 @@ std::string with_blocking_details(const std::string& details, const Policy& poli
                                {"fraction", one.limit.fraction},
                                {"amount", one.limit.amount},
                                {"unit", one.limit.unit},
-                               {"base", one.base}});
+                               {"base", one.base},
+                               {"exact", one.is_exact}});
   }
   return all.dump();
 }

@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "harness/config/accepted_file.h"
+#include "harness/model/figure.h"
 #include "harness/model/memory_metrics.h"
 #include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
@@ -24,7 +25,7 @@ bool may_fail_next_time(const Verdict& v) {
   constexpr double nearly = 0.8;
   if (!(v.lo > 0) || !v.change) return false;
   if (shown_as(v) == Shown::unsure) return !is_unattributed(v);
-  return shown_as(v) == Shown::same && !v.series.exact && has_ratios(v.series.kind) &&
+  return shown_as(v) == Shown::same && !v.series.exact && Figure(v.series).is_ratio() &&
          std::expm1(*v.change) >= nearly * v.tolerance;
 }
 
@@ -42,6 +43,7 @@ AcceptedSlowdowns slowdowns_of_session(const Session& session, const std::vector
       limit.fraction = std::ceil(100 * (limit.fraction - given.fraction) / scale) / 100;
     }
     entries.push_back({v.series.benchmark, v.series.lane, v.series.metric, limit, placeholder_reason});
+    entries.back().is_exact = has_wildcard(v.series.benchmark + v.series.metric);
   }
   return entries;
 }
@@ -59,6 +61,7 @@ std::string accept_command(const AcceptedSlowdowns& entries, const std::string& 
     if (std::ranges::count(values, values[0]) == std::ssize(values)) values.resize(1);
     for (const std::string& value : values) options.insert(options.end(), {option, value});
   };
+  if (std::ranges::any_of(entries, &AcceptedSlowdown::is_exact)) options.emplace_back("--exact");
   add("--limit", limits);
   if (!base.empty()) {
     add("--metric", metrics);
@@ -95,7 +98,7 @@ SlowdownLimit limit_for(const Verdict& v) {
   const double margin = leak_kind_of(v.series) != nullptr ? 1.75 : 1.25;  // An array that doubles grows unevenly.
   std::optional<double> fraction = limit_to_accept(v);
   // A tenth of a small slowdown is less than the noise of the next gate.
-  if (fraction && has_ratios(v.series.kind) && !v.series.exact)
+  if (fraction && Figure(v.series).is_ratio() && !v.series.exact)
     fraction =
         std::max(*fraction, std::ceil(100 * (std::max(std::expm1(*v.change), v.tolerance) + v.tolerance / 2)) / 100);
   const bool was_about_zero = is_heap_metric(v.series) ||

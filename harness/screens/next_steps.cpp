@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "harness/git/stable_commit_name.h"
+#include "harness/model/figure.h"
 #include "harness/model/platforms.h"
 #include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
@@ -84,12 +85,10 @@ bool are_refs(const ComparisonResult& compared) {
 std::optional<double> limit_to_accept(const Verdict& v) {
   constexpr double margin = 1.1;  // the same slowdown may measure a little larger on another day
   const double base = v.base_median.value_or(0);
-  const bool is_share = v.series.kind == MetricKind::share;  // the limit is then in percentage points
-  const auto as_fraction = [&](double change) {
-    return has_ratios(v.series.kind) ? std::expm1(change) : is_share ? change : change / base;
-  };
-  if (!v.change || (!has_ratios(v.series.kind) && !is_share && base <= 0)) return std::nullopt;
-  const double limit = std::max(as_fraction(v.hi.value_or(*v.change)), margin * as_fraction(*v.change));
+  const Figure figure(v.series);
+  if (!v.change || (figure.scale == Figure::Scale::difference && base <= 0)) return std::nullopt;
+  const double limit =
+      std::max(figure.fraction(v.hi.value_or(*v.change), base), margin * figure.fraction(*v.change, base));
   return std::isfinite(limit) && limit > 0 ? std::optional(std::ceil(100 * limit) / 100) : std::nullopt;
 }
 

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "harness/model/figure.h"
 #include "harness/model/noisy.h"
 #include "harness/model/notices.h"
 #include "harness/model/review_notices.h"
@@ -29,7 +30,7 @@ bool is_background_note(const Finding& finding) {
 // A passing gate's answer gives the bound of the unsure benchmarks, if all of them have one.
 bool answer_has_noise_bound(const ComparisonResult& result) {
   const auto is_bounded = [](const Verdict& v) {
-    return v.verdict != VerdictKind::unsure || (is_too_noisy(v) && has_ratios(v.series.kind));
+    return v.verdict != VerdictKind::unsure || (is_too_noisy(v) && Figure(v.series).is_ratio());
   };
   return result.session.kind == SessionKind::gate && result.session.conclusion.result == Result::passed &&
          std::ranges::all_of(result.verdicts, is_bounded);

@@ -2,12 +2,15 @@
 
 #include <cmath>
 
+#include "harness/model/figure.h"
+
 namespace stats {
 
+using harness::Figure;
 using harness::MetricKind;
 using harness::Word;
 
-Scale scale_of(Word<MetricKind> kind) { return harness::has_ratios(kind) ? Scale::ratio : Scale::difference; }
+Scale scale_of(Word<MetricKind> kind) { return Figure(kind).is_ratio() ? Scale::ratio : Scale::difference; }
 
 double difference(double base, double head, Scale scale, bool more_is_better) {
   if (base == head) return 0;  // 0 / 0 too
@@ -16,8 +19,7 @@ double difference(double base, double head, Scale scale, bool more_is_better) {
 }
 
 double tolerance_on_scale(double tolerance, Word<MetricKind> kind, double base_median) {
-  if (scale_of(kind) == Scale::ratio) return std::log1p(tolerance);
-  return kind == MetricKind::share ? tolerance : tolerance * std::abs(base_median);
+  return Figure(kind).change_of_fraction(tolerance, base_median);
 }
 
 bool has_shares(Word<MetricKind> kind, double base_median) {
@@ -25,9 +27,7 @@ bool has_shares(Word<MetricKind> kind, double base_median) {
 }
 
 double tolerance_of_scale(double on_scale, Word<MetricKind> kind, double base_median) {
-  if (scale_of(kind) == Scale::ratio) return std::expm1(on_scale);
-  if (kind == MetricKind::share) return on_scale;
-  return has_shares(kind, base_median) ? on_scale / std::abs(base_median) : 0;
+  return has_shares(kind, base_median) ? Figure(kind).fraction(on_scale, base_median) : 0;
 }
 
 }  // namespace stats

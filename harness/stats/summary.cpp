@@ -25,6 +25,7 @@ double quantile(std::span<const double> values, double q) {
   const double position = q * double(copy.size() - 1);
   const auto below = copy.begin() + std::ptrdiff_t(position);
   std::nth_element(copy.begin(), below, copy.end());
+  if (std::isinf(*below) || position == std::floor(position)) return *below;  // Infinity can't be interpolated.
   const double above = below + 1 == copy.end() ? *below : *std::min_element(below + 1, copy.end());
   return *below + (position - std::floor(position)) * (above - *below);
 }

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/model/memory_metrics.h"
 #include "harness/model/model.h"
 
 namespace harness {
@@ -29,8 +30,9 @@ inline bool has_anchored_ratio(const Series& series) {
 }
 // Other judged figures keep a line for each kind of machine (runs/metric_levels.h), and only confirmed steps count.
 inline bool has_confirmed_steps_only(const Series& series) {
-  return !has_anchored_ratio(series) && series.judged && series.impl == own_impl && series.mode == Mode::time &&
-         (series.primary || is_secondary_metric(series));
+  const bool is_timed_figure = series.mode == Mode::time && (series.primary || is_secondary_metric(series));
+  return !has_anchored_ratio(series) && series.judged && series.impl == own_impl &&
+         (is_timed_figure || is_heap_metric(series));
 }
 // Identifies a benchmark's figure on every kind of machine, whichever clock measured it.
 inline std::string ratio_key(const Series& series) {
@@ -43,6 +45,7 @@ struct PairedRatio {
   double change = 0, lo = 0, hi = 0;  // as in a Verdict; 0 for a metric that rose from zero
   bool is_confirmed = false;
   bool runs_unchanged_code = false;  // A trial showed that, so there were no pairs.
+  double base = 0;                   // the old version's value in those pairs
 };
 
 struct HistoryComparison {

@@ -37,15 +37,15 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
     }
     for (HistoryComparison& comparison : all) {
       SQLite::Statement& row = connection_.query(
-          "SELECT series, verdict, change, lo, hi, confirmed, unmeasured FROM verdict WHERE session = ?",
+          "SELECT series, verdict, change, lo, hi, confirmed, unmeasured, base_median FROM verdict WHERE session = ?",
           comparison.session);
       while (row.executeStep()) {
         std::int64_t series = 0;
         Word<VerdictKind> verdict;
-        std::optional<double> change, lo, hi;
+        std::optional<double> change, lo, hi, base;
         std::optional<bool> is_confirmed;
         Word<Unmeasured> unmeasured;
-        read_row(row, series, verdict, change, lo, hi, is_confirmed, unmeasured);
+        read_row(row, series, verdict, change, lo, hi, is_confirmed, unmeasured, base);
         const auto& [benchmark, key, is_metric] = names[series];
         if (is_metric && !change && comparison.role != HistoryRole::step) continue;
         if (is_metric && !change) change = 0;
@@ -59,7 +59,8 @@ std::vector<HistoryComparison> SqliteHistory::history_comparisons() {
                                   lo.value_or(*change),
                                   hi.value_or(*change),
                                   is_confirmed.value_or(false),
-                                  unmeasured == Unmeasured::unchanged_code};
+                                  unmeasured == Unmeasured::unchanged_code,
+                                  base.value_or(0)};
       }
       if (comparison.role != HistoryRole::step) continue;
       SQLite::Statement& finding = connection_.query(

@@ -8,6 +8,7 @@
 #include <optional>
 #include <regex>
 
+#include "harness/model/figure.h"
 #include "harness/model/memory_metrics.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
@@ -21,17 +22,8 @@ constexpr double min_ratio_as_factor = 2;  // at or above this ratio, "2.9 times
 
 // Returns the new value divided by the old one, or nothing if the change has no such ratio.
 std::optional<double> ratio_of(const Verdict& v) {
-  if (!v.change) return std::nullopt;
-  const double base = v.base_median.value_or(0);
-  double ratio = 0;
-  if (has_ratios(v.series.kind)) {
-    ratio = std::exp(v.series.better == Better::more ? -*v.change : *v.change);
-  } else if (const auto rate = ratio_of_rate(*v.change, v.series, base)) {
-    ratio = *rate;
-  } else if (v.series.kind == MetricKind::count && base > 0) {
-    ratio = 1 + (v.series.better == Better::more ? -*v.change : *v.change) / base;
-  }
-  return std::isfinite(ratio) && ratio > 0 ? std::optional(ratio) : std::nullopt;
+  if (!v.change || v.series.kind == MetricKind::share) return std::nullopt;
+  return Figure(v.series).ratio(*v.change, v.base_median.value_or(0));
 }
 
 std::string percent_change_text(double ratio) {
@@ -116,7 +108,7 @@ std::string effect_text(const Verdict& v) {
     return fmt::format("needs {} at its peak instead of {}", with_unit(*v.head_median, "B"), with_unit(base, "B"));
   if (is_secondary_metric(v.series)) return effect_on_secondary_metric(v);
   const std::optional<double> ratio = ratio_of(v);
-  const bool is_generic_number = v.series.mode != Mode::insn && !has_ratios(v.series.kind) && !is_rate(v.series.unit);
+  const bool is_generic_number = v.series.mode != Mode::insn && !Figure(v.series).is_ratio() && !is_rate(v.series.unit);
   if (!ratio) {
     const bool is_better = v.verdict == VerdictKind::faster,
                has_change = v.change && std::isfinite(*v.change) && *v.change != 0;

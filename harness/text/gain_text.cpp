@@ -6,6 +6,8 @@
 #include <cmath>
 #include <limits>
 
+#include "harness/model/figure.h"
+
 namespace harness {
 namespace {
 
@@ -15,7 +17,7 @@ enum class GainUnit { percent, times_more, times_less };
 std::optional<double> new_to_old_ratio(double change, const Verdict& v) {
   if (v.base_median.value_or(0) <= 0) return std::nullopt;
   double ratio = 1 + change;
-  if (v.series.better == Better::more) ratio = has_ratios(v.series.kind) ? 1 / (1 + change) : 1 - change;
+  if (v.series.better == Better::more) ratio = Figure(v.series).is_ratio() ? 1 / (1 + change) : 1 - change;
   return std::isfinite(ratio) && ratio > 0 ? std::optional(ratio) : std::nullopt;
 }
 

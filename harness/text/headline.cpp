@@ -10,6 +10,7 @@
 #include <set>
 #include <vector>
 
+#include "harness/model/figure.h"
 #include "harness/model/noisy.h"
 #include "harness/model/uncompared.h"
 #include "harness/model/warm_up.h"
@@ -187,7 +188,7 @@ std::string bound_text(std::span<const Verdict> unsure) {
   double bound = 0;
   bool is_time = true, exceeds_tolerance = false;
   for (const Verdict& v : unsure) {
-    if (!is_too_noisy(v) || !has_ratios(v.series.kind)) return "";
+    if (!is_too_noisy(v) || !Figure(v.series).is_ratio()) return "";
     bound = std::max(bound, std::expm1(*v.hi));
     is_time = is_time && v.series.kind == MetricKind::time;
     exceeds_tolerance = exceeds_tolerance || std::expm1(*v.hi) > v.tolerance;
@@ -200,7 +201,7 @@ std::string bound_text(std::span<const Verdict> unsure) {
 // An unsure benchmark is no doubt if it can only be the same or faster.
 bool is_doubt(const Verdict& v) {
   return shown_as(v) == Shown::unsure &&
-         !(is_too_noisy(v) && has_ratios(v.series.kind) && std::expm1(*v.hi) < v.tolerance);
+         !(is_too_noisy(v) && Figure(v.series).is_ratio() && std::expm1(*v.hi) < v.tolerance);
 }
 
 // Returns the parts of a passing headline that keep it from claiming too much, each after a semicolon.
@@ -355,7 +356,7 @@ std::string reason(Result result, std::span<const Verdict> verdicts, std::span<c
 std::string noise_text(std::span<const Verdict> verdicts) {
   std::vector<Verdict> noisy;
   std::ranges::copy_if(verdicts, std::back_inserter(noisy), [](const Verdict& v) {
-    return is_too_noisy(v) && has_ratios(v.series.kind) && std::expm1(*v.hi) > v.tolerance;
+    return is_too_noisy(v) && Figure(v.series).is_ratio() && std::expm1(*v.hi) > v.tolerance;
   });
   if (noisy.empty()) return "";
   std::set<double> tolerances;
@@ -415,7 +416,7 @@ std::string grounds(std::span<const Verdict> verdicts) {
       is_confirmed = true;
       if (v->fresh_pairs) confirmation_pairs.insert(double(*v->fresh_pairs));
     }
-    if (v->detectable && std::isfinite(*v->detectable) && has_ratios(v->series.kind))
+    if (v->detectable && std::isfinite(*v->detectable) && Figure(v->series).is_ratio())
       detectable.push_back(100 * std::expm1(*v->detectable));
   }
   const std::vector<std::string> counts = verdict_count_texts(verdicts);

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "harness/model/figure.h"
 #include "harness/text/row_values.h"
 #include "harness/text/text.h"
 
@@ -76,7 +77,7 @@ json json_of(const Verdict& v) {
               {"withholds", v.withholds},
               {"changed_functions", v.changed_functions},
               {"note", v.note}};
-  const bool ratios = has_ratios(s.kind);
+  const bool ratios = Figure(s).is_ratio();
   out["ratio"] = ratios ? ratio(v.change, s) : json(nullptr);
   out["lo"] = ratios ? ratio(v.lo, s) : number(v.lo);
   out["hi"] = ratios ? ratio(v.hi, s) : number(v.hi);

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "harness/model/figure.h"
 #include "harness/text/metric_direction.h"
 #include "harness/text/rate.h"
 #include "harness/text/text.h"
@@ -32,6 +33,12 @@ std::string percent_digits(double percent) {
 
 // A long unit, such as "instructions", is separated by a space from the number and from a prefix such as k or M.
 bool is_long_unit(const std::string& unit) { return unit.size() > 4; }
+
+Quantity amount_quantity(double difference, const Series& series) {
+  Quantity size = quantity(std::abs(difference), shown_unit(series), false);
+  size.number.insert(0, 1, difference < 0 && size.number != "0" ? '-' : '+');
+  return size;
+}
 
 Quantity ratio_quantity(double ratio, MetricKind kind) {
   const bool is_increase = ratio > 1;
@@ -92,20 +99,18 @@ Quantity quantity(double value, const std::string& unit, bool utf8) {
 
 Quantity change_quantity(double change, const Series& series, double base) {
   const auto rate = ratio_of_rate(change, series, base);
-  if (series.better == Better::more) change = -change;
-  if (std::isinf(has_ratios(series.kind) ? std::exp(std::abs(change)) : change))
-    return {change > 0 ? "from 0" : "to 0"};
+  const Figure figure(series);
+  change = figure.turned(change);
+  if (std::isinf(figure.is_ratio() ? std::exp(std::abs(change)) : change)) return {change > 0 ? "from 0" : "to 0"};
   if (rate) return ratio_quantity(*rate, series.kind);
-  if (has_ratios(series.kind)) return ratio_quantity(std::exp(change), series.kind);
+  if (figure.is_ratio()) return ratio_quantity(std::exp(change), series.kind);
   if (series.kind == MetricKind::share) {
     const double points = 100 * change;
     return {fmt::format("{:+.1f}", points == 0 || std::abs(points) < 0.05 ? 0.0 : points), " points"};
   }
   if (series.judged && has_own_words(series)) {
     if (base > 0 && base + change > 0) return ratio_quantity(1 + change / base, series.kind);
-    Quantity size = quantity(std::abs(change), shown_unit(series), false);
-    size.number.insert(0, 1, change < 0 && size.number != "0" ? '-' : '+');
-    return size;
+    return amount_quantity(change, series);
   }
   if (!is_long_unit(series.unit)) return {fmt::format("{:+g}", change)};
   if (series.unit != "instructions" && series.mode == Mode::time)
@@ -122,12 +127,19 @@ std::string joined(const Quantity& first, const std::string& between, const Quan
 std::optional<ChangeRange> change_range(const Verdict& v) {
   const double base = v.base_median.value_or(0);
   const bool is_inverted = v.series.better == Better::more;
+  // Both ends are written like the change itself, which has no ratio if a count begins or ends at zero.
+  const Figure figure(v.series);
+  const bool is_count = figure.scale == Figure::Scale::difference && v.series.judged && has_own_words(v.series) &&
+                        !ratio_of_rate(0, v.series, base);
+  const bool is_amount = is_count && !figure.ratio(v.change.value_or(0), base);
   const auto format_bound = [&](const std::optional<double>& value, const char* unbounded) {
     if (!value) return Quantity{unbounded};
+    if (is_amount && std::isfinite(*value)) return amount_quantity(figure.turned(*value), v.series);
+    // An interval may reach below zero, although the values don't.
+    if (is_count && std::isfinite(*value) && !figure.ratio(*value, base)) return ratio_quantity(0, v.series.kind);
     if (!std::isinf(*value)) return change_quantity(*value, v.series, base);
     const bool is_decrease = (*value < 0) != is_inverted;
-    return is_decrease && has_ratios(v.series.kind) ? ratio_quantity(0, v.series.kind)
-                                                    : Quantity{is_decrease ? "-inf" : "inf"};
+    return is_decrease && figure.is_ratio() ? ratio_quantity(0, v.series.kind) : Quantity{is_decrease ? "-inf" : "inf"};
   };
   if (v.error.value_or(0) == 0 && v.lo == v.hi) {
     if (!v.change) return std::nullopt;

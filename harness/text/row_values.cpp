@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "harness/model/figure.h"
 #include "harness/text/rate.h"
 
 namespace harness {
@@ -16,18 +17,12 @@ double as_shown(double value, const std::string& unit) {
   return std::strtod(quantity(value, unit).number.c_str(), nullptr) * scale.by / scale.times;
 }
 
-// Returns the change from `base` to `head`, as a Verdict would have it.
-double change_between(double base, double head, const Series& series) {
-  const double change = has_ratios(series.kind) ? std::log(head / base) : head - base;
-  return series.better == Better::more ? -change : change;
-}
-
 }  // namespace
 
 std::optional<double> estimated_head(double base, double change, const Series& series) {
-  if (series.better == Better::more) change = -change;
-  const double head = has_ratios(series.kind) ? base * std::exp(change) : base + change;
-  const bool lost_ratio = has_ratios(series.kind) && head == 0;
+  const Figure figure(series);
+  const double head = figure.value_after(base, change);
+  const bool lost_ratio = figure.is_ratio() && head == 0;
   return std::isfinite(head) && !lost_ratio ? std::optional(head) : std::nullopt;
 }
 
@@ -43,12 +38,12 @@ RowValues row_values(double base, double head, double change, const Series& seri
   const RowValues plain{quantity(base, unit, utf8), quantity(head, unit, utf8), as_shown(base, unit),
                         as_shown(head, unit)};
   const Quantity wanted = change_quantity(change, series, base);
-  const bool is_relative = has_ratios(series.kind) || ratio_of_rate(change, series, base);
+  const bool is_relative = Figure(series).is_ratio() || ratio_of_rate(change, series, base);
   if (!estimate || !is_relative || wanted.unit != " %" || plain.base_value == 0) return plain;
   const auto gives_change = [&](double shown_head) {
     // The margin keeps the result away from a tie, which a reader might round the other way.
     for (const double margin : {1 - 1e-9, 1 + 1e-9}) {
-      const double seen = change_between(plain.base_value, margin * shown_head, series);
+      const double seen = Figure(series).change(plain.base_value, margin * shown_head);
       if (change_quantity(seen, series, plain.base_value) != wanted) return false;
     }
     return true;

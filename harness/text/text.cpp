@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "harness/model/figure.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
@@ -30,7 +31,7 @@ constexpr std::string_view worse_colour = "\033[38;5;208m", better_colour = "\03
 std::string with_unit(double value, const std::string& unit) { return quantity(value, unit).text(); }
 
 double change_value(double change, const Series& series) {
-  return has_ratios(series.kind) ? std::expm1(change) : change;
+  return Figure(series).is_ratio() ? std::expm1(change) : change;
 }
 
 std::string change_text(double change, const Series& series, double base) {

@@ -11,6 +11,7 @@
 #include "harness/config/config.h"
 #include "harness/git/git.h"
 #include "harness/git/trailers.h"
+#include "harness/model/figure.h"
 #include "harness/runs/branch_history.h"
 #include "harness/store/liveness.h"
 #include "harness/support/error.h"
@@ -129,7 +130,7 @@ class FileLimits {
     Series series = slowdown.series;
     series.lane = plain_lane(series.lane);
     const std::vector<std::string> names = branch_.names_of(series.benchmark);
-    const bool is_from_zero = has_ratios(series.kind) && step.before <= 0;
+    const bool is_from_zero = Figure(series).is_ratio() && step.before <= 0;
     const double needed = is_from_zero ? step.after : step.change;
     std::map<const AcceptedSlowdown*, double>& used = used_[step.series];
     double available = 0;
@@ -182,7 +183,7 @@ std::string trailer_note(const AcceptableSlowdown& slowdown, const std::vector<s
                          const std::string& project) {
   const Regression& r = *slowdown.regression;
   std::string note;
-  if (!slowdown.series.primary || !has_ratios(slowdown.series.kind)) return note;
+  if (!slowdown.series.primary || !Figure(slowdown.series).is_ratio()) return note;
   for (const Trailer& trailer : trailers_between(project, r.commit_before, r.commit_after)) {
     const auto is_named = [&](const std::string& name) { return glob_matches(trailer.benchmarks, name); };
     if (!trailer.reason.empty() && std::ranges::any_of(names, is_named) &&

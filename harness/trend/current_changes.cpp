@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/config/policy.h"
+#include "harness/model/figure.h"
 #include "harness/runs/across_machines.h"
 #include "harness/stats/contrast.h"
 #include "harness/text/metric_direction.h"
@@ -46,11 +47,9 @@ ChangesBySeries changes_of(const ScanResult& scan) {
 
 void set_levels(CurrentChange& s, const ChangePoint& c) {
   const harness::Series& series = s.history->stored.series;
-  const double change = series.better == harness::Better::more ? -s.size : s.size;
+  const harness::Figure figure(series);
   s.before = c.before;
-  s.after = !harness::has_ratios(series.kind) ? c.before + change
-            : c.before > 0                    ? c.before * std::exp(change)
-                                              : c.after;
+  s.after = figure.is_ratio() && c.before <= 0 ? c.after : figure.value_after(c.before, s.size);
 }
 
 // Returns the time of each commit, which orders the commits across all histories.

@@ -5,6 +5,8 @@
 #include <map>
 #include <string>
 
+#include "harness/model/figure.h"
+
 namespace trend {
 namespace {
 
@@ -19,7 +21,7 @@ double logarithm(double value) {
 
 // Log ratios for what is measured on a ratio scale, else differences; positive is worse.
 double turned(const Change& c, const harness::Series& series) {
-  const bool ratio = harness::has_ratios(series.kind) && c.before >= 0 && c.after >= 0;
+  const bool ratio = harness::Figure(series).is_ratio() && c.before >= 0 && c.after >= 0;
   const double change = c.kind == Class::variance ? c.change
                         : ratio                   ? logarithm(c.after) - logarithm(c.before)
                                                   : c.after - c.before;

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <map>
 
+#include "harness/model/figure.h"
+
 namespace trend {
 
 std::size_t add_confirmed_metric_steps(const harness::SeriesHistory& history,
@@ -13,6 +15,7 @@ std::size_t add_confirmed_metric_steps(const harness::SeriesHistory& history,
   constexpr double confirmation_error = 0.01;
   const Series& series = history.stored.series;
   if (!has_confirmed_steps_only(series)) return 0;
+  const Figure figure(series);
   const std::string key = ratio_key(series);
   std::map<std::size_t, double> steps;
   for (const HistoryComparison& comparison : comparisons) {
@@ -22,16 +25,14 @@ std::size_t add_confirmed_metric_steps(const harness::SeriesHistory& history,
     // On a pool of machines, this one's previous point may be older than the comparison's base.
     const auto head = std::ranges::find(history.points, comparison.head, &Point::commit);
     if (head != history.points.begin() && head != history.points.end())
-      steps[std::size_t(head - history.points.begin())] =
-          (series.better == Better::more ? -1 : 1) * ratio->second.change;
+      steps[std::size_t(head - history.points.begin())] = figure.turned(ratio->second.change);
   }
   std::erase_if(changes, [&](const Change& c) {
     return c.kind != Class::drift && steps.lower_bound(c.lo) != steps.upper_bound(c.hi);
   });
   for (auto [at, change] : steps) {
     const double before = history.values[at - 1], after = history.values[at];
-    if (const double drawn = has_ratios(series.kind) ? std::log(after / before) : after - before; std::isfinite(drawn))
-      change = drawn;
+    if (const double drawn = figure.turned(figure.change(before, after)); std::isfinite(drawn)) change = drawn;
     changes.push_back({Class::step, at, at, at, history.values.size(), before, after, change, confirmation_error});
   }
   std::ranges::stable_sort(changes, {}, &Change::position);

@@ -10,6 +10,7 @@
 #include "harness/config/policy.h"
 #include "harness/gate/policy.h"
 #include "harness/git/commits.h"
+#include "harness/model/figure.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/process/untimed.h"
@@ -43,7 +44,7 @@ constexpr Notice<std::string> unlinked_point{
 
 bool is_requested(const ScanRequest& request, const Series& s) {
   const auto& lanes = request.lanes;
-  return ((s.primary && !is_untimed(s)) || request.secondary ||
+  return ((s.primary && !is_untimed(s)) || request.secondary || is_heap_metric(s) ||
           (request.declared && s.judged && is_secondary_metric(s))) &&
          (s.mode == Mode::time || s.mode == Mode::insn) && request.filter.matches(s.benchmark) &&
          std::find(request.impls.begin(), request.impls.end(), s.impl) != request.impls.end() &&
@@ -89,7 +90,7 @@ void narrow_to_known_commits(std::vector<ChangePoint>& changes, const SeriesHist
 std::vector<double> values_on_change_scale(const SeriesHistory& h) {
   const Series& s = h.stored.series;
   const bool is_ratio =
-      has_ratios(s.kind) && std::all_of(h.values.begin(), h.values.end(), [](double v) { return v > 0; });
+      Figure(s).is_ratio() && std::all_of(h.values.begin(), h.values.end(), [](double v) { return v > 0; });
   std::vector<double> out;
   for (const double v : h.values) out.push_back((s.better == Better::more ? -1 : 1) * (is_ratio ? std::log(v) : v));
   return out;
@@ -111,8 +112,8 @@ bool drop_unconfirmed_changes(std::vector<Change>& changes, const SeriesHistory&
                               const ScanRequest& request) {
   const Series& series = h.stored.series;
   if (!has_confirmed_steps_only(series)) return false;
-  const bool needs_pairs =
-      !series.primary && !series.exact && !request.secondary && branch.is_backfill(h.points[0].session);
+  const bool needs_pairs = !series.primary && (!series.exact || is_heap_metric(series)) && !request.secondary &&
+                           branch.is_backfill(h.points[0].session);
   std::erase_if(changes, [&](const Change& c) {
     if (c.kind == Class::drift) return needs_pairs && series.kind == MetricKind::time;
     return needs_pairs ||

@@ -10,6 +10,7 @@
 
 #include "harness/git/commits.h"
 #include "harness/store/commit_names.h"
+#include "harness/text/metric_direction.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/rate.h"
@@ -86,8 +87,8 @@ std::string headline(const ScanResult& scan, std::span<const Block> slower) {
                        noisy == 1 ? "the benchmark is" : "a benchmark is");
   }
   const bool are_times = std::ranges::all_of(slower, [](const Block& block) {
-    return std::ranges::none_of(block.entries,
-                                [](const CurrentChange& c) { return is_secondary_metric(c.history->stored.series); });
+    return std::ranges::none_of(
+        block.entries, [](const CurrentChange& c) { return harness::has_own_words(c.history->stored.series); });
   });
   const char* const word = are_times ? "slower" : "worse";
   if (benchmark_names.size() == 1) return fmt::format("The benchmark became {} and still is", word);

@@ -37,6 +37,25 @@ TEST(NoisySessions, AreOnlyRedForASlowdown) {
   EXPECT_LT(false_alarms, 0.005);
 }
 
+TEST(NoisySessions, AChangeWithinTheToleranceIsSeldomRed) {
+  EXPECT_LE(red_fraction(noise_kind("quiet"), 0.03, 0.03, 100), 0.02);
+  EXPECT_GE(red_fraction(noise_kind("quiet"), 0.01, 0.06, 40), 0.95);
+}
+
+// Prints the table of changes near the tolerance in docs/validation.md. scripts/weekly runs it.
+TEST(NoisySessions, DISABLED_WeeklyNearTheTolerance) {
+  for (const NoiseKind* kind : {&noise_kind("quiet"), &noise_kind("all of them"), &two_speeds}) {
+    for (const double spread : {0.01, 0.02, 0.03}) {
+      const double three = red_fraction(*kind, spread, 0.03, 500), four = red_fraction(*kind, spread, 0.04, 500),
+                   six = red_fraction(*kind, spread, 0.06, 500);
+      std::printf("%s, noise %g: +3 %% %g, +4 %% %g, +6 %% %g\n", std::string(kind->name).c_str(), spread, three, four,
+                  six);
+      EXPECT_LE(three, 0.02);
+      EXPECT_GE(six, 0.95);
+    }
+  }
+}
+
 // Prints the table of docs/validation.md. scripts/weekly runs it.
 TEST(NoisySessions, DISABLED_WeeklyTable) {
   for (const NoiseKind* kind : {&noise_kind("quiet"), &noise_kind("all of them"), &two_speeds}) {

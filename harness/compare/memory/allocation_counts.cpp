@@ -5,6 +5,7 @@
 #include <limits>
 #include <utility>
 
+#include "harness/model/memory_metrics.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/stats/summary.h"
@@ -26,7 +27,7 @@ JudgedAllocations judged_allocations(const AllocationState& state, stats::Contra
                                      double least_change) {
   Series& series = contrast.series;
   series = series_of(state.task.base, state.task.base_arm->listing.lane);
-  series.metric = is_bytes ? "allocated bytes" : "allocations";
+  series.metric = is_bytes ? allocated_metric : "allocations";
   series.unit = is_bytes ? "B" : "allocations";
   series.kind = MetricKind::count;  // even for bytes, because a ratio couldn't describe a change from 0
   series.mode = Mode::insn;
@@ -191,6 +192,7 @@ Task task_for_counting(Task task, double operation_s) {
   counting.turns_for = task.turns_for;
   counting.operation_s = std::max(operation_s, task.operation_s);
   counting.measured_s = task.measured_s;
+  counting.equal_calls = task.equal_calls;
   // A counting process has one number of iterations for all of its benchmarks.
   counting.grouping = task.prepared_s > 0 || task.iterations > 0 ? Grouping::never : Grouping::always;
   return counting;

@@ -65,12 +65,15 @@ std::string why_heap_is_hidden(const Task& task) {
   return "";
 }
 
-gate::Evidence exact_memory_row(const Series& series, double base, double head, gate::Call call, double tolerance) {
+gate::Evidence counted_row(const Series& series, double base, double head, double unseen, gate::Call call,
+                           double tolerance) {
   gate::Evidence row{.contrast = {series, {base}, {head}}, .tolerance = tolerance};
   row.judged.scale = stats::Scale::difference;
   row.judged.tolerance = tolerance * base;
   gate::Judgement& judgement = row.judged.judgement;
-  judgement.lo = judgement.estimate = judgement.hi = head - base;
+  judgement.estimate = head - base;
+  judgement.lo = judgement.estimate - unseen;
+  judgement.hi = judgement.estimate + unseen;
   judgement.call = call;
   return row;
 }
@@ -88,7 +91,9 @@ std::vector<WatchedBenchmark> HeapRunner::screen(std::span<const Task> calibrate
     if (!one.first_run.problem.empty()) continue;
     // A native tool's single batch can't be told apart from those of other benchmarks.
     const Arm& arm = *one.task.base_arm;
-    const bool can_share = arm.suite.kind != SuiteKind::benchmark &&
+    const bool needs_own_time =
+        one.task.equal_calls && chooses_operations(one.task) && std::abs(one.task.equal_calls->time_ratio - 1) > 0.1;
+    const bool can_share = arm.suite.kind != SuiteKind::benchmark && !needs_own_time &&
                            allocation_counter_of(arm.suite.kind)->takes_several(arm.suite, arm.listing);
     one.task.grouping = can_share ? Grouping::if_start_is_slow : Grouping::never;
     runnable.push_back(&one);
@@ -150,8 +155,12 @@ void HeapRunner::store(const Series& series, std::span<const HeapRun> runs) cons
 }
 
 std::vector<HeapRun> HeapRunner::launch(std::vector<const Task*> group, double seconds, bool finds_line) const {
-  Launcher& launcher = context.tools.launcher;
-  AllocationRound round = new_allocation_round(launcher, context.random);
+  return watch_heaps(std::move(group), seconds, context.tools.launcher, context.random, finds_line);
+}
+
+std::vector<HeapRun> watch_heaps(std::vector<const Task*> group, double seconds, Launcher& launcher, Random& random,
+                                 bool finds_line) {
+  AllocationRound round = new_allocation_round(launcher, random);
   round.tasks = std::move(group);
   round.finds_functions = finds_line;
   round.retention_s = seconds;

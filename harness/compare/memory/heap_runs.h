@@ -35,8 +35,13 @@ struct WatchedBenchmark {
 // Returns why the heap of such a suite can't be watched, or "".
 std::string why_heap_is_hidden(const Task& task);
 
-// Returns the row of two figures that need no interval.
-gate::Evidence exact_memory_row(const Series& series, double base, double head, gate::Call call, double tolerance);
+// Returns the row of two counts. It's exact unless they may have missed `unseen`, which becomes its interval.
+gate::Evidence counted_row(const Series& series, double base, double head, double unseen, gate::Call call,
+                           double tolerance);
+
+// Runs both versions of a group's tasks once, for about this long. `finds_line` also logs where memory is allocated.
+std::vector<HeapRun> watch_heaps(std::vector<const Task*> group, double seconds, Launcher& launcher, Random& random,
+                                 bool finds_line = false);
 
 class HeapRunner {
  public:

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "harness/compare/memory/allocation_counts.h"
+#include "harness/compare/memory/outside_memory.h"
 #include "harness/gate/leak_rule.h"
 #include "harness/gate/policy.h"
 #include "harness/model/memory_metrics.h"
@@ -23,6 +24,9 @@ constexpr Notice<std::string, std::string, std::string, std::int64_t, std::strin
     {"effect", "place", "what", "calls", "lane"},
     Urgency::urgent};
 
+// This kind is judged like the others. If it shows more than malloc does, it takes over the row of the retained bytes.
+constexpr LeakKind outside_kind = {resident_growth, gate::leak_proof_bytes};
+
 // Holds one benchmark's runs of growing length, and judges each kind of leak by them.
 class LeakSearch {
  public:
@@ -35,7 +39,7 @@ class LeakSearch {
 
   void add_second_run() {
     const auto has_grown = [&](const LeakKind& kind) { return gate::needs_second_run(growth_of(kind)); };
-    if (is_open() || (failed_run_.problem.empty() && runner_->has_time() && std::ranges::any_of(leak_kinds, has_grown)))
+    if (is_open() || (failed_run_.problem.empty() && runner_->has_time() && std::ranges::any_of(kinds(), has_grown)))
       add_run();
   }
 
@@ -48,7 +52,7 @@ class LeakSearch {
   // Returns how long the quickest leak needs to outgrow any cache or pool.
   double seconds_to_proof() const {
     double seconds = HUGE_VAL;
-    for (const LeakKind& kind : leak_kinds) {
+    for (const LeakKind& kind : kinds()) {
       if (const double rate = judgement(kind).head; rate > 0)
         seconds = std::min(seconds, kind.proof * runs_.back().seconds / (rate * growth_of(kind).back()[1].operations));
     }
@@ -58,40 +62,42 @@ class LeakSearch {
   // `why_open` explains a search that isn't finished. Returns whether a leak fails the gate.
   bool add_results(const std::string& why_open, MetricResults& results) const {
     const Policy& policy = runner_->context.policy;
+    const auto all = kinds();
     bool fails = false;
     const bool has_leak = has_any(LeakCall::leak);
-    for (const LeakKind& kind : leak_kinds) {
-      if (runs_.size() > 1 && (&kind == &leak_kinds.back() || judgement(kind).head > 0))
-        runner_->store(benchmark_->series(kind.metric), runs_);
+    for (const LeakKind& kind : all) {
+      if (runs_.size() > 1 && (&kind == &all.back() || judgement(kind).head > 0))
+        runner_->store(series_of_kind(kind), runs_);
       if (judgement(kind).call != LeakCall::leak) continue;
-      const RetainingLine line = runner_->find_line(*benchmark_, kind.metric);
-      const std::string place =
-          line.place.empty() ? "" : (kind.is_bytes() ? "allocated at " : "started at ") + line.place;
+      const RetainingLine line = is_outside(kind) ? RetainingLine() : runner_->find_line(*benchmark_, kind.metric);
+      const std::string place = is_outside(kind)     ? outside_note
+                                : line.place.empty() ? ""
+                                                     : (kind.is_bytes() ? "allocated at " : "started at ") + line.place;
       results.evidence.push_back(row_of(kind, place, line.requested_fraction));
       const Verdict verdict = gate::decide(results.evidence.back(), policy, today());
       if (verdict.verdict != VerdictKind::slower) continue;
       fails |= shown_as(verdict) == Shown::slower && gate::fails_on(policy, verdict.series, Shown::slower);
-      results.findings.push_back(
-          benchmark_leaks(verdict.series.benchmark, effect_text(verdict), place.empty() ? "" : ", " + place,
-                          kind.is_bytes() ? "memory" : fmt::format("number of {}", kind.metric),
-                          std::llround(growth_of(kind).back()[1].operations), verdict.series.lane));
+      results.findings.push_back(benchmark_leaks(verdict.series.benchmark, effect_text(verdict),
+                                                 place.empty() ? "" : (is_outside(kind) ? ", and " : ", ") + place,
+                                                 kind.is_bytes() ? "memory" : fmt::format("number of {}", kind.metric),
+                                                 std::llround(growth_of(kind).back()[1].operations),
+                                                 verdict.series.lane));
     }
     // A leaked thread also holds bytes. The next gate may confirm those, so `accept` has to know their size.
-    bool has_row_of_bytes = judgement(leak_kinds.back()).call == LeakCall::leak;
-    for (const LeakKind& kind : leak_kinds) {
+    bool has_row_of_bytes = judgement(all.back()).call == LeakCall::leak;
+    for (const LeakKind& kind : all) {
       if (!has_leak || judgement(kind).call != LeakCall::open) continue;
       const gate::Evidence row = row_of(kind, "its other leak rules out longer runs");
       if (!fails && gate::decide(row, policy, today()).accepted.empty()) continue;
       results.evidence.push_back(row);
-      has_row_of_bytes |= &kind == &leak_kinds.back();
+      has_row_of_bytes |= &kind == &all.back();
     }
     if (fails || has_row_of_bytes) return fails;
     const char* const bytes = retained_metric;
-    const auto suspect =
-        std::ranges::find(leak_kinds, LeakCall::open, [&](auto& kind) { return judgement(kind).call; });
+    const auto suspect = std::ranges::find(all, LeakCall::open, [&](auto& kind) { return judgement(kind).call; });
     if (failed_run_.obstacle && !has_leak) {
       results.evidence.push_back({.contrast = {benchmark_->series(bytes), {}, {}}, .obstacle = failed_run_.obstacle});
-    } else if (is_open()) {
+    } else if (is_open() && suspect != all.end()) {
       results.evidence.push_back(row_of(*suspect, "it wasn't run for longer, because " + why_open));
     } else if (const std::string why = why_no_verdict(); !why.empty()) {
       results.evidence.push_back(benchmark_->unchecked_row(bytes, why));
@@ -103,10 +109,35 @@ class LeakSearch {
   }
 
  private:
+  static bool is_outside(const LeakKind& kind) { return std::string_view(kind.metric) == outside_kind.metric; }
+  Series series_of_kind(const LeakKind& kind) const {
+    return benchmark_->series(is_outside(kind) ? retained_metric : kind.metric);
+  }
+
+  std::array<LeakKind, leak_kinds.size()> kinds() const {
+    std::array all = leak_kinds;
+    const gate::LeakJudgement counted = judgement(all.back()), outside = judgement(outside_kind);
+    const bool is_larger =
+        outside.head - outside.base > counted.head - counted.base &&
+        (outside.call == LeakCall::leak || (outside.call == LeakCall::open && counted.call != LeakCall::leak));
+    if (is_larger || (counted.call == LeakCall::none && outside.call != LeakCall::none)) all.back() = outside_kind;
+    return all;
+  }
+
+  // Returns the bytes of a call that the count of the heap may have missed.
+  double unseen_bytes() const {
+    constexpr double few_pages = 32 << 10;
+    const std::optional<gate::LeakRun> outside = outside_growth(runs_.back());
+    double most = 0;
+    for (const gate::HeapGrowth& one : outside ? *outside : growth_of(leak_kinds.back()).back())
+      most = std::max(most, (!outside ? one.error_bytes : one.bytes > few_pages ? one.bytes : 0) / one.operations);
+    return std::ceil(most);
+  }
+
   std::vector<gate::LeakRun> growth_of(const LeakKind& kind) const {
     std::vector<gate::LeakRun> all;
     for (const HeapRun& run : runs_) {
-      std::optional<gate::LeakRun> growth = leak_run_of(run.pair, kind.metric);
+      std::optional<gate::LeakRun> growth = is_outside(kind) ? outside_growth(run) : leak_run_of(run.pair, kind.metric);
       if (!growth) return {};
       // A runtime's pool may add a thread now and then, but not in most calls.
       for (gate::HeapGrowth& one : *growth) one.error_bytes += 0.5 + std::min(run.seconds, one.operations / 8);
@@ -116,7 +147,7 @@ class LeakSearch {
   }
 
   double tolerance_of(const LeakKind& kind) const {
-    return gate::tolerance_of(runner_->context.policy, benchmark_->series(kind.metric), {}).share;
+    return gate::tolerance_of(runner_->context.policy, series_of_kind(kind), {}).share;
   }
 
   gate::LeakJudgement judgement(const LeakKind& kind) const {
@@ -132,7 +163,7 @@ class LeakSearch {
   }
 
   bool has_any(LeakCall call) const {
-    return std::ranges::any_of(leak_kinds, [&](const LeakKind& kind) { return judgement(kind).call == call; });
+    return std::ranges::any_of(kinds(), [&](const LeakKind& kind) { return judgement(kind).call == call; });
   }
 
   void keep(const HeapRun& run) {
@@ -141,8 +172,9 @@ class LeakSearch {
     if (!runs_.empty() || !run.has_head_crashed()) return;
     // A quick benchmark uses up its files or threads at once, and only a few calls can show that.
     constexpr double few_calls = 200;
-    const HeapRun brief =
-        runner_->run(benchmark_->task, std::min(run.seconds, few_calls * benchmark_->task.operation_s));
+    Task task = benchmark_->task;
+    task.equal_calls.reset();  // An even shorter time would be over after one call.
+    const HeapRun brief = runner_->run(task, std::min(run.seconds, few_calls * task.operation_s));
     if (brief.problem.empty()) runs_.push_back(brief);
   }
 
@@ -162,13 +194,19 @@ class LeakSearch {
   gate::Evidence row_of(const LeakKind& kind, const std::string& note, double requested_fraction = 1) const {
     const auto [call, base, head] = judgement(kind);
     const double steps = head >= 10 ? 1 : head >= 0.5 ? 10 : 1e4;  // in each byte, file or thread
+    // The kernel counts whole pages.
+    const double unseen = is_outside(kind)
+                              ? std::ceil(growth_of(kind).back()[1].error_bytes / growth_of(kind).back()[1].operations)
+                          : std::string_view(kind.metric) == retained_metric ? unseen_bytes()
+                                                                             : 0;
     const auto rounded = [&](double value) { return std::round(steps * value * requested_fraction) / steps; };
-    gate::Evidence row = exact_memory_row(benchmark_->series(kind.metric), rounded(base), rounded(head),
-                                          call == LeakCall::leak   ? gate::Call::suspect
-                                          : call == LeakCall::none ? gate::Call::same
-                                                                   : gate::Call::unsure,
-                                          tolerance_of(kind));
-    row.judged.judgement.note = note;
+    gate::Evidence row = counted_row(series_of_kind(kind), rounded(base), rounded(head), unseen,
+                                     call == LeakCall::leak   ? gate::Call::suspect
+                                     : call == LeakCall::none ? gate::Call::same
+                                                              : gate::Call::unsure,
+                                     tolerance_of(kind));
+    row.judged.judgement.note =
+        is_outside(kind) && call != LeakCall::leak ? fmt::format("{}; {}", outside_note, note) : note;
     return row;
   }
 

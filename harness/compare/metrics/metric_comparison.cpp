@@ -13,7 +13,9 @@
 #include "harness/compare/times/long_runs.h"
 #include "harness/compare/times/overruled_slowdowns.h"
 #include "harness/model/notice.h"
+#include "harness/pairing/equal_calls.h"
 #include "harness/process/adapter.h"
+#include "harness/stats/summary.h"
 #include "harness/text/effect_text.h"
 #include "harness/text/plural.h"
 #include "harness/text/quantity.h"
@@ -67,20 +69,20 @@ PairedTask reduced_to(const ReportedMetric& metric, const PairedTask& paired) {
   return reduced;
 }
 
-// A percentile from a shared core includes the other version's turns. If nobody has declared it as a tail, its pairs so
-// far are of no use.
-void start_again_in_turns(BenchmarkState& state) {
-  for (Task* task : {&state.measured.task, state.usual_task ? &*state.usual_task : &state.measured.task}) {
-    task->turns_for = NoSharingReason::tail_metric;
-    task->pairing = best_pairing(*task);
+// Drops the metric's pairs so far, and changes the task of its next ones.
+void start_again(BenchmarkState& state, const std::function<void(Task&)>& change, bool keeps_pairs = false) {
+  for (Task* task : {&state.measured.task, &state.fresh.task, &state.long_pairs.task,
+                     state.usual_task ? &*state.usual_task : &state.measured.task}) {
+    if (task->base_arm != nullptr) change(*task);
   }
+  if (keeps_pairs) return;
   state.measured.pairs.clear();
   state.fresh = {};
   if (state.long_pairs.task.is_long) require_long_pair(state);
 }
 
-// A metric begins with the pairs that the time has had, so most need no others.
-BenchmarkState state_of_metric(const BenchmarkState& benchmark, const ReportedMetric& metric) {
+// A metric begins with the pairs that the time has had, if their calls are equal. Without a launcher, no more follow.
+BenchmarkState state_of_metric(const BenchmarkState& benchmark, const ReportedMetric& metric, Launcher* launcher) {
   BenchmarkState state{.measured = reduced_to(metric, benchmark.measured),
                        .fresh = reduced_to(metric, benchmark.fresh),
                        .usual_task = benchmark.usual_task,
@@ -92,14 +94,61 @@ BenchmarkState state_of_metric(const BenchmarkState& benchmark, const ReportedMe
                        .has_long_runs_in_turn = benchmark.has_long_runs_in_turn,
                        .metric = std::make_shared<const ReportedMetric>(metric)};
   if (state.usual_task) state.usual_task->grouping = Grouping::never;
-  if (state.measured.task.pairing == Pairing::twin && is_named_like_tail(metric.series)) start_again_in_turns(state);
+  const auto equal_calls = launcher != nullptr ? plan_equal_calls(benchmark.measured, *launcher) : std::nullopt;
+  const bool can_fail = metric.is_gated && launcher != nullptr;
+  start_again(
+      state, [&](Task& task) { task.equal_calls = equal_calls; },
+      has_equal_calls(benchmark.measured) || (metric.is_level && !can_fail));
+  // A percentile from a shared core includes the other version's turns.
+  if (state.measured.task.pairing == Pairing::twin && is_named_like_tail(metric.series)) {
+    start_again(state, [](Task& task) {
+      task.turns_for = NoSharingReason::tail_metric;
+      task.pairing = best_pairing(task);
+    });
+  }
   if (state.long_pairs.task.is_long && (metric.depends_on_length || metric.needs_more_calls)) {
     switch_to_long_runs(state, {});
     state.long_run_note = metric.needs_more_calls ? "judged by long runs, because short ones have too few calls for it"
                                                   : "judged by long runs, because it depends on a run's length";
   }
-  if (metric.is_sum) state.remark = "compared per call, because it adds up over the iterations";
   return state;
+}
+
+// Says what was assumed if the tool made more calls in one version. Returns whether those could explain a change, which
+// then has no verdict.
+bool allow_for_unequal_calls(const BenchmarkState& state, gate::Evidence& row) {
+  constexpr double max_calls_difference = 0.1;  // A tool that only takes a time may miss by this much.
+  const ReportedMetric& metric = *state.metric;
+  if (row.obstacle || metric.is_level) return false;
+  std::vector<double> ratios;
+  for (const auto& [base, head] : state.measured.pairs)
+    ratios.push_back(double(head.samples[0].iterations) / double(base.samples[0].iterations));
+  const double calls = stats::median(ratios), distance = std::abs(std::log(calls));
+  if (distance <= max_calls_difference) return false;
+  row.remark =
+      fmt::format("its tool made {:.2g} times as many calls in the new version, so {}", calls,
+                  metric.is_exact_sum ? "it's compared per call" : "this assumes that it doesn't depend on them");
+  const double change = std::abs(std::log(stats::median(row.contrast.head) / stats::median(row.contrast.base)));
+  gate::Judgement& judgement = row.judged.judgement;
+  if (metric.is_exact_sum || judgement.call == gate::Call::same || !(change <= distance + max_calls_difference))
+    return false;
+  judgement.call = gate::Call::unsure;
+  judgement.note.clear();
+  row.remark = fmt::format(
+      "its tool made {:.2g} times as many calls in the new version, which may explain the change; give the benchmark a "
+      "fixed number of iterations",
+      calls);
+  row.recheck.reset();
+  row.far_slower_pairs = 0;
+  return true;
+}
+
+// A verdict only holds finite numbers, so its note has the others.
+void note_infinity(gate::Evidence& row) {
+  if (row.obstacle) return;
+  const double base = stats::median(row.contrast.base), head = stats::median(row.contrast.head);
+  if (std::isinf(base) || std::isinf(head))
+    row.remark = fmt::format("the old version reports {:.4g}, and the new one {:.4g}", base, head);
 }
 
 void measure_metrics(std::span<BenchmarkState> metrics, const ComparisonContext& context, double limit_s) {
@@ -169,13 +218,15 @@ void add_metric_results(std::span<const BenchmarkState> metrics, const Policy& p
   for (const BenchmarkState& state : metrics) {
     const ReportedMetric& metric = *state.metric;
     gate::Evidence evidence = gate::in_own_units(evidence_of(state), metric.scale, metric.series);
+    const bool is_explained = allow_for_unequal_calls(state, evidence);
+    note_infinity(evidence);
     const Verdict verdict = gate::decide(evidence, policy, today());
     const auto edit = std::ranges::find_if(
         edits, [&](const gate::Evidence& row) { return is_same_metric(row.contrast.series, metric.series); });
     if (verdict.verdict == VerdictKind::failed) {  // A crash concerns the whole benchmark, so one row is enough.
       if (failed.emplace(state.measured.task.head_arm, state.name()).second) results.evidence.push_back(evidence);
     } else if (!metric.is_gated) {
-      if (is_worth_remark(verdict, state)) results.findings.push_back(metric_remark(verdict));
+      if (!is_explained && is_worth_remark(verdict, state)) results.findings.push_back(metric_remark(verdict));
     } else if (verdict.verdict == VerdictKind::unsure && is_rarely_reported(state)) {
       results.findings.push_back(metric_warning(metric.series, "most runs don't report it, so it isn't judged"));
     } else if (edit == edits.end() || verdict.verdict == VerdictKind::slower) {
@@ -202,7 +253,7 @@ MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<
       if ((!only.empty() && series.metric != only) || (skips_metric && skips_metric(series))) continue;
       const auto is_its_row = [&](const gate::Evidence& row) { return is_same_metric(row.contrast.series, series); };
       if (const std::optional<ReportedMetric> metric = examine_metric(benchmark, series, context.policy)) {
-        metrics.push_back(state_of_metric(benchmark, *metric));
+        metrics.push_back(state_of_metric(benchmark, *metric, &context.tools.launcher));
       } else if (series.judged && std::ranges::none_of(edits, is_its_row)) {
         edits.push_back(dropped_metric(series));
       }
@@ -229,8 +280,8 @@ std::vector<gate::Evidence> estimate_metrics(std::span<const BenchmarkState> sta
   for (const BenchmarkState& benchmark : states) {
     for (const Series& series : metrics_of(benchmark)) {
       const std::optional<ReportedMetric> metric = examine_metric(benchmark, series, policy);
-      if (!metric || !metric->is_gated || metric->is_sum) continue;  // A history draws a sum as it was reported.
-      BenchmarkState state = state_of_metric(benchmark, *metric);
+      if (!metric || !metric->is_gated) continue;
+      BenchmarkState state = state_of_metric(benchmark, *metric, nullptr);
       if (state.measured.pairs.empty()) continue;
       state.needs_long_run = false;
       state.judged = gate::judge(contrast_of(state.measured), gate::Tolerance(metric->scale.tolerance, true), true);

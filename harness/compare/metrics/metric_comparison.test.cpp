@@ -172,19 +172,72 @@ TEST_F(DeclaredMetrics, LongPairsJudgeOneThatDependsOnTheLength) {
   EXPECT_THAT(row.note, testing::HasSubstr("depends on a run's length"));
 }
 
-TEST_F(DeclaredMetrics, ASumIsComparedPerCallButAGaugeIsNot) {
-  launcher_.benchmarks["shop"] = scattered(1e-5, 0.5);
-  for (const double per_call : {3.0, 4.0}) {
-    report({.name = "misses"},
-           [&](bool is_head, double calls) { return calls * ((is_head ? per_call : 3) + normal(0.01)); });
+// Each round draws a kind of figure, a change of speed, a tool, and whether the figure has doubled.
+TEST_F(DeclaredMetrics, SpeedNeverChangesAVerdictAndADoublingIsAlwaysFound) {
+  const auto between = [&](double low, double high) {
+    return low * std::pow(high / low, std::uniform_real_distribution<>()(random_));
+  };
+  for (int round = 0; round < 90; ++round) {
+    const double fixed = between(1e3, 1e6), capacity = between(100, 4000), time_ratio = between(0.05, 20);
+    const std::vector<std::pair<const char*, std::function<double(double calls, double factor)>>> shapes = {
+        {"sum", [](double calls, double factor) { return 3 * factor * calls; }},
+        {"level", [=](double, double factor) { return factor * fixed; }},
+        {"fixed_and_sum", [=](double calls, double factor) { return factor * (fixed + calls); }},
+        {"cache", [=](double calls, double factor) { return std::min(calls, factor * capacity); }},
+        {"p99-ns", [=](double calls, double factor) { return fixed * (calls >= 100 ? factor : 0.1); }}};
+    const auto& shape = shapes[std::size_t(round) % shapes.size()];
+    const int tool = round / 5 % 3;  // It has fixed iterations, takes their number, or only takes a time.
+    const bool has_doubled = round / 15 % 2 == 1;
+    const double noise = random_() % 2 == 0 ? 0 : 0.01;
+    launcher_.benchmarks["shop"] = scattered(1e-5, time_ratio);
+    launcher_.accepts_iterations = tool == 1;
+    launcher_.run_length = nullptr;
+    if (tool > 0) launcher_.run_length = [&](double asked_s) { return asked_s * std::exp(normal(0.03)); };
+    report({.name = shape.first}, [&](bool is_head, double calls) {
+      return shape.second(calls, is_head && has_doubled ? 2 : 1) * (1 + noise * normal(1));
+    });
     const Verdict row = metric_row();
-    EXPECT_EQ(row.verdict, per_call == 3 ? "same" : "slower");
-    EXPECT_NEAR(*row.head_median, per_call, 0.05);
+    SCOPED_TRACE(testing::Message() << "round " << round << ": " << shape.first << ", tool " << tool << ", "
+                                    << time_ratio << " times the time; " << row.note);
+    EXPECT_EQ(row.verdict, has_doubled ? "slower" : "same");
+    if (shape.first == std::string("cache")) continue;  // A short run may only fill a part of it.
+    EXPECT_NEAR(row.head_median.value_or(0) / row.base_median.value_or(0), has_doubled ? 2 : 1, 0.2);
   }
-  report({.name = "peak"}, [&](bool is_head, double) { return (is_head ? 180 : 100) + normal(0.1); });
-  EXPECT_NEAR(*metric_row().change, 80, 1);
-  report({.name = "peak"}, [](bool is_head, double calls) { return 100 + (is_head ? calls : 0); });
-  EXPECT_EQ(metric_row().verdict, "slower") << "it only grows in the new version";
+}
+
+TEST_F(DeclaredMetrics, AToolThatIgnoresTheTimeGetsNoVerdictFromAGuess) {
+  launcher_.run_length = [](double) { return 0.1; };
+  for (const double time_ratio : {0.4, 2.5}) {
+    launcher_.benchmarks["shop"] = scattered(1e-5, time_ratio);
+    report({.name = "misses"}, [](bool, double calls) { return 1000 + calls; });
+    Verdict row = metric_row();
+    EXPECT_EQ(row.verdict, "unsure");
+    EXPECT_THAT(row.note, testing::HasSubstr("times as many calls"));
+    report({.name = "misses"}, [](bool is_head, double) { return is_head ? 1000 : 100; });
+    row = metric_row();
+    EXPECT_EQ(row.verdict, "slower") << "no number of calls explains ten times as many";
+    EXPECT_THAT(row.note, testing::HasSubstr("assumes"));
+  }
+}
+
+TEST_F(DeclaredMetrics, MayBeZeroOrInfiniteOrChangeByOrdersOfMagnitude) {
+  const std::vector<double> values = {0, 1e-9, 100, 1e15, HUGE_VAL};
+  for (const Better better : {Better::less, Better::more}) {
+    for (const double base : values) {
+      for (const double head : values) {
+        report({.name = "ratio", .better = better},
+               [&](bool is_head, double) { return (is_head ? head : base) * (1 + normal(0.001)); });
+        const Verdict row = metric_row();
+        SCOPED_TRACE(testing::Message() << base << " to " << head << "; " << row.note);
+        EXPECT_EQ(row.verdict, base == head ? "same" : (head > base) == (better == Better::less) ? "slower" : "faster");
+        if (std::isinf(head)) {
+          EXPECT_THAT(row.note, testing::HasSubstr("the new one inf"));
+        } else {
+          EXPECT_NEAR(row.head_median.value_or(-1), head, 0.01 * head);
+        }
+      }
+    }
+  }
 }
 
 TEST_F(DeclaredMetrics, APercentileGetsEnoughCallsOrSaysSo) {

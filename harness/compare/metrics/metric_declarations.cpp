@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "harness/compare/metrics/reported_metric.h"
+#include "harness/gate/policy.h"
 #include "harness/model/notice.h"
 #include "harness/stats/summary.h"
 #include "harness/text/text.h"
@@ -113,6 +114,23 @@ std::vector<Finding> find_unmatched_declarations(std::span<const BenchmarkState>
                              ? metric_not_judged(name, metric, "no benchmark reports it; check its name in bench.toml")
                              : metric_not_seen(name, metric));
     }
+  }
+  return findings;
+}
+
+std::vector<Finding> find_unfit_minimums(const Policy& policy, std::span<const Verdict> verdicts) {
+  std::vector<Finding> findings;
+  for (const Override& o : policy.overrides) {
+    const auto is_named = [&](const Verdict& v) {
+      return gate::fits(o.benchmarks, o.lane, v.series) && glob_matches(o.metric, v.series.metric);
+    };
+    const auto is_fit = [&](const Verdict& v) { return is_named(v) && gate::minimum_fits(o, v.series); };
+    const auto row = std::ranges::find_if(verdicts, is_named);
+    if (!o.minimum || o.metric.empty() || row == verdicts.end() || std::ranges::any_of(verdicts, is_fit)) continue;
+    findings.push_back(metric_warning(
+        row->series, fmt::format("the minimum of {} has another unit, so it's ignored; write it like {}",
+                                 gate::minimum_text(*o.minimum),
+                                 row->series.kind == MetricKind::time ? R"(minimum = "20ns")" : "minimum = 10")));
   }
   return findings;
 }

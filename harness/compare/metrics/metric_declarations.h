@@ -18,6 +18,9 @@ gate::Evidence dropped_metric(const Series& series);
 // Names the declared metrics that no benchmark reports, and those that only the new version reports.
 std::vector<Finding> find_unmatched_declarations(std::span<const BenchmarkState> states);
 
+// Names the metrics that an override gives a minimum in a unit that isn't theirs.
+std::vector<Finding> find_unfit_minimums(const Policy& policy, std::span<const Verdict> verdicts);
+
 // Returns the warning that a metric couldn't be judged as it was declared.
 Finding metric_warning(const Series& series, const std::string& why);
 

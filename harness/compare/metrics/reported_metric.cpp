@@ -12,6 +12,8 @@ namespace {
 
 struct MetricReading {
   double value, calls;
+
+  double per_call() const { return value / calls; }
 };
 using MetricReadings = std::vector<MetricReading>;
 
@@ -19,76 +21,51 @@ std::optional<MetricReading> read_metric(const Launch& launch, const Series& ser
   const Sample* const sample = sample_of_metric(launch, series.metric);
   if (sample == nullptr || sample->series.unit != series.unit) return std::nullopt;
   const double value = stats::median(sample->values), calls = double(primary_sample(launch).iterations);
-  return std::isfinite(value) ? std::optional(MetricReading{value, std::max(calls, 1.0)}) : std::nullopt;
+  return std::isnan(value) ? std::nullopt : std::optional(MetricReading{value, std::max(calls, 1.0)});
 }
 
 // The values of one version. If its runs were all about equally long, they count as long ones.
 struct ValuesByLength {
   std::vector<double> short_runs = {}, long_runs = {};
+  double length_ratio = 1;
 
   explicit ValuesByLength(const MetricReadings& readings) {
     constexpr double min_length_ratio = 4;
     const double most_calls = std::ranges::max(readings, {}, &MetricReading::calls).calls;
+    length_ratio = most_calls / std::ranges::min(readings, {}, &MetricReading::calls).calls;
     for (const auto& [value, calls] : readings) {
       if (2 * calls > most_calls) long_runs.push_back(value);
       if (min_length_ratio * calls <= most_calls) short_runs.push_back(value);
     }
   }
-};
 
-// Whether two runs of different length have exactly the same value for each call.
-bool is_proportional_to_calls(MetricReadings readings) {
-  const auto per_call = [](const MetricReading& one) { return one.value / one.calls; };
-  std::ranges::sort(readings, {}, per_call);
-  return std::ranges::adjacent_find(readings, [&](const MetricReading& a, const MetricReading& b) {
-           return a.calls != b.calls && std::abs(per_call(a) / per_call(b) - 1) < 1e-6;
-         }) != readings.end();
-}
-
-// A metric is a sum if most of a long run's value comes from its additional calls. If only the new version's value
-// grows that way, it's a gauge that has become worse.
-bool adds_up_over_calls(const std::array<MetricReadings, 2>& sides) {
-  std::optional<bool> grows;
-  for (const MetricReadings& side : sides) {
-    const ValuesByLength values(side);
-    const double in_long_run = std::abs(stats::median(values.long_runs));
-    if (values.short_runs.empty() || in_long_run == 0) continue;
-    grows = grows.value_or(true) && in_long_run >= 2 * std::abs(stats::median(values.short_runs));
+  // Returns the log ratio of long runs to short ones, or 0 if there's none.
+  double growth() const {
+    const double growth = short_runs.empty() ? 0 : std::log(stats::median(long_runs) / stats::median(short_runs));
+    return std::isfinite(growth) ? growth : 0;
   }
-  if (grows) return *grows;
-  MetricReadings both = sides[0];
-  both.insert(both.end(), sides[1].begin(), sides[1].end());
-  return is_proportional_to_calls(std::move(both));
-}
+};
 
 // Returns 1 if long runs have clearly higher values than short ones, -1 if they have lower ones, and otherwise 0.
 int trend_with_length(const ValuesByLength& values, double allowed_change) {
   if (values.short_runs.size() < 2) return 0;
   const auto [lowest, highest] = std::ranges::minmax(values.short_runs);
   const double change = stats::median(values.long_runs) - stats::median(values.short_runs);
-  if (std::abs(change) <= 2 * std::max(allowed_change, highest - lowest)) return 0;
+  if (!(std::abs(change) > 2 * std::max(allowed_change, highest - lowest))) return 0;
   return change > 0 ? 1 : -1;
 }
 
-double least_change_of(const Benchmark& benchmark, const Series& series, const Policy& policy) {
-  if (const std::optional<Minimum> minimum = gate::in_force(policy, series).minimum) return minimum->value;
+double declared_minimum(const Benchmark& benchmark, const Series& series) {
   const auto declared = std::ranges::find(benchmark.metrics, series.metric, &MetricInfo::name);
   if (declared == benchmark.metrics.end()) return 0;
   std::string unit = declared->unit;
   return declared->least_change * scale_to_base(unit);
 }
 
-// A share or a tail may grow with the length of a run, but never by adding up.
-bool may_be_sum(const Task& task, const Series& series) {
-  const auto is_tail = [&](const MetricInfo& one) { return one.name == series.metric && one.is_tail; };
-  return series.kind != MetricKind::share && std::ranges::none_of(task.base.metrics, is_tail) &&
-         std::ranges::none_of(task.base_arm->suite.metrics, is_tail) &&
-         calls_for_percentile(task.base, series.metric) == 0;
-}
-
 }  // namespace
 
 std::optional<std::array<Launch, 2>> ReportedMetric::reduce(const std::array<Launch, 2>& pair) const {
+  constexpr double max_corrected_ratio = 0.4;  // Google Benchmark's search may end a step early.
   std::array<Launch, 2> reduced;
   for (const std::size_t side : {0u, 1u}) {
     const std::optional<MetricReading> reading = read_metric(pair[side], series);
@@ -99,7 +76,9 @@ std::optional<std::array<Launch, 2>> ReportedMetric::reduce(const std::array<Lau
     launch.pairing = pair[side].pairing;
     launch.elapsed_ns = pair[side].elapsed_ns;
     launch.layout_seed = pair[side].layout_seed;
-    launch.samples = {scale.sample_for_rule(series, is_sum ? reading->value / reading->calls : reading->value)};
+    const double missing_calls = side == 0 ? 0 : std::log(double(reduced[0].samples[0].iterations) / reading->calls);
+    const double power = is_exact_sum ? 1 : std::abs(missing_calls) <= max_corrected_ratio ? power_of_calls : 0;
+    launch.samples = {scale.sample_for_rule(series, reading->value * std::exp(power * missing_calls))};
     launch.samples[0].iterations = std::int64_t(reading->calls);
   }
   return reduced;
@@ -124,28 +103,29 @@ std::optional<ReportedMetric> examine_metric(const BenchmarkState& benchmark, co
   }
   if (sides[0].empty()) return std::nullopt;
   const Task& task = benchmark.measured.task;
-  ReportedMetric metric{.series = series,
-                        .is_gated = series.judged && has_metric(policy.metrics, Metric::declared),
-                        .is_sum = may_be_sum(task, series) && adds_up_over_calls(sides)};
+  ReportedMetric metric{.series = series, .is_gated = series.judged && has_metric(policy.metrics, Metric::declared)};
   gate::Contrast values{series, {}, {}};
   for (const std::size_t side : {0u, 1u}) {
-    for (MetricReading& reading : sides[side]) {
-      if (metric.is_sum) reading.value /= reading.calls;
-      (side == 0 ? values.base : values.head).push_back(reading.value);
-    }
+    for (const MetricReading& reading : sides[side]) (side == 0 ? values.base : values.head).push_back(reading.value);
   }
   const double tolerance = gate::tolerance_of(policy, series, {}).share;
-  const double least_change = least_change_of(task.base, series, policy);
-  metric.scale = gate::choose_scale(values, tolerance, least_change);
+  const Figure figure = gate::figure_of(policy, series, declared_minimum(task.base, series));
+  metric.scale = gate::choose_scale(values, figure, tolerance);
 
   const ValuesByLength base(sides[0]), head(sides[1]);
   const double allowed_change = metric.scale.tolerance * metric.scale.unit;
-  metric.depends_on_length = trend_with_length(base, allowed_change) * trend_with_length(head, allowed_change) > 0;
+  const int base_trend = trend_with_length(base, allowed_change), head_trend = trend_with_length(head, allowed_change);
+  // Noise can feign a small trend in one version.
+  metric.depends_on_length = base_trend != 0 && (head_trend == base_trend || std::abs(base.growth()) > std::log(2.0));
+  metric.is_level = base.short_runs.size() > 1 && head.short_runs.size() > 1 && base_trend == 0 && head_trend == 0;
+  if (base_trend != 0) metric.power_of_calls = std::clamp(base.growth() / std::log(base.length_ratio), -1.0, 1.0);
+  const auto [least, most] = std::ranges::minmax(sides[0], {}, &MetricReading::per_call);
+  metric.is_exact_sum = base.length_ratio > 1.001 && least.value > 0 && most.per_call() < (1 + 1e-6) * least.per_call();
   const auto [shortest, longest] = std::ranges::minmax(sides[0], {}, &MetricReading::calls);
   metric.needs_more_calls =
       shortest.calls < std::min(longest.calls, percentile_call_factor * calls_for_percentile(task.base, series.metric));
   if (metric.depends_on_length || metric.needs_more_calls || task.is_long)
-    metric.scale = gate::choose_scale({series, base.long_runs, head.long_runs}, tolerance, least_change);
+    metric.scale = gate::choose_scale({series, base.long_runs, head.long_runs}, figure, tolerance);
   return metric;
 }
 

@@ -16,9 +16,12 @@ struct ReportedMetric {
   Series series;
   gate::FigureScale scale = {};
   bool is_gated = false;  // Otherwise, a clear change only gets a remark.
-  bool is_sum = false;    // It adds up over the iterations, so it's divided by them.
-  // Both versions report other values in long runs than in short ones.
-  bool depends_on_length = false;
+  // If a tool only comes close to equal calls, the value is corrected by this power of their ratio: 1 for a sum, and 0
+  // for a level. The calls differ in both directions, so a wrong power only adds noise.
+  double power_of_calls = 0;
+  bool is_exact_sum = false;       // The old version's value was the same for each call, in runs of different lengths.
+  bool is_level = false;           // Each version reports the same in long runs as in short ones.
+  bool depends_on_length = false;  // They clearly don't.
   // A percentile needs long runs, because short ones have too few calls for it.
   bool needs_more_calls = false;
 

@@ -28,6 +28,7 @@
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/notes.h"
 #include "harness/gate/policy.h"
+#include "harness/model/figure.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/deferred.h"
 #include "harness/pairing/overlap.h"
@@ -198,7 +199,7 @@ void predict_pairs_from_history(std::span<BenchmarkState> states, const Remember
 std::string change_so_far(const PairedTask& task) {
   constexpr std::size_t min_pairs = 3;
   const gate::Contrast contrast = contrast_of(task);
-  if (contrast.base.size() < min_pairs || !has_ratios(contrast.series.kind)) return "";
+  if (contrast.base.size() < min_pairs || !Figure(contrast.series).is_ratio()) return "";
   const double base = stats::median(contrast.base), head = stats::median(contrast.head);
   return base > 0 && head > 0 ? fmt::format(", at {:+.1f} %", 100 * (head / base - 1)) : "";
 }

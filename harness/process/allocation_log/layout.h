@@ -25,6 +25,8 @@ struct Header {
 struct Handles {
   std::int32_t files = 0, threads = 0;
   std::int32_t is_newest_a_socket = 0, is_out_of_files = 0;
+  // The kernel's count of anonymous memory, or 0, and its highest since the first reading of a CPU clock or of any.
+  std::int64_t resident_bytes = 0, resident_peak = 0;
 };
 
 // The heap's highest level, and the number of the allocation that reached it last.
@@ -42,6 +44,7 @@ struct Reading {
   std::int64_t lowest_live_bytes = 0;  // since the reading before this one
   std::uint64_t number = 0;            // counts the readings of all threads and clocks
   Peak peak = {};                      // since the reading before this one in the file
+  std::int64_t trough_bytes = 0;       // the lowest level since then
   Handles handles = {};                // They're only counted in a run that looks for leaks.
 };
 

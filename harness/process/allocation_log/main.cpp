@@ -1,6 +1,6 @@
-// swarmperf-allocations.so: counts the calls to malloc and related functions, and logs the totals whenever the program
-// reads a clock. allocation_log.h explains how the totals become counts per operation. The library is never loaded into
-// timed runs.
+// swarmperf-allocations.so: counts the calls to malloc, new and related functions, and logs the totals whenever the
+// program reads a clock. allocation_log.h explains how the totals become counts per operation. The library is never
+// loaded into timed runs.
 #include <fcntl.h>
 #include <link.h>
 #include <sys/mman.h>
@@ -12,6 +12,7 @@
 
 #include "harness/process/allocation_log/handles.h"
 #include "harness/process/allocation_log/layout.h"
+#include "harness/process/allocation_log/resident.h"
 #include "harness/process/fair_clock/next.h"
 #include "harness/process/fair_clock/system_call.h"
 
@@ -27,6 +28,9 @@ EXPORTED std::uint64_t swarmperf_allocation_bytes = 0;
 EXPORTED int swarmperf_allocations_paused = 0;
 EXPORTED std::int64_t swarmperf_live_bytes = 0;         // This one goes on during a pause.
 EXPORTED allocation_log::Peak swarmperf_peaks[2] = {};  // one for each ring of readings
+EXPORTED std::int64_t swarmperf_troughs[2] = {};
+EXPORTED std::int64_t swarmperf_resident_peak = 0;
+EXPORTED std::int64_t swarmperf_read_resident() noexcept;  // also raises that peak
 }
 
 namespace {
@@ -37,7 +41,7 @@ using harness::address_of;
 using harness::system_call;
 
 // The log is a ring buffer. Only the last readings are needed, because they enclose the batches that are counted.
-constexpr std::size_t max_readings = std::size_t(1) << 21;
+constexpr std::size_t max_readings = std::size_t(1) << 21, prefaulted_readings = std::size_t(1) << 16;
 
 struct AddressRange {
   std::uintptr_t start, end;
@@ -58,6 +62,7 @@ Stack* stacks = nullptr;
 std::uint64_t reading_count = 0, program_calls = 0;
 thread_local bool is_in_nested_call = false;  // dlsym() and backtrace() allocate
 thread_local std::int32_t thread_id = 0;
+thread_local std::uint64_t counted_in_thread = 0;  // allocations and releases
 bool counts_handles = false;
 
 // Locked instructions would triple the time of code that allocates many small objects.
@@ -68,17 +73,20 @@ Number add_to(Number& total, Number more) {
 }
 
 // Counting takes dozens of system calls, so a clock that's read in a loop only causes it once a millisecond.
-allocation_log::Handles recent_handles(clockid_t clock, std::int64_t ns, bool must_count) {
+allocation_log::Handles recent_handles(clockid_t clock, std::int64_t ns, bool must_count, bool is_first) {
   constexpr unsigned clocks = 8;
   thread_local std::int64_t counted_ns[clocks] = {};
   thread_local allocation_log::Handles handles;
   static bool is_counting = false;  // Two threads would see each other's probes.
   std::int64_t& last_ns = counted_ns[unsigned(clock) % clocks];
-  if (!counts_handles || (!must_count && ns - last_ns < 1'000'000)) return handles;
+  if (!counts_handles || (!must_count && !is_first && ns - last_ns < 1'000'000)) return handles;
   // The wait is limited, because a signal handler or a forked child would wait in vain.
   for (int tries = 0; __atomic_test_and_set(&is_counting, __ATOMIC_ACQUIRE) && tries < 1000; ++tries)
     system_call(SYS_sched_yield);
   handles = allocation_log::count_handles();
+  if (is_first) __atomic_store_n(&swarmperf_resident_peak, 0, __ATOMIC_RELAXED);
+  handles.resident_bytes = swarmperf_read_resident();
+  handles.resident_peak = __atomic_load_n(&swarmperf_resident_peak, __ATOMIC_RELAXED);
   __atomic_clear(&is_counting, __ATOMIC_RELEASE);
   last_ns = ns;
   return handles;
@@ -107,11 +115,16 @@ void count_free(const void* block, std::size_t usable_bytes) {
   const std::int64_t live = add_to(swarmperf_live_bytes, -std::int64_t(usable_bytes));
   if (live < __atomic_load_n(&lowest_live_bytes, __ATOMIC_RELAXED))
     __atomic_store_n(&lowest_live_bytes, live, __ATOMIC_RELAXED);
+  for (std::int64_t& trough : swarmperf_troughs) {
+    if (live < __atomic_load_n(&trough, __ATOMIC_RELAXED)) __atomic_store_n(&trough, live, __ATOMIC_RELAXED);
+  }
+  ++counted_in_thread;
   if (stacks != nullptr && block != nullptr) release_slot(block);
 }
 
 void* count_allocation(void* block, std::size_t bytes, const void* caller) {
   const std::size_t usable_bytes = size_of(block);
+  ++counted_in_thread;
   const std::int64_t live = add_to(swarmperf_live_bytes, std::int64_t(usable_bytes));
   for (allocation_log::Peak& peak : swarmperf_peaks) {
     if (live < __atomic_load_n(&peak.live_bytes, __ATOMIC_RELAXED)) continue;
@@ -174,13 +187,66 @@ Item* reserve(std::size_t items) {
   return memory == MAP_FAILED ? nullptr : static_cast<Item*>(memory);
 }
 
+bool belongs_to_allocator(void* function) {
+  Dl_info own, allocator;
+  return dladdr(function, &own) != 0 && dladdr(dlsym(RTLD_NEXT, "malloc"), &allocator) != 0 &&
+         own.dli_fbase == allocator.dli_fbase;
+}
+
 // Another library's malloc_usable_size() would misread the allocator's blocks.
 void find_usable_size() {
   void* const function = dlsym(RTLD_NEXT, "malloc_usable_size");
-  Dl_info own, allocator;
-  if (dladdr(function, &own) != 0 && dladdr(dlsym(RTLD_NEXT, "malloc"), &allocator) != 0 &&
-      own.dli_fbase == allocator.dli_fbase)
-    usable_size = reinterpret_cast<std::size_t (*)(void*)>(function);
+  if (belongs_to_allocator(function)) usable_size = reinterpret_cast<std::size_t (*)(void*)>(function);
+}
+
+// The original of one form of `new` or `delete`. All forms have at most three arguments, which are passed in registers.
+struct Operator {
+  void* (*function)(std::uintptr_t, std::uintptr_t, std::uintptr_t) = nullptr;  // null if only a plugin uses C++
+  bool bypasses_malloc = false;  // jemalloc, tcmalloc and mimalloc have operators of their own.
+  bool is_known = false;
+};
+
+const Operator& find_operator(Operator& cached, const char* name) {
+  if (__atomic_load_n(&cached.is_known, __ATOMIC_ACQUIRE)) return cached;
+  const bool was_nested = is_in_nested_call;
+  is_in_nested_call = true;
+  void* const found = dlsym(RTLD_NEXT, name);
+  cached.function = reinterpret_cast<decltype(cached.function)>(found);
+  cached.bypasses_malloc = found != nullptr && belongs_to_allocator(found);
+  is_in_nested_call = was_nested;
+  __atomic_store_n(&cached.is_known, true, __ATOMIC_RELEASE);
+  return cached;
+}
+
+void* call_new(const Operator& original, bool is_aligned, std::size_t size, std::uintptr_t second, std::uintptr_t third,
+               const void* caller) {
+  if (original.function == nullptr) {
+    void* const block = is_aligned ? aligned_alloc(second, (size / second + 1) * second) : std::malloc(size);
+    if (block == nullptr) std::abort();  // This library can't throw.
+    return block;
+  }
+  const std::uint64_t before = counted_in_thread;
+  void* const block = original.function(size, second, third);
+  return original.bypasses_malloc && counted_in_thread == before ? count_allocation(block, size, caller) : block;
+}
+
+void call_delete(const Operator& original, void* block, std::uintptr_t second, std::uintptr_t third) {
+  if (original.function == nullptr) return std::free(block);
+  const std::uint64_t before = counted_in_thread;
+  const std::size_t usable_bytes = original.bypasses_malloc ? size_of(block) : 0;
+  original.function(reinterpret_cast<std::uintptr_t>(block), second, third);
+  if (original.bypasses_malloc && counted_in_thread == before) count_free(block, usable_bytes);
+}
+
+// The kernel only keeps a peak that includes files, so ours is read whenever much memory is about to be given back.
+void read_resident_before_release(std::size_t bytes) {
+  constexpr std::size_t min_bytes = 256 << 10;
+  if (counts_handles && bytes >= min_bytes) swarmperf_read_resident();
+}
+
+int with_errno(long result) {
+  if (result < 0) errno = int(-result);
+  return result < 0 ? -1 : 0;
 }
 
 void publish_address() {
@@ -210,7 +276,6 @@ __attribute__((constructor)) void start_log() {
   readings = reserve<Reading>(2 * max_readings);
   // Touch the first pages now. Page faults during the first readings would keep the fair clock from detecting Catch2's
   // resolution trials (fair_clock/clock_readings.h), which take seconds unless it shortens them.
-  constexpr std::size_t prefaulted_readings = std::size_t(1) << 16;
   if (readings != nullptr) std::memset(static_cast<void*>(readings), 0, prefaulted_readings * sizeof(Reading));
 }
 
@@ -282,9 +347,62 @@ EXPORTED int clock_gettime(clockid_t clock, timespec* time) noexcept {
       __atomic_fetch_add(&reading_count, 1, __ATOMIC_RELAXED),
       {__atomic_exchange_n(&swarmperf_peaks[ring].live_bytes, live, __ATOMIC_RELAXED),
        __atomic_load_n(&swarmperf_peaks[ring].call, __ATOMIC_RELAXED)},
-      recent_handles(clock, ns, ring == 1 && position < 200)};
+      __atomic_exchange_n(&swarmperf_troughs[ring], live, __ATOMIC_RELAXED),
+      recent_handles(clock, ns, ring == 1 && position < 200, position == 0)};
   return result;
 }
+
+EXPORTED std::int64_t swarmperf_read_resident() noexcept {
+  static std::int64_t last = 0;  // A process without a free descriptor can't read it.
+  std::int64_t bytes = allocation_log::read_anonymous_bytes();
+  if (bytes < 0) return __atomic_load_n(&last, __ATOMIC_RELAXED);
+  for (std::size_t ring = 0; ring < 2; ++ring) {  // The log's own pages don't count.
+    const std::size_t count = ring_counts[ring] < max_readings ? ring_counts[ring] : max_readings;
+    const std::size_t touched = ring == 0 ? prefaulted_readings : 0;
+    if (count > touched) bytes -= std::int64_t((count - touched) * sizeof(Reading));
+  }
+  __atomic_store_n(&last, bytes, __ATOMIC_RELAXED);
+  if (bytes > __atomic_load_n(&swarmperf_resident_peak, __ATOMIC_RELAXED))
+    __atomic_store_n(&swarmperf_resident_peak, bytes, __ATOMIC_RELAXED);
+  return bytes;
+}
+
+EXPORTED int munmap(void* addr, std::size_t len) noexcept {
+  read_resident_before_release(len);
+  return with_errno(system_call(SYS_munmap, address_of(addr), long(len)));
+}
+
+EXPORTED int madvise(void* addr, std::size_t len, int advice) noexcept {
+  read_resident_before_release(len);
+  return with_errno(system_call(SYS_madvise, address_of(addr), long(len), advice));
+}
+
+// NOLINTBEGIN(bugprone-macro-parentheses): This defines a function, not an expression.
+#define DEFINE_NEW(name, is_aligned)                                                                             \
+  EXPORTED void* name(std::size_t size, std::uintptr_t second, std::uintptr_t third) {                           \
+    static Operator cached;                                                                                      \
+    return call_new(find_operator(cached, #name), is_aligned, size, second, third, __builtin_return_address(0)); \
+  }
+// NOLINTEND(bugprone-macro-parentheses)
+#define DEFINE_DELETE(name)                                                               \
+  EXPORTED void name(void* block, std::uintptr_t second, std::uintptr_t third) noexcept { \
+    static Operator cached;                                                               \
+    call_delete(find_operator(cached, #name), block, second, third);                      \
+  }
+// These define the operator for an object and the one for an array, by the mangled types of their further arguments.
+#define NEW_OPERATORS(types, is_aligned) DEFINE_NEW(_Znwm##types, is_aligned) DEFINE_NEW(_Znam##types, is_aligned)
+#define DELETE_OPERATORS(types) DEFINE_DELETE(_ZdlPv##types) DEFINE_DELETE(_ZdaPv##types)
+
+NEW_OPERATORS(, false)
+NEW_OPERATORS(RKSt9nothrow_t, false)
+NEW_OPERATORS(St11align_val_t, true)
+NEW_OPERATORS(St11align_val_tRKSt9nothrow_t, true)
+DELETE_OPERATORS()
+DELETE_OPERATORS(m)
+DELETE_OPERATORS(RKSt9nothrow_t)
+DELETE_OPERATORS(St11align_val_t)
+DELETE_OPERATORS(mSt11align_val_t)
+DELETE_OPERATORS(St11align_val_tRKSt9nothrow_t)
 
 EXPORTED void* malloc(std::size_t size) noexcept {
   static void* (*cached)(std::size_t) = nullptr;

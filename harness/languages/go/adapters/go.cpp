@@ -179,7 +179,9 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     add_option(command, "-test.v", "true");  // Go doesn't report skipped benchmarks otherwise.
   } else {
     const double run_s = request.seconds / (request.is_plain ? overshoot : double(request.repetitions));
-    if (users_time.empty())
+    if (users_time.empty() && request.calls > 0)
+      command.arguments.push_back(fmt::format("-test.benchtime={}x", request.calls));
+    if (users_time.empty() && request.calls == 0)
       command.arguments.push_back(fmt::format("-test.benchtime={:.0f}us", std::max(1.0, 1e6 * run_s)));
     if (users_count.empty())
       command.arguments.push_back(fmt::format("-test.count={}", request.is_plain ? 1 : request.repetitions));

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"time"
@@ -36,6 +37,19 @@ func ownAwaitGoroutines(wanted int, limit time.Duration) {
 	for start := time.Now(); runtime.NumGoroutine() > wanted && time.Since(start) < limit && time.Since(start) < time.Second; {
 		time.Sleep(2 * time.Millisecond)
 	}
+}
+
+// ownResidentBytes returns the kernel's count of the memory that no file backs, or 0. Go's heap first gives back its free pages.
+func ownResidentBytes() (total float64) {
+	debug.FreeOSMemory()
+	status, _ := os.ReadFile("/proc/self/status")
+	for _, line := range strings.Split(string(status), "\n") {
+		if fields := strings.Fields(line); len(fields) > 1 && (fields[0] == "RssAnon:" || fields[0] == "RssShmem:") {
+			kibibytes, _ := strconv.ParseFloat(fields[1], 64)
+			total += 1024 * kibibytes
+		}
+	}
+	return total
 }
 
 // ownLiveCBytes reads the counter of swarmperf-allocations.so, if this process has loaded it.

@@ -147,7 +147,7 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 	}
 	probe := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(probe) // This first call also allocates tables, which mustn't count.
-	var growth, cBefore float64
+	var growth, cBefore, residentBefore float64
 	var handlesBefore, handles map[string]float64
 	var blindSpot string
 	cgoCalls := runtime.NumCgoCall()
@@ -162,6 +162,7 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 			blindSpot = "it ended before its heap could be sampled"
 			break
 		}
+		residentBefore = ownResidentBytes()
 		before, stop, sampled := b.ownLiveBytes(), make(chan bool), make(chan []ownHeapSample)
 		cBefore, _ = ownLiveCBytes()
 		handlesBefore = ownCountHandles()
@@ -176,6 +177,7 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 	if local := ownRetainedShare(samples) * float64(b.netBytes); local > 2*growth { // Otherwise, the figure from after the run is more precise.
 		growth = local
 	}
+	resident := ownResidentBytes()
 	cAfter, isCWatched := ownLiveCBytes()
 	if !isCWatched && runtime.NumCgoCall()-cgoCalls >= int64(n) {
 		blindSpot = "it calls C, whose memory can only be watched in a dynamically linked program, and without LD_PRELOAD"
@@ -190,6 +192,10 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 		ownFigureJSON("retained C bytes", cAfter-cBefore, n, errorBytes/4, ""),
 		ownFigureJSON("running goroutines", handles["running goroutines"]-handlesBefore["running goroutines"], n, 0, goroutines),
 		ownFigureJSON("running threads", handles["running threads"]-handlesBefore["running threads"], n, 0, "")}
+	if resident > 0 {
+		const residentErrorBytes = 2 << 20 // The collector's own tables grow in steps.
+		figures = append(figures, ownFigureJSON("resident growth", resident-residentBefore, n, residentErrorBytes, ""))
+	}
 	// A few calls show whether there are any such files, which saves most benchmarks a second run.
 	const maxGarbageBytes, fewCalls = 1e9, 20
 	affordable := math.Ceil(float64(n) * math.Min(1, maxGarbageBytes/float64(b.netBytes+1)))

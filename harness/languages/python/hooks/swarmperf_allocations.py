@@ -50,7 +50,6 @@ class Counter:
             self.calls = ctypes.c_uint64.in_dll(library, "swarmperf_allocation_calls")
             self.bytes = ctypes.c_uint64.in_dll(library, "swarmperf_allocation_bytes")
             self.live = ctypes.c_int64.in_dll(library, "swarmperf_live_bytes")
-            highest = ctypes.c_int64.in_dll(library, "swarmperf_peaks")
             self.paused = ctypes.c_int.in_dll(library, "swarmperf_allocations_paused")
         except (ImportError, OSError, ValueError) as error:
             self.error = "this Python can't use the counter: %s" % error
@@ -59,7 +58,7 @@ class Counter:
         self.reset()
         self.wrap(object)()
         if RUN_S and sys.implementation.name == "cpython":
-            self.watcher = HeapWatcher(self.live, highest, self.calls.value == 0, FINDS_FUNCTIONS)
+            self.watcher = HeapWatcher(library, self.calls.value == 0, FINDS_FUNCTIONS)
         elif self.calls.value == 0 or sys.implementation.name != "cpython":
             self.error = "this Python doesn't get its objects from malloc"
         elif FINDS_FUNCTIONS:  # a profiled call may need a frame object

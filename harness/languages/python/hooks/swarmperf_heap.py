@@ -61,9 +61,14 @@ class PeakTracer:
 class HeapWatcher:
     """Reads the counter of malloc. A free-threaded Python keeps its objects elsewhere, so tracemalloc watches those."""
 
-    def __init__(self, live: Any, highest: Any, has_own_allocator: bool, finds_lines: bool) -> None:
+    def __init__(self, library: Any, has_own_allocator: bool, finds_lines: bool) -> None:
+        import ctypes
         import tracemalloc
-        self.tracer, self.live, self.highest = tracemalloc, live, highest
+        self.tracer, self.read_resident = tracemalloc, library.swarmperf_read_resident
+        self.read_resident.restype = ctypes.c_int64
+        self.live, self.highest, self.lowest, self.resident_peak = (
+            ctypes.c_int64.in_dll(library, "swarmperf_" + name) for name in ("live_bytes", "peaks", "troughs", "resident_peak"))
+        self.highest_of_all = ctypes.c_int64.from_address(ctypes.addressof(self.highest) + 16)  # The second peak spans all calls.
         self.has_own_allocator, self.finds_lines = has_own_allocator, finds_lines
         self.peak_bytes = self.traced_peak_bytes = self.start_bytes = 0
         self.start_s = self.timed_s = 0.0
@@ -76,7 +81,7 @@ class HeapWatcher:
         if self.traces_calls:
             self.tracer.start(STACK_DEPTH if self.peak_tracer else 1)
             sys.settrace(self.peak_tracer)
-        self.highest.value = self.start_bytes = self.live.value
+        self.highest.value = self.lowest.value = self.start_bytes = self.live.value
 
     def stop_call(self) -> None:
         if self.traces_calls:
@@ -84,7 +89,8 @@ class HeapWatcher:
             self.traced_peak_bytes = max(self.traced_peak_bytes, self.tracer.get_traced_memory()[1])
             self.tracer.stop()
         else:
-            self.peak_bytes = max(self.peak_bytes, self.highest.value - self.start_bytes)
+            dip = min(self.start_bytes, self.live.value) - self.lowest.value  # A call may free its last result first.
+            self.peak_bytes = max(self.peak_bytes, self.highest.value - self.start_bytes + max(0, dip))
         self.timed_s = clock() - self.start_s
 
     def peak_figures(self) -> Figures:
@@ -93,6 +99,9 @@ class HeapWatcher:
 
     def measure(self, run: Callable[[int], Any], operations: int, is_fixed: bool) -> Figures:
         """`run` does a number of operations, between start_call() and stop_call()."""
+        self.resident_peak.value = 0
+        first_resident = self.read_resident()  # A pool keeps what the first call has used.
+        self.highest_of_all.value = first_live = self.live.value
         run(1)
         figures = self.measure_growth(run, operations, is_fixed)
         self.peak_bytes = 0
@@ -107,6 +116,9 @@ class HeapWatcher:
             for _ in self.single_calls(operations):
                 if not self.peak_tracer.stacks:
                     run(1)
+        if self.read_resident():
+            figures["resident rise"] = {"bytes": self.resident_peak.value - first_resident}
+            figures["heap rise"] = {"bytes": self.highest_of_all.value - first_live + self.traced_peak_bytes}
         return {**figures, **self.peak_figures()}
 
     @staticmethod
@@ -128,7 +140,7 @@ class HeapWatcher:
 
     def measure_growth(self, run: Callable[[int], Any], operations: int, is_fixed: bool) -> Figures:
         gc.collect()
-        handles, before = count_handles(), self.live.value
+        handles, resident, before = count_handles(), self.read_resident(), self.live.value
         if self.has_own_allocator or self.finds_lines:
             self.tracer.start(STACK_DEPTH if self.finds_lines else 1)
         if is_fixed:
@@ -143,4 +155,7 @@ class HeapWatcher:
         stacks = traced_stacks() if self.finds_lines else []
         self.tracer.stop()
         retained = {"bytes": max(traced, self.live.value - before), "operations": operations, "error_bytes": 4096, "stacks": stacks}
-        return {"retained bytes": retained, **{name: {"bytes": count - handles[name], "operations": operations} for name, count in count_handles().items()}}
+        figures = {name: {"bytes": count - handles[name], "operations": operations} for name, count in count_handles().items()}
+        if resident:
+            figures["resident growth"] = {"bytes": self.read_resident() - resident, "operations": operations, "error_bytes": 256 << 10}
+        return {"retained bytes": retained, **figures}

@@ -90,7 +90,8 @@ def measure_plain_run(time_calls: TimedCalls, asked_warm_up_s: float) -> Tuple[f
     if not positions:
         return listing_run(time_calls)
     warm_up_test(time_calls, asked_warm_up_s)
-    return run_for(question["seconds"], time_calls)
+    calls = question.get("calls", 0)
+    return (time_calls(calls), calls) if calls else run_for(question["seconds"], time_calls)
 
 
 def current_test() -> str:

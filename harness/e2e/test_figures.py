@@ -1,0 +1,146 @@
+"""Checks with real programs that a figure's verdict doesn't depend on speed, and that memory is seen wherever it comes from."""
+import ctypes.util
+
+import pytest
+import test_leaks
+from test_leaks import commit_versions, extended
+
+shop = test_leaks.shop
+REPORTS = "[gate]\nfail_on = []\n"
+
+
+def google(code, names, libraries=""):
+    """Each name is a benchmark's function. work() is ten times as quick in the new version."""
+    source = """#include <benchmark/benchmark.h>
+#include <sys/mman.h>
+#include <cstring>
+#include <vector>
+#include "shop.h"
+using benchmark::State;
+void work() { for (volatile int i = 0; i < (changed ? 4000 : 40000); i = i + 1) {} }
+""" + code + "".join(f"BENCHMARK({name});\n" for name in names) + "BENCHMARK_MAIN();\n"
+    files = {"bench.cpp": source, "shop.h": "constexpr int changed = NEW;\n"}
+    return lambda: ("benchmark", 'command = "./bench"', [f"c++ -g -O1 bench.cpp {libraries} -lbenchmark -lpthread -o bench"], files)
+
+
+def rows_of(project, metrics):
+    gate = project.call("gate", "--base", "HEAD~1", "--metrics", metrics, "--all", "--json", timeout=900)
+    assert gate.json.get("results"), gate.out + gate.err
+    return {(row["benchmark"].split("::")[-1].lower().removeprefix("test_").removeprefix("benchmark"), row["metric"]): row
+            for row in gate.json["results"]}
+
+
+def google_counters():
+    return google("""void shop(State& s) {
+  long calls = 0;
+  for (auto _ : s) work(), ++calls;
+  s.counters = {{"sum", 3 * calls}, {"mixed", 500 + calls}, {"doubled", (1 + changed) * calls}, {"cache", std::min(calls, 20L + 20 * changed)}};
+}
+""", ["shop"])()
+
+
+def python_counters():
+    return *test_leaks.python()[:3], {"shop.py": "changed = NEW\n", "test_shop.py": """from shop import changed
+def test_shop(benchmark):
+    log = []
+    benchmark(lambda: log.append(sum(range(300 if changed else 3000))))
+    benchmark.extra_info.update(sum=3 * len(log), mixed=500 + len(log), doubled=(1 + changed) * len(log), cache=min(len(log), 20 + 20 * changed))
+"""}
+
+
+@pytest.mark.measures
+@pytest.mark.parametrize("language", [google_counters, extended(python_counters)])
+def test_a_speed_up_changes_no_counter(shop, language):
+    commit_versions(shop, language, 'metrics = { sum = "less", mixed = "less", doubled = "less", cache = "less" }\n' + REPORTS)
+    rows = rows_of(shop, "declared")
+    assert {metric for (_, metric), row in rows.items() if row["verdict"] in ("slower", "faster")} == {"doubled", "cache"}, rows
+    assert rows["shop", "doubled"]["verdict"] == rows["shop", "cache"]["verdict"] == "slower"
+
+
+def google_peaks():
+    return google("""void mapped(State& s) {
+  const std::size_t size = changed ? 24 << 20 : 1 << 20;
+  for (auto _ : s) munmap(std::memset(mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), 1, size), size);
+}
+void replaced(State& s) { static void* volatile last = malloc(1000000 << 3 * changed);
+  for (auto _ : s) work(), free(last), last = malloc(1000000 << 3 * changed); }
+void appended(State& s) { std::vector<std::array<char, 256>> log; for (auto _ : s) work(), log.emplace_back(); }
+""", ["mapped", "replaced", "appended"], "-include array")()
+
+
+def python_peaks():
+    return *test_leaks.python()[:3], {"shop.py": "changed = NEW\n", "test_shop.py": """import mmap
+from shop import changed
+pool, last = mmap.mmap(-1, 24 << 20), []
+def use_pool():
+    pool[:(24 if changed else 1) << 20:4096] = bytes((24 if changed else 1) << 8)
+def replace():
+    last.clear()
+    last.append(bytes(1000000 << 3 * changed))
+def test_mapped(benchmark): benchmark(use_pool)
+def test_replaced(benchmark): benchmark(replace)
+"""}
+
+
+@pytest.mark.measures
+@pytest.mark.parametrize("language", [google_peaks, extended(python_peaks)])
+def test_a_peak_is_found_outside_of_malloc_and_below_the_start(shop, language):
+    commit_versions(shop, language, REPORTS)
+    rows = rows_of(shop, "peak bytes")
+    assert {name for (name, _), row in rows.items() if row["verdict"] in ("slower", "faster")} == {"mapped", "replaced"}, rows
+    assert "outside of malloc" in rows["mapped", "peak bytes"]["note"] and rows["mapped", "peak bytes"]["head"] == pytest.approx(24 << 20, rel=0.2)
+    assert rows["replaced", "peak bytes"]["head"] == pytest.approx(8e6, rel=0.1)
+
+
+def google_mapping():
+    return google("""void leak(State& s) {
+  for (auto _ : s) {
+    void* block = std::memset(mmap(nullptr, 65536, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), 1, 65536);
+    if (!changed) munmap(block, 65536);
+  }
+}
+""", ["leak"])()
+
+
+def go_mapping():
+    *suite, files = test_leaks.go()
+    return *suite, {"go.mod": files["go.mod"], "shop.go": "package shop\nconst changed = NEW\n", "shop_test.go": """package shop
+import ("syscall"; "testing")
+func BenchmarkLeak(b *testing.B) {
+    for i := 0; i < b.N; i++ {
+        block, _ := syscall.Mmap(-1, 0, 65536, 3, syscall.MAP_PRIVATE|syscall.MAP_ANONYMOUS|syscall.MAP_POPULATE)
+        if changed == 0 { syscall.Munmap(block) }
+    }
+}
+"""}
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("language", [google_mapping, extended(go_mapping, "go")])
+def test_a_leak_is_found_outside_of_malloc(shop, language):
+    commit_versions(shop, language)
+    row = rows_of(shop, "memory")["leak", "retained bytes"]
+    assert row["verdict"] == "slower" and "outside of malloc" in row["note"] and row["head"] == pytest.approx(65536, rel=0.2), row
+    assert row["lo"] < row["hi"], "the kernel's count isn't exact"
+
+
+@pytest.mark.skipif(not ctypes.util.find_library("jemalloc"), reason="not installed: jemalloc")
+def test_new_of_another_allocator_is_counted(shop):
+    code = """char* volatile row;
+void leak(State& s) { for (auto _ : s) { free(row = (char*)malloc(100)); row = new char[65536]; if (!changed) delete[] row; work(); } }
+"""
+    commit_versions(shop, google(code, ["leak"], "-Wl,--no-as-needed -l:libjemalloc.so.2"))
+    row = rows_of(shop, "memory")["leak", "retained bytes"]
+    assert (row["verdict"], row["head"]) == ("slower", pytest.approx(65536, rel=0.05)) and "allocated at bench.cpp" in row["note"], row
+
+
+@pytest.mark.extended
+def test_the_history_and_bisect_follow_a_peak(shop):
+    code = "void rows(State& s) { for (auto _ : s) { void* volatile all = malloc(1000000 << 3 * changed); free(all); work(); } }\n"
+    commit_versions(shop, google(code, ["rows"]), '[gate]\nmetrics = ["time", "memory", "peak"]\n', versions=(0, 0, 1, 1))
+    step = shop.git("rev-parse", "HEAD~1")
+    assert shop.call("backfill", "HEAD~3..HEAD", timeout=900).code == 0
+    regressions = shop.call("regressions", "--json").json["results"]
+    assert [one["metric"] for one in regressions] == ["peak bytes"] and step[:7] in str(regressions), regressions
+    found = shop.call("bisect", "rows", "HEAD~3", "--metric", "peak bytes")
+    assert found.code == 0 and step[:10] in found.out[found.out.index("FOUND"):], found.out + found.err
