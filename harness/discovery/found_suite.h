@@ -26,6 +26,9 @@ struct FoundSuite {
   TakenNames benchmarks = {};  // the benchmarks that it listed, without the prefix
   // If `built_by` is set, these two keys are written to bench.toml instead of `command` and `build`.
   std::string built_by = {}, folder = ".";
+  std::vector<harness::PrintedNumbers::Figure> figures = {};  // what a project's own script reports
+  std::string result_file = {};                               // where it writes them, if it doesn't print them
+  double limit_s = 0;                                         // for one process; 0 if the default is enough
 };
 
 harness::SuiteSpec spec_of(const FoundSuite& suite);

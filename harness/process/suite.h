@@ -51,9 +51,17 @@ struct PrintedNumbers {
     std::optional<Better> better = {};  // without it, the number isn't judged
   };
   std::vector<Number> all = {{}};
-  std::string pattern = {};  // a regular expression for one number, which is its first group; "": METRIC lines
+  std::string pattern = {};  // a regular expression that captures a number, or a name and a number
   std::string unit = "1";
   bool is_exact = false;  // each run of a version prints the same
+
+  // A result that a project's own script reports with its name and unit (script_figures.h).
+  struct Figure {
+    std::string name = {};
+    std::string unit = {};  // as the script writes it; "" if it has none
+  };
+  std::vector<Figure> figures = {};  // If any are listed, no others are measured.
+  std::string file = {};             // The script writes its results there; "" if it prints them.
 };
 
 // How a suite of the kind `server` is loaded (docs/servers.md). In its commands, {port} stands for the server's port.
