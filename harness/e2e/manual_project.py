@@ -30,7 +30,7 @@ def write_files(folder):
              "b2.json": 902}
     for name, time in times.items():
         (folder / name).write_text(results(time))
-    for name, text in {"two.json": hyperfine_results("./old", "./new"), "pairs.csv": PAIRS, "old.txt": "b\na\n", "new.txt": "a\nb\n"}.items():
+    for name, text in {"two.json": hyperfine_results("./old", "./new"), "pairs.csv": PAIRS}.items():
         (folder / name).write_text(text)
     (folder / "series.json").write_text(json.dumps({"name": "x", "values": [1, 1.01] * 10 + [2, 2.01] * 10}))
     for name, planted in ("old_bench", 0), ("new_bench", 10):
