@@ -115,8 +115,42 @@ func BenchmarkLeak(b *testing.B) {
 """}
 
 
+def node_worker():
+    return *test_leaks.tinybench()[:3], {"worker.mjs": """import {parentPort} from "node:worker_threads";
+const kept = [];
+parentPort.on("message", () => parentPort.postMessage(kept.push(new Array(8192).fill(0.5)) && (NEW || kept.pop().length)));
+""", "bench.mjs": """import {once} from "node:events";
+import {Worker} from "node:worker_threads";
+import {Bench} from "tinybench";
+const worker = new Worker(new URL("worker.mjs", import.meta.url));
+await new Bench().add("leak", async () => { worker.postMessage(0); await once(worker, "message"); }).run();
+await worker.terminate();
+"""}
+
+
+def java_unsafe():
+    return *test_leaks.java()[:3], {"Speed.java": """package shop;
+import org.openjdk.jmh.annotations.*;
+@State(Scope.Thread) public class Speed {
+  static sun.misc.Unsafe unsafe;
+  @Setup public void start() throws Exception {
+    java.lang.reflect.Field field = sun.misc.Unsafe.class.getDeclaredField("theUnsafe");
+    field.setAccessible(true);
+    unsafe = (sun.misc.Unsafe) field.get(null);
+  }
+  @Benchmark public void leak() {
+    org.openjdk.jmh.infra.Blackhole.consumeCPU(30000);
+    long block = unsafe.allocateMemory(65536);
+    unsafe.setMemory(block, 65536, (byte) 1);
+    if (NEW == 0) unsafe.freeMemory(block);
+  }
+}
+"""}
+
+
 @pytest.mark.extended
-@pytest.mark.parametrize("language", [google_mapping, extended(go_mapping, "go")])
+@pytest.mark.parametrize("language", [google_mapping, extended(go_mapping, "go"), extended(node_worker, "node"),
+                                      pytest.param(java_unsafe, marks=[pytest.mark.weekly, test_leaks.needs("javac", "mvn")])])
 def test_a_leak_is_found_outside_of_malloc(shop, language):
     commit_versions(shop, language)
     row = rows_of(shop, "memory")["leak", "retained bytes"]

@@ -91,11 +91,14 @@ std::vector<RetainingStack> parse_retaining_stacks(const std::string& text) {
 
 AllocationCount reported_retention(const Launch& launch) {
   constexpr double v8_error_bytes = 16 << 10;
+  constexpr double resident_error_bytes = 8 << 20;  // V8's compiler and the heaps of workers grow in steps.
   AllocationCount count;
   for (const Sample& sample : launch.samples) {
     const std::string& metric = sample.series.metric;
     const double operations = double(sample.iterations) * double(launch.samples[0].values.size());
     if (metric == peak_metric) count.heap.figures[metric] = {sample.values.back()};
+    if (metric == resident_growth)
+      count.heap.figures[metric] = {sample.values.back(), operations, resident_error_bytes};
     if (const auto kind = std::ranges::find(leak_kinds, metric, &LeakKind::metric); kind != leak_kinds.end())
       count.heap.figures[metric] = {sample.values.back(), operations, kind->is_bytes() ? v8_error_bytes : 0};
   }

@@ -62,6 +62,7 @@ std::string prepare_jmh_retention(const CountingJob& job, Command& command) {
 
 AllocationCount read_jmh_retention(const CountingJob& job) {
   constexpr double error_bytes = 16 << 10;
+  constexpr double resident_error_bytes = 16 << 20;  // The compiler's memory grows in steps.
   static const std::regex iteration(R"(# Warmup Iteration +[2-9]: (\d+)[.,](\d+))");
   double operations = 0;
   for (std::sregex_iterator at(job.output.begin(), job.output.end(), iteration), end; at != end; ++at)
@@ -77,6 +78,8 @@ AllocationCount read_jmh_retention(const CountingJob& job) {
     for (const char* metric : {files_metric, sockets_metric, threads_metric}) {
       if (double growth = 0; handles >> growth) count.heap.figures[metric] = {growth, operations};
     }
+    if (double growth = 0; handles >> growth)
+      count.heap.figures[resident_growth] = {growth, operations, resident_error_bytes};
     return count;
   }
   return AllocationCount::none_because(
