@@ -15,6 +15,7 @@
 #include <sstream>
 
 #include "harness/model/memory_metrics.h"
+#include "harness/process/heap_overhead.h"
 #include "harness/process/preloaded.h"
 #include "harness/support/whole_file.h"
 
@@ -349,9 +350,15 @@ void AllocationLog::add_growth(const ClockReadings& clock, std::size_t first, st
   }
   Retention& retention = heap.figures[retained_metric] = {double(end.*level - start.*level), operations, error_bytes};
   if (const Reading& earliest = clock.readings[0]; earliest.handles.resident_bytes > 0) {
-    const auto growth = double(end.handles.resident_bytes - start.handles.resident_bytes);
-    std::int64_t top = earliest.live_bytes;
-    for (std::size_t i = 1; i <= last; ++i) top = std::max(top, clock.readings[i].peak.live_bytes);
+    std::int64_t top = earliest.live_bytes, top_at_start = top;
+    for (std::size_t i = 1; i <= last; ++i) {
+      top = std::max(top, clock.readings[i].peak.live_bytes);
+      if (i == first) top_at_start = top;
+    }
+    // The pages of freed blocks stay resident, so a heap that has only reached a higher top explains growth, too.
+    const double freed_again = std::max(0.0, double(top - top_at_start) - std::max(0.0, retention.bytes));
+    const double growth =
+        double(end.handles.resident_bytes - start.handles.resident_bytes) - heap_overhead * freed_again;
     heap.figures[resident_growth] = {growth, operations, resident_error_bytes};
     heap.figures[resident_rise] = {double(end.handles.resident_peak - earliest.handles.resident_bytes)};
     heap.figures[heap_rise] = {double(top - earliest.live_bytes)};

@@ -4,14 +4,9 @@
 
 #include "harness/compare/memory/allocation_counts.h"
 #include "harness/model/memory_metrics.h"
+#include "harness/process/heap_overhead.h"
 
 namespace harness {
-namespace {
-
-// With its headers and gaps, a heap may need this many resident bytes for each live one.
-constexpr double heap_overhead = 2;
-
-}  // namespace
 
 std::optional<gate::LeakRun> outside_growth(const HeapRun& run) {
   std::optional<gate::LeakRun> growth = leak_run_of(run.pair, resident_growth);
