@@ -121,7 +121,7 @@ SlowdownLimit parse_slowdown_limit(const std::string& text, const std::string& w
   char* end = nullptr;
   const double number = std::strtod(text.c_str(), &end);
   const std::string unit = trimmed(end, " ");
-  if (!std::isfinite(number) || number <= 0 || unit.empty())
+  if (!(number > 0) || unit.empty() || (unit == "%" && std::isinf(number)))  // A counter may become infinite.
     throw Error(Exit::usage,
                 fmt::format("{} '{}': expected a percentage or an amount, such as 12% or '288 B'", what, text));
   return unit == "%" ? SlowdownLimit{.fraction = number / 100} : SlowdownLimit{.amount = number, .unit = unit};

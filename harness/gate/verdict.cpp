@@ -22,6 +22,8 @@ using namespace harness;
 
 // The store holds only finite numbers, so an infinite bound is stored as absent.
 std::optional<double> finite(double value) { return std::isfinite(value) ? std::optional(value) : std::nullopt; }
+// A counter may be infinite, and its row has to show that.
+std::optional<double> known(double value) { return std::isnan(value) ? std::nullopt : std::optional(value); }
 
 std::string change_text(double difference, const Verdict& v) {
   const double base = v.base_median.value_or(0);
@@ -232,8 +234,8 @@ Verdict verdict_of(const Contrast& c, const Judged& judged, double tolerance) {
   Verdict v;
   v.series = c.series;
   v.pairs = std::int64_t(c.base.size());
-  v.base_median = finite(stats::median(c.base));
-  v.head_median = finite(stats::median(c.head));
+  v.base_median = known(stats::median(c.base));
+  v.head_median = known(stats::median(c.head));
   v.change = finite(j.estimate);
   v.lo = finite(j.lo);
   v.hi = finite(j.hi);
@@ -335,8 +337,8 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     }
     if (is_settled && !e.recheck->recorded && !e.recheck->is_first_look) {
       // Use the new pairs' medians, so that their ratio matches the reported change.
-      v.base_median = finite(e.recheck->base_median);
-      v.head_median = finite(e.recheck->head_median);
+      v.base_median = known(e.recheck->base_median);
+      v.head_median = known(e.recheck->head_median);
     }
     if (is_settled) v.note = joined(v.note, e.remark);
   } else if (!e.long_run_contradiction.empty()) {

@@ -87,7 +87,8 @@ std::string effect_on_secondary_metric(const Verdict& v) {
   const std::optional<double> ratio = ratio_of(v);
   const Series& series = v.series;
   if (!ratio && !v.head_median) return v.verdict == VerdictKind::faster ? "is better" : "is worse";
-  if (!ratio) {
+  // "100 % lower" would sound like zero, and ten digits of a factor are noise.
+  if (!ratio || *ratio < 0.01 || *ratio > 1e4) {
     return fmt::format("goes from {} to {}", with_unit(v.base_median.value_or(0), shown_unit(series)),
                        with_unit(estimated_head(v).value_or(*v.head_median), shown_unit(series)));
   }

@@ -91,6 +91,7 @@ UnitScale scale_of(double value, const std::string& unit, bool utf8) {
 }
 
 Quantity quantity(double value, const std::string& unit, bool utf8) {
+  if (std::isinf(value)) return {value > 0 ? "inf" : "-inf"};
   const UnitScale scale = scale_of(value, unit, utf8);
   if (unit == "B" && scale.by == 1) return {fmt::format("{}", std::llround(value)), scale.unit};
   if (unit == share_unit) return {percent_digits(value * scale.times), scale.unit};
@@ -101,7 +102,9 @@ Quantity change_quantity(double change, const Series& series, double base) {
   const auto rate = ratio_of_rate(change, series, base);
   const Figure figure(series);
   change = figure.turned(change);
-  if (std::isinf(figure.is_ratio() ? std::exp(std::abs(change)) : change)) return {change > 0 ? "from 0" : "to 0"};
+  if (std::isinf(base) && change != 0) return {"from inf"};
+  if (std::isinf(change) && !figure.is_ratio()) return {change > 0 ? "to inf" : "to -inf"};
+  if (figure.is_ratio() && std::isinf(std::exp(std::abs(change)))) return {change > 0 ? "from 0" : "to 0"};
   if (rate) return ratio_quantity(*rate, series.kind);
   if (figure.is_ratio()) return ratio_quantity(std::exp(change), series.kind);
   if (series.kind == MetricKind::share) {

@@ -49,7 +49,8 @@ void set_levels(CurrentChange& s, const ChangePoint& c) {
   const harness::Series& series = s.history->stored.series;
   const harness::Figure figure(series);
   s.before = c.before;
-  s.after = figure.is_ratio() && c.before <= 0 ? c.after : figure.value_after(c.before, s.size);
+  const bool has_no_level = std::isinf(c.before) || (figure.is_ratio() && c.before <= 0);
+  s.after = has_no_level ? c.after : figure.value_after(c.before, s.size);
 }
 
 // Returns the time of each commit, which orders the commits across all histories.
