@@ -531,7 +531,7 @@ void build_and_keep(Repository& repository, const BuildOrder& order,
   const FileLock alone(repository.lock_file(), "is building commits of this project", say);
   const Checkout& checkout = order.checkout;
   const std::string commit = short_commit(checkout.commit, checkout.dirty);
-  say("building " + checkout.label + (checkout.label == commit ? "" : " (" + commit + ")"));
+  say("Building " + checkout.label + (checkout.label == commit ? "" : " (" + commit + ")"));
   const std::string empty = explain_unfetched(repository.root(), checkout.commit, checkout.submodules);
   if (!empty.empty()) say("note: " + empty);
   remove_build(repository, order.key);

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <memory>
 
+#include "harness/cli/cached_database.h"
 #include "harness/cli/paired.h"
 #include "harness/git/git.h"
 #include "harness/process/shell.h"
@@ -92,6 +93,7 @@ VERB("ab", "Compare two programs, builds or commits", [](App app) {
   options->add(app);
   app.add_option("--markdown", options->files.markdown, "write the result as Markdown to this file");
   return [options, base, head, others] {
+    prefer_cached_database(options->common);
     if (!head->empty()) choose_kind({*base, *head}, *options);
     if (!others->empty()) {
       if (!options->files.markdown.empty())

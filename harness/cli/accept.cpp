@@ -132,7 +132,7 @@ void require_acceptable(const ComparisonResult& gate, const std::vector<Accepted
   }
   if (parse_session_details(gate.session).blocking.accepts_trailers && screens::are_refs(gate)) return;
   std::string advice = screens::are_refs(gate)
-                           ? "the base doesn't let a change accept its own slowdown; first merge accept_trailers = "
+                           ? "the base doesn't let a change accept its own slowdown; first merge allow_accept = "
                              "true under [gate] in bench.toml"
                            : "the last gate didn't compare two commits; run swarmperf gate without builds or commands";
   for (const screens::NextStep& step : screens::acceptance_steps(gate, gate.verdicts, false)) {

@@ -2,6 +2,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "harness/cli/cached_database.h"
 #include "harness/cli/installation.h"
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
@@ -64,8 +65,9 @@ void Common::add_measuring(App app) {
 void Common::add_kind(App app) {
   constexpr auto kinds = words_of(harness::SuiteKind{});
   app.add_option("--kind", kind,
-                 "how to measure the commands that you give; the default is a Google Benchmark executable, command "
-                 "times the whole program, and metric reads numbers that it prints")
+                 "how to measure the commands that you give: command times the whole program, and metric reads numbers "
+                 "that it prints (default: command for an argument such as 'sleep 1', otherwise a Google Benchmark "
+                 "executable)")
       .one_of({kinds.begin(), kinds.end()});
   app.add_option(
          "--better", better,
@@ -139,12 +141,18 @@ const std::string& from_environment() {
 
 }  // namespace
 
+bool names_database_in_environment() { return !from_environment().empty(); }
+
 std::string store_name(const Common& common) {
   const std::string& named = common.db.empty() ? from_environment() : common.db;
   harness::reject_mistyped_address(named);
   if (!named.empty()) return named;
   const std::string project = harness::find_project(".");
-  return project.empty() ? "swarmperf.db" : project + "/swarmperf.db";
+  if (!project.empty()) return project + "/swarmperf.db";
+  std::error_code unreadable;
+  const std::string cached = cached_database_path();
+  const bool has_own = std::filesystem::exists("swarmperf.db", unreadable);
+  return !has_own && std::filesystem::exists(cached, unreadable) ? cached : "swarmperf.db";
 }
 
 std::string store_path(const Common& common) {

@@ -196,7 +196,8 @@ benchmarks. First run swarmperf init, once, and commit what it writes.
   exit code 1  a benchmark is slower
   exit code 2  wrong option, argument or configuration
   exit code 3  no verdict, for example because too many benchmarks are unsure
-  exit code 4  not comparable, for example because a benchmark was deleted
+  exit code 4  not comparable: a benchmark was deleted or redefined, and fail_on
+               blocks that; as init sets it up, it doesn't
   exit code 5  a benchmark failed
   exit code 6  a commit didn't build
 )";

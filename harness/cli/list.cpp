@@ -7,8 +7,10 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/cli/verb.h"
+#include "harness/config/config.h"
 #include "harness/pairing/process_launcher.h"
 #include "harness/process/machine.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/text/json.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
@@ -55,6 +57,13 @@ Exit list_verb(const Common& common, const std::string& command) {
   selection.on_demand = true;
   const std::vector<Task> tasks = tasks_of(arms, selection);
   const std::vector<UnmeasuredBenchmark> unmeasured = unmeasured_of(arms, selection.filter);
+  // Some programs only get the clock for a shared core if a gate builds them, so the user's own build lacks it.
+  const std::string project = find_project(".");
+  const bool gate_builds =
+      !project.empty() && !read_config(project, WithoutSuites::accepted).value_or(Config()).build.commands.empty();
+  const auto shares_core = [&](const Task& t) {
+    return t.base.twin || (gate_builds && !why_no_clock(t.base_arm->suite.kind).empty());
+  };
   if (common.json) {
     nlohmann::json out = json_head(this_machine());
     out["results"] = nlohmann::json::array();
@@ -66,7 +75,7 @@ Exit list_verb(const Common& common, const std::string& command) {
                                 {"version", t.base.version},
                                 {"clock", t.base.clock},
                                 {"tags", t.base.tags},
-                                {"twin", t.base.twin},
+                                {"twin", shares_core(t)},
                                 {"source", t.base.source}});
     }
     out["skipped"] = nlohmann::json::array();
@@ -80,7 +89,8 @@ Exit list_verb(const Common& common, const std::string& command) {
   std::vector<std::vector<std::string>> rows;
   for (const Task& t : tasks) {
     rows.push_back({t.base.name, t.base.impl == own_impl ? "" : t.base.impl, t.base_arm->listing.lane, t.base.clock,
-                    t.base.twin ? "twin" : "alternate", fmt::format("{}", fmt::join(t.base.tags, " ")), t.base.source});
+                    shares_core(t) ? "twin" : "alternate", fmt::format("{}", fmt::join(t.base.tags, " ")),
+                    t.base.source});
   }
   fmt::print("{}", table({{"benchmark"},
                           {"implementation", false, true},
@@ -92,7 +102,7 @@ Exit list_verb(const Common& common, const std::string& command) {
                          rows));
   if (!unmeasured.empty()) fmt::print("\nNot measured:\n");
   for (const UnmeasuredBenchmark& b : unmeasured) fmt::print("  {}\n", visible(b.name + ": " + b.why));
-  const auto in_turns = std::count_if(tasks.begin(), tasks.end(), [](const Task& t) { return !t.base.twin; });
+  const auto in_turns = std::count_if(tasks.begin(), tasks.end(), [&](const Task& t) { return !shares_core(t); });
   if (in_turns > 0) {
     fmt::print(
         "\n{} of {} cannot share a core with another version, so both take turns; for the reasons: swarmperf explain "

@@ -120,7 +120,8 @@ Exit orient() {
   fmt::print("swarmperf {}: did this change make the program slower?\n\n", SWARMPERF_VERSION);
   if (project.empty()) {
     fmt::print(
-        "Compare two Google Benchmark executables:\n  swarmperf ab ./old_bench ./new_bench\n\nOr set up the project in "
+        "Compare two commands, or two Google Benchmark executables:\n  swarmperf ab 'sleep 0.05' 'sleep 0.1'\n"
+        "  swarmperf ab ./old_bench ./new_bench\n\nOr set up the project in "
         "this folder, to compare its commits:\n  swarmperf init\n\nAll commands: swarmperf --help\n");
     return Exit::ok;
   }

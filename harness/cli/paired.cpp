@@ -1,6 +1,9 @@
 #include "harness/cli/paired.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <set>
 
 #include "harness/cli/shared_store.h"
 #include "harness/compare/comparison.h"
@@ -18,6 +21,26 @@ namespace cli {
 using namespace harness;
 
 constexpr std::string_view as_built = "as-built";  // of --layout
+
+namespace {
+
+// Returns the lines with which --explain describes the measurement as a whole.
+std::string method_text(const ComparisonResult& compared) {
+  std::int64_t pairs = 0;
+  std::set<std::string> pairings;
+  for (const Verdict& v : compared.verdicts) {
+    if (v.pairing == Pairing::none) continue;
+    pairs += v.pairs + v.fresh_pairs.value_or(0);
+    pairings.insert(v.pairing == Pairing::twin ? "shared a core" : "took turns");
+  }
+  std::string text = fmt::format("seed        {}\n", compared.session.seed);
+  if (pairs > 0) text += fmt::format("pairs       {} in all; both versions {}\n", pairs, fmt::join(pairings, " or "));
+  if (const auto check = compared.session.conclusion.self_check; check != SelfCheck::none)
+    text += fmt::format("self-check  {}\n", text_of(SelfCheck(check)));
+  return text + "\n";
+}
+
+}  // namespace
 
 void PairedOptions::add_sides(App app, const std::string& default_base) {
   const auto add = [&](const char* option, Source& side, Source::Kind named_as, const std::string& help) {
@@ -179,6 +202,7 @@ Exit compare_versions(const std::vector<PairedOptions>& versions, const std::vec
 std::vector<Exit> compare_sides(const PairedOptions& options) {
   const Request request = options.request();
   Progress progress(options.common.quiet);
+  if (options.explain) progress.log_steps();
   const auto store = open_store_for_writing(options.common);
   if (request.measuring.time_limit_s && request.base.kind == Source::Kind::ref) {
     progress.say(fmt::format("note: --budget {} limits the measuring; builds come on top", options.common.budget));
@@ -196,6 +220,7 @@ std::vector<Exit> compare_sides(const PairedOptions& options) {
   progress.clear();
   options.files.write(compared);
   if (options.explain && !options.common.json) {
+    fmt::print("{}", method_text(compared));
     fmt::print("{}", screens::changed_files_text(compared.changed_files));
     for (const std::string& line : compared.steps) fmt::print("{}\n", visible(line));
     if (!compared.steps.empty()) fmt::print("\n");

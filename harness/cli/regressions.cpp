@@ -94,7 +94,8 @@ class Present {
 
 std::string size_text(const Regression& r, const Series& what, const Present& present, double before) {
   if (!std::isfinite(r.change)) return "-";
-  const std::string was = change_text(r.change, what, before), now = change_text(present.size(r), what, before);
+  const std::string was = trend::size_text(r.change, what, before),
+                    now = trend::size_text(present.size(r), what, before);
   return r.state == RegressionState::fixed || now == was ? was : now + ", was " + was;
 }
 

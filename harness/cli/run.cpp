@@ -3,13 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "harness/cli/cached_database.h"
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
+#include "harness/process/shell.h"
 #include "harness/screens/run_screen.h"
 #include "harness/screens/summary_table.h"
 #include "harness/text/json.h"
@@ -26,7 +29,28 @@ struct RunOptions {
   RunRequest request;
   std::vector<std::string> metrics = {"time"};
   bool all = false;
+  std::string command;
 };
+
+// As for `ab`, a file is a benchmark executable, and a command line is timed as a whole.
+void take_command(RunOptions& options) {
+  const std::string& command = options.command;
+  if (command.empty()) return;
+  if (!options.request.suite.empty())
+    throw Error(Exit::usage, fmt::format("'{}' and --suite both name what to measure; leave out one of them", command));
+  std::error_code too_long;
+  const bool is_file = std::filesystem::is_regular_file(command, too_long);
+  options.request.suite = is_file && command.find(' ') != std::string::npos ? harness::quoted(command) : command;
+  const bool has_no_kind = options.common.kind == text_of(SuiteKind::benchmark);
+  if (has_no_kind && !is_file && command.find(' ') == std::string::npos) {
+    throw Error(Exit::usage, fmt::format("{0} is neither a file nor a command with arguments. To select a benchmark: "
+                                         "--filter {0}; a suite: --suite {0}; to time a program, add --kind command",
+                                         command));
+  }
+  if (has_no_kind && !is_file && command.find(" --benchmark_") == std::string::npos)
+    options.common.kind = text_of(SuiteKind::command);
+  prefer_cached_database(options.common);
+}
 
 bool is_failure(const BenchmarkFailure& f) { return !f.skipped; }
 
@@ -68,6 +92,7 @@ void print_json(const RunResult& result, const RunContext& context) {
 }
 
 Exit run_verb(RunOptions options) {
+  take_command(options);
   RunRequest& request = options.request;
   request.metrics = parse_metrics(options.metrics, "--metrics: ");
   if (request.gaps && options.metrics != std::vector<std::string>{"time"})
@@ -92,6 +117,7 @@ Exit run_verb(RunOptions options) {
 
 VERB("run", "Measure your last build and store the result", [](App app) {
   auto options = std::make_shared<RunOptions>();
+  app.add_option("COMMAND", options->command, "a command to time, such as 'sleep 1', or a benchmark executable");
   app.add_option("--suite", options->request.suite,
                  "a suite of bench.toml, or any benchmark command (default: all suites)");
   options->common.add_kind(app);

@@ -230,7 +230,7 @@ std::string changes_table(const trend::ScanResult& looked, bool classes) {
     const Series& s = named[c->series];
     const bool is_spread = c->kind == ChangeKind::variance;
     const std::string change =
-        is_spread ? fmt::format("spread x{:.2f}", std::exp(c->change)) : change_text(c->change, s, c->before);
+        is_spread ? fmt::format("spread x{:.2f}", std::exp(c->change)) : trend::size_text(c->change, s, c->before);
     rows.push_back({std::to_string(c->cohort), name_with_metric(s), s.lane, c->kind,
                     is_spread || c->change == 0 || !direction_of(s)
                         ? ""

@@ -47,7 +47,7 @@ Row row_of(const CurrentChange& entry, const TrendScreen& screen, bool has_lanes
   const Series& series = entry.history->stored.series;
   const std::string& reference = entry.history->reference;
   const double base = reference.empty() ? entry.before.value_or(0) : 0;
-  const auto format_change = [&](double size) { return change_text(size, series, base); };
+  const auto format_change = [&](double size) { return trend::size_text(size, series, base); };
   Row row;
   row.direction = !direction_of(series) ? Direction::none : entry.size > 0 ? Direction::worse : Direction::better;
   row.name = visible(name_with_metric(series) + (has_lanes ? " " + series.lane : ""));
@@ -104,7 +104,9 @@ class BlockLayout {
   std::string block_heading(const Block& block, bool shows_changed_functions) const {
     const trend::BlockName name = trend::name_of(block, screen_.commits);
     std::string out;
-    for (const std::string& line : wrapped(visible(name.title), screen_.room)) out += line + "\n";
+    const std::string title =
+        name.commit.subject.empty() ? name.title : fmt::format("{} \"{}\"", short_commit(name.commit.id), name.title);
+    for (const std::string& line : wrapped(visible(title), screen_.room)) out += line + "\n";
     std::string subtitle = name.commit.author.empty() ? "" : visible(name.commit.author) + ", ";
     const std::string age = trend::age_text(screen_.now_ns - block.since_ns);
     subtitle += fmt::format("{}{} ({})", block.is_drift ? "since " : "", trend::day_text(block.since_ns),

@@ -14,6 +14,7 @@
 #include "harness/compare/testing.h"
 #include "harness/impact/testing.h"
 #include "harness/support/temporary.h"
+#include "harness/text/step_listener.h"
 
 namespace harness {
 namespace {
@@ -40,8 +41,8 @@ class EditedCode : public testing::Test {
   const TemporaryFolder folder_;
   const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/x.db", Access::write);
   ScriptedLauncher launcher_;
-  struct : Listener {
-    void say(const std::string& line) override { lines.push_back(line); }
+  struct : StepListener {
+    void begin_step(const std::string& line) override { lines.push_back(line); }
     void show(double, double left, const std::string&) override { left_s.push_back(left); }
     std::vector<std::string> lines;
     std::vector<double> left_s;
@@ -52,8 +53,7 @@ class EditedCode : public testing::Test {
 TEST_F(EditedCode, ClaimsNoCoresIfNoBenchmarkRunsIt) {
   EXPECT_EQ(compare().exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.claimed, 0u);
-  EXPECT_THAT(listener_.lines,
-              testing::ElementsAre("check  running 3 benchmarks once, to see which of them use changed code"));
+  EXPECT_THAT(listener_.lines, testing::Contains("running 3 benchmarks once, to see which of them use changed code"));
   EXPECT_THAT(listener_.left_s,
               testing::AllOf(testing::Not(testing::IsEmpty()), testing::Each(std::numeric_limits<double>::infinity())))
       << "what is measured afterwards may take minutes";

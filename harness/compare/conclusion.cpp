@@ -12,6 +12,7 @@
 #include "harness/model/notices.h"
 #include "harness/model/review_notices.h"
 #include "harness/model/uncompared.h"
+#include "harness/text/command_pair.h"
 #include "harness/text/headline.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
@@ -343,7 +344,9 @@ Conclusion conclusion_of(const ComparisonResult& comparison) {
   return {.result = result,
           .exit = int(command_exits(comparison).front()),
           .self_check = comparison.session.conclusion.self_check,
-          .headline = comparison.session.kind != SessionKind::gate ? summary(comparison.verdicts)
+          .headline = comparison.session.kind != SessionKind::gate
+                          ? command_pair_headline(comparison.verdicts, comparison.base.label, comparison.head.label)
+                                .value_or(summary(comparison.verdicts))
                       : is_report ? "Not blocking: " + reason(result, comparison.verdicts, since_release)
                                   : headline(result, comparison.verdicts, since_release),
           .grounds = grounds(comparison.verdicts)};

@@ -71,6 +71,16 @@ EditedBenchmarks edited_benchmarks(const std::vector<BenchmarkEdit>& edits, cons
   return edited;
 }
 
+// Both versions run without a removed benchmark, because it may have warmed a cache for the others. But those weren't
+// edited, so they need no warning.
+void forget_mere_removals(const std::vector<BenchmarkEdit>& edits, EditedBenchmarks& edited) {
+  for (const BenchmarkEdit& edit : edits) {
+    if (!edit.only_removes_benchmarks) continue;
+    for (auto& [benchmark, files] : edited.files) files.erase(edit.path);
+  }
+  std::erase_if(edited.files, [](const auto& entry) { return entry.second.empty(); });
+}
+
 bool is_only_in_head(const gate::Evidence& row) {
   return row.obstacle->kind == VerdictKind::added && row.obstacle->reason == Unmeasured::none;
 }
@@ -156,7 +166,10 @@ std::vector<PlannedComparison> plan_comparisons(PlannedComparison as_committed, 
   if (!same) return {as_committed};
   equal_files.sides = std::move(*same);
   // If the edited lines may belong to the code under test, equal files could hide a slowdown.
-  if (std::ranges::none_of(edits, &BenchmarkEdit::may_alter_code_under_test)) return {equal_files};
+  if (std::ranges::none_of(edits, &BenchmarkEdit::may_alter_code_under_test)) {
+    forget_mere_removals(edits, equal_files.edited);
+    return {equal_files};
+  }
   if (equal_files.sides.is_one_build) return {as_committed};
   return {as_committed, equal_files};
 }

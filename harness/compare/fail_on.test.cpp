@@ -68,7 +68,7 @@ TEST_F(FailOnGates, ABenchmarkWithoutItsFirstLookBlocks) {
 TEST_F(FailOnGates, ARemovalPassesUnlessAnotherBenchmarkComes) {
   for (const char* name : {"kept", "gone"}) launcher_.benchmarks[name] = scattered(1e-3, 1);
   launcher_.absent = {"gone new"};
-  EXPECT_EQ(gate().session.conclusion.headline, "Gate passed: the benchmark is not slower; 1 was removed");
+  EXPECT_EQ(gate().session.conclusion.headline, "Gate passed: the remaining benchmark is not slower; 1 was removed");
   launcher_.benchmarks["come"] = scattered(1e-3, 1);
   launcher_.absent.insert("come old");
   const ComparisonResult renamed = gate();

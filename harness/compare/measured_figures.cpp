@@ -8,6 +8,7 @@
 #include "harness/process/samples.h"
 #include "harness/process/step_log.h"
 #include "harness/process/untimed.h"
+#include "harness/text/step_listener.h"
 
 namespace harness {
 namespace {
@@ -27,6 +28,7 @@ AllocationResults count_allocations(const ComparisonInput& input, PairedResults&
   AllocationResults results;
   if (paired.has_failed_fast && !input.judges(Metric::allocations)) return results;
   StepLog::begin("allocations");
+  announce_step(input.context.tools.listener, "counting allocations");
   unless_interrupted(paired.interruption, [&] {
     results = compare_allocations({paired.states, input.selected(), spent_s, left_s}, input.context, counted);
   });

@@ -8,6 +8,7 @@
 #include "harness/impact/code_identities.h"
 #include "harness/impact/uncovered_functions.h"
 #include "harness/process/step_log.h"
+#include "harness/text/step_listener.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/missing_data.h"
@@ -83,6 +84,7 @@ MeasuredScope find_scope(const ComparisonInput& input) {
                       .notes = {input.listed.matched.findings},
                       .ungated = find_ungated_benchmarks(input.listed, context.request)};
   StepLog::begin("comparing code");
+  announce_step(tools.listener, "comparing the code of both versions");
   scope.notes.add(skip_unreachable(input, scope.tasks, scope.impact));
   skip_without_figures(input, scope.tasks);
   // Shards are assigned before anything runs: a benchmark may run different functions on another machine, and all

@@ -23,6 +23,7 @@
 #include "harness/process/step_log.h"
 #include "harness/profile/cause_search.h"
 #include "harness/runs/session_details.h"
+#include "harness/text/step_listener.h"
 
 namespace harness {
 namespace {
@@ -195,6 +196,7 @@ MeasuredComparison run_stages(const ComparisonInput& input, const PlannedCompari
   const Launcher& launcher = context.tools.launcher;
   MeasuredScope scope = find_scope(input);
   std::unique_ptr<const FileLock> claim = claim_cores_for(input, scope.tasks);
+  if (!scope.tasks.empty()) announce_step(input.context.tools.listener, "linking other code layouts");
   scope.notes.add(link_first_layouts(input.listed, scope.tasks));
 
   // Like building, waiting and linking don't count against the time limit.

@@ -20,6 +20,7 @@
 #include "harness/model/memory_metrics.h"
 #include "harness/model/notices.h"
 #include "harness/process/step_log.h"
+#include "harness/text/step_listener.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/debug_builds.h"
 #include "harness/versions/missing_data.h"
@@ -148,6 +149,7 @@ void add_coverage(const ComparisonInput& input, const MeasuredScope& scope, std:
   if (!input.is_whole()) return;
   if (input.is_timed() && input.options.rule == nullptr && !has_slowdown) {
     StepLog::begin("untimed functions");
+    announce_step(input.context.tools.listener, "looking for changed functions that no benchmark runs");
     for (const Finding& note :
          find_untimed_functions(sides, scope.impact, scope.tasks, input.context.tools.launcher, search_s))
       rows.notes.add(rows.coverage_notes.emplace_back(note));
@@ -161,6 +163,7 @@ ResultRows collect_rows(const ComparisonInput& input, const MeasuredScope& scope
                         double measuring_s, double left_s) {
   constexpr double min_search_s = 10, max_search_s = 40;  // The search can only add a note.
   StepLog::begin("checks");
+  announce_step(input.context.tools.listener, "checking the results");
   ResultRows rows = rows_of_figures(input, scope, figures);
   unless_interrupted(rows.signal, [&] {
     skip_empty_benchmarks(rows.evidence, input.selected(), input.context.policy);

@@ -9,6 +9,7 @@
 #include "harness/compare/testing.h"
 #include "harness/compare/times/observations.h"
 #include "harness/compare/times/stopping_rule.h"
+#include "harness/text/step_listener.h"
 #include "harness/versions/unlisted_suites.h"
 
 namespace harness {
@@ -291,9 +292,9 @@ TEST_F(Sessions, KeepSharingProcessesIfTheSuiteStartsSlowly) {
 TEST_F(Sessions, ForecastAConfirmationThatSharesNoProcess) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 7 ? 1.07 : 1);
   launcher_.start_s = 10;
-  struct : Listener {
-    void say(const std::string& text) override {
-      if (text.starts_with("confirm")) left_s.clear();
+  struct : StepListener {
+    void begin_step(const std::string& text) override {
+      if (text.ends_with(" again")) left_s.clear();
     }
     void show(double, double left, const std::string&) override { left_s.push_back(left); }
     std::vector<double> left_s;

@@ -20,7 +20,7 @@ RELEASED = "--releases", "https://example.invalid/{version}", "--sha256", "0" * 
 # Only the outer run needs this plugin, and loading it takes a third of the time of each pytest that a session starts.
 WITHOUT_XDIST = "-p no:xdist -p no:xdist.looponfail"
 # A busy machine adds these findings to any session with real times.
-BUSY_MACHINE = {"W120", "W121", "W127", "W173"}
+BUSY_MACHINE = {"N020", "W120", "W121", "W127", "W173"}
 
 WORK_H = """#include <cstdint>
 inline std::uint64_t mix(std::uint64_t x) { x ^= x >> 33; x *= 0xff51afd7ed558ccdULL; return x ^ (x >> 29); }

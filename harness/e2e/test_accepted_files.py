@@ -62,7 +62,7 @@ def test_the_short_form_says_what_to_do_if_the_base_forbids_it(project):
     scripted.commit(project, {"a": 1400})
     assert project.call("gate", "--base", base).code == 1
     refused = project.call("accept", "--reason", "checks")
-    assert refused.code == 2 and "accept_trailers = true" in refused.err and not (project.folder / "baselines/accepted").exists()
+    assert refused.code == 2 and "allow_accept = true" in refused.err and not (project.folder / "baselines/accepted").exists()
 
 
 @pytest.mark.parametrize("name, limit, code, said", [

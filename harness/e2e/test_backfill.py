@@ -46,7 +46,7 @@ def test_commits_that_run_one_code_share_its_launches(project):
     assert result.code == 0, result.err
     assert rows_of(project, "SELECT count(*) FROM launch WHERE side = 'solo' GROUP BY session") == [(6,)] * 13
     assert rows_of(project, "SELECT count(DISTINCT started_ns) FROM launch WHERE side = 'solo'") == [(12,)]
-    assert result.err.count("files  running") == 2
+    assert len(list(project.folder.parent.glob("cache/*/copies/*.traces"))) == 2, "each code is surveyed once"
     codes = rows_of(project, "SELECT DISTINCT commit_id, hash FROM code_identity JOIN build ON build.id = build")
     assert len(codes) == 13 and len({code for _, code in codes}) == 2
     assert project.call("backfill", f"{commits[0]}..HEAD").out.startswith("0 commits measured, 12 skipped (measured before)")
@@ -95,7 +95,7 @@ def test_a_commit_that_is_tried_again_in_vain_has_nothing_measured_beside_it(pro
 
 
 @pytest.mark.parametrize("times, broken, filter, code, said", [
-    ([1000, 1000, 1000], {1, 2}, "work", 6, "building"),
+    ([1000, 1000, 1000], {1, 2}, "work", 6, "Building"),
     ([1000, "wrong", "wrong"], {}, "work", 5, "wrong result"),
     ([1000, 1000, 1000], {}, "wrk", 2, "none of 1 benchmarks matches"),
 ])
@@ -156,7 +156,7 @@ def test_the_advice_to_measure_the_first_commit_works(project):
 def test_mistakes_are_refused_before_anything_is_built(project, arguments, said):
     row(project, [1000, 1000])
     result = project.call("backfill", *arguments)
-    assert result.code == 2 and said in result.err and "building" not in result.err
+    assert result.code == 2 and said in result.err and "Building" not in result.err
 
 
 def commits_before_their_benchmark(project):
@@ -184,4 +184,4 @@ def test_commits_before_the_first_benchmark_take_todays_files(project, more):
 def test_a_mistyped_file_to_take_is_refused_before_any_build(project):
     row(project, [1000, 1001])
     refused = project.call("backfill", "HEAD~1..HEAD", "--head-files", "bench/nowhere.cpp")
-    assert refused.code == 2 and "--head-files: neither version has 'bench/nowhere.cpp'" in refused.err and "building" not in refused.err
+    assert refused.code == 2 and "--head-files: neither version has 'bench/nowhere.cpp'" in refused.err and "Building" not in refused.err

@@ -42,7 +42,7 @@ def test_a_gain_is_found_too_and_the_child_of_the_good_one_needs_no_step(project
 def test_commits_that_do_not_build_are_walked_around(project):
     commits = row(project, [1000] * 5 + [1100] * 3, broken={3})
     result = project.call("bisect", "work", commits[0])
-    assert result.code == 0 and f"FOUND  {commits[5][:10]} number 5" in result.out, result.err
+    assert result.code == 0 and f'FOUND  {commits[5][:10]} "number 5"' in result.out, result.err
     assert "(it does not build)" in result.out
 
 
@@ -56,7 +56,7 @@ def test_odd_commits_are_walked_around_too(project):
         (project.folder / file).write_text(text)
     commits += row(project, [1000, 1100, 1100, 1100])
     result = project.call("bisect", "work", commits[0])
-    assert result.code == 0 and f"FOUND  {commits[5][:10]} number 1" in result.out, result.err
+    assert result.code == 0 and f'FOUND  {commits[5][:10]} "number 1"' in result.out, result.err
     assert "SIGSEGV" in result.out or "schema = 1" in result.out
 
 

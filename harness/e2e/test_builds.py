@@ -97,7 +97,7 @@ def test_a_second_one_waits_and_builds_versions_of_its_own(project):
     for process, log, out in zip((first, second), logs, outputs):
         err = process.communicate(timeout=120)[1]
         assert [round(r["measured"][0]["median"] * 1e9, -1) for r in json.loads(out)["results"]] == [1000, 1100], log + err
-        assert all(f"building {commit}" in log for commit in commits), "their benchmarks mustn't see each other's files"
+        assert all(f"Building {commit}" in log for commit in commits), "their benchmarks mustn't see each other's files"
 
 
 def test_suites_may_share_an_executable_and_patterns_may_overlap(project):
@@ -154,7 +154,7 @@ def test_only_packages_that_a_build_can_read_belong_to_it(project, tmp_path):
     for text, is_built in ((known, True), (known + "utils tree amd64 2\n", False), (known + "universe/devel cmake all 3\n", True)):
         packages.write_text(text)
         result = project.call("gate", "--budget", "1s")
-        assert ("building" in result.err) == is_built, (text, result.err)
+        assert ("Building" in result.err) == is_built, (text, result.err)
 
 
 def test_a_base_that_does_not_build_says_why(project):

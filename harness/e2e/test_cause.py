@@ -72,10 +72,11 @@ def test_an_inlined_line_is_named_everywhere(project: Any, tmp_path: pathlib.Pat
     shown = json.loads((tmp_path / "page.html").read_text().partition('id="facts"')[2].partition(">")[2].partition("</script>")[0])
     lines, calls = (shown["results"][0]["cause"][key] for key in ("lines", "calls"))
     assert [number for number, _, _ in lines] == [1, 2, 3, 4, 5, 6] and lines[3] == [4, PLANTED, True]
-    assert '"name": "first"' in json.dumps(calls) and [title for title, _ in shown["steps"]] == ["If intended"]
+    assert '"name": "first"' in json.dumps(calls) and '"name": "work.h:4"' in json.dumps(calls)
+    assert [title for title, _ in shown["steps"]] == ["If intended"]
 
     out = project.call(*arguments).out
-    assert f' % of the extra time is in first, work.h:4\n        {PLANTED.strip()}\n    the line came with {culprit[:10]} "Count <more>" (commit 2 of 3' in out
+    assert f' of the extra time is in first, work.h:4\n        {PLANTED.strip()}\n    the line came with {culprit[:10]} "Count <more>" (commit 2 of 3' in out
     assert "swarmperf bisect" not in out and "swarmperf profile" not in out
     without = project.call(*arguments, "--no-cause")
     assert without.code == 1 and "extra time" not in without.out and "swarmperf bisect" in without.out

@@ -270,7 +270,7 @@ def test_the_commit_that_brought_instructions_is_found(project):
     assert len(found.json["results"]) <= 3
     opened = project.call("regressions", "--json").json["results"][0]["regression"]
     by_regression = project.call("bisect", "--regression", str(opened))
-    assert f"FOUND  {commits[3][:10]} number 3" in by_regression.out, by_regression.err
+    assert f'FOUND  {commits[3][:10]} "number 3"' in by_regression.out, by_regression.err
     nothing = project.call("bisect", "work", commits[0], commits[-1], "--metric", "allocations")
     assert nothing.code == 3 and "NOTHING TO FIND" in nothing.out
 

@@ -2,6 +2,7 @@
 
 The times are synthetic, so no result depends on this machine."""
 
+import json
 import re
 import shutil
 import signal
@@ -168,3 +169,15 @@ def test_githubs_merge_commit_is_not_blamed(project):
     assert gate.code == 1 and ", 2 commits\n" in gate.out, gate.out + gate.err
     page = unescape(re.sub("<[^>]*>", "", report(project).split("<script")[0]))
     assert f"feature: 2 commits against main ({main[:7]})" in page and "Merge " not in page
+
+
+@pytest.mark.parametrize("seed", range(1, 3))
+def test_the_terminal_and_the_page_show_the_same_values(project, seed):
+    base = commit(project, {f"b{i}": 1000 + 37 * i for i in range(4)})
+    commit(project, {f"b{i}": (1000 + 37 * i) * factor for i, factor in enumerate((1.3, 1.12, 0.8, 1.01))})
+    project.environment["LC_ALL"] = "C.UTF-8"
+    terminal = project.call("gate", "--base", base, "--seed", str(seed), "-q").out
+    facts = json.loads(report(project).partition('id="facts"')[2].partition(">")[2].partition("</script>")[0].replace("\u00a0", " ").replace("−", "-"))
+    assert len(facts["results"]) == 4
+    for row in facts["results"]:
+        assert re.search(rf" {row['name']} .* {row['before']} +{row['after']} +{re.escape(row['change'])} ", terminal), (row, terminal)

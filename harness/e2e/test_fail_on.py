@@ -6,7 +6,7 @@ import pytest
 import scripted
 from test_trials import commit, gate, toml
 
-RULES = '[gate]\nfail_on = ["slower", "failed"]\naccept_trailers = true\n'
+RULES = '[gate]\nfail_on = ["slower", "failed"]\nallow_accept = true\n'
 INCOMPARABLE = 4
 # The build fails if the program has a mistake.
 BUILT = toml("sh cost.sh", build="sh -n cost.sh")

@@ -109,11 +109,11 @@ def test_a_wrong_filter_is_noticed_before_base_is_built(project):
     project.write(work_dot_h=WORK_H + "\n")
     result = project.call("gate", "--base", base, "--filter", "frst")
     assert result.code == 2 and "none of 2 benchmarks matches" in result.err
-    assert "building work tree" in result.err and f"building {base}" not in result.err
+    assert "Building work tree" in result.err and f"Building {base}" not in result.err
     project.write(bench_dot_cpp=BENCH_CPP.replace('BENCHMARK(b_second)->Name("second");\n', ""))
     result = project.call("gate", "--base", base, "--filter", "second", "--json")
     assert result.code == 4 and result.verdicts() == {"second": "missing"}, result.err
-    said = [result.err.index(part) for part in ("building work tree", "no benchmark of the new version matches the filter", f"building {base}")]
+    said = [result.err.index(part) for part in ("Building work tree", "no benchmark of the new version matches the filter", f"Building {base}")]
     assert said == sorted(said), result.err
 
 

@@ -15,7 +15,7 @@ def advised_commands():
 
 def test_each_advised_command_is_accepted(project):
     project.git("config", "user.name", "Ann")
-    rules = "[gate]\naccept_trailers = true\n"
+    rules = "[gate]\nallow_accept = true\n"
     base = scripted.commit(project, {"BM_Parse": 1000, "BM_Lex": 1000, "BM_Old": 1000}, rules)
     head = scripted.commit(project, {"BM_Parse": 1500, "BM_Lex": 1300, "BM_Old": 1000}, rules)
     assert project.call("gate", "--base", base).code == 1

@@ -66,8 +66,8 @@ def test_trend_tells_who_when_and_how_much_in_80_columns(machine, project):
                               env=dict(os.environ, NO_COLOR="1", COLUMNS="80", LC_ALL=locale), check=True)
         said[name] = done.stdout.decode()
         assert "\x1b" not in said[name] and max(map(len, said[name].splitlines())) <= 80, said[name]
-        assert said[name].startswith("The benchmark became slower and still is\nThe newest run shows nothing new.")
-        assert "\nstate 5 \\x1b[2J\n  Ann \\x1b[1m, " in said[name] and f"{commits[4][:10]}..{commits[5][:10]}" in said[name]
+        assert said[name].startswith("The benchmark became slower and still is\n") and "nothing new" not in said[name]
+        assert f'\n{commits[5][:10]} "state 5 \\x1b[2J"\n  Ann \\x1b[1m, ' in said[name] and f"{commits[4][:10]}..{commits[5][:10]}" in said[name]
         assert re.search(r"\+23\d\.\d %  core/x  ", said[name])
     assert said["plain"].isascii() and " _____######\n" in said["plain"], said["plain"]
     assert "▲ +23" in said["utf8"] and " ▁▁▁▁▁██████\n" in said["utf8"]

@@ -96,7 +96,7 @@ def test_equal_code_needs_no_trial_unless_the_benchmark_opens_the_changed_source
     reader = '#include <fstream>\nint put() { static const int first = std::ifstream("parse.cpp").get(); return first; }\nint idle() { return 0; }\n'
     commit(project, NATIVE | {"parse.cpp": reader})
     names, result = measured(project, {"parse.cpp": "// a comment\n" + reader})
-    assert names == {"BM_put"} and "files  running" in result.err and "changed code" not in result.err, result.err
+    assert names == {"BM_put"} and "which files are used" in result.err and "once, to see" not in result.err, result.err
 
 
 def test_a_suite_with_a_long_run_is_measured_if_it_opens_the_changed_source_late(clocked):

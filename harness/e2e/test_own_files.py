@@ -20,7 +20,7 @@ def test_a_gate_after_a_run_judges_the_last_commit_and_not_the_store(project):
     result = project.call("gate", "--json")
     assert result.code == 1, result.err
     assert (result.json["base"]["commit"], result.json["head"]["commit"]) == (base, head)
-    assert "building" not in project.call("gate", "--budget", "1s").err, "the work tree is still the same"
+    assert "Building" not in project.call("gate", "--budget", "1s").err, "the work tree is still the same"
     with sqlite3.connect(project.folder / "swarmperf.db") as store:
         assert {dirty for (dirty,) in store.execute("SELECT dirty FROM build")} == {0}
 
@@ -137,7 +137,7 @@ def test_an_absolute_path_into_the_build_folder_leads_to_the_own_version(project
     assert result.code == 1 and (result.json["results"][0]["base"], result.json["results"][0]["head"]) == (10, 30), result.err
     project.write(**files(90))
     result = project.call("gate", "--base", "HEAD", "--json")
-    assert result.code == 1 and result.err.count("building") == 1, "the project is known to need separate folders"
+    assert result.code == 1 and result.err.count("Building") == 1, "the project is known to need separate folders"
 
 
 LIBTOOL = """#! /bin/sh

@@ -120,7 +120,7 @@ def test_only_refs_can_be_measured_again(project, files):
 def test_a_file_that_cannot_be_written_is_said_before_anything_is_measured(project, tmp_path, option):
     result = project.call("gate", "--base", "HEAD", option, tmp_path / "no such folder" / "file")
     assert result.code == 2 and "cannot write" in result.err and option in result.err
-    assert "plan" not in result.err
+    assert "Measuring" not in result.err
 
 
 def test_the_plain_shell_version(project, tmp_path):

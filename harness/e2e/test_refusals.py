@@ -138,7 +138,7 @@ def test_what_the_build_here_has_not_is_said_before_refs_are_built(project, argu
     for time in (1000, 1100):
         scripted.commit(project, {"first": time})
     result = project.call(*arguments)
-    (note,) = [line for line in result.err.split("building")[0].splitlines() if line.startswith("note")]
+    (note,) = [line for line in result.err.split("Building")[0].splitlines() if line.startswith("note")]
     assert result.code == 2 and said in note
 
 

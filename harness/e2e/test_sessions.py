@@ -1,5 +1,6 @@
 """Long-lived sessions: interrupted and resumed, planned by what was seen before, narrowed, judged against a release."""
 
+import re
 import signal
 import sqlite3
 
@@ -62,8 +63,8 @@ def test_what_a_competitor_says_of_itself_is_told_and_kept(project):
 def test_controls_take_a_third_of_a_benchmarks_launch_and_those_without_time_are_named(project, stranger):
     project.tool = TOOL
     result = project.call(*twins(stranger), "--tolerance", "0.2%", "--budget", "0.5s")
-    named = [f["text"] for f in result.json["findings"] if f["code"] == "C505"]
-    assert len(named) == 2 and any("control/planted" in text for text in named), "a small tolerance has its control, too"
+    named = [f["facts"]["check"] for f in result.json["findings"] if f["code"] == "C505"]
+    assert len(named) == 2 and "control/planted" in named, "a small tolerance has its control, too"
     result = project.call(*twins(stranger))
     assert result.code in (0, 3) and not [f for f in result.json["findings"] if f["code"] == "C505"], result.err
     sizes = rows_of(project.db, "SELECT DISTINCT length(data) / 8 FROM launch_sample WHERE is_primary AND benchmark LIKE 'control/%' AND session = ?",
@@ -71,12 +72,13 @@ def test_controls_take_a_third_of_a_benchmarks_launch_and_those_without_time_are
     assert sizes and max(batches for batches, in sizes) <= 4
 
 
-def test_the_next_plan_knows_the_spreads(project):
+def test_the_spreads_are_stored_for_the_next_estimate(project):
     sides = scripted.twins(project, {"first": 1000, "second": 500})
     first = project.call("ab", *sides)
-    assert "judging by earlier sessions" not in first.err
-    second = project.call("ab", *sides)
-    assert "if nothing changed (judging by earlier sessions)" in second.err
+    assert re.fullmatch(r"Measuring 2 benchmarks, about \d+ s", next(line for line in first.err.splitlines() if "Measuring" in line))
+    assert "seed" not in first.out + first.err and "self-check" not in first.out + first.err
+    explained = project.call("ab", *sides, "--explain", "--seed", "77").out
+    assert re.match(r"seed +77\npairs +\d+ in all; both versions shared a core\nself-check +passed\n", explained), explained
     spreads = rows_of(project.db, "SELECT spread, pairing FROM verdict")
     assert len(spreads) == 4 and all(s is not None and p == "twin" for s, p in spreads)
 
@@ -156,7 +158,7 @@ def test_a_release_that_cannot_be_compared_costs_no_verdict(project, broken, exi
     result = project.call(*twins, "--json", "-q")
     assert result.verdicts() == {"first": "same"} and "P407" in {f["code"] for f in result.json["findings"]}
     result = project.call(*twins, "--release", "v1.0")
-    assert result.code == 2 and "--release works only if commits are compared" in result.err and "plan" not in result.err
+    assert result.code == 2 and "--release works only if commits are compared" in result.err and "Measuring" not in result.err
 
 
 @pytest.mark.parametrize("of_release, exits, code, said", [

@@ -66,7 +66,7 @@ WIDE = "--tolerance", "50%", *AS_BUILT
 def gate(project, *arguments, rules=A_SECOND):
     if rules == WIDE:  # Functions can only be compared with these flags, which swarmperf doesn't add with --layout as-built.
         project.environment["CXXFLAGS"] = "-ffunction-sections -fdata-sections"
-    result = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--json", *rules, *arguments)
+    result = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--json", "--explain", *rules, *arguments)
     assert "results" in result.json, result.out
     return result, {row["benchmark"]: row for row in result.json["results"]}
 
@@ -83,9 +83,9 @@ def test_the_next_gate_reuses_the_build_and_the_trials_of_the_last_head(linked, 
         linked.write(**{"parse.cpp": PARSE.replace("n + 1", f"n + {number}")})
         linked.commit("change what nobody calls")
         logs.append(gate(linked)[0].err)
-    assert [log.count("building ") for log in logs] == [2, 1]
-    assert ["files  running" in log for log in logs] == [not changes_data, False]
-    assert ["changed code" in log for log in logs] == [changes_data, False]
+    assert [log.count("Building ") for log in logs] == [2, 1]
+    assert ["which files are used" in log for log in logs] == [not changes_data, False]
+    assert ["changed code\n" in log for log in logs] == [changes_data, False]
     linked.write(**{"parse.cpp": PARSE.replace("h * 31", "h * 37")})
     linked.commit("change print")
     assert {name for name, row in gate(linked)[1].items() if row["changed_functions"]} == {"BM_print"}
@@ -101,7 +101,7 @@ def test_a_survey_outlives_its_build_unless_the_new_build_differs(linked, tmp_pa
         (tmp_path / "padding").write_text(padding)
         logs.append(gate(linked)[0].err)
         subprocess.run("tar cf kept cache/*/copies/*.traces && rm -rf cache && tar xf kept", shell=True, cwd=tmp_path, check=True)  # as in CI
-    assert [(log.count("building "), "files  running" in log) for log in logs] == [(2, True), (2, False), (2, True)]
+    assert [(log.count("Building "), "which files are used" in log) for log in logs] == [(2, True), (2, False), (2, True)]
 
 
 def test_a_change_that_no_benchmark_runs_is_not_measured(linked):

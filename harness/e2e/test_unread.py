@@ -99,7 +99,7 @@ def test_a_benchmark_is_measured_for_any_way_of_touching_a_changed_file(project)
     users = {file["path"]: file["benchmarks"] for file in result.json["changed_files"]}
     assert users == {"new": ["exists"], "empty": ["size"], "tool": ["mode"], "link": ["link"], "folder/b": ["listing"],
                      "absent/file": ["failed_open"], "settings": ["child"], "README.md": []}
-    assert "check  running" not in gate(project, rules=())[0].err, "what the benchmarks touch is kept"
+    assert "once, to see" not in gate(project, rules=())[0].err, "what the benchmarks touch is kept"
 
 
 # This wrapper runs a command in a process that may not use ptrace, as in some containers.

@@ -10,6 +10,7 @@
 #include "harness/impact/trapped_arm.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
+#include "harness/text/step_listener.h"
 
 namespace harness {
 namespace {
@@ -32,10 +33,11 @@ ProbeResults run_breakpoint_probes(const std::vector<ProbeCandidate>& candidates
   std::map<std::pair<const Arm*, std::set<std::string>>, std::vector<std::size_t>> by_traps;
   for (std::size_t i = 0; i < candidates.size(); ++i)
     by_traps[{candidates[i].task->head_arm, candidates[i].altered}].push_back(i);
-  tools.listener.say(
+  announce_step(
+      tools.listener,
       candidates.size() == 1
-          ? fmt::format("check  running {} once, to see whether it uses changed code", candidates[0].task->base.name)
-          : fmt::format("check  running {} benchmarks once, to see which of them use changed code", candidates.size()));
+          ? fmt::format("running {} once, to see whether it uses changed code", candidates[0].task->base.name)
+          : fmt::format("running {} benchmarks once, to see which of them use changed code", candidates.size()));
   const Deadline deadline = after(tools.launcher, limit_s);
   std::size_t copy_number = 0, finished = 0;
   const auto show_progress = [&](const Task& current) {

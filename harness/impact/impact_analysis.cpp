@@ -27,6 +27,7 @@
 #include "harness/pairing/benchmark_function.h"
 #include "harness/process/adapter.h"
 #include "harness/process/language.h"
+#include "harness/text/step_listener.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/measurement_tools.h"
@@ -138,11 +139,11 @@ class FullTrials {
   void announce() const {
     std::set<std::string> names;
     for (const TrialCandidate& candidate : candidates_) names.insert(candidate.task->base.name);
-    tools_.listener.say(
+    announce_step(
+        tools_.listener,
         names.size() == 1
-            ? fmt::format("check  running {} once, to see whether it uses changed code", candidates_[0].task->base.name)
-            : fmt::format("check  running up to {} benchmarks once, to see which of them use changed code",
-                          names.size()));
+            ? fmt::format("running {} once, to see whether it uses changed code", candidates_[0].task->base.name)
+            : fmt::format("running up to {} benchmarks once, to see which of them use changed code", names.size()));
   }
 
   Footprints::TraceRequest request_for(const TrialPlan::Batch& batch, Side side) const {

@@ -12,6 +12,7 @@
 #include "harness/impact/touched_files.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
+#include "harness/text/step_listener.h"
 
 namespace harness {
 namespace {
@@ -73,7 +74,7 @@ void Survey::run(std::span<const Task* const> tasks, std::size_t cores, Listener
     request->benchmarks.push_back(task->base);
   }
   Footprints::trace_all(requests, TrialLength::brief, cores, listener,
-                        [&](const std::set<std::string>& names) { listener.say(survey_line(names)); });
+                        [&](const std::set<std::string>& names) { announce_step(listener, survey_line(names)); });
 }
 
 bool Survey::has_seen(const Task& task) {

@@ -139,7 +139,7 @@ schema = 1
 [gate]
 tolerance = "5%"  # a confirmed slowdown of this size or more fails the gate
 fail_on = ["slower", "failed"]  # [] only reports; "missing", "incomparable" and "unsure" can fail it, too
-accept_trailers = true  # a change may accept its own slowdown, with swarmperf accept
+allow_accept = true  # a change may accept its own slowdown, with swarmperf accept
 {})",
                      build_text(recipe, data, separate_folders), suites_text(recipe), checks_text(recipe.tests));
 }

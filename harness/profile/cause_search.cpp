@@ -27,6 +27,7 @@
 #include "harness/stats/summary.h"
 #include "harness/support/error.h"
 #include "harness/support/trimmed.h"
+#include "harness/text/step_listener.h"
 #include "harness/text/utf8.h"
 #include "harness/versions/file_footprints.h"
 
@@ -82,8 +83,9 @@ bool lacks_line_numbers(const std::filesystem::path& file, Cause& cause) {
   return true;
 }
 
-// Returns the stacks that take the most time, for a flame graph.
-std::vector<StackTimes> heaviest_stacks(const ComparedProfiles& profiles) {
+// Returns the stacks that take the most time, for a flame graph. The cause's line gets a frame of its own, below its
+// function, so that the graph has a box for exactly the samples that its share is about.
+std::vector<StackTimes> heaviest_stacks(const ComparedProfiles& profiles, const ExtraTime& found, const Cause& cause) {
   constexpr std::size_t max_stacks = 30, max_depth = 12, max_name_columns = 100;
   std::map<std::vector<std::string>, std::array<double, 2>> times;
   for (const bool is_head : {false, true}) {
@@ -92,8 +94,12 @@ std::vector<StackTimes> heaviest_stacks(const ComparedProfiles& profiles) {
     for (const StackSample& sample : samples) total += sample.weight;
     for (const StackSample& sample : samples) {
       std::vector<std::string> functions;
-      for (std::size_t depth = std::min(sample.frames.size(), max_depth); depth-- > 0;)
-        functions.emplace_back(first_columns(sample.frames[depth].function, max_name_columns));
+      for (std::size_t depth = std::min(sample.frames.size(), max_depth); depth-- > 0;) {
+        const SourceFrame& frame = sample.frames[depth];
+        functions.emplace_back(first_columns(frame.function, max_name_columns));
+        if (cause.line > 0 && frame.file == found.file && found.sampled_lines[is_head].contains(frame.line))
+          functions.push_back(location_text(cause));
+      }
       if (!functions.empty() && total > 0)
         times[functions][is_head] += sample.weight / total * (is_head ? profiles.ratio : 1);
     }
@@ -195,7 +201,7 @@ class CauseSearch {
     double round_s = start_cost_s(*slowdown.measured) + 2 * task.measured_s;
     ExtraTime found{.missing = NoCause::no_time, .needs_more_samples = true};
     if (round_s < left_s()) {
-      tools_.listener.say("cause    profiling " + cause.benchmark);
+      announce_step(tools_.listener, "profiling " + cause.benchmark);
       load_changed_lines();
     }
     const double first_left_s = left_s();
@@ -221,7 +227,7 @@ class CauseSearch {
     if (!lines.empty() && found.share < min_share_in_unedited_file && lines == sources_[0].lines_of(found.file))
       found = {.missing = NoCause::unclear};
     fill_in_cause(found, cause);
-    cause.stacks = heaviest_stacks(profiles);
+    cause.stacks = heaviest_stacks(profiles, found, cause);
     if (cause.file == unknown_source_file)
       cause.file = std::filesystem::path(program_path(arms[1].suite.command)).filename();
   }

@@ -28,6 +28,7 @@ struct SampledLocation {
   std::string function = {}, file = {};
   std::map<int, SampleShares> lines = {};  // by the line of the new version
   double weighted_depth = 0;               // in the new version; the innermost frame has depth 0
+  std::array<std::set<int>, 2> sampled_lines = {};
 };
 
 // A tuple of the hunk (0 for a whole function), the file, and the function's unqualified name.
@@ -152,6 +153,7 @@ class ExtraTimeLocator {
         const std::optional<ChangedLines::Line> line = entry->second;
         if (!line) continue;
         SampledLocation& location = location_of(hunks_, line->hunk, frame);
+        location.sampled_lines[is_head].insert(frame.line);
         if (!counted.insert(&location).second) continue;
         location.shares[is_head] += share;
         location.lines[line->number][is_head] += share;
@@ -241,7 +243,8 @@ class ExtraTimeLocator {
             .file = candidate.location->file,
             .line = hottest_line(candidate),
             .share = std::min(candidate.share.value, 1.0),
-            .needs_more_samples = candidate.share.error > target_share_standard_error};
+            .needs_more_samples = candidate.share.error > target_share_standard_error,
+            .sampled_lines = candidate.location->sampled_lines};
   }
 
   const ComparedProfiles& profiles_;

@@ -3,8 +3,10 @@
 // doesn't count.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <functional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -35,6 +37,8 @@ struct ExtraTime {
   // by it.
   std::vector<std::pair<std::string, int>> changed_lines = {};
   bool needs_more_samples = false;
+  // The lines of `file` whose samples make up the share of `line`, in the old version and in the new one.
+  std::array<std::set<int>, 2> sampled_lines = {};
 };
 
 // Time in a library is attributed to the project function that called the library. A changed line includes everything

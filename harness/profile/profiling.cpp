@@ -12,7 +12,9 @@
 #include "harness/model/platforms.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/extrapolation.h"
+#include "harness/process/background_load.h"
 #include "harness/process/language.h"
+#include "harness/process/quiet_machine.h"
 #include "harness/profile/call_stacks.h"
 #include "harness/profile/cause_search.h"
 #include "harness/profile/hottest_lines.h"
@@ -38,6 +40,13 @@ namespace {
 constexpr double min_call_chain_share = 0.002;  // two samples per second; rarer stacks aren't worth a row
 constexpr double max_lost_sample_share = 0.05;  // losing a larger fraction of the samples is reported
 constexpr Effort profiling_effort{.batch_s = 0.005, .batches = 200};  // one second, or 1000 samples
+
+constexpr double min_busy_share = 0.25;
+
+constexpr Notice<double> profiled_on_busy_machine{
+    notices::busy_machine.code,
+    "other programs used {:.0f} % of the processors meanwhile, so these times may be too high; the shares suffer less",
+    {"others_percent"}};
 
 // Script code is compiled at run time, and only the JavaScript engine knows its names.
 bool runs_scripts(const Task& task) { return is_self_profiling(task.base_arm->listing.lane); }
@@ -70,7 +79,10 @@ class Profiling {
     throw_if_failed(calibrate(task, profiling_effort, tools_.launcher, random_));
     result_.benchmark = task.base.name;
     result_.lane = task.base_arm->listing.lane;
+    const BackgroundLoad load;
     profile_all_rounds(task, session.id());
+    if (const double others = load.share().value_or(0); others >= min_busy_share && !assumes_quiet_machine())
+      result_.findings.push_back(profiled_on_busy_machine("", 100 * others));
     result_.hottest_lines = hottest_lines_.by_function();
     if (request_.sides) find_cause(task, session.id());
     report_limitations(session.id());

@@ -221,10 +221,7 @@ class RoundTiming {
   }
 
   std::vector<BenchmarkFailure> run() {
-    const auto ratios =
-        std::ranges::count_if(quantities_, [](const auto& q) { return q.second.request.other.has_value(); });
-    say(fmt::format("plan   {} with {}, in rounds on {}; seed {}", number_of(tasks_.size(), "benchmark"),
-                    number_of(std::size_t(ratios), "ratio"), number_of(cores_.size(), "core"), context_.seed));
+    say("Measuring " + number_of(tasks_.size(), "benchmark"));
     take_usual_rounds();
     decide_targets();
     report_disturbances();

@@ -82,13 +82,9 @@ class SoloTiming {
     }
     fit_turns(tasks_, rounds_);
     max_repeats_ = std::size_t(std::ceil(double(tasks_.size()) * double(rounds_) / 4));
-    context_.tools.listener.say(
-        fmt::format("plan   {}{}, {}{} each, on {}, about {}; seed {}", number_of(benchmarks.size(), "benchmark"),
-                    builds_.size() > 1 ? fmt::format(" in {} builds", builds_.size()) : "",
-                    is_adaptive_ ? fmt::format("{} to ", fewest()) : "", number_of(std::size_t(rounds_), "process"),
-                    cores_.size() > 1 ? fmt::format("{} cores", cores_.size())
-                                      : fmt::format("core {}", context_.tools.launcher.core()),
-                    duration_text(left_s()), context_.seed));
+    context_.tools.listener.say(fmt::format("Measuring {}{}, about {}", number_of(benchmarks.size(), "benchmark"),
+                                            builds_.size() > 1 ? fmt::format(" in {} builds", builds_.size()) : "",
+                                            duration_text(std::max(1.0, left_s()))));
     Deferred pending_write;
     finishing(pending_write, [&] {
       std::int64_t round = 0;

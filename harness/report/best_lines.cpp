@@ -75,7 +75,7 @@ std::string best_lines_text(const budget::Chart& chart, const std::vector<ChartV
     if (ranking.largest_lead > 0 && !ranking.unbeaten.empty()) {
       const std::string names = fmt::format("{}", fmt::join(ranking.unbeaten, " or "));
       best += names == previous ? fmt::format(", {:g}", x)
-                                : fmt::format("{}{} at {:g}", best.empty() ? "" : "; ", names, x);
+                                : fmt::format("{}{} at {} = {:g}", best.empty() ? "" : "; ", names, chart.across, x);
       previous = names;
       lead = std::max(lead, ranking.largest_lead);
     } else if (column.size() > 1 && std::isfinite(ranking.largest_possible_lead)) {
@@ -86,12 +86,19 @@ std::string best_lines_text(const budget::Chart& chart, const std::vector<ChartV
     }
   }
   std::vector<std::string> sentences;
-  if (!best.empty())
-    sentences.push_back(fmt::format("Best: {} (up to {:.2f}× as good as the worst)", best, std::exp(lead)));
-  if (!level.empty())
+  if (!best.empty()) {
+    sentences.push_back(fmt::format(
+        "Best: {}. In runs side by side, the lead over the worst is up to {:.2f}×; the points are medians, so their "
+        "ratio can differ",
+        best, std::exp(lead)));
+  }
+  if (!level.empty()) {
+    sentences.push_back(fmt::format("At {} = {:g}, no line is clearly ahead: they differ by at most {:.0f} %",
+                                    chart.across, fmt::join(level, ", "), std::ceil(100 * std::expm1(margin))));
+  }
+  if (!unknown.empty())
     sentences.push_back(
-        fmt::format("All are within {:.0f} % at {:g}", std::ceil(100 * std::expm1(margin)), fmt::join(level, ", ")));
-  if (!unknown.empty()) sentences.push_back(fmt::format("Too few values to compare at {:g}", fmt::join(unknown, ", ")));
+        fmt::format("At {} = {:g}, there are too few values to compare", chart.across, fmt::join(unknown, ", ")));
   return fmt::format("{}", fmt::join(sentences, ". "));
 }
 

@@ -8,8 +8,8 @@
 
 namespace page {
 
-// Returns a text such as "Best: ring at 5, 10 (up to 1.8× as good as the worst). All are within 4 % at 1". Lines are
-// compared by their ratios in each round, or by their own intervals if they weren't measured in turns.
+// Returns a text such as "Best: ring at agents = 5, 10", with the lead, and the points at which no line leads. Lines
+// are compared by their ratios in each round, or by their own intervals if they weren't measured in turns.
 std::string best_lines_text(const budget::Chart& chart, const std::vector<ChartValue>& values);
 
 }  // namespace page

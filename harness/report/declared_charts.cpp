@@ -129,8 +129,13 @@ json chart_lines(const budget::Chart& chart, const std::vector<ChartValue>& valu
       json& point = points_by_line[base_name][platform_order(value.series.lane)][x] =
           chart_value_facts(value, chart.rows[i]);
       point["x"] = x;
-      if (value.result.lo && value.result.hi)
+      if (value.result.lo && value.result.hi) {
         point["interval"] = {rounded(*value.result.lo), rounded(*value.result.hi)};
+        // An end at 0 or at infinity has no place on the axis, so that interval reaches the edge.
+        for (const double end : {*value.result.lo, *value.result.hi}) {
+          if (std::isfinite(end) && end > 0) axis_values.push_back(end);
+        }
+      }
       axis_values.push_back(*value.result.value);
     }
     for (auto& [base_name, platforms] : points_by_line) {

@@ -24,24 +24,26 @@ struct StackShare {
   bool has_cause;
 };
 
-// Stacks that take less time are left out, and the others shrink to make up for that. The cause keeps the share that
-// its sentence gives, because that estimate allows for untimed work and for code that was only moved. A changed line
-// may be only a part of what grew in its function.
+// Stacks that take less time are left out, and the others shrink to make up for that. The cause's box gets exactly the
+// share of its sentence, because that estimate allows for untimed work and for code that was only moved.
 std::vector<StackShare> shares_of(const Cause& cause, double growth) {
-  const std::string name = unqualified_name(cause.function);
+  const std::string name = unqualified_name(cause.function), line = location_text(cause);
   const auto is_named = [&](const std::string& function) { return unqualified_name(function) == name; };
+  // Causes that an earlier swarmperf stored have no frame for their line.
+  const bool has_line_frame = std::ranges::any_of(
+      cause.stacks, [&](const StackTimes& stack) { return std::ranges::count(stack.functions, line) > 0; });
   std::vector<StackShare> stacks;
   double in_cause = 0, elsewhere = 0;
   for (const auto& [functions, base, head] : cause.stacks) {
     if (!(head > base) || functions.empty()) continue;
-    const bool has_cause =
-        !name.empty() && (cause.line > 0 ? std::ranges::any_of(functions, is_named) : is_named(functions.back()));
+    const bool has_cause = !name.empty() && (has_line_frame   ? std::ranges::count(functions, line) > 0
+                                             : cause.line > 0 ? std::ranges::any_of(functions, is_named)
+                                                              : is_named(functions.back()));
     stacks.push_back({&functions, head - base, has_cause});
     (has_cause ? in_cause : elsewhere) += head - base;
   }
   const double total = std::max(growth, in_cause + elsewhere);  // The samples may have missed some.
-  const double named_share = std::clamp(cause.share, 0.0, 1.0);
-  const double cause_share = in_cause == 0 ? 0 : cause.line > 0 ? std::max(named_share, in_cause / total) : named_share;
+  const double cause_share = in_cause == 0 ? 0 : std::clamp(cause.share, 0.0, 1.0);
   for (StackShare& stack : stacks)
     stack.share *= stack.has_cause ? cause_share / in_cause : (1 - cause_share) / (total - in_cause);
   return stacks;
@@ -72,7 +74,7 @@ json json_of_box(const std::string& name, const ExtraTimeBox& box, const TimeFor
   return {
       {"name", visible(name)},
       {"share", rounded(share)},
-      {"text", fmt::format("{:.0f} % of the extra time:", 100 * share)},
+      {"text", "estimated:"},
       {"change", fmt::format("+{:.{}f}{}", box.digits / std::pow(10, format.decimals), format.decimals, format.unit)},
       {"shade", own_share < min_coloured_share ? 0 : int(std::ceil(3 * own_share))},
       {"inner", std::move(inner)}};
@@ -86,7 +88,7 @@ json extra_time_graph(const Cause& cause, const RowValues& times) {
   if (!(extra_s > 0) || !(times.base_value > 0) || cause.missing == NoCause::waiting) return nullptr;
   const std::vector<StackShare> stacks = shares_of(cause, extra_s / times.base_value);
   if (stacks.empty()) return nullptr;
-  constexpr int significant_digits = 3;
+  constexpr int significant_digits = 2;  // A short profile gives no more.
   const UnitScale scale = scale_of(extra_s, "s", true);
   const double extra = extra_s * scale.times;
   const int decimals = std::max(0, significant_digits - 1 - int(std::floor(std::log10(extra))));

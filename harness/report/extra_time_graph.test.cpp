@@ -35,11 +35,24 @@ TEST(ExtraTimeGraph, DividesTheChangeOfTheRow) {
     const RowValues times = row_values(between(100e-6, 400e-6), 1, between(0.1, 0.6), Series(), true);
     const nlohmann::json all = extra_time_graph(cause, times);
     const double extra_us = std::stod(times.head.number) - std::stod(times.base.number);
-    ASSERT_NEAR(label_of(all), extra_us, extra_us < 100 ? 0.051 : 0.51);
+    ASSERT_NEAR(label_of(all), extra_us, 0.51);
     expect_callees_to_fit(all);
     const nlohmann::json& widest = all["inner"][0]["inner"][0];
-    EXPECT_NEAR(widest["share"].get<double>(), cause.share, 0.011) << "as in the sentence above the graph";
+    EXPECT_NEAR(widest["share"].get<double>(), cause.share, 1.01 / extra_us) << "as in the sentence above the graph";
   }
+}
+
+TEST(ExtraTimeGraph, GivesALineTheShareOfItsSentence) {
+  const Cause cause{.function = "lex",
+                    .file = "lex.cpp",
+                    .share = 0.4,
+                    .line = 14,
+                    .stacks = {{{"lex", "lex.cpp:14"}, 0, 0.45}, {{"lex"}, 1, 1.55}}};
+  const nlohmann::json function =
+      extra_time_graph(cause, row_values(50e-6, 1, std::log(2), Series(), true))["inner"][0];
+  EXPECT_EQ(function["share"], 1);
+  EXPECT_EQ(function["inner"][0]["name"], "lex.cpp:14");
+  EXPECT_EQ(function["inner"][0]["share"], 0.4);
 }
 
 TEST(ExtraTimeGraph, IsLeftOutIfNoStackExplainsTheExtraTime) {

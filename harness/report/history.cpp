@@ -136,7 +136,7 @@ json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axi
   const bool is_variance_change = c.kind == ChangeKind::variance,
              is_absolute = c.reference.empty() && !is_variance_change;
   const std::string text = is_variance_change ? fmt::format("noise x{:.2f}", std::exp(c.change))
-                                              : change_text(c.change, series, c.reference.empty() ? c.before : 0);
+                                              : trend::size_text(c.change, series, c.reference.empty() ? c.before : 0);
   const std::size_t at = axis.position(c.session).value_or(0);
   const std::size_t end =
       c.end_session && c.kind != ChangeKind::step ? axis.position(*c.end_session).value_or(at) : axis.size() - 1;
@@ -155,10 +155,11 @@ json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axi
       {"words", is_variance_change ? text : fmt::format("{}: {} → {}", text, levels.base.text(), levels.head.text())}};
 }
 
-// Changes of times and rates are shown as a percentage of the old value. Changes of fractions and counts are shown as
+// Changes are shown as a percentage of the old value. Those of fractions, and of counts that reach zero, are shown as
 // differences.
-bool has_relative_changes(const Series& series) {
-  return Figure(series).is_ratio() || (series.kind == MetricKind::count && is_rate(series.unit));
+bool has_relative_changes(const Series& series, const std::vector<double>& values) {
+  const bool are_positive = std::ranges::all_of(values, [](double value) { return value > 0; });
+  return Figure(series).is_ratio() || (series.kind == MetricKind::count && (is_rate(series.unit) || are_positive));
 }
 
 // A difference between two fractions is shown in percentage points.
@@ -171,11 +172,11 @@ double displayed_difference(double difference, const Series& series) {
 // median is robust to a single step. Returns null for a short history.
 json noise_of(const std::vector<double>& values, const Series& series) {
   constexpr std::size_t min_steps = 10;
+  const bool is_relative = has_relative_changes(series, values);
   std::vector<double> steps;
   for (std::size_t i = 1; i < values.size(); ++i) {
-    const double step =
-        std::abs(has_relative_changes(series) ? 100 * (values[i] / values[i - 1] - 1)
-                                              : displayed_difference(values[i] - values[i - 1], series));
+    const double step = std::abs(is_relative ? 100 * (values[i] / values[i - 1] - 1)
+                                             : displayed_difference(values[i] - values[i - 1], series));
     if (std::isfinite(step)) steps.push_back(step);
   }
   return steps.size() < min_steps ? json(nullptr) : rounded(4.5 * stats::median(steps));
@@ -205,7 +206,7 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
               {"lines", json::array()},
               {"changes", json::array()}};
   encoder.describe(out);
-  if (!has_relative_changes(series)) {
+  if (!has_relative_changes(series, values)) {
     out["difference"] = {{"times", rounded(displayed_difference(encoder.step(), series))},
                          {"unit", visible(change_quantity(1, series, 0).unit)}};
   }
@@ -262,7 +263,7 @@ constexpr std::size_t max_searched_blocks = 3;  // changed functions are looked 
 
 std::string change_size_text(const CurrentChange& current, double size) {
   const double base = current.history->reference.empty() ? current.before.value_or(0) : 0;
-  return change_text(size, current.history->stored.series, base);
+  return trend::size_text(size, current.history->stored.series, base);
 }
 
 // Returns a phrase such as "is 47 % slower", in the wording of a comparison.

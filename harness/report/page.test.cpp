@@ -15,6 +15,7 @@
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
 #include "harness/text/file_writer.h"
+#include "harness/trend/summary_text.h"
 
 namespace page {
 namespace {
@@ -161,7 +162,7 @@ TEST_F(Page, DrawsTheMachineWithTheNewestRunLast) {
   EXPECT_TRUE(std::is_sorted(changed.begin(), changed.end()));
 }
 
-TEST_F(Page, ShowsChangesOfFractionsAndCountsAsDifferences) {
+TEST_F(Page, ShowsChangesOfFractionsInPointsAndOfCountsInPerCent) {
   for (int i = 0; i < 12; ++i) {
     const std::int64_t id = store_->begin(session(SessionKind::run, i, "a machine"));
     for (const MetricKind kind : {MetricKind::share, MetricKind::count}) {
@@ -176,10 +177,15 @@ TEST_F(Page, ShowsChangesOfFractionsAndCountsAsDifferences) {
   }
   const json page = facts(*store_, {});
   ASSERT_EQ(page["benchmarks"].size(), 2u);
+  Series tokens;
+  tokens.kind = MetricKind::count;
+  tokens.unit = "tokens";
+  EXPECT_EQ(trend::size_text(-187120, tokens, 1564120), "-12.0 %");
+  EXPECT_EQ(trend::size_text(5, tokens, 0), "+5 tokens");
   for (const json& single : page["benchmarks"]) {
     const bool is_share = single["name"] == "misses";
-    EXPECT_EQ(single["difference"], (json{{"times", is_share ? 0.01 : 1}, {"unit", is_share ? " points" : " pages"}}));
-    EXPECT_EQ(single["noise"], 4.5) << "in the same unit";
+    EXPECT_EQ(single.value("difference", json()), (is_share ? json{{"times", 0.01}, {"unit", " points"}} : json()));
+    EXPECT_EQ(single["noise"], is_share ? 4.5 : 22.5) << "in points, and in per cent";
   }
 }
 

@@ -23,10 +23,12 @@ std::string full_name(const json& entry) {
 
 std::string change_origin_text(const json& block) {
   std::string text = block["title"];
+  if (const std::string commit = block["commit"]; !commit.empty() && text.find(commit) == std::string::npos)
+    text = fmt::format("{} \"{}\"", commit, text);
   for (const char* key : {"author", "day"}) {
     if (block[key] != "") text += ", " + block[key].get<std::string>();
   }
-  return block["commit"] == "" ? text : text + " (" + block["commit"].get<std::string>() + ")";
+  return text;
 }
 
 PlainTable plain_history_table(const json& page) {

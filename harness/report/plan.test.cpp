@@ -180,8 +180,10 @@ TEST_F(PlanPage, NamesTheBestLineOnlyWhereIntervalsAreApart) {
   }
   const json page = report(R"(chart = [{title = "Time", across = "n", names_best = true, rows = [
     {title = "ring", benchmark = "ring/n=*"}, {title = "star", benchmark = "star/n=*"}]}])");
-  EXPECT_EQ(page["charts"][0]["best"],
-            "Best: ring at 5, 50 (up to 50.00× as good as the worst). All are within 1 % at 1");
+  EXPECT_EQ(
+      page["charts"][0]["best"],
+      "Best: ring at agents = 5, 50. In runs side by side, the lead over the worst is up to 50.00×; the points are "
+      "medians, so their ratio can differ. At agents = 1, no line is clearly ahead: they differ by at most 1 %");
   EXPECT_EQ(page["charts"][0]["axis"]["log"], true);
   EXPECT_EQ(page["charts"][0]["lines"][0]["points"][0]["interval"].size(), 2U);
 }
@@ -193,7 +195,9 @@ TEST_F(PlanPage, ComparesLinesByTheirRatiosInEachRound) {
   measure("star/n=5", "own", 1.1e-3);
   const json page = report(R"(chart = [{title = "Time", across = "n", names_best = true, rows = [
     {title = "ring", benchmark = "ring/n=*"}, {title = "star", benchmark = "star/n=*"}]}])");
-  EXPECT_EQ(page["charts"][0]["best"], "Best: ring at 5 (up to 1.10× as good as the worst)");
+  EXPECT_EQ(page["charts"][0]["best"],
+            "Best: ring at agents = 5. In runs side by side, the lead over the worst is up to 1.10×; the points are "
+            "medians, so their ratio can differ");
 }
 
 TEST_F(PlanPage, JudgesThePreferredPlatformAndCountsItsCases) {
@@ -260,8 +264,9 @@ std::vector<std::string> axis_texts(const std::vector<double>& values, const std
 }
 
 TEST(ChartAxis, HasRoundTicksInTheUnitThatIsShown) {
-  EXPECT_THAT(axis_texts({0.8, 3}, "x"), ElementsAre("1×", "2×"));
-  EXPECT_THAT(axis_texts({2, 150}, "x"), ElementsAre("1×", "10×", "100×"));
+  EXPECT_THAT(axis_texts({0.8, 3}, "x"), ElementsAre("0.7×", "1×", "2×", "3×"));
+  EXPECT_THAT(axis_texts({1, 2.1}, "x"), ElementsAre("1×", "2×", "3×")) << "the last tick is beyond the values";
+  EXPECT_THAT(axis_texts({2, 150}, "x"), ElementsAre("1×", "10×", "200×"));
   EXPECT_THAT(axis_texts({0.7, 0.97}, "share"), ElementsAre("0", "25 %", "50 %", "75 %", "100 %"));
   EXPECT_THAT(axis_texts({1e6, 3e6}, "B"), ElementsAre("0", "1 MiB", "2 MiB", "3 MiB"));
   EXPECT_THAT(axis_texts({5e-8, 0.9}, "s"), ElementsAre("1 µs", "1 ms", "1 s"));

@@ -10,7 +10,6 @@
 
 #include "harness/profile/profiling.h"
 #include "harness/profile/self_time.h"
-#include "harness/report/extra_time_graph.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/stats/signed_rank.h"
@@ -24,7 +23,7 @@ namespace {
 
 using namespace harness;
 
-constexpr double min_box_width = 0.004;          // a fraction of the total; narrower boxes are invisible
+constexpr double min_box_width = 0.01;           // a fraction of the total; narrower boxes are only clutter
 constexpr double min_highlighted_change = 0.02;  // a fraction of the total; smaller changes aren't highlighted
 constexpr std::size_t max_profile_functions = 15, max_call_depth = 40;
 
@@ -124,7 +123,7 @@ class Profile {
     return out;
   }
 
-  // A box is as wide as its part of the change, so that this graph matches the cause's.
+  // A box is as wide as its part of the change, as in a cause's graph.
   bool shows_change() const {
     return is_paired() && std::abs(total_.change()) > min_highlighted_change * total_.size();
   }
@@ -132,14 +131,8 @@ class Profile {
     return !shows_change() ? "time" : total_.change() > 0 ? "extra time" : "saved time";
   }
 
-  json calls(const std::vector<Finding>& findings) const {
-    for (const Finding& finding : findings) {
-      const std::optional<Cause> cause = cause_in(finding);
-      if (!cause || !shows_change()) continue;
-      json graph = extra_time_graph(*cause, row_values(total_.before(), total_.after(),
-                                                       std::log(total_.after() / total_.before()), series(), true));
-      if (!graph.is_null()) return graph;
-    }
+  // The graph comes from the same samples as the table of functions, so both give a function the same time.
+  json calls() const {
     if (calls_.empty()) return nullptr;
     Box root{.name = "all", .inclusive = total_, .self = zero_times()};
     for (const auto& [chain, times] : calls_) {
@@ -185,9 +178,10 @@ class Profile {
     double callees_s = 0;
     for (const auto& [name, callee] : box.children) callees_s += width_s(callee);
     const double share_per_s = share / std::max(callees_s, width_s(box));  // The callees must fit into their caller.
-    const double change = box.inclusive.change(), self = box.self.change(), size = total_.size();
+    const double change = box.inclusive.change(), size = total_.size();
+    const double self = is_paired() ? box.self.change() : box.self.size();
     // The colour follows a function's self time, so that only the cause stands out, and not its callers.
-    const double full_scale = std::abs(total_.change()) > 0 ? std::abs(total_.change()) : size;
+    const double full_scale = std::abs(total_.change()) > 0 ? std::abs(total_.change()) : size / 3;
     const int strength = std::clamp(int(std::lround(3 * std::abs(self) / full_scale)), 1, 3);
     std::vector<const Box*> order;
     for (const auto& [name, b] : box.children) {
@@ -230,7 +224,7 @@ void add_profiles(const ReportData& report, json& page) {
                 {"versions", versions_of(session)},
                 {"functions", profile.functions()},
                 {"width", profile.width_meaning()},
-                {"calls", profile.calls(report.findings)}});
+                {"calls", profile.calls()}});
   page["profiles"].push_back(std::move(entry));
 }
 

@@ -179,11 +179,12 @@ void add_slowdowns(const ReportData& report, json& page) {
         events += (events.empty() ? "" : "; ") + event_text(e);
     }
     const bool has_range = !r.commit_after.empty() && r.commit_before != r.commit_after;
-    table.rows.push_back({state, name_cell(s), visible(s.lane),
-                          cell(change_text(r.change, s, level_before(*report.store, *report.history, r, s)), r.change),
-                          fmt::format("{}, {}", trend::day_text(r.opened_ns), r.opened_by),
-                          has_range ? short_commit(r.commit_before) + ".." + short_commit(r.commit_after) : "",
-                          visible(r.owner), events});
+    table.rows.push_back(
+        {state, name_cell(s), visible(s.lane),
+         cell(trend::size_text(r.change, s, level_before(*report.store, *report.history, r, s)), r.change),
+         fmt::format("{}, {}", trend::day_text(r.opened_ns), r.opened_by),
+         has_range ? short_commit(r.commit_before) + ".." + short_commit(r.commit_after) : "", visible(r.owner),
+         events});
   }
   for (const auto& [state, count] : counts)
     table.note += fmt::format("{}{} {}", table.note.empty() ? "" : ", ", count, state);

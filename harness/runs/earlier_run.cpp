@@ -8,6 +8,7 @@
 #include <set>
 #include <tuple>
 
+#include "harness/model/notices.h"
 #include "harness/runs/same_machine.h"
 #include "harness/text/plural.h"
 
@@ -79,7 +80,13 @@ ComparedRuns compare_beyond_noise(StoredRun base, const StoredRun& head) {
 
 }  // namespace
 
+bool is_of_outdated_build(const Session& run, Store& store) {
+  return std::ranges::any_of(store.findings(run.id),
+                             [](const Finding& finding) { return finding.code == notices::stale_program.code; });
+}
+
 std::optional<ComparedRuns> compare_with_earlier(const Session& run, Store& store) {
+  if (is_of_outdated_build(run, store)) return std::nullopt;
   constexpr int max_candidates = 5;  // a filtered run may have no benchmark in common with this one
   const std::string machine = without_clock_rate(run.machine.machine_class);
   const std::vector<Session> sessions = store.sessions();

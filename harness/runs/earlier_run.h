@@ -10,8 +10,11 @@
 
 namespace harness {
 
+// Returns whether the run measured a program that may be older than its sources (W112).
+bool is_of_outdated_build(const Session& run, Store& store);
+
 // Compares with the newest earlier run on the same kind of machine that has a benchmark in common with `run`. Returns
-// nothing if there is no such run.
+// nothing if there is no such run, or if the program is outdated: the result would be taken for that of the new code.
 std::optional<ComparedRuns> compare_with_earlier(const Session& run, Store& store);
 
 // Returns the rows of the project's own implementation that have this verdict, the largest change first.

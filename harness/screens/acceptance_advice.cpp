@@ -80,7 +80,7 @@ std::vector<NextStep> steps_to_merge_first(const AcceptedSlowdowns& entries) {
     const auto known = std::ranges::find(relative, entry.benchmark, &AcceptedSlowdown::benchmark);
     if (entry.limit.amount > 0) {
       steps = {{"To let a change accept that growth, first merge this line under [gate] in bench.toml",
-                "accept_trailers = true"}};
+                "allow_accept = true"}};
     } else if (known == relative.end()) {
       relative.push_back(entry);
     } else {

@@ -100,14 +100,15 @@ std::string outcome_text(const Bisected& result) {
   const Verdict& v = result.against_parent && result.against_parent->verdict ? *result.against_parent->verdict : ends;
   std::string out;
   if (result.exit == Exit::ok) {
-    out = fmt::format("FOUND  {} {}\n       {}, {}\n       {} {} compared with its parent {}{}{}\n",
+    out = fmt::format("FOUND  {} \"{}\"\n       {}, {}\n       {} {} compared with its parent {}{}{}\n",
                       short_commit(last.id), visible(last.subject), visible(last.author), last.date, v.verdict,
                       change_with_interval_text(v), short_commit(last.parent),
                       has_timed_out(v) ? "" : ", " + pairs_text(v) + " pairs",
                       v.confirmed.value_or(false) ? ", confirmed" : "");
   } else if (result.first == result.last) {
     out = fmt::format(
-        "NOT CONFIRMED  {} {} is the most likely commit, but compared with its parent it is {}{}; several commits may "
+        "NOT CONFIRMED  {} \"{}\" is the most likely commit, but compared with its parent it is {}{}; several commits "
+        "may "
         "have caused the change together\n",
         short_commit(last.id), visible(last.subject), v.verdict, v.change ? ", " + change_with_interval_text(v) : "");
   } else {

@@ -7,6 +7,7 @@
 #include <set>
 #include <span>
 
+#include "harness/model/notices.h"
 #include "harness/screens/advice.h"
 #include "harness/screens/summary_table.h"
 #include "harness/targets/budget.h"
@@ -172,6 +173,8 @@ std::string text_of(const RunResult& result, const RunContext& context, const Sc
     const bool is_slower = !rows_with(VerdictKind::slower, *context.earlier).empty();
     out += coloured(changes_since(*context.earlier), is_slower ? Direction::worse : Direction::none) + "\n" +
            ab_hint_text(context);
+  } else if (std::ranges::count(result.findings, notices::stale_program.code, &Finding::code) > 0) {
+    out += "These times may be those of your old code. To build your change and compare it: swarmperf ab\n";
   }
   return out + session_text(result, limits);
 }
@@ -196,6 +199,7 @@ RunContext context_of(const Session& run, Store& store, const std::string& proje
     if (const auto targets = budget::targets_of(project))
       context.card = budget::scorecard(*targets, store, run.machine.machine_class);
   }
+  if (is_of_outdated_build(run, store)) return context;
   context.paired = kept_build_changes(run, store);
   context.earlier = compare_with_earlier(run, store);
   return context;

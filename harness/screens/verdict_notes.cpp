@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
+#include <optional>
 #include <set>
 
 #include "harness/model/figure.h"
@@ -11,7 +11,9 @@
 #include "harness/model/notices.h"
 #include "harness/model/review_notices.h"
 #include "harness/text/cause_finding.h"
+#include "harness/text/command_pair.h"
 #include "harness/text/printable_text.h"
+#include "harness/text/text.h"
 
 namespace screens {
 namespace {
@@ -22,9 +24,15 @@ using namespace harness;
 // optional count is missing. A warning that limits what a pass proves must never be listed here.
 bool is_background_note(const Finding& finding) {
   static const std::set<std::string> codes = {"N050", "N060", "N081", "N131", "W120", "W121", "W125", "W130", "W193"};
-  // If a file causes a measurement, its name tells the author what to look at.
-  const bool names_file = nlohmann::json::parse(finding.facts, nullptr, false).contains("file");
-  return finding.urgency == Urgency::note && codes.contains(finding.code) && !names_file;
+  return finding.urgency == Urgency::note && codes.contains(finding.code);
+}
+
+// A command such as `gzip -9` comes from the system, so the user can't build it with symbols.
+bool is_about_installed_program(const Finding& finding, const ComparisonResult& result) {
+  const std::optional<Cause> cause = cause_in(finding);
+  if (!cause || cause->benchmark != command_pair_name(result.base.label, result.head.label)) return false;
+  const std::string program = result.head.label.substr(0, result.head.label.find(' '));
+  return program.find('/') == std::string::npos && NoCause(cause->missing) > NoCause::unclear;
 }
 
 // A passing gate's answer gives the bound of the unsure benchmarks, if all of them have one.
@@ -46,6 +54,7 @@ void drop_needless_findings(const ComparisonResult& result, std::vector<Finding>
     if (f.code == notices::undecided_gate.code) return is_decided;
     if (f.code == notices::noise_does_not_block.code) return answer_has_noise_bound(result);
     if (f.code == notices::self_check_unfinished.code) return is_stopped || ++unfinished_checks > 1;
+    if (is_about_installed_program(f, result)) return true;
     return exit != Exit::no_verdict && is_background_note(f);
   });
 }
@@ -53,14 +62,18 @@ void drop_needless_findings(const ComparisonResult& result, std::vector<Finding>
 struct SharedCause {
   Cause cause;
   std::size_t others = 0;  // further benchmarks with the same cause
+  bool names_platform = false;
 
   std::string place() const { return visible(cause.function + ", " + location_text(cause)); }
   std::string title() const {
-    return fmt::format("Cause of {}{}:", visible_name(cause.benchmark),
+    return fmt::format("Cause of {}{}{}:", visible_name(cause.benchmark),
+                       names_platform ? " on " + visible(cause.lane) : "",
                        others == 0 ? "" : fmt::format(" and {} more", others));
   }
   std::string paragraph() const {
-    return fmt::format("{}\n    {} {}\n{}{}\n", title(), share_text(cause), place(),
+    const std::string where = share_text(cause) + " " + place();
+    const bool fits = width(title()) + 1 + width(where) <= screen_width();
+    return fmt::format("{}{}{}\n{}{}\n", title(), fits ? " " : "\n    ", where,
                        cause.line_text.empty() ? "" : "        " + visible(cause.line_text) + "\n",
                        cause.commit ? "    " + visible(commit_text(cause)) + "\n" : "");
   }
@@ -82,6 +95,11 @@ std::vector<SharedCause> take_causes(std::vector<Finding>& findings) {
     }
   }
   findings = std::move(others);
+  for (SharedCause& each : causes) {
+    each.names_platform = std::ranges::any_of(causes, [&](const SharedCause& other) {
+      return other.cause.benchmark == each.cause.benchmark && other.cause.lane != each.cause.lane;
+    });
+  }
   return causes;
 }
 

@@ -37,7 +37,7 @@ namespace {
 
 using namespace harness;
 
-// Returns ", 1 commit: Mix the high bits (Mei)", ", 3 commits" or "". With several commits, naming one would wrongly
+// Returns `, 1 commit: "Mix the high bits" (Mei)`, ", 3 commits" or "". With several commits, naming one would wrongly
 // blame it.
 std::string commits_text(const Session& session) {
   const SessionDetails details = parse_session_details(session);
@@ -45,7 +45,7 @@ std::string commits_text(const Session& session) {
   std::string count = ", " + number_of(details.commits, "commit");
   if (details.commit_subject.empty()) return count;
   const std::string& author = details.commit_author;
-  return count + ": " + visible(details.commit_subject) + (author.empty() ? "" : " (" + visible(author) + ")");
+  return count + ": \"" + visible(details.commit_subject) + "\"" + (author.empty() ? "" : " (" + visible(author) + ")");
 }
 
 // Returns "head   feature  1b38e833af, 1 commit: ...", wrapped if the commit's subject is long.

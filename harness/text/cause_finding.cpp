@@ -42,7 +42,8 @@ std::string location_text(const Cause& cause) {
 }
 
 std::string share_text(const Cause& cause) {
-  return fmt::format("{:.0f} % of the extra time is in", 100 * cause.share);
+  // A short profile gives 66 % one time and 100 % the next, so a number would promise too much.
+  return cause.share > 0.5 ? "most of the extra time is in" : "much of the extra time is in";
 }
 
 std::string commit_text(const Cause& cause) {

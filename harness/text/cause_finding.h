@@ -18,7 +18,7 @@ std::optional<Cause> cause_for(const Verdict& verdict, std::span<const Finding> 
 
 // Returns "lexer.go:114", or the file alone if no line is known.
 std::string location_text(const Cause& cause);
-// Returns "91 % of the extra time is in"; the caller appends the function's name.
+// Returns "most of the extra time is in"; the caller appends the function's name.
 std::string share_text(const Cause& cause);
 // Returns `came with 4f2a1c9e01 "Copy tokens" (commit 3 of 7)`, or "" if the commit is unknown.
 std::string commit_text(const Cause& cause);

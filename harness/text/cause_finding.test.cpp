@@ -35,7 +35,7 @@ TEST(CauseFinding, IsShownAtItsLineWithUserTextEscaped) {
                                          .line_text = "a = </code>@ann",
                                          .commit = CauseCommit{"4f2a1c9000aaaa", "Copy <b>", 3, 7, true}});
   EXPECT_EQ(page.findings[0].text,
-            "91 % of the extra time is in Lexer.next, lexer.go:114; came with 4f2a1c9000 \"Copy <b>\" (commit 3 of 7)");
+            "most of the extra time is in Lexer.next, lexer.go:114; came with 4f2a1c9000 \"Copy <b>\" (commit 3 of 7)");
   EXPECT_THAT(annotations(page), HasSubstr("::error file=lexer.go,line=114,"));
   const std::string comment = markdown(page, comment_limit_bytes),
                     visible = comment.substr(0, comment.find("<details>"));

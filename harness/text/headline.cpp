@@ -271,9 +271,21 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
     case Result::passed: {
       if (is_only_faster(verdicts)) return {passed, with_unconfirmed(faster_text(verdicts)) + caveats_text(verdicts)};
       // An unsure benchmark may still be slower, so the headline must not rule that out.
-      if (const std::size_t doubts = names_of(verdicts, is_doubt).size(); doubts > 0)
-        return {passed, (unconfirmed.empty() ? "no slowdown was found" : unconfirmed) + ", " +
-                            benchmarks_are_text(doubts, total) + " unsure" + caveats_text(verdicts)};
+      if (const std::size_t doubts = names_of(verdicts, is_doubt).size(); doubts > 0) {
+        const bool is_noise =
+            std::ranges::all_of(verdicts, [](const Verdict& v) { return !is_doubt(v) || is_too_noisy(v); });
+        const std::string others = !unconfirmed.empty() ? unconfirmed + ", "
+                                   : doubts < total     ? "no slowdown was found, but "
+                                                        : "";
+        return {passed, others + benchmarks_are_text(doubts, total) + (is_noise ? " too noisy to judge" : " unsure") +
+                            caveats_text(verdicts)};
+      }
+      const auto is_unchanged_or_removed = [](const Verdict& v) {
+        return runs_unchanged_code(v) || shown_as(v) == Shown::missing;
+      };
+      if (const std::size_t removed = count_shown_as(verdicts, Shown::missing);
+          removed > 0 && std::ranges::all_of(verdicts, is_unchanged_or_removed))
+        return {passed, fmt::format("{} unchanged, {} removed", total - removed, removed)};
       const std::size_t present = total - count_shown_as(verdicts, Shown::missing);
       const std::size_t run = names_of(verdicts, [](const Verdict& v) {
                                 return shown_as(v) != Shown::skipped && shown_as(v) != Shown::missing;
@@ -290,7 +302,7 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
                                                     : "has no new leak";
       return {
           passed,
-          (run <= 1 ? fmt::format("the benchmark {}", not_worse)
+          (run <= 1 ? fmt::format("the {}benchmark {}", present < total ? "remaining " : "", not_worse)
                     : fmt::format("none of {} benchmarks {}", run, worse)) +
               with_unconfirmed(coverage_suffix(verdicts)) +
               (skipped == 0 ? "" : fmt::format("; {} more {} not measured", skipped, skipped == 1 ? "was" : "were")) +

@@ -72,7 +72,10 @@ std::string cause_paragraphs(const std::vector<Finding>& findings) {
   for (const Finding& finding : findings) {
     const std::optional<Cause> cause = cause_in(finding);
     if (!cause || ++shown > most_shown) continue;
-    text += code(cause->benchmark) + ": ";
+    const bool has_other_platform = std::ranges::any_of(findings, [&](const Finding& other) {
+      return other.subject == cause->benchmark && cause_in(other).value_or(*cause).lane != cause->lane;
+    });
+    text += code(cause->benchmark) + (has_other_platform ? " on " + code(cause->lane) : "") + ": ";
     if (cause->function.empty()) {
       text += markdown_text(cause_text(*cause), 2 * note_characters) + "\n\n";
       continue;

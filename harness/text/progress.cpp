@@ -44,7 +44,18 @@ Progress::~Progress() {
 }
 
 void Progress::say(const std::string& line) {
-  if (!quiet_) remark(line);
+  if (quiet_) return;
+  remark(line);
+  const std::lock_guard lock(mutex_);
+  line_.begin_step(last_output_s_, line);
+}
+
+void Progress::begin_step(const std::string& description) {
+  if (logs_steps_) return say(description);
+  const std::lock_guard lock(mutex_);
+  is_paused_ = false;
+  line_.begin_step(elapsed_s(), description);
+  if (terminal_) draw_if_older_than(min_redraw_interval_s);
 }
 
 void Progress::remark(const std::string& line) {
@@ -53,14 +64,13 @@ void Progress::remark(const std::string& line) {
   put(visible_lines(line) + "\n");
   is_paused_ = false;
   last_output_s_ = elapsed_s();
-  line_.begin_step(last_output_s_);
 }
 
 void Progress::show(double share, double left_s, const std::string& now) {
   const std::lock_guard lock(mutex_);
   is_paused_ = false;
   line_.update(elapsed_s(), share, left_s, now);
-  draw_if_older_than(terminal_ ? min_redraw_interval_s : max_silence_s_);
+  draw_if_older_than(terminal_ ? min_redraw_interval_s : allowed_silence_s());
 }
 
 void Progress::show(const std::string& now) { show(0, std::numeric_limits<double>::infinity(), now); }
@@ -80,8 +90,8 @@ void Progress::keep_drawing(const std::stop_token& stop) {
   std::condition_variable_any stopped;
   std::unique_lock lock(mutex_);
   while (!stop.stop_requested()) {
-    draw_if_older_than(max_silence_s_);
-    const double wait_s = is_paused_ ? max_silence_s_ : last_output_s_ + max_silence_s_ - elapsed_s();
+    draw_if_older_than(allowed_silence_s());
+    const double wait_s = is_paused_ ? max_silence_s_ : last_output_s_ + allowed_silence_s() - elapsed_s();
     stopped.wait_for(lock, stop, std::chrono::duration<double>(wait_s), [] { return false; });
   }
 }
@@ -94,6 +104,10 @@ void Progress::draw_if_older_than(double age_s) {
   if (!terminal_) return put(line + "\n");
   put(fmt::format("\r{}\033[K", first_columns(line, std::size_t(terminal_columns() - 1))));
   drawn_ = true;
+}
+
+double Progress::allowed_silence_s() const {
+  return terminal_ ? max_silence_s_ : std::max(max_silence_s_, log_interval_s(last_output_s_));
 }
 
 void Progress::erase_bar() {

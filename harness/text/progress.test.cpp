@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <limits>
 
 namespace harness {
@@ -39,8 +40,27 @@ TEST(Progress, CountsWhileItsEstimatesDontHold) {
   }
   for (double at_s = 200; at_s <= 230; ++at_s) line.update(at_s, 0.95, 500 - at_s, "parse");
   EXPECT_EQ(line.text(230, false), "  4 m 30 s left  parse") << "it has held, but 95 % would contradict it";
-  line.begin_step(240);
-  EXPECT_EQ(line.text(254, true), "  14 s so far  still working");
+  line.begin_step(240, "profiling parse");
+  EXPECT_EQ(line.text(254, true), "  14 s so far  profiling parse");
+}
+
+TEST(Progress, FillsNoLog) {
+  int lines = 0;
+  for (double at_s = 14; at_s < 300; at_s += std::max(14.0, log_interval_s(at_s))) ++lines;
+  EXPECT_LE(lines, 8) << "in the five minutes that one benchmark may take";
+  EXPECT_LE(log_interval_s(3600), 180);
+}
+
+TEST(Progress, LogsStepsOnlyOnRequest) {
+  testing::internal::CaptureStderr();
+  {
+    Progress progress(false, 3600);
+    announce_step(progress, "profiling a");
+    progress.log_steps();
+    announce_step(progress, "profiling b");
+  }
+  const std::string text = testing::internal::GetCapturedStderr();
+  EXPECT_EQ(text, "profiling b\n");
 }
 
 TEST(Progress, PrintsALineEvenIfAStepReportsNothing) {
@@ -55,7 +75,7 @@ TEST(Progress, PrintsALineEvenIfAStepReportsNothing) {
   }
   dup2(saved, STDERR_FILENO);
   for (const int fd : {saved, ends[0], ends[1]}) close(fd);
-  EXPECT_TRUE(text.ends_with(" so far  still working")) << text;
+  EXPECT_TRUE(text.ends_with(" so far  starting")) << text;
 }
 
 }  // namespace

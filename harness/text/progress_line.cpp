@@ -22,6 +22,11 @@ std::string progress_text(double share, double left_s, const std::string& now) {
   return fmt::format("{:3.0f} %  {}{}", 100 * std::clamp(share, 0.0, 0.99), left, now);
 }
 
+double log_interval_s(double at_s) {
+  constexpr double max_interval_s = 180;
+  return std::min(at_s / 2, max_interval_s);
+}
+
 std::optional<double> RisingShare::next(double share) {
   constexpr double nearly_full = 0.95;
   share = std::clamp(share, 0.0, 1.0);
@@ -34,9 +39,9 @@ std::optional<double> RisingShare::next(double share) {
   return has_run_out_ ? std::nullopt : std::optional(shown_);
 }
 
-void ProgressLine::begin_step(double at_s) {
+void ProgressLine::begin_step(double at_s, const std::string& description) {
   step_began_s_ = at_s;
-  now_.clear();
+  now_ = description;
   end_s_.reset();
 }
 
@@ -54,7 +59,7 @@ void ProgressLine::update(double at_s, double share, double left_s, const std::s
 
 std::string ProgressLine::text(double at_s, bool has_bar) {
   if (!end_s_ || at_s < trusted_from_s_ || at_s > *end_s_ + 1)
-    return fmt::format("  {} so far  {}", duration_text(at_s - step_began_s_), now_.empty() ? "still working" : now_);
+    return fmt::format("  {} so far  {}", duration_text(at_s - step_began_s_), now_.empty() ? "starting" : now_);
   const double left_s = std::max(0.0, *end_s_ - at_s);
   const std::optional<double> share = rising_share_.next(share_);
   // A share never falls, so it may be far ahead of an estimate that has grown.

@@ -11,6 +11,10 @@ namespace harness {
 // percentage stops at 99, because checks may follow the last step that has an estimate.
 std::string progress_text(double share, double left_s, const std::string& now);
 
+// Returns how long a log waits for its next line, if the last one came at `at_s`. The wait grows, so that a long gate
+// doesn't fill the log, but stays far below the ten minutes after which some CI services end a silent job.
+double log_interval_s(double at_s);
+
 // Turns the shares of consecutive steps, whose estimates change, into one share that never falls.
 class RisingShare {
  public:
@@ -25,8 +29,7 @@ class RisingShare {
 
 class ProgressLine {
  public:
-  // A line of the log has announced a step.
-  void begin_step(double at_s);
+  void begin_step(double at_s, const std::string& description = "");
   // `share` of the step is done, and `left_s` is infinite if there's no estimate.
   void update(double at_s, double share, double left_s, const std::string& now);
   std::string text(double at_s, bool has_bar);

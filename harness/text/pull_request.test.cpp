@@ -160,7 +160,7 @@ TEST(Headline, SaysWhatDecidesTheGate) {
       {Result::passed, {verdict("same", "a")}, "Gate passed: the benchmark is not slower"},
       {Result::passed,
        {verdict("same", "a"), verdict("unsure", "b", 0.045)},
-       "Gate passed: no slowdown was found, 1 of 2 benchmarks is unsure; it's at most 6 % slower"},
+       "Gate passed: no slowdown was found, but 1 of 2 benchmarks is too noisy to judge; it's at most 6 % slower"},
       {Result::passed,
        {verdict("same", "a"), verdict("unsure", "b", std::log(0.25))},
        "Gate passed: none of 2 benchmarks is slower; b is 4.0 times as fast (not confirmed)"},

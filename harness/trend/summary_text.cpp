@@ -9,11 +9,13 @@
 #include <set>
 
 #include "harness/git/commits.h"
+#include "harness/model/figure.h"
 #include "harness/store/commit_names.h"
 #include "harness/text/metric_direction.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/rate.h"
+#include "harness/text/text.h"
 
 namespace trend {
 namespace {
@@ -118,9 +120,7 @@ std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> 
     out.push_back(fmt::format("The newest runs of {}{} are far off, but it's too early to call that a step.",
                               harness::visible(*scan.far_off.begin()),
                               count == 1 ? "" : fmt::format(" and {} more", count - 1)));
-  if (!new_regressions.empty() || scan.far_off.empty())
-    out.push_back(new_regressions.empty() ? "The newest run shows nothing new."
-                                          : fmt::format("{} of them since the newest run.", new_regressions.size()));
+  if (!new_regressions.empty()) out.push_back(fmt::format("{} of them since the newest run.", new_regressions.size()));
   if (!scan.noisy.empty()) {
     const std::size_t others = scan.noisy.size() - 1;
     out.push_back(fmt::format(
@@ -134,6 +134,14 @@ std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> 
     out.push_back(number_of(other, "benchmark") +
                   " changed in a counter; only you know whether that's better or worse.");
   return out;
+}
+
+std::string size_text(double change, const harness::Series& series, double base) {
+  constexpr double min_percent = 0.05, max_ratio = 100;
+  const double ratio = harness::Figure(series).ratio(change, base).value_or(1), percent = 100 * (ratio - 1);
+  if (series.kind != harness::MetricKind::count || std::abs(percent) < min_percent || ratio >= max_ratio)
+    return harness::change_text(change, series, base);
+  return fmt::format("{:+.1f} %", percent);
 }
 
 std::string age_text(std::int64_t ns) {

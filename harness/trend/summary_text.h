@@ -34,6 +34,10 @@ std::string headline(const ScanResult& scan, std::span<const Block> slower);
 // Returns the sentences below the headline: how many commits are to blame, what's new, and what else changed.
 std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> slower);
 
+// Formats a change in a history. A count changes by per cent, too, unless it begins or ends at zero, or changes too
+// little for that.
+std::string size_text(double change, const harness::Series& series, double base);
+
 std::string age_text(std::int64_t ns);  // in a natural unit: "today", "6 days", "2 months"
 std::string day_text(std::int64_t ns);  // "11 May 2026", in UTC
 

@@ -15,7 +15,7 @@ std::vector<Finding> add_trailers(Policy& policy, const std::string& base, const
     const std::string commit = short_commit(trailer.commit);
     if (!policy.accepts_trailers) {
       findings.push_back(notices::trailer_is_ignored(trailer.benchmarks, commit,
-                                                     "first merge accept_trailers = true under [gate] in bench.toml"));
+                                                     "first merge allow_accept = true under [gate] in bench.toml"));
     } else if (trailer.reason.empty()) {
       findings.push_back(notices::trailer_is_ignored(trailer.benchmarks, commit,
                                                      "it lacks a limit or a reason; use swarmperf accept instead"));

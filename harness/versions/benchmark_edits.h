@@ -17,6 +17,7 @@ struct BenchmarkEdit {
   std::string text = {};                    // the old version of the file
   std::vector<std::string> functions = {};  // the first lines of the edited benchmarks; "" for an edit outside of them
   std::string package_tests = {};           // for a test file of Go, the old text of all test files in its folder
+  bool only_removes_benchmarks = false;     // The others stay as they were, although they lose a neighbour.
 };
 
 // Returns nothing unless both versions are commits.

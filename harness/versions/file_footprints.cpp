@@ -559,7 +559,7 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
 }
 
 std::string survey_line(const std::set<std::string>& benchmarks) {
-  return fmt::format("files  running {} briefly, to see which files are used",
+  return fmt::format("running {} briefly, to see which files are used",
                      benchmarks.size() == 1 ? *benchmarks.begin() : fmt::format("{} benchmarks", benchmarks.size()));
 }
 

@@ -27,7 +27,7 @@ namespace {
 void run_suite_build(const BuiltBy& built_by, const std::vector<std::string>& commands, const std::string& project,
                      Listener& listener) {
   constexpr double limit_s = 3600;
-  listener.say(fmt::format("building {}: {}", built_by.suite, built_by.command));
+  listener.say(fmt::format("Building {}: {}", built_by.suite, built_by.command));
   const TemporaryFolder folder;
   const std::string log = folder.path + "/log";
   for (const std::string& command : commands) {

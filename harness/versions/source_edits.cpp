@@ -175,6 +175,16 @@ bool only_adds_benchmarks_or_tests(const Hunk& hunk, const OutlinedLines& lines)
   return std::ranges::any_of(hunk.added, begins_benchmark) || std::ranges::any_of(hunk.added, begins_test);
 }
 
+bool only_removes_benchmarks(SourceOutline before, const SourceOutline& after) {
+  const std::string removed = erase_blocks(before.code, [&](const SourceBlock& block) {
+    const auto heading = std::span(before.code).subspan(block.begin, block.head - block.begin + 1);
+    return std::ranges::any_of(heading, begins_benchmark) &&
+           std::ranges::count(after.code, before.code[block.head]) == 0;
+  });
+  return !removed.empty() && before.code == after.code && has_all_imports(before.imports, after.imports) &&
+         count_blank_imports(before.imports) == count_blank_imports(after.imports);
+}
+
 }  // namespace
 
 BenchmarkEdit classify_source_edit(const std::string& path, const std::string& old_text, const std::string& new_text) {
@@ -210,6 +220,8 @@ BenchmarkEdit classify_source_edit(const std::string& path, const std::string& o
   const bool drops_imports_of_tests = old_tests != new_tests && has_all_imports(before.imports, after.imports) &&
                                       count_blank_imports(before.imports) == count_blank_imports(after.imports);
   if (!has_all_imports(after.imports, before.imports) && !drops_imports_of_tests) record("", !is_only_for_tests);
+  edit.only_removes_benchmarks = !is_product_file && only_removes_benchmarks(before, after);
+  if (edit.only_removes_benchmarks) edit.may_alter_code_under_test = false;
   return edit;
 }
 

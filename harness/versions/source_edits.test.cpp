@@ -129,6 +129,21 @@ TEST(SourceEdits, IgnoreARemovedUnitTestWithItsImportsAndHelpers) {
   EXPECT_NE(go_example.after_removing("func TestMain(m *testing.M) {\n\tm.Run()\n}\n"), EditKind::harmless);
 }
 
+TEST(SourceEdits, RecogniseAMereRemovalOfBenchmarks) {
+  const std::pair<const SourceExample&, const char*> removals[] = {
+      {go_example, "func BenchmarkPrint(b *testing.B) {\n\tPrint(1)\n}\n"},
+      {python_example, "def test_print(benchmark):\n    benchmark(print)\n"},
+      {javascript_example, "bench(\"print\", () => {\n  print(data);\n});\n"},
+      {cpp_example, "static void BM_Print(benchmark::State& state) {\n  print();\n}\nBENCHMARK(BM_Print);\n"}};
+  for (const auto& [example, removed] : removals) {
+    const std::string before = example.text + removed;
+    EXPECT_TRUE(classify_source_edit(example.path, before, example.text).only_removes_benchmarks) << example.path;
+    std::string edited = example.text;
+    edited.insert(edited.rfind("arse("), "x");
+    EXPECT_FALSE(classify_source_edit(example.path, before, edited).only_removes_benchmarks) << example.path;
+  }
+}
+
 TEST(SourceEdits, CountAnEditedTestOnlyIfItMayBeTimed) {
   const SourceExample go = {go_example.path, go_example.text + "func TestOther(t *testing.T) {\n\tOther(1)\n}\n"};
   EXPECT_EQ(go.after_replacing("Other(1)", "Other(2)"), EditKind::harmless);

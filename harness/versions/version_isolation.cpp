@@ -27,6 +27,7 @@
 #include "harness/process/step_log.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"
+#include "harness/text/step_listener.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/python_environments.h"
 
@@ -426,7 +427,7 @@ void trace_versions(std::span<const Footprints::TraceRequest> requests, const Fo
     }
   }
   Footprints::trace_all(requests, TrialLength::brief, cores, listener,
-                        [&](const auto& names) { listener.say(survey_line(names)); });
+                        [&](const auto& names) { announce_step(listener, survey_line(names)); });
 }
 
 }  // namespace
@@ -493,7 +494,7 @@ void trace_briefly(const VersionPair& sides, std::span<const Task> tasks, std::s
     add(*sides.head.footprints, task.head_arm, task.head);
   }
   Footprints::trace_all(requests, TrialLength::brief, cores, listener, [&](const std::set<std::string>& names) {
-    listener.say(survey_line(names));
+    announce_step(listener, survey_line(names));
     // A benchmark might not open a file if an earlier run has left its result in the tree.
     for (const Version* side : {&sides.base, &sides.head}) side->footprints->restore();
   });

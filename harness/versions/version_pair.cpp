@@ -27,6 +27,7 @@
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
 #include "harness/support/whole_file.h"
+#include "harness/text/command_pair.h"
 #include "harness/versions/accepted_by_files.h"
 #include "harness/versions/accepted_by_trailers.h"
 #include "harness/versions/benchmark_selection.h"
@@ -179,7 +180,16 @@ Version from_command(const std::string& line, const char* side, const Measuremen
 // A command is a single benchmark that is named after the command, but two commands need a common name to be compared.
 void give_common_name(SuiteSpec& base, SuiteSpec& head) {
   if (base.kind == SuiteKind::server) base.name = head.name = "server";  // /cpu or /wall is appended later
-  if (base.name != head.name) base.name = head.name = base.name + " -> " + head.name;
+  if (base.name != head.name) base.name = head.name = command_pair_name(base.name, head.name);
+}
+
+// One program has one layout, and the layout of an installed program is part of what the user compares.
+bool are_two_own_programs(const SuiteSpec& base, const SuiteSpec& head) {
+  const std::string old_program = program_path(base.command), new_program = program_path(head.command);
+  const auto is_installed = [](const SuiteSpec& suite, const std::string& program) {
+    return is_whole_program(suite.kind) && program.find('/') == std::string::npos;
+  };
+  return old_program != new_program && !is_installed(base, old_program) && !is_installed(head, new_program);
 }
 
 Version from_folder(const std::string& folder, const Config& config, const char* side, const std::string& store) {
@@ -457,7 +467,7 @@ VersionPair from_existing_builds(const Request& request, Tools& tools) {
     sides.head = from_command(request.head.text, "head", request.measuring, store);
     if (is_whole_program(request.measuring.suite_kind)) give_common_name(sides.base.suites[0], sides.head.suites[0]);
     sides.policy.tags.clear();
-    sides.unlike_layouts = "executable";
+    if (are_two_own_programs(sides.base.suites[0], sides.head.suites[0])) sides.unlike_layouts = "executable";
   } else {
     if (project.empty())
       throw Error(Exit::usage,

@@ -23,6 +23,15 @@ constexpr double min_calls_change = 0.5, min_bytes_change = 8, min_bytes_change_
 // container growing one more time.
 constexpr double min_calls_change_per_run = 8;
 
+// A count is the difference between two runs. A growing container reallocates more often in the first, which can turn
+// one call per operation into 0.9. So a count within a few calls per run of a whole number is that number.
+double rounded_calls(const AllocationCount& count) {
+  constexpr double max_reallocations = 16, max_correction = 0.15;
+  const double calls = count.calls.value_or(0), whole = std::round(calls), correction = std::abs(calls - whole);
+  const bool is_whole = whole > 0 && correction <= max_correction && correction * count.operations <= max_reallocations;
+  return is_whole ? whole : std::round(100 * calls) / 100;
+}
+
 JudgedAllocations judged_allocations(const AllocationState& state, stats::Contrast contrast, bool is_bytes,
                                      double least_change) {
   Series& series = contrast.series;
@@ -134,8 +143,8 @@ JudgedAllocations AllocationState::calls() const {
   double fewest_operations = std::numeric_limits<double>::infinity();
   for (const auto& [base, head] : pairs) {
     if (!base.count.calls || !head.count.calls) continue;
-    rounded.base.push_back(std::round(100 * *base.count.calls) / 100);
-    rounded.head.push_back(std::round(100 * *head.count.calls) / 100);
+    rounded.base.push_back(rounded_calls(base.count));
+    rounded.head.push_back(rounded_calls(head.count));
     exact.base.push_back(*base.count.calls);
     exact.head.push_back(*head.count.calls);
     fewest_operations = std::min({fewest_operations, base.count.operations, head.count.operations});

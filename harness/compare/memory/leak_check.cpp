@@ -12,6 +12,7 @@
 #include "harness/model/memory_metrics.h"
 #include "harness/model/notice.h"
 #include "harness/text/effect_text.h"
+#include "harness/text/step_listener.h"
 
 namespace harness {
 namespace {
@@ -44,8 +45,9 @@ class LeakSearch {
   }
 
   void follow_up() {
-    runner_->context.tools.listener.say(
-        fmt::format("confirm  running {} longer, to see whether its memory stops growing", benchmark_->task.head.name));
+    announce_step(
+        runner_->context.tools.listener,
+        fmt::format("running {} longer, to see whether its memory stops growing", benchmark_->task.head.name));
     while (is_open()) add_run();
   }
 

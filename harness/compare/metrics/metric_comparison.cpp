@@ -19,6 +19,7 @@
 #include "harness/text/effect_text.h"
 #include "harness/text/plural.h"
 #include "harness/text/quantity.h"
+#include "harness/text/step_listener.h"
 
 namespace harness {
 namespace {
@@ -165,7 +166,7 @@ void measure_metrics(std::span<BenchmarkState> metrics, const ComparisonContext&
     tools.listener.show(done, HUGE_VAL, "metrics of " + task.name());
   };
   const auto announce = [&](std::span<BenchmarkState* const> suspects) {
-    tools.listener.say(fmt::format("confirm  measuring {} again", number_of(suspects.size(), "metric")));
+    announce_step(tools.listener, fmt::format("measuring {} again", number_of(suspects.size(), "metric")));
   };
   run_session(metrics, tools.launcher, context.random, rule,
               {.looked = store_pair, .rechecked = store_pair, .will_recheck = announce});

@@ -17,7 +17,7 @@ class AnnouncedTimes : public Sessions {
   void expect_accurate_estimates(const Request& request = {}, double slack_s = 0.01) {
     struct Announced : Listener {
       explicit Announced(const ScriptedLauncher& launcher) : clock(launcher) {}
-      void say(const std::string& line) override { is_planned = is_planned || line.starts_with("plan"); }
+      void say(const std::string& line) override { is_planned = is_planned || line.starts_with("Measuring"); }
       void show(double, double left_s, const std::string&) override {
         if (is_planned) all.emplace_back(clock.now(), left_s);
       }

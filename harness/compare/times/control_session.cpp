@@ -10,6 +10,12 @@ namespace harness {
 
 namespace {
 
+// Only the facts name the self-check, because its name means nothing to users.
+constexpr Notice<std::string, std::size_t, std::size_t> ended_before_self_check{
+    notices::self_check_unfinished.code,
+    "the self-check only got {1} of its {2} pairs, so this result is unchecked; allow more time",
+    {"check", "pairs", "wanted"}};
+
 // The injected slowdown is twice the tolerance. The control suite takes whole percentages, up to 1000.
 int injected_percent_for(double tolerance) { return int(std::ceil(std::clamp(200 * tolerance - 1e-9, 1.0, 1000.0))); }
 
@@ -52,7 +58,7 @@ std::vector<Finding> unfinished_controls(std::span<const BenchmarkState> states)
   for (const BenchmarkState& state : states) {
     const std::size_t pairs = state.measured.pairs.size(), wanted = gate::looks.front().pairs;
     if (!state.is_control || !state.measured.failure.empty() || pairs >= wanted) continue;
-    found.push_back(notices::self_check_unfinished("control", state.name(), pairs, wanted));
+    found.push_back(ended_before_self_check("", state.name(), pairs, wanted));
   }
   return found;
 }

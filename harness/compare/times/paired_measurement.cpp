@@ -28,7 +28,6 @@
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/notes.h"
 #include "harness/gate/policy.h"
-#include "harness/model/figure.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/deferred.h"
 #include "harness/pairing/overlap.h"
@@ -41,63 +40,52 @@
 #include "harness/stats/summary.h"
 #include "harness/text/headline.h"
 #include "harness/text/plural.h"
+#include "harness/text/step_listener.h"
 #include "harness/text/text.h"
 #include "harness/versions/benchmark_selection.h"
 
 namespace harness {
 namespace {
 
-// Example: "; both versions share a core, 4 pairs at once, or run one after the other"
-std::string pairings_text(std::span<const BenchmarkState> states, Launcher& launcher) {
-  std::set<Pairing> pairings;
-  for (const BenchmarkState& state : states) {
-    if (!state.is_control) pairings.insert(state.measured.task.pairing);
-  }
-  const std::size_t cores = launcher.places().size();
-  std::string text;
-  for (const auto& [pairing, description] :
-       {std::pair{Pairing::twin, cores == 1 ? fmt::format("share core {}", launcher.core())
-                                            : fmt::format("share a core, {} pairs at once", cores)},
-        {Pairing::lockstep, "take turns, batch by batch"},
-        {Pairing::alternate, "run one after the other"}}) {
-    if (pairings.contains(pairing)) text += (text.empty() ? "; both versions " : ", or ") + description;
-  }
-  return text;
-}
-
 constexpr double noisy_factor = 4;  // Noisy benchmarks need about 20 pairs instead of 4, but no more long ones.
 
-std::string limit_text(double estimate_s, const TimeForPairs& time) {
-  if (estimate_s > time.longest_s) return "more than the limit of " + duration_text(time.longest_s);
+// A benchmark that runs on several platforms counts once, as in the headline.
+std::size_t count_measured_benchmarks(std::span<const BenchmarkState> states) {
+  std::set<std::string> names;
+  for (const BenchmarkState& state : states) {
+    if (!state.is_control) names.insert(state.measured.task.base.name);
+  }
+  return names.size();
+}
+
+// Mentions the time limit only if the comparison may reach it.
+std::string limit_text(double estimate_s, const TimeForPairs& time, std::optional<double> budget_s) {
+  if (estimate_s > time.longest_s)
+    return fmt::format(", but the budget is {}", budget_s && *budget_s < 1
+                                                     ? fmt::format("{:g} s", *budget_s)
+                                                     : duration_text(budget_s.value_or(time.longest_s)));
+  if (noisy_factor * estimate_s <= time.planned_s || budget_s) return "";
   if (estimate_s > time.planned_s || time.planned_s == time.longest_s)
-    return "at most " + duration_text(time.longest_s);
-  return fmt::format("at most {}, or {} on a busy machine", duration_text(time.planned_s),
+    return ", at most " + duration_text(time.longest_s);
+  return fmt::format(", at most {}, or {} on a busy machine", duration_text(time.planned_s),
                      duration_text(time.longest_s));
 }
 
-// Describes the plan of a comparison in one line, such as "plan   3 benchmarks and 2 self-checks; ...; 40 s to 80 s if
-// nothing changed, at most 5 min; seed 7". The estimate uses earlier comparisons on this kind of machine. If preparing
-// data takes most of the time, the line mentions that.
-std::string plan_text(std::span<const BenchmarkState> states, const std::string& pairings, double estimate_s,
-                      const TimeForPairs& time, std::uint64_t seed) {
-  std::size_t with_history = 0, controls = 0;
+// Returns a line such as "Measuring 2 benchmarks, about 20 s". If preparing data takes most of the time, the line
+// mentions that.
+std::string plan_text(std::span<const BenchmarkState> states, double estimate_s, const TimeForPairs& time,
+                      std::optional<double> budget_s) {
   double total_s = 0, preparing_s = 0;
-  std::set<std::string> benchmarks;  // One that runs on several platforms counts once, as in the headline.
   for (const BenchmarkState& state : states) {
     const PairedTask& measured = state.measured;
-    with_history += state.usual_pairs > 0;
-    controls += state.is_control;
-    if (!state.is_control) benchmarks.insert(measured.task.base.name);
     const double pairs = double(first_look_of(measured.task));
     total_s += pairs * measured.pair_s;
     preparing_s += pairs * 2 * measured.task.prepared_s / double(measured.cores);
   }
-  return fmt::format(
-      "plan   {} and {}{}; {} to {} if nothing changed{}{}, {}; seed {}", number_of(benchmarks.size(), "benchmark"),
-      number_of(controls, "self-check"), pairings, duration_text(estimate_s),
-      duration_text(std::clamp(time.longest_s, estimate_s, noisy_factor * estimate_s)),
-      with_history > 0 ? " (judging by earlier sessions)" : "",
-      preparing_s > 0.5 * total_s ? ", most of it to prepare data (W125)" : "", limit_text(estimate_s, time), seed);
+  return fmt::format("Measuring {}{} about {}{}{}", number_of(count_measured_benchmarks(states), "benchmark"),
+                     estimate_s > time.longest_s ? " needs" : ",", duration_text(std::max(1.0, estimate_s)),
+                     preparing_s > 0.5 * total_s ? ", most of it to prepare data (W125)" : "",
+                     limit_text(estimate_s, time, budget_s));
 }
 
 constexpr Notice<std::string, std::string> leaves_files_behind{
@@ -195,15 +183,6 @@ void predict_pairs_from_history(std::span<BenchmarkState> states, const Remember
   }
 }
 
-// Returns text such as ", at +49 %", once there are a few pairs.
-std::string change_so_far(const PairedTask& task) {
-  constexpr std::size_t min_pairs = 3;
-  const gate::Contrast contrast = contrast_of(task);
-  if (contrast.base.size() < min_pairs || !Figure(contrast.series).is_ratio()) return "";
-  const double base = stats::median(contrast.base), head = stats::median(contrast.head);
-  return base > 0 && head > 0 ? fmt::format(", at {:+.1f} %", 100 * (head / base - 1)) : "";
-}
-
 // Returns a text such as "BM_Parse takes 2.9 times as long" if the benchmark fails a gate; else "".
 std::string failure_reason(const BenchmarkState& slower, std::span<const BenchmarkState> states, const Policy& policy) {
   const Verdict verdict = gate::decide(evidence_of(slower), policy, today());
@@ -250,13 +229,17 @@ void TimeComparison::begin_session(std::span<BenchmarkState> states) {
     buffer_.add(session, pair);
     update_plan(left_s);
     tools.launcher.will_take(left_s);
-    tools.listener.show(done, left_s, fmt::format("pair {}  {}{}", ++pairs_so_far_, task.name(), change_so_far(task)));
+    tools.listener.show(done, left_s,
+                        is_control(task.task.base.name)    ? "measuring"
+                        : session == context_.session.id() ? "measuring " + task.name()
+                                                           : "measuring " + task.name() + " again");
   };
   const auto will_recheck = [this, &tools](std::span<BenchmarkState* const> suspects) {
     std::set<std::string> names;
     for (const BenchmarkState* suspect : suspects) names.insert(suspect->measured.task.base.name);
-    tools.listener.say(fmt::format("confirm  measuring {} again",
-                                   names.size() == 1 ? suspects[0]->name() : number_of(names.size(), "benchmark")));
+    announce_step(tools.listener,
+                  fmt::format("measuring {} again",
+                              names.size() == 1 ? suspects[0]->name() : number_of(names.size(), "benchmark")));
     if (confirmation_session_) return;
     NewSession confirm = context_.wanted;
     confirm.kind = SessionKind::confirm;
@@ -280,8 +263,11 @@ const BenchmarkState* TimeComparison::continue_session() {
       const std::string why = failure_reason(*slower, results_.states, context_.policy);
       // With a broken base, earlier commits may be the cause.
       if (why.empty() || !request.broken_base.empty() || std::exchange(has_said_failure_, true)) continue;
-      context_.tools.listener.say(
-          fmt::format("slower  {}{}", why, request.kind == SessionKind::gate ? ", so the gate will fail" : ""));
+      // The result of a single benchmark follows in a moment.
+      if (count_measured_benchmarks(results_.states) > 1) {
+        context_.tools.listener.say(
+            fmt::format("slower  {}{}", why, request.kind == SessionKind::gate ? ", so the gate will fail" : ""));
+      }
       results_.has_failed_fast = request.fail_fast;
       return;
     }
@@ -310,9 +296,9 @@ void TimeComparison::update_plan(double left_s) {
   if (!announced_s_ && (!session_ || can_estimate_duration(results_.states))) {
     const double total_s = spent_s + estimated_duration_s(results_.states, background_load_.share().value_or(0), rule_);
     announced_s_ = noisy_factor * total_s;
-    tools.listener.say(plan_text(results_.states, pairings_, total_s, time_, context_.wanted.seed));
+    tools.listener.say(plan_text(results_.states, total_s, time_, context_.policy.budget_s));
   } else if (announced_s_ && spent_s > *announced_s_ && left_s >= min_correction_s) {
-    tools.listener.say(fmt::format("plan   this takes longer than announced: about {} more", duration_text(left_s)));
+    tools.listener.say(fmt::format("This takes longer than expected: about {} more", duration_text(left_s)));
     announced_s_ = spent_s + left_s;
   }
 }
@@ -338,7 +324,6 @@ const BenchmarkState* TimeComparison::sweep_until_failure() {
     if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));
   }
   const RememberedSpreads spreads(tools.store, context_.session.record().machine.machine_class);
-  pairings_ = pairings_text(states, tools.launcher);  // places() mustn't be called while pairs run
   start_ = tools.launcher.now();
   begin_session(states);
   predict_pairs_from_history(states, spreads, rule_);

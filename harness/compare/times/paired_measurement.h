@@ -62,11 +62,9 @@ class TimeComparison {
   TimeForPairs time_ = {};
   SessionRule rule_;
   std::unique_ptr<RunningSession> session_;  // null once it has ended
-  std::string pairings_;
   Deadline start_;
   std::optional<double> announced_s_;
   bool has_said_failure_ = false;
-  std::size_t pairs_so_far_ = 0;
 };
 
 // Launches benchmarks only for their memory or their declared metrics. The first look has enough pairs for that.

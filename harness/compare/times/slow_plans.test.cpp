@@ -47,10 +47,10 @@ class SlowPlans : public Sessions {
 TEST_F(SlowPlans, WarnIfPreparingDataTakesMostOfTheTime) {
   for (int i = 0; i < 5; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   EXPECT_THAT(preparation_warnings(), testing::IsEmpty());
-  EXPECT_THAT(log_.line("plan"), testing::Not(HasSubstr("W125")));
+  EXPECT_THAT(log_.line("Measuring"), testing::Not(HasSubstr("W125")));
   simulate_slow_preparation();
   EXPECT_THAT(preparation_warnings(), testing::AllOf(testing::SizeIs(5), testing::Each(HasSubstr("static variable"))));
-  EXPECT_THAT(log_.line("plan"), HasSubstr(", most of it to prepare data (W125), at most "));
+  EXPECT_THAT(log_.line("Measuring"), HasSubstr(", most of it to prepare data (W125), at most "));
   launcher_.accepts_iterations = true;
   EXPECT_THAT(preparation_warnings(), testing::AllOf(testing::SizeIs(5), testing::Each(HasSubstr("with less data"))));
 }
@@ -68,7 +68,7 @@ TEST_F(SlowPlans, ReserveTheExtraTimeForASlowFirstLook) {
   for (int i = 0; i < 55; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.07);
   const Deadline start = launcher_.now();  // the first look takes 456 s, and confirming them all would take 990 s
   const ComparisonResult result = run_gate();
-  EXPECT_THAT(log_.line("plan"), HasSubstr(", at most 15 m 00 s, or 20 m "));
+  EXPECT_THAT(log_.line("Measuring"), HasSubstr(", at most 15 m 00 s, or 20 m "));
   EXPECT_LE(seconds_since(launcher_, start), 900);
   const auto slower = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                     [](const Verdict& v) { return v.verdict == VerdictKind::slower; });

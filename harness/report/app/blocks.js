@@ -13,7 +13,8 @@ function blocks(id, open = true) {
     const card = make("article.card", make("header", {click: ({target}) => { if (!target.closest("a")) card.show(card.matches(".closed")); }},
       make("h2", list.length > 3 && toggle, make(`span.${tone}`, signs[tone]), listed(benchmark),
         make(`span.${tone}`, ` ${first.text}`), others.length > 0 && make("span.muted", ` and ${others.length} more`)),
-      make("p", block.commit && "since ", make("b", nameOf(block.title, 160)), by && `, ${by}`, " (", block.commit ? link(hashOf(block.commit), block.url) : range || block.age, ")", block.edited && `; ${block.edited}`),
+      make("p", block.commit ? ["since ", make("b", commitOf({...block, subject: block.title}, 160))] : make("b", nameOf(block.title, 160)),
+        by && `, ${by}`, !block.commit && [" (", range || block.age, ")"], block.edited && `; ${block.edited}`),
       drawnLater(benchmark)));
     card.fill = () => {
       card.fill = () => {};

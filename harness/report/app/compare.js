@@ -3,7 +3,7 @@ const hasSessions = facts.served && !facts.live;  // `serve` has a page for each
 
 function chooser(from, to) {
   const choose = (label, chosen) => make("select", {"aria-label": label, change: () => { location.hash = `compare=${ends.map((end) => end.value).join("..")}`; }},
-    runs.map((run) => make("option", {value: nameOfRun(run), selected: run === chosen}, `${dayOf(run)} · ${run.subject.slice(0, 70)} (${hashOf(nameOfRun(run))})`)).reverse());
+    runs.map((run) => make("option", {value: nameOfRun(run), selected: run === chosen}, `${dayOf(run)} · ${hashOf(nameOfRun(run))} "${run.subject.slice(0, 70)}"`)).reverse());
   const ends = [choose("older", from), choose("newer", to)];
   return make("p.chooser", ends[0], " → ", ends[1]);
 }
@@ -62,7 +62,7 @@ function commits() {
     return name === newest ? "" : make("a", {href: `#compare=${name}..${newest}`, "aria-label": `Compare ${hashOf(name)} with the newest`}, hashOf(name));
   };
   const day = (run) => [hasSessions ? make("a", {href: `/session/${run.session}`}, dayOf(run)) : dayOf(run), run.time];
-  const rows = () => [...runs].reverse().map((run) => [day(run), link(nameOf(run.subject, 120), run.url), run.author, changes(run), compare(run)]);
+  const rows = () => [...runs].reverse().map((run) => [day(run), make("span", commitOf(run, 120)), run.author, changes(run), compare(run)]);
   return part("commits", "Compare two commits", counted(runs.length, "run"), () => [chooser(runs[0], runs.at(-1)),
     table([["Day", "text"], ["Commit", "wrap"], ["Author", "text"], ["Changed", "wrap"], ["Compare with the newest", "text"]], rows(), {label: "All runs"})], false);
 }

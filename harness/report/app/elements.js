@@ -51,6 +51,9 @@ const prose = (text) => text.split("`").map((part, i) => i % 2 ? make("code", pa
 
 const link = (words, address) => /^https?:/.test(address || "") ? make("a", {href: address, rel: "noreferrer"}, words) : words;
 const hashOf = (commit) => commit.slice(0, 7);
+// A run without a commit has the name of its build for a subject.
+const commitOf = ({commit, subject, url}, most = 80) => !commit ? nameOf(subject, most)
+  : subject.includes(hashOf(commit)) ? link(nameOf(subject, most), url) : [link(hashOf(commit), url), ' "', nameOf(subject, most), '"'];
 
 // A line may break between the words of a command, but not within a word such as --filter.
 const wordsOf = (command) => command.split(" ").map((word, i) => [i > 0 && " ", word.length < 36 ? make("span.whole", word) : word]);

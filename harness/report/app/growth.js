@@ -24,15 +24,16 @@ function drawGrowth(lines, agents, width, zoom) {
     }
   };
   const columns = lines.map(({points}) => agents.map((count) => points.find(([at]) => at === count)?.[1] ?? null));
+  const {range, splits} = coveringScale(5, (chart, low, high) => [0, high], 1e-3);
   return plot(width, 250, zoom, {
     padding: [12, Math.min(width / 3, 14 + 6.6 * Math.max(...lines.map(({name}) => name.length))), 0, 0],
-    scales: {x: {time: false, distr: 3, range: (chart, low, high) => [low, high]}, y: {range: (chart, low, high) => [0, 1.1 * high]}},
+    scales: {x: {time: false, distr: 3, range: (chart, low, high) => [low, high]}, y: {range}},
     series: lines.map((_, i) => {
       const paint = colour(paints[i]);
       return {stroke: paint, dash: dashes[i].map((length) => length * zoom * devicePixelRatio), points: {show: true, fill: paint, stroke: paint}};
     }),
     axes: [{splits: () => agents, filter: (chart, at) => at, values: (chart, at) => at.map(String)},
-      {values: (chart, at) => at.map((value) => short.format(value).toLowerCase())}],
+      {splits, values: (chart, at) => at.map((value) => short.format(value).toLowerCase())}],
     hooks: {draw: [names]},
   }, [agents, ...columns]);
 }

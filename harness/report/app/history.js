@@ -33,6 +33,8 @@ function historyChart(benchmark, {height = 230} = {}) {
 
   const draw = (width, zoom) => {
     const few = places.length <= width / 9;
+    const newest = lines.at(-1).points.at(-1), hasKeys = Boolean(tolerance) || limits.length > 0;
+    const top = 24, foot = hasKeys ? 18 : 0, axisHeight = hasCommits ? 40 : 26;
     const under = (chart) => {
       const pen = penOf(chart, zoom);
       if (tolerance) pen.fill("band", pen.to.left, pen.y(tolerance.high), pen.to.right - pen.to.left, pen.y(tolerance.low) - pen.y(tolerance.high));
@@ -42,62 +44,50 @@ function historyChart(benchmark, {height = 230} = {}) {
         pen.area("base", [...edge("high"), ...edge("low").reverse()]);
       }
     };
+    // All labels lie outside the plot's area, so that no line can cross them.
     const over = (chart) => {
-      const pen = penOf(chart, zoom), {left, right, top, bottom} = pen.to, gap = 6 * pen.ratio;
-      pen.write(benchmark.unit.trim() || "count", left - gap, top - 2 * gap, "muted", {align: "right"});
+      const pen = penOf(chart, zoom), {left, right, top: roof, bottom} = pen.to, gap = 6 * pen.ratio;
+      pen.write(benchmark.unit.trim() || "count", left - gap, roof - 2 * gap, "muted", {align: "right"});
+      if (Math.abs(pen.x(position.get(newest.at)) - right) < 1) pen.write(benchmark.value, right + gap, pen.y(newest.value) + 0.7 * gap, tone || "ink", {bold: true});
+      const keyLine = bottom + (axisHeight + 12) * pen.ratio;
+      let keyLeft = left;
       for (const [limit, words] of limits) {
-        const y = pen.y(limit);
-        // A target that's far away would flatten the line, so it stays at the edge, with an arrow.
-        const shown = Math.max(top, Math.min(bottom, y));
-        pen.line("muted", [6, 3], left, shown, right, shown);
-        pen.write(`${y < top ? "↑ " : y > bottom ? "↓ " : ""}${words}`, left + gap, y < top ? shown + 3 * gap : shown - gap, "muted");
+        // A target that's far away would flatten the line, so only its key says where it is.
+        const y = pen.y(limit), text = `${words}${y < roof ? " ↑" : y > bottom ? " ↓" : ""}`;
+        if (y >= roof && y <= bottom) pen.line("muted", [6, 3], left, y, right, y);
+        if (keyLeft + 4 * gap + pen.wide(text) > chart.ctx.canvas.width) continue;
+        pen.line("muted", [6, 3], keyLeft, keyLine - 0.7 * gap, keyLeft + 3 * gap, keyLine - 0.7 * gap);
+        pen.write(text, keyLeft + 4 * gap, keyLine, "muted");
+        keyLeft += 6 * gap + pen.wide(text);
+      }
+      if (tolerance && keyLeft + 4 * gap + pen.wide(tolerance.text) <= chart.ctx.canvas.width) {
+        pen.fill("band", keyLeft, keyLine - 1.5 * gap, 3 * gap, 1.6 * gap);
+        pen.write(tolerance.text, keyLeft + 4 * gap, keyLine, "muted");
       }
       for (const [at] of marks) {
         const x = pen.x(position.get(at));
         if (x >= left - 1 && x <= right + 1) pen.write("◆", x, bottom - gap / 2, "muted", {align: "center"});
       }
       for (const {at, value} of few ? carried : []) pen.hollow(pen.x(position.get(at)), pen.y(value));
-      let from = left, free = -Infinity;
-      const level = (value, words, to, paint, isLast) => {
-        if (value === null || value === undefined) return;
-        const size = pen.wide(words, true), start = isLast ? right - size : benchmark.scaled_to ? to - gap - size : from + gap;
-        if (!isLast && to < from + gap + size) return;
-        // The label goes above the tolerance band, and above any points that are higher than the level.
-        const below = columns.flatMap((column) => column.filter((one, i) => one !== null && pen.x(i) > start - gap && pen.x(i) < start + size + gap));
-        const band = tolerance && value >= tolerance.low && value < tolerance.high ? tolerance.high : value;
-        pen.write(words, start, Math.max(top + 1.5 * gap, pen.y(Math.max(band, ...below)) - 1.5 * gap), paint, {bold: true});
-      };
-      cuts.forEach((cut, i) => {
-        const x = pen.x(cut.x), paint = cut.tone || "muted";
-        if (x < left - 1 || x > right + 1) return;
-        pen.line(paint, [3, 3], x, top, x, bottom);
-        const words = cut.kind === "drift" ? `${cut.text} slowly` : cut.text, size = pen.wide(words, true), start = Math.max(left + gap, x - size / 2);
-        if (start > free) {
-          pen.write(words, start, top - gap, paint, {bold: true});
-          free = start + size + gap;
-        }
-        // If the line drifts between two steps, the next label isn't where this step ends, and would contradict its size.
-        if (i === cuts.length - 1 || cut.after === cuts[i + 1].before) level(cut.before, cut.labels[0], x, "ink", false);
-        from = x;
-        if (i < cuts.length - 1) return;
-        // A backfill's last point has one estimate, which is also in the heading. Noisy runs get the level of all since the change.
-        if (facts.is_backfill || benchmark.scaled_to) level(lines.at(-1).points.at(-1).value, benchmark.value, right, tone || "ink", true);
-        else level(cut.after, cut.labels[1], right, cut.tone || "ink", true);
-      });
-      if (tolerance) {
-        const now = lines.at(-1).points.at(-1).value, isBelow = now < tolerance.low;
-        pen.write(tolerance.text, right, isBelow ? pen.y(tolerance.high) - gap : pen.y(tolerance.low) + 2.3 * gap, "muted", {align: "right"});
+      const shown = cuts.filter((cut) => pen.x(cut.x) >= left - 1 && pen.x(cut.x) <= right + 1);
+      for (const cut of shown) {
+        const x = pen.x(cut.x), paint = cut.tone || "muted", size = cut.kind === "drift" ? `${cut.text} slowly` : cut.text;
+        pen.line(paint, [3, 3], x, roof, x, bottom);
+        // A single change has room for its levels.
+        const long = `${size}: ${cut.labels.join(" → ")}`, words = shown.length === 1 && cut.words !== cut.text && pen.wide(long, true) < right - left ? long : size;
+        pen.write(words, Math.max(left + gap, x - pen.wide(words, true) / 2), roof - 1.5 * gap, paint, {bold: true});
       }
     };
-    const range = (chart, low, high) => {
+    const rising = coveringScale((height - top - axisHeight) / 36, (chart, low, high) => {
+      const {min, max} = chart.scales.x, isShown = ({at}) => position.get(at) >= (min ?? 0) - 1 && position.get(at) <= (max ?? Infinity) + 1;
+      const bands = benchmark.scaled_to ? lines.flatMap(({points}) => points.filter(isShown).flatMap((point) => [point.low, point.high])) : [];
       const near = limits.map(([limit]) => limit).filter((limit) => limit > 0.7 * low && limit < 1.3 * high);
-      const all = [low, high, tolerance?.low ?? low, tolerance?.high ?? high, ...near], least = Math.min(...all), most = Math.max(...all);
-      const reach = most - least || Math.abs(most) || 1;
-      return [least >= 0 && least <= 4 * reach ? 0 : least - 0.3 * reach, most + 0.22 * reach];
-    };
+      const all = [low, high, tolerance?.low ?? low, tolerance?.high ?? high, ...near, ...bands], least = Math.min(...all), most = Math.max(...all);
+      return [least >= 0 && least <= 2 * (most - least) ? 0 : least, most];
+    });
     // Tags get their ticks first, and other commits fill the room between them.
     const ticks = (chart, axis, low, high) => {
-      const step = Math.max(1, Math.ceil((high - low) * 90 / Math.max(90, width - 90))), chosen = [];
+      const step = Math.max(1, Math.ceil((high - low) * 90 / Math.max(90, width - 130))), chosen = [];
       const shown = places.map((_, i) => i).filter((i) => i >= low && i <= high).reverse();
       for (const i of [...shown.filter((one) => runs[places[one]].tag), ...shown]) {
         if (chosen.every((other) => Math.abs(other - i) >= step)) chosen.push(i);
@@ -110,11 +100,12 @@ function historyChart(benchmark, {height = 230} = {}) {
       return (hasCommits ? `${name}\n` : "") + (day === before ? "" : day);
     });
     const ink = colour("ink"), dot = (paint) => ({show: few, fill: paint, stroke: paint});
-    return plot(width, height, zoom, {
-      padding: [24, 30, 0, 0], scales: {x: {time: false, range: (chart, low, high) => [low, high]}, y: {range}},
+    return plot(width, height + foot, zoom, {
+      padding: [top, Math.max(30, 12 + 7.8 * benchmark.value.length), foot, 0], scales: {x: {time: false, range: (chart, low, high) => [low, high]}, y: {range: rising.range}},
       series: [...columns.map((_, i) => ({stroke: i === columns.length - 1 ? ink : colour("base"), points: dot(i === columns.length - 1 ? ink : colour("base"))})),
         {stroke: few ? "transparent" : colour(tone || "ink"), points: dot(colour(tone || "ink"))}],
-      axes: [{splits: ticks, values: written, size: (hasCommits ? 40 : 26) * zoom}, {values: (chart, at) => at.map((value) => String(Number((value / unit).toPrecision(6))))}],
+      axes: [{splits: ticks, values: written, size: axisHeight * zoom},
+        {splits: rising.splits, values: (chart, at) => at.map((value) => String(Number((value / unit).toPrecision(6))))}],
       hooks: {drawClear: [under], draw: [over], setCursor: [(chart) => tell(chart.cursor.idx)]},
     }, [places.map((_, i) => i), ...columns, coloured]);
   };
@@ -127,8 +118,7 @@ function historyChart(benchmark, {height = 230} = {}) {
       make("span.hint", "Drag to zoom."));
     const here = lines.flatMap(({machine, points}) => points.filter(({at}) => at === run.at).map(({value, low, high}) =>
       `${valueOf(benchmark, value)}${low < high ? ` (${valueOf({...benchmark, unit: ""}, low)} to ${valueOf({...benchmark, unit: ""}, high)})` : ""}${lines.length > 1 ? ` on ${machine}` : ""}`));
-    return statusLine.replaceChildren(make("b", here.join(", ")), ` · ${dayOf(run)} · `, nameOf(run.subject, 80), run.author && ` · ${run.author}`,
-      ...run.commit ? [" · ", link(hashOf(run.commit), run.url)] : [], run.tag && ` · ${run.tag}`,
+    return statusLine.replaceChildren(make("b", here.join(", ")), ` · ${dayOf(run)} · `, make("span", commitOf(run)), run.author && ` · ${run.author}`, run.tag && ` · ${run.tag}`,
       carried.some(({at}) => at === run.at) ? " · same code as at an earlier point" : "", ...marks.filter(([at]) => at === run.at).map(([, words]) => ` · ${words}`));
   };
   tell(-1);

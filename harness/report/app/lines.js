@@ -13,7 +13,7 @@ function lineChart({id, title, lines, axis, across}) {
 function drawLines({lines, axis, across, stroke, paint}, width, height) {
   const stops = [...new Set(lines.flatMap(({points}) => points.map(({x}) => x)))].sort((a, b) => a - b), first = stops[0], last = stops.at(-1);
   const endOf = ({points}) => `${points.at(-1).text}${points.some(({old}) => old) ? "*" : ""}`, longest = (texts) => 6.5 * Math.max(...texts.map(({length}) => length));
-  const left = longest(axis.ticks.map(([, text]) => text)) + 10, right = width - longest(lines.map(endOf)) - 10, top = 8, bottom = height - 20;
+  const left = longest(axis.ticks.map(([, text]) => text)) + 10, right = width - Math.max(longest(lines.map(endOf)) + 12, longest([across]) + 3.3 * String(last).length + 7), top = 8, bottom = height - 20;
   const along = axisPosition({log: first > 0 && last > 100 * first, from: first, to: last}), up = axisPosition(axis);
   const x = (value) => left + (right - left) * (last > first ? along(value) : 0.5), y = (value) => bottom - (bottom - top) * up(value);
   // Each line is labelled with its last value. Labels move apart if they would overlap.
@@ -33,7 +33,7 @@ function drawLines({lines, axis, across, stroke, paint}, width, height) {
   return make("svg", {viewBox: `0 0 ${width} ${height}`, width, height},
     axis.ticks.map(([value, text]) => [make(`line.${value === 0 ? "zero" : "grid"}`, {x1: left, x2: right, y1: y(value), y2: y(value)}),
       make("text", {x: left - 8, y: y(value) + 4, "text-anchor": "end"}, text)]),
-    stopTexts, make("text", {x: right + 12, y: height - 4}, across), ends,
+    stopTexts, make("text", {x: right + 3.3 * String(last).length + 5, y: height - 4}, across), ends,
     lines.map((line) => line.points.map(({x: stop, interval}) => interval && make(`path.interval.${paint(line)}`,
       {d: `M${x(stop)} ${y(Math.max(interval[0], axis.from))}V${y(Math.min(interval[1], axis.to))}`}))),
     lines.map(({name, points}, i) => [stroke(i, `M${points.map((point) => `${x(point.x)} ${y(point.value)}`).join("L")}`),

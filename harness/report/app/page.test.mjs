@@ -106,13 +106,13 @@ before(async () => {
   nine.results[8].pairs = [];  // instruction counts have no pairs
   write("nine", nine);
   write("counts", {...gate(), results: gate().results.map((one) => ({...one, pairs: []}))});
-  const cause = {text: "97 % of the extra time is in checksum, sum.cpp:8", commit: "came with 4f2a1c9e01", url: "", allocations: "12 → 1,036",
+  const cause = {text: "most of the extra time is in checksum, sum.cpp:8", commit: "came with 4f2a1c9e01", url: "", allocations: "12 → 1,036",
     lines: [[7, "int checksum() {", false], [8, `  ${script_injection}`, true], [9, "}", false]], calls: gate().profiles[0].calls};
   const explained = gate(), anchored = history();
   explained.results[0].cause = anchored.slower[0].entries[0].cause = cause;
   write("cause", explained);
   Object.assign(anchored.benchmarks[0], {scaled_to: "AMD EPYC", absolute: history().benchmarks[1].lines, marks: [[9, "the benchmark was edited"]]});
-  anchored.benchmarks[0].lines[0].spread = Array(60).fill(40);
+  anchored.benchmarks[0].lines[0].spread = Array(60).fill(900);
   write("anchored", anchored);
   const realistic = (i) => `scalability/agents/pattern=mesh/task=light/BM_CountWords${i}/real_time/threads:2`;
   const failing = gate({count: 9, name: realistic}), trend = {...history({commits: 12, count: 12, name: realistic}), is_backfill: true};
@@ -209,6 +209,24 @@ test("a trend's axis has commits and tags, and benchmarks without a change share
   assert.match(await page.locator("figcaption").first().textContent(), /same code as at an earlier point/);
 });
 
+test("an axis covers the intervals and the pairs that it draws", async (t) => {
+  const page = await open(t, "anchored");
+  await page.locator("canvas").first().waitFor();
+  const {min, max} = await page.locator(".chart").first().evaluate(({chart}) => ({min: chart.scales.y.min, max: chart.scales.y.max}));
+  assert.ok(min <= 5000 - 900 && max >= 5500 + 900, `${min} to ${max}`);
+  const facts = gate();
+  facts.results[0].pairs.push(69.9);
+  write("far", facts);
+  const ticks = await (await open(t, "far")).locator("thead svg text").allTextContents();
+  assert.ok(ticks.includes("+100 %") && ticks.includes("0 %"), ticks.join());
+});
+
+test("a commit is its hash, then its subject in quotes", async (t) => {
+  const named = `${hash(5).slice(0, 7)} "Change number 5"`;
+  assert.ok((await (await open(t, "history")).locator("article header p").first().innerText()).startsWith(`since ${named}, Ana`));
+  assert.ok((await (await open(t, "trend")).locator("#timeline").innerText()).includes(named));
+});
+
 test("the first screen shows what is slower, by how much, since whose commit, and what to do next", async (t) => {
   for (const [address, wanted] of [["history", ["BM_0", "10 % slower", "Change number 5", "Ana", "swarmperf profile"]], ["gate", ["BM_0", "+48 %", "checksum", "swarmperf profile"]]]) {
     for (const [width, height] of [[1440, 900], [390, 844]]) {
@@ -269,6 +287,14 @@ test("a platform has the same colour in every chart, and a limit is drawn as a m
   assert.match(await page.locator("#chart-4").innerText(), /Not measured/);
 });
 
+test("the profile of one version has no column for changes", async (t) => {
+  const facts = gate();
+  facts.profiles[0].paired = false;
+  write("profile", facts);
+  const page = await open(t, "profile#b-0");
+  assert.deepEqual(await page.locator(".detail").getByRole("table").last().locator("thead th").allInnerTexts(), ["Function, without its callees", "Share", "Time"]);
+});
+
 test("a gate that measured nothing has no empty box and no empty column", async (t) => {
   const page = await open(t, "unmeasured");
   assert.equal(await page.locator("section.card").count(), 0);
@@ -279,7 +305,7 @@ test("a chart can be explored with the mouse and the keyboard, zoomed, and saved
   const page = await open(t, "history"), plot = page.locator(".plot").first(), statusLine = page.locator("figcaption [role=status]").first();
   const over = await plot.locator(".u-over").boundingBox();
   await page.mouse.move(over.x + over.width - 1, over.y + 50);
-  assert.match(await statusLine.innerText(), /^5\.\d+ µs · 30 Nov 2026 · Change number 29 · Luis · \w{7}$/);
+  assert.match(await statusLine.innerText(), /^5\.\d+ µs · 30 Nov 2026 · \w{7} "Change number 29" · Luis$/);
   await plot.focus();
   await page.keyboard.press("ArrowLeft");
   assert.match(await statusLine.innerText(), /Change number 28/);

@@ -16,10 +16,10 @@ function benchmarkPage(id) {
 function oneHistory(one) {
   const changes = one.changes.map(({at, words}) => {
     const run = runs[at];
-    return make("li", words, run && [`, ${dayOf(run)}: `, nameOf(run.subject, 160), " ", run.commit && link(hashOf(run.commit), run.url)]);
+    return make("li", words, run && [`, ${dayOf(run)}: `, commitOf(run, 160)]);
   });
   const everyRun = () => table([["Day", "text"], ["Commit", "wrap"], ["Machine", "text"], ["Value", "number"]], linesOf(one).flatMap(({machine, points}) =>
-    points.map(({at, value}) => [[dayOf(runs[at]), at], nameOf(runs[at].subject, 120), machine, [valueOf(one, value), value]])).reverse(), {label: "Every run"});
+    points.map(({at, value}) => [[dayOf(runs[at]), at], make("span", commitOf(runs[at], 120)), machine, [valueOf(one, value), value]])).reverse(), {label: "Every run"});
   return [
     one.change && make("p", make(`b.${one.tone}`, signs[one.tone], one.change), one.since && ` since ${one.since}`),
     historyView(one, {height: 300}),

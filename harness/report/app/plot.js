@@ -14,6 +14,21 @@ function plot(width, height, zoom, {series, axes: [across, up], hooks, padding, 
   return holder;
 }
 
+// Returns uPlot's `range` and `splits` for a scale that begins and ends at a tick, so that every value can be read off.
+// It has about `steps` steps. `extent` returns the lowest and the highest value that the chart draws. Most charts have fixed-point
+// integers, which need no step below 1.
+function coveringScale(steps, extent = (chart, low, high) => [low, high], minStep = 1) {
+  let ticks = [];
+  const range = (chart, low, high) => {
+    const [least, most] = extent(chart, low ?? 0, high ?? 0), rough = Math.max(minStep, (most - least || Math.abs(most) / 5) / Math.max(2, steps));
+    const power = 10 ** Math.floor(Math.log10(rough)), step = power * [1, 2, 5, 10].find((factor) => factor * power >= rough);
+    const first = Math.floor(least / step), last = Math.max(first + 1, Math.ceil(most / step));
+    ticks = Array.from({length: last - first + 1}, (_, i) => (first + i) * step);
+    return [ticks[0], ticks.at(-1)];
+  };
+  return {range, splits: () => ticks};
+}
+
 // Returns functions that draw on a chart's canvas in device pixels. `to` holds the bounds of the plot area.
 function penOf(chart, zoom) {
   const {ctx, bbox: {left, top, width, height}} = chart, ratio = devicePixelRatio * zoom;

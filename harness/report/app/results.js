@@ -12,7 +12,8 @@ function allResults() {
   // Benchmarks with the same line share one card.
   const explained = others.filter(({cause}) => cause), placeOf = ({cause}) => JSON.stringify(cause.lines.length ? cause.lines : cause.text);
   const causes = [...new Set(explained.map(placeOf))].map((place) => explained.filter((one) => placeOf(one) === place));
-  const title = ([one, ...more]) => [nameOf(one.name, 160), " ", make(`span.whole.${one.tone}`, `${one.sign} ${one.change}`), more.length > 0 && ` and ${more.length} more`];
+  const hasOtherCause = (one) => explained.some((other) => other.name === one.name && placeOf(other) !== placeOf(one));
+  const title = ([one, ...more]) => [nameOf(one.name, 160), one.about && hasOtherCause(one) && ` on ${one.about}`, " ", make(`span.whole.${one.tone}`, `${one.sign} ${one.change}`), more.length > 0 && ` and ${more.length} more`];
   return [causes.map((alike) => make("section.card", causeOf(alike[0].cause, title(alike)))),
     make("section.card", pairsTable(first, scale, "What was compared"), remarks), unchanged, searchOrAccept(next, "accept")];
 }
@@ -67,8 +68,9 @@ function everyLaunch({launches: {unit, decimals, before, after}, tone = undefine
     const pen = penOf(chart, zoom);
     pen.write(unit.trim(), pen.to.left - 6 * pen.ratio, pen.to.top - 12 * pen.ratio, "muted", {align: "right"});
   };
+  const {range, splits} = coveringScale(3);
   return plot(width, 180, zoom, {
-    padding: [22, 14, 0, 0], scales: {x: {time: false, range: [0.5, places.length + 0.5]}}, series, hooks: {draw: [unitAbove]},
-    axes: [{}, {values: (chart, at) => at.map((value) => String(Number((value / 10 ** decimals).toPrecision(6))))}],
+    padding: [22, 14, 0, 0], scales: {x: {time: false, range: [0.5, places.length + 0.5]}, y: {range}}, series, hooks: {draw: [unitAbove]},
+    axes: [{}, {splits, values: (chart, at) => at.map((value) => String(Number((value / 10 ** decimals).toPrecision(6))))}],
   }, [places, column(before), column(after)]);
 }

@@ -6,11 +6,15 @@ function stripScale(some) {
   const all = alike.flatMap(({pairs, low, high}) => [...pairs, low, high]).filter(Number.isFinite);
   const step = spans[spans.length >> 1] || [...all].map(Math.abs).sort((a, b) => a - b)[all.length >> 1] || 1;
   const bend = (value) => Math.asinh(value / step);
-  const [least, most] = [1.5 * Math.min(-step, ...all), 1.5 * Math.max(step, ...all)].map(bend), room = 0.04 * (most - least);
+  const round = [];
+  for (let power = 10 ** Math.floor(Math.log10(step)); power < 1e12; power *= 10) round.push(...[power, 2 * power, 5 * power].filter((value) => value > 1.5 * step));
+  // The axis ends at the first mark beyond the values.
+  const beyond = (value) => [step, ...round].find((mark) => mark >= value) ?? value;
+  const ends = [beyond(Math.max(0, ...all)), -beyond(-Math.min(0, ...all))], [most, least] = ends.map(bend), room = 0.11 * (most - least);
   const at = (value) => (bend(value) - least + room) / (most - least + 2 * room);
-  const marks = [0, step, -step];
-  for (let far = 1; far < 1e9; far *= 10) for (const value of [far, 2 * far, 5 * far]) if (value > 1.5 * step) marks.push(value, -value);
-  return {unit, at, marks: marks.filter((value) => at(value) > 0.02 && at(value) < 0.98)};
+  // The more important marks come first, because later ones are left out if there's no room.
+  const marks = [ends[0], 0, ends[1], step, -step, ...round.flatMap((value) => [value, -value])];
+  return {unit, at, marks: marks.filter((value) => value <= ends[0] && value >= ends[1])};
 }
 
 const stripLegend = (chance) => ["● one pair, the first on top  ", make("span.key.middle"), ` estimate, ${chance || "95 % interval"}  `,
@@ -20,7 +24,7 @@ function stripAxis(scale, width) {
   let taken = [];
   const signed = (value) => `${value > 0 ? "+" : value < 0 ? "−" : ""}${Number(Math.abs(value).toPrecision(3))}${scale.unit}`;
   const words = scale.marks.filter((value) => {
-    const x = width * scale.at(value), free = taken.every((other) => Math.abs(other - x) > 46) && x > 16 && x < width - 16;
+    const x = width * scale.at(value), free = taken.every((other) => Math.abs(other - x) > 46);
     if (free) taken = [...taken, x];
     return free;
   });

@@ -40,9 +40,9 @@ function eachTarget() {
 function pointsOf(list, width) {
   const drawn = list.filter(({status, times}) => times !== null || status === "unmeasured");
   const sections = [...new Set(drawn.map(({section}) => section))], known = list.map(({times}) => times).filter((times) => times > 0);
-  const isWide = width > 640, row = isWide ? 22 : 38, top = 26, begin = isWide ? 298 : 12, height = top + row * sections.length + 4;
+  const isWide = width > 640, row = isWide ? 22 : 38, top = 26, begin = isWide ? 298 : 34, height = top + row * sections.length + 4;
   const least = Math.max(0.01, Math.min(0.1, ...known)), most = Math.min(10000, Math.max(10, ...known));
-  const x = (times) => begin + (width - begin - 20) * Math.log(Math.min(most, Math.max(least, times)) / least) / Math.log(most / least);
+  const x = (times) => begin + (width - begin - 34) * Math.log(Math.min(most, Math.max(least, times)) / least) / Math.log(most / least);
   const marks = ticksOfTimes.filter(([times]) => times >= least && times <= most && (isWide || times < 1000));
   const points = (section, i) => {
     const here = list.filter((one) => one.section === section), y = top + row * (i + 0.5) + (isWide ? 0 : 8);

@@ -8,15 +8,14 @@ function timeline() {
     .map((change) => ({one, change})));
   if (!hasCategories() || !rows.length) return undefined;
   rows.sort((a, b) => Number(isOpen(b)) - Number(isOpen(a)) || b.change.at - a.change.at);
-  const commit = (/** @type {number} */ at) => [nameOf(runs[at].subject, 80), " ", link(hashOf(runs[at].commit), runs[at].url)];
-  const suspects = ({at, suspects: known}) => !known ? commit(at)
-    : known.commit ? [nameOf(known.title, 80), " ", link(hashOf(known.commit), known.url)]
+  const suspects = ({at, suspects: known}) => !known ? commitOf(runs[at])
+    : known.commit ? commitOf({...known, subject: known.title})
       : [known.title.replace(/^One/, "one"), " ", make("a", {href: `#compare=${known.range.join("..")}`}, known.range.map((id) => hashOf(id)).join(".."))];
   const fix = ({one, change}) => suspects(one.changes.find(({at, tone}) => at === change.fixed && tone === "better") ?? {at: change.fixed});
   const state = (row) => row.change.fixed !== undefined ? [make("b", "fixed"), " by ", fix(row)]
     : isOpen(row) ? make("b.worse", "still worse") : row.change.tone === "worse" ? "accepted or closed" : make("b.better", "better");
   const cells = (row) => [listed(row.one), changeOf(row.change.fixed === undefined ? row.change.tone : "", row.change.text, row.one.metric),
-    make("span", row.change.kind === "drift" ? "slowly, since " : "at ", suspects(row.change)), make("span", state(row))];
+    make("span", row.change.kind === "drift" ? "slowly, since " : "", suspects(row.change)), make("span", state(row))];
   return make("section.card", {id: "timeline"}, make("h2", "What changed"),
     table([["Benchmark", "name"], ["Change", "number"], ["Commit", "wrap"], ["Today", "wrap"]], rows.slice(0, most).map(cells), {label: "What changed", kind: "stacked"}),
     rows.length > most && make("p.muted", `${rows.length - most} more are in the charts below.`));

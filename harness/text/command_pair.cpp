@@ -1,0 +1,39 @@
+#include "harness/text/command_pair.h"
+
+#include <fmt/format.h>
+
+#include <cmath>
+
+#include "harness/text/printable_text.h"
+#include "harness/text/utf8.h"
+
+namespace harness {
+namespace {
+
+std::string command_in_headline(const std::string& command) {
+  constexpr std::size_t max_columns = 60;
+  const std::string whole = visible_name(command);
+  const std::string_view shown = first_columns(whole, max_columns);
+  return fmt::format("`{}{}`", shown, shown.size() < whole.size() ? "..." : "");
+}
+
+}  // namespace
+
+std::string command_pair_name(const std::string& base, const std::string& head) { return base + " -> " + head; }
+
+std::optional<std::string> command_pair_headline(std::span<const Verdict> verdicts, const std::string& base,
+                                                 const std::string& head) {
+  if (verdicts.size() != 1) return std::nullopt;
+  const Verdict& v = verdicts[0];
+  const bool is_slower = shown_as(v) == Shown::slower;
+  const bool is_time = v.series.kind == MetricKind::time && v.series.better == Better::less;
+  if (v.series.benchmark != command_pair_name(base, head) || !is_time || !v.change || !std::isfinite(*v.change) ||
+      (!is_slower && shown_as(v) != Shown::faster))
+    return std::nullopt;
+  const double factor = std::exp(std::abs(*v.change));
+  const int decimals = factor < 1.995 ? 2 : factor < 9.95 ? 1 : 0;
+  return fmt::format("{} {} {:.{}f} times as {} as {}", command_in_headline(head), is_slower ? "takes" : "is", factor,
+                     decimals, is_slower ? "long" : "fast", command_in_headline(base));
+}
+
+}  // namespace harness
