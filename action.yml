@@ -75,26 +75,15 @@ runs:
         [ "$(id -u)" = 0 ] && root=() || root=(sudo --non-interactive)
         { "${root[@]}" apt-get update && "${root[@]}" apt-get install --yes --no-install-recommends lld; } ||
           echo "::warning::lld couldn't be installed, so code layouts aren't shuffled; install it in an earlier step"
-    - name: keep the survey of the base for the next push
-      uses: actions/cache@v5
-      with:
-        path: ~/.cache/swarmperf/*/copies/*.traces
-        key: survey-${{ github.job }}-${{ github.run_id }}
-        restore-keys: survey-${{ github.job }}-
     - name: gate
       shell: bash
       working-directory: ${{ inputs.folder }}
       env:
-        ACTION: ${{ github.action_path }}
-        BASE: ${{ inputs.base || github.event.merge_group.base_sha }}
-      run: |
-        # In a container, another user owns the checkout, and git doesn't even name its top folder until that's marked as safe.
-        top=$(pwd -P)
-        until [[ -e $top/.git || $top = / ]]; do top=$(dirname "$top"); done
-        git config --global --add safe.directory "$top"
-        "$ACTION/ci/gate.sh" "$BASE"
+        BASE: ${{ inputs.base }}
+      run: swarmperf gate --ci performance ${BASE:+"--base=$BASE"}
     - uses: actions/upload-artifact@v7
       if: always()
+      continue-on-error: true # GitHub Enterprise Server refuses this version, and the summary has the verdict, too.
       with:
         name: ${{ steps.artefact.outputs.name }}
         path: ${{ inputs.folder }}/performance

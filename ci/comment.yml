@@ -1,4 +1,4 @@
-# Puts what the gate found on the pull request, and updates it there. Copy to .github/workflows/performance_comment.yml.
+# Puts what the gate found on the pull request, and updates it there. `swarmperf init` writes this file to .github/workflows.
 # It has a token that may write, so it runs no code of the pull request and checks none out: it takes one text file of
 # the artefact, and who is meant from GitHub's own event, never from the artefact.
 name: performance comment
@@ -11,11 +11,12 @@ permissions:
   pull-requests: write
 jobs:
   comment:
-    if: github.event.workflow_run.event == 'pull_request' && github.event.workflow_run.conclusion != 'cancelled'
+    if: github.event.workflow_run.event == 'pull_request'
     runs-on: ubuntu-latest
     timeout-minutes: 5
     steps:
       - uses: actions/download-artifact@v8
+        continue-on-error: true # A job that failed early or timed out has none.
         with:
           name: performance
           path: performance
@@ -27,11 +28,13 @@ jobs:
             const fs = require('fs');
             const marker = '<!-- swarmperf:gate -->';
             const file = 'performance/comment.md';
-            if (!fs.lstatSync(file).isFile()) return core.setFailed(`${file} is no plain file`);
-            const text = fs.readFileSync(file, 'utf8');
-            if (!text.startsWith(marker) || text.length > 65000) return core.setFailed(`${file} is no comment of the gate`);
-
             const run = context.payload.workflow_run;
+            let text = fs.lstatSync(file, { throwIfNoEntry: false })?.isFile() ? fs.readFileSync(file, 'utf8') : '';
+            // An earlier push's "Gate passed" mustn't stand for this one.
+            if (!text.startsWith(marker) || text.length > 65000) {
+              text = `${marker}\n### No verdict: the job left no result\n\nCommit ${run.head_sha.slice(0, 10)}. [The log](${run.html_url}) says why.\n`;
+            }
+
             const kept = await github.rest.actions.listWorkflowRunArtifacts({ ...context.repo, run_id: run.id, name: 'performance' });
             const link = kept.data.artifacts.length ? `${run.html_url}/artifacts/${kept.data.artifacts[0].id}` : run.html_url;
             const body = text.replace('<!-- swarmperf:report -->', () => `[Full report](${link}): \`report.html\` in the archive`);

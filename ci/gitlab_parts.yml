@@ -13,17 +13,8 @@ performance part:
   parallel: 5
   script:
     - |
-      git config --global --add safe.directory "$(pwd)"
-      base=$(git merge-base "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" HEAD)
-      # The checkout only has the submodules of the new version.
-      if git diff --raw --no-relative "$base" HEAD | grep '^:160000' > /dev/null; then
-        old=$(mktemp -d)
-        git worktree add --quiet --detach "$old" "$base" || true
-        git -C "$old" submodule update --init --recursive || true
-      fi
-      cd "$PROJECT"
-      mkdir -p performance
-      swarmperf gate --base "$base" --head HEAD --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --db "performance/part-$CI_NODE_INDEX.db"
+      cd "$PROJECT" && mkdir -p performance
+      swarmperf gate --ci performance --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --db "performance/part-$CI_NODE_INDEX.db"
   artifacts:
     when: always
     paths: [performance/]
@@ -41,15 +32,9 @@ performance verdict:
       when: always
   script:
     - |
-      git config --global --add safe.directory "$(pwd)"
-      cd "$PROJECT"
-      mkdir -p performance
+      cd "$PROJECT" && mkdir -p performance
       find performance -name 'part-*.db' -print0 | xargs -0 -I PART swarmperf db merge PART --db joined.db
-      status=0
-      swarmperf gate --join --head HEAD --db joined.db --json --markdown performance/comment.md \
-        --junit performance/junit.xml > performance/result.json || status=$?
-      cat performance/comment.md || true
-      exit "$status"
+      swarmperf gate --ci performance --join --db joined.db
   artifacts:
     when: always
     paths: [performance/]

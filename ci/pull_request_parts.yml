@@ -12,7 +12,6 @@ concurrency:
 env:
   ARCHIVE: ""
   SHA256: ""
-  TARGET: ${{ github.event.merge_group.base_sha || format('origin/{0}', github.base_ref) }}
 jobs:
   part:
     strategy:
@@ -29,6 +28,7 @@ jobs:
           persist-credentials: false
       - name: fetch the files in Git LFS
         env:
+          TARGET: ${{ github.event.merge_group.base_sha || format('origin/{0}', github.base_ref) }}
           TOKEN: ${{ github.token }} # only this step has it, before any code of the project runs
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -48,15 +48,7 @@ jobs:
         env:
           PART: ${{ matrix.part }}/${{ strategy.job-total }}
           SWARMPERF_DB: ${{ github.workspace }}/swarmperf.db
-        run: |
-          base=$(git merge-base "$TARGET" HEAD) || base=$TARGET
-          # The checkout only has the submodules of the new version.
-          if git diff --raw --no-relative "$base" HEAD | grep '^:160000' > /dev/null; then
-            old=$(mktemp -d)
-            git worktree add --quiet --detach "$old" "$base" || true
-            git -C "$old" -c "url.$GITHUB_SERVER_URL/.insteadOf=git@github.com:" submodule update --init --recursive || true
-          fi
-          swarmperf gate --base "$base" --head HEAD --shard "$PART"
+        run: swarmperf gate --ci performance --shard "$PART"
       - uses: actions/upload-artifact@v7
         with:
           name: part-${{ matrix.part }}
@@ -84,17 +76,13 @@ jobs:
           path: parts
       - name: gate
         run: |
-          mkdir -p performance parts
+          mkdir -p parts
           # A single artefact gets no folder of its own. If there's none, the gate says so in its comment.
           find parts -name swarmperf.db -print0 | xargs -0 -I PART swarmperf db merge PART --db swarmperf.db
-          status=0
-          swarmperf gate --join --head HEAD --db swarmperf.db --json --markdown performance/comment.md \
-            --annotations performance/annotations.txt --junit performance/junit.xml --summary "$GITHUB_STEP_SUMMARY" \
-            > performance/result.json || status=$?
-          cat performance/annotations.txt || true
-          exit "$status"
+          swarmperf gate --ci performance --join --db swarmperf.db
       - uses: actions/upload-artifact@v7
         if: always()
+        continue-on-error: true # The summary has the verdict, too.
         with:
           name: performance
           path: performance/

@@ -212,22 +212,13 @@ def test_the_action_names_an_artefact_for_each_folder(action, tmp_path, name, fo
     assert output.read_text() == f"name={artefact}\n"
 
 
-@pytest.mark.parametrize("folder", [".", "libs/parser"])
-def test_the_action_gates_the_change(action, tmp_path, folder):
-    """Uses a fake program that records its arguments. As in a container, another user seems to own the checkout."""
-    gate = action["gate"]
+@pytest.mark.parametrize("base, option", [("", ""), ("a b", "--base=a b|")])
+def test_the_action_gates_the_change(action, tmp_path, base, option):
+    """Uses a fake program that records its arguments."""
     program = tmp_path / "bin/swarmperf"
     program.parent.mkdir()
-    program.write_text('#!/bin/sh\necho "$@" >> "$HOME/calls"\n[ "$1" != gate ] || exit 1\n')
+    program.write_text('#!/bin/sh\nprintf "%s|" "$@" > "$HOME/calls"\nexit 1\n')
     program.chmod(0o755)
-    git = ["git", "-c", "user.name=t", "-c", "user.email=t@example.org"]
-    for command in (["init", "-q", "-b", "main"], ["commit", "-q", "--allow-empty", "-m", "base"], ["switch", "-q", "-c", "change"],
-                    ["commit", "-q", "--allow-empty", "-m", "change"], ["update-ref", "refs/remotes/origin/main", "main"]):
-        assert run(*git, *command, cwd=tmp_path).returncode == 0
-    base = run("git", "rev-parse", "main", cwd=tmp_path).stdout.strip()
-    (tmp_path / folder).mkdir(parents=True, exist_ok=True)
-    result = run_step(gate, tmp_path / folder, BASE="", GITHUB_BASE_REF="main", PATH=f"{program.parent}:{os.environ['PATH']}", HOME=str(tmp_path),
-                      GIT_TEST_ASSUME_DIFFERENT_OWNER="1")
+    result = run_step(action["gate"], tmp_path, BASE=base, PATH=f"{program.parent}:{os.environ['PATH']}")
     assert result.returncode == 1, result.stderr
-    first = (tmp_path / "calls").read_text().splitlines()[0]
-    assert first.startswith(f"gate --base {base} --head HEAD") and "--summary" in first and "--sarif performance/result.sarif" in first
+    assert (tmp_path / "calls").read_text() == "gate|--ci|performance|" + option

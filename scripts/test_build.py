@@ -28,7 +28,7 @@ def build(tmp_path):
         (tmp_path / name).write_text(text)
         (tmp_path / name).chmod(0o755)
     os.utime(tmp_path / "scripts/packages.txt", (1000, 1000))
-    for name in "build", "environment.sh":
+    for name in "build", "count_jobs", "environment.sh":
         shutil.copy(SCRIPTS / name, tmp_path / "scripts")
 
     def call(*arguments):
@@ -108,3 +108,15 @@ def test_a_gate_compiles_with_the_commands_of_the_tests_build_and_needs_no_googl
     of_gate = {command for command in commands(tmp_path) if not command[-1].startswith("/packaging/")}
     assert {command[1:] for command in of_gate} <= {command[1:] for command in commands(root)}
     assert all("-g1" in command for command in of_gate if "/kernels/" in command[-1])
+
+
+@pytest.mark.parametrize("files, jobs", [
+    ({}, 64), ({"cpu.max": "max 100000", "memory.max": "max"}, 64), ({"cpu.max": "150000 100000"}, 2), ({"memory.max": str(4 << 30)}, 3),
+    ({"cpu/cpu.cfs_quota_us": "400000", "cpu/cpu.cfs_period_us": "100000"}, 4), ({"memory/memory.limit_in_bytes": str(1 << 29)}, 1)])
+def test_a_containers_limits_decide_how_many_compilers_run(tmp_path, files, jobs):
+    for name, text in {**files, "nproc": "#!/bin/sh\necho 64", "getconf": "#!/bin/sh\necho 1000000"}.items():
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(text + "\n")
+        (tmp_path / name).chmod(0o755)
+    environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
+    assert subprocess.check_output([SCRIPTS / "count_jobs", tmp_path], env=environment, text=True) == f"{jobs}\n"

@@ -1,5 +1,5 @@
-      # Builds swarmperf once, which takes about ten minutes. Later jobs have it from the cache: a pull request finds there what
-      # it built itself, and what a push to the default branch did.
+      # Building swarmperf takes about ten minutes. Later jobs have it from the cache: a pull request finds there what it built
+      # itself, and what a push to the default branch did. GitHub removes a cache that isn't used for a week.
       - uses: actions/cache/restore@v5
         id: built
         with:

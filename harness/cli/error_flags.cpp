@@ -53,4 +53,9 @@ std::string with_flag(const harness::Error& error) {
   return text;
 }
 
+std::string internal_error_text(const std::exception& error) {
+  return std::string("internal error: ") + error.what() +
+         "; this is a bug in swarmperf; please report it with the command that you typed";
+}
+
 }  // namespace cli

@@ -11,4 +11,7 @@ namespace cli {
 // Returns the error's message with the flag that it concerns.
 std::string with_flag(const harness::Error& error);
 
+// Returns the message for an exception that swarmperf should never have thrown.
+std::string internal_error_text(const std::exception& error);
+
 }  // namespace cli

@@ -6,16 +6,21 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "harness/cli/ci_job.h"
 #include "harness/cli/error_flags.h"
 #include "harness/cli/paired.h"
 #include "harness/cli/shared_store.h"
+#include "harness/compare/conclusion.h"
 #include "harness/compare/shards.h"
 #include "harness/config/config.h"
 #include "harness/git/commits.h"
 #include "harness/screens/verdict_screen.h"
 #include "harness/screens/verdict_table.h"
+#include "harness/store/shared/address.h"
+#include "harness/text/headline.h"
 #include "harness/text/json.h"
 #include "harness/text/plural.h"
+#include "harness/text/printable_text.h"
 #include "harness/text/progress.h"
 
 namespace cli::gate_verb {
@@ -94,6 +99,48 @@ Exit join_parts(const PairedOptions& options, const Parts& parts) {
   return screens::exits_of(compared).front();
 }
 
+// A gate that fails to compare anything still writes its files, and ends with a headline. Returns false if the caller
+// has to report the error, as JSON.
+bool report_error(const PairedOptions& options, const Error& error) {
+  std::string message = masked(with_flag(error));
+  options.files.write({error.exit, message});
+  if (options.common.json) return false;
+  const std::string why = reason_after_error(result_of(error.exit), message);
+  if (error.is_interrupt()) message += "; to continue, run the same command with --resume";
+  std::fputs(fmt::format("swarmperf: {}\n", visible_lines(message)).c_str(), stderr);
+  const bool is_failure = error.exit == Exit::benchmark || error.exit == Exit::incomparable;
+  fmt::print("{}  {}\n", is_failure ? "FAIL" : "NO VERDICT", why);
+  return true;
+}
+
+Exit judge(PairedOptions& options, const Parts& parts, bool is_ci_job) {
+  try {
+    if (is_ci_job) choose_ci_versions(options, !parts.join);
+    if (parts.join) return join_parts(options, parts);
+    if (!parts.shard.empty()) return measure_part(options, parts);
+    return compare_sides(options).front();
+  } catch (const Error& error) {
+    if (!report_error(options, error)) throw;
+    return error.exit;
+  } catch (const std::bad_alloc&) {
+    throw;  // The files already say that the gate didn't finish.
+  } catch (const std::exception& error) {
+    if (std::ferror(stdout) != 0 || !report_error(options, {Exit::internal, internal_error_text(error)})) throw;
+    return Exit::internal;
+  }
+}
+
+Exit run_gate(PairedOptions& options, const Parts& parts, const std::string& ci_folder) {
+  const bool keeps_results = !ci_folder.empty() && parts.shard.empty();  // Only --join has a verdict of all shards.
+  if (keeps_results) choose_ci_files(ci_folder, options);
+  options.files.prepare();
+  const Exit exit = judge(options, parts, !ci_folder.empty());
+  if (!keeps_results) return exit;
+  print_ci_annotations(options);
+  if (exit != Exit::usage && exit != Exit::store) write_ci_report(ci_folder, options.common);  // These have no session.
+  return exit;
+}
+
 VERB("gate", "Fail if your change is slower (for CI)", [](App app) {
   auto options = std::make_shared<PairedOptions>();
   options->kind = SessionKind::gate;
@@ -113,17 +160,11 @@ VERB("gate", "Fail if your change is slower (for CI)", [](App app) {
   app.add_option("--shard", parts->shard,
                  "measure only this part of the benchmarks, such as 2/5, while other machines measure the others");
   app.add_flag("--join", parts->join, "judge what the machines with --shard have measured; measures nothing");
-  return [options, parts] {
-    options->files.prepare();
-    try {
-      if (parts->join) return join_parts(*options, *parts);
-      if (!parts->shard.empty()) return measure_part(*options, *parts);
-      return compare_sides(*options).front();
-    } catch (const Error& error) {
-      options->files.write({error.exit, with_flag(error)});
-      throw;
-    }
-  };
+  auto ci_folder = std::make_shared<std::string>();
+  app.add_option("--ci", *ci_folder,
+                 "for a CI job: fetch the commit where the change left its target branch, compare with that, and write "
+                 "the comment, the report and all other files to this folder");
+  return [options, parts, ci_folder] { return run_gate(*options, *parts, *ci_folder); };
 });
 
 }  // namespace

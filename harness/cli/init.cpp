@@ -257,7 +257,7 @@ struct Written {
   std::vector<std::string> remarks;
 };
 
-void write_job(Ci ci, const JobFile& file, const Here& place, const Origin& origin, const Recipe& recipe,
+void write_job(Ci ci, const JobFile& file, const Here& place, const Origin& origin, const Recipe& recipe, bool replaces,
                Written& written) {
   const fs::path path = fs::path(place.root) / file.path;
   std::error_code in_the_way;  // then the file cannot be written either
@@ -270,6 +270,11 @@ void write_job(Ci ci, const JobFile& file, const Here& place, const Origin& orig
     return place.inside.empty() ? name : (fs::path(place.root) / name).lexically_relative(fs::current_path()).string();
   };
   written.files.push_back(shown(file.path));
+  if (ci == Ci::github) {
+    const fs::path comment = fs::path(place.root) / comment_workflow_path;
+    write_file(comment, comment_workflow_text(whole_file(comment).value_or(""), file.name, replaces));
+    written.files.push_back(shown(comment_workflow_path));
+  }
   if (ci == Ci::gitlab && file.path != ".gitlab-ci.yml") {
     const std::string whole = place.root + "/.gitlab-ci.yml", text = whole_file(whole).value_or("");
     // One that an earlier init wrote there would hide the new one.
@@ -377,6 +382,13 @@ Exit init(const Options& options) {
   std::vector<std::string> files;
   if (!options.only_ci) files.emplace_back(config_file);
   if (origin.is_known()) files.push_back(job.path);
+  const bool names_origin = !options.releases.empty() || !options.sources.empty();
+  if (!options.force && !options.only_ci && names_origin && origin.is_known() && exists(config_file)) {
+    throw Error(Exit::usage,
+                fmt::format("{} is there already, and nothing was written; --only-ci keeps it and adds the "
+                            "job, and --force replaces it",
+                            config_file));
+  }
   if (!options.force) refuse_files_that_are_there(files, place.root);
 
   const std::vector<std::string> before = unknown_to_git();
@@ -408,7 +420,7 @@ Exit init(const Options& options) {
     written.files.emplace_back(config_file);
   }
   if (origin.is_known()) {
-    write_job(ci, job, place, origin, recipe, written);
+    write_job(ci, job, place, origin, recipe, options.force, written);
   } else if (!options.no_ci) {
     written.remarks.push_back(no_job_line(origin));
   }

@@ -238,10 +238,7 @@ int main(int argc, char** argv) {
   } catch (const std::exception& error) {
     const auto* failed = dynamic_cast<const std::system_error*>(&error);
     if (failed != nullptr && std::ferror(stdout) != 0) return cli::output_failed(failed->code().value());
-    code = cli::fail(
-        harness::Exit::internal,
-        fmt::format("internal error: {}; this is a bug in swarmperf; please report it with the command that you typed",
-                    error.what()));
+    code = cli::fail(harness::Exit::internal, cli::internal_error_text(error));
   }
   return std::fflush(stdout) == 0 ? code : cli::output_failed(errno);
 }

@@ -84,7 +84,11 @@ nlohmann::json facts_for_figures(Store& store, page::ReportOptions options, cons
 
 Exit report(const Options& options) {
   if (!options.index.empty()) return write_index(options);
-  const std::string& repository = options.common.repository;
+  std::string repository = options.common.repository;
+  if (repository.starts_with("http://")) {  // A company's own server may have no other address.
+    fmt::print(stderr, "swarmperf: the report has no links to commits, because --repository doesn't use https://\n");
+    repository.clear();
+  }
   if (!repository.empty() && !repository.starts_with("https://"))
     throw Error(Exit::usage,
                 fmt::format("--repository '{}': expected an address that begins with https://", repository));

@@ -4,6 +4,7 @@
 
 #include "harness/compare/earlier_slowdowns.h"
 #include "harness/compare/measurement.h"
+#include "harness/compare/pull_request_lines.h"
 #include "harness/compare/regression_tracker.h"
 #include "harness/compare/release_comparison.h"
 #include "harness/compare/shards.h"
@@ -137,7 +138,10 @@ ComparisonResult run_plan(std::span<const PlannedComparison> plan, Tools& tools,
     ComparisonResult result = sum_up(measured);
     if (measured.back().is_unfinished) throw InterruptedComparison(*measured.back().signal, std::move(result));
     // After a signal, git can't be started.
-    if (result.session.kind == SessionKind::gate && !measured.back().signal) find_declarations(result, tools.launcher);
+    if (result.session.kind == SessionKind::gate && !measured.back().signal) {
+      find_declarations(result, tools.launcher);
+      if (refer_to_pull_request(result) && options.shard.of == 1) result.session.conclusion = conclusion_of(result);
+    }
     if (options.then) options.then(result);
     if (options.then && options.shard.of == 1) result.session.conclusion = conclusion_of(result);
     for (std::size_t i = 0; i < measured.size(); ++i) {

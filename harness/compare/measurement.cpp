@@ -22,6 +22,7 @@
 #include "harness/process/started_program.h"
 #include "harness/process/step_log.h"
 #include "harness/profile/cause_search.h"
+#include "harness/profile/crash_site.h"
 #include "harness/runs/session_details.h"
 #include "harness/text/step_listener.h"
 
@@ -136,9 +137,9 @@ MeasuredComparison judge_rows(const ComparisonContext& context, const PlannedCom
 
 bool has_benchmark_pairs(const BenchmarkState& state) { return !state.is_control && !state.measured.pairs.empty(); }
 
-std::vector<Slowdown> slowdowns_among(std::span<const Verdict> verdicts, std::span<const BenchmarkState> states) {
+std::vector<Slowdown> slowdowns_among(const ComparisonResult& result, std::span<const BenchmarkState> states) {
   std::vector<Slowdown> slowdowns;
-  for (const Verdict& verdict : verdicts) {
+  for (const Verdict& verdict : result.verdicts) {
     if (!needs_cause(verdict)) continue;
     const auto state = std::ranges::find_if(states, [&](const BenchmarkState& s) {
       if (!has_benchmark_pairs(s) || !s.measured.failure.empty()) return false;
@@ -146,14 +147,15 @@ std::vector<Slowdown> slowdowns_among(std::span<const Verdict> verdicts, std::sp
       return series.lane == verdict.series.lane && series.impl == own_impl &&
              (series.benchmark == verdict.series.benchmark || s.name() == verdict.series.benchmark);
     });
-    if (state != states.end()) slowdowns.push_back({&verdict, &state->measured});
+    if (state != states.end())
+      slowdowns.push_back({&verdict, &state->measured, allocation_change_of(verdict, result.findings)});
   }
   return slowdowns;
 }
 
 struct CauseSearchTime {
-  double spent_s;               // by the whole comparison so far
-  double measuring_s;           // the part of it that the figures took
+  Deadline allowance_end;
+  double measuring_s;           // the time that the figures took
   std::optional<Deadline> end;  // when the user's time limit expires, if one was set
 };
 
@@ -167,12 +169,11 @@ FoundCauses search_causes(const ComparisonInput& input, ComparisonResult result,
                           const CauseSearchTime& time, std::unique_ptr<const FileLock> claim) {
   const ComparisonContext& context = input.context;
   const Launcher& launcher = context.tools.launcher;
-  const std::vector<Slowdown> slowdowns = slowdowns_among(result.verdicts, paired.states);
+  const std::vector<Slowdown> slowdowns = slowdowns_among(result, paired.states);
   if (slowdowns.empty()) return {};
   StepLog::begin("causes");
-  const Deadline allowance_end = after(launcher, cause_allowance_s(time.spent_s)),
-                 end = time.end.value_or(allowance_end);
-  const double profiling_s = seconds_until(launcher, std::min(allowance_end, end));
+  const Deadline end = time.end.value_or(time.allowance_end);
+  const double profiling_s = seconds_until(launcher, std::min(time.allowance_end, end));
   result.findings.clear();
   try {
     const PatientInterrupts patient;  // Reading debug information can take seconds.
@@ -211,8 +212,14 @@ MeasuredComparison run_stages(const ComparisonInput& input, const PlannedCompari
   const bool wants_causes = context.request.find_causes && context.request.pair.empty() && planned.release.empty();
   if (!wants_causes || measured.signal || figures.paired.self_check == SelfCheck::failed) return measured;
   const double spent_s = input.options.prepared_s + seconds_since(launcher, start);
+  const Deadline allowance_end = after(launcher, cause_allowance_s(spent_s));
+  unless_interrupted(measured.signal, [&] {
+    const PatientInterrupts patient;
+    locate_crashes(measured.result.verdicts, input.listed, context.sides, launcher, cause_allowance_s(spent_s) / 2);
+  });
+  if (measured.signal) return measured;
   FoundCauses causes =
-      search_causes(input, measured.result, figures.paired, {spent_s, measuring_s, end}, std::move(claim));
+      search_causes(input, measured.result, figures.paired, {allowance_end, measuring_s, end}, std::move(claim));
   measured.causes = std::move(causes.findings);
   measured.signal = causes.signal;
   return measured;

@@ -63,7 +63,7 @@ def run_job(system: Path, steps: list[dict[str, Any]]) -> None:
         elif action == "actions/setup-python":
             inside(system, "sh", "-c", f"{INSTALL} python3-venv")
         elif action not in ("actions/checkout", "actions/upload-artifact"):
-            variables = RUNNER | step.get("env", {}) | {"TARGET": "origin/main", "PATH": ":".join(reversed(path.read_text().split()))}
+            variables = RUNNER | step.get("env", {}) | {"GITHUB_BASE_REF": "main", "PATH": ":".join(reversed(path.read_text().split()))}
             inside(system, "setpriv", "--reuid=somebody", "--regid=somebody", "--init-groups", "env", f"--chdir={HOME}/checkout",
                    *map("=".join, variables.items()), "bash", "-eo", "pipefail", "-c", step["run"], wrapper=wrapper, code=int(step["name"] == "gate"))
 

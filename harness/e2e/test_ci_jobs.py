@@ -66,7 +66,7 @@ def test_github_workflows_pass_actionlint(theirs, actionlint, origin):
     assert theirs.call("init", *origin, folder=part).code == 0
     written = sorted((theirs.folder / ".github/workflows").iterdir())
     ours = [path for folder in ("ci", ".github/workflows") for path in (ROOT / folder).glob("*.yml") if "gitlab" not in path.name]
-    assert len(written) == 2 and len(ours) >= 8
+    assert len(written) == 3 and len(ours) >= 8
     proc = subprocess.run([actionlint, *written, *ours], capture_output=True, text=True)
     assert proc.returncode == 0, proc.stdout + proc.stderr
 
@@ -181,7 +181,8 @@ def test_the_github_steps_give_a_verdict(runner, tmp_path, origin):
         temporary = tmp_path / f"temporary {cached}"
         temporary.mkdir()
         environment = runner.environment | {"RUNNER_TEMP": str(temporary), "GITHUB_STEP_SUMMARY": str(tmp_path / "summary"),
-                                            "GITHUB_WORKSPACE": str(runner.folder), "GITHUB_SERVER_URL": "https://example.org", "GITHUB_REPOSITORY": "a/b"}
+                                            "GITHUB_WORKSPACE": str(runner.folder), "GITHUB_SERVER_URL": "https://example.org", "GITHUB_REPOSITORY": "a/b",
+                                            "GITHUB_BASE_REF": "main"}
         assert run_steps(job, runner.folder, environment, cached)[:2] == ("gate", 1)
         assert "first" in (runner.folder / "performance/comment.md").read_text()
 

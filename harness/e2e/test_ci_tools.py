@@ -47,7 +47,8 @@ def check_job(project: Any, file: str, prefix: str = "", options: str = "", hidd
     for folder in "python", "installer", "node":
         text = text.replace(f"/tmp/{folder}", f"{work}/job-{folder}")
     environment = project.environment | {"RUNNER_TEMP": str(work), "GITHUB_STEP_SUMMARY": str(work / "summary"), "SWARMPERF_CACHE": str(work / "job cache"),
-                                         "GITHUB_WORKSPACE": str(work / "checkout"), "GITHUB_SERVER_URL": "https://example.org", "GITHUB_REPOSITORY": "a/b"}
+                                         "GITHUB_WORKSPACE": str(work / "checkout"), "GITHUB_SERVER_URL": "https://example.org", "GITHUB_REPOSITORY": "a/b",
+                                         "GITHUB_BASE_REF": "main"}
     step, code, output = run_steps(yaml.safe_load(text)["jobs"]["gate"], work / "checkout", environment | variables, False)
     assert (step, code) == ("gate", 1), output
 

@@ -74,10 +74,12 @@ CASES = {
     "since release": (since_release, 1, "slower than release", "Gate failed: since the last release, agents/spawn is 20 % slower", "FAIL", 1),
     "no verdict": (two_commits({"a": 1000}, {"a": "1000 100,-3,-3,-3"}), 3, "unsure", "No verdict: the benchmark is unsure", "NO VERDICT", 1),
     "self-check": (broken_self_check, 3, "self-check failed", "No verdict: the self-check of this session failed", "NO VERDICT", 1),
-    "crashed": (two_commits(SAME, SAME | {"core/dot": "wrong"}), 5, "not run", "Gate failed: 1 of 2 benchmarks did not run", "FAIL", 1),
+    "crashed": (two_commits(SAME, SAME | {"core/dot": "wrong"}), 5, "not run",
+                "Gate failed: core/dot did not run (head: wrong result)", "FAIL", 1),
     "crashed before": (two_commits(SAME | {"rival": "wrong"}, SAME | {"core/dot": 501, "rival": "wrong"}), 0, "passed",
                        "Gate passed: none of 2 benchmarks is slower; 1 more was not measured", "PASS", 0),
-    "all crashed before": (two_commits({"a": "wrong"}, {"a": "wrong 0"}), 5, "not run", "Gate failed: 1 of 1 benchmarks did not run", "FAIL", 1),
+    "all crashed before": (two_commits({"a": "wrong"}, {"a": "wrong 0"}), 5, "not run",
+                           "Gate failed: a did not run (base: wrong result)", "FAIL", 1),
     "lost": (two_commits(SAME, {"core/dot": 500}), 4, "incomparable", "Gate failed: 1 of 2 benchmarks cannot be compared", "FAIL", 1),
     "not built": (broken_build, 6, "not built", "No verdict: a version did not build", "false", 1),
     "nothing to measure": (two_commits({"a": "skipped"}, {"a": "skipped 0"}), 3, "nothing measured", "No verdict: nothing was measured",
@@ -115,7 +117,7 @@ def test_every_screen_gives_the_same_answer(project, tmp_path, name):
     assert as_json.json.get("headline", headline) == headline, "an error has a text of its own"
     terminal = project.call("gate", *arguments, "-q")
     assert terminal.code == code and word in terminal.out + terminal.err
-    assert headline.partition(": ")[2] in terminal.out or code == 6, "an error has a text of its own"
+    assert headline.partition(": ")[2] in terminal.out
     assert comment.read_text().splitlines()[1].startswith(f"### {headline}")
     # A slowdown may be intended, so both outputs show how to accept it.
     for screen in (terminal.out, comment.read_text()):

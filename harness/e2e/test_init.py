@@ -230,6 +230,7 @@ def test_a_project_in_a_sub_folder(theirs):
         assert job["defaults"]["run"]["working-directory"] == f"libs/{name}"
         assert job["steps"][-1]["with"]["path"] == f"libs/{name}/performance/"
         assert not (inside / ".github").exists()
+    assert 'workflows: [performance, "performance of libs/two"]' in (workflows / "performance_comment.yml").read_text()
         (inside / "bench.toml").unlink()
     result = theirs.call("init", "--no-ci")
     assert result.code == 0, result.err
@@ -308,9 +309,11 @@ def test_without_an_address_there_is_no_job_until_one_is_given(theirs, tmp_path)
     assert refused.code == 2 and "no CI job was written" in refused.err
     before, job = config_of(theirs.folder), theirs.folder / ".github/workflows/performance.yml"
     archive = make_release_archive(theirs, tmp_path)
+    assert "--only-ci keeps it and adds the job" in theirs.call("init", "--releases", f"file://{tmp_path}").err
     job_only = theirs.call("init", "--only-ci", "--releases", f"file://{tmp_path}")
     assert job_only.code == 0 and "no benchmark" not in job_only.out, job_only.err
     assert config_of(theirs.folder) == before and f"file://{archive}" in job.read_text()
+    assert job.with_name("performance_comment.yml").read_text() == (ROOT / "ci/comment.yml").read_text()
     built = theirs.call("init", "--only-ci", "--force", "--sources", "https://example.org/swarmperf.git#0123456789abcdef")
     assert built.code == 0 and "the CI builds swarmperf from https://example.org/swarmperf.git once" in built.out, built.err
     assert "swarmperf.git" in job.read_text() and "ARCHIVE" not in job.read_text()

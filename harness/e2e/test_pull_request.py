@@ -3,13 +3,12 @@ pull request near a token that may write."""
 
 import json
 import os
-import shlex
 import shutil
 import subprocess
 import xml.etree.ElementTree
 
 import pytest
-from conftest import ROOT, TOOL
+from conftest import ROOT, TOOL, WORK_H
 import scripted
 from scripted import commit
 
@@ -137,7 +136,7 @@ def test_the_plain_shell_version(project, tmp_path):
     assert (tmp_path / "out put/result.json").read_text().startswith("{")
     assert gate().returncode == 2, "no base is named"
     absent = gate(CI_MERGE_REQUEST_TARGET_BRANCH_NAME="main")
-    assert absent.returncode == 2 and "'origin/main' is no commit here" in absent.stderr
+    assert absent.returncode == 2 and "'origin/main' isn't a commit here" in absent.stderr
     assert gate("--upload-pack=x").returncode == 2
 
 
@@ -152,35 +151,126 @@ def steps(parsed):
     return [step for job in parsed["jobs"].values() for step in job["steps"]]
 
 
-GATE_STEPS = {  # what a CI runs, and the files that it keeps
-    "plain shell": (lambda: f"exec {shlex.quote(str(ROOT / 'ci/gate.sh'))} HEAD", ("comment.md", "result.json")),
-    "workflow": (lambda: next(step["run"] for step in steps(workflow("pull_request.yml")) if step.get("name") == "gate"),
-                 ("comment.md", "result.json", "annotations.txt", "junit.xml", "result.sarif")),
-}
-
-
 @pytest.mark.parametrize("ends, code", [("exit 3", 3), ("kill -KILL $$", 137), (None, 127)], ids=["no verdict", "killed", "absent"])
-@pytest.mark.parametrize("step", GATE_STEPS)
-def test_a_gate_without_files_is_no_regression_and_shows_none_of_another(project, tmp_path, step, ends, code):
-    (command, files), programs, left = GATE_STEPS[step], tmp_path / "programs", project.folder / "performance"
+def test_a_gate_without_files_is_no_regression_and_shows_none_of_another(project, tmp_path, ends, code):
+    programs, left = tmp_path / "programs", project.folder / "performance"
     left.mkdir()
     programs.mkdir()
-    for name in files:
+    for name in "comment.md", "result.json":
         (left / name).write_text("of a gate before")
     if ends:
         (programs / "swarmperf").write_text(f"#!/bin/sh\n{ends}\n")
         (programs / "swarmperf").chmod(0o755)
-    environment = {"PATH": f"{programs}:/usr/bin:/bin", "HOME": str(tmp_path), "TARGET": "origin/main", "GITHUB_STEP_SUMMARY": str(tmp_path / "summary.md")}
-    done = subprocess.run(["bash", "-e", "-c", command()], cwd=project.folder, env=environment, capture_output=True, text=True)
+    done = subprocess.run([ROOT / "ci/gate.sh", "HEAD"], cwd=project.folder, env={"PATH": f"{programs}:/usr/bin:/bin"}, capture_output=True, text=True)
     assert done.returncode == code, done.stderr
     assert "of a gate before" not in done.stdout + "".join(file.read_text() for file in left.iterdir())
 
 
 def test_a_gate_that_cannot_begin_shows_none_of_another(project):
-    (project.folder / "performance").mkdir()
-    (project.folder / "performance/comment.md").write_text("of a gate before")
-    done = subprocess.run([ROOT / "ci/gate.sh", "origin/none"], cwd=project.folder, capture_output=True, text=True)
-    assert done.returncode == 2 and not (project.folder / "performance/comment.md").exists()
+    folder = project.folder / "performance"
+    folder.mkdir()
+    for name in "comment.md", "result.json", "annotations.txt", "junit.xml", "result.sarif", "report.html":
+        (folder / name).write_text("of a gate before")
+    result = project.call("gate", "--ci", "performance", "--base", "origin/none")
+    assert result.code == 2 and result.out.startswith("NO VERDICT  "), result.out
+    assert "of a gate before" not in "".join(file.read_text() for file in folder.iterdir())
+    assert "isn't a commit here" in (folder / "comment.md").read_text() and json.loads((folder / "result.json").read_text())["exit"] == 2
+
+
+def merge_as_github(project, tmp_path):
+    """Moves main's lines, and checks out a merge of the current branch. Returns the commit where the branch started, and its head."""
+    fork, head = project.git("rev-parse", "main"), project.git("rev-parse", "HEAD")
+    project.git("switch", "-q", "main")
+    project.write(work_dot_h="// A licence\n" * 20 + (project.folder / "work.h").read_text())
+    project.git("update-ref", "refs/remotes/origin/main", project.commit("Add a header"))
+    project.git("checkout", "-q", "--detach")
+    project.git("merge", "-q", "--no-ff", "-m", "Merge", head)
+    project.environment |= {"GITHUB_EVENT_NAME": "pull_request", "GITHUB_BASE_REF": "main", "GITHUB_SHA": project.git("rev-parse", "HEAD"), "CI": "true",
+                            "GITHUB_STEP_SUMMARY": str(tmp_path / "summary"), "GITHUB_SERVER_URL": "http://example.org", "GITHUB_REPOSITORY": "a/b"}
+    return fork, head
+
+
+@pytest.mark.parametrize("code, line", [(1, "for (volatile int i = 0; i < 20000; i = i + 1) {}"), (5, "*(volatile int*)nullptr = n;")], ids=["slower", "crash"])
+def test_the_author_sees_the_pull_request_and_not_the_merge(project, tmp_path, code, line):
+    project.git("switch", "-qc", "change")
+    project.write(work_dot_h=WORK_H.replace("first(int n) { ", f"first(int n) {{\n  {line}\n  "))
+    project.commit("Count more")
+    fork, head = merge_as_github(project, tmp_path)
+    result = project.call("gate", "--ci", "performance", "--filter", "first", "--tolerance", "50%", "--cores", "1")
+    assert result.code == code and "work.h:4" in result.out and "work.h:24" not in result.out, result.out + result.err
+    assert "::error file=work.h,line=4," in result.err and (code == 5 or "swarmperf accept first --limit" in result.out)
+    comment = (project.folder / "performance/comment.md").read_text()
+    assert "work.h&#58;4" in comment and f"\nCommit {head[:10]}" in comment.split("<details>")[0]
+    assert f"swarmperf gate --base {fork} --head {head} " in comment and project.environment["GITHUB_SHA"][:10] not in comment
+    assert (tmp_path / "summary").read_text() == comment and (project.folder / "performance/report.html").exists()
+
+
+def test_a_merge_that_the_author_pushed_is_the_pull_requests_head(project):
+    base = commit(project, BASE)
+    project.git("switch", "-qc", "side")
+    commit(project, SLOWER)
+    project.git("switch", "-qc", "change", base)
+    project.git("merge", "-q", "--no-ff", "side")
+    project.environment |= {"GITHUB_EVENT_NAME": "pull_request", "GITHUB_SHA": "0" * 40}
+    assert project.call("gate", "--ci", "performance", "--base", base).code == 1
+    assert f"\nCommit {project.git('rev-parse', 'HEAD')[:10]}." in (project.folder / "performance/comment.md").read_text()
+
+
+def test_a_merge_queue_in_a_checkout_of_another_user(project, tmp_path):
+    base = commit(project, BASE)
+    commit(project, SLOWER)
+    (tmp_path / "event").write_text(json.dumps({"merge_group": {"base_sha": base}}))
+    project.environment |= {"GITHUB_EVENT_NAME": "merge_group", "GITHUB_EVENT_PATH": str(tmp_path / "event"), "HOME": str(tmp_path),
+                            "GIT_CONFIG_GLOBAL": str(tmp_path / "gitconfig"), "GIT_TEST_ASSUME_DIFFERENT_OWNER": "1"}
+    (tmp_path / "gitconfig").write_text(f"[safe]\ndirectory = {tmp_path}/elsewhere\n")
+    result = project.call("gate", "--ci", "performance", "--json")
+    assert result.json["base"]["commit"] == base and str(project.folder) in (tmp_path / "gitconfig").read_text(), result.out + result.err
+
+
+def test_the_job_fetches_a_submodule_that_only_the_base_has(project, tmp_path):
+    library = tmp_path / "library"
+    project.git("clone", "-q", ".", library)
+    project.git("-c", "protocol.file.allow=always", "submodule", "add", "-q", library, "library")
+    base = commit(project, BASE)
+    project.git("rm", "-q", "library")
+    commit(project, SLOWER)
+    clone = tmp_path / "clone"
+    project.git("clone", "-q", ".", clone)
+    project.environment["GIT_ALLOW_PROTOCOL"] = "file"
+    assert "was not fetched" in "".join(vars(project.call("gate", "--base", base, folder=clone))[key] for key in ("out", "err"))
+    result = project.call("gate", "--ci", "performance", "--base", base, folder=clone)
+    assert result.code == 1 and "was not fetched" not in result.out + result.err, result.out + result.err
+
+
+def test_a_server_without_https_only_costs_the_reports_links(project, tmp_path):
+    assert project.call("gate", "--base", commit(project, BASE)).code == 0
+    result = project.call("report", "--repository", "http://example.org/a/b", "--out", tmp_path / "page.html")
+    assert result.code == 0 and "no links" in result.err and "example.org/a/b" not in (tmp_path / "page.html").read_text()
+
+
+COMMENTER = """
+const run = {id: 1, html_url: 'https://example.org/run', head_sha: 'abcdef0123456789', head_branch: 'b', head_repository: {owner: {login: 'a'}}};
+const context = {repo: {}, payload: {workflow_run: run}};
+const github = {paginate: async () => [{id: 7, user: {type: 'Bot'}, body: '<!-- swarmperf:gate -->\\n### Gate passed'}], rest: {
+  actions: {listWorkflowRunArtifacts: async () => ({data: {artifacts: []}})},
+  pulls: {list: async () => ({data: [{number: 1, head: {sha: run.head_sha}}]})},
+  issues: {updateComment: async ({body}) => console.log(body)}}};
+"""
+
+
+@pytest.mark.parametrize("left, part", [(None, "No verdict"), ("Anything", "Commit abcdef0123"), (MARKER + "### Gate failed", "Gate failed")])
+def test_each_run_replaces_an_earlier_pass(tmp_path, left, part):
+    if not shutil.which("node"):
+        pytest.skip("not installed: node")
+    parsed = workflow("comment.yml")
+    download, comment = steps(parsed)
+    assert download["continue-on-error"] and "conclusion" not in parsed["jobs"]["comment"]["if"], "a job that times out counts as cancelled"
+    if left:
+        (tmp_path / "performance").mkdir()
+        (tmp_path / "performance/comment.md").write_text(left)
+    script = f"{COMMENTER}(async () => {{ {comment['with']['script']} }})();"
+    body = subprocess.run(["node", "-e", script], cwd=tmp_path, capture_output=True, text=True, check=True).stdout
+    assert body.startswith(MARKER) and part in body
 
 
 def test_the_workflow_that_runs_the_pull_request_has_nothing_to_lose():
@@ -194,7 +284,7 @@ def test_the_workflow_that_runs_the_pull_request_has_nothing_to_lose():
     assert checkouts[0]["fetch-depth"] == 0
     assert all("${{" not in step.get("run", "") for step in steps(parsed)), "names of branches must not become shell text"
     upload = next(step for step in steps(parsed) if step.get("uses", "").startswith("actions/upload-artifact"))
-    assert upload["if"] == "always()"
+    assert upload["if"] == "always()" and upload["continue-on-error"]
 
 
 def test_the_workflow_that_may_write_runs_nothing_of_the_pull_request():
@@ -213,10 +303,3 @@ def test_no_workflow_runs_on_pull_request_target():
     found = sorted((ROOT / "ci").glob("*.yml"))
     assert len(found) >= 3
     assert all("pull_request_target" not in path.read_text() for path in found)
-
-
-def test_the_workflow_calls_the_gate_with_options_it_has(project):
-    options = project.call("gate", "--help").out
-    text = (ROOT / "ci/pull_request.yml").read_text() + (ROOT / "ci/gate.sh").read_text()
-    for option in ("--base", "--head", "--json", "--markdown", "--annotations", "--junit", "--sarif", "--summary"):
-        assert option in options and option in text

@@ -80,7 +80,7 @@ std::string write(const std::vector<Record>& records) {
   for (const Record& record : records) {
     for (Verdict v : record.verdicts) {
       if (const std::optional<Cause> cause = cause_for(v, record.findings)) {
-        if (cause->line > 0) v.source = location_text(*cause);
+        if (const std::string line = likeliest_line(*cause); !line.empty()) v.source = line;
         v.note += (v.note.empty() ? "" : "; ") + cause_text(*cause);
       }
       if (const Rule* rule = rule_of(v); rule != nullptr && !location_of(v).is_null())

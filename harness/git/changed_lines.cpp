@@ -73,6 +73,38 @@ std::optional<ChangedLines::Line> ChangedLines::added(const std::string& file, i
   return std::nullopt;
 }
 
+// If one side of a hunk is empty, git gives the number of the line before it.
+std::optional<int> ChangedLines::new_number(const std::string& file, int old_number) const {
+  int number = old_number;
+  for (const Hunk& hunk : hunks_of(file)) {
+    const int first = hunk.old_first + int(hunk.removed.empty());
+    if (old_number < first) break;
+    if (old_number < first + int(hunk.removed.size())) return std::nullopt;
+    number += int(hunk.added.size()) - int(hunk.removed.size());
+  }
+  return number;
+}
+
+std::vector<ChangedLines::Edit> ChangedLines::edits() const {
+  std::vector<Edit> all;
+  for (const auto& [file, hunks] : files_) {
+    for (const Hunk& hunk : hunks) {
+      const int first = hunk.new_first + int(hunk.added.empty());
+      for (std::size_t i = 0; i < hunk.added.size(); ++i) all.push_back({file, hunk.added[i], hunk.id, first + int(i)});
+      for (std::size_t i = 0; i < hunk.removed.size(); ++i)
+        all.push_back({file, hunk.removed[i], hunk.id, first, true, hunk.old_first + int(i)});
+    }
+  }
+  return all;
+}
+
+std::vector<std::string> ChangedLines::files() const {
+  std::vector<std::string> all;
+  all.reserve(files_.size());
+  for (const auto& [file, hunks] : files_) all.push_back(file);
+  return all;
+}
+
 std::optional<ChangedLines::Line> ChangedLines::replacement_of(const std::string& file, int old_number) const {
   constexpr std::size_t min_moved_line_length = 8;  // Braces and the like occur everywhere.
   constexpr double min_similarity = 0.3;

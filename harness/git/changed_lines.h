@@ -10,6 +10,11 @@
 
 namespace harness {
 
+// The arguments with which git prints a diff for ChangedLines. The old and the new version follow them.
+inline constexpr const char* line_diff_arguments =
+    "-c core.quotePath=false diff --no-ext-diff --no-textconv --no-color --no-relative --find-renames "
+    "--ignore-space-change --inter-hunk-context=0 --src-prefix=a/ --dst-prefix=b/ -U0";
+
 // Paths refer to the new version, and are relative to the root of the repository.
 class ChangedLines {
  public:
@@ -18,8 +23,16 @@ class ChangedLines {
     int number = 0;        // in the new version; 0 for a removed line that nothing replaces
   };
 
+  // A line that the change wrote or removed.
+  struct Edit {
+    std::string file = {}, text = {};  // The text has no indentation.
+    std::size_t hunk = 0;
+    int number = 0;  // in the new version; for a removed line, the first one that took its place or followed it
+    bool is_removed = false;
+    int old_number = 0;  // only set for a removed line
+  };
+
   ChangedLines() = default;
-  // `diff` comes from Repository::line_changes().
   explicit ChangedLines(std::string_view diff);
 
   // Returns the path that a file of the old version has now.
@@ -29,6 +42,10 @@ class ChangedLines {
   // Returns the line that took the place of a line of the old version: the same text elsewhere in the file, or else the
   // most similar line of its hunk. Returns nothing if the change kept the line.
   std::optional<Line> replacement_of(const std::string& file, int old_number) const;
+  // Returns the number that a line of the old version has now, or nothing if the change didn't keep it.
+  std::optional<int> new_number(const std::string& file, int old_number) const;
+  std::vector<Edit> edits() const;
+  std::vector<std::string> files() const;
   std::size_t count_hunks(const std::string& file) const { return hunks_of(file).size(); }
 
  private:

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <optional>
 #include <set>
 #include <sstream>
@@ -11,6 +10,7 @@
 #include <vector>
 
 #include "harness/git/git.h"
+#include "harness/git/pull_request.h"
 #include "harness/git/sources.h"
 #include "harness/model/model.h"
 #include "harness/support/error.h"
@@ -102,21 +102,6 @@ std::vector<std::string> fallback_branches(const std::string& root, const Upstre
   if (upstream.is_pushed_copy) branches.push_back(upstream.branch);
   std::erase(branches, "");
   return branches;
-}
-
-// Returns the branch that this change will be merged into, according to the CI. GitLab also names commits: in the
-// pipeline of a fork, origin is the fork, whose copy of the branch may be old.
-std::vector<std::string> ci_target_refs() {
-  std::vector<std::string> refs;
-  const auto add = [&](const std::string& prefix, const char* variable) {
-    const char* const value = std::getenv(variable);
-    if (value != nullptr && *value != 0) refs.push_back(prefix + short_name(value));
-  };
-  for (const char* commit : {"CI_MERGE_REQUEST_TARGET_BRANCH_SHA", "CI_MERGE_REQUEST_DIFF_BASE_SHA"}) add("", commit);
-  for (const char* branch : {"CI_MERGE_REQUEST_TARGET_BRANCH_NAME", "GITHUB_BASE_REF", "CHANGE_TARGET",
-                             "SYSTEM_PULLREQUEST_TARGETBRANCH", "BITBUCKET_PR_DESTINATION_BRANCH"})
-    add("refs/remotes/origin/", branch);
-  return refs;
 }
 
 struct ForkPoint {

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "harness/git/cache_lease.h"
+#include "harness/git/changed_lines.h"
 #include "harness/git/checked_git.h"
 #include "harness/git/git.h"
 #include "harness/git/native_sources.h"
@@ -347,11 +348,8 @@ std::string Repository::additions(const Checkout& base, const Checkout& head, co
 }
 
 std::string Repository::line_changes(const Checkout& base, const Checkout& head, double most_s) {
-  const ShellResult changes =
-      git("-c core.quotePath=false diff --no-ext-diff --no-textconv --no-color --no-relative --find-renames "
-          "--ignore-space-change --inter-hunk-context=0 --src-prefix=a/ --dst-prefix=b/ -U0 " +
-              base.tree + " " + head.tree,
-          root_, borrowing(clone_, objects_), most_s, Command::Keep::whole);
+  const ShellResult changes = git(fmt::format("{} {} {}", line_diff_arguments, base.tree, head.tree), root_,
+                                  borrowing(clone_, objects_), most_s, Command::Keep::whole);
   return changes.exit == 0 ? changes.output : "";
 }
 

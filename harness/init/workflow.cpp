@@ -148,6 +148,22 @@ JobFile file_of_job(Ci ci, const std::string& root, const std::string& folder) {
           "performance of " + (folder.empty() ? "the root" : folder)};
 }
 
+std::string comment_workflow_text(const std::string& earlier, const std::string& name, bool replaces) {
+  constexpr std::string_view key = "workflows: [";
+  const auto list_in = [&](const std::string& text) -> std::string {
+    const std::size_t begin = text.find(key), end = text.rfind(']', text.find('\n', begin));
+    return begin == std::string::npos || end == std::string::npos || end < begin ? "" : text.substr(begin, end - begin);
+  };
+  std::string text = earlier.empty() || replaces ? comment_workflow : earlier, list = list_in(earlier);
+  if (list_in(text).empty()) return text;  // The user has written the list in another way.
+  const std::string entry = name == Job().name ? name : yaml_string(name);
+  if (list.empty()) list = key;
+  const std::string entries = ", " + list.substr(key.size()) + ",";
+  if (entries.find(" " + entry + ",") == std::string::npos) list += (list == key ? "" : ", ") + entry;
+  replace_in_template(text, list_in(text) + "]", list + "]");
+  return text;
+}
+
 std::string with_include(std::string text, const std::string& path) {
   if (text.find(path) != std::string::npos || text.starts_with("include:") ||
       text.find("\ninclude:") != std::string::npos) {

@@ -11,6 +11,7 @@
 namespace setup {
 
 extern const char* const pull_request_workflow;
+extern const char* const comment_workflow;
 extern const char* const gitlab_job;
 extern const char* const pull_request_sources;
 extern const char* const gitlab_sources;
@@ -42,6 +43,12 @@ struct JobFile {
 JobFile file_of_job(Ci ci, const std::string& root, const std::string& folder);
 
 std::string job_text(Ci ci, const Job& job);
+
+inline constexpr const char* comment_workflow_path = ".github/workflows/performance_comment.yml";
+
+// Returns the workflow that comments on GitHub's pull requests after the gate's workflow `name`. `earlier` is the
+// file's present text, or "". All gates that it follows stay, and so do the user's edits unless it `replaces` them.
+std::string comment_workflow_text(const std::string& earlier, const std::string& name, bool replaces);
 
 // Returns the text of .gitlab-ci.yml with an include for the job's file. The text is unchanged if it already names that
 // file, or if it has its own include list, which the user has to extend.

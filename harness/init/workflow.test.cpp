@@ -35,7 +35,7 @@ TEST(JobText, WithoutAReleaseTheSourcesAreBuiltAndCached) {
       EXPECT_EQ(count_occurrences(text, key), ci == Ci::github ? 2u : 1u) << "GitHub reads and writes it in two steps";
       EXPECT_EQ(count_occurrences(text, "ARCHIVE") + count_occurrences(text, "SHA256"), 0u);
       EXPECT_EQ(count_occurrences(text, "libbenchmark-dev"), needed.packages.size());
-      EXPECT_EQ(count_occurrences(text, "swarmperf gate --base"), 1u);
+      EXPECT_EQ(count_occurrences(text, "swarmperf gate --ci"), 1u);
     }
   }
 }
@@ -44,6 +44,17 @@ TEST(JobText, OnGitlabBothJobsHaveAStageThatTheProjectHas) {
   const std::string text = job_text(Ci::gitlab, {.stage = "check", .sources = {address, commit}});
   EXPECT_EQ(count_occurrences(text, "\n  stage: \"check\"\n"), 2u);
   EXPECT_EQ(count_occurrences(text, "\n  needs: [swarmperf]\n"), 1u);
+}
+
+TEST(CommentWorkflow, FollowsEachGateOnceAndKeepsEdits) {
+  const std::string first = comment_workflow_text("", "performance of a", false) + "# An edit\n";
+  const std::string second = comment_workflow_text(first, "performance", false);
+  const std::string both = "workflows: [\"performance of a\", performance]\n";
+  EXPECT_EQ(count_occurrences(second, both) + count_occurrences(second, "# An edit"), 2u);
+  EXPECT_EQ(comment_workflow_text(second, "performance of a", false), second);
+  EXPECT_EQ(comment_workflow_text(second, "performance", true) + "# An edit\n", second);
+  EXPECT_EQ(comment_workflow_text("", "performance", false), comment_workflow);
+  EXPECT_EQ(comment_workflow_text("workflows:\n  - mine\n", "performance", false), "workflows:\n  - mine\n");
 }
 
 TEST(Sources, AreAnAddressAndACommit) {

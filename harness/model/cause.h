@@ -44,6 +44,14 @@ struct StackTimes {
   double base = 0, head = 0;
 };
 
+// A changed line that may have caused the slowdown, although no profile shows that.
+struct Suspect {
+  std::string file = {};
+  int line = 0;  // For a removed line, this is the one that followed it.
+  std::string text = {};
+  bool is_removed = false;
+};
+
 struct Cause {
   std::string benchmark = {}, lane = {};
   Word<NoCause> missing = {};
@@ -57,6 +65,8 @@ struct Cause {
   std::vector<std::string> lines_before = {}, lines_after = {};  // around `line`
   std::string indented_line = {};
   std::vector<StackTimes> stacks = {};
+
+  std::vector<Suspect> suspects = {};  // the likeliest first; only if `line` is 0
 };
 
 }  // namespace harness

@@ -10,6 +10,7 @@
 #include <set>
 #include <sstream>
 
+#include "harness/process/crash_trace.h"
 #include "harness/process/language.h"
 #include "harness/process/last_words.h"
 #include "harness/process/opened_files.h"
@@ -98,7 +99,67 @@ std::vector<Sample> results_for(const Adapter& adapter, const AdapterRequest& re
   return adapter.read(subset, outcome);
 }
 
+Command suite_command(const SuiteSpec& suite) {
+  Command command;
+  command.arguments = suite.command;
+  command.folder = suite.folder;
+  command.output = Command::Keep::whole;
+  use_own_folders(command, suite);
+  return command;
+}
+
+Limits suite_limits(const SuiteSpec& suite) {
+  Limits limits;
+  limits.seconds = suite.limit_s;
+  limits.from = suite.limit_from;
+  return limits;
+}
+
+bool works_alone(const SuiteSpec& suite, const std::string& name) {
+  const Adapter& adapter = adapter_of(suite.kind);
+  const TemporaryFolder folder;
+  Benchmark benchmark;
+  benchmark.name = benchmark.suite_name = name;
+  const AdapterRequest request{.benchmarks = {benchmark}, .seconds = 0.003, .answer = folder.path + "/answer"};
+  Command command = suite_command(suite);
+  adapter.ask(request, command);
+  const Outcome outcome = run(command, suite_limits(suite));
+  try {
+    return how_it_ended(outcome).empty() && !adapter.read(request, outcome).empty();
+  } catch (const std::runtime_error&) {
+    return false;
+  }
+}
+
+// Returns the benchmarks that failed in a listing, apart from those that it was meant to leave out.
+std::vector<std::string> newly_failed(const Adapter& adapter, const AdapterRequest& request, const Outcome& outcome) {
+  if (!adapter.failed || !outcome.failure.empty()) return {};  // After a hang, there's no time for more attempts.
+  std::vector<std::string> names;
+  try {
+    names = adapter.failed(request, outcome);
+  } catch (const std::runtime_error&) {
+    return {};
+  }
+  std::erase_if(names, [&](const std::string& name) { return std::ranges::count(request.left_out, name) > 0; });
+  return names;
+}
+
+// The failures of a listing's earlier attempts.
+struct ListingFailures {
+  std::vector<std::string> names = {};
+  int attempts = 0;
+  std::string first_line = {}, first_reason = {};
+};
+
+Listing list_without(const SuiteSpec& suite, ListingFailures failures);
+
 }  // namespace
+
+bool reports_unawaited_work(SuiteKind kind) {
+  return std::ranges::any_of(registered_adapters(), [&](const Adapter& adapter) {
+    return adapter.kind == kind && adapter.reports_unawaited_work;
+  });
+}
 
 AdapterRegistration::AdapterRegistration(Adapter adapter) { registered_adapters().push_back(std::move(adapter)); }
 
@@ -151,41 +212,56 @@ std::string match_command_output(const std::vector<std::string>& arguments, cons
   return std::regex_search(printed, found, std::regex(expression)) ? found[1].str() : "";
 }
 
-Listing list_adapted(const SuiteSpec& suite) {
+Listing list_adapted(const SuiteSpec& suite) { return list_without(suite, {}); }
+
+namespace {
+
+Listing list_without(const SuiteSpec& suite, ListingFailures failures) {
+  constexpr int max_attempts = 20;
   const Adapter& adapter = adapter_of(suite.kind);
   const TemporaryFolder folder;
-  const AdapterRequest request{.answer = folder.path + "/answer"};
-  Command command;
-  command.arguments = suite.command;
-  command.folder = suite.folder;
-  command.output = Command::Keep::whole;
-  use_own_folders(command, suite);
+  const AdapterRequest request{.answer = folder.path + "/answer", .left_out = failures.names};
+  Command command = suite_command(suite);
   const Command original_command = command;
   adapter.ask(request, command);
-  Limits limits;
-  limits.seconds = suite.limit_s;
-  limits.from = suite.limit_from;
+  const Limits limits = suite_limits(suite);
   const bool is_survey = !suite.surveyed_folders.empty() && stays_in_step(suite.kind);
   if (is_survey) let_spread(suite.kind, command);
   const RunWithClock listed =
       is_survey ? trace_with_clock(command, limits, suite.surveyed_folders) : run_with_clock(command, limits);
+  const Outcome& outcome = listed.outcome;
+  const std::vector<std::string> failed = newly_failed(adapter, request, outcome);
   // Only a run without the tracer shows why a listing fails, or how fast a benchmark is that keeps opening files.
-  if (is_survey && (!listed.trace || listed.trace->was_slowed || !listed.trace->blind_spot.empty())) {
+  if (is_survey &&
+      (!listed.trace || listed.trace->was_slowed || !listed.trace->blind_spot.empty() || !failed.empty())) {
     SuiteSpec untraced = suite;
     untraced.surveyed_folders.clear();
     Listing listing = list_adapted(untraced);
-    listing.trace = listed.trace;
+    if (std::ranges::none_of(listing.benchmarks, has_failed_in_listing)) listing.trace = listed.trace;
     return listing;
   }
-  const Outcome& outcome = listed.outcome;
+  const std::string failure = tool_failure_reason(adapter, outcome);
+  if (failures.attempts++ == 0 && (!failure.empty() || !failed.empty())) {
+    failures.first_line = crash_line_below(suite.folder, outcome.errors + "\n" + outcome.output);
+    if (!failed.empty())
+      failures.first_reason = (failure.empty() ? "it failed" : failure) + "; it was running " + failed[0];
+  }
   const auto fail = [&](const std::string& reason) {
     const std::string message =
-        fmt::format("{} did not list its benchmarks (kind = \"{}\"): {}", fmt::join(suite.command, " "),
-                    suite.kind.text(), untested_version_prefix(adapter, original_command) + reason);
+        fmt::format("{}{} did not list its benchmarks (kind = \"{}\"): {}{}",
+                    failures.first_line + (failures.first_line.empty() ? "" : ": "), fmt::join(suite.command, " "),
+                    suite.kind.text(), untested_version_prefix(adapter, original_command),
+                    failures.first_reason.empty() ? reason : failures.first_reason);
     refuse_full_disk(message);
     throw Error(Exit::benchmark, message, outcome.took_too_long ? Setting::launch_limit : Setting::none);
   };
-  if (const std::string failure = tool_failure_reason(adapter, outcome); !failure.empty()) fail(failure);
+  // If a benchmark only fails after others, measuring it alone would hide that.
+  if (!failed.empty() && !works_alone(suite, failed[0])) {
+    if (failures.attempts == max_attempts) fail(failure);
+    failures.names.insert(failures.names.end(), failed.begin(), failed.end());
+    return list_without(suite, std::move(failures));
+  }
+  if (!failure.empty()) fail(failure);
   Listing listing;
   listing.lane = adapter.lane;
   listing.loads_libraries = listed.loads_clock;
@@ -210,17 +286,23 @@ Listing list_adapted(const SuiteSpec& suite) {
     b.about_s = estimated_s;
     listing.benchmarks.push_back(std::move(b));
   };
+  std::vector<std::pair<std::string, double>> estimates;
   try {
     if (adapter.names) {
-      for (const std::string& name : adapter.names(outcome.output)) add_benchmark(name, 0);
+      for (const std::string& name : adapter.names(outcome.output)) estimates.emplace_back(name, 0);
     } else {
       for (const Sample& sample : adapter.read(request, outcome))
-        add_benchmark(sample.series.benchmark, sample.series.kind == MetricKind::time ? sample.values.at(0) : 0);
+        estimates.emplace_back(sample.series.benchmark,
+                               sample.series.kind == MetricKind::time ? sample.values.at(0) : 0);
     }
     if (adapter.skipped) listing.skipped = adapter.skipped(request, outcome);
   } catch (const std::runtime_error& error) {
-    fail(error.what());
+    if (failures.names.empty()) fail(error.what());  // Otherwise nothing may be left to report.
   }
+  for (const auto& [name, estimated_s] : estimates) {
+    if (std::ranges::count(failures.names, name) == 0) add_benchmark(name, estimated_s);
+  }
+  for (const std::string& name : failures.names) add_benchmark(name, failed_in_listing_s);
   for (const ListedSkip& skip : listing.skipped)
     std::erase_if(listing.benchmarks, [&](const Benchmark& b) { return b.suite_name == skip.name; });
   if (listing.benchmarks.empty()) {
@@ -231,7 +313,7 @@ Listing list_adapted(const SuiteSpec& suite) {
   // Our hooks run each benchmark for a few milliseconds on all cores, which is all that a calibration would do.
   // A script may report its results in another order, so one benchmark with threads counts for all.
   const std::size_t count = listing.benchmarks.size();
-  listing.has_run_all = listed.used_one_thread.size() == count;
+  listing.has_run_all = listed.used_one_thread.size() == count && failures.names.empty();
   for (std::size_t i = 0; i < count && listing.has_run_all; ++i)
     listing.benchmarks[i].single_threaded =
         language_of(suite.kind).is_linked ? is_survey && listed.used_one_thread[i] : listed.single_threaded == count;
@@ -239,6 +321,8 @@ Listing list_adapted(const SuiteSpec& suite) {
     listing.takes_several = adapter.can_select_several(command, limits);
   return listing;
 }
+
+}  // namespace
 
 std::vector<Sample> adapted_samples(const Adapter& adapter, const AdapterRequest& request,
                                     std::span<const Benchmark> benchmarks, const Outcome& outcome) {

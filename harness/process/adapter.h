@@ -33,6 +33,7 @@ struct AdapterRequest {
   bool is_plain = false;
   bool has_long_run = false;  // a longer plain run follows, so this one may quieten the runtime's background work
   std::int64_t calls = 0;     // If the tool takes a number of calls, this replaces `seconds`.
+  std::vector<std::string> left_out = {};  // A listing skips these, because they've failed (Adapter::failed).
 };
 
 // The versions of a tool that are known to work (docs/formats.md). Error messages point out if a different version is
@@ -75,7 +76,18 @@ struct Adapter {
   std::function<bool(Command, const Limits&)> can_select_several = {};
   // Returns the benchmarks that skipped themselves in a listing, for a tool that leaves them out of its results.
   std::function<std::vector<ListedSkip>(const AdapterRequest&, const Outcome&)> skipped = {};
+  // For a tool whose listing runs the benchmarks: returns those that failed, or during which the process ended. If it
+  // only knows a larger part, such as a file, it returns the beginning that the names in that part share. The listing
+  // is then repeated without them, so that a crash costs only its benchmark.
+  std::function<std::vector<std::string>(const AdapterRequest&, const Outcome&)> failed = {};
+  bool reports_unawaited_work = false;  // Its hooks heed SWARMPERF_UNAWAITED (compare/times/unawaited_work.h).
 };
+
+// A listing has such a benchmark, with this in place of its time.
+inline constexpr double failed_in_listing_s = -1;
+inline bool has_failed_in_listing(const Benchmark& benchmark) { return benchmark.about_s == failed_in_listing_s; }
+
+bool reports_unawaited_work(SuiteKind kind);
 
 // Throws Error(usage) if this program has no adapter for the kind.
 const Adapter& adapter_of(SuiteKind kind);

@@ -46,4 +46,13 @@ std::optional<double> cpu_quota(const std::string& root) {
   return tightest;
 }
 
+std::vector<int> cores_within_quota(std::vector<int> cores, double quota, const std::string& host_name) {
+  const auto most = std::max<std::size_t>(1, std::size_t(quota));
+  if (cores.size() <= most) return cores;
+  std::ranges::rotate(cores, cores.begin() + std::ptrdiff_t(std::hash<std::string>()(host_name) % cores.size()));
+  cores.resize(most);
+  std::ranges::sort(cores);
+  return cores;
+}
+
 }  // namespace harness

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace harness {
 
@@ -10,5 +11,9 @@ namespace harness {
 // and sys. With nested groups, the tightest limit counts. See cpu.max in the kernel's
 // Documentation/admin-guide/cgroup-v2.rst, and Documentation/scheduler/sched-bwc.rst for version 1.
 std::optional<double> cpu_quota(const std::string& root = "/");
+
+// Returns as many of the `cores` as the quota allows, ascending. A quota leaves all cores visible, and containers can't
+// see each other's claims, so the container's name decides which ones it takes.
+std::vector<int> cores_within_quota(std::vector<int> cores, double quota, const std::string& host_name);
 
 }  // namespace harness

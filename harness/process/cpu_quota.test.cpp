@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <set>
 
 #include "harness/support/temporary.h"
 
@@ -45,6 +46,20 @@ TEST(CpuQuota, TheTightestLimitCounts) {
     }
     EXPECT_EQ(cpu_quota(root), c.quota) << c.name;
   }
+}
+
+TEST(CoresWithinQuota, ContainersOnOneHostSpreadOverItsCores) {
+  const std::vector<int> cores = {1, 2, 3, 4, 5, 6, 7};
+  std::set<int> used;
+  for (int pod = 0; pod < 100; ++pod) {
+    const std::vector<int> chosen = cores_within_quota(cores, 2.5, "runner-" + std::to_string(pod));
+    ASSERT_EQ(chosen.size(), 2U);
+    EXPECT_LT(chosen[0], chosen[1]);
+    used.insert(chosen.begin(), chosen.end());
+  }
+  EXPECT_EQ(used.size(), cores.size());
+  EXPECT_EQ(cores_within_quota(cores, 0.5, "runner").size(), 1U);
+  EXPECT_EQ(cores_within_quota(cores, 7, "runner"), cores);
 }
 
 }  // namespace

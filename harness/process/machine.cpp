@@ -97,15 +97,15 @@ std::string beside_this_executable(const std::string& name) {
   return fs::exists(path, none) ? path.string() : "";
 }
 
-int measuring_core() { return fastest_allowed_cores().back(); }
+int measuring_core() { return cpu_quota() ? measuring_cores().back() : fastest_allowed_cores().back(); }
 
 std::vector<int> measuring_cores() {
   std::vector<int> cores = Processor().one_thread_each(fastest_allowed_cores());
   if (cores.size() > 2) cores.erase(cores.begin());
   const double quota = cpu_quota().value_or(double(cores.size()));
-  const auto most = std::max<std::size_t>(1, std::size_t(quota));
-  if (cores.size() > most) cores.erase(cores.begin(), cores.end() - std::ptrdiff_t(most));
-  return cores;
+  utsname names = {};
+  uname(&names);
+  return cores_within_quota(std::move(cores), quota, names.nodename);
 }
 
 void leave_core(int core) { leave_cores({&core, 1}); }

@@ -16,6 +16,7 @@
 #include "harness/binary/debug_sections.h"
 #include "harness/binary/elf_file.h"
 #include "harness/builds/builder.h"
+#include "harness/git/file_kinds.h"
 #include "harness/git/line_history.h"
 #include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
@@ -23,7 +24,10 @@
 #include "harness/process/started_program.h"
 #include "harness/profile/extra_time.h"
 #include "harness/profile/native_stack_sampler.h"
+#include "harness/profile/program_stack_sampler.h"
 #include "harness/profile/project_sources.h"
+#include "harness/profile/suspect_clues.h"
+#include "harness/profile/wasm_sources.h"
 #include "harness/stats/summary.h"
 #include "harness/support/error.h"
 #include "harness/support/trimmed.h"
@@ -90,8 +94,7 @@ std::vector<StackTimes> heaviest_stacks(const ComparedProfiles& profiles, const 
   std::map<std::vector<std::string>, std::array<double, 2>> times;
   for (const bool is_head : {false, true}) {
     const std::vector<StackSample>& samples = (is_head ? profiles.head : profiles.base).samples;
-    double total = 0;
-    for (const StackSample& sample : samples) total += sample.weight;
+    const double total = total_weight(is_head ? profiles.head : profiles.base);
     for (const StackSample& sample : samples) {
       std::vector<std::string> functions;
       for (std::size_t depth = std::min(sample.frames.size(), max_depth); depth-- > 0;) {
@@ -113,22 +116,49 @@ std::vector<StackTimes> heaviest_stacks(const ComparedProfiles& profiles, const 
   return stacks;
 }
 
+std::string shortened_line(const std::string& line) {
+  const std::string text = trimmed(line, " \t\r"), shown(first_columns(text, max_line_text_columns));
+  return shown.size() < text.size() ? shown + " ..." : shown;
+}
+
+// A whole program may be machine code, a script, or both.
+enum class Profiler { usual, of_scripts };
+
+struct ProfiledCause {
+  Cause cause;
+  ComparedProfiles profiles = {};
+
+  int precision() const {
+    return cause.line > 0 ? 3 : !cause.function.empty() ? 2 : int(NoCause(cause.missing) <= NoCause::unclear);
+  }
+};
+
+double profiled_run_s(const Slowdown& slowdown) {
+  return std::exp(slowdown.verdict->change.value_or(0)) >= 1.5 ? 0.3 : 0.6;  // A large slowdown needs fewer samples.
+}
+
+// Estimates how long it takes to profile both versions once.
+double profile_round_s(const Slowdown& slowdown) {
+  const Task& task = slowdown.measured->task;
+  const double start_s = start_cost_s(*slowdown.measured);
+  if (!has_plain_run(task)) return start_s + 2 * task.measured_s;
+  constexpr double min_calls = 2;  // One of them warms up.
+  const double calls_s = min_calls * task.operation_s * (1 + std::exp(slowdown.verdict->change.value_or(0)));
+  return std::max(start_s + 2 * profiled_run_s(slowdown), calls_s);
+}
+
 class CauseSearch {
  public:
   CauseSearch(const VersionPair& sides, Tools& tools, double limit_s)
       : sides_(sides), tools_(tools), deadline_(after(tools.launcher, limit_s)) {}
 
+  bool has_time_for(const Slowdown& slowdown) const { return profile_round_s(slowdown) < profiling_share * left_s(); }
+
   Cause find(const Slowdown& slowdown) {
-    const Series& series = slowdown.verdict->series;
-    Cause cause{.benchmark = series.benchmark, .lane = series.lane};
-    try {
-      if (can_sample(slowdown.measured->task, cause)) profile(slowdown, cause);
-    } catch (const std::exception& error) {
-      const auto* const harness_error = dynamic_cast<const Error*>(&error);
-      if (harness_error != nullptr && harness_error->is_interrupt()) throw;
-      const std::string message = error.what();
-      cause = {series.benchmark, series.lane, NoCause::failed, message.substr(0, message.find('\n'))};
-    }
+    load_changed_lines();
+    ProfiledCause best = best_profile(slowdown);
+    Cause& cause = best.cause;
+    if (cause.line == 0 && sides_.base.footprints && sides_.head.footprints) add_suspects(slowdown, best);
     const CommitName& only_commit = sides_.commits.only;
     if (sides_.commits.count == 1 && is_committed() && is_descendant())
       cause.commit = {only_commit.id, only_commit.subject, 1, 1};
@@ -140,6 +170,8 @@ class CauseSearch {
   }
 
  private:
+  static constexpr double profiling_share = 0.85;  // The rest of the time is for the suspects.
+
   double left_s() const { return seconds_until(tools_.launcher, deadline_); }
   bool is_committed() const { return !sides_.base.build.dirty && !sides_.head.build.dirty; }
   std::string checkout() const { return sides_.head.footprints->folders().checkout; }
@@ -149,8 +181,86 @@ class CauseSearch {
     return branch_commits(checkout(), sides_.head.build.commit, sides_.base.build.commit).empty();
   }
 
+  // The diff shows best which profiler to try first. If both are needed, the more precise answer wins.
+  ProfiledCause best_profile(const Slowdown& slowdown) {
+    const Deadline end = after(tools_.launcher, profiling_share * left_s());
+    const SuiteSpec& suite = slowdown.measured->task.head_arm->suite;
+    if (!is_whole_program(suite.kind) || suite.kind == SuiteKind::server)
+      return profile_with(Profiler::usual, slowdown, end);
+    const std::vector<std::string> files = changes_.files();
+    const bool edits_machine_code = std::ranges::any_of(files, is_compiled_source);
+    const bool edits_scripts = std::ranges::any_of(all_languages(), [&](const Language& language) {
+      const auto is_its_own = [&](const std::string& file) { return language.is_source_or_header(file); };
+      return !language.is_linked && std::ranges::any_of(files, is_its_own);
+    });
+    const bool edits_both = edits_scripts && edits_machine_code, begins_with_scripts = edits_scripts && !edits_both;
+    const Deadline first_end = edits_both ? after(tools_.launcher, seconds_until(tools_.launcher, end) / 2) : end;
+    ProfiledCause first =
+        profile_with(begins_with_scripts ? Profiler::of_scripts : Profiler::usual, slowdown, first_end);
+    if (first.cause.line > 0 || (first.precision() > 0 && !edits_both) || first.cause.missing == NoCause::no_time)
+      return first;
+    ProfiledCause second = profile_with(begins_with_scripts ? Profiler::usual : Profiler::of_scripts, slowdown, end);
+    // If neither works, the usual profiler can say better why.
+    return second.precision() + int(begins_with_scripts) > first.precision() ? std::move(second) : std::move(first);
+  }
+
+  ProfiledCause profile_with(Profiler profiler, const Slowdown& slowdown, Deadline end) {
+    const Series& series = slowdown.verdict->series;
+    ProfiledCause result{{series.benchmark, series.lane}, {.ratio = std::exp(slowdown.verdict->change.value_or(0))}};
+    result.profiles.lines_of = [this](bool is_head, const std::string& file) -> const std::vector<std::string>& {
+      return sources_[is_head].lines_of(file);
+    };
+    profiler_ = profiler;
+    try {
+      if (can_sample(slowdown.measured->task, result.cause)) profile(slowdown, end, result.profiles, result.cause);
+    } catch (const std::exception& error) {
+      const auto* const harness_error = dynamic_cast<const Error*>(&error);
+      if (harness_error != nullptr && harness_error->is_interrupt()) throw;
+      const std::string message = error.what();
+      result.cause = {series.benchmark, series.lane, NoCause::failed, message.substr(0, message.find('\n'))};
+    }
+    if (result.cause.file == webassembly_file) {
+      const std::string file = file_defining(result.cause.function, sources_[1].paths(), sources_[1], changes_);
+      if (!file.empty()) result.cause.file = file;
+    }
+    return result;
+  }
+
+  void add_suspects(const Slowdown& slowdown, ProfiledCause& found) {
+    SuspectClues clues;
+    try {
+      clues = collect_clues(slowdown, sides_.head, tools_.launcher.measures() ? left_s() : 0);
+    } catch (const Error& error) {
+      if (error.is_interrupt()) throw;
+    }
+    const ComparedProfiles& profiles = found.profiles;
+    clues.waits_longer =
+        found.cause.missing == NoCause::waiting || profiles.head.seen_share < 0.8 * profiles.base.seen_share;
+    locate_webassembly_frames(found);
+    found.cause.suspects = find_suspects(changes_, profiles, clues);
+    for (Suspect& suspect : found.cause.suspects) suspect.text = shortened_line(suspect.text);
+  }
+
+  // Only the changed files and the cause's own can explain a suspect, so the others aren't searched.
+  void locate_webassembly_frames(ProfiledCause& found) {
+    std::vector<std::string> files = changes_.files();
+    if (std::ranges::count(files, found.cause.file) == 0) files.push_back(found.cause.file);
+    std::map<std::string, std::string> known;  // by function
+    for (StackProfile* profile : {&found.profiles.base, &found.profiles.head}) {
+      for (StackSample& sample : profile->samples) {
+        for (SourceFrame& frame : sample.frames) {
+          if (frame.file != webassembly_file) continue;
+          const auto [file, is_new] = known.try_emplace(frame.function);
+          if (is_new) file->second = file_defining(frame.function, files, sources_[1], changes_);
+          if (!file->second.empty()) frame.file = file->second;
+        }
+      }
+    }
+  }
+
   bool can_sample(const Task& task, Cause& cause) {
     uses_symbols_ = false;
+    if (profiler_ == Profiler::of_scripts) return true;
     if (is_browser_platform(cause.lane)) cause.missing = NoCause::webassembly;
     if (is_webassembly(cause.lane)) return !is_browser_platform(cause.lane);
     if (language_of(task.head_arm->suite.kind).make_stack_sampler != nullptr) return true;
@@ -177,20 +287,23 @@ class CauseSearch {
       tree.tree = nlohmann::json::parse(version.build.details).at("tree").get<std::string>();
       return tree;
     };
-    changes_ = ChangedLines(repository_here(tools_.store.path())
-                                .line_changes(checkout_of(sides_.base), checkout_of(sides_.head), left_s()));
+    constexpr double min_limit_s = 2;  // The diff names suspects even if there's no time for a profile.
+    try {
+      changes_ = ChangedLines(
+          repository_here(tools_.store.path())
+              .line_changes(checkout_of(sides_.base), checkout_of(sides_.head), std::max(left_s(), min_limit_s)));
+    } catch (const Error& error) {
+      if (error.is_interrupt()) throw;
+    }
   }
 
-  void profile(const Slowdown& slowdown, Cause& cause) {
-    ComparedProfiles profiles{.ratio = std::exp(slowdown.verdict->change.value_or(0))};
-    profiles.lines_of = [this](bool is_head, const std::string& file) -> const std::vector<std::string>& {
-      return sources_[is_head].lines_of(file);
-    };
-    const double run_s = profiles.ratio >= 1.5 ? 0.3 : 0.6;  // A large slowdown needs fewer samples.
+  void profile(const Slowdown& slowdown, Deadline end, ComparedProfiles& profiles, Cause& cause) {
+    const auto remaining_s = [&] { return seconds_until(tools_.launcher, end); };
     Task task = slowdown.measured->task;
     task.pilot_ratio = 2 * profiles.ratio;  // With fixed iterations, the new version then runs at most twice as long.
-    if (has_plain_run(task)) task = as_plain_run(task, run_s);
-    if (task.pairing == Pairing::lockstep) task.pairing = Pairing::alternate;  // Lockstep can't be sampled.
+    if (has_plain_run(task)) task = as_plain_run(task, profiled_run_s(slowdown));
+    // Lockstep can't be sampled. On a shared core, the samples of a whole script would include the other's turns.
+    if (task.pairing == Pairing::lockstep || profiler_ == Profiler::of_scripts) task.pairing = Pairing::alternate;
     // Only the program as it was built has debug information; its copies with other layouts don't.
     std::array<Arm, 2> arms = {*task.base_arm, *task.head_arm};
     for (Arm& arm : arms) arm.suite.layouts.clear();
@@ -198,24 +311,33 @@ class CauseSearch {
     task.head_arm = &arms[1];
     task.held_layouts.reset();
 
-    double round_s = start_cost_s(*slowdown.measured) + 2 * task.measured_s;
+    double round_s = profile_round_s(slowdown);
     ExtraTime found{.missing = NoCause::no_time, .needs_more_samples = true};
-    if (round_s < left_s()) {
+    if (remaining_s() > 0 && std::exchange(announced_, cause.benchmark) != cause.benchmark)
       announce_step(tools_.listener, "profiling " + cause.benchmark);
-      load_changed_lines();
+    if (round_s >= remaining_s()) {
+      cause.missing = NoCause::no_time;
+      return profile_beginning(task, arms[1], remaining_s(), profiles);
     }
     const double first_left_s = left_s();
     for (std::int64_t round = 0; found.needs_more_samples && round < max_rounds_per_cause; ++round) {
-      if (round_s >= left_s() || count_samples(profiles.head) >= max_samples_per_cause) break;
+      if (round_s >= remaining_s() || count_samples(profiles.head) >= max_samples_per_cause) break;
       const Deadline start = tools_.launcher.now();
-      for (Arm& arm : arms) arm.suite.limit_s = left_s() / (task.pairing == Pairing::twin ? 1 : 2);
+      // If they take turns, the new version needs more of the time.
+      const double head_share = std::min(0.8, profiles.ratio / (1 + profiles.ratio));
+      const bool is_fixed_work = is_whole_program(arms[1].suite.kind);
+      for (const bool is_head : {false, true}) {
+        const double share = !is_fixed_work ? 0.5 : is_head ? head_share : 1 - head_share;
+        arms[is_head].suite.limit_s = remaining_s() * (task.pairing == Pairing::twin ? 1 : share);
+      }
       if (!profile_one_round(task, round, profiles)) break;
+      const bool runs_no_script = profiler_ == Profiler::of_scripts && profiles.head.samples.empty();
       // A program that runs for a few milliseconds may get no sample in its first rounds, above all on a busy machine.
       const bool has_few_samples =
           std::min(count_samples(profiles.base), count_samples(profiles.head)) < min_samples_per_cause;
       const bool may_get_more =
           round < max_extra_rounds_for_samples && left_s() > first_left_s - max_wait_for_samples_s;
-      if (!has_few_samples || !may_get_more) {
+      if (!has_few_samples || !may_get_more || runs_no_script) {
         if (lacks_project_samples(profiles, cause)) return;
         found = locate_extra_time(profiles, changes_);
       }
@@ -232,21 +354,38 @@ class CauseSearch {
       cause.file = std::filesystem::path(program_path(arms[1].suite.command)).filename();
   }
 
+  std::unique_ptr<StackSampler> make_sampler(const Arm& arm) {
+    if (profiler_ == Profiler::of_scripts) return std::make_unique<ProgramStackSampler>();
+    if (is_webassembly(arm.listing.lane)) return std::make_unique<HookStackSampler>();
+    if (const auto make = language_of(arm.suite.kind).make_stack_sampler) return make();
+    return std::make_unique<NativeStackSampler>(debug_files_, arm.suite.kind, uses_symbols_);
+  }
+
+  // Samples only the new version, and ends it early. That may miss the slow part, so it's only good for suspects.
+  void profile_beginning(Task task, Arm& head, double limit_s, ComparedProfiles& profiles) {
+    constexpr double sampled_s = 2.5, min_sampled_s = 0.6;
+    head.suite.limit_s = std::min(limit_s, head.listing.start_s + sampled_s);
+    if (head.suite.limit_s < head.listing.start_s + min_sampled_s || head.suite.kind == SuiteKind::server) return;
+    task.base = task.head;
+    task.base_arm = &head;
+    task.head_arm = nullptr;
+    const std::unique_ptr<StackSampler> sampler = make_sampler(head);
+    const std::vector<Launch> launches = tools_.launcher.watched(task, 0, random_, {sampler.get(), nullptr});
+    add_round(sampler->take(launches.at(0), head.suite.limit_s), 0, true, profiles);
+  }
+
   // Returns false if time ran out.
   bool profile_one_round(const Task& task, std::int64_t round, ComparedProfiles& profiles) {
-    const SuiteSpec& suite = task.head_arm->suite;
-    const auto make_sampler = [&]() -> std::unique_ptr<StackSampler> {
-      if (is_webassembly(task.head_arm->listing.lane)) return std::make_unique<HookStackSampler>();
-      if (const auto make = language_of(suite.kind).make_stack_sampler) return make();
-      return std::make_unique<NativeStackSampler>(debug_files_, suite.kind, uses_symbols_);
-    };
-    const std::array<std::unique_ptr<StackSampler>, 2> samplers = {make_sampler(), make_sampler()};
+    const std::array samplers = {make_sampler(*task.head_arm), make_sampler(*task.head_arm)};
     const std::vector<Launch> launches =
         tools_.launcher.watched(task, round, random_, {samplers[0].get(), samplers[1].get()});
-    for (const Launch& launch : launches) {
+    for (const bool is_head : {false, true}) {
+      const Launch& launch = launches[is_head];
       if (launch.failure.empty()) continue;
-      if (1e-9 * double(launch.elapsed_ns) >= 0.9 * suite.limit_s) return false;
-      throw Error(Exit::benchmark, launch.failure);
+      if (1e-9 * double(launch.elapsed_ns) < 0.9 * (is_head ? task.head_arm : task.base_arm)->suite.limit_s)
+        throw Error(Exit::benchmark, launch.failure);
+      if (round == 0) add_round(samplers[1]->take(launches[1], task.head_arm->suite.limit_s), 0, true, profiles);
+      return false;
     }
     for (const bool is_head : {false, true}) {
       // Some tools don't report how many operations they timed.
@@ -273,12 +412,13 @@ class CauseSearch {
     StackProfile& all = is_head ? profiles.head : profiles.base;
     std::ranges::move(round_profile.samples, std::back_inserter(all.samples));
     all.seen_share = (all.seen_share * double(round) + round_profile.seen_share) / double(round + 1);
+    all.elapsed_s += round_profile.elapsed_s;
     all.has_untimed_work |= round_profile.has_untimed_work;
     all.program = std::move(round_profile.program);
   }
 
   // If only the new version had frames, all of its time would look new.
-  static bool lacks_project_samples(const ComparedProfiles& profiles, Cause& cause) {
+  bool lacks_project_samples(const ComparedProfiles& profiles, Cause& cause) const {
     const auto has_project_frames = [](const StackSample& sample) { return !sample.frames.empty(); };
     for (const StackProfile* profile : {&profiles.head, &profiles.base}) {
       if (std::ranges::any_of(profile->samples, has_project_frames)) continue;
@@ -286,7 +426,8 @@ class CauseSearch {
       // The old version may have no samples in project code because it does next to nothing. But unless it's much
       // faster, missing line tables are the more likely explanation.
       constexpr double min_ratio_for_idle_base = 5;
-      if (profile == &profiles.base && !profile->samples.empty() && profiles.ratio >= min_ratio_for_idle_base) continue;
+      const bool may_be_idle = profiler_ == Profiler::of_scripts || profiles.ratio >= min_ratio_for_idle_base;
+      if (profile == &profiles.base && !profile->samples.empty() && may_be_idle) continue;
       cause.missing = is_webassembly(cause.lane) ? NoCause::webassembly : NoCause::no_samples;
       return true;
     }
@@ -301,9 +442,7 @@ class CauseSearch {
     const std::vector<std::string>& lines = sources_[1].lines_of(found.file);
     if (found.line < 1 || std::size_t(found.line) > lines.size()) return;
     cause.line = found.line;
-    const std::string text = trimmed(lines[std::size_t(found.line - 1)], " \t\r");
-    cause.line_text = first_columns(text, max_line_text_columns);
-    if (cause.line_text.size() < text.size()) cause.line_text += " ...";
+    cause.line_text = shortened_line(lines[std::size_t(found.line - 1)]);
     constexpr int neighbours = 3;
     for (int line = std::max(1, found.line - neighbours); line <= found.line + neighbours; ++line) {
       if (std::size_t(line) > lines.size()) break;
@@ -340,6 +479,8 @@ class CauseSearch {
   const Deadline deadline_;
   Random random_;
   bool has_changed_lines_ = false;
+  std::string announced_;  // the benchmark of the last progress line
+  Profiler profiler_ = Profiler::usual;
   bool uses_symbols_ = false;  // in the current profile, for both versions
   ChangedLines changes_;
   std::array<ProjectSources, 2> sources_;  // base, head
@@ -390,18 +531,26 @@ std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPai
   std::vector<const Verdict*> searched;
   for (const Slowdown& slowdown : slowdowns) {
     const auto is_related = [&](const Verdict* other) {
-      // A profile of WebAssembly has no lines, so the same slowdown in native code is worth another one.
+      // A profile of WebAssembly only gives suspects, so the same slowdown in native code is worth another one.
       const bool adds_line = is_webassembly(other->series.lane) && !is_webassembly(slowdown.verdict->series.lane);
       return !adds_line && have_common_cause(*other, *slowdown.verdict);
     };
     if (searched.size() == max_reported_causes || std::ranges::any_of(searched, is_related)) continue;
     searched.push_back(slowdown.verdict);
     const auto earlier = known_cause(slowdown);
-    Cause cause = earlier != known.end() ? *earlier : search.find(slowdown);
+    // If the worst one takes too long, the same benchmark with smaller parameters shows the same cause.
+    const auto affordable = [&] {
+      const auto found = std::ranges::find_if(slowdowns, [&](const Slowdown& other) {
+        return other.verdict->series.lane == slowdown.verdict->series.lane &&
+               have_common_cause(*other.verdict, *slowdown.verdict) && search.has_time_for(other);
+      });
+      return found == slowdowns.end() ? slowdown : *found;
+    };
+    Cause cause = earlier != known.end() ? *earlier : search.find(affordable());
     // One line is enough for an obstacle that several benchmarks share.
     const auto has_same_obstacle = [&](const Cause& other) {
       return NoCause(cause.missing) > NoCause::unclear && other.missing == cause.missing &&
-             other.detail == cause.detail;
+             other.detail == cause.detail && suspects_text(other) == suspects_text(cause);
     };
     if (std::ranges::none_of(causes, has_same_obstacle)) causes.push_back(std::move(cause));
   }

@@ -3,10 +3,12 @@
 // done by a process that the launch starts.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "harness/pairing/pairs.h"
 #include "harness/profile/project_sources.h"
+#include "harness/text/allocation_text.h"
 #include "harness/text/cause_finding.h"
 #include "harness/versions/measurement_tools.h"
 #include "harness/versions/version_pair.h"
@@ -16,6 +18,7 @@ namespace harness {
 struct Slowdown {
   const Verdict* verdict;
   const PairedTask* measured;  // with at least one pair
+  std::optional<AllocationChange> allocations = {};
 };
 
 // Whether the verdict is a confirmed slowdown in time that nobody has accepted.
@@ -25,8 +28,8 @@ bool needs_cause(const Verdict& verdict);
 double cause_allowance_s(double spent_s);
 
 // Returns at most three causes, starting with the worst slowdown's. If a cause can't be found, its entry gives the
-// reason. `known` causes aren't searched again. Throws only if the user interrupts it. The caller must have claimed a
-// core.
+// reason, and the suspects. `known` causes aren't searched again. Throws only if the user interrupts it. The caller
+// must have claimed a core.
 std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s,
                                const std::vector<Cause>& known = {});
 

@@ -126,8 +126,7 @@ class ExtraTimeLocator {
 
   void add_profile(bool is_head) {
     const std::vector<StackSample>& samples = (is_head ? profiles_.head : profiles_.base).samples;
-    double total = 0;
-    for (const StackSample& sample : samples) total += sample.weight;
+    const double total = total_weight(is_head ? profiles_.head : profiles_.base);
     std::map<std::pair<std::string, int>, std::optional<ChangedLines::Line>> changed_lines;
     std::map<std::string, std::string> unqualified;
     for (const StackSample& sample : samples) {

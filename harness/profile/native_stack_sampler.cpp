@@ -99,7 +99,7 @@ StackProfile NativeStackSampler::take(const Launch& launch, double timed_s) {
   const double cpu_s = double(hits.size()) * sample_period_s;
   const double from_s = is_all_timed_ ? 0 : hits.front()->at_s;
   const double until_s = is_all_timed_ ? std::numeric_limits<double>::infinity() : hits.back()->at_s;
-  if (time_sample(launch).series.clock == wall_clock)
+  if (launch.failure.empty() && time_sample(launch).series.clock == wall_clock)
     profile.seen_share = cpu_s / (cpu_s + blocked_s(std::move(watched.switches), from_s, until_s));
   const auto main_process_hits = std::ranges::count(watched.hits, most_frequent_key(by_process), &Hit::process);
   profile.has_untimed_work =

@@ -73,6 +73,13 @@ std::string ProjectSources::find_path(const std::string& reported) const {
   return matches.size() == 1 ? matches[0] : "";
 }
 
+std::vector<std::string> ProjectSources::paths() const {
+  std::vector<std::string> all;
+  all.reserve(by_name_.size());
+  for (const auto& [name, path] : by_name_) all.push_back(path);
+  return all;
+}
+
 const std::vector<std::string>& ProjectSources::lines_of(const std::string& path) {
   const auto [found, is_new] = lines_.try_emplace(path);
   if (is_new && !root_.empty()) {

@@ -19,6 +19,7 @@ class ProjectSources {
   const std::string& path_of(const std::string& reported);
   // Returns the lines of a file of the repository.
   const std::vector<std::string>& lines_of(const std::string& path);
+  std::vector<std::string> paths() const;
 
  private:
   std::string find_path(const std::string& reported) const;

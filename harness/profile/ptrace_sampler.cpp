@@ -124,9 +124,10 @@ class SamplingTimer {
 
 class SamplingTracer {
  public:
-  SamplingTracer(int process, Watched& watched) : watched_(watched) {
+  SamplingTracer(int process, SampledMoment moment, Watched& watched)
+      : first_process_(process), awaits_crash_(moment == SampledMoment::crash), watched_(watched) {
     constexpr long follow_all = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC;
-    if (ptrace(PTRACE_SEIZE, process, nullptr, follow_all) != 0)
+    if (ptrace(PTRACE_SEIZE, process, nullptr, follow_all | (awaits_crash_ ? long(PTRACE_O_TRACEEXIT) : 0)) != 0)
       throw Error(Exit::no_verdict, fmt::format("cannot take a profile: ptrace: {}", std::strerror(errno)));
     threads_[process] = {.process = process, .sampled_cpu_ns = scheduled_time_of(process).cpu_ns};
   }
@@ -142,6 +143,7 @@ class SamplingTracer {
         watched_.switches.push_back({tracer_clock_s(), id, false});
         threads_.erase(id);
       }
+      if (awaits_crash_) continue;
       // The timer's signal is missed if it comes between two waits.
       if (id > 0 && tracer_clock_s() < last_tick_s + 2 * sample_period_s) continue;
       interrupt_running_threads();
@@ -181,6 +183,7 @@ class SamplingTracer {
       thread.process = field == std::string::npos ? id : std::atoi(text.c_str() + field + 6);
     }
     if (event == PTRACE_EVENT_EXEC) address_spaces_.erase(thread.process);
+    if (awaits_crash_ && is_crashing(id, thread, event, signal)) add_crash_stack(id, thread);
     // Any stop ends an interruption, but the others aren't at random places.
     const bool is_sample = std::exchange(thread.is_interrupted, false) && event == PTRACE_EVENT_STOP;
     if (is_sample) take_sample(id, thread);
@@ -190,6 +193,27 @@ class SamplingTracer {
     } else {
       ptrace(PTRACE_CONT, id, nullptr, long(event == 0 ? signal : 0));
     }
+  }
+
+  // A helper process that exits with 0 has only finished its work.
+  bool is_crashing(int id, const Thread& thread, int event, int signal) const {
+    constexpr int faults[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, SIGSYS};
+    if (event != PTRACE_EVENT_EXIT) return event == 0 && std::ranges::count(faults, signal) > 0;
+    constexpr long ending_calls[] = {SYS_exit_group, SYS_kill, SYS_tgkill};
+    unsigned long status = 0;
+    ptrace(PTRACE_GETEVENTMSG, id, nullptr, &status);
+    return (status != 0 || thread.process == first_process_) &&
+           std::ranges::count(ending_calls, std::atol(read_thread_file(id, "syscall").c_str())) > 0;
+  }
+
+  void add_crash_stack(int id, const Thread& thread) {
+    constexpr std::size_t max_stacks = 20;  // Some runtimes handle faults all the time.
+    StackCopy copy = copy_stack_of(id);
+    if (copy.registers.empty() || watched_.stacks.size() == max_stacks) return;
+    copy.hit = watched_.hits.size();
+    watched_.hits.push_back({.address = copy.registers.back(), .process = thread.process});
+    update_mappings(id, watched_.hits.back());
+    watched_.stacks.push_back(std::move(copy));
   }
 
   // A sample counts once for each period of CPU time since the last one, however late it comes.
@@ -233,6 +257,8 @@ class SamplingTracer {
     std::size_t samples = 0;
   };
 
+  const int first_process_;
+  const bool awaits_crash_;
   Watched& watched_;
   const SamplingTimer timer_;
   std::map<int, Thread> threads_;
@@ -247,12 +273,12 @@ std::string PtraceSampler::obstacle() {
   return scheduled_time_of(getpid()).slices > 0 ? "" : "this kernel has no /proc/PID/schedstat";
 }
 
-PtraceSampler::PtraceSampler(int process) {
+PtraceSampler::PtraceSampler(int process, SampledMoment moment) {
   std::promise<void> attaching;
   std::future<void> attached = attaching.get_future();
-  tracer_ = std::thread([this, process, attaching = std::move(attaching)]() mutable {
+  tracer_ = std::thread([this, process, moment, attaching = std::move(attaching)]() mutable {
     try {
-      SamplingTracer tracer(process, watched_);
+      SamplingTracer tracer(process, moment, watched_);
       attaching.set_value();
       tracer.run_until(has_ended_);
     } catch (const Error&) {

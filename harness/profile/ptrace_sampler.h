@@ -18,7 +18,7 @@ class PtraceSampler {
 
   // Watches the process, which must have only one thread so far, and all that it starts. It mustn't be our own child,
   // because whoever waits for a child would also be told of its stops. Throws Error(no_verdict) if it can't be traced.
-  explicit PtraceSampler(int process);
+  PtraceSampler(int process, SampledMoment moment);
   ~PtraceSampler();
 
   // Returns all samples, once the process has ended.

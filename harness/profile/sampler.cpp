@@ -239,7 +239,7 @@ std::string Sampler::obstacle() {
   return tracing.empty() ? "" : tracing + ", and " + perf;
 }
 
-Sampler::Sampler() = default;
+Sampler::Sampler(SampledMoment moment) : moment_(moment) {}
 Sampler::~Sampler() {
   has_ended_ = true;
   if (reader_.joinable()) reader_.join();
@@ -274,8 +274,8 @@ void Sampler::started() {
   for (char c = 0; read(its_number_[0], &c, 1) == 1 && c != '\n';) number += c;
   if (number.empty()) return;  // its outcome says why
   process_ = std::stoi(number);
-  if (!perf_obstacle().empty() && PtraceSampler::obstacle().empty()) {
-    tracer_ = std::make_unique<PtraceSampler>(process_);
+  if (moment_ == SampledMoment::crash || (!perf_obstacle().empty() && PtraceSampler::obstacle().empty())) {
+    tracer_ = std::make_unique<PtraceSampler>(process_, moment_);
   } else {
     for (const int core : cores_) rings_.push_back(std::make_unique<Ring>(process_, core));
     reader_ = std::thread([this] { keep_reading(); });

@@ -70,9 +70,12 @@ struct Watched {
 
 class PtraceSampler;
 
+// With `crash`, there's only a stack for each fatal signal and each call of exit(), in their order. That needs ptrace.
+enum class SampledMoment { each_period, crash };
+
 class Sampler final : public Tap {
  public:
-  Sampler();
+  explicit Sampler(SampledMoment moment = SampledMoment::each_period);
   ~Sampler() override;
   // Returns why neither perf_event_open nor ptrace can take samples here, or "".
   static std::string obstacle();
@@ -89,6 +92,7 @@ class Sampler final : public Tap {
   void read_rings();
   void keep_reading();
 
+  const SampledMoment moment_;
   std::vector<int> cores_;
   int its_number_[2] = {-1, -1}, go_[2] = {-1, -1};  // pipes: the shell tells its process number, then waits
   int process_ = 0;

@@ -28,6 +28,13 @@ std::string wasm_function_name(std::string name) {
 
 }  // namespace
 
+double total_weight(const StackProfile& profile) {
+  if (profile.elapsed_s > 0) return profile.elapsed_s;
+  double total = 0;
+  for (const StackSample& sample : profile.samples) total += sample.weight;
+  return total;
+}
+
 Command HookStackSampler::instead_of(const Command& command) {
   Command sampled = command;
   sampled.added["SWARMPERF_STACKS"] = folder_.path + "/stacks";
@@ -36,21 +43,21 @@ Command HookStackSampler::instead_of(const Command& command) {
 
 StackProfile HookStackSampler::take(const Launch&, double timed_s) {
   StackProfile profile;
-  double sampled_s = 0;
   std::ifstream lines(folder_.path + "/stacks");
   for (std::string line; std::getline(lines, line);) {
     const nlohmann::json stack = nlohmann::json::parse(line, nullptr, false);
     if (!stack.is_object()) continue;
+    overhead_s_ += stack.value("overhead", 0.0);
+    if (!stack.contains("frames")) continue;
     StackSample sample{.weight = stack.at("seconds").get<double>(), .count = stack.at("count").get<std::size_t>()};
     for (const nlohmann::json& frame : stack.at("frames"))
       sample.frames.push_back({frame.at(0).get<std::string>(), frame.at(1).get<std::string>(), frame.at(2).get<int>()});
     for (SourceFrame& frame : sample.frames) {
       if (frame.file.starts_with("wasm:")) frame = {wasm_function_name(frame.function), webassembly_file};
     }
-    sampled_s += sample.weight;
     profile.samples.push_back(std::move(sample));
   }
-  profile.has_untimed_work = sampled_s > most_sampled_per_timed * timed_s;
+  profile.has_untimed_work = total_weight(profile) > most_sampled_per_timed * timed_s;
   return profile;
 }
 

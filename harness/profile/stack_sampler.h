@@ -35,7 +35,12 @@ struct StackProfile {
   double seen_share = 1;
   bool has_untimed_work = false;  // Many of the samples may come from the benchmark's setup.
   std::string program = {};       // the executable or library with the most samples, if any
+  // If this is set, the weights are seconds of this time. They may add up to more, because processes overlap.
+  double elapsed_s = 0;
 };
+
+// Returns the weight that stands for the benchmark's whole time.
+double total_weight(const StackProfile& profile);
 
 class StackSampler : public Tap {
  public:
@@ -44,15 +49,21 @@ class StackSampler : public Tap {
 };
 
 // Asks a hook inside the suite to sample, by setting SWARMPERF_STACKS to the name of a file. The hook appends a line of
-// JSON for each stack: {"seconds": 0.004, "count": 4, "frames": [["parse", "/src/a.py", 12], ...]}.
+// JSON for each stack: {"seconds": 0.004, "count": 4, "frames": [["parse", "/src/a.py", 12], ...]}. A line such as
+// {"overhead": 0.02} has seconds that the hook itself took.
 class HookStackSampler : public StackSampler {
  public:
   Command instead_of(const Command& command) override;
   void started() override {}
   StackProfile take(const Launch& launch, double timed_s) override;
 
+ protected:
+  const std::string& folder() const { return folder_.path; }
+  double overhead_s() const { return overhead_s_; }  // take() reads it.
+
  private:
   const TemporaryFolder folder_;
+  double overhead_s_ = 0;
 };
 
 // Warming up and searching for the number of iterations can double the time of a run. If the sampled time exceeds the

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdlib>
 
+#include "harness/git/pull_request.h"
 #include "harness/git/stable_commit_name.h"
 #include "harness/model/figure.h"
 #include "harness/model/platforms.h"
@@ -30,16 +30,19 @@ std::vector<const Verdict*> confirmed_slowdowns(const std::vector<Verdict>& verd
 
 // Suggests `profile` and `bisect`, unless the comparison has already found the function or the commit. Both commands
 // need refs, so that the versions can be built again.
-void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bool for_pull_request,
-                      std::vector<NextStep>& steps) {
+void add_search_steps(const ComparisonResult& compared, const Verdict& worst, std::vector<NextStep>& steps) {
   const Build &base = compared.base, &head = compared.head;
   const bool is_same_build = base.key == head.key;  // two benchmarks of one build were compared
   // A base that includes files from head isn't a commit that the suggested commands could build.
   if (!are_refs(compared) || base.dirty || is_same_build) return;
-  const std::string &name = worst.series.benchmark, from = stable_commit_name(base.label, base.commit);
-  // CI builds a pull request as a merge commit that nobody else has. The author has the change in the work tree.
-  const bool is_ci_merge_commit = for_pull_request && head.label == "HEAD" && std::getenv("CI") != nullptr;
-  const std::string to = head.dirty || is_ci_merge_commit ? "" : stable_commit_name(head.label, head.commit);
+  const std::string& name = worst.series.benchmark;
+  std::string from = stable_commit_name(base.label, base.commit);
+  std::string to = head.dirty ? "" : stable_commit_name(head.label, head.commit);
+  // Nobody else has the merge commit that a CI makes for a pull request.
+  if (const auto request = pull_request_at(head.commit); request && request->is_merged) {
+    from = short_commit(fork_point_of(*request, base.commit));
+    to = short_commit(request->head);
+  }
   const Cause cause = cause_for(worst, compared.findings).value_or(Cause());
   if (is_native_platform(worst.series.lane) && worst.series.primary && worst.series.mode != Mode::insn &&
       cause.function.empty()) {
@@ -98,7 +101,7 @@ std::vector<NextStep> next_steps(const ComparisonResult& compared, const std::ve
   const std::vector<const Verdict*> against_base = confirmed_slowdowns(worst_first);
   const auto worst =
       std::find_if(against_base.begin(), against_base.end(), [](const Verdict* v) { return v->change.has_value(); });
-  if (worst != against_base.end()) add_search_steps(compared, **worst, for_pull_request, steps);
+  if (worst != against_base.end()) add_search_steps(compared, **worst, steps);
   // Results of a session whose self-check failed shouldn't be accepted.
   const bool is_trusted = compared.session.conclusion.self_check != SelfCheck::failed;
   if (compared.session.kind != SessionKind::gate || !is_trusted) return steps;

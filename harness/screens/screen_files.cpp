@@ -3,13 +3,17 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "harness/compare/conclusion.h"
 #include "harness/formats/format.h"
+#include "harness/git/pull_request.h"
+#include "harness/process/machine.h"
 #include "harness/screens/verdict_screen.h"
 #include "harness/text/annotations.h"
 #include "harness/text/file_writer.h"
 #include "harness/text/headline.h"
+#include "harness/text/json.h"
 
 namespace screens {
 namespace {
@@ -58,6 +62,18 @@ std::vector<Verdict> other_gate_failures(const ComparisonResult& result) {
   return failures;
 }
 
+// A comment stays while the next push is measured, so it has to say which commit it's about.
+std::string with_commit(const std::string& comment) {
+  const std::optional<PullRequest> request = pull_request_at("HEAD");
+  return request ? fmt::format("{}\nCommit {}.\n", comment, short_commit(request->head)) : comment;
+}
+
+std::string error_json(Exit exit, const std::string& headline, const std::string& why) {
+  nlohmann::json out = json_head(this_machine());
+  out.update({{"exit", int(exit)}, {"result", text_of(result_of(exit))}, {"headline", headline}, {"error", why}});
+  return json_text(out);
+}
+
 }  // namespace
 
 void ScreenFiles::prepare() const {
@@ -67,7 +83,9 @@ void ScreenFiles::prepare() const {
   }
   // If this gate is killed, the files of an earlier one must not be mistaken for its result.
   const std::string why = "the gate did not finish; the log of this step says why";
-  write_for_option("--markdown", files.markdown, markdown_error(headline(Result::none, {}), why, comment_limit_bytes));
+  write_for_option("--markdown", files.markdown,
+                   with_commit(markdown_error(headline(Result::none, {}), why, comment_limit_bytes)));
+  write_for_option("--ci", json, "");
   write_for_option("--annotations", files.annotations, "");
   files.put_verdicts({failed_gate(why)});
   write_for_option("--summary", files.summary, "", append_to_file);
@@ -83,6 +101,7 @@ void ScreenFiles::put_verdicts(std::vector<Verdict> verdicts, const std::vector<
 
 void ScreenFiles::write(const ComparisonResult& result) const {
   const GatePage page = as_page(result);
+  if (!json.empty()) write_for_option("--ci", json, as_json(result));
   write_for_option("--markdown", markdown, harness::markdown(page, comment_limit_bytes));
   write_for_option("--annotations", annotations, harness::annotations(page));
   std::vector<Verdict> verdicts = page.verdicts;
@@ -93,7 +112,9 @@ void ScreenFiles::write(const ComparisonResult& result) const {
 
 void ScreenFiles::write(const Error& error) const {
   const std::string title = fmt::format("{} (exit {})", conclusion_of(error).headline, int(error.exit));
-  write_for_option("--markdown", markdown, markdown_error(title, error.what(), comment_limit_bytes));
+  write_for_option("--markdown", markdown, with_commit(markdown_error(title, error.what(), comment_limit_bytes)));
+  if (!json.empty())
+    write_for_option("--ci", json, error_json(error.exit, conclusion_of(error).headline, error.what()));
   write_for_option("--annotations", annotations, annotation_error(title, error.what()));
   put_verdicts({failed_gate(error.what())});
   write_for_option("--summary", summary, markdown_error(title, error.what(), comment_limit_bytes), append_to_file);

@@ -12,6 +12,7 @@ namespace screens {
 
 struct ScreenFiles {
   std::string markdown, annotations, junit, sarif, summary;  // "" is not wanted
+  std::string json = {};
 
   // Before anything is measured. Throws Error(usage) for a file that cannot be written.
   void prepare() const;

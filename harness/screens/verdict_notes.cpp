@@ -65,30 +65,45 @@ struct SharedCause {
   bool names_platform = false;
 
   std::string place() const { return visible(cause.function + ", " + location_text(cause)); }
+  std::string key() const { return place() + suspects_text(cause); }
   std::string title() const {
     return fmt::format("Cause of {}{}{}:", visible_name(cause.benchmark),
                        names_platform ? " on " + visible(cause.lane) : "",
                        others == 0 ? "" : fmt::format(" and {} more", others));
   }
-  std::string paragraph() const {
+  std::string summary() const {
+    if (cause.function.empty())
+      return finding_line(finding_of({cause.benchmark, cause.lane, cause.missing, cause.detail}));
     const std::string where = share_text(cause) + " " + place();
     const bool fits = width(title()) + 1 + width(where) <= screen_width();
-    return fmt::format("{}{}{}\n{}{}\n", title(), fits ? " " : "\n    ", where,
-                       cause.line_text.empty() ? "" : "        " + visible(cause.line_text) + "\n",
+    return fmt::format("{}{}{}\n", title(), fits ? " " : "\n    ", where);
+  }
+  std::string suspects() const {
+    std::string text;
+    for (const Suspect& suspect : cause.suspects) {
+      const char* const label = !text.empty() ? "" : cause.suspects.size() == 1 ? "suspect:" : "suspects:";
+      text += fmt::format("    {:{}} {}  {}\n", label, cause.suspects.size() == 1 ? 8 : 9,
+                          visible(location_text(suspect)), visible(suspect.text));
+    }
+    return text;
+  }
+  std::string paragraph() const {
+    return fmt::format("{}{}{}{}\n", summary(),
+                       cause.line_text.empty() ? "" : "        " + visible(cause.line_text) + "\n", suspects(),
                        cause.commit ? "    " + visible(commit_text(cause)) + "\n" : "");
   }
   std::string line() const { return title() + " " + visible(cause_text(cause)) + "\n"; }
 };
 
-// Moves the causes that name a function out of `findings`.
+// Moves the causes that name a function or suspects out of `findings`.
 std::vector<SharedCause> take_causes(std::vector<Finding>& findings) {
   std::vector<SharedCause> causes;
   std::vector<Finding> others;
   for (Finding& finding : findings) {
     const SharedCause found{cause_in(finding).value_or(Cause())};
-    if (found.cause.function.empty()) {
+    if (found.cause.function.empty() && found.cause.suspects.empty()) {
       others.push_back(std::move(finding));
-    } else if (const auto same = std::ranges::find(causes, found.place(), &SharedCause::place); same != causes.end()) {
+    } else if (const auto same = std::ranges::find(causes, found.key(), &SharedCause::key); same != causes.end()) {
       ++same->others;
     } else {
       causes.push_back(found);

@@ -17,6 +17,7 @@
 #include "harness/compare/edited_benchmarks.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
+#include "harness/git/pull_request.h"
 #include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
 #include "harness/screens/next_steps.h"
@@ -292,9 +293,20 @@ GatePage as_page(const ComparisonResult& result) {
   page.environment = {{"machine", result.session.machine.machine_class},
                       {"tool", std::string("swarmperf ") + SWARMPERF_VERSION},
                       {"session", fmt::format("#{}, seed {}", result.session.id, result.session.seed)}};
+  std::string base = result.base.commit, head = result.head.commit;
+  // A comment stays while the next push is measured, so it has to say which commit it's about.
+  if (const std::optional<PullRequest> request = result.head.dirty ? std::nullopt : pull_request_at(head)) {
+    head = request->head;
+    page.grounds += fmt::format("\n\nCommit {}{}.", short_commit(head),
+                                request->is_merged ? ", measured as it would be merged" : "");
+    if (request->is_merged) {
+      page.head = fmt::format("{} merged into its target", short_commit(head));
+      base = fork_point_of(*request, base);
+    }
+  }
   if (are_refs(result)) {
-    page.command = fmt::format("swarmperf gate --base {}{} --seed {}", result.base.commit,
-                               result.head.dirty ? "" : " --head " + result.head.commit, result.session.seed);
+    page.command = fmt::format("swarmperf gate --base {}{} --seed {}", base, result.head.dirty ? "" : " --head " + head,
+                               result.session.seed);
   }
   return page;
 }

@@ -69,7 +69,7 @@ std::string annotation(const char* kind, const Verdict& v, const std::optional<C
   std::string text = v.change ? fmt::format("{} {}", change_text(*v.change, v), interval_text(v)) : "";
   if (!v.note.empty()) text += (text.empty() ? "" : "; ") + v.note;
   if (cause) text += "; " + cause_text(*cause);
-  const std::string source = cause && cause->line > 0 ? location_text(*cause) : v.source;
+  const std::string source = cause && !likeliest_line(*cause).empty() ? likeliest_line(*cause) : v.source;
   return command(kind, location(source),
                  fmt::format("{}: {} ({})", is_repaired(v) ? repaired_word : screen_word(shown_as(v)),
                              v.series.benchmark, v.series.lane),

@@ -25,7 +25,7 @@ std::string no_cause_text(const Cause& cause) {
     case NoCause::no_permission:
       return because("there's no permission to sample: " + cause.detail);
     case NoCause::no_time:
-      return because("a profile would take too long");
+      return because("there was no time to profile both versions");
     case NoCause::no_samples:
       return because("no sample fell into the project's own code" + (cause.detail.empty() ? "" : ": " + cause.detail));
     case NoCause::webassembly:
@@ -39,6 +39,21 @@ std::string no_cause_text(const Cause& cause) {
 
 std::string location_text(const Cause& cause) {
   return cause.line == 0 ? cause.file : fmt::format("{}:{}", cause.file, cause.line);
+}
+
+std::string location_text(const Suspect& suspect) {
+  return fmt::format("{}:{}{}", suspect.file, suspect.line, suspect.is_removed ? " (removed)" : "");
+}
+
+std::string suspects_text(const Cause& cause) {
+  std::string text;
+  for (const Suspect& suspect : cause.suspects) text += (text.empty() ? "" : ", ") + location_text(suspect);
+  return text.empty() ? "" : (cause.suspects.size() == 1 ? "suspect: " : "suspects: ") + text;
+}
+
+std::string likeliest_line(const Cause& cause) {
+  if (cause.line > 0) return location_text(cause);
+  return cause.suspects.empty() ? "" : fmt::format("{}:{}", cause.suspects[0].file, cause.suspects[0].line);
 }
 
 std::string share_text(const Cause& cause) {
@@ -59,7 +74,8 @@ std::string cause_text(const Cause& cause) {
   const std::string place = cause.missing == NoCause::none
                                 ? fmt::format("{} {}, {}", share_text(cause), cause.function, location_text(cause))
                                 : no_cause_text(cause);
-  return cause.commit ? place + "; " + commit_text(cause) : place;
+  return place + (cause.suspects.empty() ? "" : "; " + suspects_text(cause)) +
+         (cause.commit ? "; " + commit_text(cause) : "");
 }
 
 nlohmann::json json_of(const Cause& cause) {
@@ -73,11 +89,15 @@ nlohmann::json json_of(const Cause& cause) {
               {"commits", cause.commit->count},
               {"bisected", cause.commit->is_bisected}};
   }
+  json suspects = json::array();
+  for (const auto& [file, line, text, is_removed] : cause.suspects)
+    suspects.push_back({{"file", file}, {"line", line}, {"text", text}, {"removed", is_removed}});
   return {{"function", text_or_null(cause.function)},
           {"share", cause.function.empty() ? json(nullptr) : json(cause.share)},
           {"file", text_or_null(cause.file)},
           {"line", cause.line == 0 ? json(nullptr) : json(cause.line)},
           {"text", text_or_null(cause.line_text)},
+          {"suspects", suspects},
           {"commit", commit},
           {"reason", text_or_null(cause.missing.text())},
           {"detail", text_or_null(cause.detail)}};
@@ -119,6 +139,10 @@ std::optional<Cause> cause_in(const Finding& finding) {
       cause.commit = {commit.at("id").get<std::string>(), commit.at("subject").get<std::string>(),
                       commit.at("position").get<std::size_t>(), commit.at("commits").get<std::size_t>(),
                       commit.at("bisected").get<bool>()};
+    }
+    for (const nlohmann::json& suspect : facts.value("suspects", nlohmann::json::array())) {
+      cause.suspects.push_back({suspect.at("file").get<std::string>(), suspect.at("line").get<int>(),
+                                suspect.at("text").get<std::string>(), suspect.at("removed").get<bool>()});
     }
     if (facts.contains("source")) {
       facts["source"].at(0).get_to(cause.lines_before);

@@ -8,6 +8,7 @@
 #include <iterator>
 #include <optional>
 #include <set>
+#include <tuple>
 #include <vector>
 
 #include "harness/model/figure.h"
@@ -23,6 +24,7 @@ namespace harness {
 namespace {
 
 constexpr std::size_t max_headline_name_length = 80;  // in characters; a headline truncates longer names
+constexpr std::size_t max_failure_length = 120;
 
 using Names = std::set<std::string>;
 
@@ -232,6 +234,16 @@ std::string metric_edits_text(std::span<const Verdict> verdicts) {
   return text;
 }
 
+// Returns "BM_Last and 2 more did not run (shop.go:8 in head: it ended with ...)". A failure that the change has caused
+// comes first.
+std::string failure_text(std::span<const Verdict> verdicts, std::size_t count) {
+  const Verdict& first = *std::ranges::min_element(verdicts, {}, [](const Verdict& v) {
+    return std::tuple(shown_as(v) != Shown::failed, !v.base_failure.empty(), v.series.benchmark);
+  });
+  return fmt::format("{}{} did not run{}", name_of(first), count == 1 ? "" : fmt::format(" and {} more", count - 1),
+                     first.note.empty() ? "" : " (" + cut_for_headline(first.note, max_failure_length) + ")");
+}
+
 struct HeadlineParts {
   const char* outcome;
   std::string why;
@@ -322,8 +334,7 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
       if (total == 0) return {failed, "the benchmarks did not run"};
       if (broken == 0) return {failed, "a benchmark of the last release did not run"};
       const std::string slower = largest_change_text(verdicts, Shown::slower);
-      return {failed,
-              fmt::format("{} of {} benchmarks did not run{}", broken, total, slower.empty() ? "" : ", " + slower)};
+      return {failed, failure_text(verdicts, broken) + (slower.empty() ? "" : ", " + slower)};
     }
     case Result::incomparable:
       if (const Names lost = names_of(verdicts, lacks_shard); !lost.empty())
@@ -363,6 +374,12 @@ std::string headline(Result result, std::span<const Verdict> verdicts, std::span
 
 std::string reason(Result result, std::span<const Verdict> verdicts, std::span<const Verdict> since_release) {
   return headline_parts_of(result, verdicts, since_release).why;
+}
+
+std::string reason_after_error(Result result, const std::string& error) {
+  if (result != Result::not_run) return reason(result, {});
+  return fmt::format("{} ({})", reason(result, {}),
+                     cut_for_headline(error.substr(0, error.find('\n')), max_failure_length));
 }
 
 std::string noise_text(std::span<const Verdict> verdicts) {

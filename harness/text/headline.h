@@ -14,6 +14,8 @@ namespace harness {
 std::string headline(Result result, std::span<const Verdict> verdicts, std::span<const Verdict> since_release = {});
 // Returns the part of the headline after the colon.
 std::string reason(Result result, std::span<const Verdict> verdicts, std::span<const Verdict> since_release = {});
+// The same for a gate that ended with this error. If benchmarks didn't run, it quotes the error's beginning.
+std::string reason_after_error(Result result, const std::string& error);
 
 // Returns the headline of a comparison that isn't a gate: "BM_Parse takes 2.9 times as long; BM_Split is 33 % faster".
 std::string summary(std::span<const Verdict> verdicts);

@@ -63,6 +63,14 @@ struct ChangedTable {
   }
 };
 
+std::string suspects_list(const Cause& cause) {
+  if (cause.suspects.empty()) return "";
+  std::string text = cause.suspects.size() == 1 ? "Suspect:\n\n" : "Suspects, the likeliest first:\n\n";
+  for (const Suspect& suspect : cause.suspects)
+    text += fmt::format("- **{}** {}\n", code(location_text(suspect)), code(suspect.text));
+  return text + "\n";
+}
+
 // Returns a paragraph for each cause. One that several benchmarks share is shown once.
 std::string cause_paragraphs(const std::vector<Finding>& findings) {
   constexpr std::size_t most_shown = 6;  // Each shard of a gate may have three.
@@ -77,7 +85,9 @@ std::string cause_paragraphs(const std::vector<Finding>& findings) {
     });
     text += code(cause->benchmark) + (has_other_platform ? " on " + code(cause->lane) : "") + ": ";
     if (cause->function.empty()) {
-      text += markdown_text(cause_text(*cause), 2 * note_characters) + "\n\n";
+      Cause reason = *cause;
+      reason.suspects.clear();
+      text += markdown_text(cause_text(reason), 2 * note_characters) + "\n\n" + suspects_list(*cause);
       continue;
     }
     const std::string place = "**" + code(cause->function) + "**, " + code(location_text(*cause));
@@ -88,7 +98,7 @@ std::string cause_paragraphs(const std::vector<Finding>& findings) {
     text += share_text(*cause) + " " + place;
     if (cause->commit) text += "; " + markdown_text(commit_text(*cause), note_characters);
     if (!cause->line_text.empty()) text += "\n\n> " + code(cause->line_text);
-    text += "\n\n";
+    text += "\n\n" + suspects_list(*cause);
   }
   return text;
 }

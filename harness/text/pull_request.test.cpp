@@ -145,7 +145,7 @@ TEST(Headline, SaysWhatDecidesTheGate) {
        "Gate failed: a is 22 % slower, 1 more is slower"},
       {Result::not_run,
        {verdict("failed", "a"), verdict("slower", "b")},
-       "Gate failed: 1 of 2 benchmarks did not run, b is 22 % slower"},
+       "Gate failed: a did not run, b is 22 % slower"},
       {Result::incomparable,
        {verdict("missing", "a"), verdict("same", "b")},
        "Gate failed: 1 of 2 benchmarks cannot be compared"},

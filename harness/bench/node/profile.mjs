@@ -13,12 +13,13 @@ export const isProfiling = file !== "";
 /**
  * Returns the function, file and line of a node, or nothing if it belongs to the engine or to this host.
  * @param {ProfileNode} node
+ * @param {number} runningLine V8 only knows this for the innermost function.
  * @returns {[string, string, number][]}
  */
-function frameOf({callFrame: {functionName, url, lineNumber}}) {
+function frameOf({callFrame: {functionName, url, lineNumber}}, runningLine = 0) {
   if (url.startsWith("wasm:")) return [[functionName, url, 0]];
   // A gate would take the line of a function's declaration for the line that is slow.
-  const line = process.env.SWARMPERF_FUNCTION_LINES ? lineNumber + 1 : 0;
+  const line = process.env.SWARMPERF_FUNCTION_LINES ? lineNumber + 1 : runningLine;
   return url.startsWith("file:") && !url.startsWith(hostFolder) ? [[functionName || "an anonymous function", fileURLToPath(url), line]] : [];
 }
 
@@ -28,9 +29,12 @@ function writeStacks(nodes) {
   let lines = "";
   for (const node of nodes) {
     if (!node.hitCount) continue;
-    const frames = frameOf(node);
-    for (let caller = parents.get(node.id); caller; caller = parents.get(caller.id)) frames.push(...frameOf(caller));
-    lines += JSON.stringify({seconds: node.hitCount * intervalMicroseconds / 1e6, count: node.hitCount, frames}) + "\n";
+    const callers = [];
+    for (let caller = parents.get(node.id); caller; caller = parents.get(caller.id)) callers.push(...frameOf(caller));
+    const known = node.positionTicks ?? [], others = node.hitCount - known.reduce((sum, {ticks}) => sum + ticks, 0);
+    for (const {line, ticks} of others > 0 ? [...known, {line: 0, ticks: others}] : known) {
+      lines += JSON.stringify({seconds: ticks * intervalMicroseconds / 1e6, count: ticks, frames: [...frameOf(node, line), ...callers]}) + "\n";
+    }
   }
   appendFileSync(file, lines);
 }

@@ -10,6 +10,7 @@
 #include <sstream>
 #include <string>
 
+#include "harness/compare/times/unawaited_work.h"
 #include "harness/impact/entered_functions.h"
 #include "harness/model/notice.h"
 #include "harness/versions/benchmark_selection.h"
@@ -74,6 +75,11 @@ std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Ta
   const Verdict verdict = gate::decide(evidence, policy, today());
   if (verdict.verdict != VerdictKind::faster || verdict.series.kind != MetricKind::time || !verdict.change) return {};
   const double speedup = std::exp(-*verdict.change);
+  const double gain_s = verdict.base_median.value_or(0) * (1 - 1 / speedup);
+  if (const std::string why = find_unawaited_work(task, gain_s, launcher); !why.empty()) {
+    evidence = unmeasured(task, {VerdictKind::incomparable, why});
+    return {};
+  }
   std::vector<std::string> warnings = new_warnings(task, pairs, launcher);
   const auto unawaited = std::ranges::find_if(
       warnings, [](const std::string& warning) { return warning.find("was never awaited") != std::string::npos; });

@@ -4,7 +4,10 @@
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <sstream>
 #include <utility>
+
+#include "harness/support/whole_file.h"
 
 namespace harness {
 
@@ -19,10 +22,21 @@ std::string write_hook_request(const AdapterRequest& request) {
   nlohmann::json suite_names = nlohmann::json::array();
   for (const Benchmark& b : request.benchmarks) suite_names.push_back(b.suite_name);
   std::ofstream(path) << nlohmann::json{
-      {"wanted", std::move(suite_names)},      {"seconds", request.seconds},   {"calls", request.calls},
-      {"answer", result_path.string()},        {"is_plain", request.is_plain}, {"is_short", is_short_run(request)},
-      {"is_in_pair", request.seed.has_value()}};
+      {"wanted", std::move(suite_names)},       {"seconds", request.seconds},   {"calls", request.calls},
+      {"answer", result_path.string()},         {"is_plain", request.is_plain}, {"is_short", is_short_run(request)},
+      {"is_in_pair", request.seed.has_value()}, {"left_out", request.left_out}};
   return path.string();
+}
+
+std::vector<std::string> unfinished_benchmarks(const AdapterRequest& request) {
+  std::vector<std::string> names;
+  std::istringstream lines(whole_file(request.answer + ".started").value_or(""));
+  for (std::string line; std::getline(lines, line);) {
+    const nlohmann::json event = nlohmann::json::parse(line, nullptr, false);
+    if (event.contains("started")) names.push_back(event["started"]);
+    if (event.contains("finished")) std::erase(names, event["finished"].get<std::string>());
+  }
+  return names;
 }
 
 bool is_requested(const AdapterRequest& request, const std::string& name) {

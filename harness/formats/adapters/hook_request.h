@@ -14,6 +14,10 @@ bool is_short_run(const AdapterRequest& request);
 // Writes the request as JSON next to its result file, and returns the path.
 std::string write_hook_request(const AdapterRequest& request);
 
+// During a listing, a hook appends {"started": NAME} to the result's path with the ending ".started", and
+// {"finished": NAME} if that benchmark has worked or skipped itself. This returns the others, for Adapter::failed.
+std::vector<std::string> unfinished_benchmarks(const AdapterRequest& request);
+
 // Returns whether the request includes this benchmark; an empty request includes all. Parsers skip benchmarks that
 // weren't requested, so that one failure doesn't hide the other results from the same process.
 bool is_requested(const AdapterRequest& request, const std::string& name);

@@ -10,8 +10,10 @@
 #include <vector>
 
 #include "harness/git/repository.h"
+#include "harness/languages/javascript/hooks/sources.h"
 #include "harness/process/language.h"
 #include "harness/process/started_program.h"
+#include "harness/profile/program_stack_sampler.h"
 #include "harness/profile/script_profile.h"
 #include "harness/support/error.h"
 #include "harness/support/script_files.h"
@@ -113,6 +115,11 @@ void follow_changed_npm_scripts(VersionPair& sides, Repository&, const Checkout&
 }
 
 bool starts_vitest(const std::vector<std::string>& words) { return names_program(words, "vitest"); }
+
+void load_node_profiler(const fs::path& folder, Command& command) {
+  prepend_to_variable(command, "NODE_OPTIONS", write_node_hooks(folder, "program.mjs"), ' ');
+}
+const ProgramProfilerRegistration node_profiler(load_node_profiler);
 
 }  // namespace
 

@@ -1,8 +1,10 @@
 // Describes Python and its benchmarking tools.
+#include <filesystem>
 #include <memory>
 
+#include "harness/languages/python/hooks/sources.h"
 #include "harness/process/language.h"
-#include "harness/profile/stack_sampler.h"
+#include "harness/profile/program_stack_sampler.h"
 
 namespace harness {
 namespace {
@@ -11,6 +13,13 @@ bool starts_pytest(const std::vector<std::string>& words) { return names_program
 
 // The hook is hooks/swarmperf_stacks.py.
 std::unique_ptr<StackSampler> make_python_stack_sampler() { return std::make_unique<HookStackSampler>(); }
+
+void load_python_profiler(const std::filesystem::path& folder, Command& command) {
+  write_python_hooks(folder);
+  std::filesystem::rename(folder / "swarmperf_program.py", folder / "sitecustomize.py");
+  prepend_to_variable(command, "PYTHONPATH", folder, ':');
+}
+const ProgramProfilerRegistration python_profiler(load_python_profiler);
 
 }  // namespace
 

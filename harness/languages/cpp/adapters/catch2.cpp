@@ -77,6 +77,19 @@ void select_benchmark_tests(Command& command) {
   arguments.insert(arguments.end(), exclusions.begin(), exclusions.end());  // The earlier ones end at the tags' comma.
 }
 
+// An exclusion only applies to the last of the alternatives that commas separate, so each of them gets its own.
+void leave_out_tests(const std::vector<std::string>& parts, Command& command) {
+  std::string exclusions;
+  for (const std::string& part : parts) exclusions += "~\"" + escape_test_name(part.substr(0, part.size() - 1)) + "\"";
+  if (exclusions.empty()) return;
+  for (std::string& argument : command.arguments) {
+    for (std::size_t at = 0; is_tag(argument) && (at = argument.find("],", at)) != std::string::npos;
+         at += exclusions.size() + 2)
+      argument.insert(at + 1, exclusions);
+  }
+  command.arguments.push_back(exclusions);
+}
+
 // Returns the duration of a sample for each benchmark that the launch measures, whether requested or not.
 std::vector<double> sample_lengths_s(const AdapterRequest& request) {
   std::set<std::string> tests;
@@ -127,6 +140,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   remove_flags(command, {"--benchmark-no-analysis"});
   if (is_listing) {
     select_benchmark_tests(command);
+    leave_out_tests(request.left_out, command);
   } else {
     // Tags and shards only select what is listed, and some of our names match no test case.
     std::erase_if(arguments, is_tag);
@@ -238,6 +252,21 @@ std::string why_failed(const Outcome& outcome) {
   }
 }
 
+// Returns the test cases that failed or never ended, each with the slash that follows it in a benchmark's name. After a
+// crash, the XML is incomplete, so this searches its text.
+std::vector<std::string> failed_tests(const AdapterRequest&, const Outcome& outcome) {
+  constexpr std::string_view start = "<TestCase name=\"";
+  const std::string& xml = outcome.output;
+  std::vector<std::string> parts;
+  for (std::size_t at = xml.find(start); at != std::string::npos;) {
+    const std::size_t next = xml.find(start, at + 1), name_end = xml.find('"', at + start.size());
+    if (name_end != std::string::npos && xml.find("<OverallResult success=\"true\"", at) >= next)
+      parts.push_back(parse_xml(xml.substr(at, name_end - at) + "\"/>").attribute("name") + "/");
+    at = next;
+  }
+  return parts;
+}
+
 std::string version(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
   arguments.emplace_back("--libidentify");
@@ -250,7 +279,8 @@ ADAPTER({.kind = SuiteKind::catch2,
          .ask = prepare_command,
          .read = parse_results,
          .reason = why_failed,
-         .tested = {{"Catch2", "2.13", "3.16", version}}});
+         .tested = {{"Catch2", "2.13", "3.16", version}},
+         .failed = failed_tests});
 
 }  // namespace
 }  // namespace harness::catch2_suite

@@ -36,6 +36,10 @@ bool add_cmake_suites(CMakeSuites found, const std::string& folder, Recipe& reci
   recipe.suites.insert(recipe.suites.end(), found.suites.begin(), found.suites.end());
   auto& packages = recipe.preparation.packages;
   packages.insert(packages.end(), found.packages.begin(), found.packages.end());
+  if (!found.unpackaged.empty()) {
+    recipe.remarks.push_back(fmt::format("no Debian package is known for {}; add the installation to the CI job",
+                                         fmt::join(found.unpackaged, ", ")));
+  }
   return !found.suites.empty();
 }
 

@@ -213,6 +213,25 @@ std::vector<std::string> packages_of(const CMakeProject& project) {
   return found;
 }
 
+// CMake also finds libraries in other prefixes, such as conda's, and on systems without dpkg.
+void add_unpackaged(const CMakeProject& project, CMakeSuites& found) {
+  constexpr std::string_view suffix = "_DIR";
+  for (const auto& [name, value] : project.cache) {
+    const bool is_installed = value.starts_with('/') && !value.starts_with(fs::current_path().string() + "/");
+    const bool has_config = value.find("/cmake") != std::string::npos || value.find("/share/") != std::string::npos;
+    if (!name.ends_with(suffix) || name.starts_with("CMAKE_") || name.ends_with("_SOURCE_DIR") ||
+        name.ends_with("_BINARY_DIR") || !is_installed || !has_config ||
+        shell("dpkg-query -S " + harness::quoted(value)).exit == 0)
+      continue;
+    const std::string library = name.substr(0, name.size() - suffix.size());
+    if (library == "benchmark") {
+      append_new(found.packages, {"libbenchmark-dev"});
+    } else {
+      found.unpackaged.push_back(library);
+    }
+  }
+}
+
 // Builds every suite that compiles, and records the errors of the others.
 void build_once(const CMakeRequest& request, std::vector<FoundSuite>& suites, const std::vector<std::string>& paths) {
   std::vector<std::string> targets;
@@ -271,6 +290,7 @@ CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
   }
   if (targets.empty()) return found;
   found.packages = packages_of(project);
+  add_unpackaged(project, found);
   search.say(fmt::format("building {}, once, to ask {} what can be measured", fmt::join(targets, ", "),
                          targets.size() == 1 ? "it" : "them"));
   if (!search.build_shared({configure_command(request), build_command(request, targets)}, paths))

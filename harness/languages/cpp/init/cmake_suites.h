@@ -13,9 +13,10 @@ namespace setup {
 struct CMakeSuites {
   std::vector<std::string> commands;  // the commands that build the suites
   std::vector<FoundSuite> suites;
-  std::vector<std::string> packages;  // the Debian packages that the configuration uses
-  std::vector<std::string> data;      // unused
-  std::string error;                  // why CMake failed, with a hint; or ""
+  std::vector<std::string> packages;         // the Debian packages that the configuration uses
+  std::vector<std::string> data;             // unused
+  std::string error;                         // why CMake failed, with a hint; or ""
+  std::vector<std::string> unpackaged = {};  // the libraries that no Debian package provides here
 };
 
 // Configures the project as `first` requests, and adds options if that's needed to get benchmarks. Prefers programs

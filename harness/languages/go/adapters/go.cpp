@@ -177,6 +177,9 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     if (!users_time.ends_with('x')) command.arguments.push_back(listing_time);
     if (!users_count.empty()) command.arguments.push_back("-test.count=1");
     add_option(command, "-test.v", "true");  // Go doesn't report skipped benchmarks otherwise.
+    std::string skipped;  // Go has this option since 1.20. With older versions, a crash costs the whole suite.
+    for (const std::string& name : request.left_out) skipped += (skipped.empty() ? "" : "|") + pattern_of(name);
+    if (!skipped.empty()) command.arguments.push_back("-test.skip=" + skipped);
   } else {
     const double run_s = request.seconds / (request.is_plain ? overshoot : double(request.repetitions));
     if (users_time.empty() && request.calls > 0)
@@ -233,6 +236,27 @@ std::string why_failed(const Outcome& outcome) {
   if (std::string panic = panic_in(outcome.errors + outcome.output); !panic.empty()) return panic;
   const std::vector<ListedSkip> failed = benchmarks_with_status(outcome.output, "FAIL");
   return failed.empty() ? "" : failed[0].reason;
+}
+
+// With -v, Go prints each benchmark's name on a line of its own before it starts. A package's output ends with PASS or
+// FAIL, unless a benchmark has ended the process. `go test` then still adds its summary.
+std::vector<std::string> failed_benchmarks(const AdapterRequest&, const Outcome& outcome) {
+  std::vector<std::string> started, failed;
+  std::string running;
+  std::istringstream lines(outcome.output + "\nFAIL\t");
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("Benchmark") && line.find_first_of(" \t") == std::string::npos)
+      running = started.emplace_back(line);
+    if (line.starts_with("FAIL\t") && !running.empty()) failed.push_back(running);
+    if (line.ends_with("PASS") || line == "FAIL" || line.starts_with("FAIL\t")) running.clear();
+  }
+  for (const ListedSkip& failure : benchmarks_with_status(outcome.output, "FAIL")) {
+    const bool has_suffix = std::ranges::count(started, failure.name) == 0;  // It's the number of processors.
+    const std::string name = failure.name.substr(0, has_suffix ? failure.name.rfind('-') : std::string::npos);
+    const auto is_child = [&](const std::string& other) { return other.starts_with(name + "/"); };
+    if (std::ranges::count(started, name) > 0 && std::ranges::none_of(failed, is_child)) failed.push_back(name);
+  }
+  return failed;
 }
 
 // ReportMetric(0, "ns/op") removes a benchmark's time. Its first other metric is then judged, if its direction is
@@ -337,7 +361,8 @@ ADAPTER({.kind = SuiteKind::go,
          .reason = why_failed,
          .tested = {{"Go", "1.15", "1.27", version}},
          .can_select_several = supports_alternation,
-         .skipped = skipped_benchmarks});
+         .skipped = skipped_benchmarks,
+         .failed = failed_benchmarks});
 RUNTIME_HABITS({.kind = SuiteKind::go,
                 .least_repetition_s = min_repetition_s,
                 .let_spread = prepare_thread_check,

@@ -1,11 +1,7 @@
 #include "harness/languages/javascript/adapters/node_hook.h"
 
-#include <fmt/format.h>
-
-#include <cctype>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <set>
 #include <sstream>
@@ -23,25 +19,13 @@ namespace {
 
 constexpr const char* node_options_variable = "NODE_OPTIONS";
 
-// NODE_OPTIONS is split at spaces, so the path is passed as a percent-encoded URL.
-std::string file_url_of(const std::string& path) {
-  std::string url = "file://";
-  for (const char c : path) {
-    const bool is_unreserved =
-        std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("/-_.~").find(c) != std::string_view::npos;
-    url += is_unreserved ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
-  return url;
-}
-
 }  // namespace
 
 void observe_node(const AdapterRequest& request, Command& command) {
   const std::filesystem::path folder = std::filesystem::absolute(request.answer).parent_path();
-  for (const auto& [name, text] : node_hook_sources) std::ofstream(folder / name) << text;
   command.added["SWARMPERF_QUESTION"] = write_hook_request(request);
   add_node_options(command, request);
-  const std::string import = "--import=" + file_url_of(folder / "preload.mjs");
+  const std::string import = write_node_hooks(folder, "preload.mjs");
   const char* const inherited = std::getenv(node_options_variable);
   command.added[node_options_variable] =
       inherited == nullptr || *inherited == 0 ? import : std::string(inherited) + " " + import;

@@ -1,5 +1,6 @@
 // The adapters for tinybench, mitata and benchmark.js: `node bench/parse.js`, or any command that starts such a script.
 // These scripts have no standard arguments, so hooks inside the tool select the benchmarks.
+#include "harness/formats/adapters/hook_request.h"
 #include "harness/languages/javascript/adapters/node_hook.h"
 #include "harness/languages/javascript/adapters/node_options.h"
 #include "harness/process/runtime_traits.h"
@@ -16,7 +17,9 @@ Adapter adapter_for(SuiteKind kind, const char* oldest, const char* newest, cons
           .part_of = [](const std::string&) { return std::string(); },
           .version = version_with_node_options,
           .tested = tested_with_node(package, package, oldest, newest),
-          .skipped = [](const AdapterRequest& request, const Outcome&) { return skips_of(node_results(request)); }};
+          .skipped = [](const AdapterRequest& request, const Outcome&) { return skips_of(node_results(request)); },
+          .failed = [](const AdapterRequest& request, const Outcome&) { return unfinished_benchmarks(request); },
+          .reports_unawaited_work = true};
 }
 
 const AdapterRegistration benchmarkjs(adapter_for(SuiteKind::benchmarkjs, "2", "2", "benchmark"));

@@ -125,6 +125,15 @@ std::string first_error(const Outcome& outcome) {
   return "";
 }
 
+// Vitest keeps a benchmark from ending the process, so an exception is the usual failure.
+std::vector<std::string> failed_benchmarks(const AdapterRequest& request, const Outcome&) {
+  std::vector<std::string> names;
+  for (const auto& [name, result] : vitest_results(request)) {
+    if (result.contains("error")) names.push_back(name);
+  }
+  return names;
+}
+
 ADAPTER({.kind = SuiteKind::vitest,
          .lane = "node",
          .takes_several = true,
@@ -135,7 +144,9 @@ ADAPTER({.kind = SuiteKind::vitest,
          .version = version_with_node_options,
          .reason = first_error,
          .tested = tested_with_node("Vitest", "vitest", "1.6", "5"),
-         .skipped = [](const AdapterRequest& request, const Outcome&) { return skips_of(vitest_results(request)); }});
+         .skipped = [](const AdapterRequest& request, const Outcome&) { return skips_of(vitest_results(request)); },
+         .failed = failed_benchmarks,
+         .reports_unawaited_work = true});
 RUNTIME_HABITS({.kind = SuiteKind::vitest, .stays_in_step = true});
 
 }  // namespace

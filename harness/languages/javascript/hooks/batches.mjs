@@ -11,6 +11,7 @@ import {startProfile} from "./profile.mjs";
 import {isPlain, isQuick, isShort, seconds, tell, writeResult} from "./question.mjs";
 import {RetentionBatches, retentionSeconds} from "./retention.mjs";
 import {startSummary} from "./shared_core.mjs";
+import {WatchedCalls, isWatchingCalls, timeLateWork} from "./unawaited.mjs";
 import {isInVitest} from "./vitest.mjs";
 import {warmUpLimit} from "./warm_up.mjs";
 
@@ -89,6 +90,7 @@ class SteadyBatches {
 // Measures one benchmark. next() returns the number of operations of the next batch, or 0 at the end, and add() takes
 // the seconds of that batch. `askedWarmUp` is the suite's own warm-up, in seconds.
 export function startBatches(askedWarmUp = 0) {
+  if (isWatchingCalls) return new WatchedCalls();
   const limit = warmUpLimit(askedWarmUp), timed = isPlain ? new PlainRun(seconds, now, limit) : new SteadyBatches(limit);
   const batches = retentionSeconds > 0 ? new RetentionBatches() : isCounting ? new CountedBatches(timed) : timed;
   const stopFunctions = [startFunctions(), startProfile(), startSummary(now)].reverse();
@@ -111,6 +113,7 @@ export function measuredAtOnce(timeBatch, askedWarmUp = 0) {
 }
 
 export async function measured(timeBatch, askedWarmUp = 0) {
+  if (isWatchingCalls) return timeLateWork(timeBatch);
   if (retentionSeconds > 0) return new RetentionBatches().runWithEventLoop(timeBatch);
   const batches = startBatches(askedWarmUp);
   for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(await timeBatch(operations));

@@ -1,6 +1,6 @@
 // The hook for benchmark.js 2. The tool compiles a function's text together with its setup, so its own loop has to be used.
 import {measured, measuredAtOnce, now, startBatches, tellSynchronous} from "./batches.mjs";
-import {failure, inAskedOrder, nameOf, skip, tell, wants} from "./question.mjs";
+import {announce, failure, inAskedOrder, nameOf, skip, tell, wants} from "./question.mjs";
 
 const briefSettings = {minTime: 1e-9, maxTime: 0, minSamples: 1, initCount: 1};
 const names = new WeakMap();
@@ -87,6 +87,7 @@ export function observeBenchmarkJs(Benchmark) {
     // The suite's listeners for this event may prepare the benchmark, or cancel it.
     once(this, "start", (event) => {
       if (!wants(name)) return;
+      announce(name);
       if (event.cancelled) tell(name, skip("a listener cancels it"));
       else (this.defer ? measureDeferred : measure)(this, name);
     });

@@ -2,6 +2,7 @@
 // called other functions would be slower. The function's result is kept, so that its work can't be optimised away.
 import {now} from "./batches.mjs";
 import {isInPair} from "./question.mjs";
+import {isWatchingCalls, watchingClock} from "./unawaited.mjs";
 
 const AsyncFunction = (async () => {}).constructor;
 const maxArgumentSets = 4096;  // sets of arguments that are generated at a time
@@ -10,9 +11,11 @@ let loopCount = 0;
 
 function compileLoop(isAsync, names, body) {
   const Kind = /** @type {FunctionConstructor} */ (isAsync ? AsyncFunction : Function);
+  if (isWatchingCalls && isAsync) body = `await null; ${body}`;  // The promises that wait for the loop are then made before its clock starts.
   // Functions with the same text share V8's type feedback. Outside a pair, times have to stay comparable with earlier ones.
   return new Kind(...names, isInPair ? `${body} // ${++loopCount}` : body);
 }
+const clock = () => (isWatchingCalls ? watchingClock(now) : now);
 const kept = {last: undefined};
 const keep = ([elapsed, last]) => ((kept.last = last), elapsed);
 const elapsedOf = (result) => (typeof result.then === "function" ? result.then(keep) : keep(result));
@@ -26,7 +29,7 @@ export function loopAround(fn, self, isAsync) {
     const start = now();
     for (let i = 0; i < operations; ++i) last = ${isAsync ? "await" : ""} fn.call(self);
     return [now() - start, last];`);
-  return (operations) => elapsedOf(loop(fn, self, now, operations));
+  return (operations) => elapsedOf(loop(fn, self, clock(), operations));
 }
 
 // Times each call separately, for benchmarks that have untimed hooks around it, or that report their own duration.
@@ -43,11 +46,12 @@ export function loopWithBreaks(fn, self, {isAsync, waits, before, after}) {
       ${after ? `${wait} after.call(self, "run");` : ""}
     }
     return [elapsed, last];`);
-  return (operations) => elapsedOf(loop(fn, self, now, operations, before, after));
+  return (operations) => elapsedOf(loop(fn, self, clock(), operations, before, after));
 }
 
 // Runs a loop several times at once. Its result is their mean, so an operation's time is still that of one call.
 export const concurrently = (loop, count) => async (operations) => {
+  if (isWatchingCalls) return loop(operations);
   const times = await Promise.all(Array.from({length: count}, () => loop(operations)));
   return times.reduce((sum, time) => sum + time, 0) / count;
 };
@@ -70,7 +74,7 @@ export function loopWithArguments(fn, makers, isAsync) {
           generated[j][i] = isPromise(value) ? await value : value;
         }
       }
-      elapsed += await elapsedOf(loop(fn, now, count, generated));
+      elapsed += await elapsedOf(loop(fn, clock(), count, generated));
     }
     return elapsed;
   };

@@ -2,7 +2,7 @@
 // and returns those parts of the result that suites usually read.
 import {measured, now, startBatches} from "./batches.mjs";
 import {isPromise, loopAround, loopWithArguments} from "./loops.mjs";
-import {failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
+import {announce, failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
 import {retentionSeconds} from "./retention.mjs";
 
 // Yields every combination of argument values, with the first argument changing fastest.
@@ -117,6 +117,7 @@ async function runCases(cases) {
   for (const one of inAskedOrder(cases, ({name}) => name)) {
     one.run.stats = statisticsOf({values: [1e-9]});
     if (!wants(one.name)) continue;
+    announce(one.name);
     try {
       const result = await measureCase(one);
       tell(one.name, result);

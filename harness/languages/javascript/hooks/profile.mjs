@@ -6,6 +6,7 @@ import {SourceMap, createRequire} from "node:module";
 import {dirname, relative, resolve} from "node:path";
 import {fileURLToPath} from "node:url";
 import {setFlagsFromString} from "node:v8";
+import {findImporters} from "./importers.mjs";
 
 const stacksFile = process.env.SWARMPERF_STACKS;
 const file = stacksFile ?? process.env.SWARMPERF_PROFILE;
@@ -115,58 +116,132 @@ function endOfBody(lines, {lineNumber}) {
   return end;
 }
 
+const isTopLevel = ({functionName, lineNumber, columnNumber}) => functionName === "" && lineNumber === 0 && columnNumber === 0;
+
 // V8 only reports line numbers for the innermost function. For a caller, this returns the line of its body that mentions the
 // callee, or 0 unless there is exactly one such line.
 function lineOfCall(lines, caller, callee) {
-  const name = callee.functionName.split(/[. ]/).at(-1), start = lines[caller.lineNumber] ?? "";
+  const name = callee.functionName.split(/[. ]/).at(-1), start = lines[caller.lineNumber] ?? "", isModule = isTopLevel(caller);
   if (!/^[\w$]+$/.test(name)) return 0;
-  if (!/[{(,>]\s*$/.test(start)) return start.includes(name) ? caller.lineNumber + 1 : 0;  // The function has only this line.
-  const call = new RegExp(`(?<![\\w$])${name.replaceAll("$", "\\$")}(?![\\w$])`), found = [];
-  for (let at = caller.lineNumber + 1, end = endOfBody(lines, caller); at < end; ++at) {
+  if (!isModule && !/[{(,>]\s*$/.test(start)) return start.includes(name) ? caller.lineNumber + 1 : 0;  // The function has only this line.
+  const call = new RegExp(`(?<![\\w$])${name.replaceAll("$", "\\$")}(?![\\w$])${isModule ? "\\s*\\(" : ""}`), found = [];
+  for (let at = isModule ? 0 : caller.lineNumber + 1, end = isModule ? lines.length : endOfBody(lines, caller); at < end; ++at) {
     const isDefinition = callee.scriptId === caller.scriptId && at === callee.lineNumber;
     if (call.test(lines[at]) && !isDefinition && !/^\s*(\/\/|\/?\*)/.test(lines[at])) found.push(at + 1);
   }
   return found.length === 1 ? found[0] : 0;
 }
 
-function writeStacks(session, {nodes}) {
-  const parents = new Map(), locations = new Locations(session), scripts = new Map(), stacks = [];
-  for (const node of nodes) for (const child of node.children ?? []) parents.set(child, node);
-  session.post("Debugger.enable");
-  const linesOf = ({scriptId}) => {
-    if (!scripts.has(scriptId))
-      session.post("Debugger.getScriptSource", {scriptId}, (error, result) => scripts.set(scriptId, error ? [] : result.scriptSource.split("\n")));
-    return scripts.get(scriptId) ?? [];
-  };
-  const isScript = (frame) => frame.url !== "" && !frame.url.startsWith("node:") && !isFramework(frame);
-  // A callback without a name counts for its caller if it's written there.
-  const nameOf = ({id, callFrame: own}) => {
-    let caller = parents.get(id);
-    while (!own.functionName && caller && !isScript(caller.callFrame)) caller = parents.get(caller.id);
-    const outer = caller?.callFrame;
-    const isNested = () => outer?.scriptId === own.scriptId && outer.lineNumber <= own.lineNumber && own.lineNumber < endOfBody(linesOf(outer), outer);
-    return own.functionName || (isNested() ? nameOf(caller) : "an anonymous function");
-  };
-  const isWasm = (frame) => frame.url.startsWith("wasm:");
-  const frameAt = (node, line) => (isWasm(node.callFrame) ? [node.callFrame.functionName, node.callFrame.url, 0] :
-    [nameOf(node), ...locations.ofLine(node.callFrame, line, linesOf(node.callFrame)[line - 1] ?? "")]);
-  for (const node of nodes) {
-    if (!node.hitCount) continue;
-    const callers = [];
-    for (let callee = node, at = parents.get(node.id); at && !isFramework(at.callFrame); callee = at, at = parents.get(at.id)) {
-      if (isScript(at.callFrame)) callers.push(frameAt(at, isWasm(at.callFrame) ? 0 : lineOfCall(linesOf(at.callFrame), at.callFrame, callee.callFrame)));
-    }
-    const known = node.positionTicks ?? [], others = node.hitCount - known.reduce((sum, {ticks}) => sum + ticks, 0);
-    for (const {line, ticks} of others > 0 ? [...known, {line: 0, ticks: others}] : known) {
-      const frames = isScript(node.callFrame) ? [frameAt(node, line), ...callers] : callers;
-      stacks.push(JSON.stringify({seconds: ticks * interval / 1e6, count: ticks, frames}) + "\n");
-    }
+const isScript = (frame) => frame.url !== "" && !frame.url.startsWith("node:") && !isFramework(frame);
+const isWasm = (frame) => frame.url.startsWith("wasm:");
+const isLoader = (frame) => /^node:internal\/modules\/(esm|cjs|helpers|package_json_reader)/.test(frame.url);
+
+// Turns V8's tree of calls into stacks of [function, file, line], innermost first.
+class Stacks {
+  #session;
+  #locations;
+  #parents = new Map();
+  #lines = new Map();  // by script
+  #scripts = [];  // the loaded modules, if their imports count
+  #importers = new Map();
+
+  constructor(session, nodes, countsImports) {
+    this.#session = session;
+    for (const node of nodes) for (const child of node.children ?? []) this.#parents.set(child, node);
+    this.#locations = new Locations(session);
+    const loaded = [];
+    session.on("Debugger.scriptParsed", ({params}) => loaded.push(params));
+    session.post("Debugger.enable");
+    if (!countsImports) return;
+    this.#scripts = loaded.filter((script) => isScript(script) && /^(file:|\/)/.test(script.url)).sort((a, b) => a.scriptId - b.scriptId);
+    this.#importers = findImporters(this.#scripts.map(({scriptId, url}) => ({id: scriptId, path: pathOf(url), lines: this.#linesOf({scriptId})})));
   }
-  appendFileSync(file, stacks.join(""));
+
+  // Returns the stacks of a node's own samples, each with its number of samples.
+  of(node) {
+    const callers = this.#callersOf(node);
+    const known = node.positionTicks ?? [], others = node.hitCount - known.reduce((sum, {ticks}) => sum + ticks, 0);
+    return (others > 0 ? [...known, {line: 0, ticks: others}] : known).map(({line, ticks}) =>
+      ({ticks, frames: isScript(node.callFrame) ? [this.#frameAt(node, line), ...callers] : callers}));
+  }
+
+  // Whether Node was finding, reading or compiling a module. V8 doesn't say which one.
+  isLoading(node) {
+    if (this.#scripts.length === 0) return false;
+    for (let at = node; at && !isScript(at.callFrame) && !isFramework(at.callFrame); at = this.#parents.get(at.id)) {
+      if (isLoader(at.callFrame)) return true;
+    }
+    return false;
+  }
+
+  // Divides the loader's samples among the imports, by the size of each module.
+  ofLoading(ticks) {
+    const bytesPerFile = 5000;  // Finding and opening a file takes about as long as compiling this much.
+    const costOf = ({length}) => bytesPerFile + length, total = this.#scripts.reduce((sum, script) => sum + costOf(script), 0);
+    return this.#scripts.map((script) => ({ticks: ticks * costOf(script) / total, frames: this.#importsOf(script.scriptId)}));
+  }
+
+  #linesOf({scriptId}) {
+    if (!this.#lines.has(scriptId)) {
+      this.#session.post("Debugger.getScriptSource", {scriptId},
+        (error, result) => this.#lines.set(scriptId, error ? [] : result.scriptSource.split("\n")));
+    }
+    return this.#lines.get(scriptId) ?? [];
+  }
+
+  // A callback without a name counts for its caller if it's written there.
+  #nameOf({id, callFrame: own}) {
+    if (own.functionName || isTopLevel(own)) return own.functionName || "the top level";
+    let caller = this.#parents.get(id);
+    while (caller && !isScript(caller.callFrame)) caller = this.#parents.get(caller.id);
+    const outer = caller?.callFrame;
+    const isNested = outer?.scriptId === own.scriptId && outer.lineNumber <= own.lineNumber && own.lineNumber < endOfBody(this.#linesOf(outer), outer);
+    return isNested ? this.#nameOf(caller) : "an anonymous function";
+  }
+
+  #frameAt(node, line) {
+    const frame = node.callFrame;
+    if (isWasm(frame)) return [frame.functionName, frame.url, 0];
+    return [this.#nameOf(node), ...this.#locations.ofLine(frame, line, this.#linesOf(frame)[line - 1] ?? "")];
+  }
+
+  // Returns the chain of imports that led to a module. An ES module is evaluated without its importer on the stack.
+  #importsOf(scriptId) {
+    const frames = [];
+    for (let at = this.#importers.get(scriptId); at; at = this.#importers.get(at.id)) {
+      frames.push(this.#frameAt({callFrame: {functionName: "", scriptId: at.id, url: at.path, lineNumber: 0, columnNumber: 0}}, at.line));
+    }
+    return frames;
+  }
+
+  #callersOf(node) {
+    const callers = [];
+    let script = isScript(node.callFrame) ? node.callFrame : undefined;  // the outermost so far
+    for (let callee = node, at = this.#parents.get(node.id); at && !isFramework(at.callFrame); callee = at, at = this.#parents.get(at.id)) {
+      const frame = at.callFrame;
+      if (!isScript(frame)) continue;
+      const importer = script && isTopLevel(script) ? this.#importers.get(script.scriptId) : undefined;
+      const line = importer?.id === frame.scriptId ? importer.line : isWasm(frame) ? 0 : lineOfCall(this.#linesOf(frame), frame, callee.callFrame);
+      callers.push(this.#frameAt(at, line));
+      script = frame;
+    }
+    return script && isTopLevel(script) ? [...callers, ...this.#importsOf(script.scriptId)] : callers;
+  }
 }
 
-// Starts the profiler, and returns a function that stops it.
-export function startProfile() {
+function writeStacks(session, {nodes, startTime, endTime}, isWholeProgram) {
+  const stacks = new Stacks(session, nodes, isWholeProgram), sampled = nodes.filter((node) => node.hitCount);
+  const ticksOf = (some) => some.reduce((sum, node) => sum + node.hitCount, 0);
+  // A whole program's samples are compared with its elapsed time, and V8 takes fewer than it's asked for.
+  const tickSeconds = (isWholeProgram ? (endTime - startTime) / ticksOf(sampled) : interval) / 1e6;
+  const loading = new Set(sampled.filter((node) => stacks.isLoading(node)));
+  const all = [...sampled.flatMap((node) => (loading.has(node) ? [] : stacks.of(node))), ...stacks.ofLoading(ticksOf([...loading]))];
+  const lines = all.map(({ticks, frames}) => JSON.stringify({seconds: ticks * tickSeconds, count: Math.round(ticks), frames}) + "\n");
+  appendFileSync(file, lines.join(""));
+}
+
+// Starts the profiler, and returns a function that stops it. In a whole program, the time of imports goes to their lines.
+export function startProfile(isWholeProgram = false) {
   if (!file) return () => {};
   const {Session} = require("node:inspector");
   const session = new Session();
@@ -176,7 +251,9 @@ export function startProfile() {
   session.post("Profiler.start");
   return () => {
     session.post("Profiler.stop", (error, result) => {
-      if (!error) (stacksFile ? writeStacks : write)(session, result.profile);
+      if (error) return;
+      if (stacksFile) writeStacks(session, result.profile, isWholeProgram);
+      else write(session, result.profile);
     });
     session.disconnect();
   };

@@ -6,7 +6,7 @@ import {tellFunctions} from "./functions.mjs";
 import {fileNameInVitest, isInVitest, projectOfVitest} from "./vitest.mjs";
 
 const question = JSON.parse(readFileSync(process.env.SWARMPERF_QUESTION, "utf8"));
-const {wanted, seconds, answer, is_plain: isPlain, is_short: isShort, is_in_pair: isInPair} = question;
+const {wanted, seconds, answer, is_plain: isPlain, is_short: isShort, is_in_pair: isInPair, left_out: leftOut = []} = question;
 const remaining = new Set(wanted), nameCounts = new Map();
 
 // Whether each benchmark runs only once, so that it's listed.
@@ -20,7 +20,7 @@ export function nameOf(...parts) {
   return nameCounts.get(name) === 1 ? name : `${name} #${nameCounts.get(name)}`;
 }
 
-export const wants = (name) => wanted.length === 0 || remaining.has(name);
+export const wants = (name) => (wanted.length === 0 ? !leftOut.includes(name) : remaining.has(name));
 export const wantsExactly = (name) => remaining.has(name);
 
 // Vitest applies one pattern to all files, so it also runs benchmarks that only share their name with a wanted one. Before version 5,
@@ -33,8 +33,21 @@ export function inAskedOrder(benchmarks, nameOfOne) {
   return [...benchmarks].sort((a, b) => wanted.indexOf(nameOfOne(a)) - wanted.indexOf(nameOfOne(b)));
 }
 
+// If a benchmark fails or ends the process during a listing, swarmperf lists the others without it.
+function recordProgress(event) {
+  if (wanted.length === 0) appendFileSync(answer + ".started", JSON.stringify(event) + "\n");
+}
+
+// Hooks call this before they first call a benchmark.
+export function announce(name) {
+  running = name;
+  recordProgress({started: name});
+}
+
 export function writeResult(name, result) {
   hasWrittenResult = true;
+  running = undefined;
+  if (!("error" in result)) recordProgress({finished: name});
   tellFunctions(name);
   reportTimedPart(name);
   appendFileSync(answer, JSON.stringify({name, project: projectOfVitest(), ...result}) + "\n");
@@ -49,11 +62,11 @@ export function tell(name, result) {
 }
 
 // A suite may exit with an error if its own checks reject the results, which is likely after a single run. That isn't a
-// failure.
-let hasWrittenResult = false, hasCrashed = false;
+// failure, unless a benchmark is still running.
+let hasWrittenResult = false, hasCrashed = false, running;
 process.on("uncaughtExceptionMonitor", () => void (hasCrashed = true));
 process.on("exit", () => {
-  if (hasWrittenResult && !hasCrashed) process.exitCode = 0;
+  if (hasWrittenResult && !hasCrashed && running === undefined) process.exitCode = 0;
 });
 
 // In a worker, process.exit() ends only that thread.
@@ -63,4 +76,8 @@ process.on("worker", (worker) => worker.once("exit", () => {
 }));
 
 export const skip = (reason) => ({skipped: reason});
-export const failure = (error) => ({error: String(error?.message ?? error).split("\n")[0]});
+
+export function failure(error) {
+  if (process.env.SWARMPERF_TRACE) appendFileSync(process.env.SWARMPERF_TRACE, `${error?.stack}\n`);
+  return {error: String(error?.message ?? error).split("\n")[0]};
+}

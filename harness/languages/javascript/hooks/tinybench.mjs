@@ -2,7 +2,7 @@
 // has all results that a suite may read.
 import {measured, measuredAtOnce, tellSynchronous} from "./batches.mjs";
 import {concurrently, isPromise, loopAround, loopWithBreaks} from "./loops.mjs";
-import {failure, inAskedOrder, isInPair, mayWantInVitest, nameOf, skip, tell, wants, wantsExactly} from "./question.mjs";
+import {announce, failure, inAskedOrder, isInPair, mayWantInVitest, nameOf, skip, tell, wants, wantsExactly} from "./question.mjs";
 import {acceptAnySpeed, isInVitest, keepSavedResults, nameInVitest, projectOfVitest} from "./vitest.mjs";
 
 const added = new WeakMap();  // tasks of a Bench, with their names
@@ -139,6 +139,7 @@ export function observeTinybench({Bench, Task}) {
     const known = describe(this);
     if (!known) return run.call(this);
     if (isWanted(this, known)) {
+      if (known.name !== undefined) announce(known.name);
       const result = isAborted(known) ? skip("its signal is aborted") : await measureTask(this, known).catch(failure);
       if (known.name !== undefined) tell(known.name, result);
       results.set(this, result);
@@ -154,6 +155,7 @@ export function observeTinybench({Bench, Task}) {
     if (!known) return runSync.call(this);
     try {
       if (isWanted(this, known)) {
+        announce(known.name);
         tellSynchronous(known.name, isAborted(known) ? skip("its signal is aborted") : measureTaskSync(this, known), () => measureTask(this, known));
       }
     } catch (error) {

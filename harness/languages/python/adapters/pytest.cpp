@@ -159,7 +159,8 @@ ADAPTER({.kind = SuiteKind::pytest,
          .reason = first_error,
          .tested = {{"pytest-benchmark", "3", "5", version<benchmark_version_pattern>},
                     {"pytest-codspeed", "3", "5", version<codspeed_version_pattern>}},
-         .skipped = skipped_tests});
+         .skipped = skipped_tests,
+         .failed = [](const AdapterRequest& request, const Outcome&) { return unfinished_benchmarks(request); }});
 RUNTIME_HABITS({.kind = SuiteKind::pytest, .stays_in_step = true});
 
 }  // namespace

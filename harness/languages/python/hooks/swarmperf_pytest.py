@@ -11,7 +11,7 @@ import re
 import statistics
 import sys
 import time
-from typing import Any, Callable, Dict, Generator, Iterator, List, Tuple
+from typing import Any, Callable, Dict, Generator, Iterator, List, Set, Tuple
 
 import pytest
 from _pytest.runner import runtestprotocol
@@ -28,6 +28,7 @@ MIN_ROUND_S = 1e-4  # reading the clock then takes less than 1 % of a round
 WARM_UP_SHARE = 0.15  # as a fraction of the measuring time
 CODSPEED_WARM_UP_SHARE = 0.3
 EXIT_S = 0.3  # about how long pytest takes to set up its first test, report and exit
+NO_TESTS_EXIT = 5
 MOST_RUNS, MOST_RUNS_S = 20, 1.0  # limits for repeating a test with too few rounds: a count, and seconds
 MOST_SINGLE_CALLS, MOST_SINGLE_CALLS_S = 200, 0.1  # the same for a test with one round
 COLD_CALL_S = 2e-4  # cold caches and a cold interpreter add less than this to a first call
@@ -35,11 +36,13 @@ COLD_CALL_S = 2e-4  # cold caches and a cold interpreter add less than this to a
 with open(os.environ["SWARMPERF_QUESTION"]) as file:
     question = json.load(file)
 positions = {name: position for position, name in enumerate(question["wanted"])}
+left_out = set(question.get("left_out", ()))  # These tests and files failed in an earlier listing.
 wall_clock = time.perf_counter  # A test may replace time.perf_counter.
 has_own_loop = question["is_plain"] or not positions  # A listing has no positions.
 measured: List[Dict[str, Any]] = []
 fixed_rounds: List[Tuple[List[float], int]] = []  # For each call of pedantic(), this has the tool's own list of rounds, and the calls in one.
 wide_setup_s = 0.0  # This time was spent on fixtures that outlive a test.
+failed_tests: Set[str] = set()
 is_repeating = False
 collects_garbage = True  # whether the garbage collector was on when the current test began
 
@@ -247,6 +250,7 @@ def pytest_collection_modifyitems(items: List[Any]) -> Iterator[None]:
     yield
     if positions:
         items[:] = [item for item in items if item.nodeid in positions]
+    items[:] = [item for item in items if item.nodeid not in left_out]
     if not question["is_in_pair"] or any(shares_parameters(item) for item in items):
         return
     items.sort(key=lambda item: positions[item.nodeid])
@@ -272,10 +276,25 @@ def pytest_collection_finish() -> None:
             file.write(str(time.process_time() + EXIT_S))
 
 
+def record_progress(event: str, name: str) -> None:
+    """If a test fails or ends the process during a listing, swarmperf lists the others without it."""
+    if not positions:
+        with open(question["answer"] + ".started", "a") as file:
+            file.write(json.dumps({event: name}) + "\n")
+
+
 def pytest_runtest_logstart(nodeid: str) -> None:
     """A listing runs every benchmark once. If it times out, swarmperf names the test from this line."""
     if not positions:
         os.write(1, f"\nswarmperf: running {nodeid}\n".encode(errors="replace"))
+    record_progress("started", nodeid)
+
+
+def pytest_runtest_logreport(report: Any) -> None:
+    if report.failed:
+        failed_tests.add(report.nodeid)
+    if report.when == "teardown" and report.nodeid not in failed_tests:
+        record_progress("finished", report.nodeid)
 
 
 def record_skip(report: Any) -> None:
@@ -292,11 +311,27 @@ def pytest_runtest_makereport(item: Any) -> Generator[None, Any, None]:
         record_skip(report)
 
 
+def is_module(collector: Any) -> bool:
+    return isinstance(collector, pytest.Module) and not isinstance(collector, getattr(pytest, "Package", ()))
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_make_collect_report(collector: Any) -> Generator[None, Any, None]:
-    """If a whole module is skipped, as by importorskip(), only its text can show that it has benchmarks."""
+    """A module that can't be imported mustn't cost the others' benchmarks, so it only fails if one of its own is wanted. If a
+    whole module is skipped, as by importorskip(), only its text can show that it has benchmarks."""
+    if not is_module(collector):
+        yield
+        return
+    name = collector.nodeid
+    if name in left_out:
+        collector.collect = list
+    record_progress("started", name)
     report = (yield).get_result()
-    if report.skipped and not positions and isinstance(collector, pytest.Module):
+    if not report.failed:
+        record_progress("finished", name)
+    elif positions and not any(wanted.split("::")[0] == name for wanted in positions):
+        report.outcome, report.longrepr, report.result = "passed", None, []
+    if report.skipped and not positions:
         with contextlib.suppress(OSError), open(getattr(collector, "path", None) or collector.fspath, "rb") as file:
             if b"benchmark" in file.read():
                 record_skip(report)
@@ -388,6 +423,8 @@ def pytest_runtest_protocol(item: Any, nextitem: Any) -> Iterator[None]:
 
 def pytest_sessionfinish(session: Any) -> None:
     recorder.report()
+    if left_out and session.exitstatus == NO_TESTS_EXIT:
+        session.exitstatus = 0
     # Summaries and the last collections can take a quarter of a second, and swarmperf only reads the warnings.
     if session.testsfailed == 0 and session.exitstatus == 0:
         session.config.option.no_summary = True

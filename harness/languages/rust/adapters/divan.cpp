@@ -90,6 +90,9 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     add_option(command, "--sample-count", "1");
     add_option(command, "--sample-size", "1");
     add_option(command, "--min-time", "0");
+    const bool is_exact = std::ranges::count(command.arguments, "--exact") > 0;
+    for (const std::string& name : request.left_out)
+      command.arguments.push_back("--skip=" + (is_exact ? name : "^" + escaped(name) + "$"));
     return;
   }
   limit_time(request, command);
@@ -130,6 +133,13 @@ std::vector<ListedSkip> unmeasured_benchmarks(const AdapterRequest&, const Outco
     }
   }
   return unmeasured;
+}
+
+// divan prints a row's name before it measures, so the output of a crash ends within that row.
+std::vector<std::string> crashed_benchmark(const AdapterRequest&, const Outcome& outcome) {
+  if (outcome.output.empty() || outcome.output.ends_with('\n')) return {};
+  const std::vector<std::string> unfinished = unreadable_divan_rows(outcome.output + "\n");
+  return unfinished.empty() ? unfinished : std::vector{unfinished.back()};
 }
 
 std::string version(const Command& command) { return cargo_program(command).version_of({"divan"}); }
@@ -183,7 +193,8 @@ ADAPTER({.kind = SuiteKind::divan,
          .ask = prepare_command,
          .read = parse_results,
          .tested = {{"divan", "0.1.20", "0.1.21", version}},
-         .skipped = unmeasured_benchmarks});
+         .skipped = unmeasured_benchmarks,
+         .failed = crashed_benchmark});
 RUNTIME_HABITS({.kind = SuiteKind::divan, .result_mark = {" │ ", "\n"}});
 
 }  // namespace

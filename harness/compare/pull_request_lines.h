@@ -1,0 +1,12 @@
+// Makes a gate's source lines refer to the pull request, if the CI has measured a merge of it. The target branch may
+// have moved those lines, but the author and GitHub's annotations only know the pull request's head.
+#pragma once
+
+#include "harness/compare/comparison_result.h"
+
+namespace harness {
+
+// Returns whether it has changed anything that the headline may quote. Throws only if the user interrupts it.
+bool refer_to_pull_request(ComparisonResult& result);
+
+}  // namespace harness

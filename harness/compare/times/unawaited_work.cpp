@@ -1,0 +1,58 @@
+#include "harness/compare/times/unawaited_work.h"
+
+#include <nlohmann/json.hpp>
+
+#include "harness/process/adapter.h"
+#include "harness/support/whole_file.h"
+
+namespace harness {
+namespace {
+
+// A hook reports the seconds of one call's late work if it can wait for that, and otherwise counts the callbacks.
+struct UnawaitedWork {
+  double seconds = 0, callbacks = 0;
+};
+
+class UnawaitedWorkTap final : public Tap {
+ public:
+  Command instead_of(const Command& command) override {
+    Command watched = command;
+    watched.added["SWARMPERF_UNAWAITED"] = folder_.path + "/work";
+    return watched;
+  }
+  void started() override {}
+
+  UnawaitedWork take() const {
+    const auto report = nlohmann::json::parse(whole_file(folder_.path + "/work").value_or(""), nullptr, false);
+    if (!report.is_object()) return {};
+    return {report.value("seconds", 0.0), report.value("callbacks", 0.0)};
+  }
+
+ private:
+  const TemporaryFolder folder_;
+};
+
+UnawaitedWork unawaited_work_of(const Arm& arm, const Benchmark& benchmark, Launcher& launcher) {
+  Task alone;
+  alone.base = benchmark;
+  alone.base_arm = &arm;
+  UnawaitedWorkTap tap;
+  Random random;
+  launcher.watched(alone, -1, random, {&tap, nullptr});
+  return tap.take();
+}
+
+}  // namespace
+
+std::string find_unawaited_work(const Task& task, double gain_s, Launcher& launcher) {
+  if (!launcher.measures() || !reports_unawaited_work(task.head_arm->suite.kind)) return "";
+  const UnawaitedWork head = unawaited_work_of(*task.head_arm, task.head, launcher);
+  const auto explains_gain = [&](const UnawaitedWork& base) {
+    return head.callbacks > base.callbacks || head.seconds - base.seconds > gain_s / 2;
+  };
+  if (!explains_gain({}) || !explains_gain(unawaited_work_of(*task.base_arm, task.base, launcher))) return "";
+  return "the new version leaves work for later, in promises or callbacks that nobody awaits; await them in the "
+         "benchmark";
+}
+
+}  // namespace harness

@@ -1,0 +1,52 @@
+#include "harness/profile/program_stack_sampler.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <vector>
+
+#include "harness/profile/sampler.h"
+
+namespace harness {
+namespace {
+
+std::vector<LoadProgramProfiler>& program_profilers() {
+  static std::vector<LoadProgramProfiler> all;
+  return all;
+}
+
+}  // namespace
+
+ProgramProfilerRegistration::ProgramProfilerRegistration(LoadProgramProfiler load) {
+  program_profilers().push_back(load);
+}
+
+void prepend_to_variable(Command& command, const std::string& name, const std::string& value, char separator) {
+  const char* const inherited = std::getenv(name.c_str());
+  std::string& list = command.added.try_emplace(name, inherited == nullptr ? "" : inherited).first->second;
+  list = list.empty() ? value : value + separator + list;
+  if (std::filesystem::path(command.arguments.at(0)).filename() != "env") return;
+  for (std::string& argument : command.arguments) {
+    if (argument.starts_with(name + "=")) argument.insert(name.size() + 1, value + separator);
+  }
+}
+
+Command ProgramStackSampler::instead_of(const Command& command) {
+  Command sampled = HookStackSampler::instead_of(command);
+  for (const LoadProgramProfiler load : program_profilers()) load(std::filesystem::absolute(folder()), sampled);
+  return sampled;
+}
+
+StackProfile ProgramStackSampler::take(const Launch& launch, double timed_s) {
+  StackProfile profile = HookStackSampler::take(launch, timed_s);
+  if (profile.samples.empty()) return profile;
+  // The time that no hook saw, such as the interpreter's start, is part of the program's time, too.
+  const double sampled_s = total_weight(profile), launch_s = 1e-9 * double(launch.elapsed_ns);
+  profile.elapsed_s = std::max(launch_s - overhead_s(), std::min(sampled_s, launch_s));
+  if (const double unseen_s = profile.elapsed_s - sampled_s; unseen_s > 0)
+    profile.samples.push_back({.weight = unseen_s, .count = std::size_t(unseen_s / sample_period_s)});
+  // A program that prints its own times may spend most of its run outside them.
+  profile.has_untimed_work = launch_s > most_sampled_per_timed * timed_s;
+  return profile;
+}
+
+}  // namespace harness

@@ -1,0 +1,30 @@
+// Samples a whole program that's written in an interpreted language. Any process of its command may be the interpreter,
+// so each language's profiler is loaded through the environment.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "harness/profile/stack_sampler.h"
+
+namespace harness {
+
+// Writes a language's hook into `folder`, and makes the command's processes load it. The hook reports as described for
+// HookStackSampler.
+using LoadProgramProfiler = void (*)(const std::filesystem::path& folder, Command& command);
+
+struct ProgramProfilerRegistration {
+  explicit ProgramProfilerRegistration(LoadProgramProfiler load);
+};
+
+// Puts `value` at the start of a list in the command's environment, even if the command sets that list with `env`.
+void prepend_to_variable(Command& command, const std::string& name, const std::string& value, char separator);
+
+// The profile has no samples if no process loaded a hook.
+class ProgramStackSampler final : public HookStackSampler {
+ public:
+  Command instead_of(const Command& command) override;
+  StackProfile take(const Launch& launch, double timed_s) override;
+};
+
+}  // namespace harness

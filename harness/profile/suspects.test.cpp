@@ -1,0 +1,148 @@
+#include "harness/profile/suspects.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+#include <random>
+#include <sstream>
+
+#include "harness/git/git.h"
+#include "harness/profile/source_outline.h"
+#include "harness/profile/wasm_sources.h"
+
+namespace harness {
+namespace {
+
+using testing::ElementsAre;
+
+std::vector<std::string> split_into_lines(const std::string& text) {
+  std::vector<std::string> lines;
+  std::istringstream all(text);
+  for (std::string line; std::getline(all, line);) lines.push_back(line);
+  return lines;
+}
+
+// Has the old and the new version of a project, and git's diff of them.
+class EditedProject {
+ public:
+  // In `text`, a line that begins with "-" is only in the old version, and one with "+" only in the new one.
+  EditedProject(std::initializer_list<std::pair<std::string, std::string>> files) {
+    for (const char* version : {"/a", "/b"}) std::filesystem::create_directory(folder_.path + version);
+    for (const auto& [name, text] : files) {
+      std::ofstream before(folder_.path + "/a/" + name), after(folder_.path + "/b/" + name);
+      for (const std::string& line : split_into_lines(text)) {
+        const std::string code = line.substr(line.starts_with('+') || line.starts_with('-') ? 1 : 0);
+        if (!line.starts_with('+')) before << code << "\n";
+        if (!line.starts_with('-')) after << code << "\n";
+      }
+      names.push_back(name);
+    }
+    sources = {ProjectSources(folder_.path + "/a", "", names), ProjectSources(folder_.path + "/b", "", names)};
+    changes = ChangedLines(git("diff --no-index --no-prefix -U0 a b", folder_.path).output);
+    profiles.lines_of = [this](bool is_head, const std::string& file) -> const std::vector<std::string>& {
+      return sources[is_head].lines_of(file);
+    };
+  }
+
+  void sample_in_both(const SourceFrame& frame) { profiles.base.samples = profiles.head.samples = {{{frame}}}; }
+
+  std::vector<std::string> suspects(const SuspectClues& clues = {}) const {
+    std::vector<std::string> places;
+    for (const Suspect& suspect : find_suspects(changes, profiles, clues)) places.push_back(location_text(suspect));
+    return places;
+  }
+
+  std::vector<std::string> names;
+  std::array<ProjectSources, 2> sources;
+  ChangedLines changes;
+  ComparedProfiles profiles{.ratio = 2};
+
+ private:
+  const TemporaryFolder folder_;
+};
+
+TEST(Suspects, LeaveOutCommentsDocumentsAndFunctionsThatNeverRun) {
+  EditedProject project(
+      {{"a.js",
+        "function make() {\n+  // Drop it.\n+  delete row.tmp;\n}\nconst unused = () => {\n+  for (;;) "
+        "work();\n};\nexport function digest() {\n  return rows.length;\n}\n"},
+       {"README.md", "+Faster now\n"}});
+  project.sample_in_both({"digest", "a.js", 9});
+  EXPECT_THAT(project.suspects({.functions = {{"a.js", "make"}, {"a.js", "digest"}}, .has_all_functions = true}),
+              ElementsAre("a.js:3"));
+}
+
+TEST(Suspects, BeginWithAConstantThatTheSlowerFunctionUses) {
+  EditedProject project(
+      {{"a.py", "-NAME = 'a'\n+NAME = 'b'\n\n-ROUNDS = 1\n+ROUNDS = 9\n\ndef digest():\n    return spin(ROUNDS)\n"}});
+  project.sample_in_both({"digest", "a.py", 6});
+  EXPECT_THAT(project.suspects(), ElementsAre("a.py:3", "a.py:1"));
+}
+
+TEST(Suspects, AreAtMostThreeAndFollowAllocationsAndWaiting) {
+  EditedProject project(
+      {{"a.go",
+        "func (s *Shop) Digest() {\n+\tn++\n\ta()\n+\tm++\n\tb()\n+\tk++\n\tc()\n+\tbuf := new([9]byte)\n"
+        "\td()\n+\tmu.RLock()\n}\n"}});
+  project.sample_in_both({"example.org/shop.(*Shop).Digest.func1", "a.go", 3});
+  EXPECT_THAT(project.suspects({.allocates_more = true}), ElementsAre("a.go:8", "a.go:10", "a.go:2"));
+  EXPECT_THAT(project.suspects({.waits_longer = true}), ElementsAre("a.go:10", "a.go:8", "a.go:2"));
+}
+
+TEST(Suspects, IncludeARemovedLineOnlyIfNothingReplacesIt) {
+  const EditedProject project({{"a.py", "def f(x):\n-    if x in cache: return\n    y = 1\n-    g(1)\n+    g(2)\n"}});
+  EXPECT_THAT(project.suspects(), ElementsAre("a.py:3", "a.py:2 (removed)"));
+}
+
+TEST(Suspects, AreOtherFilesOnlyIfTheBenchmarkReadsThemOrNoCodeChanged) {
+  const EditedProject both({{"sizes.json", "+[9000]\n"}, {"a.c", "void f() {\n+  g();\n}\n"}});
+  EXPECT_THAT(both.suspects(), ElementsAre("a.c:2"));
+  EXPECT_THAT(both.suspects({.files = {"sizes.json"}}), ElementsAre("sizes.json:1"));
+  EXPECT_THAT(EditedProject({{"Makefile", "-FLAGS = -O2\n+FLAGS = -O0\n"}}).suspects(), ElementsAre("Makefile:1"));
+}
+
+TEST(WasmSources, PreferTheEditedDefinitionAndThenTheNamespace) {
+  EditedProject project({{"dot.cpp", "float dot() {\n+  check();\n}\n"},
+                         {"naive.cpp", "namespace naive {\nfloat dot() {}\nint sum() {}\nint twin() {}\n}\n"},
+                         {"fast.cpp", "namespace fast {\nint sum() { return dot(); }\nint twin() {}\n}\n"}});
+  const auto file_of = [&](const char* name) {
+    return file_defining(name, project.names, project.sources[1], project.changes);
+  };
+  EXPECT_EQ(file_of("simd128::dot"), "dot.cpp");
+  EXPECT_EQ(file_of("fast::sum"), "fast.cpp");
+  EXPECT_EQ(file_of("twin"), "");
+  EXPECT_EQ(file_of("memcpy"), "");
+}
+
+TEST(SourceOutline, FindsTheInnermostFunction) {
+  const auto name_at = [](const char* path, const std::string& text, int line) -> std::string {
+    const SourceOutline outline(path, split_into_lines(text));
+    return outline.function_at(line) == nullptr ? "" : outline.function_at(line)->name;
+  };
+  EXPECT_EQ(name_at("a.py", "class A:\n  def f(\n    a,\n  ):\n    def g():\n      pass\n    g()\n", 7), "f");
+  EXPECT_EQ(name_at("a.ts", "class A {\n  async #f(a: T): R {\n    if (a) {\n      b();\n", 4), "f");
+  EXPECT_EQ(name_at("a.js", "const rows = make(9).map((x) => {\n  return x;\n});\n", 2), "");
+  EXPECT_EQ(name_in_source("Parser.parse.<locals>.<genexpr>"), "parse");
+  EXPECT_EQ(name_in_source("example.org/x.Map[...].func2.1"), "Map");
+}
+
+TEST(ChangedLines, KnowWhereEachKeptLineHasMoved) {
+  std::mt19937 random(1);
+  for (int round = 0; round < 10; ++round) {
+    std::string text;
+    for (int i = 0; i < 12; ++i) text += fmt::format("{}line {}\n", std::array{"", "", "+", "-"}[random() % 4], i);
+    EditedProject project({{"a", text}});
+    const std::vector<std::string>&before = project.sources[0].lines_of("a"), &after = project.sources[1].lines_of("a");
+    for (std::size_t i = 0; i < before.size(); ++i) {
+      const auto kept = std::ranges::find(after, before[i]);
+      EXPECT_EQ(project.changes.new_number("a", int(i) + 1).value_or(0),
+                kept == after.end() ? 0 : kept - after.begin() + 1)
+          << text;
+    }
+  }
+}
+
+}  // namespace
+}  // namespace harness

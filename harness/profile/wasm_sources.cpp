@@ -1,0 +1,35 @@
+#include "harness/profile/wasm_sources.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "harness/git/file_kinds.h"
+#include "harness/profile/source_outline.h"
+
+namespace harness {
+
+std::string file_defining(const std::string& function, const std::vector<std::string>& files, ProjectSources& sources,
+                          const ChangedLines& changes) {
+  const std::string name = name_in_source(function);
+  const std::vector<ChangedLines::Edit> edits = changes.edits();
+  std::map<std::pair<bool, std::ptrdiff_t>, std::vector<std::string>> files_by_fit;
+  for (const std::string& file : files) {
+    if (name.empty() || !is_compiled_source(file)) continue;
+    const std::vector<std::string>& lines = sources.lines_of(file);
+    const auto mentions = [&](const std::string& word) {
+      return std::ranges::any_of(lines, [&](const std::string& line) { return line.find(word) != std::string::npos; });
+    };
+    if (!mentions(name)) continue;
+    const SourceOutline outline(file, lines);
+    if (std::ranges::count(outline.functions(), name, &SourceFunction::name) == 0) continue;
+    const bool is_edited = std::ranges::any_of(edits, [&](const ChangedLines::Edit& edit) {
+      const SourceFunction* const edited = edit.file == file ? outline.function_at(edit.number) : nullptr;
+      return edited != nullptr && edited->name == name;
+    });
+    files_by_fit[{is_edited, std::ranges::count_if(words_in(function), mentions)}].push_back(file);
+  }
+  return !files_by_fit.empty() && files_by_fit.rbegin()->second.size() == 1 ? files_by_fit.rbegin()->second[0] : "";
+}
+
+}  // namespace harness
