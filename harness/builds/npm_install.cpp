@@ -7,6 +7,7 @@
 
 #include "harness/process/shell.h"
 #include "harness/support/hash_text.h"
+#include "harness/support/limited_json.h"
 #include "harness/support/whole_file.h"
 
 namespace harness {
@@ -47,7 +48,7 @@ NpmInstall::NpmInstall(const std::string& command, const std::string& folder, co
   if (!is_plain_npm_ci(command)) return;
   const auto text_of = [&](const char* name) { return whole_file((fs::path(folder) / name).string()).value_or(""); };
   const std::string lock = text_of("npm-shrinkwrap.json") + text_of("package-lock.json");
-  const json package = json::parse(text_of("package.json"), nullptr, false);
+  const json package = json_or_discarded(text_of("package.json"));
   // Links lead to the project's own packages, which npm also prepares, and a local archive may be a build output.
   const bool has_local_packages =
       lock.find("\"link\": true") != std::string::npos || lock.find("\"file:") != std::string::npos;
@@ -76,7 +77,7 @@ void remove_packed(const std::string& folder) {
     const fs::path& path = at->path();
     if (path.filename() == "node_modules" || path.filename() == ".git") at.disable_recursion_pending();
     if (path.filename() != "package.json") continue;
-    const json package = json::parse(whole_file(path.string()).value_or(""), nullptr, false);
+    const json package = json_or_discarded(whole_file(path.string()).value_or(""));
     if (!package.is_object()) continue;
     for (const char* part : dependency_fields) {
       const json packages = package.value(part, json::object());

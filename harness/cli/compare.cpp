@@ -28,6 +28,7 @@
 #include "harness/screens/machines_table.h"
 #include "harness/screens/verdict_screen.h"
 #include "harness/screens/versions_table.h"
+#include "harness/stats/rank_sum.h"
 #include "harness/text/json.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
@@ -48,6 +49,34 @@ std::tuple<std::string, std::string, std::string> key_of(const ComparedSeries& r
 // The time by the other clock needs another name.
 std::string metric_of(const Series& s) { return s.metric == "time" && !s.primary ? s.clock + " time" : s.metric; }
 
+// Whole counts, such as allocations, need no decimals.
+std::string median_text(double median, const Series& s) {
+  Quantity shown = quantity(median, shown_unit(s));
+  const bool is_whole_count = s.kind == MetricKind::count && median == std::round(median) && std::abs(median) < 1000;
+  if (is_whole_count) shown.number = fmt::format("{}", median);
+  return shown.text();
+}
+
+// Returns the change and its interval. From or to zero, there's no percentage, so they're amounts.
+std::pair<std::string, std::string> change_cells(const ComparedSeries& r) {
+  const Series& s = r.head.series;
+  if (std::isinf(r.change.estimate)) {
+    const auto amount = [&](double x) { return (x < 0 ? "-" : "+") + with_unit(std::abs(x), shown_unit(s)); };
+    const stats::Interval shift = stats::shift_interval(r.base.per_launch, r.head.per_launch, 0.025);
+    return {amount(r.head.median - r.base.median),
+            std::isfinite(shift.lo) ? fmt::format("[{}, {}]", amount(shift.lo), amount(shift.hi)) : unknown_interval};
+  }
+  const bool turned = s.better == Better::more;
+  const auto bound = [&](double x) {
+    return std::isfinite(x) ? change_text(x, s, r.base.median) : std::string((x < 0) != turned ? "-inf" : "inf");
+  };
+  const bool is_known = std::isfinite(r.change.lo) || std::isfinite(r.change.hi) || r.change.lo == r.change.hi;
+  return {std::isfinite(r.change.estimate) ? change_text(r.change.estimate, s, r.base.median) : "-",
+          is_known ? fmt::format("[{}, {}]", bound(turned ? r.change.hi : r.change.lo),
+                                 bound(turned ? r.change.lo : r.change.hi))
+                   : unknown_interval};
+}
+
 void print_text(const ComparedRuns& c) {
   fmt::print("base   {}\nhead   {}\n", visible(c.base.label), visible(c.head.label));
   for (const Finding& f : c.findings) fmt::print("{}", finding_line(f));
@@ -56,26 +85,24 @@ void print_text(const ComparedRuns& c) {
   std::vector<std::vector<std::string>> rows;
   for (const ComparedSeries& r : c.rows) {
     const Series& s = r.head.series;
-    const bool turned = s.better == Better::more;
-    const auto bound = [&](double x) {
-      return std::isfinite(x) ? change_text(x, s, r.base.median) : std::string((x < 0) != turned ? "-inf" : "inf");
-    };
-    const bool is_known = std::isfinite(r.change.lo) || std::isfinite(r.change.hi) || r.change.lo == r.change.hi;
-    const RowValues values = row_values(r.base.median, r.head.median, r.change.estimate, s);
-    rows.push_back({s.benchmark + (metrics[key_of(r)] > 1 ? " [" + metric_of(s) + "]" : ""),
-                    s.impl == own_impl ? "" : s.impl, s.lane, values.base.text(), values.head.text(),
-                    std::isfinite(r.change.estimate) ? change_text(r.change.estimate, s, r.base.median) : "-",
-                    is_known ? fmt::format("[{}, {}]", bound(turned ? r.change.hi : r.change.lo),
-                                           bound(turned ? r.change.lo : r.change.hi))
-                             : unknown_interval,
-                    fmt::format("{} | {}", r.base.per_launch.size(), r.head.per_launch.size()),
-                    r.verdict == VerdictKind::slower || r.verdict == VerdictKind::faster
-                        ? text_of(r.verdict)
-                        : verdict_word(text_of(r.verdict))});
+    const auto [change, interval] = change_cells(r);
+    rows.push_back(
+        {s.benchmark + (metrics[key_of(r)] > 1 ? " [" + metric_of(s) + "]" : ""), s.impl == own_impl ? "" : s.impl,
+         s.lane, median_text(r.base.median, s), median_text(r.head.median, s), change, interval,
+         fmt::format("{} | {}", r.base.per_launch.size(), r.head.per_launch.size()),
+         r.verdict == VerdictKind::slower || r.verdict == VerdictKind::faster ? text_of(r.verdict)
+                                                                              : verdict_word(text_of(r.verdict))});
   }
-  const std::vector<Column> columns = {
-      {"benchmark"},    {"implementation", false, true}, {"platform", false, true}, {"base", true}, {"head", true},
-      {"change", true}, {"95 % interval", true},         {"processes", true, true}, {"looks"}};
+  const bool has_one_process = std::ranges::count(c.findings, notices::one_process.code, &Finding::code) > 0;
+  const std::vector<Column> columns = {{"benchmark"},
+                                       {"implementation", false, true},
+                                       {"platform", false, true},
+                                       {"base", true},
+                                       {"head", true},
+                                       {"change", true},
+                                       {"95 % interval", true},
+                                       {has_one_process ? "values" : "processes", true, true},
+                                       {"looks"}};
   fmt::print("\n{}", rows.empty() ? "" : table(columns, rows));
 
   for (const std::string& name : c.only_base) fmt::print("only in base  {}\n", visible(name));
@@ -265,8 +292,9 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
       if (!options->pair.empty()) throw Error(Exit::usage, "--pair compares two benchmarks; name one or two files");
       VersionsFound found{.names = {options->head}, .compared = {}};
       found.names.insert(found.names.end(), options->more.begin(), options->more.end());
+      const StoredRun first = find_run(db, options->base);  // A pipe can only be read once.
       for (const std::string& name : found.names) {
-        StoredRun base = find_run(db, options->base), head = find_run(db, name);
+        StoredRun base = first, head = find_run(db, name);
         match_single_benchmarks(base, head);
         found.compared.push_back(
             compare_runs(std::move(base), std::move(head), filter, limit, found.names.size(), metrics));

@@ -11,6 +11,7 @@
 #include "harness/config/config.h"
 #include "harness/formats/format.h"
 #include "harness/pairing/process_launcher.h"
+#include "harness/process/interrupt.h"
 #include "harness/runs/history_branch.h"
 #include "harness/store/exported_code_hashes.h"
 #include "harness/store/journal.h"
@@ -89,6 +90,7 @@ class Reader {
   const std::vector<Session>& sessions() const { return all_; }
 
   Record record_of(const Session& session) {
+    throw_if_interrupted();
     Record record;
     record.session = session;
     for (const Session& s : all_) {

@@ -4,6 +4,7 @@
 #include <xxhash.h>
 
 #include <algorithm>
+#include <chrono>
 #include <filesystem>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -15,6 +16,7 @@
 #include "harness/cli/verb.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
+#include "harness/formats/input_file.h"
 #include "harness/git/commit_names.h"
 #include "harness/git/commits.h"
 #include "harness/git/git.h"
@@ -119,7 +121,9 @@ void complete(Record& record, const std::string& path, const Measured& measured)
   }
   if (!named_configuration().empty()) s.details = with_configuration(s.details, named_configuration());
   s.uuid = identity_of(record);
-  if (s.started_ns == 0) {
+  if (s.started_ns == 0 && is_input_stream(path)) {
+    s.started_ns = std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
+  } else if (s.started_ns == 0) {
     s.started_ns = changed_ns(path);
     record.findings.push_back(notices::time_of_file(""));
   }
@@ -277,7 +281,8 @@ std::string format_help() {
 
 VERB("import", "Read results of other benchmark tools", [](App app) {
   auto options = std::make_shared<Options>();
-  app.add_option("files", options->files, "result files, or the folder of criterion or asv").required();
+  app.add_option("files", options->files, "result files, - for standard input, or the folder of criterion or asv")
+      .required();
   app.add_option("--format", options->format, format_help());
   app.add_option("--label", options->label, "name of the build that was measured");
   app.add_option("--commit", options->commit, "commit that was measured; inside a repository, its time is looked up");

@@ -22,6 +22,7 @@
 #include "harness/init/agent_skill.h"
 #include "harness/init/gitignore.h"
 #include "harness/init/gitlab_file.h"
+#include "harness/init/likely_scripts.h"
 #include "harness/init/project_tests.h"
 #include "harness/init/recipe_text.h"
 #include "harness/init/releases.h"
@@ -102,7 +103,7 @@ constexpr const char* config_file = "bench.toml";
 constexpr const char* ignore_file = ".gitignore";
 
 struct Options {
-  std::string suite, ci, releases, sha256, sources;
+  std::string suite, kind, ci, releases, sha256, sources;
   std::vector<std::string> build, artefacts, cmake_arguments;
   bool force = false, no_ci = false, only_ci = false, agents = false, quiet = false;
 };
@@ -199,8 +200,9 @@ Recipe recipe_of(const Options& options) {
   // Otherwise, bench.toml has other commands than those that init tries.
   if (options.build.empty() && !options.only_ci)
     search.build_shared = [&](const auto& commands, const auto& products) { return shared.run(commands, products); };
-  Recipe recipe =
-      options.suite.empty() ? recipe_here(search) : recipe_for_command(options.suite, options.build, search);
+  Recipe recipe = options.suite.empty()
+                      ? recipe_here(search)
+                      : recipe_for_command(options.suite, options.build, search, Word<SuiteKind>::find(options.kind));
   if (!options.suite.empty() && recipe.suites.size() == 1) keep_name(recipe.suites[0], options.suite);
   if (!options.build.empty()) recipe.commands = options.build;
   if (recipe.problem().empty()) shared.keep_for(recipe.commands);
@@ -306,18 +308,31 @@ void refuse_files_that_are_there(const std::vector<std::string>& files, const st
   }
 }
 
+// Returns a line for each script that may be the project's own benchmark.
+std::string script_suggestions(const Options& options, bool needs_force) {
+  std::string lines;
+  for (const std::string& command : options.suite.empty() ? likely_script_commands() : std::vector<std::string>()) {
+    lines += fmt::format("  swarmperf init{}{} --suite {}\n", needs_force ? " --force" : "",
+                         options.no_ci ? " --no-ci" : "", visible(quoted(command)));
+  }
+  return lines;
+}
+
 void tell_next(const Recipe& recipe, const Options& options) {
   if (!recipe.sure && !options.only_ci) {
+    if (const std::string lines = script_suggestions(options, true); !lines.empty())
+      return fmt::print("\nnothing can be measured yet, but the project seems to have a benchmark script\n\nnext\n{}",
+                        lines);
     fmt::print(
         "\nnothing can be measured yet\n\nnext\n  swarmperf init --force{} --suite 'COMMAND'\n\n"
-        "COMMAND is a program or script whose run time matters, or one that prints METRIC name=value\n",
+        "COMMAND is your benchmark script, or a program whose run time matters\n",
         options.no_ci ? " --no-ci" : "");
     return;
   }
   std::vector<std::string> open;
   for (const FoundSuite& suite : recipe.suites) {
     for (const PrintedNumbers::Number& number : suite.numbers) {
-      if (!number.better) open.push_back(number.name);
+      if (!number.better) open.push_back(visible(number.name));
     }
   }
   if (!open.empty() && !options.only_ci) {
@@ -373,6 +388,8 @@ Exit write_skill(const Options& options) {
 Exit init(const Options& options) {
   if (options.agents) return write_skill(options);
   if (options.no_ci && options.only_ci) throw Error(Exit::usage, "--no-ci and --only-ci leave nothing to write");
+  if (!options.kind.empty() && options.suite.empty())
+    throw Error(Exit::usage, "--kind describes the command of --suite; give both");
   const Here place = here();
   const Ci ci = options.ci.empty() ? ci_here() : options.ci == "gitlab" ? Ci::gitlab : Ci::github;
   const JobFile job = file_of_job(ci, place.root, place.inside);
@@ -398,6 +415,8 @@ Exit init(const Options& options) {
     for (const std::string& part : recipe.left_out) obstacle += "\nalso found " + part;
     if (("\n" + git("submodule status --recursive", place.root).output).find("\n-") != std::string::npos)
       obstacle += "\nsome submodules are empty; fetch them: git submodule update --init --recursive";
+    if (const std::string lines = script_suggestions(options, options.force); !lines.empty())
+      obstacle += "\nthe project seems to have a benchmark script; to try it:\n" + lines.substr(0, lines.size() - 1);
     throw Error(Exit::build,
                 fmt::format("found {}, but nothing to measure, and wrote nothing: {}\nonce that's fixed, run swarmperf "
                             "init again; if it's built or started in another way: swarmperf init --build 'make bench' "
@@ -449,8 +468,12 @@ Exit init(const Options& options) {
 VERB("init", "Set up this project: bench.toml and CI", [](App app) {
   auto options = std::make_shared<Options>();
   app.add_option("--suite", options->suite,
-                 "what to measure: a command that runs benchmarks, a program or script whose run time matters, or one "
-                 "that prints METRIC name=value (default: the benchmarks that init finds)");
+                 "what to measure: a command that runs benchmarks, a script that prints its own results, or a program "
+                 "whose run time matters (default: the benchmarks that init finds)");
+  app.add_option("--kind", options->kind,
+                 "with --suite: command times the whole program, and metric compares the figures that it prints "
+                 "(default: judged by its output)")
+      .one_of({"command", "metric"});
   app.add_option("--build", options->build, "a command that builds the project; repeatable (default: as init finds it)")
       .repeatable();
   app.add_option("--artefact", options->artefacts, "a file that the build has to make (optional); repeatable")

@@ -59,8 +59,11 @@ void report_lack_of_memory_on_terminate() {
 
 // What was printed may not have arrived. Who closed a pipe, as head does, has read what he wanted.
 int output_failed(int error) {
-  return error == EPIPE ? int(Exit::unread)
-                        : fail(Exit::usage, fmt::format("cannot write to standard output: {}", std::strerror(error)));
+  if (error == EPIPE) return int(Exit::unread);
+  const bool is_full = error == ENOSPC || error == EDQUOT;
+  return fail(is_full ? Exit::store : Exit::usage,
+              fmt::format("cannot write to standard output: {}{}", std::strerror(error),
+                          is_full ? "; free some space, or write to another disk" : ""));
 }
 
 // The number in "#9", as `log` shows a session; commands that are about sessions get it without the sign, too. Else "".

@@ -19,6 +19,9 @@
 #include "harness/cli/trend_screen.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
+#include "harness/formats/format.h"
+#include "harness/formats/input_file.h"
+#include "harness/formats/json_records.h"
 #include "harness/git/commits.h"
 #include "harness/process/gbench_json.h"
 #include "harness/process/machine.h"
@@ -28,7 +31,6 @@
 #include "harness/store/liveness.h"
 #include "harness/store/readable_file.h"
 #include "harness/support/error.h"
-#include "harness/support/whole_file.h"
 #include "harness/text/json.h"
 #include "harness/text/metric_direction.h"
 #include "harness/text/plural.h"
@@ -78,17 +80,11 @@ void add_series(const std::string& file, const json& from, SeriesByName& series)
 SeriesByName read_series(const std::vector<std::string>& files) {
   SeriesByName series;
   for (const std::string& file : files) {
-    const auto text = whole_file(file);
-    if (!text) refuse(file, "the file cannot be opened");
     json document;
     try {
-      document = json::parse(*text);
-    } catch (const json::exception&) {
-      try {
-        document = json::parse(without_bare_numbers(*text));  // Python writes NaN and Infinity
-      } catch (const json::exception& error) {
-        refuse(file, error.what());
-      }
+      document = parse_json(without_bare_numbers(read_input_file(file)));  // Python writes NaN and Infinity
+    } catch (const BadFormat& error) {
+      refuse(file, error.what());
     }
     if (document.is_array()) {
       for (const json& one : document) add_series(file, one, series);

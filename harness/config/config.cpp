@@ -23,7 +23,7 @@ namespace fs = std::filesystem;
 
 // Says which key needs another kind, or returns "".
 std::string misplaced_key(TomlReader& reader, SuiteKind kind) {
-  for (const char* key : {"better", "exact", "unit"}) {
+  for (const char* key : {"better", "exact", "figures", "file", "unit"}) {
     if (kind != SuiteKind::metric && reader.find(key) != nullptr)
       return fmt::format(R"({} works only with kind = "metric")", key);
   }

@@ -5,14 +5,21 @@
 #include <algorithm>
 #include <regex>
 
+#include "harness/config/number_pattern.h"
 #include "harness/support/error.h"
+#include "harness/support/input_limits.h"
 #include "harness/text/unicode_normalization.h"
 
 namespace harness {
 namespace {
 
 std::regex pattern_of(const std::string& text) {
-  if (text.starts_with("re:")) {
+  const bool is_expression = text.starts_with("re:");
+  if (is_expression ? exceeds_pattern_limits(text.substr(3)) : text.size() > longest_name + 3) {
+    throw Error(Exit::usage, fmt::format("the pattern '{}...' {}", text.substr(0, 40), pattern_size_problem(text)),
+                Setting::filter);
+  }
+  if (is_expression) {
     try {
       return std::regex(text.substr(3));
     } catch (const std::regex_error& error) {

@@ -1,6 +1,7 @@
 // Reads a [[suite]] with kind = "metric": which printed numbers are compared, and whether less or more is better.
 #include "harness/config/number_pattern.h"
 #include "harness/config/toml_reader.h"
+#include "harness/process/scripts/figure_pattern.h"
 
 namespace harness {
 namespace {
@@ -15,6 +16,19 @@ Better better_of(const TomlReader& reader, const toml::node& node) {
   return *better;
 }
 
+std::vector<PrintedNumbers::Figure> read_figures(TomlReader& reader) {
+  constexpr const char* usage = R"(figures needs the unit of each figure, such as { "parse large" = "ms" })";
+  const toml::node* const node = reader.find("figures");
+  if (node == nullptr) return {};
+  if (!node->is_table() || node->as_table()->empty()) reader.fail(node->source(), usage);
+  std::vector<PrintedNumbers::Figure> figures;
+  for (const auto& [name, unit] : *node->as_table()) {
+    if (!unit.is_string() || name.empty()) reader.fail(unit.source(), usage);
+    figures.push_back({std::string(name.str()), unit.value_or(std::string())});
+  }
+  return figures;
+}
+
 }  // namespace
 
 PrintedNumbers read_printed_numbers(TomlReader& reader) {
@@ -22,8 +36,14 @@ PrintedNumbers read_printed_numbers(TomlReader& reader) {
   numbers.unit = reader.text("unit", numbers.unit);
   numbers.is_exact = reader.flag("exact", false);
   numbers.pattern = reader.text("pattern", "");
-  if (const std::string problem = pattern_problem(numbers.pattern, "loss: (\\S+)"); !problem.empty())
+  if (const std::string problem = figure_pattern_problem(numbers.pattern); !problem.empty())
     reader.fail(reader.find("pattern")->source(), "pattern " + problem);
+  numbers.file = reader.text("file", "");
+  numbers.figures = read_figures(reader);
+  const bool finds_one_number = !numbers.pattern.empty() && parse_figure_pattern(numbers.pattern).name == 0;
+  if (finds_one_number && !numbers.figures.empty())
+    reader.fail(reader.find("pattern")->source(),
+                R"(with figures, pattern has to capture a name, too: '(\w+) took (\S+)')");
   const toml::node* better = reader.find("better");
   if (better == nullptr) return numbers;
   const toml::table* per_number = better->as_table();
@@ -31,7 +51,7 @@ PrintedNumbers read_printed_numbers(TomlReader& reader) {
     numbers.all[0].better = better_of(reader, *better);
     return numbers;
   }
-  if (!numbers.pattern.empty()) reader.fail(better->source(), "a pattern finds one number, so better is one word");
+  if (finds_one_number) reader.fail(better->source(), "a pattern finds one number, so better is one word");
   if (per_number->empty()) reader.fail(better->source(), invalid_better_message);
   numbers.all.clear();
   for (const auto& [name, word] : *per_number)

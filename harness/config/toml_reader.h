@@ -12,11 +12,16 @@
 
 #include "harness/config/config.h"
 #include "harness/support/error.h"
+#include "harness/support/input_limits.h"
 
 namespace harness {
 
 // Throws Error(usage) on text that is no TOML.
 inline toml::table parse_toml(const std::string& text, const std::string& path) {
+  if (text.size() > most_file_mib << 20)
+    throw Error(Exit::usage, fmt::format("{}: the file is larger than the limit of {} MiB", path, most_file_mib));
+  if (const auto line = too_deep_toml_line(text))
+    throw Error(Exit::usage, fmt::format("{}:{}: it's nested more than {} levels deep", path, *line, deepest_nesting));
   try {
     return toml::parse(text);
   } catch (const toml::parse_error& error) {

@@ -10,6 +10,9 @@
 
 #include "harness/config/config.h"
 #include "harness/support/error.h"
+#include "harness/support/trimmed.h"
+#include "harness/text/foreign_unit.h"
+#include "harness/text/rate.h"
 
 namespace harness {
 namespace {
@@ -19,8 +22,12 @@ std::pair<double, std::string> number_and_unit(const std::string& text) {
   char* end = nullptr;
   const double value = std::strtod(text.c_str(), &end);
   if (end == text.c_str() || !std::isfinite(value)) return {NAN, ""};
-  while (*end == ' ') ++end;
-  return {value, end};
+  std::string_view unit = end;
+  // Text that's copied from a page may have a no-break space.
+  for (const std::string_view space : {"\u00a0", "\u202f"}) {
+    if (unit.starts_with(space)) unit.remove_prefix(space.size());
+  }
+  return {value, trimmed(unit, " ")};
 }
 
 }  // namespace
@@ -34,27 +41,38 @@ double parse_share(const std::string& text, const std::string& what) {
 }
 
 double parse_seconds(const std::string& text, const std::string& what) {
-  const auto [value, unit] = number_and_unit(text);
-  const double scale = unit == "s" ? 1 : unit == "m" ? 60 : unit == "h" ? 3600 : unit == "ms" ? 0.001 : 0;
-  if (scale == 0 || !(value > 0)) {
+  double seconds = 0;
+  std::string rest = text;
+  do {  // Durations are printed in two parts, as in "1 m 30 s".
+    const auto [value, after] = number_and_unit(rest);
+    const std::size_t end = std::min(after.find_first_of(" 0123456789"), after.size());
+    const std::string word = after.substr(0, end);
+    const std::optional<Seconds> unit = seconds_in(word == "m" ? "min" : word);
+    seconds += unit && value >= 0 ? value * unit->times / unit->by : NAN;
+    rest = trimmed(after.substr(end), " ");
+  } while (!rest.empty() && seconds >= 0);
+  if (!(seconds > 0))
     throw Error(Exit::usage, fmt::format("{} '{}': expected a time with its unit, such as 90s or 5m", what, text));
-  }
   constexpr double century_s = 3.2e9;  // in nanoseconds still a number
-  return std::min(value * scale, century_s);
+  return std::min(seconds, century_s);
 }
 
 Minimum parse_minimum(const std::string& text, const std::string& what) {
-  static const std::map<std::string, Minimum> units = {
-      {"", {1, "count"}},     {"s", {1, "time"}},  {"ms", {1e-3, "time"}},   {"us", {1e-6, "time"}},
-      {"ns", {1e-9, "time"}}, {"B", {1, "bytes"}}, {"KiB", {1024, "bytes"}}, {"MiB", {1048576, "bytes"}}};
-  const auto [value, unit] = number_and_unit(text);
-  const auto found = units.find(unit);
-  if (found == units.end() || !(value > 0)) {
-    throw Error(Exit::usage, fmt::format("{} '{}': expected a counter's number, or a time or a size with its unit (s, "
-                                         "ms, us, ns, B, KiB, MiB), such as 20ns",
+  static const std::map<char, double> prefixes = {{'k', 1e3}, {'M', 1e6}, {'G', 1e9}};
+  auto [value, written] = number_and_unit(text);
+  // Large counts and rates are printed as "12 k", "12 k/s" or "12 k rows/s".
+  if (prefixes.contains(written[0]) && (written.size() == 1 || written[1] == '/' || written[1] == ' ')) {
+    value *= prefixes.at(written[0]);
+    written = trimmed(written.substr(1), " ");
+  }
+  const ForeignUnit unit = foreign_unit(written);
+  const bool is_known = written.empty() || has_ratios(unit.kind) || is_rate(written) || written.ends_with("/op");
+  if (!is_known || !(value > 0)) {
+    throw Error(Exit::usage, fmt::format("{} '{}': expected a counter's number, or a time, a size or a rate with its "
+                                         "unit, such as 20ns, 4KiB or 100/s",
                                          what, text));
   }
-  return {value * found->second.value, found->second.kind};
+  return {unit.in_base(value), unit.kind};
 }
 
 std::string did_you_mean(const std::string& word, const std::vector<std::string>& candidates) {

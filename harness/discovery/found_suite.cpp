@@ -18,6 +18,8 @@ SuiteSpec spec_of(const FoundSuite& suite) {
   spec.kind = suite.kind;
   spec.command = command_arguments(suite.command, !is_whole_program(suite.kind));
   spec.prefix = suite.prefix;
+  spec.numbers.figures = suite.figures;
+  spec.numbers.file = suite.result_file;
   return spec;
 }
 

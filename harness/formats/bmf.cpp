@@ -13,7 +13,9 @@
 #include "harness/formats/skipped_records.h"
 #include "harness/model/notices.h"
 #include "harness/model/platforms.h"
+#include "harness/process/scripts/bencher_format.h"
 #include "harness/stats/summary.h"
+#include "harness/text/file_text.h"
 #include "harness/text/printable_text.h"
 
 namespace harness::bmf_format {
@@ -21,21 +23,6 @@ namespace {
 
 constexpr const char* lane = "native";
 constexpr double coverage = 0.95;
-
-struct Measure {
-  const char *name, *metric, *unit;
-};
-// Bencher's built-in measures, with the unit it gives each.
-constexpr Measure measures[] = {{"latency", "time", "ns"},
-                                {"throughput", "items_per_second", "ops/s"},
-                                {"build-time", "build_time", "s"},
-                                {"file-size", "file_size", "B"}};
-
-// Measures go by slug or by name: "file-size" is "File Size".
-std::string slug_of(std::string measure) {
-  for (char& c : measure) c = c == ' ' || c == '_' ? '-' : c >= 'A' && c <= 'Z' ? char(c + 32) : c;
-  return measure;
-}
 
 // One benchmark, with the metric that a measure of Bencher's is here. The first measure is primary, or latency.
 std::vector<Sample> read_benchmark(const std::string& name, const json& measures_of, const std::string& where,
@@ -50,10 +37,9 @@ std::vector<Sample> read_benchmark(const std::string& name, const json& measures
     left_out.attempt(place, [&] {
       ForeignUnit unit = foreign_unit("1");
       std::string metric_name = measure;
-      for (const Measure& known : measures) {
-        if (slug_of(measure) != known.name) continue;
-        unit = foreign_unit(known.unit);
-        metric_name = known.metric;
+      if (const BencherMeasure* const known = find_bencher_measure(measure)) {
+        unit = foreign_unit(known->unit);
+        metric_name = known->metric;
       }
       if (const auto other = measured.find(metric_name); other != measured.end())
         throw BadFormat(fmt::format("{}it has the same metric as \"{}\"; remove one of them", place, other->second));
@@ -71,31 +57,8 @@ std::vector<Sample> read_benchmark(const std::string& name, const json& measures
   return samples;
 }
 
-// Converts version 1. The parameters become part of the name, and a measure's metrics may have any names.
-json without_parameters(json document) {
-  if (!document.is_object()) return document;
-  json converted = json::object();
-  for (const auto& [benchmark, variants] : document.items()) {
-    if (!variants.is_array()) converted[benchmark] = variants;
-    for (const json& variant : variants.is_array() ? variants : json::array()) {
-      std::string name = benchmark;
-      const json parameters = variant.value("parameters", json::object());
-      for (const auto& [key, value] : parameters.items())
-        name += "/" + key + "=" + (value.is_string() ? value.get<std::string>() : value.dump());
-      for (const auto& [measure, given] : member(variant, "measures", name + ": ").items()) {
-        json& metrics = converted[name][measure];  // Like Bencher, this merges entries with equal parameters.
-        metrics.merge_patch(given);
-        for (const char* typical : {"median", "typical", "mean"}) {
-          if (metrics.contains(typical) && !metrics.contains("value")) metrics["value"] = metrics[typical];
-        }
-      }
-    }
-  }
-  return converted;
-}
-
 std::vector<Record> read(const Input& input) {
-  const json document = without_parameters(parse_json(input.text));
+  const json document = without_bencher_parameters(parse_json(input.text));
   if (!document.is_object()) throw BadFormat("line 1: expected a JSON object with one member per benchmark");
   Record record = import_record(input.path, "unknown machine (Bencher Metric Format)");
   Launch launch = foreign_launch(0, lane);
@@ -118,7 +81,7 @@ std::vector<Record> read(const Input& input) {
 }
 
 std::string measure_name(const Series& series) {
-  for (const Measure& known : measures) {
+  for (const BencherMeasure& known : bencher_measures) {
     if (series.metric == known.metric) return known.name;
   }
   return series.metric;
@@ -130,6 +93,7 @@ double rounded(double value) { return std::stod(fmt::format("{:.15g}", value)); 
 // Of a session with two sides it is head that is reported, and only launches that count. What lane and impl set apart
 // stands behind the name.
 json measures_of(const std::vector<Record>& records) {
+  const FileTextScope for_file;
   struct Values {
     Series series;
     std::vector<double> per_launch;
@@ -164,16 +128,12 @@ json measures_of(const std::vector<Record>& records) {
   return out;
 }
 
-std::string text_of(const json& document) {
-  return document.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
-}
-
-std::string write(const std::vector<Record>& records) { return text_of(measures_of(records)); }
+std::string write(const std::vector<Record>& records) { return exported_json(measures_of(records)); }
 
 std::string write_version_1(const std::vector<Record>& records) {
   json document = measures_of(records);
   for (json& benchmark : document) benchmark = json::array({json{{"measures", benchmark}}});
-  return text_of(document);
+  return exported_json(document);
 }
 
 bool fits(const Input& in) {
@@ -181,7 +141,8 @@ bool fits(const Input& in) {
   if (!has_values || looks_like(in.text, '{', {"\"measurements\""}) || looks_like(in.text, '{', {"\"benches\""}) ||
       looks_like(in.text, '{', {"\"sessions\""}) || looks_like(in.text, '{', {"\"launches\""}))
     return false;
-  return !looks_like(in.text, '{', {"\"reason\""});
+  const bool has_named_values = looks_like(in.text, '{', {"\"name\"", "\"unit\""});
+  return !has_named_values && !looks_like(in.text, '{', {"\"reason\""});
 }
 
 IMPORT({"bmf", "Bencher Metric Format", fits, read});

@@ -5,74 +5,12 @@
 #include <algorithm>
 #include <cmath>
 #include <ctime>
-#include <map>
-#include <set>
 #include <span>
 
 #include "harness/formats/format.h"
 #include "harness/stats/summary.h"
-#include "harness/support/lower_case.h"
-#include "harness/support/trimmed.h"
-#include "harness/text/rate.h"
 
 namespace harness {
-namespace {
-
-const std::map<std::string, double> sizes = {{"b", 1},
-                                             {"byte", 1},
-                                             {"bytes", 1},
-                                             {"kib", 1024.0},
-                                             {"mib", 1048576.0},
-                                             {"gib", 1073741824.0},
-                                             {"tib", 1099511627776.0},
-                                             {"kb", 1e3},
-                                             {"mb", 1e6},
-                                             {"gb", 1e9},
-                                             {"tb", 1e12},
-                                             {"kilobytes", 1e3},
-                                             {"megabytes", 1e6},
-                                             {"gigabytes", 1e9}};
-// What a benchmark does over and over: a rate of it has no other unit than 1/s.
-const std::set<std::string> work = {"1",     "op",         "ops",  "operation", "operations", "iter",
-                                    "iters", "iterations", "loop", "loops",     "iteration"};
-const std::map<char, double> prefixes = {{'k', 1e3}, {'m', 1e6}, {'g', 1e9}};
-
-// How many pieces of work "kops" is; nothing for what is something else.
-std::optional<double> work_in(const std::string& word) {
-  if (work.contains(word)) return 1;
-  const auto prefix = prefixes.find(word.empty() ? ' ' : word[0]);
-  return prefix != prefixes.end() && work.contains(word.substr(1)) ? std::optional(prefix->second) : std::nullopt;
-}
-
-// Mb/s and b/s are bits; mb/s is no unit of bits, and means MB/s.
-bool are_bits(const std::string& written) {
-  return written == "b" || written == "kb" || (written.size() == 2 && written[1] == 'b' && written[0] < 'a');
-}
-
-}  // namespace
-
-ForeignUnit foreign_unit(const std::string& text) {
-  const std::string written = trimmed(text, " \t");
-  const std::string word = lower_case(written);
-  const std::size_t slash = word.rfind('/');
-  const std::string top = trimmed(word.substr(0, slash), " \t");
-  std::optional<Seconds> per;
-  if (slash != std::string::npos) per = seconds_in(trimmed(word.substr(slash + 1), " \t"));
-  const auto time = seconds_in(top);
-  const auto size = sizes.find(top);
-  if (!per) {  // alone, or of one operation, frame, request
-    if (time) return {"s", MetricKind::time, Better::less, time->times, time->by};
-    if (size != sizes.end()) return {"B", MetricKind::bytes, Better::less, size->second};
-    if (word == "%" || word == "percent") return {"1", MetricKind::share, Better::less, 1, 100};
-  } else if (!time) {
-    if (size != sizes.end() && !are_bits(trimmed(written.substr(0, slash), " \t")))
-      return {"B/s", MetricKind::count, Better::more, size->second * per->by, per->times};
-    if (const auto pieces = work_in(top))
-      return {"1/s", MetricKind::count, Better::more, *pieces * per->by, per->times};
-  }
-  const bool faster = !time && is_rate(written);
-  return {written.empty() ? "1" : written, MetricKind::count, faster ? Better::more : Better::less, 1};
-}
 
 std::optional<std::int64_t> parse_time(const std::string& text) {
   std::tm moment{};

@@ -1,4 +1,4 @@
-// Helpers for the readers: convert other tools' units and dates, and make launches from values.
+// Helpers for the readers: convert other tools' dates, and make launches from values.
 #pragma once
 
 #include <cstdint>
@@ -7,22 +7,9 @@
 #include <vector>
 
 #include "harness/model/model.h"
+#include "harness/text/foreign_unit.h"
 
 namespace harness {
-
-struct ForeignUnit {
-  std::string unit;  // s, B, 1, 1/s, or as it was written
-  Word<MetricKind> kind = MetricKind::count;
-  Word<Better> better = Better::less;
-  double factor = 1;  // base = value * factor / divisor, because 1e-9 has no exact double, but 1e9 has
-  double divisor = 1;
-
-  double in_base(double value) const { return value * factor / divisor; }
-};
-
-// "ns/iter", "us", "ops/sec", "MiB", "%" ...; unknown units are kept, as counts. More is better for rates, and less for
-// everything else.
-ForeignUnit foreign_unit(const std::string& text);
 
 // RFC 3339, or "2026-11-22 10:00:00.123"; a time without a zone is taken as UTC. Nanoseconds since 1970.
 std::optional<std::int64_t> parse_time(const std::string& text);

@@ -3,15 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <new>
 #include <nlohmann/json.hpp>
 
+#include "harness/formats/input_file.h"
 #include "harness/formats/json_records.h"
 #include "harness/formats/limits.h"
+#include "harness/formats/lookalike_names.h"
 #include "harness/formats/text_decoding.h"
 #include "harness/formats/unsupported_exports.h"
 #include "harness/model/notices.h"
@@ -39,20 +39,6 @@ std::string names(const std::vector<Format>& formats) {
   return text;
 }
 
-std::string text_of_file(const std::string& path) {
-  errno = 0;
-  std::ifstream file(path, std::ios::binary | std::ios::ate);
-  const auto size = file.tellg();
-  if (!file || size < 0) throw BadFormat(errno != 0 ? std::strerror(errno) : "it cannot be read");
-  if (std::size_t(size) > most_file_mib << 20)
-    throw BadFormat(fmt::format("the file has {} MiB, and the limit is {} MiB; split it", size >> 20, most_file_mib));
-  std::string text(std::size_t(size), '\0');
-  file.seekg(0);
-  file.read(text.data(), size);
-  if (!file) throw BadFormat("the file could not be read to the end");
-  return plain_text(std::move(text));
-}
-
 bool is_large(const std::string& path) {
   std::error_code none;
   const auto size = std::filesystem::file_size(path, none);
@@ -77,13 +63,16 @@ std::optional<std::vector<Record>> read_large(const std::string& path, const std
 const ImportFormat& chosen(const Input& input, const std::string& name) {
   std::vector<const ImportFormat*> fitting;
   for (const ImportFormat& format : import_formats()) {
-    if (name.empty() ? format.fits(input) : format.name == name) fitting.push_back(&format);
+    if (name.empty() ? !format.is_last_resort && format.fits(input) : format.name == name) fitting.push_back(&format);
   }
   const std::string known = names(import_formats());
   if (fitting.empty() && !name.empty())
     throw BadFormat(fmt::format("'{}' is not a known format; choose one of {}", name, known));
   const std::string advice = fitting.empty() ? export_format_advice(input.text) : "";
   if (!advice.empty()) throw BadFormat(advice);
+  for (const ImportFormat& format : import_formats()) {
+    if (fitting.empty() && format.is_last_resort && format.fits(input)) return format;
+  }
   if (fitting.empty())
     throw BadFormat("the format was not recognised; name it with swarmperf import --format: " + known);
   if (fitting.size() > 1) {
@@ -124,7 +113,7 @@ std::vector<Record> read_records(const std::string& path, const std::string& nam
   bool is_converted = false;
   std::error_code none;
   if (!std::filesystem::is_directory(path, none)) {
-    input.text = text_of_file(path);
+    input.text = read_input_file(path);
     is_converted = make_utf8(input.text);
     if (input.text.find_first_not_of(" \t\r\n") == std::string::npos) throw BadFormat("the file is empty");
     check_nesting(input.text);
@@ -138,6 +127,7 @@ std::vector<Record> read_records(const std::string& path, const std::string& nam
   }
   if (is_converted && !records.empty()) records[0].findings.push_back(notices::not_in_utf8(""));
   check_names(records);
+  if (!records.empty() && records[0].session.uuid.empty()) warn_about_lookalike_names(records);
   const bool anything = std::any_of(records.begin(), records.end(), [](const Record& record) {
     return !record.launches.empty() || !record.verdicts.empty();
   });

@@ -34,6 +34,7 @@ struct ImportFormat {
   // Reads files of any size. `fits` only gets their beginning. Formats without this refuse files above most_file_mib
   // (limits.h).
   std::function<std::vector<Record>(std::istream&)> read_large = {};
+  bool is_last_resort = false;  // Files of other formats may fit it, too.
 };
 
 // For files that can be written one session at a time, because a database can be larger than the memory.
@@ -54,8 +55,8 @@ const std::vector<ImportFormat>& import_formats();
 const std::vector<ExportFormat>& export_formats();
 const ExportFormat& export_format(const std::string& name);  // throws BadFormat with a list of all formats
 
-// Reads a file or folder in the format `name`, or if that's "", in the only one that fits. Returns at least one record
-// with a launch or verdict, or throws BadFormat.
+// Reads a file, pipe or folder in the format `name`, or if that's "", in the only one that fits. Returns at least one
+// record with a launch or verdict, or throws BadFormat.
 std::vector<Record> read_records(const std::string& path, const std::string& name);
 
 struct ImportRegistration {

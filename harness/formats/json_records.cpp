@@ -33,6 +33,7 @@ bool looks_like(const std::string& text, char first, std::initializer_list<std::
 }
 
 json parse_json(std::string_view text) {
+  check_nesting(text);
   try {
     return json::parse(text);
   } catch (const json::exception& error) {
@@ -95,6 +96,13 @@ std::string name_of(const json& object, const char* key, const std::string& wher
   std::string name = text_of(object, key, where);
   if (name.empty()) throw BadFormat(fmt::format("{}\"{}\" is empty", where, key));
   return name;
+}
+
+std::string exported_json(const json& document) {
+  std::string text;
+  for (const char c : document.dump(2, ' ', false, json::error_handler_t::replace))
+    text += c == '#' && text.ends_with('#') ? std::string_view("\\u0023") : std::string_view(&c, 1);
+  return text + "\n";
 }
 
 std::string at_record(std::size_t number, const std::string& name) {

@@ -34,6 +34,10 @@ std::string text_of(const json& object, const char* key, const std::string& wher
 double number_of(const json& value, const std::string& where);                       // finite
 std::string name_of(const json& object, const char* key, const std::string& where);  // not empty
 
+// Formats a document for another tool. It may be printed in a CI job, so the "##" of a command such as "##[error]" is
+// written with an escape sequence of JSON.
+std::string exported_json(const json& document);
+
 // "record 3 ('name'): ", the name shortened and printable.
 std::string at_record(std::size_t number, const std::string& name);
 

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "harness/formats/format.h"
 
 namespace harness {
@@ -11,24 +9,8 @@ namespace harness {
 void check_nesting(std::string_view text) {
   const std::size_t first = text.find_first_not_of(" \t\r\n");
   if (first == std::string_view::npos || (text[first] != '{' && text[first] != '[')) return;
-  int depth = 0;
-  bool in_string = false;
-  for (std::size_t at = first; at < text.size(); ++at) {
-    const char c = text[at];
-    if (in_string) {
-      at += c == '\\';
-      in_string = c != '"';
-    } else if (c == '"') {
-      in_string = true;
-    } else if (c == '{' || c == '[') {
-      if (++depth > deepest_nesting)
-        throw BadFormat(fmt::format("line {}: the JSON is nested more than {} levels deep",
-                                    1 + std::count(text.begin(), text.begin() + std::ptrdiff_t(at), '\n'),
-                                    deepest_nesting));
-    } else if (c == '}' || c == ']') {
-      --depth;
-    }
-  }
+  if (const auto line = too_deep_json_line(text))
+    throw BadFormat(fmt::format("line {}: the JSON is nested more than {} levels deep", *line, deepest_nesting));
 }
 
 void check_names(const std::vector<Record>& records) {

@@ -9,7 +9,9 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
+#include "harness/formats/json_records.h"
 #include "harness/text/cause_finding.h"
+#include "harness/text/file_text.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/rate.h"
 #include "harness/text/text.h"
@@ -75,6 +77,7 @@ json result_of(const Verdict& v, const Rule& rule) {
 }
 
 std::string write(const std::vector<Record>& records) {
+  const FileTextScope for_file;
   json results = json::array(), known = json::array();
   for (const Rule& rule : rules) known.push_back({{"id", rule.id}, {"shortDescription", {{"text", rule.text}}}});
   for (const Record& record : records) {
@@ -95,7 +98,7 @@ std::string write(const std::vector<Record>& records) {
   out["$schema"] = "https://json.schemastore.org/sarif-2.1.0.json";
   out["version"] = "2.1.0";
   out["runs"] = json::array({run});
-  return out.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
+  return exported_json(out);
 }
 
 EXPORT({"sarif", "SARIF 2.1.0: findings, with the place in the source", write});

@@ -19,6 +19,7 @@
 #include "harness/process/language.h"
 #include "harness/process/started_program.h"
 #include "harness/support/hash_text.h"
+#include "harness/support/limited_json.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/file_footprints.h"
@@ -119,7 +120,7 @@ bool names_folder_of(const std::string& word, const fs::path& file) {
 // Removes the fields that only people, publishers and package managers read. Installed packages are compared
 // separately.
 std::string without_package_metadata(const std::string& text) {
-  auto package = nlohmann::json::parse(text, nullptr, false);
+  auto package = json_or_discarded(text);
   if (!package.is_object()) return text;
   for (const char* field :
        {"author", "bugs", "contributors", "description", "devDependencies", "files", "funding", "homepage", "keywords",

@@ -14,7 +14,11 @@ namespace {
 
 using harness::SuiteKind;
 
-std::string toml_string(const std::string& text) { return nlohmann::json(text).dump(); }
+std::string toml_string(const std::string& text) {
+  std::string quoted = nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  for (std::size_t at = 0; (at = quoted.find('\x7f', at)) != std::string::npos;) quoted.replace(at, 1, "\\u007f");
+  return quoted;
+}
 
 std::string toml_list(const std::vector<std::string>& items) {
   std::string out = "[";
@@ -55,6 +59,21 @@ std::string better_line(std::vector<harness::PrintedNumbers::Number> numbers) {
                              : "better = " + setting;
 }
 
+std::string script_settings(const FoundSuite& suite) {
+  std::string text = suite.result_file.empty() ? "" : "\nfile = " + toml_string(suite.result_file);
+  if (suite.limit_s > 0) text += fmt::format("\nlimit = \"{:.0f}s\"", suite.limit_s);
+  // With a single figure of unknown direction, one word is enough, because the others keep that of their unit.
+  return suite.numbers.empty() ? text : text + "\n" + better_line(suite.numbers);
+}
+
+// A table ends only at the next heading, so this has to be the suite's last part.
+std::string figures_section(const FoundSuite& suite) {
+  std::string text =
+      "\n\n# Only these results of the script are compared. Add a line for each new scenario.\n[suite.figures]";
+  for (const auto& [name, unit] : suite.figures) text += fmt::format("\n{} = {}", toml_string(name), toml_string(unit));
+  return suite.figures.empty() ? "" : text;
+}
+
 // If there are several suites, each gets its own commands, because an older commit may lack one of the suites.
 void move_builds_to_suites(Recipe& recipe) {
   const auto is_usable = [](const FoundSuite& suite) { return suite.problem.empty(); };
@@ -67,8 +86,8 @@ void move_builds_to_suites(Recipe& recipe) {
 }
 
 constexpr const char* no_suite_comment =
-    R"(# TO CHANGE: nothing can be measured yet. Name a program or script whose run time matters, or one that prints
-# METRIC name=value: swarmperf init --force --suite 'COMMAND'
+    R"(# TO CHANGE: nothing can be measured yet. Name your benchmark script, or a program whose run time matters:
+# swarmperf init --force --suite 'COMMAND'
 )";
 
 std::string command_lines(const FoundSuite& suite) {
@@ -86,8 +105,10 @@ std::string suites_text(const Recipe& recipe) {
     if (!suite.prefix.empty())
       entry +=
           fmt::format("\nprefix = {}  # another suite has benchmarks of the same names", toml_string(suite.prefix));
-    if (suite.kind == SuiteKind::metric) entry += "\n" + better_line(suite.numbers);
+    if (suite.kind == SuiteKind::metric)
+      entry += suite.figures.empty() ? "\n" + better_line(suite.numbers) : script_settings(suite);
     if (!suite.build.empty() && suite.built_by.empty()) entry += "\nbuild = " + toml_list(suite.build);
+    entry += figures_section(suite);
     text += text.empty() ? "" : "\n";
     if (suite.problem.empty()) {
       text += entry + "\n";

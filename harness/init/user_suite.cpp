@@ -16,6 +16,7 @@
 #include "harness/discovery/project_files.h"
 #include "harness/discovery/trial_build.h"
 #include "harness/init/command_name.h"
+#include "harness/init/script_figures.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
 #include "harness/languages/python/init/python_dependencies.h"
@@ -131,13 +132,14 @@ std::string without_numbers(const std::string& text) {
   return out;
 }
 
-Outcome run_with_arguments(const std::string& command, const std::vector<std::string>& extra_arguments) {
+Outcome run_with_arguments(const std::string& command, const std::vector<std::string>& extra_arguments,
+                           double limit_s = trial_limit_s) {
   Command invocation;
   invocation.arguments = command_arguments(command, !extra_arguments.empty());
   invocation.arguments.insert(invocation.arguments.end(), extra_arguments.begin(), extra_arguments.end());
   invocation.output = Command::Keep::whole;
   Limits limits;
-  limits.seconds = trial_limit_s;
+  limits.seconds = limit_s;
   return run(invocation, limits);
 }
 
@@ -164,26 +166,53 @@ std::optional<SuiteKind> tool_that_printed(const Outcome& outcome) {
   return std::nullopt;
 }
 
-// Runs the suite once to detect its kind, judging by its output. Throws Error(usage) if the run fails.
-void detect_kind_by_running(FoundSuite& suite, const std::string& program) {
-  const std::string& command = suite.command;
-  const Outcome outcome = run_with_arguments(command, {});
-  if (outcome.took_too_long)
-    throw Error(Exit::usage, fmt::format("--suite: {} runs for more than {:.0f} s; give one that ends sooner", command,
-                                         trial_limit_s));
+// Throws Error(usage) if the run fails.
+Outcome successful_run(const std::string& command, double limit_s) {
+  Outcome outcome = run_with_arguments(command, {}, limit_s);
+  if (outcome.took_too_long) {
+    throw Error(Exit::usage,
+                fmt::format("--suite: {} runs for more than {:.0f} s; give one that ends sooner{}", command, limit_s,
+                            limit_s == trial_limit_s ? ", or add --kind metric if it prints its own results" : ""));
+  }
   if (const std::string failure = how_it_ended(outcome); !failure.empty())
     throw Error(Exit::usage, fmt::format("--suite: {} fails: {}; if it needs arguments, give them, too: --suite {}",
                                          command, failure, harness::quoted(command + " 1000")));
-  if (const auto kind = tool_that_printed(outcome)) {
-    suite.kind = *kind;
-    return;
-  }
+  return outcome;
+}
+
+// Runs the suite to detect its kind, judging by its output, and returns remarks for the user. Throws Error(usage) if
+// the run fails.
+std::vector<std::string> detect_kind_by_running(FoundSuite& suite, const std::string& program,
+                                                std::optional<SuiteKind> chosen) {
+  const std::string& command = suite.command;
+  const bool is_metric = chosen == SuiteKind::metric;
+  const double limit_s = is_metric ? 10 * trial_limit_s : trial_limit_s;
+  const Outcome outcome = successful_run(command, limit_s);
+  suite.kind = chosen ? *chosen : tool_that_printed(outcome).value_or(SuiteKind::command);
+  if (suite.kind != SuiteKind::metric && (chosen || suite.kind != SuiteKind::command)) return {};
   for (const std::string& name : metric_names(outcome)) suite.numbers.push_back({name, better_by_name(name)});
   if (!suite.numbers.empty()) {
     suite.kind = SuiteKind::metric;
-  } else {
-    suite.kind = !is_machine_code(program) && lists_benchmarks(command) ? SuiteKind::benchmark : SuiteKind::command;
+    return {};
   }
+  // A wrapper of Google Benchmark prints figures, too. Other scripts with figures are spared the flags.
+  const bool may_be_wrapper = !chosen && !is_machine_code(program);
+  const bool has_known_table = outcome.output.find(" Iterations") != std::string::npos;
+  if (may_be_wrapper && has_known_table && lists_benchmarks(command)) {
+    suite.kind = SuiteKind::benchmark;
+    return {};
+  }
+  const auto run_again = [&] { return successful_run(command, limit_s); };
+  std::vector<std::string> remarks = find_script_figures(suite, outcome, run_again, is_metric);
+  if (may_be_wrapper && !has_known_table && suite.figures.empty() && lists_benchmarks(command)) {
+    suite.kind = SuiteKind::benchmark;
+    return {};
+  }
+  if (is_metric && suite.figures.empty()) {
+    remarks.emplace_back(
+        R"(no figure such as "parse: 12.4 ms" was found; add a line to its [[suite]], such as pattern = '(\w+) took (\S+)')");
+  }
+  return remarks;
 }
 
 // Returns the relative path of the project's program that a command starts, even through a wrapper such as nice or env.
@@ -279,7 +308,8 @@ std::optional<SuiteKind> tool_in(const std::vector<std::string>& words) {
   return scripts.empty() ? std::nullopt : std::optional(scripts[0].kind);
 }
 
-Recipe recipe_for_command(const std::string& given, const std::vector<std::string>& build, Search search) {
+Recipe recipe_for_command(const std::string& given, const std::vector<std::string>& build, Search search,
+                          std::optional<SuiteKind> kind) {
   const std::string script_command = command_run_by(split_arguments(given)),
                     command = script_command.empty() ? given : script_command;
   const std::vector<std::string> words = command_arguments(command);
@@ -289,7 +319,7 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
                 fmt::format("--suite: there's no program called {0}; install it, type ./{0} if it's in this folder, or "
                             "sh -c 'COMMAND' for a line of the shell",
                             words[0]));
-  if (const auto tool = tool_in(words)) {
+  if (const auto tool = kind ? std::nullopt : tool_in(words)) {
     Recipe recipe = recipe_for_tool(command, *tool, search);
     if (!build.empty()) {
       recipe.commands = build;
@@ -328,6 +358,11 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
     const std::string error = run_and_get_error(recipe.commands);
     why = error.empty() ? "the build makes no " + program : fmt::format("{} doesn't build: {}", program, error);
   }
+  if (!is_system_program && !fs::exists(program) && kind) {
+    recipe.suites[0].kind = *kind;
+    recipe.remarks.push_back(why + ", so it wasn't tried");
+    return recipe;
+  }
   if (!is_system_program && !fs::exists(program)) {
     recipe.remarks.push_back(
         fmt::format("{}; init assumes that it's a Google Benchmark executable. If it isn't, type this once it's built: "
@@ -335,11 +370,11 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
                     why, harness::quoted(command)));
     return recipe;
   }
-  if (const auto framework = framework_of(program)) {
+  if (const auto framework = kind ? std::nullopt : framework_of(program)) {
     recipe.suites[0].kind = *framework;
   } else {
     search.say("running it once, to see what it measures");
-    detect_kind_by_running(recipe.suites[0], program);
+    append_new(recipe.remarks, detect_kind_by_running(recipe.suites[0], program, kind));
   }
   std::vector<std::string> inferred_directions;
   for (const PrintedNumbers::Number& number : recipe.suites[0].numbers) {

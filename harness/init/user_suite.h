@@ -11,8 +11,10 @@
 namespace setup {
 
 // Returns a recipe with only this suite. The suite is built by the commands in `build`, or else by the project's build
-// system. Throws Error(usage) if the command is invalid or fails.
-Recipe recipe_for_command(const std::string& given, const std::vector<std::string>& build, Search search);
+// system. `kind` is `command` or `metric`, if the user has chosen one. Throws Error(usage) if the command is invalid or
+// fails.
+Recipe recipe_for_command(const std::string& given, const std::vector<std::string>& build, Search search,
+                          std::optional<harness::SuiteKind> kind = {});
 
 // Infers the better direction from a metric's name, if it's unambiguous: less for parse_ms, more for words_per_second.
 std::optional<harness::Better> better_by_name(const std::string& number);

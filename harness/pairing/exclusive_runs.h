@@ -7,6 +7,7 @@
 
 #include "harness/pairing/launcher.h"
 #include "harness/process/resource_collision.h"
+#include "harness/process/scripts/result_file.h"
 
 namespace harness {
 
@@ -16,6 +17,9 @@ inline bool needs_exclusive_run(const Task& task) {
   const auto prepares = [](const Arm* arm) {
     return arm != nullptr && !arm->suite.prepare.empty() && arm->suite.kind != SuiteKind::server;
   };
+  if (task.base_arm != nullptr && task.head_arm != nullptr &&
+      share_result_file(task.base_arm->suite, task.head_arm->suite))
+    return true;
   return task.turns_for == NoSharingReason::collision || prepares(task.base_arm) || prepares(task.head_arm);
 }
 

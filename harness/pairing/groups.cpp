@@ -91,6 +91,7 @@ void balance_groups(std::vector<std::vector<std::size_t>>& groups, std::vector<d
 bool is_indivisible(const Task& task) { return task.base_arm->listing.measures_all || runs_by_test_case(task); }
 
 std::size_t largest_group_of(const Task& task) {
+  if (task.base_arm->listing.measures_all) return std::max(max_group_size, task.base_arm->listing.benchmarks.size());
   if (!runs_by_test_case(task)) return max_group_size;
   const auto count = std::ranges::count(task.base_arm->listing.benchmarks, test_case_of(task.base), test_case_of);
   return std::clamp(std::size_t(count), std::size_t{1}, max_group_size);
@@ -111,8 +112,8 @@ std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tas
       for (group = 0; group < groups.size(); ++group) {
         const Task& first = *tasks[groups[group][0]];
         const bool has_time = is_indivisible(task) || lengths_s[group] + measured_s(task) <= max_length_s;
-        if (can_be_grouped(first) && can_share_launch(first, task) && groups[group].size() < max_group_size && has_time)
-          break;
+        const bool has_room = task.base_arm->listing.measures_all || groups[group].size() < max_group_size;
+        if (can_be_grouped(first) && can_share_launch(first, task) && has_room && has_time) break;
       }
     }
     if (group == groups.size()) {

@@ -155,6 +155,7 @@ Meanwhile notifying_taps(std::vector<Tap*> taps, const Meanwhile& meanwhile) {
 }  // namespace
 
 bool fits_one_core(const Task& task) {
+  if (task.base_arm != nullptr && has_fixed_result_file(task.base_arm->suite)) return false;  // Pairs would share it.
   return !needs_exclusive_run(task) && !is_server(task) && has_own_core(task, false) &&
          (task.head_arm == nullptr || has_own_core(task, true));
 }

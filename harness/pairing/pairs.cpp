@@ -15,6 +15,7 @@
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/pairing/time_left.h"
+#include "harness/pairing/unfair_clock.h"
 #include "harness/stats/summary.h"
 
 namespace harness {
@@ -152,6 +153,7 @@ void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) 
 void record_group_pairs(const Group& group, GroupPairs measured, std::size_t cores, const OnPair& on_pair,
                         Deferred& pending_report) {
   const double cost_s = measured.pair_s / double(cores);
+  const bool is_unfair = separate_if_clock_is_unfair(group, measured.pairs);
   for (std::size_t i = 0; i < group.size(); ++i) {
     PairedTask& task = *group[i];
     const double planned_s = pair_cost_s(task, group.size());
@@ -159,7 +161,14 @@ void record_group_pairs(const Group& group, GroupPairs measured, std::size_t cor
     task.pair_s = cost_s;
     task.together = group.size();
     task.cores = cores;
-    add_pair(task, measured.pairs[i], cores);
+    if (!is_unfair) {
+      add_pair(task, measured.pairs[i], cores);
+      continue;
+    }
+    for (Launch& launch : measured.pairs[i]) {
+      launch.round = std::int64_t(task.pairs.size());
+      set_aside(launch, Aside::repeated, "its clock counted the other version's turns");
+    }
   }
   if (!on_pair) return;
   pending_report.now();  // reports the previous group

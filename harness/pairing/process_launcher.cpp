@@ -64,7 +64,9 @@ Listing list_among_others(const SuiteSpec& suite, const std::vector<std::string>
 }
 
 bool is_calibrated_by_listing(const Task* task) {
-  const auto is_known = [](const Benchmark& b) { return b.single_threaded && b.about_s > 0; };
+  const auto is_known = [&](const Benchmark& b) {
+    return b.single_threaded && (b.about_s > 0 || is_whole_program(task->base_arm->suite.kind));
+  };
   const bool needs_metrics = !task->judged_metric.empty() || !task->base_arm->suite.metrics.empty();
   return task->head_arm != nullptr && is_known(task->base) && is_known(task->head) && !needs_metrics;
 }
@@ -74,8 +76,9 @@ std::vector<Launch> launches_of_listing(std::span<const Task* const> tasks) {
   std::vector<Launch> launches;
   for (const Task* task : tasks) {
     Launch& launch = launches.emplace_back();
-    launch.elapsed_ns =
-        std::int64_t(1e9 * (task->base_arm->listing.start_s / double(tasks.size()) + task->base.about_s));
+    // A script's listing is a complete run.
+    const double own_s = is_whole_program(task->base_arm->suite.kind) ? 0 : task->base.about_s;
+    launch.elapsed_ns = std::int64_t(1e9 * (task->base_arm->listing.start_s / double(tasks.size()) + own_s));
     launch.samples = {{Series{}, 1, {task->base.about_s}}};
   }
   return launches;

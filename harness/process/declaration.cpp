@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "harness/process/google_benchmark.h"
+#include "harness/support/input_limits.h"
 
 namespace harness {
 namespace {
@@ -81,6 +82,7 @@ Benchmark benchmark_of(const json& from, const std::string& threads) {
 }  // namespace
 
 void read_declaration(const std::string& text, Listing& listing) {
+  if (too_deep_json_line(text)) throw std::runtime_error("its declaration is nested too deeply");
   const json declared = json::parse(text);
   if (declared.value("protocol", 0) != 1) throw std::runtime_error("it uses another version of the suite protocol");
   listing.declared = true;

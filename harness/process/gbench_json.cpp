@@ -8,6 +8,8 @@
 #include <set>
 #include <stdexcept>
 
+#include "harness/support/input_limits.h"
+
 namespace harness {
 
 using nlohmann::json;
@@ -108,6 +110,8 @@ bool tell_time_of_operation(Entry& entry, const json& context) {
 
 SuiteOutput parse_gbench_json(const std::string& text) {
   if (text.empty()) throw std::runtime_error("it wrote no results");
+  if (too_deep_json_line(text))
+    throw std::runtime_error("its JSON is nested more than " + std::to_string(deepest_nesting) + " levels deep");
   const json document = json::parse(replace_bare_numbers(text, true), nullptr, false);
   if (document.is_discarded()) {
     const std::size_t last = text.find_last_not_of(" \n\r\t");

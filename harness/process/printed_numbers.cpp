@@ -13,6 +13,7 @@
 
 #include "harness/process/last_words.h"
 #include "harness/process/samples.h"
+#include "harness/process/scripts/figure_pattern.h"
 #include "harness/process/terminal_text.h"
 #include "harness/support/error.h"
 #include "harness/support/trimmed.h"
@@ -100,7 +101,8 @@ std::string last_line_description(const Outcome& outcome) {
 }
 
 std::string value_by_pattern(const std::string& pattern, const Outcome& outcome) {
-  const std::regex expression(pattern);  // it was validated when bench.toml was read
+  const FigurePattern parsed = parse_figure_pattern(pattern);  // It was validated when bench.toml was read.
+  const std::regex expression(parsed.expression);
   const std::vector<std::string> lines = printed_lines(outcome);
   for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
     if (const std::optional<std::string> value = last_match(*line, expression)) return *value;
@@ -110,8 +112,14 @@ std::string value_by_pattern(const std::string& pattern, const Outcome& outcome)
 
 std::string value_by_name(std::string name, const Outcome& outcome) {
   const std::vector<std::string> names = metric_names(outcome);
-  if (names.empty())
-    throw std::runtime_error("it printed no line such as METRIC loss=2.31; " + last_line_description(outcome));
+  if (names.empty()) {
+    const bool has_figures = !script_figures(outcome.output).empty();
+    throw std::runtime_error("it printed no line such as METRIC loss=2.31; " +
+                             (has_figures
+                                  ? "to compare the figures that it does print, remove `better` and `exact`, or "
+                                    "list them under `figures` in bench.toml"
+                                  : last_line_description(outcome)));
+  }
   if (name.empty() && names.size() > 1) {
     throw std::runtime_error(fmt::format(
         "it prints {} numbers: {}; say in bench.toml which of them count, and what is better: better = {{ {} = "

@@ -28,7 +28,8 @@ void refuse_what_is_none(const Sample& sample) {
 
 double scale_to_base(std::string& unit) {
   static const std::map<std::string, std::pair<std::string, double>> known = {
-      {"ns", {"s", 1e-9}},    {"us", {"s", 1e-6}},       {"ms", {"s", 1e-3}},          {"%", {"1", 1e-2}},
+      {"ns", {"s", 1e-9}},    {"us", {"s", 1e-6}},       {"µs", {"s", 1e-6}},
+      {"μs", {"s", 1e-6}},    {"ms", {"s", 1e-3}},       {"%", {"1", 1e-2}},
       {"KiB", {"B", 1024.0}}, {"MiB", {"B", 1048576.0}}, {"GiB", {"B", 1073741824.0}},
   };
   const auto found = known.find(unit);

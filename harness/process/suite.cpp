@@ -26,11 +26,14 @@
 #include "harness/process/resource_collision.h"
 #include "harness/process/same_seed.h"
 #include "harness/process/samples.h"
+#include "harness/process/scripts/result_file.h"
+#include "harness/process/scripts/script_suite.h"
 #include "harness/process/server/server_suite.h"
 #include "harness/process/shared_core.h"
 #include "harness/process/started_program.h"
 #include "harness/process/sweep_barrier.h"
 #include "harness/support/error.h"
+#include "harness/support/input_limits.h"
 #include "harness/support/whole_file.h"
 
 namespace harness {
@@ -54,7 +57,6 @@ std::string printed_warnings(const Outcome& outcome) {
 }
 
 constexpr std::int64_t max_result_bytes = 64 << 20;
-constexpr std::size_t longest_name = 10'000;
 // Google Benchmark then lists nothing, so that all of the output is the program's own.
 constexpr const char* matches_nothing = "--benchmark_filter=^no benchmark has this name$";
 constexpr std::uint64_t max_padding_bytes = 4096;  // a page: what moves the stack by less than the kernel does itself
@@ -218,6 +220,7 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
     return listing;
   }
   if (suite.kind == SuiteKind::metric) {
+    if (std::optional<Listing> of_script = list_script(suite)) return std::move(*of_script);
     listing.lane = "process";
     listing.benchmarks = benchmarks_of_numbers(suite);
     listing.takes_several = listing.measures_all = true;
@@ -333,11 +336,13 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
     if (shares_by_clock) ask_for_waiting(command_, folder_->path);
     return;
   }
-  if (shares_by_clock) load_shared_core_clock(command_, folder_->path);
+  if (shares_by_clock)
+    (suite.kind == SuiteKind::metric ? load_script_clock : load_shared_core_clock)(command_, folder_->path);
   if (!shares_by_clock && request_.compares_clocks) ask_for_waiting(command_, folder_->path);
   if (moves_heap) move_heap(command_, *request_.same_seed, folder_->path);
   if (suite.kind == SuiteKind::metric) {
     command_.output = Command::Keep::with_errors;
+    redirect_result_file(suite, command_, folder_->path);
     return;
   }
   // A suite that declares itself may compare allocators.
@@ -415,6 +420,7 @@ void PreparedLaunch::run_beside(const PreparedLaunch& other) {
 
 void PreparedLaunch::run_after(const PreparedLaunch& other) {
   if (other.folder_) command_.added["SWARMPERF_AFTER"] = other.folder_->path;
+  if (other.folder_) save_result_file(other.suite_, other.folder_->path);
 }
 
 Limits PreparedLaunch::limits() const { return {suite_.limit_s, out_file_, max_result_bytes, {}, suite_.limit_from}; }
@@ -520,13 +526,18 @@ void PreparedLaunch::read_program(const Outcome& outcome, std::span<const Benchm
   entry.real_time_s = double(elapsed_without_waiting_ns(command_, outcome)) * 1e-9;
   entry.cpu_time_s = double(outcome.user_ns + outcome.system_ns) * 1e-9;
   try {
+    Outcome from_file;
+    if (!suite_.numbers.file.empty()) from_file.output = read_result_file(suite_, folder_->path, outcome);
+    const Outcome& reported = suite_.numbers.file.empty() ? outcome : from_file;
     for (const Benchmark& b : benchmarks) {
-      if (suite_.kind == SuiteKind::metric)
-        entry.counters = {{b.metrics.at(0).name, printed_number(suite_, b, outcome)}};
+      if (suite_.kind == SuiteKind::metric) {
+        const auto read = is_script_figure(b) ? script_figure_value : printed_number;
+        entry.counters = {{b.metrics.at(0).name, read(suite_, b, reported)}};
+      }
       std::vector<Sample> samples = samples_of(b, listing_.lane, {entry});
       if (suite_.kind == SuiteKind::metric) {
         for (Sample& sample : samples) {
-          if (sample.series.primary) sample.series.printed = printed_name(suite_, b, outcome);
+          if (sample.series.primary) sample.series.printed = printed_name(suite_, b, reported);
         }
       }
       std::ranges::move(samples, std::back_inserter(launch.samples));

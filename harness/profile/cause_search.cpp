@@ -26,11 +26,13 @@
 #include "harness/profile/native_stack_sampler.h"
 #include "harness/profile/program_stack_sampler.h"
 #include "harness/profile/project_sources.h"
+#include "harness/profile/script_slowdown.h"
 #include "harness/profile/suspect_clues.h"
 #include "harness/profile/wasm_sources.h"
 #include "harness/stats/summary.h"
 #include "harness/support/error.h"
 #include "harness/support/trimmed.h"
+#include "harness/text/rate.h"
 #include "harness/text/step_listener.h"
 #include "harness/text/utf8.h"
 #include "harness/versions/file_footprints.h"
@@ -134,7 +136,7 @@ struct ProfiledCause {
 };
 
 double profiled_run_s(const Slowdown& slowdown) {
-  return std::exp(slowdown.verdict->change.value_or(0)) >= 1.5 ? 0.3 : 0.6;  // A large slowdown needs fewer samples.
+  return time_ratio(*slowdown.verdict) >= 1.5 ? 0.3 : 0.6;  // A large slowdown needs fewer samples.
 }
 
 // Estimates how long it takes to profile both versions once.
@@ -143,7 +145,7 @@ double profile_round_s(const Slowdown& slowdown) {
   const double start_s = start_cost_s(*slowdown.measured);
   if (!has_plain_run(task)) return start_s + 2 * task.measured_s;
   constexpr double min_calls = 2;  // One of them warms up.
-  const double calls_s = min_calls * task.operation_s * (1 + std::exp(slowdown.verdict->change.value_or(0)));
+  const double calls_s = min_calls * task.operation_s * (1 + time_ratio(*slowdown.verdict));
   return std::max(start_s + 2 * profiled_run_s(slowdown), calls_s);
 }
 
@@ -206,7 +208,8 @@ class CauseSearch {
 
   ProfiledCause profile_with(Profiler profiler, const Slowdown& slowdown, Deadline end) {
     const Series& series = slowdown.verdict->series;
-    ProfiledCause result{{series.benchmark, series.lane}, {.ratio = std::exp(slowdown.verdict->change.value_or(0))}};
+    ProfiledCause result{{series.benchmark, series.lane}, {.ratio = profiled_time_ratio(slowdown)}};
+    result.profiles.head.has_untimed_work = is_slowdown_of_script(slowdown);  // It has the other scenarios, too.
     result.profiles.lines_of = [this](bool is_head, const std::string& file) -> const std::vector<std::string>& {
       return sources_[is_head].lines_of(file);
     };
@@ -346,7 +349,9 @@ class CauseSearch {
     // A file that nobody edited may have a good half of the extra time only because the compiler inlines differently.
     constexpr double min_share_in_unedited_file = 0.7;
     const std::vector<std::string>& lines = sources_[1].lines_of(found.file);
-    if (!lines.empty() && found.share < min_share_in_unedited_file && lines == sources_[0].lines_of(found.file))
+    // In a script, such a file may belong to another scenario, whose share varies from run to run.
+    const bool is_doubtful = found.share < min_share_in_unedited_file || is_slowdown_of_script(slowdown);
+    if (!lines.empty() && is_doubtful && lines == sources_[0].lines_of(found.file))
       found = {.missing = NoCause::unclear};
     fill_in_cause(found, cause);
     cause.stacks = heaviest_stacks(profiles, found, cause);
@@ -502,8 +507,9 @@ ProjectSources project_sources_of(const Version& version) {
 
 bool needs_cause(const Verdict& verdict) {
   const Series& series = verdict.series;
+  const bool is_printed_rate = series.lane == process_platform && series.better == Better::more && is_rate(series.unit);
   return shown_as(verdict) == Shown::slower && verdict.confirmed.value_or(false) && verdict.change.value_or(0) > 0 &&
-         series.kind == MetricKind::time && series.primary && series.impl == own_impl;
+         (series.kind == MetricKind::time || is_printed_rate) && series.primary && series.impl == own_impl;
 }
 
 double cause_allowance_s(double spent_s) {
@@ -514,11 +520,12 @@ double cause_allowance_s(double spent_s) {
 
 std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s,
                                const std::vector<Cause>& known) {
-  // A number that a program prints may be the time of any part of that program.
+  // A METRIC line may have any number, such as a time that was measured on another machine.
   std::erase_if(slowdowns, [](const Slowdown& slowdown) {
-    return slowdown.measured->task.head_arm->suite.kind == SuiteKind::metric || only_reports_times(*slowdown.measured);
+    if (slowdown.measured->task.head_arm->suite.kind == SuiteKind::metric) return !is_slowdown_of_script(slowdown);
+    return slowdown.verdict->series.kind != MetricKind::time || only_reports_times(*slowdown.measured);
   });
-  std::ranges::stable_sort(slowdowns, std::greater(), [](const Slowdown& s) { return s.verdict->change.value_or(0); });
+  std::ranges::stable_sort(slowdowns, std::greater(), [](const Slowdown& s) { return time_ratio(*s.verdict); });
   const auto known_cause = [&](const Slowdown& slowdown) {
     return std::ranges::find_if(known, [&series = slowdown.verdict->series](const Cause& cause) {
       return cause.benchmark == series.benchmark && cause.lane == series.lane;

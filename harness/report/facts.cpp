@@ -20,6 +20,7 @@
 #include "harness/stats/contrast.h"
 #include "harness/store/liveness.h"
 #include "harness/text/command_line.h"
+#include "harness/text/file_text.h"
 #include "harness/text/headline.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
@@ -251,6 +252,7 @@ json no_facts(const std::string& headline, const std::string& why) {
 
 json facts_so_far(Store& store, const Session& session, const std::vector<Verdict>& interim,
                   const std::vector<Verdict>& confirmations) {
+  const FileTextScope for_page;
   ReportData report{.store = &store,
                     .sessions = store.sessions(),
                     .measured = {session, store.launches(session.id)},
@@ -295,6 +297,7 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
 }
 
 json facts(Store& store, const ReportOptions& options) {
+  const FileTextScope for_page;
   std::optional<ReportData> found = load_report_data(store, options);
   if (found && found->measured.session.kind == SessionKind::profile) return profile_page(*found);
   if (!found) {
@@ -329,6 +332,7 @@ json facts(Store& store, const ReportOptions& options) {
 
 std::optional<json> facts_of_two(Store& store, const std::string& before, const std::string& after,
                                  const ReportOptions& options) {
+  const FileTextScope for_page;
   const std::vector<Session> sessions = store.sessions();
   const auto commits = two_commits(sessions, before, after);
   if (!commits) return std::nullopt;

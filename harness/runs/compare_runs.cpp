@@ -5,11 +5,13 @@
 #include <limits>
 #include <map>
 #include <set>
+#include <tuple>
 #include <unordered_map>
 #include <unordered_set>
 
 #include "harness/gate/peak_memory.h"
 #include "harness/gate/verdict.h"
+#include "harness/model/figure.h"
 #include "harness/model/notices.h"
 #include "harness/model/platforms.h"
 #include "harness/runs/conditions.h"
@@ -71,6 +73,10 @@ ComparedSeries compare_series_summaries(const SeriesSummary& base, const SeriesS
                                         const gate::Tolerance& tolerance, double error) {
   ComparedSeries row{base, head, {}, VerdictKind::unsure};
   if (compare_exactly(tolerance, row)) return row;
+  const auto is_zero = [](double value) { return value == 0; };
+  // A tolerance is a fraction of the old value, so no interval could ever fit into it.
+  if (std::ranges::all_of(base.per_launch, is_zero) && std::ranges::all_of(head.per_launch, is_zero))
+    return {base, head, {0, 0, 0}, VerdictKind::same};
   const bool ratio = stats::scale_of(base.series.kind) == stats::Scale::ratio;
   const auto scaled = [&](std::vector<double> values) {
     for (double& x : values)
@@ -81,6 +87,10 @@ ComparedSeries compare_series_summaries(const SeriesSummary& base, const SeriesS
   const auto has_repeated_values = [](const SeriesSummary& s) { return s.values > s.per_launch.size(); };
   row.change = (has_repeated_values(base) && has_repeated_values(head) ? stats::level_shift : stats::shift_interval)(
       scaled(base.per_launch), scaled(head.per_launch), error);
+  // Without pairs, nothing ties a value to one of the other version, so the change is that of the medians.
+  const std::vector<double> medians = scaled({base.median, head.median});
+  const double estimate = medians[1] - medians[0];
+  row.change = {std::min(row.change.lo, estimate), estimate, std::max(row.change.hi, estimate)};
   for (double* x : {&row.change.lo, &row.change.estimate, &row.change.hi}) {
     if (ratio && std::abs(*x) > -log_of_zero / 4) *x = std::copysign(std::numeric_limits<double>::infinity(), *x);
   }
@@ -150,6 +160,17 @@ bool has_changed(const ComparedSeries& row, const gate::Tolerance& tolerance) {
              stats::tolerance_on_scale(tolerance.share, row.base.series.kind, row.base.median);
 }
 
+// Puts slower rows first, then those that may be slower, and secondary metrics last. Within each of these groups, the
+// largest change comes first, and rows with nothing but zeros come last.
+std::tuple<int, bool, double, bool> sort_key_of_row(const ComparedSeries& row, const gate::Tolerance& tolerance) {
+  const Figure figure(row.head.series);
+  const double change = row.change.estimate,
+               size = figure.is_ratio() ? change : figure.fraction(change, row.base.median);
+  const bool may_be_slower = row.verdict == VerdictKind::unsure && row.head.series.judged && size >= tolerance.share;
+  const int group = row.verdict == VerdictKind::slower ? 0 : may_be_slower ? 1 : 2;
+  return {group, !is_main_metric(row.head.series), std::isnan(size) ? 0 : -std::abs(size), row.head.median == 0};
+}
+
 // Times and rates depend on the machine. Sizes and counts depend only on the program.
 bool depends_on_machine(const Series& s) { return s.kind == MetricKind::time || is_rate(s.unit); }
 
@@ -183,7 +204,7 @@ std::vector<std::string> unmatched_names(const std::vector<Series>& only, const 
                                          const std::vector<ComparedSeries>& rows) {
   std::unordered_multimap<std::string, const Series*> others;
   for (const Series& s : other_side) others.emplace(benchmark_and_lane(s), &s);
-  std::unordered_set<std::string> compared;
+  std::unordered_set<std::string> compared, listed;
   for (const ComparedSeries& row : rows) compared.insert(benchmark_and_lane(row.head.series));
   std::vector<std::string> out;
   for (const Series& s : only) {
@@ -196,6 +217,7 @@ std::vector<std::string> unmatched_names(const std::vector<Series>& only, const 
     if (compared.contains(benchmark_and_lane(s)) || differs([](const Series& series) { return series.metric; }))
       name += ", " + metric_label(s);
     if (differs([](const Series& series) { return series.clock; })) name += ", " + s.clock + " clock";
+    if (!listed.insert(name + "\n" + s.impl).second) out.pop_back();  // A new benchmark may have several metrics.
   }
   return out;
 }
@@ -258,10 +280,7 @@ ComparedRuns compare_runs(StoredRun base, StoredRun head, const Filter& filter, 
   if (const auto finding = other_metric_finding(only_base, only_head)) c.findings.push_back(*finding);
   c.only_base = unmatched_names(only_base, only_head, c.rows);
   c.only_head = unmatched_names(only_head, only_base, c.rows);
-  std::stable_sort(c.rows.begin(), c.rows.end(), [](const ComparedSeries& a, const ComparedSeries& b) {
-    const bool first = is_main_metric(a.head.series), second = is_main_metric(b.head.series);
-    return first != second ? first : std::abs(a.change.estimate) > std::abs(b.change.estimate);
-  });
+  std::ranges::stable_sort(c.rows, {}, [&](const ComparedSeries& row) { return sort_key_of_row(row, tolerance); });
   if (base.started_ns != 0 && head.started_ns != 0) {
     c.findings.push_back(
         notices::measured_apart("", duration_text(std::abs(double(head.started_ns - base.started_ns)) / 1e9)));

@@ -79,7 +79,7 @@ const Session& before_newest(const std::vector<Session>& runs) {
 
 StoredRun find_run(const std::string& db, const std::string& name) {
   std::error_code ignored_error;
-  if (!name.starts_with("@") && std::filesystem::exists(name, ignored_error)) return from_file(name);
+  if (name == "-" || (!name.starts_with("@") && std::filesystem::exists(name, ignored_error))) return from_file(name);
   if (name == "@blessed") return blessed_run(this_machine().machine_class);
   const auto store = open_sqlite(db, Access::read);
   std::vector<Session> runs = store->sessions();

@@ -1,6 +1,9 @@
 #include "harness/text/file_writer.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <system_error>
@@ -44,6 +47,27 @@ std::FILE* open_output(const fs::path& path, const char* mode) {
 
 bool close_output(std::FILE* file) { return (file == stdout ? std::fflush(file) : std::fclose(file)) == 0; }
 
+// A file without a name disappears with the process, however that ends. Returns null if the file system has none.
+std::FILE* open_unnamed(const fs::path& path) {
+  if (access("/proc/self/fd", X_OK) != 0) return nullptr;  // Without it, the file couldn't get its name.
+  const int file =
+      open(path.has_parent_path() ? path.parent_path().c_str() : ".", O_TMPFILE | O_WRONLY | O_CLOEXEC, 0666);
+  return file < 0 ? nullptr : fdopen(file, "wb");
+}
+
+// Returns false if the file has no name yet, and can't get this one.
+bool give_name(std::FILE* file, const fs::path& path) {
+  struct stat info = {};
+  if (fstat(fileno(file), &info) != 0 || info.st_nlink > 0) return true;
+  unlink(path.c_str());
+  const std::string handle = fmt::format("/proc/self/fd/{}", fileno(file));
+  if (linkat(AT_FDCWD, handle.c_str(), AT_FDCWD, path.c_str(), AT_SYMLINK_FOLLOW) == 0) return true;
+  std::error_code error;  // Some sandboxes forbid links.
+  fs::copy_file(handle, path, error);
+  errno = error.value();
+  return !error;
+}
+
 }  // namespace
 
 bool is_stream(const fs::path& path) {
@@ -58,13 +82,14 @@ FileWriter::FileWriter(fs::path path) : path_(std::move(path)) {
   const fs::file_status old_status = fs::status(path_, ignored);
   const bool is_replaced = !is_stream(path_) && !fs::is_directory(old_status);
   unfinished_ = is_replaced ? fs::path(path_.string() + ".swarmperf-new") : path_;
-  file_ = open_output(unfinished_, "wbe");
+  if (is_replaced) file_ = open_unnamed(path_);
+  if (file_ == nullptr) file_ = open_output(unfinished_, "wbe");
   if (file_ == nullptr && fs::is_regular_file(old_status)) {  // the file may be writable although its folder isn't
     unfinished_ = path_;
     file_ = open_output(unfinished_, "wbe");
   }
   if (file_ == nullptr) throw_write_error(path_, last_write_error());
-  if (unfinished_ != path_ && fs::exists(old_status)) fs::permissions(unfinished_, old_status.permissions(), ignored);
+  if (unfinished_ != path_ && fs::exists(old_status)) fchmod(fileno(file_), mode_t(old_status.permissions()));
 }
 
 FileWriter::~FileWriter() {
@@ -80,6 +105,8 @@ void FileWriter::add(const std::string& text) {
 
 void FileWriter::done() {
   errno = 0;
+  if (unfinished_ != path_ && (std::fflush(file_) != 0 || !give_name(file_, unfinished_)))
+    throw_write_error(path_, last_write_error());
   if (!close_output(std::exchange(file_, nullptr))) throw_write_error(path_, last_write_error());
   if (unfinished_ == path_) return;
   std::error_code error;

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "harness/text/bidi_control.h"
+#include "harness/text/file_text.h"
 #include "harness/text/text.h"
 #include "harness/text/utf8.h"
 
@@ -30,7 +31,7 @@ std::string escaped(std::string_view text, std::string_view allowed) {
   while (!text.empty()) {
     const Character c = first_character(text);
     // GitHub reads ::command:: at the beginning of a line.
-    if ((begins_line && text.starts_with("::")) || starts_with_ci_command(text)) {
+    if (!FileTextScope::is_active() && ((begins_line && text.starts_with("::")) || starts_with_ci_command(text))) {
       out += text[0] == ':' ? "\\:" : "#\\";
     } else if (c.code < 0x80 && allowed.find(char(c.code)) != std::string_view::npos) {
       out += char(c.code);

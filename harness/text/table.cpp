@@ -178,7 +178,9 @@ std::vector<std::string> wrapped(const std::string& text, std::size_t max_width)
     const std::size_t end = std::min(text.find(' ', at), text.size());
     const std::string word = text.substr(at, end - at);
     at = end + 1;
-    if (!line.empty() && width(line) + 1 + width(word) > max_width) {
+    // GitHub would obey a line that begins with "::".
+    const bool may_begin_line = !word.empty() && !word.starts_with("::");
+    if (!line.empty() && may_begin_line && width(line) + 1 + width(word) > max_width) {
       lines.push_back(line);
       line.clear();
     }

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/support/limited_json.h"
+
 namespace harness {
 namespace {
 
@@ -91,7 +93,7 @@ std::string make_rule(const std::string& makefile, const std::string& target) {
 }
 
 std::string npm_script(const std::string& package, const std::string& name) {
-  const auto parsed = nlohmann::json::parse(package, nullptr, false);
+  const auto parsed = json_or_discarded(package);
   if (!parsed.is_object() || !parsed.contains("scripts")) return "";
   const nlohmann::json& scripts = parsed["scripts"];
   std::string commands;

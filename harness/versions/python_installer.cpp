@@ -10,6 +10,7 @@
 
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
+#include "harness/support/limited_json.h"
 #include "harness/support/whole_file.h"
 
 namespace harness {
@@ -30,7 +31,7 @@ std::string repeated_option(const char* option, const std::vector<std::string>& 
 
 // Pipenv only installs the categories that it's asked for, and two of them have other names in its lock file.
 std::string pipenv_categories(const fs::path& lock) {
-  const auto content = nlohmann::json::parse(whole_file(lock).value_or(""), nullptr, false);
+  const auto content = json_or_discarded(whole_file(lock).value_or(""));
   std::string names = "packages,dev-packages";
   if (!content.is_object()) return names;
   for (const auto& category : content.items()) {

@@ -25,6 +25,7 @@
 #include "harness/process/machine.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/step_log.h"
+#include "harness/support/limited_json.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/step_listener.h"
@@ -308,8 +309,7 @@ class IsolationCheck {
   // against such a release.
   bool is_installed_self(const std::string& file) {
     if (!npm_name_) {
-      const auto package =
-          nlohmann::json::parse(repository_.file_of(checkout_, "package.json").value_or(""), nullptr, false);
+      const auto package = json_or_discarded(repository_.file_of(checkout_, "package.json").value_or(""));
       const bool is_named = package.is_object() && package.contains("name") && package["name"].is_string();
       npm_name_ = is_named ? package["name"].get<std::string>() : "";
     }

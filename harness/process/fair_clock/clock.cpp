@@ -1,13 +1,20 @@
 // Replaces clock_gettime(). Steady clocks stop while a thread waits for its processor, so two programs that share a
 // core each measure what they would measure alone. Sleeping and reading files count as usual, and the time of day is
-// unchanged.
+// unchanged unless time_of_day.h applies.
 #include <ctime>
 
 #include "harness/process/fair_clock/clock_readings.h"
 #include "harness/process/fair_clock/thread_time.h"
+#include "harness/process/fair_clock/time_of_day.h"
 #include "harness/process/fair_clock/warm_up_jump.h"
 
 extern "C" __attribute__((visibility("default"))) int clock_gettime(clockid_t clock, timespec* time) noexcept {
+  if (clock == CLOCK_REALTIME && fair_clock::time_of_day_offset_ns != 0) {
+    fair_clock::kernel_clock(CLOCK_MONOTONIC, time);
+    const std::int64_t steady_ns = fair_clock::own_time_ns(CLOCK_MONOTONIC, fair_clock::ns_of(*time));
+    *time = fair_clock::time_of(steady_ns + fair_clock::time_of_day_offset_ns);
+    return 0;
+  }
   const int result = fair_clock::kernel_clock(clock, time);
   if (result != 0 || !fair_clock::is_steady(clock)) return result;
   const std::int64_t kernel_ns = fair_clock::ns_of(*time);

@@ -20,12 +20,14 @@
 
 #include "harness/process/fair_clock/next.h"
 #include "harness/process/fair_clock/thread_time.h"
+#include "harness/process/fair_clock/time_of_day.h"
 
 namespace {
 
 using fair_clock::next;
 
 constexpr std::time_t longest_uptime_s = 1'000'000'000;
+constexpr std::time_t never_s = 8'000'000'000;  // Later times would overflow as nanoseconds.
 // Updating the clock takes a few microseconds, which the clock doesn't count.
 constexpr std::int64_t early_wakeup_tolerance_ns = 50'000;
 
@@ -33,14 +35,17 @@ constexpr std::int64_t early_wakeup_tolerance_ns = 50'000;
 class KernelDeadline {
  public:
   explicit KernelDeadline(const timespec* program_deadline) : deadline_(program_deadline) {
-    if (program_deadline == nullptr || program_deadline->tv_sec >= longest_uptime_s || program_deadline->tv_sec < 0 ||
+    if (program_deadline == nullptr || program_deadline->tv_sec >= never_s || program_deadline->tv_sec < 0 ||
         (program_deadline->tv_sec == 0 && program_deadline->tv_nsec == 0))
-      return;  // a time of day, an invalid time, or zero, which disarms a timer
+      return;  // an invalid time, or zero, which disarms a timer
+    const bool is_time_of_day = program_deadline->tv_sec >= longest_uptime_s;
+    if (is_time_of_day && fair_clock::time_of_day_offset_ns == 0) return;
     if (program_deadline->tv_nsec < 0 || program_deadline->tv_nsec >= fair_clock::second_ns)
       return;  // the callee rejects it
     program_deadline_ns_ = fair_clock::ns_of(*program_deadline);
     converted_ = fair_clock::time_of(program_deadline_ns_ + fair_clock::behind_ns());
     deadline_ = &converted_;
+    if (is_time_of_day) program_deadline_ns_ -= fair_clock::time_of_day_offset_ns;
   }
   operator const timespec*() const { return deadline_; }
 
@@ -95,6 +100,10 @@ WRAP_TIMED_WAIT(pthread_rwlock_clockwrlock, result == ETIMEDOUT,
 WRAP_TIMED_WAIT(pthread_clockjoin_np, result == ETIMEDOUT,
                 (pthread_t thread, void** returned, clockid_t clock, const timespec* deadline),
                 (thread, returned, clock, kernel_deadline))
+WRAP_TIMED_WAIT(pthread_mutex_timedlock, result == ETIMEDOUT, (pthread_mutex_t * mutex, const timespec* deadline),
+                (mutex, kernel_deadline))
+WRAP_TIMED_WAIT(sem_timedwait, result != 0 && errno == ETIMEDOUT, (sem_t * semaphore, const timespec* deadline),
+                (semaphore, kernel_deadline))
 WRAP_TIMED_WAIT(sem_clockwait, result != 0 && errno == ETIMEDOUT,
                 (sem_t * semaphore, clockid_t clock, const timespec* deadline), (semaphore, clock, kernel_deadline))
 
@@ -119,7 +128,8 @@ extern "C" int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t
 extern "C" int clock_nanosleep(clockid_t clock, int flags, const timespec* time, timespec* remaining) {
   static decltype(&clock_nanosleep) cached;
   const auto original = next(cached, "clock_nanosleep");
-  if ((flags & TIMER_ABSTIME) == 0 || !fair_clock::is_steady(clock)) return original(clock, flags, time, remaining);
+  if ((flags & TIMER_ABSTIME) == 0 || (!fair_clock::is_steady(clock) && clock != CLOCK_REALTIME))
+    return original(clock, flags, time, remaining);
   return wait_until(
       time, [&](const timespec* kernel_deadline) { return original(clock, flags, kernel_deadline, remaining); },
       [](int result) { return result == 0; });
@@ -150,7 +160,7 @@ extern "C" long fair_clock_syscall(long number, long a, long b, long c, long d, 
 extern "C" long fair_clock_syscall(long number, long a, long b, long c, long d, long e, long f) {
   static decltype(&fair_clock_syscall) cached;
   constexpr long futex_command_mask = ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
-  if (number != SYS_futex || (b & futex_command_mask) != FUTEX_WAIT_BITSET || (b & FUTEX_CLOCK_REALTIME) != 0)
+  if (number != SYS_futex || (b & futex_command_mask) != FUTEX_WAIT_BITSET)
     return next(cached, "syscall")(number, a, b, c, d, e, f);
   const auto original = next(cached, "syscall");
   return wait_until(

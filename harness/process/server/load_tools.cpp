@@ -12,6 +12,7 @@
 
 #include "harness/process/last_words.h"
 #include "harness/process/started_program.h"
+#include "harness/support/limited_json.h"
 
 namespace harness {
 namespace {
@@ -80,7 +81,7 @@ void for_each_count(const std::string& output, const OutputRule& rule, const aut
 // Rewrites the JSON of oha as the text that it prints by default. Other output stays as it is.
 std::string with_json_as_text(const std::string& output) {
   if (output.find("\"statusCodeDistribution\"") == std::string::npos) return output;
-  const auto summary = nlohmann::json::parse(output, nullptr, false);
+  const auto summary = json_or_discarded(output);
   if (!summary.is_object()) return output;
   const auto format_counts = [&](const char* key, fmt::string_view format) {
     const nlohmann::json counts = summary.value(key, nlohmann::json::object());
@@ -95,7 +96,7 @@ std::string with_json_as_text(const std::string& output) {
 
 // Rewrites the file of k6's --summary-export as the text that k6 prints by default.
 std::string k6_export_as_text(const std::string& exported) {
-  const auto summary = nlohmann::json::parse(exported, nullptr, false);
+  const auto summary = json_or_discarded(exported);
   const auto count = [&](const std::string& path) {
     const nlohmann::json::json_pointer pointer("/metrics/" + path);
     return summary.contains(pointer) && summary[pointer].is_number() ? summary[pointer].get<std::int64_t>() : 0;

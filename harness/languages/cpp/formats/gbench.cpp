@@ -14,6 +14,8 @@
 #include "harness/process/gbench_json.h"
 #include "harness/process/google_benchmark.h"
 #include "harness/process/samples.h"
+#include "harness/support/lower_case.h"
+#include "harness/support/trimmed.h"
 
 namespace harness::gbench_format {
 namespace {
@@ -49,8 +51,11 @@ class Benchmarks {
   }
 
   void take(std::size_t number, json& from) {
-    const std::string type = from.value("run_type", std::string());
-    std::string kind = type.empty() || type == "iteration" ? "" : from.value("aggregate_name", std::string("other"));
+    const auto word = [&](const char* key) { return lower_case(trimmed(from.value(key, std::string()), " ")); };
+    const std::string type = word("run_type"), kind = type == "aggregate" ? word("aggregate_name") : "";
+    if (!type.empty() && type != "iteration" && type != "aggregate")
+      throw std::runtime_error(fmt::format("run_type is '{}', not iteration or aggregate", type.substr(0, 60)));
+    if (type == "aggregate" && kind.empty()) return;
     const bool complexity = from.contains("big_o") || from.contains("rms");
     if (type.empty() && complexity && !from.contains("iterations")) return;  // fitted, not measured
     if (!kind.empty() && kind != "median" && kind != "mean") return;

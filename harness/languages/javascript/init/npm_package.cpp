@@ -14,6 +14,7 @@
 #include "harness/languages/javascript/init/npm_workspace.h"
 #include "harness/languages/javascript/init/package_manager.h"
 #include "harness/process/shell.h"
+#include "harness/support/limited_json.h"
 #include "harness/support/whole_file.h"
 
 namespace setup {
@@ -92,7 +93,7 @@ bool declares_dependencies(const json& package) {
 }  // namespace
 
 json package_in(const std::string& folder) {
-  return json::parse(harness::whole_file(folder + "/package.json").value_or(""), nullptr, false);
+  return harness::json_or_discarded(harness::whole_file(folder + "/package.json").value_or(""));
 }
 
 bool has_build(const json& package) {

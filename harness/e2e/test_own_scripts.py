@@ -1,0 +1,168 @@
+"""Tests a project's own benchmark script as a suite. The scripts print made-up figures, unless a clock is the subject."""
+
+import json
+import sys
+import tomllib
+
+import pytest
+
+LINES = "echo 'parse large: 12.400 ms'\necho 'insert: 9000 ops/s'\n"
+LIST = json.dumps([{"name": "parse large", "unit": "ms", "value": 12.4}, {"name": "insert", "unit": "ops/s", "value": 9000}])
+BENCHER = json.dumps({"parse large": {"latency": {"value": 12.4e6}}, "insert": {"throughput": {"value": 9000}}})
+SUITE = 'schema = 1\n[[suite]]\nname = "bench"\nkind = "metric"\ncommand = "sh bench.sh"\n'
+
+
+def set_up(project, script, command="sh bench.sh", *options):
+    project.write(bench_dot_sh=script)
+    project.commit("a script")
+    result = project.call("init", "--no-ci", "--suite", command, *options)
+    assert result.code == 0, result.out + result.err
+    project.commit("init")
+    return result
+
+
+def suite_of(project):
+    return tomllib.loads((project.folder / "bench.toml").read_text())["suite"][0]
+
+
+def gate(project, script):
+    project.write(bench_dot_sh=script)
+    return project.call("gate", "--base", "HEAD", "--json", "-q")
+
+
+@pytest.mark.parametrize("script, command, file", [
+    (LINES, "sh bench.sh", None),
+    (f"echo 'setup: 3 ms'; echo '{LIST}' >&2", "sh bench.sh", None),
+    (f"echo '{LIST}' > out.json; echo 'done in 2 s'", "sh bench.sh", "out.json"),
+    (f"echo '{LIST}' > \"$1\"", "sh bench.sh out.json", "out.json"),
+], ids=["lines", "list", "fixed file", "named file"])
+def test_init_finds_the_figures_and_the_gate_names_the_slower_one(theirs, script, command, file):
+    found = set_up(theirs, script, command)
+    assert "parse large" in found.out and "12.4 ms" in found.out
+    assert suite_of(theirs)["figures"] == {"parse large": "ms", "insert": "ops/s"} and suite_of(theirs).get("file") == file
+    slower = gate(theirs, script.replace("9000", "7000") + "\necho 'cache warmed: 5 ms'\n")
+    assert slower.code == 1 and slower.verdicts() == {"bench/parse large": "same", "bench/insert": "slower"}, slower.out
+
+
+def test_a_suite_without_a_list_has_all_figures(theirs):
+    theirs.write(bench_dot_toml=SUITE, bench_dot_sh=f"echo '{BENCHER}'")
+    theirs.commit("Bencher's format")
+    slower = gate(theirs, f"echo '{BENCHER}'".replace("124", "164"))
+    assert slower.verdicts() == {"bench/parse large": "slower", "bench/insert/throughput": "same"}, slower.out
+
+
+def test_a_pattern_captures_names_and_values(theirs):
+    theirs.write(bench_dot_toml=SUITE + "pattern = '(\\w+)/(\\S+)'\nbetter = 'more'\n", bench_dot_sh="echo a/100; echo b/200")
+    theirs.commit("a format of its own")
+    assert gate(theirs, "echo a/50; echo b/400").verdicts() == {"bench/a": "slower", "bench/b": "faster"}
+
+
+def test_one_process_gives_all_figures(theirs):
+    log = theirs.folder.parent / "runs"
+    script = f"echo >> '{log}'; for n in $(seq 60); do echo \"case $n: 1.000 ms\"; done\n"
+    set_up(theirs, script)
+    log.write_text("")
+    result = gate(theirs, script + "true\n")
+    assert result.code == 0 and len(result.verdicts()) == 60, result.out
+    assert len(log.read_text()) <= 2 * (max(row["pairs"] for row in result.json["results"]) + 4)
+
+
+def test_units_may_change_and_scenarios_may_go(theirs):
+    set_up(theirs, LINES)
+    assert gate(theirs, LINES.replace("12.400 ms", "1.240 s")).verdicts()["bench/parse large"] == "slower"
+    removed = gate(theirs, "echo 'parse large: 12400 µs'")
+    assert removed.verdicts() == {"bench/parse large": "same", "bench/insert": "missing"}, removed.out
+    for broken in "echo 'parse large: 0.000 ms'", "echo nothing", LINES + "exit 3":
+        assert gate(theirs, broken).code not in (0, 3), broken
+
+
+def test_an_old_result_file_is_never_read(theirs):
+    theirs.write(bench_dot_toml=SUITE + 'file = "out.json"\n', bench_dot_sh="true", out_dot_json=LIST)
+    theirs.commit("a committed result")
+    result = theirs.call("run", "-q")
+    assert result.code != 0 and "it didn't write out.json" in result.out + result.err
+
+
+def test_versions_that_write_the_same_file_get_their_own_results(theirs):
+    script = f"echo '{LIST}' > '{theirs.folder.parent}/out.json'"
+    theirs.write(bench_dot_toml=SUITE + f'file = "{theirs.folder.parent}/out.json"\n', bench_dot_sh=script)
+    theirs.commit("an absolute path")
+    assert gate(theirs, script.replace("12.4", "16.4")).verdicts() == {"bench/parse large": "slower", "bench/insert": "same"}
+
+
+def test_init_asks_for_a_direction_that_the_unit_lacks(theirs):
+    script = LINES + "echo 'score: 80.5 points'\n"
+    assert "set `better` for score" in set_up(theirs, script).out
+    assert gate(theirs, script + "true").verdicts()["bench/score"] == "skipped"
+    theirs.write(bench_dot_toml=(theirs.folder / "bench.toml").read_text().replace('# better = "less"', 'better = "more"'))
+    theirs.commit("more points are better")
+    worse = gate(theirs, script.replace("80.5", "60.5").replace("12.4", "10.4"))
+    assert worse.verdicts() == {"bench/score": "slower", "bench/parse large": "faster", "bench/insert": "same"}
+
+
+def test_init_leaves_out_what_it_cannot_compare(theirs):
+    found = set_up(theirs, LINES + "echo \"worker $$: 1.25 ms\"; echo 'tiny: 0.000 ms'; echo 'coarse: 3 ms'")
+    assert set(suite_of(theirs)["figures"]) == {"parse large", "insert", "coarse"}
+    assert "didn't report the same name: worker" in found.out and "not a number: tiny" in found.out
+    assert "5 % in coarse;" in found.out
+
+
+@pytest.mark.parametrize("script, options", [(LINES, ["--kind", "command"]), ("echo 'Done in 1.25 s'; echo 'sum: 12'", [])])
+def test_init_still_times_whole_programs(theirs, script, options):
+    set_up(theirs, script, "sh bench.sh", *options)
+    assert suite_of(theirs)["kind"] == "command"
+
+
+def test_init_names_likely_scripts(theirs):
+    (theirs.folder / "benchmarks").mkdir()
+    theirs.write(**{"benchmarks/speed.py": "import time\ntime.perf_counter()\n", "benchmarks/__init__.py": "", "shop.py": "",
+                    "package.json": '{"scripts": {"bench": "node perf.js", "test": "true"}}'})
+    theirs.commit("scripts")
+    result = theirs.call("init", "--no-ci")
+    suggested = [line.split("--suite ")[1] for line in (result.out + result.err).splitlines() if line.startswith("  swarmperf init")]
+    assert suggested == ["'npm run bench'", "'python3 benchmarks/speed.py'"], result.out + result.err
+
+
+def test_two_scripts_can_be_compared_without_a_project(theirs):
+    theirs.write(old_dot_sh=LINES, new_dot_sh=LINES.replace("12.4", "24.8"))
+    theirs.makes_up_times = True
+    result = theirs.call("ab", "--kind", "metric", "--json", "-q", "sh old.sh", "sh new.sh")
+    assert sorted(result.verdicts().values()) == ["same", "slower"], result.out + result.err
+
+
+def test_the_history_follows_a_figure(theirs):
+    set_up(theirs, LINES)
+    first = theirs.git("rev-parse", "HEAD")
+    for step, time in enumerate(["12.4", "12.4", "18.6", "18.6"]):
+        theirs.write(bench_dot_sh=LINES.replace("12.4", time) + f"# {step}\n")
+        theirs.commit(f"step {step}")
+    filled = theirs.call("backfill", f"{first}..HEAD", "-q")
+    assert filled.code == 0, filled.out + filled.err
+    trend = theirs.call("trend")
+    assert "bench/parse large" in trend.out and "step 2" in trend.out and "insert" not in trend.out, trend.out
+
+
+BUSY_LOOP = "import time\nstart = time.{0}()\nwhile time.process_time() < 0.1: pass\nprint(f'spin: {{time.{0}() - start:.6f}} s')\n"
+
+
+@pytest.mark.parametrize("clock", ["perf_counter", "time"])
+def test_versions_share_a_core_with_either_clock(clocked, clock):
+    clocked.shares_machine = True
+    clocked.write(bench_dot_toml=SUITE.replace("sh bench.sh", f"{sys.executable} bench.py"), bench_dot_py=BUSY_LOOP.format(clock))
+    clocked.commit("a script")
+    clocked.write(bench_dot_py=BUSY_LOOP.format(clock) + "pass\n")
+    result = clocked.call("ab", "HEAD", "--json", "-q", "--budget", "3s")
+    (row,) = result.json["results"]
+    assert row["pairing"] == "twin" and row["base"] < 0.15, result.out
+
+
+def test_a_clock_that_counts_the_other_version_is_noticed(clocked):
+    """The script pretends to have one: it reports twice the time in pairs, which it recognises by their hash seed."""
+    clocked.shares_machine = True
+    script = BUSY_LOOP.format("perf_counter").split("print")[0] + "import os\nprint('spin:', 2 if 'PYTHONHASHSEED' in os.environ else 1, 's')\n"
+    clocked.environment.pop("PYTHONHASHSEED", None)
+    clocked.write(bench_dot_toml=SUITE.replace("sh bench.sh", f"{sys.executable} bench.py"), bench_dot_py=script)
+    clocked.commit("a script")
+    clocked.write(bench_dot_py=script + "pass\n")
+    result = clocked.call("ab", "HEAD", "--json", "-q")
+    assert result.json["results"][0]["pairing"] == "alternate" and "N060" in result.steady_findings(), result.out

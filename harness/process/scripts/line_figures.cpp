@@ -1,0 +1,252 @@
+// Finds figures in lines that were written for people, such as "parse large: 12.4 ms", "insert x 1,204 ops/sec ±1.2%"
+// or "| get | 5000 ops in 0.7 secs |". The text before the first measurement is the name.
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <cmath>
+#include <regex>
+#include <set>
+#include <sstream>
+
+#include "harness/process/scripts/figures.h"
+#include "harness/support/lower_case.h"
+#include "harness/support/trimmed.h"
+#include "harness/text/foreign_unit.h"
+#include "harness/text/rate.h"
+
+namespace harness {
+namespace {
+
+constexpr std::size_t max_figure_line_bytes = 1000;  // std::regex recurses over every character
+
+// A number and the word after it, with their place in a line.
+struct Amount {
+  Reading reading;
+  std::size_t begin = 0, end = 0;
+
+  ForeignUnit unit() const { return foreign_unit(reading.unit); }
+  bool is_time() const { return unit().kind == MetricKind::time; }
+  bool is_speed() const { return is_time() || unit().better == Better::more; }
+  bool is_measurement() const { return is_speed() || unit().kind == MetricKind::bytes; }
+};
+
+// Takes "1,204.5", "1.204,5", "12,4" and "1_000". A single comma before three digits separates thousands.
+Reading reading_of_digits(std::string digits) {
+  std::erase_if(digits, [](char c) { return c == '_' || c == '\''; });
+  const std::size_t comma = digits.rfind(','), point = digits.rfind('.');
+  const bool has_decimal_comma =
+      comma != std::string::npos &&
+      (point != std::string::npos ? point < comma : digits.size() - comma != 4 || digits.starts_with("0,"));
+  std::erase(digits, has_decimal_comma ? '.' : ',');
+  std::ranges::replace(digits, ',', '.');
+  Reading reading{NAN};
+  const char* const end = digits.data() + digits.size();
+  if (std::from_chars(digits.data(), end, reading.value).ptr != end) reading.value = NAN;
+  const std::size_t decimals = digits.find('.') == std::string::npos ? 0 : digits.size() - digits.find('.') - 1;
+  if (digits.find_first_of("eE") == std::string::npos) reading.step = std::pow(10.0, -double(decimals));
+  return reading;
+}
+
+// Writes "ms per call" and "ms / call" as "ms/call".
+std::string compact_unit(const std::string& unit) {
+  static const std::regex per(" per | ?/ ?");
+  return unit.find(' ') == std::string::npos ? unit : std::regex_replace(unit, per, "/");
+}
+
+std::vector<Amount> amounts_in(const std::string& line) {
+  static const std::string word = "(?:µ|μ)?[A-Za-z]+";
+  static const std::regex amount(R"((-?(?:\d+(?:[,.'_]\d+)*|\.\d+)(?:[eE][-+]?\d+)?))"      // the number
+                                 R"((?: *([kKMG])(?: (?=[A-Za-z]+(?:/| per ))|(?=/)))? *)"  // as in 1.2M ops/s
+                                 "(%|(?:" +
+                                 word + "|(?=/))(?:(?: per | ?/ ?)" + word + R"()?(?![\w]))?)");
+  std::vector<Amount> amounts;
+  for (std::sregex_iterator match(line.begin(), line.end(), amount), none; match != none; ++match) {
+    const auto begin = std::size_t(match->position());
+    const std::string before = trimmed(line.substr(0, begin), " ");
+    const bool is_in_word =
+        begin > 0 && (std::isalnum(static_cast<unsigned char>(line[begin - 1])) != 0 || line[begin - 1] == '_');
+    if (is_in_word || before.ends_with("±") || before.ends_with("+/-") || before.ends_with("+-")) continue;
+    Reading reading = reading_of_digits(match->str(1));
+    reading.unit = compact_unit(match->str(3));
+    const std::size_t end = begin + std::size_t(match->length()), next = line.find_first_not_of(" :", end);
+    const bool is_label = line[end] == '=' || (reading.unit == "min" && next != std::string::npos &&
+                                               std::isdigit(static_cast<unsigned char>(line[next])) != 0);
+    if (is_label) reading.unit.clear();  // as in "n=1000 min=1.2ms"
+    if (reading.unit.starts_with('/')) reading.unit.insert(0, "ops");
+    const char prefix = match->length(2) > 0 ? match->str(2)[0] : ' ';
+    const double factor = prefix == ' ' ? 1 : prefix == 'G' ? 1e9 : prefix == 'M' ? 1e6 : 1e3;
+    reading.value *= factor;
+    reading.step *= factor;
+    amounts.push_back({reading, begin, end});
+  }
+  return amounts;
+}
+
+// Removes a time stamp, and turns other spaces and the borders of tables into plain spaces.
+std::string simplified_line(std::string line) {
+  static const std::regex stamp(R"(^\s*\[?(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d[\d.,:+Z]*\]?)"),
+      other_space("\u00a0|\u202f|\u2009"), border(R"(\t|\||│|┃|\.{3,}|->|=>|→)"),
+      minutes(R"((\d+):(\d\d\.\d+) \(m:ss\.mmm\)|\b(\d+)m ?(\d+(?:\.\d+)?)s\b)");
+  line = std::regex_replace(std::regex_replace(std::regex_replace(line, stamp, ""), other_space, " "), border, "  ");
+  // Node's console.time() and Go write longer times in minutes and seconds.
+  if (std::smatch found; std::regex_search(line, found, minutes)) {
+    const double seconds = 60 * reading_of_digits(found.str(1) + found.str(3)).value +
+                           reading_of_digits(found.str(2) + found.str(4)).value;
+    line = found.prefix().str() + std::to_string(seconds) + " s" + found.suffix().str();
+  }
+  return line;
+}
+
+// Whether a time belongs to the name, as in "sleep 5ms: 5.1 ms" and "sleep 5ms   5.1 ms".
+bool is_part_of_name(const std::string& line, const Amount& amount, const Amount& later) {
+  const std::string before = line.substr(0, amount.begin), between = line.substr(amount.end, later.begin - amount.end);
+  const bool follows_separator =
+      before.find(':') != std::string::npos || before.find("  ", before.find_first_not_of(' ')) != std::string::npos;
+  if (amount.reading.step != 1 || follows_separator) return false;
+  const bool is_in_list = between.find_first_of("(,") != std::string::npos;
+  return between.starts_with(':') || between.starts_with(')') ||
+         (!is_in_list && (between.ends_with(": ") || between.ends_with("  ")));
+}
+
+// A size before a time is the size of the input, as in "parse 10 MB: 12 ms".
+std::vector<Amount>::const_iterator first_measurement(const std::string& line, const std::vector<Amount>& amounts) {
+  for (auto amount = amounts.begin(); amount != amounts.end(); ++amount) {
+    if (!amount->is_measurement()) continue;
+    const auto later = std::find_if(amount + 1, amounts.end(), [](const Amount& other) { return other.is_speed(); });
+    if (later == amounts.end() || (amount->is_speed() && !is_part_of_name(line, *amount, *later))) return amount;
+  }
+  return amounts.end();
+}
+
+// Without a colon, a name may be followed by words such as "took".
+std::string tidy_name(const std::string& text, bool ends_at_colon) {
+  static const std::regex spaces(" +"), bullet(R"(^(\s|[-*#>=+] |[-*#>=]{2,}|✓|✔|•|▶|⏱|─|├|└)+)"),
+      punctuation(R"(([-\s:=(,~]|—|–|≈)+$)"), verb(" (((completed|finished|done|ran) )?in|took|takes|x|at)$");
+  std::string name = text;
+  for (const std::regex* part : {&spaces, &bullet, &punctuation})
+    name = std::regex_replace(name, *part, part == &spaces ? " " : "");
+  return ends_at_colon ? name : std::regex_replace(name, verb, "");
+}
+
+// Returns where the name ends: at the last colon, or else before the columns that have other numbers, such as a count
+// of iterations.
+std::size_t name_end(const std::string& prefix) {
+  static const std::regex numbers(R"(\S(  +(\w+=)?\d.*)$)");
+  const std::size_t colon = prefix.ends_with(':') ? prefix.size() - 1 : prefix.rfind(": ");
+  const std::string name = prefix.substr(0, colon);
+  std::smatch found;
+  return std::regex_search(name, found, numbers) ? std::size_t(found.position(1)) : name.size();
+}
+
+// The better kinds of readings come first. If a script runs each scenario for a second, only the rate changes.
+enum class ReadingKind { time_per_operation, rate, derived_rate, time, size };
+using ReadingRank = std::pair<ReadingKind, bool>;
+
+// The rank mustn't depend on the value, or two runs could use different readings.
+ReadingRank rank_of_amount(const Amount& amount, const std::string& line) {
+  static const std::regex typical(R"((median|p50|mean|avg|average)[\s:=]*$)", std::regex::icase);
+  const bool is_typical = std::regex_search(line.substr(0, amount.begin), typical);
+  if (!amount.is_time()) return {amount.is_speed() ? ReadingKind::rate : ReadingKind::size, !is_typical};
+  const bool is_per_operation = amount.reading.unit.find('/') != std::string::npos;
+  return {is_per_operation ? ReadingKind::time_per_operation : ReadingKind::time, !is_typical};
+}
+
+// If the best reading has too few digits, as "3 ops/s" has, the best one in another unit takes its place.
+void prefer_precise_unit(std::vector<Reading>& readings) {
+  constexpr double min_steps = 20;
+  std::set<std::string> units;
+  for (auto reading = readings.begin(); reading != readings.end(); ++reading) {
+    const ForeignUnit unit = foreign_unit(reading->unit);
+    if (units.insert(unit.unit).second && unit.kind != MetricKind::bytes &&
+        reading->value >= min_steps * reading->step) {
+      std::rotate(readings.begin(), reading, reading + 1);
+      return;
+    }
+  }
+}
+
+std::optional<ScriptFigure> measured_figure(const std::string& line, const std::vector<Amount>& amounts) {
+  const auto first = first_measurement(line, amounts);
+  if (first == amounts.end()) return std::nullopt;
+  const std::size_t end = name_end(line.substr(0, first->begin));
+  ScriptFigure figure{tidy_name(line.substr(0, end), line[end] == ':'), {}};
+  std::vector<std::pair<ReadingRank, Reading>> ranked;
+  for (auto amount = amounts.begin(); amount != amounts.end(); ++amount) {
+    if (amount->begin < end) continue;
+    if (amount < first && figure.section.empty())
+      figure.section = trimmed(line.substr(amount->begin, amount->end - amount->begin), " ");
+    if (amount->is_measurement()) ranked.emplace_back(rank_of_amount(*amount, line), amount->reading);
+    // In "9000 rows in 1.0 s", either number may be the one that changes.
+    const auto next = amount + 1;
+    if (next != amounts.end() && next->is_time() && !amount->reading.unit.empty() && !amount->is_speed() &&
+        trimmed(line.substr(amount->end, next->begin - amount->end), " ") == "in") {
+      const double rate = amount->reading.value / next->unit().in_base(next->reading.value);
+      ranked.emplace_back(ReadingRank{ReadingKind::derived_rate, false}, Reading{rate, amount->reading.unit + "/s"});
+    }
+  }
+  std::ranges::stable_sort(ranked, {}, [](const auto& entry) { return entry.first; });
+  for (const auto& [rank, reading] : ranked) figure.readings.push_back(reading);
+  prefer_precise_unit(figure.readings);
+  return figure;
+}
+
+// Reads "score: 12.5 points", and lines whose name has the unit, such as "parse_ms=12.4" and "parse (ms): 12.4".
+std::optional<ScriptFigure> plain_figure(const std::string& line) {
+  static const std::regex unit_in_name(R"([(\[]([^()\[\]]+)[)\]]$|_([mun]?s|sec|seconds|bytes)$)"),
+      rate_in_name("_per_s(ec(ond)?)?$");
+  const std::size_t separator = line.find_last_of(":=");
+  std::optional<Reading> reading =
+      separator == std::string::npos ? std::nullopt : parse_reading(line.substr(separator + 1));
+  if (!reading) return std::nullopt;
+  const std::string name = tidy_name(line.substr(0, separator), true);
+  if (std::smatch found; reading->unit.empty() && std::regex_search(name, rate_in_name)) {
+    reading->unit = "ops/s";
+  } else if (reading->unit.empty() && std::regex_search(name, found, unit_in_name)) {
+    if (const std::string unit = found.str(1) + found.str(2); direction_of_unit(unit)) reading->unit = unit;
+  }
+  return ScriptFigure{name, {*reading}};
+}
+
+bool is_marked_as_heading(const std::string& line) {
+  return line.starts_with('#') || line.starts_with("==") || line.starts_with("--") || line.ends_with(':');
+}
+
+}  // namespace
+
+std::optional<Reading> parse_reading(std::string_view text) {
+  if (text.size() > max_figure_line_bytes) return std::nullopt;
+  const std::string bare = trimmed(simplified_line(std::string(text)), " \r");
+  const std::vector<Amount> amounts = amounts_in(bare);
+  if (amounts.size() != 1 || amounts[0].begin != 0 || amounts[0].end != bare.size()) return std::nullopt;
+  return amounts[0].reading;
+}
+
+std::vector<ScriptFigure> figures_in_lines(const std::string& output) {
+  std::vector<ScriptFigure> figures;
+  std::string heading;
+  bool applies_to_all = false;  // Otherwise, the heading only covers indented lines.
+  std::istringstream lines(output);
+  for (std::string raw; std::getline(lines, raw);) {
+    const std::size_t indentation = raw.find_first_not_of(" \t");
+    const bool is_json = raw.find("\":") != std::string::npos;
+    if (indentation == std::string::npos || raw.size() > max_figure_line_bytes || is_json) continue;
+    std::optional<ScriptFigure> figure;
+    if (raw.find_first_of("0123456789") != std::string::npos) {
+      const std::string line = simplified_line(raw);
+      figure = measured_figure(line, amounts_in(line));
+      if (!figure) figure = plain_figure(line);
+    }
+    if (figure && !figure->name.empty()) {
+      if (!heading.empty() && (applies_to_all || indentation > 0)) figure->section = heading;
+      figures.push_back(std::move(*figure));
+    } else if (indentation == 0 && (is_marked_as_heading(raw) || !applies_to_all)) {
+      const std::string title = trimmed(raw, " #=-:\r");
+      if (title.empty()) continue;  // It's a ruler.
+      heading = title;
+      applies_to_all = is_marked_as_heading(raw);
+    }
+  }
+  return figures;
+}
+
+}  // namespace harness

@@ -1,0 +1,88 @@
+#include "harness/process/scripts/result_file.h"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <stdexcept>
+
+#include "harness/support/input_limits.h"
+#include "harness/support/whole_file.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Returns where the file's path begins in an argument such as "out.json", "--output=out.json" or "OUT=out.json".
+std::size_t result_path_position(const std::string& argument, const std::string& file) {
+  const std::size_t at = argument.rfind('=') + 1;
+  const bool is_file = fs::path(argument.substr(at)).lexically_normal() == fs::path(file).lexically_normal();
+  return is_file ? at : std::string::npos;
+}
+
+// A script may choose its format by the file's ending.
+fs::path private_result_path(const SuiteSpec& suite, const std::string& folder) {
+  return fs::path(folder) / ("results" + fs::path(suite.numbers.file).extension().string());
+}
+
+fs::path fixed_result_path(const SuiteSpec& suite) {
+  return (fs::path(suite.folder) / suite.numbers.file).lexically_normal();
+}
+
+}  // namespace
+
+void redirect_result_file(const SuiteSpec& suite, Command& command, const std::string& folder) {
+  if (suite.numbers.file.empty()) return;
+  for (std::string& argument : command.arguments) {
+    const std::size_t at = result_path_position(argument, suite.numbers.file);
+    if (at != std::string::npos) argument = argument.substr(0, at) + private_result_path(suite, folder).string();
+  }
+}
+
+bool has_fixed_result_file(const SuiteSpec& suite) {
+  return !suite.numbers.file.empty() && std::ranges::none_of(suite.command, [&](const std::string& argument) {
+    return result_path_position(argument, suite.numbers.file) != std::string::npos;
+  });
+}
+
+bool share_result_file(const SuiteSpec& a, const SuiteSpec& b) {
+  if (!has_fixed_result_file(a) || !has_fixed_result_file(b)) return false;
+  std::error_code missing;
+  return fixed_result_path(a) == fixed_result_path(b) ||
+         fs::equivalent(fixed_result_path(a), fixed_result_path(b), missing);
+}
+
+void save_result_file(const SuiteSpec& suite, const std::string& folder) {
+  if (!has_fixed_result_file(suite)) return;
+  const fs::path original = fixed_result_path(suite), copy = private_result_path(suite, folder);
+  std::error_code missing;
+  if (fs::copy_file(original, copy, missing)) {
+    fs::last_write_time(copy, fs::last_write_time(original, missing), missing);  // An old file has to stay old.
+  } else {
+    fs::create_directory(copy, missing);  // This keeps the next process's file from being taken for this one's.
+  }
+}
+
+bool was_written_by(const Outcome& outcome, const std::string& path) {
+  constexpr std::int64_t file_clock_lag_ns = 20'000'000;  // The kernel stamps files with the time of its last tick.
+  struct stat info = {};
+  if (stat(path.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) return false;
+  // Some file systems only keep whole seconds.
+  const std::int64_t fraction_ns = info.st_mtim.tv_nsec == 0 ? 1'000'000'000 : info.st_mtim.tv_nsec;
+  return std::int64_t(info.st_mtim.tv_sec) * 1'000'000'000 + fraction_ns + file_clock_lag_ns >= outcome.started_ns;
+}
+
+std::string read_result_file(const SuiteSpec& suite, const std::string& folder, const Outcome& outcome) {
+  fs::path path = private_result_path(suite, folder);
+  if (has_fixed_result_file(suite) && !fs::exists(path)) path = fixed_result_path(suite);
+  if (!was_written_by(outcome, path))
+    throw std::runtime_error(fmt::format("it didn't write {}; check `file` in bench.toml", suite.numbers.file));
+  std::error_code ignored;
+  if (fs::file_size(path, ignored) > most_file_mib << 20)
+    throw std::runtime_error(fmt::format("{} is larger than the limit of {} MiB", suite.numbers.file, most_file_mib));
+  return whole_file(path).value_or("");
+}
+
+}  // namespace harness

@@ -1,0 +1,224 @@
+#include "harness/process/scripts/script_suite.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <filesystem>
+#include <regex>
+#include <stdexcept>
+
+#include "harness/process/fair_clock/time_of_day.h"
+#include "harness/process/last_words.h"
+#include "harness/process/printed_numbers.h"
+#include "harness/process/private_folders.h"
+#include "harness/process/scripts/figure_pattern.h"
+#include "harness/process/scripts/figures.h"
+#include "harness/process/scripts/result_file.h"
+#include "harness/process/shared_core.h"
+#include "harness/support/error.h"
+#include "harness/support/input_limits.h"
+#include "harness/support/whole_file.h"
+#include "harness/text/foreign_unit.h"
+
+namespace harness {
+namespace {
+
+// Earlier figures of the same name came from METRIC lines, and may have another unit.
+constexpr std::int64_t script_figure_version = 2;
+
+std::vector<ScriptFigure> reported_figures(const PrintedNumbers& numbers, const std::string& output) {
+  if (!numbers.pattern.empty()) return figures_by_pattern(parse_figure_pattern(numbers.pattern), numbers.unit, output);
+  std::vector<ScriptFigure> figures = script_figures(output);
+  for (ScriptFigure& figure : figures) {
+    if (figure.readings[0].unit.empty() && numbers.unit != "1") figure.readings[0].unit = numbers.unit;
+  }
+  return figures;
+}
+
+// A direction for all figures only applies if the unit has none, because a script may mix times and rates.
+std::optional<Better> direction_of_figure(const PrintedNumbers& numbers, const PrintedNumbers::Figure& figure) {
+  const auto own = std::ranges::find(numbers.all, figure.name, &PrintedNumbers::Number::name);
+  if (own != numbers.all.end()) return own->better;
+  const std::optional<Better> by_unit = direction_of_unit(figure.unit);
+  return by_unit || !numbers.all.at(0).name.empty() ? by_unit : numbers.all[0].better;
+}
+
+bool is_tail_figure(const std::string& name) {
+  static const std::regex tail(R"((^|[^a-z])(p9\d+|9\d(\.\d+)?(th|%))([^a-z]|$))", std::regex::icase);
+  return std::regex_search(name, tail);
+}
+
+Benchmark benchmark_of_figure(const SuiteSpec& suite, const PrintedNumbers::Figure& figure, const Reading& reading) {
+  const ForeignUnit unit = foreign_unit(figure.unit);
+  const std::optional<Better> better = direction_of_figure(suite.numbers, figure);
+  Benchmark b;
+  b.name = b.suite_name = suite.name + "/" + figure.name;
+  b.version = script_figure_version;
+  b.tags = suite.tags;
+  b.clock = wall_clock;
+  b.twin = !suite.numbers.is_exact;
+  b.metrics = {{.name = unit.unit == "1" ? "value" : unit.unit,
+                .unit = unit.unit,
+                .better = better.value_or(Better::less),
+                .kind = unit.kind,
+                .exact = suite.numbers.is_exact,
+                .primary = true,
+                .judged = better.has_value(),
+                .is_tail = unit.kind == MetricKind::time && is_tail_figure(figure.name)}};
+  b.about_s = seconds_of_figure(b.metrics[0], foreign_unit(reading.unit).in_base(reading.value));
+  return b;
+}
+
+struct ScriptRun {
+  Outcome outcome;
+  bool can_share_core = false;
+};
+
+// The run also shows whether the script uses one thread, which saves the calibration another run. Throws
+// std::runtime_error.
+ScriptRun run_script(const SuiteSpec& suite, bool with_clock) {
+  const TemporaryFolder folder;
+  Command command;
+  command.arguments = suite.command;
+  command.folder = suite.folder;
+  command.output = Command::Keep::with_errors;
+  use_own_folders(command, suite);
+  if (const std::string failure = run_prepare(suite, command); !failure.empty()) throw std::runtime_error(failure);
+  redirect_result_file(suite, command, folder.path);
+  if (with_clock) load_script_clock(command, folder.path);
+  Limits limits;
+  limits.seconds = suite.limit_s;
+  limits.from = suite.limit_from;
+  ScriptRun script{run(command, limits)};
+  if (!how_it_ended(script.outcome).empty())
+    return with_clock && !script.outcome.took_too_long ? run_script(suite, false) : script;
+  script.can_share_core = with_clock && no_sharing_reason(command) == NoSharingReason::nothing;
+  if (!suite.numbers.file.empty()) script.outcome.output = read_result_file(suite, folder.path, script.outcome);
+  return script;
+}
+
+std::string missing_figure_reason(const PrintedNumbers::Figure& figure) {
+  return fmt::format("the script doesn't report it{}; update `figures` in bench.toml",
+                     figure.unit.empty() ? "" : " in " + figure.unit);
+}
+
+std::vector<PrintedNumbers::Figure> wanted_figures(const PrintedNumbers& numbers,
+                                                   const std::vector<ScriptFigure>& reported) {
+  if (!numbers.figures.empty()) return numbers.figures;
+  std::vector<PrintedNumbers::Figure> figures;
+  for (const ScriptFigure& figure : numbers.pattern.empty() ? likely_results(reported) : reported)
+    figures.push_back({figure.name, figure.readings[0].unit});
+  return figures;
+}
+
+Listing listing_of_figures(const SuiteSpec& suite, const std::vector<ScriptFigure>& reported, const ScriptRun& script) {
+  const std::vector<PrintedNumbers::Figure> figures = wanted_figures(suite.numbers, reported);
+  for (const PrintedNumbers::Number& number : suite.numbers.all) {
+    if (!number.name.empty() && std::ranges::count(figures, number.name, &PrintedNumbers::Figure::name) == 0)
+      throw std::runtime_error(
+          fmt::format("`better` in bench.toml names '{}', but there's no such figure", number.name));
+  }
+  const bool has_any_direction = std::ranges::any_of(
+      figures, [&](const auto& figure) { return direction_of_figure(suite.numbers, figure).has_value(); });
+  Listing listing;
+  listing.lane = process_platform;
+  listing.takes_several = listing.measures_all = true;
+  listing.start_s = 1e-9 * double(script.outcome.elapsed_ns);
+  for (const PrintedNumbers::Figure& figure : figures) {
+    if (figure.name.size() > longest_name)
+      throw std::runtime_error(fmt::format("the name of a figure is longer than the limit of {} bytes", longest_name));
+    const Reading* const reading = find_reading(reported, figure.name, figure.unit);
+    const std::string name = suite.name + "/" + figure.name;
+    if (reading == nullptr) {
+      listing.skipped.push_back({name, missing_figure_reason(figure)});
+    } else if (has_any_direction && !direction_of_figure(suite.numbers, figure)) {
+      listing.skipped.push_back({name, "set `better` for it in bench.toml, or remove it from `figures`"});
+    } else {
+      Benchmark& b = listing.benchmarks.emplace_back(benchmark_of_figure(suite, figure, *reading));
+      b.single_threaded = script.can_share_core && !b.metrics[0].is_tail;  // A percentile needs a real calibration.
+    }
+  }
+  if (!listing.benchmarks.empty()) return listing;
+  const std::string last_line = last_words(script.outcome.output);
+  throw std::runtime_error(
+      fmt::format("it reported {}; {}",
+                  figures.empty() ? "no figure such as \"parse: 12.4 ms\"" : "none of the figures in bench.toml",
+                  last_line.empty() ? "it printed nothing" : "its last line is: " + last_line));
+}
+
+}  // namespace
+
+bool may_report_figures(const SuiteSpec& suite) {
+  const PrintedNumbers& numbers = suite.numbers;
+  if (!numbers.pattern.empty()) return parse_figure_pattern(numbers.pattern).name != 0;
+  if (!numbers.figures.empty() || !numbers.file.empty()) return true;
+  // A program with METRIC lines may run for minutes, so it's worth a look at its source to spare it that run.
+  bool names_file = false;
+  for (const std::string& argument : suite.command) {
+    const std::filesystem::path path = std::filesystem::path(suite.folder) / argument;
+    std::error_code ignored;
+    const bool is_file = std::filesystem::is_regular_file(path, ignored) &&
+                         std::filesystem::file_size(path, ignored) <= most_file_mib << 20;
+    names_file = names_file || is_file;
+    if ((is_file ? whole_file(path).value_or("") : argument).find("METRIC") != std::string::npos) return false;
+  }
+  return !numbers.is_exact && (names_file || !numbers.all.at(0).better);
+}
+
+std::optional<Listing> list_script(const SuiteSpec& suite) {
+  if (!may_report_figures(suite)) return std::nullopt;
+  const PrintedNumbers& numbers = suite.numbers;
+  Setting advice = Setting::none;
+  try {
+    const ScriptRun script = run_script(suite, has_shared_core_clock());
+    if (script.outcome.took_too_long) advice = Setting::launch_limit;
+    if (const std::string ended = how_it_ended(script.outcome); !ended.empty()) throw std::runtime_error(ended);
+    const std::vector<ScriptFigure> reported = reported_figures(numbers, script.outcome.output);
+    const bool has_metric_lines = numbers.pattern.empty() && !metric_names(script.outcome).empty();
+    if (numbers.figures.empty() && (has_metric_lines || reported.empty())) return std::nullopt;
+    return listing_of_figures(suite, reported, script);
+  } catch (const Error&) {
+    throw;
+  } catch (const std::runtime_error& error) {
+    const std::string message = fmt::format("suite {}: {}", suite.name, error.what());
+    refuse_full_disk(message);
+    throw Error(Exit::benchmark, message, advice);
+  }
+}
+
+void load_script_clock(Command& command, const std::string& folder) {
+  load_shared_core_clock(command, folder);
+  command.added[fair_clock::time_of_day_variable] = "1";
+}
+
+bool is_script_figure(const Benchmark& benchmark) { return benchmark.version == script_figure_version; }
+
+double script_figure_value(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome) {
+  // The benchmarks of a process are read one by one, and parsing its output for each would take quadratic time.
+  thread_local std::string last_input;
+  thread_local std::vector<ScriptFigure> reported;
+  if (std::string input = suite.numbers.pattern + '\n' + suite.numbers.unit + '\n' + outcome.output;
+      input != last_input) {
+    reported = reported_figures(suite.numbers, outcome.output);
+    last_input = std::move(input);
+  }
+  const MetricInfo& metric = benchmark.metrics.at(0);
+  const std::string name = benchmark.suite_name.substr(suite.name.size() + 1);
+  const Reading* const reading = find_reading(reported, name, metric.unit);
+  if (reading == nullptr) throw std::runtime_error(fmt::format("it didn't report {} this time", name));
+  if (!std::isfinite(reading->value)) throw std::runtime_error(fmt::format("its value for {} isn't a number", name));
+  if (metric.kind == MetricKind::time && reading->value <= 0)
+    throw std::runtime_error(
+        fmt::format("it reports {} {} for {}; print more digits", reading->value, reading->unit, name));
+  return foreign_unit(reading->unit).in_base(reading->value);
+}
+
+double seconds_of_figure(const MetricInfo& metric, double value) {
+  constexpr double shortest_s = 1e-12;  // Anything shorter would count as an empty benchmark.
+  const bool is_time = metric.kind == MetricKind::time;
+  if (!(value > 0) || (!is_time && foreign_unit(metric.unit).better != Better::more)) return 0;
+  return std::max(shortest_s, is_time ? value : 1 / value);
+}
+
+}  // namespace harness

@@ -1,0 +1,34 @@
+// Lists and reads a suite of the kind `metric` whose program reports named figures, instead of METRIC lines or a single
+// number (printed_numbers.h). One process gives all of them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/process/process.h"
+#include "harness/process/suite.h"
+
+namespace harness {
+
+// Returns false if the suite's settings or files show that it has no named figures, so that it needn't run to be
+// listed.
+bool may_report_figures(const SuiteSpec& suite);
+
+// Runs the script once, and lists the figures that this version has. Returns nothing if it turns out to have METRIC
+// lines or a single number. Throws Error(benchmark) if it fails.
+std::optional<Listing> list_script(const SuiteSpec& suite);
+
+// Like load_shared_core_clock(), but the time of day stops, too, because many scripts measure with it.
+void load_script_clock(Command& command, const std::string& folder);
+
+// Whether the benchmark was listed by list_script().
+bool is_script_figure(const Benchmark& benchmark);
+
+// Returns the figure's value in its base unit. Throws std::runtime_error if the output doesn't have it.
+double script_figure_value(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome);
+
+// Returns how long an operation takes, given a time or a rate in its base unit. Returns 0 for any other figure.
+double seconds_of_figure(const MetricInfo& metric, double value);
+
+}  // namespace harness
