@@ -188,7 +188,8 @@ export class Channel {
     }
     this.hasMessages = false;
     if (this.#batch.length === 1 || this.#post(this.#batch, this.#transfer) === false) return;
-    this.#batch = [batchMarker];
+    // postMessage() has copied the batch, so its array is used again. Unlike setting the length, pop() keeps the array's capacity.
+    while (this.#batch.length > 1) this.#batch.pop();
     this.#transfer.length = 0;
   }
 

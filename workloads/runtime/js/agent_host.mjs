@@ -3,6 +3,7 @@
 import {Frame, flushChannels, flushMessages} from "./agent_channel.mjs";
 import {DeadlockDetector} from "./agent_deadlocks.mjs";
 import {decodeError, encodeError, killedWorkerError, retiredError} from "./agent_errors.mjs";
+import {MemoryBudget} from "./agent_memory.mjs";
 import {Message, Peer, plainAsk} from "./agent_message.mjs";
 import {Ordering} from "./agent_ordering.mjs";
 import {Outbox} from "./agent_outbox.mjs";
@@ -28,6 +29,7 @@ import {copyOf, isSmall} from "./message_copy.mjs";
  * @property {string} mainName
  * @property {number | null} mailboxCapacity
  * @property {number} handlerTimeout
+ * @property {number} memoryLimit
  * @property {Int32Array} [flags] the memory of this worker's WorkerFlags
  */
 
@@ -80,16 +82,18 @@ export class AgentHost {
   #seemsIdle = false;
 
   /** @param {import("./serve.mjs").WorkerPlatform} platform @param {Channel} toMain @param {Record<string, any>} kinds @param {HostOptions} options */
-  constructor(platform, toMain, kinds, {index, size, name, mainName, mailboxCapacity, handlerTimeout, flags}) {
+  constructor(platform, toMain, kinds, {index, size, name, mainName, mailboxCapacity, handlerTimeout, memoryLimit, flags}) {
     this.platform = platform;
     this.toMain = toMain;
     this.flags = new WorkerFlags(flags);
     this.main = new Peer(mainName, toMain);
     this.local = new Peer(name, new LocalChannel(this));
     this.peers = new Peers(this, index, size);
+    const budget = memoryLimit !== Infinity && platform.memory !== null ? new MemoryBudget(this, platform.memory, memoryLimit) : null;
     this.scheduler = new Scheduler(this.flags, size > 1 ? this.peers : null, platform.scope, () => {
       if (this.#seemsIdle) toMain.control({kind: "active"});
       this.#seemsIdle = false;
+      budget?.check();
     });
     this.outbox = new Outbox(this.peers.channels, mailboxCapacity);
     this.handlerTimeout = handlerTimeout;
@@ -278,6 +282,7 @@ export class AgentHost {
       case "probe": return this.#deadlocks.follow(sender.asks.get(id), command.probe);
       case "breakCycle": return this.#deadlocks.breakCycle(command.victim);
       case "status": return this.#reportStatus(command.isDraining);
+      case "stats": return this.#reportStats();
     }
   }
 
@@ -295,6 +300,11 @@ export class AgentHost {
     if (isIdle) this.#drops.report();
     this.#seemsIdle = isIdle;
     this.toMain.control({kind: "status", activity: isIdle ? this.#received + this.outbox.nextId : null});
+  }
+
+  #reportStats() {
+    const mailboxes = new Map([...this.agents].map(([agent, {mailbox}]) => [agent, mailbox.count()]));
+    this.toMain.control({kind: "stats", memory: this.platform.memory?.read() ?? null, mailboxes});
   }
 
   /** @param {Start} start @param {number} id */

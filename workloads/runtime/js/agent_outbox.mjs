@@ -33,6 +33,16 @@ function validate(options, known) {
 const snapshot = (value, transfer) => (transfer ? structuredClone({value, transfer}, {transfer}) : {value: copyOf(value), transfer: null});
 
 const ignore = () => {};
+
+// All asks share one executor for their promises, because a closure for each would add to the garbage.
+/** @type {(value: unknown) => void} */
+let newestResolve = ignore, newestReject = newestResolve;
+/** @type {(resolve: (value: any) => void, reject: (reason: unknown) => void) => void} */
+const keepCallbacks = (resolve, reject) => {
+  newestResolve = resolve;
+  newestReject = reject;
+};
+
 /** @param {Request} request */
 const timeoutError = ({isAsk, timeout}) => namedError("TimeoutError", `no ${isAsk ? "answer" : "room in the mailbox"} within ${timeout} ms`);
 
@@ -156,20 +166,28 @@ export class Outbox {
 
   /** @param {number} agent @param {unknown} value @param {Options} [options] @param {Message | null} parent @returns {Promise<any>} */
   ask(agent, value, options, sender = 0, parent = null) {
-    return new Promise((resolve, reject) => {
+    const answer = new Promise(keepCallbacks), resolve = newestResolve, reject = newestReject;
+    newestResolve = newestReject = ignore;
+    try {
       if (options !== undefined) validate(options, ["timeout", "signal"]);
       const room = this.#roomOf(agent);
-      if (room.used >= this.#capacity && this.#limitsAsks) {
-        const error = namedError("MailboxFullError", `the mailbox of agent ${agent} is full; wait for earlier answers, or raise mailboxCapacity (${this.#capacity})`);
-        return timers.defer(() => reject(error));  // Otherwise, a loop that retries at once would keep the mailbox from ever emptying.
-      }
+      if (room.used >= this.#capacity && this.#limitsAsks) return this.#refuseAsk(agent);
       const request = new Request(true, this.nextId++, agent, copyOf(value), sender, parent);
       // An ask must not overtake messages that wait for room. It leaves all the same, so that the receiver can find deadlocks.
       if (room.waiting?.first) room.waiting.push(request);
       this.#track(request, options, resolve, reject);
       this.#postAsk(request, false);
       if (this.requests.size === 1) this.channelOf(agent).flush();  // A lone ask has nothing to be batched with.
-    });
+    } catch (problem) {
+      reject(problem);
+    }
+    return answer;
+  }
+
+  /** This rejects later, or a loop that retries at once would keep the mailbox from ever emptying. @param {number} agent */
+  #refuseAsk(agent) {
+    const error = namedError("MailboxFullError", `the mailbox of agent ${agent} is full; wait for earlier answers, or raise mailboxCapacity (${this.#capacity})`);
+    return new Promise((_, reject) => { timers.defer(() => reject(error)); });
   }
 
   /** Handles a frame of the type `answer`, `failure`, `expired` or `room`. @param {number} type @param {number} agent @param {number} id @param {any} value */

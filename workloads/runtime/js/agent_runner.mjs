@@ -9,6 +9,7 @@ import {LinkedQueue} from "./linked_queue.mjs";
 /**
  * @typedef {import("./agent_message.mjs").Message} Message
  * @typedef {import("./agent_host.mjs").AgentHost} AgentHost
+ * @typedef {(pressure: import("./index.js").MemoryPressure) => unknown} PressureListener
  */
 
 /** `ids.map(self.ask)` passes an array as the third argument, which isn't meant as options. @param {unknown} options */
@@ -33,6 +34,10 @@ class Self {
     this.agent = agent;
     this.saved = start.value.saved;
     this.save = (/** @type {unknown} */ value) => { if (!isStopped()) host.save(runner, agent, value); };
+    this.onMemoryPressure = (/** @type {PressureListener} */ listener) => {
+      if (typeof listener !== "function") throw new TypeError("onMemoryPressure: want a function that drops data");
+      if (!isStopped()) runner.pressureListener = listener;
+    };
     /** @type {(to: number, message: unknown, options?: unknown) => boolean} */
     this.send = (to, message, options) => !isStopped() && outbox.send(to, message, optionsOf(options));
     /** @type {(to: number, message: unknown, options?: unknown) => Promise<void>} */
@@ -73,6 +78,8 @@ export class AgentRunner {
   savedIn = null;
   /** Whether the current instance has got past a message. */
   hasProgressed = false;
+  /** @type {PressureListener | null} */
+  pressureListener = null;
   #isPaused = false;
   /** @type {((message: unknown) => any) | null} */
   #handler = null;
@@ -108,6 +115,15 @@ export class AgentRunner {
     } catch (problem) {
       onProblem(problem);
     }
+  }
+
+  /** Calls the agent's listener, and returns whether it has one. @param {import("./index.js").MemoryPressure} pressure */
+  onMemoryPressure(pressure) {
+    const host = this.#host, listener = this.pressureListener, agent = this.start?.agent;
+    if (listener === null) return false;
+    const call = async () => listener(pressure);
+    host.platform.scope.run(() => void call().catch((problem) => host.tellMain({kind: "report", source: "memoryPressure", agent, error: encodeError(problem)})));
+    return true;
   }
 
   /** Keeps the agent from handling messages until resume(). */
@@ -180,7 +196,7 @@ export class AgentRunner {
   /** Ends the current instance. Its running message and its messages that wait for room are rejected, and its signals abort. @param {unknown} reason */
   stop(reason) {
     const {current, start} = this, {outbox} = this.#host;
-    this.current = this.#handler = this.savedIn = null;
+    this.current = this.#handler = this.savedIn = this.pressureListener = null;
     for (const message of [current, start]) {
       if (message === null) continue;
       this.#host.reject(message, reason);

@@ -16,6 +16,7 @@ import {copyOf} from "./message_copy.mjs";
  * @property {Spawn | null} spawn is null once the agent has started
  * @property {RestartPolicy | null} policy is null until the agent has failed
  * @property {boolean} isPausing whether the agent waits for its restart
+ * @property {number} restarts after its own failures
  */
 
 const failureDescriptions = {start: "threw while it was starting again", handler: "threw on a sent message", handlerTimeout: "didn't finish a message in time"};
@@ -98,6 +99,7 @@ export class Supervisor {
       return this.#giveUp(record, error);
     }
     this.#report(error, {source, agent, description: `${failure}, and is restarted from its saved state`});
+    ++record.restarts;
     const pauseMs = policy.nextPauseMs(hasProgressed);
     if (pauseMs === 0) return this.#start(record);
     record.isPausing = true;
@@ -127,6 +129,14 @@ export class Supervisor {
     return {starts: records.map(({start}) => start), stoppedAgents: this.#stoppedAgents.encode()};
   }
 
+  /** @param {(import("./agent_thread.mjs").ThreadStats | null)[]} workers @returns {import("./index.js").AgentStats[]} */
+  stats(workers) {
+    return [...this.#records.values()].map(({start: {agent, name}, restarts}) => {
+      const worker = workerIndexOf(agent, workers.length), mailboxes = workers[worker]?.mailboxes;
+      return {agent, kind: name, worker, mailbox: mailboxes ? mailboxes.get(agent) ?? 0 : null, restarts};
+    });
+  }
+
   /** @param {Error} reason */
   close(reason) {
     for (const {reject} of this.#unplaced.splice(0)) reject(reason);
@@ -151,7 +161,7 @@ export class Supervisor {
   /** @param {Spawn} spawn @param {number} index */
   #add(spawn, index) {
     const worker = this.#workers[index], agent = worker.nextAgent;
-    const record = {start: {agent, name: spawn.name, data: spawn.data, saved: undefined, savedIn: null}, spawn, policy: null, isPausing: false};
+    const record = {start: {agent, name: spawn.name, data: spawn.data, saved: undefined, savedIn: null}, spawn, policy: null, isPausing: false, restarts: 0};
     worker.nextAgent += this.#workers.length;
     worker.agents.set(agent, record);
     this.#records.set(agent, record);

@@ -7,6 +7,7 @@
 import {SuspectTracker} from "./agent_blame.mjs";
 import {Frame, workerIndexOf} from "./agent_channel.mjs";
 import {decodeError, encodeError, killedWorkerError} from "./agent_errors.mjs";
+import {memoryLimitError} from "./agent_memory.mjs";
 import {Outbox} from "./agent_outbox.mjs";
 import {WorkerRestartPolicy} from "./agent_restart_policy.mjs";
 import {Supervisor} from "./agent_supervisor.mjs";
@@ -25,6 +26,8 @@ const firstPollMs = 10, maxPollMs = 50, maxHangCheckMs = 15_000;
  * @property {number} size
  * @property {number} turnLimit
  * @property {number} [handlerTimeout]
+ * @property {number} [memoryLimit]
+ * @property {import("./index.js").AgentsPlan["onMemoryPressure"] | null} [onMemoryPressure]
  * @property {number | null} [mailboxCapacity]
  * @property {number | null} [maxRestarts]
  * @property {import("./agent_supervisor.mjs").Report | null} [onError]
@@ -35,6 +38,7 @@ const reportDescriptions = {
   unhandledRejection: () => "a promise in an agent was rejected, and nothing handled that; is an `await` missing?",
   cancelledHandler: (agent) => `agent ${agent} threw on an ask that had been cancelled or had timed out`,
   undeliverable: (agent, dropped) => `messages to agent ${agent} are dropped, because it doesn't exist: ${dropped} since the last report`,
+  memoryPressure: (agent) => `agent ${agent} threw in the function that it had passed to self.onMemoryPressure()`,
   save: (agent) => `agent ${agent} saved a state that cannot be read, so a restart would give it the one before`,
 };
 
@@ -55,6 +59,7 @@ export class Team {
   #steps;
   /** Under Node, this port keeps the program alive while there is work. @type {{port1: MessagePort & {ref?: () => void, unref?: () => void}}} */
   #keepAlive = new MessageChannel();
+  #holds = 0;
   #idleWaits = 0;
   /** Counts the calls and notices that show that there may be new work. */
   #activity = 0;
@@ -65,14 +70,16 @@ export class Team {
   #closeReason = null;
   /** @type {Promise<unknown> | null} */
   #stopped = null;
-  restarts = 0;
+  /** The number of restarts of each worker. @type {number[]} */
+  #restarts;
 
   /** @param {import("./entry.mjs").Platform} platform @param {TeamOptions} options */
   constructor(platform, options) {
     Object.assign(timers, platform.timers);
     this.#platform = platform;
-    this.#options = {handlerTimeout: Infinity, mailboxCapacity: null, maxRestarts: null, onError: null, ...options};
+    this.#options = {handlerTimeout: Infinity, memoryLimit: Infinity, mailboxCapacity: null, maxRestarts: null, onError: null, ...options};
     const {size, mailboxCapacity, maxRestarts} = this.#options;
+    this.#restarts = Array(size).fill(0);
     this.#outbox = new Outbox(this.#channels, mailboxCapacity);
     this.#supervisor = new Supervisor(this.#threads, this.#outbox, {size, maxRestarts: maxRestarts ?? defaultMaxRestarts}, (...report) => this.#report(...report));
     this.#steps = new SharedSteps(platform.openSteps);
@@ -95,6 +102,7 @@ export class Team {
   }
 
   get size() { return this.#threads.length; }
+  get restarts() { return this.#restarts.reduce((sum, count) => sum + count); }
 
   /** Resolves when every worker has loaded the script. */
   ready() { return this.#ready; }
@@ -119,6 +127,15 @@ export class Team {
   retire(agent) {
     if (this.#stopped !== null) this.#assertOpen();
     return this.#supervisor.retire(agent);
+  }
+
+  /** @returns {Promise<import("./index.js").AgentsStats>} */
+  async stats() {
+    if (this.#stopped !== null) this.#assertOpen();
+    this.#holdProgram();
+    const replies = await Promise.all(this.#threads.map((thread) => thread.stats()));
+    this.#releaseProgram();
+    return {workers: replies.map((reply, index) => ({memory: reply?.memory ?? null, restarts: this.#restarts[index]})), agents: this.#supervisor.stats(replies)};
   }
 
   /** Stops the workers. With `drain`, it only refuses new messages until the agents have finished their work. */
@@ -147,10 +164,14 @@ export class Team {
   /** @param {boolean} isDraining */
   async #keepAliveUntilIdle(isDraining) {
     ++this.#idleWaits;
-    this.#keepAlive.port1.ref?.();
+    this.#holdProgram();
     while (await this.#untilIdle(isDraining) !== this.#activity);
-    if (--this.#idleWaits === 0) this.#keepAlive.port1.unref?.();
+    --this.#idleWaits;
+    this.#releaseProgram();
   }
+
+  #holdProgram() { if (this.#holds++ === 0) this.#keepAlive.port1.ref?.(); }
+  #releaseProgram() { if (--this.#holds === 0) this.#keepAlive.port1.unref?.(); }
 
   /**
    * The workers reply at different moments, and a message may pass between them meanwhile. No work is left only if two polls in a
@@ -213,8 +234,8 @@ export class Team {
 
   /** @param {number} index */
   #startThread(index) {
-    const {script, worker, size, mailboxCapacity, handlerTimeout} = this.#options, thread = this.#threads[index];
-    const options = {index, size, name: thread.name, mainName: this.#name, mailboxCapacity, handlerTimeout};
+    const {script, worker, size, mailboxCapacity, handlerTimeout, memoryLimit} = this.#options, thread = this.#threads[index];
+    const options = {index, size, name: thread.name, mainName: this.#name, mailboxCapacity, handlerTimeout, memoryLimit};
     thread.start((events) => this.#platform.startWorker(worker, events), script, options, {
       onFrame: (type, agent, id, value, sender) => {
         if (type === Frame.control) this.#onCommand(index, value);
@@ -230,7 +251,7 @@ export class Team {
 
   /** @param {number} index @param {any} command */
   #onCommand(index, command) {
-    const {agent, source, error, dropped} = command, thread = this.#threads[index];
+    const {agent, source, error, dropped, memory} = command, thread = this.#threads[index], {memoryLimit: limit, onMemoryPressure} = this.#options;
     switch (command.kind) {
       case "answered": return this.#supervisor.onAnswered(agent);
       case "started": return this.#supervisor.onStarted(agent);
@@ -239,6 +260,9 @@ export class Team {
       case "sent": return this.#threads.find(({name}) => name === command.to)?.channel.write(Frame.control, 0, command.id, {kind: "waitFor", index}, null);
       case "suspect": return thread.suspects.update(command.suspect);
       case "status": return thread.onStatus(command.activity);
+      case "stats": return thread.onStats(command);
+      case "memoryPressure": return void Promise.resolve().then(() => onMemoryPressure?.({worker: index, memory, limit}));
+      case "memoryExceeded": return void (thread.exitReason = memoryLimitError(memory, limit));
       case "active": return this.#onActivity();
       case "exit": thread.exitState = command.state;
     }
@@ -259,7 +283,7 @@ export class Team {
       this.#reportWorker(reason, "a worker died more often than maxRestarts allows, so its agents have been stopped, and their messages are lost");
       this.#resetPolicy(index);
     } else {
-      ++this.restarts;
+      ++this.#restarts[index];
       this.#reportWorker(reason, "a worker died, and is restarted with its agents; the sent messages in their mailboxes are lost");
       if (culprit?.sender === null) this.#supervisor.blame(culprit.agent, killedWorkerError(reason));
     }

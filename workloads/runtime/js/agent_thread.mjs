@@ -1,15 +1,19 @@
 // The main thread's handle on one worker thread, from its start to its death. A restarted worker gets a new one.
 import {BatchReader, Channel} from "./agent_channel.mjs";
 import {decodeError} from "./agent_errors.mjs";
+import {timers} from "./agent_timers.mjs";
 import {WorkerFlags} from "./agent_worker_flags.mjs";
 
 const minStartTimeoutMs = 60_000;  // A worker gets at least this long to load its script.
+const statsTimeoutMs = 1000;
 
 /**
  * @typedef {object} WorkerHandle
  * @property {(message: unknown, transfer?: any[]) => void} post
  * @property {(reason: Error) => void} kill ends the worker, and calls `onExit` once its last messages have arrived
  * @property {() => unknown} stop
+ * @property {(flags: WorkerFlags, limit: number) => Promise<Error | null>} [watchMemory] resolves to an error if a long turn exceeds the limit
+ * @typedef {{memory: number | null, mailboxes: Map<number, number>}} ThreadStats
  * @typedef {{onMessage: (message: any) => void, onUnreadable: () => void, onExit: (reason: unknown) => void}} WorkerEvents
  * @typedef {(createWorker: (() => unknown) | null, events: WorkerEvents) => WorkerHandle} StartWorker
  * @typedef {object} ThreadListener
@@ -31,12 +35,16 @@ export class WorkerThread {
   isReady = false;
   /** @type {import("./agent_blame.mjs").ExitState | null} */
   exitState = null;
+  /** The reason for the worker's death, if the worker has announced it. @type {Error | null} */
+  exitReason = null;
   /** @type {WorkerHandle | null} */
   #worker = null;
   #isStopped = false;
   #silentChecks = 0;
   /** @type {((activity: number | null) => void)[]} */
   #statusCallbacks = [];
+  /** @type {((stats: ThreadStats | null) => void)[]} */
+  #statsCallbacks = [];
 
   /** @param {string} name @param {import("./agent_blame.mjs").SuspectTracker} suspects */
   constructor(name, suspects) {
@@ -65,8 +73,9 @@ export class WorkerThread {
         }
       },
       onUnreadable: () => { if (!this.#isStopped && !reader.readFallback()) worker.kill(new Error("it sent a message that cannot be read")); },
-      onExit: (reason) => { if (!this.#isStopped) listener.onDeath(reason); },
+      onExit: (reason) => { if (!this.#isStopped) listener.onDeath(this.exitReason ?? reason); },
     });
+    if (options.memoryLimit !== Infinity) worker.watchMemory?.(this.flags, options.memoryLimit).then((error) => error && worker.kill(error));
   }
 
   /**
@@ -99,12 +108,25 @@ export class WorkerThread {
   /** @param {number | null} activity */
   onStatus(activity) { this.#statusCallbacks.shift()?.(activity); }
 
+  /** Resolves to null if the worker dies, or is too busy to answer: monitoring has to work then, too. @returns {Promise<ThreadStats | null>} */
+  stats() {
+    this.channel.control({kind: "stats"});
+    return new Promise((resolve) => {
+      this.#statsCallbacks.push(resolve);
+      timers.sleep(statsTimeoutMs).then(() => resolve(null));
+    });
+  }
+
+  /** @param {ThreadStats | null} stats */
+  onStats(stats) { this.#statsCallbacks.shift()?.(stats); }
+
   async stop() {
     this.#isStopped = true;
     this.flags.markDead();
     this.channel.close();
     this.#ports.port1.close();
     while (this.#statusCallbacks.length > 0) this.onStatus(null);
+    while (this.#statsCallbacks.length > 0) this.onStats(null);
     await this.#worker?.stop();
   }
 }

@@ -3,7 +3,7 @@
 import {sharedInts} from "./agent_channel.mjs";
 
 // The owner reads the first cache line in every turn, and writes the second whenever it runs out of work.
-const posted = 0, removalCount = 1, hasDied = 2, isIdle = 16, isAsleep = 17, removedAgents = 32, keptRemovals = 256;
+const posted = 0, removalCount = 1, hasDied = 2, isIdle = 16, isAsleep = 17, memoryChecks = 18, removedAgents = 32, keptRemovals = 256;
 
 /** These return a sender's bits in the result of takePosts(). Workers whose indexes differ by 15 share them. @param {number} sender */
 export const ringBit = (sender) => 1 << sender % 15;
@@ -29,6 +29,10 @@ export class WorkerFlags {
   set isAsleep(value) { Atomics.store(this.memory, isAsleep, Number(value)); }
   /** Returns whether the caller has to wake the worker. Only one caller gets true. */
   takeSleep() { return Atomics.load(this.memory, isAsleep) !== 0 && Atomics.exchange(this.memory, isAsleep, 0) !== 0; }
+
+  /** This count stands still while a long turn keeps the worker from checking its memory. */
+  get memoryChecks() { return this.memory[memoryChecks]; }
+  countMemoryCheck() { ++this.memory[memoryChecks]; }
 
   /** Whether another worker has posted anything since the last takePosts(). */
   get hasPosts() { return this.memory[posted] !== 0; }

@@ -2,6 +2,7 @@
 //
 // A script exports a factory function for each kind of agent. The factory is called when an agent starts, and returns the
 // agent's message handler (index.d.ts documents both).
+import {minMemoryLimit} from "./agent_memory.mjs";
 import {Team} from "./agent_team.mjs";
 import {maxTimerMs} from "./agent_timers.mjs";
 import {assertOptions, isWhole} from "./arrays.mjs";
@@ -12,10 +13,21 @@ import {assertOptions, isWhole} from "./arrays.mjs";
  */
 
 const maxWorkers = 64;
+const optionNames = ["script", "worker", "workers", "turnLimit", "handlerTimeout", "mailboxCapacity", "maxRestarts", "memoryLimit", "onMemoryPressure", "onError"];
+
+/** @param {any} plan @param {boolean} measuresMemory */
+function validatedMemoryOptions({memoryLimit = Infinity, onMemoryPressure = null}, measuresMemory) {
+  if (typeof memoryLimit !== "number" || !(memoryLimit >= minMemoryLimit)) {
+    throw new RangeError(`memoryLimit: ${String(memoryLimit)}; want a number of bytes from ${minMemoryLimit / 1e6}e6 up, or Infinity`);
+  }
+  if (memoryLimit !== Infinity && !measuresMemory) throw new RangeError("memoryLimit: a browser can't measure a worker's memory; leave this option out there");
+  if (onMemoryPressure !== null && typeof onMemoryPressure !== "function") throw new TypeError("onMemoryPressure: want a function");
+  return {memoryLimit, onMemoryPressure};
+}
 
 /** @param {any} plan @param {Platform} platform */
-function validatedOptions(plan = {}, {cores, base}) {
-  assertOptions(plan, ["script", "worker", "workers", "turnLimit", "handlerTimeout", "mailboxCapacity", "maxRestarts", "onError"], "plan");
+function validatedOptions(plan = {}, {cores, base, measuresMemory}) {
+  assertOptions(plan, optionNames, "plan");
   const {script = null, worker = null, workers, turnLimit = 60_000, handlerTimeout = Infinity, mailboxCapacity = null, maxRestarts = null, onError = null} = plan;
   if ((script === null) === (worker === null)) throw new TypeError("createAgents: want either script, the address of a module, or worker, a function that starts one");
   if (worker !== null && typeof worker !== "function") throw new TypeError("worker: want a function that returns a new Worker");
@@ -33,7 +45,7 @@ function validatedOptions(plan = {}, {cores, base}) {
   if (onError !== null && typeof onError !== "function") throw new TypeError("onError: want a function that takes an error");
   return {
     script: script === null ? null : new URL(String(script), base()).href, worker, size, turnLimit, mailboxCapacity, maxRestarts, onError,
-    handlerTimeout: handlerTimeout > maxTimerMs ? Infinity : handlerTimeout,
+    handlerTimeout: handlerTimeout > maxTimerMs ? Infinity : handlerTimeout, ...validatedMemoryOptions(plan, measuresMemory),
   };
 }
 
@@ -100,6 +112,8 @@ class Agents {
 
   /** @param {number} agent */
   retire(agent) { return this.#team.retire(agent); }
+
+  stats() { return this.#team.stats(); }
 
   /** @param {any} [options] */
   async close(options) {

@@ -11,6 +11,7 @@ import {modules} from "./modules.mjs";
  * @property {(url: URL, integrity: string, name: string) => Promise<WebAssembly.Module>} compile
  * @property {import("./agent_thread.mjs").StartWorker} startWorker
  * @property {import("./agent_timers.mjs").Timers} timers
+ * @property {boolean} measuresMemory whether a worker can find out how much memory it holds
  * @property {() => void} allowRelaxed
  * @property {() => Promise<{MatmulTeam: import("./parallel_product.mjs").TeamClass, defaultThreads: () => number}> | null} matmulTeam
  * @property {(path: string) => Promise<unknown>} [openSteps]

@@ -159,6 +159,36 @@ export interface SpawnOptions {
   near?: number;
 }
 
+/** A worker holds 85 % of its `memoryLimit` or more, after a garbage collection. Sizes are in bytes. */
+export interface MemoryPressure {
+  /** The index of the worker. */
+  worker: number;
+  memory: number;
+  limit: number;
+}
+
+export interface WorkerStats {
+  /** The bytes of its heap, buffers and WebAssembly memories, with garbage. It's null in browsers, and if the worker didn't answer. */
+  memory: number | null;
+  restarts: number;
+}
+
+export interface AgentStats {
+  agent: number;
+  kind: string;
+  /** The index of its worker. */
+  worker: number;
+  /** The number of messages that wait for the agent. It's null if the worker didn't answer. */
+  mailbox: number | null;
+  /** How often the agent itself failed and was restarted. Its worker's restarts don't count. */
+  restarts: number;
+}
+
+export interface AgentsStats {
+  workers: WorkerStats[];
+  agents: AgentStats[];
+}
+
 /** An agent's context. It's the second argument of the function that creates the agent. */
 export interface Self<Saved = unknown> {
   readonly agent: number;
@@ -169,6 +199,8 @@ export interface Self<Saved = unknown> {
   /** Identifies the current message, and stays the same if an ask is repeated. It's undefined outside a handler. */
   readonly messageId: string | undefined;
   save(value: Saved): void;
+  /** Sets the function that drops data when the worker nears its `memoryLimit`. It runs between turns, also while a handler awaits something. */
+  onMemoryPressure(listener: (pressure: MemoryPressure) => unknown): void;
   /** Like Agents.send(), but a message to an agent that no longer exists is dropped, and reported to `onError`. */
   send(agent: number, message?: unknown, options?: SendOptions): boolean;
   /** Rejects if the receiver has failed too often, and has been stopped. */
@@ -181,7 +213,7 @@ export interface Self<Saved = unknown> {
 export type Kind = (data: any, self: Self<any>) => ((message: any) => unknown) | Promise<(message: any) => unknown>;
 
 export interface ErrorContext {
-  source: "handler" | "handlerTimeout" | "cancelledHandler" | "start" | "unhandledRejection" | "undeliverable" | "save" | "worker";
+  source: "handler" | "handlerTimeout" | "cancelledHandler" | "start" | "unhandledRejection" | "undeliverable" | "save" | "memoryPressure" | "worker";
   /** It's undefined for the sources "unhandledRejection" and "worker". */
   agent: number | undefined;
   /** A sentence about what happened, and what was done about it. */
@@ -208,6 +240,10 @@ export interface AgentsPlan {
    * Default: 3, and a worker's death in the middle of a message doesn't count.
    */
   maxRestarts?: number;
+  /** The bytes that each worker may hold, from 16e6 up. A worker that holds more is restarted. Browsers refuse this option. Default: Infinity. */
+  memoryLimit?: number;
+  /** Is called when a worker holds 85 % of `memoryLimit`, and again as it grows. */
+  onMemoryPressure?: (pressure: MemoryPressure) => void;
   /** Gets the errors that no caller gets. Default: they're printed with console.error(). */
   onError?: (error: Error, context: ErrorContext) => void;
 }
@@ -227,6 +263,8 @@ export interface Agents extends AsyncDisposable {
   ask(agent: number, message?: unknown, options?: AskOptions): Promise<any>;
   /** Stops an agent, and rejects its unanswered messages. Returns false if there is no such agent. */
   retire(agent: number): boolean;
+  /** Returns the state of each worker and agent. It waits a second at most for a worker that's busy. */
+  stats(): Promise<AgentsStats>;
   /** Stops the workers, and rejects all unanswered messages. With `drain`, the agents first finish all their messages. */
   close(options?: {drain?: boolean}): Promise<void>;
 }

@@ -61,7 +61,7 @@ function startWorker(createWorker, {onMessage, onUnreadable, onExit}) {
 }
 
 export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, configure, support} = entry({
-  compile, startWorker, allowRelaxed() {}, timers: browserTimers,
+  compile, startWorker, allowRelaxed() {}, timers: browserTimers, measuresMemory: false,
   matmulTeam: () => null,  // A page's main thread isn't allowed to block on other threads.
   cores: () => navigator.hardwareConcurrency || 1,
   base: () => (globalThis.document ? document.baseURI : globalThis.location.href),

@@ -10,6 +10,13 @@ export class LinkedQueue {
   /** @type {Item | null} */
   #last = null;
 
+  /** Walks the whole queue, because keeping a count would slow down every message. */
+  count() {
+    let count = 0;
+    for (let item = this.first; item !== null; item = item.next) ++count;
+    return count;
+  }
+
   /** @param {Item} item */
   push(item) {
     const last = this.#last;

@@ -51,6 +51,7 @@ function startWorker(createWorker, {onMessage, onUnreadable, onExit}) {
   return {
     post: (message, transfer) => worker.postMessage(message, transfer),
     stop: () => worker.terminate(),
+    watchMemory: async (flags, limit) => (await import("./node_memory_watchdog.mjs")).watchMemory(worker, flags, limit),
     kill(error) {
       reason = reason ?? error;
       worker.terminate();
@@ -60,7 +61,7 @@ function startWorker(createWorker, {onMessage, onUnreadable, onExit}) {
 }
 
 export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, configure, support} = entry({
-  compile, startWorker, allowRelaxed, timers: nodeTimers,
+  compile, startWorker, allowRelaxed, timers: nodeTimers, measuresMemory: true,
   matmulTeam: () => import("./matmul_team.mjs"),
   openSteps: async (path) => (await import("./node_models.mjs")).openSteps(path),
   cores: () => (availableParallelism ? availableParallelism() : cpus().length),

@@ -3,6 +3,7 @@ import {parentPort, receiveMessageOnPort, workerData} from "node:worker_threads"
 
 import {createAsyncScope} from "./node_async_scope.mjs";
 import {nodeTimers} from "./node_timers.mjs";
+import {nodeWorkerMemory} from "./node_worker_memory.mjs";
 import {serveAgents} from "./serve.mjs";
 import {connectToSharedSteps} from "./shared_steps.mjs";
 
@@ -59,7 +60,7 @@ export function serve(kinds) {
     onUnhandledRejection: (listener) => process.on("unhandledRejection", listener),
     onExit: (listener) => process.on("exit", listener),
     crash: (error) => process.nextTick(() => { throw error; }),
-    openInbox, scope: createAsyncScope(), timers: nodeTimers,
+    openInbox, memory: nodeWorkerMemory, scope: createAsyncScope(), timers: nodeTimers,
   };
   [process.stdout, process.stderr].forEach(unbuffer);
   connectToSharedSteps(platform);

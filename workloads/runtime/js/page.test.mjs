@@ -100,8 +100,20 @@ test("agents behave as they do under Node, and a dead worker is restarted", {ski
   assert.equal(got[4], 3);
 });
 
+test("memoryLimit is refused, and stats() has no memory", {skip}, async () => {
+  const {got} = await inPage(async () => {
+    const refusal = await window.s.createAgents({script: "agents.mjs", memoryLimit: 1e8}).catch(({message}) => message);
+    const agents = await window.s.createAgents({script: "agents.mjs", workers: 1});
+    await agents.spawn("counter", 1);
+    const {workers, agents: [{kind}]} = await agents.stats();
+    await agents.close();
+    return [refusal, workers, kind];
+  });
+  assert.deepEqual(got, ["memoryLimit: a browser can't measure a worker's memory; leave this option out there", [{memory: null, restarts: 0}], "counter"]);
+});
+
 test("every example in the README prints the output shown in its comments", {skip}, async () => {
-  const {files, programs} = readmeExamples(installed);
+  const {files, programs: all} = readmeExamples(installed), programs = all.filter(({isNodeOnly}) => !isNodeOnly);
   for (const [name, code] of files) writeFileSync(join(site, "deep", name), code);
   const scripts = programs.map(({code}, i) => {
     const print = "export const lines = [];\nconst console = {log: (...values) => lines.push(values.map((v) => (typeof v === 'bigint' ? `${v}n` : v)).join(' '))};\n";

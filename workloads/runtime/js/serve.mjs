@@ -12,6 +12,7 @@ import {timers} from "./agent_timers.mjs";
  * @property {(listener: (reason: unknown) => void) => void} onUnhandledRejection
  * @property {(listener: () => void) => void} onExit calls the listener as the last thing that a dying worker does, if it can
  * @property {(error: Error) => void} crash raises an uncaught exception
+ * @property {import("./agent_memory.mjs").WorkerMemory | null} memory is null in browsers
  * @property {import("./agent_scheduler.mjs").AsyncScope} scope
  * @property {import("./agent_timers.mjs").Timers} timers
  */

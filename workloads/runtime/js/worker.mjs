@@ -40,7 +40,7 @@ const platform = {
     globalThis.close();
   }),
   crash: (error) => browserTimers.defer(() => { throw error; }),
-  openInbox, scope: {run: (work) => work(), isDirty: false}, timers: browserTimers,
+  openInbox, memory: null, scope: {run: (work) => work(), isDirty: false}, timers: browserTimers,
 };
 
 /** @param {Record<string, any>} kinds */

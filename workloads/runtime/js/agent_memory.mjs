@@ -1,0 +1,77 @@
+// Keeps a worker within `memoryLimit`. Garbage doesn't count, so the worker collects it before it warns its agents or gives up.
+//
+// V8's own limit (`resourceLimits`) can't do this job: it ignores buffers, and one large allocation beyond it aborts the whole process.
+import {namedError} from "./agent_errors.mjs";
+import {timers} from "./agent_timers.mjs";
+
+/**
+ * @typedef {object} WorkerMemory
+ * @property {() => number} read returns the bytes of this thread's heap, buffers and WebAssembly memories, with their garbage
+ * @property {(type: "minor" | "major") => void} collect collects the young garbage, or all of it
+ * @property {(measure: () => number) => void} offer lets the main thread call this function in the middle of a turn
+ * @property {() => void} exit ends the worker at once
+ */
+
+export const minMemoryLimit = 16e6, memoryCheckMs = 50;
+const pressureShare = 0.85;
+/** After a collection, memory may grow by this share of the limit, so that a nearly full worker doesn't spend all its time collecting. */
+export const memoryStepShare = 0.05;
+
+/** @param {number} memory @param {number} limit */
+export const memoryLimitError = (memory, limit) => namedError("MemoryLimitError",
+  `the worker holds ${Math.ceil(memory / 1e6)} MB, but memoryLimit allows ${Math.floor(limit / 1e6)} MB; drop data in self.onMemoryPressure(), or raise the limit`);
+
+export class MemoryBudget {
+  #host;
+  #memory;
+  #limit;
+  /** The next collection is due at this many bytes. */
+  #threshold;
+
+  /** @param {import("./agent_host.mjs").AgentHost} host @param {WorkerMemory} memory @param {number} limit */
+  constructor(host, memory, limit) {
+    this.#host = host;
+    this.#memory = memory;
+    this.#limit = limit;
+    this.#threshold = pressureShare * limit;
+    memory.offer(() => (this.#reaches(limit) ? this.#liveBytes() : 0));
+    this.#checkRegularly();
+  }
+
+  /** Runs before each time slice, and never during a turn. */
+  check() {
+    const host = this.#host, limit = this.#limit;
+    host.flags.countMemoryCheck();
+    if (!this.#reaches(this.#threshold)) return;
+    let memory = this.#liveBytes();
+    if (memory >= pressureShare * limit) {
+      host.tellMain({kind: "memoryPressure", memory});
+      const hasListeners = [...host.agents.values()].map((runner) => runner.onMemoryPressure({worker: host.peers.index, memory, limit}));
+      if (hasListeners.includes(true)) memory = this.#liveBytes();
+    }
+    this.#threshold = Math.max(pressureShare * limit, memory + memoryStepShare * limit);
+    if (memory <= limit) return;
+    host.tellMain({kind: "memoryExceeded", memory});
+    this.#memory.exit();
+  }
+
+  /** Most garbage is young, and collecting only that is quick. @param {number} bytes */
+  #reaches(bytes) {
+    if (this.#memory.read() < bytes) return false;
+    this.#memory.collect("minor");
+    return this.#memory.read() >= bytes;
+  }
+
+  #liveBytes() {
+    this.#memory.collect("major");
+    return this.#memory.read();
+  }
+
+  /** Agents also allocate outside their turns: when they start, and in timers. */
+  async #checkRegularly() {
+    for (;;) {
+      await timers.sleep(memoryCheckMs);
+      this.check();
+    }
+  }
+}
