@@ -85,6 +85,8 @@ def save() -> None:
         swarmperf("run", database, "--processes=1", *(f"--filter=is:{name}" for name in sorted(names)))
         baseline = Path(json.loads(swarmperf("baseline", "bless", database, "--json"))["baseline"]).resolve().relative_to(ROOT)
     met = sorted(row["budget"] for row in targets if (row["tier"], row["status"]) == (1, "met"))
+    if (earlier := ROOT / json.loads(REFERENCE.read_text())["baseline"]) != ROOT / baseline:
+        earlier.unlink(missing_ok=True)  # Each kind of machine has its own file name.
     REFERENCE.write_text(json.dumps({"baseline": str(baseline), "compilers": compilers(), "met_must_haves": met}, indent=2) + "\n")
     print(f"saved {baseline} and {REFERENCE.relative_to(ROOT)}; review and commit them")
 

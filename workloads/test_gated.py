@@ -68,6 +68,20 @@ def test_the_gate_judges_the_figure_of_each_target_unless_a_reason_is_given(tmp_
     assert not wrong, "each of these needs a gated benchmark or not_gated, but not both"
 
 
+def test_the_checklist_marks_the_benchmarks_that_only_run_natively():
+    listings = ([*SUITES[2], "--benchmark_list_tests=true"], ["node", ROOT / "workloads/wasm/npm_suite.mjs", "--benchmark_list_tests=true"])
+    under_node = [name for command in listings for name in subprocess.check_output(command, text=True).split()]
+    capabilities = [entry for entry in tomllib.loads((ROOT / "baselines/checklist.toml").read_text())["capability"] if "benchmark" in entry]
+    runs = {entry["id"]: any(fnmatchcase(name, entry["benchmark"]) for name in under_node) for entry in capabilities}
+    assert [entry["id"] for entry in capabilities if runs[entry["id"]] == entry.get("native_only", False)] == []
+
+
+def test_each_must_have_with_a_benchmark_of_the_runtime_names_its_platforms():
+    for target in tomllib.loads((ROOT / "baselines/budgets.toml").read_text())["budget"]:
+        if target["tier"] == 1 and not target.get("benchmark", "quality/").startswith("quality/"):
+            assert re.match("native/|node/", target.get("lane", "")), target["id"]
+
+
 def test_a_database_with_the_old_direction_of_saved_tokens_takes_new_results(tmp_path):
     database = tmp_path / "old.db"
     run = [ROOT / "build/release/swarmperf", "run", "--db", database, "--suite", "native", "-f", "is:daa/prompts", "--processes", "1"]

@@ -35,9 +35,11 @@ def benchmarks(listed):
     names = {entry["benchmark"] for entry in listed}
     for script in (ROOT / "workloads").rglob("*.bench.mjs"):
         names |= set(re.findall(r'name: "([^"]+)"', script.read_text()))
-    # The grid's names are computed.
+    # The names of these grids are computed.
     code = "import(process.argv[1]).then((grid) => console.log(grid.default.map(({name}) => name).join(' ')))"
-    return names | set(subprocess.check_output(["node", "--eval", code, (ROOT / "workloads/wasm/agents.bench.mjs").as_uri()], text=True).split())
+    for grid in ("agents", "gc"):
+        names |= set(subprocess.check_output(["node", "--eval", code, (ROOT / f"workloads/wasm/{grid}.bench.mjs").as_uri()], text=True).split())
+    return names
 
 
 def matches(pattern, names):

@@ -42,6 +42,8 @@ struct JobLaunch {
 constexpr double job_batch_s = 0.005;
 constexpr double first_batch_s = 0.01;  // the only batch of a benchmark's first launch
 constexpr std::int64_t batches_in_shared_process = 5, batches_in_own_process = 6, min_batches = 3;
+// Starting a browser costs seconds, so more batches narrow an interval more cheaply than more processes.
+constexpr std::int64_t batches_with_browser = 15;
 constexpr double self_sufficient_operation_s = 0.5;  // an operation this long needn't be repeated
 
 // The suite finds the number of iterations itself, because the number differs between the benchmarks of a process.
@@ -131,6 +133,8 @@ std::vector<JobLaunch> launch_in_lockstep(const RoundJob& job, std::span<const R
     task.head = tasks[job.second[i]].task.base;
     task.head_arm = tasks[job.second[i]].task.base_arm;
     task.pairing = Pairing::lockstep;
+    if (is_browser_platform(task.base_arm->listing.lane) || is_browser_platform(task.head_arm->listing.lane))
+      task.batches = batches_with_browser;
   }
   std::array<std::vector<Launch>, 2> sides;
   for (std::array<Launch, 2>& pair : launcher.pair_together(addresses_of_tasks(group), random, {})) {
@@ -321,11 +325,35 @@ class RoundTiming {
     return left_s;
   }
 
+  // Returns both halves of each ratio, too.
+  std::set<budget::Place> all_undecided_places() const {
+    const budget::Sources sources = values_.sources();
+    std::set<budget::Place> places;
+    for (const budget::Budget& target : context_.targets) {
+      if (target.benchmark.empty()) continue;
+      for (const budget::Place& place : budget::undecided_places(target, sources))
+        places.insert({place, budget::arm_of(place, budget::compared_with(target))});
+    }
+    return places;
+  }
+
+  // A slow value needs no third launch if two have decided its targets. The points of a line chart need their
+  // intervals.
+  bool is_far_from_limit(const RoundQuantity& q, const std::set<budget::Place>& undecided) const {
+    constexpr double slow_launch_s = 1;
+    const RoundTask& own = tasks_[q.request.own];
+    return q.is_for_target && !q.request.other && own.chart_group == 0 && rounds_done(q) >= 2 &&
+           cost_s(q) >= slow_launch_s && !undecided.contains(place_of_task(own.task));
+  }
+
   void take_usual_rounds() {
     for (std::int64_t round = 1; round == 1 || is_in_time(); ++round) {
       std::vector<RoundRequest> requests;
+      const std::set<budget::Place> undecided =
+          round >= usual_rounds ? all_undecided_places() : std::set<budget::Place>();
       for (const auto& [key, q] : quantities_) {
-        if (!has_failed(q) && rounds_done(q) < min_rounds(q)) requests.push_back(q.request);
+        if (has_failed(q) || rounds_done(q) >= min_rounds(q)) continue;
+        if (round < usual_rounds || !is_far_from_limit(q, undecided)) requests.push_back(q.request);
       }
       if (requests.empty()) return;
       if (round > 1) expected_end_s_ = with_extra_time_s(elapsed_s() + usual_rounds_left_s());

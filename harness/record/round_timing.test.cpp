@@ -208,6 +208,16 @@ TEST_F(TimedInRounds, OnlyTargetsNearTheirLimitGetMoreRounds) {
   EXPECT_EQ(machine_.launches["unused own node/simd"], 0U);
 }
 
+TEST_F(TimedInRounds, ASlowValueFarFromItsLimitIsOnlyMeasuredTwice) {
+  for (const auto& [name, limit] : std::map<std::string, std::string>{{"far", "< 60 s"}, {"near", "< 2.2 s"}}) {
+    offer(name, "own", simd_, 2);
+    target(name, limit);
+  }
+  EXPECT_EQ(run()[0].status, TargetStatus::met);
+  EXPECT_EQ(machine_.launches["far own node/simd"], 2U);
+  EXPECT_GE(machine_.launches["near own node/simd"], 3U);
+}
+
 TEST_F(TimedInRounds, SlowTargetsLeaveTimeForQuickOnes) {
   offer("quick", "own", simd_, 1e-6);
   target("quick", "< 1 us");

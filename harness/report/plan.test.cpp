@@ -250,6 +250,26 @@ TEST_F(PlanPage, WarnsAboutAnInvalidChartAndShowsTheRest) {
               HasSubstr("no target has the id 'x'"));
 }
 
+TEST_F(PlanPage, JudgesEachMustHaveOnEachOfItsPlatforms) {
+  for (const char* name : {"both", "half", "product"}) measure(name, "own", 1e-6);
+  for (const char* name : {"both", "npm"}) measure(name, "own", 9e-6, "node/simd");
+  const json table = report("", R"(target = [
+    {id = "a", title = "a", tier = 1, target = "< 5 us", benchmark = "both", lane = "native/*, node/*"},
+    {id = "b", title = "b", tier = 1, target = "< 5 us", benchmark = "half", lane = "native/*, node/*"},
+    {id = "c", title = "c", tier = 1, target = "< 5 us", benchmark = "product", lane = "native/*", strategy = ["S1"]},
+    {id = "d", title = "d", tier = 1, target = "< 5 us", benchmark = "npm", lane = "node/*", strategy = ["S1"]},
+    {id = "e", title = "e", tier = 1, target = "< 1 ms", benchmark = "npm", lane = "node/*"},
+    {id = "f", title = "f", tier = 1, target = "< 1 ms", missing = "a day"}])")["targets"]["must_haves"];
+  std::vector<std::string> rows;
+  for (const json& row : table["rows"]) {
+    rows.emplace_back();
+    for (const json& cell : row["cells"])
+      rows.back() += (cell.is_null() ? "-" : cell["status"].get<std::string>()) + " ";
+  }
+  EXPECT_EQ(table["platforms"], json::array({"native", "node"}));
+  EXPECT_THAT(rows, ElementsAre("met missed ", "met unmeasured ", "met missed ", "- met ", "- - "));
+}
+
 TEST_F(PlanPage, OmitsChartsIfNoneOfTheirBenchmarksWasMeasured) {
   measure("parse", "own", 1e-6);
   const json page = report(chart_against_eigen);

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "harness/report/json_helpers.h"
+#include "harness/report/must_haves.h"
 #include "harness/report/plan.h"
 #include "harness/report/sections.h"
 #include "harness/runs/branch_history.h"
@@ -56,6 +57,20 @@ json result_of(const Budget& b, const BudgetResult& r) {
           {"advice", visible(with_command_in_backticks(screens::advice(b, r)))}};
 }
 
+json must_have_facts(const Plan& plan, const MustHaveTable& table) {
+  json rows = json::array(), platforms = json::array();
+  for (const std::string& platform : table.platforms) platforms.push_back(visible(platform));
+  for (const MustHaveRow& row : table.rows) {
+    json cells = json::array();
+    for (const std::string& platform : table.platforms) {
+      const auto cell = row.by_platform.find(platform);
+      cells.push_back(cell == row.by_platform.end() ? json() : result_of(cell->second.target, cell->second.result));
+    }
+    rows.push_back({{"target", row.target}, {"caveat", visible(plan.targets[row.target].caveat)}, {"cells", cells}});
+  }
+  return {{"platforms", std::move(platforms)}, {"rows", std::move(rows)}};
+}
+
 std::string score_text(const ScorePart& s) {
   return s.value ? fmt::format("{:.1f}", *s.value) : fmt::format("{:.0f} to {:.0f}", s.lo, s.hi);
 }
@@ -105,6 +120,8 @@ void add_target_results(const Plan& plan, const budget::TargetTally& tally, Repo
   page["targets"] = {{"groups", std::move(groups)},  {"text", tally.text()},         {"rest", tally.rest()},
                      {"missed", tally.missed_musts}, {"open", tally.open()},         {"list", std::move(list)},
                      {"scores", std::move(scores)},  {"earlier", std::move(earlier)}};
+  if (const MustHaveTable table = must_have_table(plan, *report.store); !table.rows.empty())
+    page["targets"]["must_haves"] = must_have_facts(plan, table);
 }
 
 Plan read_plan(const ReportData& report, json& page) {

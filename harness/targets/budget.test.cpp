@@ -370,6 +370,17 @@ TEST(Evaluate, OverheadsAndSharesOfAnotherLimit) {
   EXPECT_EQ(evaluate(b, store.sources()).status, "unmeasured");
 }
 
+TEST(Evaluate, ATargetIsOnlyMetIfEachNamedPlatformWasMeasured) {
+  Fake store;
+  store.add("x", around(1.0), "own", "native/avx2");
+  Budget b = budget_of("< 2 s", "x");
+  b.lane = "native/*, node/*";
+  EXPECT_EQ(evaluate(b, store.sources()).status, "unsure");
+  EXPECT_EQ(evaluate(b, store.sources()).doubt, "not measured on node");
+  store.add("x", around(1.5), "own", "node/simd");
+  EXPECT_EQ(evaluate(b, store.sources()).status, "met");
+}
+
 TEST(Evaluate, ArmsOfSeveralKeysAndLanesThatAreLeftOut) {
   Fake store;
   store.add("x/threads=2/n=8", around(1.0), "own", "native/avx2");

@@ -16,6 +16,7 @@
 #include "harness/targets/budget.h"
 #include "harness/targets/places.h"
 #include "harness/targets/target.h"
+#include "harness/targets/target_platforms.h"
 #include "harness/targets/undecided_places.h"
 #include "harness/text/command_line.h"
 #include "harness/text/metric_direction.h"
@@ -486,6 +487,7 @@ BudgetResult evaluate(const Budget& written, const Sources& sources) {
   std::optional<Measured> worst, farthest;
   std::size_t measured = 0, elsewhere = 0;
   std::set<Place> places;
+  std::set<std::string> platforms;
   Incomparable left;
   for (const StoredSeries& s : sources.series) {
     if (!fits(b, s.series) || is_outdated(sources.series, s.series)) continue;
@@ -500,6 +502,7 @@ BudgetResult evaluate(const Budget& written, const Sources& sources) {
     const std::optional<Measured> m = measure(b, s, *point, sources, left, Margin::none);
     if (!m) continue;
     ++measured;
+    platforms.insert(harness::platform_family(s.series.lane));
     ++r.cases[status_of(b.target, *m)];
     elsewhere += m->origins != std::vector{sources.newest_run};
     if (!worst || badness(b.target, *m) > badness(b.target, *worst)) worst = m;
@@ -512,6 +515,9 @@ BudgetResult evaluate(const Budget& written, const Sources& sources) {
                                : fmt::format("{} was never measured on this machine: {}", b.benchmark,
                                              harness::command_line({"swarmperf", "run", "-f", b.benchmark}));
     return r;
+  }
+  for (const std::string& platform : named_platforms(b)) {
+    if (!platforms.contains(platform) && !left.has_hole) left.add("not measured on " + platform, true);
   }
   fill(r, b, *worst, sources.newest_run);
   if (sources.cores > 0 && b.cores > sources.cores && r.status != harness::TargetStatus::met) {

@@ -5,6 +5,7 @@
 
 #include "kernels/isa/vec.h"
 #include "kernels/linear/gemm_operands.h"
+#include "kernels/linear/gemm_tall_tile.h"
 #include "kernels/linear/gemm_tile_v8.h"
 
 namespace kernels::KERNEL_ISA {
@@ -19,7 +20,7 @@ constexpr Shape shape = {6, 4};
 #elif defined(KERNEL_PASS_avx2)
 constexpr Shape shape = {6, 2};
 #elif defined(KERNEL_PASS_simd128)
-// V8 spills from nine sums on, and halves the speed.
+// With more sums and this width, V8 spills, which halves the speed. Relaxed SIMD mostly uses tall_tile().
 constexpr Shape shape = {2, 4, true};
 #else
 constexpr Shape shape = {4, 2};
@@ -215,7 +216,10 @@ void column(Operands& o, size m, size depth, size width) {
   const size b_depth = o.b_depth;
   const Read read = o.read;
   constexpr size height = rows_of(vectors);
-  const size tiles = (m + height - 1) / height, fewest = m / tiles, higher = m % tiles;
+#ifdef __wasm_relaxed_simd__
+  if (vectors == shape.vectors && width == wide && depth > 0) m = tall_tiles(o, m, depth, wide);
+#endif
+  const size tiles = (m + height - 1) / height, fewest = tiles == 0 ? 0 : m / tiles, higher = m - tiles * fewest;
   for (size t = 0; t < tiles; ++t) {
     const size rows = fewest + (t < higher);
     tile_of<vectors>(o.read, rows, depth, width)(o, depth, width);

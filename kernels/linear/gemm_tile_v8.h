@@ -14,6 +14,23 @@
 namespace kernels::KERNEL_ISA {
 namespace {
 
+template <size rows, size vectors>
+KERNEL_INLINE void store_sums(const Operands& o, float* c, const vec<float> (&total)[rows][vectors]) {
+  constexpr size step = lanes<float>;
+  const vec<float> alpha(o.alpha);
+  if (o.beta == 0) {
+    KERNEL_UNROLL for (size i = 0; i < rows; ++i, c += o.c_row) {
+      KERNEL_UNROLL for (size j = 0; j < vectors; ++j) store(c + j * step, alpha * total[i][j]);
+    }
+  } else {
+    KERNEL_UNROLL for (size i = 0; i < rows; ++i, c += o.c_row) {
+      KERNEL_UNROLL for (size j = 0; j < vectors; ++j) {
+        store(c + j * step, fma(alpha, total[i][j], load(c + j * step)));
+      }
+    }
+  }
+}
+
 // As tile() of gemm_tile.h, full width, depth at least 1, B read as it lies.
 template <size rows, size vectors>
 void whole_tile(const Operands& o, size depth, size) {
@@ -48,19 +65,7 @@ void whole_tile(const Operands& o, size depth, size) {
   };
   const auto four_steps = [&]() KERNEL_INLINE_LAMBDA { return step_on() && step_on() && step_on() && step_on(); };
   KERNEL_NO_UNROLL while (four_steps() && four_steps()) {}
-  const vec<float> alpha(o.alpha);
-  float* c = o.c;
-  if (o.beta == 0) {
-    KERNEL_UNROLL for (size i = 0; i < rows; ++i, c += o.c_row) {
-      KERNEL_UNROLL for (size j = 0; j < vectors; ++j) store(c + j * step, alpha * total[i][j]);
-    }
-  } else {
-    KERNEL_UNROLL for (size i = 0; i < rows; ++i, c += o.c_row) {
-      KERNEL_UNROLL for (size j = 0; j < vectors; ++j) {
-        store(c + j * step, fma(alpha, total[i][j], load(c + j * step)));
-      }
-    }
-  }
+  store_sums(o, o.c, total);
 }
 
 }  // namespace

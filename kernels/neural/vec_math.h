@@ -30,11 +30,13 @@ KERNEL_INLINE void map(Input input, float* y, size n, F f) {
   constexpr size step = lanes<float>;
   size i = 0;
   for (; i + together * step <= n; i += together * step) {
-    keep_as_only_counter(i);
     vec<float> v[together];
     KERNEL_UNROLL for (size k = 0; k < together; ++k) v[k] = input.whole(i + k * step);
     f(v);
     KERNEL_UNROLL for (size k = 0; k < together; ++k) store(y + i + k * step, v[k]);
+    // This has to come last: clang moves no constant() out of the loop past it, and Chromium then makes each anew in
+    // every round.
+    keep_as_only_counter(i);
   }
   vec<float> last[1];
   for (; i + step <= n; i += step) {

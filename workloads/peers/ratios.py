@@ -70,7 +70,8 @@ def node(build: Path, peer: str) -> tuple[str, str]:
         base = f"{suite} {simd} --impl={peer}"
     else:
         base = f"{started()} {HERE}/node/suite.mjs --as=node --impl={peer}"
-    return base, f"{suite} {simd} --impl=own"
+    # Native code uses all that the processor has, so it meets our best variant.
+    return base, f"{suite} {'--as=node' if peer == 'onnxruntime_node' else simd} --impl=own"
 
 
 def measure(build: Path, commands: tuple[str, str], names: list[str], seconds: float, extra: list[str]) -> tuple[dict, list, str]:

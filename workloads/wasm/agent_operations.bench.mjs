@@ -37,7 +37,8 @@ async function recovery(context, count, fault) {
     ++operations;
   });
   return {
-    run, close, itemsPerOp: requestCount, metrics: {recovery_ns: () => longestNs},
+    run, close, isWarm: fault === "exit",  // Each operation starts a new worker.
+    itemsPerOp: requestCount, metrics: {recovery_ns: () => longestNs},
     check: () => (tally.failures === operations * failing.length ? check() : `${tally.failures} failures were reported, not ${operations * failing.length}`),
   };
 }
@@ -64,7 +65,7 @@ async function recoveryWhileWaiting(context) {
     ++operations;
   });
   return {
-    run, close, itemsPerOp: waitingAgents, metrics: {recovery_ns: () => longestNs},
+    run, close, isWarm: true, itemsPerOp: waitingAgents, metrics: {recovery_ns: () => longestNs},
     check: () => (agents.restarts === operations ? check() : `the worker was restarted ${agents.restarts} times, not ${operations}`),
   };
 }
@@ -75,8 +76,8 @@ const recoveryMetrics = [{name: "recovery_ns", unit: "ns", kind: "time", tail: t
 export default [
   lightAsks(async () => {
     const agents = await createAgents({script, workers: 1});
-    const members = await Promise.all(Array.from({length: callers}, () => agents.spawn("incrementer")));
-    return {ask: (caller, number) => agents.ask(members[caller], number), close: () => agents.close()};
+    const members = await Promise.all(Array.from({length: callers}, () => agents.spawn("incrementer"))), probe = await agents.spawn("leakProbe");
+    return {ask: (caller, number) => agents.ask(members[caller], number), close: () => agents.close(), workerBytes: () => agents.ask(probe)};
   }),
   ...[1, 10, 50].map((count) => ({
     name: `scalability/spawn/createAgents/agents=${count}`, ...threaded, tags: count === 50 ? [] : ["two-cores"],

@@ -23,7 +23,7 @@ export async function startSwarm(context, shape) {
   addresses.set(await Promise.all(Array.from(addresses, (_, index) =>
     agents.spawn("member", {index, settings, shape, shared, addresses, running}, {worker: Math.floor(index * agents.workers / shape.agents)}))));
   return {
-    jobs,
+    jobs, workers: agents.workers,
     /** Performs the tasks 0 to tasks - 1. @param {number} tasks */
     async run(tasks) {
       jobs.reset(tasks);

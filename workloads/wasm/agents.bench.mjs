@@ -1,6 +1,7 @@
 // The grid of swarms on the npm package's createAgents(): agents by task by pattern, on one worker and on all. It mirrors
 // workloads/scalability/agent_swarm.native.bench.cpp. One more cell puts each task's data into its message.
 import {startSwarm} from "./agent_swarm.mjs";
+import {percentile} from "./paced_load.mjs";
 import {outcomeProblem, patterns, tasksPerOperation} from "./swarm_jobs.mjs";
 
 /** @typedef {Parameters<typeof startSwarm>[1]} Shape */
@@ -8,10 +9,7 @@ import {outcomeProblem, patterns, tasksPerOperation} from "./swarm_jobs.mjs";
 // V8 compiles on the agents' threads, and has finished after about 5,000 medium tasks.
 const warmUpOperations = {light: 3, medium: 5, heavy: 3};
 const minLatencies = {light: 10_000, medium: 10_000, heavy: 300};
-const overheadTurns = 9;
-
-/** @param {Float32Array | Float64Array} values @param {number} share */
-const percentile = (values, share) => values.sort()[Math.ceil(share * values.length) - 1];
+const overheadTurns = 9, burstTurns = 25, burstTasks = 200;
 
 /** @param {Shape} shape */
 const hasOverhead = ({pattern, task, workers, copiesData}) => pattern === "ring" && task === "medium" && workers === 1 && !copiesData;
@@ -29,6 +27,27 @@ async function overheadOf(swarm, tasks) {
   return 1 - percentile(ratios, 0.5);
 }
 
+/** @param {Shape} shape */
+const hasEfficiency = ({pattern, task, workers, agents}) => pattern === "ring" && task === "medium" && workers === undefined && agents === 20;
+
+/**
+ * Returns the efficiency per core for a short burst of tasks, for which the workers have to wake up.
+ * @param {{folder: URL, variant: string}} context @param {Shape} shape @param {Awaited<ReturnType<typeof startSwarm>>} swarm
+ */
+async function burstEfficiency(context, shape, swarm) {
+  const single = await startSwarm(context, {...shape, workers: 1}), ratios = new Float64Array(burstTurns);
+  for (let i = 0; i < 2 * warmUpOperations.medium; ++i) await single.run(tasksPerOperation.medium);
+  for (let turn = 0; turn < burstTurns; ++turn) {
+    const startMs = performance.now();
+    await single.run(burstTasks);
+    const middleMs = performance.now();
+    await swarm.run(burstTasks);
+    ratios[turn] = (middleMs - startMs) / (performance.now() - middleMs);
+  }
+  await single.close();
+  return percentile(ratios, 0.5) / Math.min(swarm.workers, shape.agents);
+}
+
 /** @param {{folder: URL, variant: string}} context @param {Shape} shape */
 async function make(context, shape) {
   const swarm = await startSwarm(context, shape), {jobs} = swarm, tasks = tasksPerOperation[shape.task];
@@ -37,6 +56,9 @@ async function make(context, shape) {
   const expected = await swarm.runSerially(tasks);
   for (let i = 1; i < warmUpOperations[shape.task]; ++i) await swarm.run(tasks);
   jobs.forgetLatencies();
+  // The suite reads all metrics at once, but the swarm can only do one run at a time.
+  let previous = Promise.resolve(0);
+  const inTurn = (/** @type {() => Promise<number>} */ measure) => (previous = previous.then(measure));
   return {
     /** @param {number} operations */
     async run(operations) {
@@ -46,12 +68,13 @@ async function make(context, shape) {
     check: () => outcomeProblem(jobs.outcome(), expected),
     itemsPerOp: tasks,
     metrics: {
-      async latency_p99_ns() {
+      latency_p99_ns: () => inTurn(async () => {
         for (let count = jobs.latenciesNs().length; count < minLatencies[shape.task]; count += tasks) await swarm.run(tasks);
         return percentile(jobs.latenciesNs(), 0.99);
-      },
+      }),
       cold_latency_p99_ns: () => coldP99Ns,
-      ...(hasOverhead(shape) && {overhead: () => overheadOf(swarm, tasks)}),
+      ...(hasOverhead(shape) && {overhead: () => inTurn(() => overheadOf(swarm, tasks))}),
+      ...(hasEfficiency(shape) && {efficiency_from_rest: () => inTurn(() => burstEfficiency(context, shape, swarm))}),
     },
     close: swarm.close,
   };
@@ -68,6 +91,7 @@ const cell = (shape) => ({
   metrics: [
     ...["latency_p99_ns", "cold_latency_p99_ns"].map((name) => ({name, unit: "ns", kind: "time", tail: true})),
     ...(hasOverhead(shape) ? [{name: "overhead", unit: "1", kind: "share", least_change: 0.05}] : []),
+    ...(hasEfficiency(shape) ? [{name: "efficiency_from_rest", unit: "1", kind: "share", better: "more"}] : []),
   ],
   make: (/** @type {any} */ context) => make(context, shape),
 });

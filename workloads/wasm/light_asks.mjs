@@ -5,12 +5,12 @@ const asksPerCaller = 20;
 
 /**
  * Declares the benchmark. `start` returns a way to ask, for a given caller.
- * @param {(context: any) => Promise<{ask: (caller: number, number: number) => Promise<number>, close: () => unknown}>} start
+ * @param {(context: any) => Promise<{ask: (caller: number, number: number) => Promise<number>, close: () => unknown, workerBytes?: () => Promise<number>}>} start
  */
 export const lightAsks = (start) => ({
   name: `wasm/agents/asks/agents=${callers}`, clock: "wall", threads: "multi",
   async make(/** @type {any} */ context) {
-    const {ask, close} = await start(context);
+    const {ask, ...rest} = await start(context);
     /** @type {number[]} */
     let answers = [];
     /** @type {(_: unknown, caller: number) => Promise<number>} */
@@ -26,6 +26,6 @@ export const lightAsks = (start) => ({
     }
     await run(10);  // V8 compiles on two threads, which the host's warm-up may mistake for a steady state.
     const check = () => (answers.every((answer, caller) => answer === caller + asksPerCaller) ? "" : "an answer isn't the successor of its question");
-    return {run, check, close, itemsPerOp: callers * asksPerCaller};
+    return {...rest, run, check, itemsPerOp: callers * asksPerCaller};
   },
 });

@@ -5,7 +5,7 @@
 import {main} from "../../harness/bench/node/main.mjs";
 import {scriptBenchmark} from "../../harness/bench/node/script.mjs";
 import {defaultThreads} from "../runtime/js/matmul_team.mjs";
-import {createArrays, support} from "../runtime/js/node.mjs";
+import {createAgents, createArrays, support} from "../runtime/js/node.mjs";
 import {productProblem} from "../runtime/js/product_problem.mjs";
 
 const n = 1000;
@@ -32,8 +32,28 @@ async function make() {
   };
 }
 
+// Every thread does the arithmetic of a whole product, at the same time. Their rates add up to that of a perfect team. So if the host
+// doesn't give each thread a core of its own, this limit is slower, too.
+async function makeLimit() {
+  const agents = await createAgents({script: new URL("peak_agent.mjs", import.meta.url), workers: threads});
+  const members = await Promise.all(Array.from({length: threads}, (_, worker) => agents.spawn("peak", {n, variant: support().variant}, {worker})));
+  let problem = "";
+  return {
+    /** @param {number} operations */
+    async run(operations) {
+      const results = await Promise.all(members.map((member) => agents.ask(member, operations)));
+      problem ||= results.find((result) => result.problem !== "")?.problem ?? "";
+      return {done: operations, realNs: 1 / results.reduce((rate, {elapsedNs}) => rate + 1 / elapsedNs, 0)};
+    },
+    check: () => problem,
+    itemsPerOp: 2 * n ** 3,
+    close: () => agents.close(),
+  };
+}
+
 const multiply = {name: `npm/multiply/n=${n}/threads=${threads}`, clock: "wall", threads: "multi", make};
+const limit = {...multiply, impl: "fma_peak", make: makeLimit};
 process.exitCode = await main(new URL(".", import.meta.url), process.argv.slice(2), {
   lane: `node/${support().variant}`,
-  find: async () => [scriptBenchmark(multiply, "workloads/wasm/npm_suite.mjs:18", {})],
+  find: async () => [multiply, limit].map((spec) => scriptBenchmark(spec, "workloads/wasm/npm_suite.mjs:18", {})),
 });

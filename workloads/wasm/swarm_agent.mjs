@@ -1,5 +1,6 @@
 // The agents of the benchmarks of createAgents().
 import {configure, createArrays, createNetwork} from "../runtime/js/node.mjs";
+import {nodeWorkerMemory} from "../runtime/js/node_worker_memory.mjs";
 import {SwarmJobs, finished} from "./swarm_jobs.mjs";
 
 /**
@@ -66,6 +67,12 @@ export async function classifier(settings) {
 export const waiter = () => (/** @type {number} */ ms) => new Promise((resolve) => { setTimeout(resolve, ms, ms); });
 
 export const incrementer = () => (/** @type {number} */ number) => number + 1;
+
+/** Answers with the live bytes of its worker. */
+export const leakProbe = () => () => {
+  nodeWorkerMemory.collect("major");
+  return nodeWorkerMemory.read();
+};
 
 /** Exchanges ten messages with a partner, or else returns the memory of its worker (agents_memory.mjs). @param {unknown} _ @param {Self} self */
 export function memoryProbe(_, self) {

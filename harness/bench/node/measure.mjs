@@ -7,7 +7,8 @@
 // run(n) performs n operations and returns how many were performed, or {done, realNs, cpuNs} where the operation times
 // itself, as a fresh process must; where cpuNs is undefined there is no such clock, and no CPU time is reported. check()
 // returns "" or what is wrong with the last result. settle(), where there is one, waits until nothing disturbs what is
-// timed. Each may return a promise, where there is only an asynchronous way.
+// timed. Each may return a promise, where there is only an asynchronous way. Work with `isWarm` gains nothing from a
+// warm-up beyond its first operation, for example because it mostly waits.
 import {startClock} from "./clock.mjs";
 import {firstLine} from "./failure.mjs";
 import {isProfiling, startProfile} from "./profile.mjs";
@@ -87,7 +88,7 @@ async function prepare(work, benchmark, options, tier) {
   await check(work);
   await work.settle?.();
   const targetNs = options.minTimeSeconds * 1e9;
-  const isWarm = first.elapsedNs >= longNs && (!benchmark.script || benchmark.freshProcess);
+  const isWarm = first.elapsedNs >= longNs && (!benchmark.script || benchmark.freshProcess) || work.isWarm;
   if (isWarm) return {n: options.iterations || Math.ceil(overshoot * targetNs / first.elapsedNs)};
   // Flags that leave WebAssembly one tier leave JavaScript all of its own. With one tier, filling a batch is warm-up enough.
   const ownTier = benchmark.script ? "dynamic" : tier;
@@ -135,10 +136,15 @@ async function metrics(work) {
   return Object.fromEntries(read.filter(([, value]) => Number.isFinite(value)));
 }
 
-// Returns a function that returns what the process has gained since this call.
-async function watchProcess({growthBetween, readSettledLevels}) {
-  const before = await readSettledLevels();
-  return async () => growthBetween(before, await readSettledLevels());
+// Returns a function that returns what the process has gained since this call. This thread can't see a worker's heap, so a benchmark
+// that has workers may report their live bytes with workerBytes().
+async function watchProcess(work, {growthBetween, readSettledLevels}) {
+  const read = async () => {
+    const workerBytes = await work.workerBytes?.() ?? 0, levels = await readSettledLevels();
+    return {...levels, "retained bytes": levels["retained bytes"] + workerBytes};
+  };
+  const before = await read();
+  return async () => growthBetween(before, await read());
 }
 
 // Returns the entries of one benchmark for Google Benchmark's JSON: one per batch, or one that says what failed.
@@ -158,7 +164,7 @@ export async function measure(benchmark, index, options, tier) {
     const stopProfile = await startProfile();
     // swarmperf chooses batches by their timed part, which may be a tenth of what a new process costs.
     const batches = options.iterations > 0 ? Math.min(options.batches, benchmark.maxBatches ?? Infinity) : options.batches;
-    const stopWatching = options.liveHeap && await (work.watchHeap?.() ?? watchProcess(options.liveHeap));
+    const stopWatching = options.liveHeap && await (work.watchHeap?.() ?? watchProcess(work, options.liveHeap));
     for (let batch = 0; batch < batches; ++batch) {
       let batch_start_s, batch_end_s;
       const {realNs, cpuNs} = await inTurn(token, async () => {

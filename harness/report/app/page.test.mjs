@@ -128,6 +128,11 @@ before(async () => {
   write("trend", trend);
   write("run", run());
   write("plan", plan());
+  const byPlatform = plan(), [missed, met, , lacking] = byPlatform.targets.list;
+  byPlatform.targets.must_haves = {platforms: ["native", "node"], rows: [
+    {target: 1, caveat: "", cells: [null, met]}, {target: 0, caveat: "a caveat", cells: [met, missed]}, {target: 5, caveat: "", cells: [met, lacking]},
+    {target: 2, caveat: "", cells: [null, null]}]};
+  write("by-platform", byPlatform);
   const unmeasured = gate({count: 20}).results.map((one) => ({...one, word: "same", sign: "=", tone: "", text: "", change: "", interval: "", before: "", after: "", pairs: [], middle: null, steps: []}));
   write("unmeasured", {...gate(), results: unmeasured, steps: [], profiles: []});
   write("big", history({commits: 1000, count: 200}));
@@ -269,6 +274,12 @@ test("the first screen of a plan has the score, the missed must-have with its re
   assert.equal(await page.locator("#plain-loop, #platforms, #growth-0").count(), 0, "declared charts replace the guessed ones");
   const order = await page.locator(".answers, #must-haves, #chart-1, #chart-4, #misses").evaluateAll((all) => all.map((one) => one.id || one.className));
   assert.deepEqual(order, ["answers", "must-haves", "misses", "chart-1", "chart-4"]);
+});
+
+test("must-haves have a column for each platform, the worst row first", async (t) => {
+  const page = await open(t, "by-platform", {width: 1280, height: 800});
+  const rows = await page.locator("#must-haves tr").evaluateAll((all) => all.map((row) => [...row.cells].slice(2).map((cell) => cell.innerText.split(/\n| \d/)[0].trim())));
+  assert.deepEqual(rows, [["Native", "Node"], ["met", "missed"], ["unsure"], ["met", "not measured yet"], ["doesn't apply", "met"]]);
 });
 
 test("a platform has the same colour in every chart, and a limit is drawn as a mark", async (t) => {

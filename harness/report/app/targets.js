@@ -9,9 +9,13 @@ const statusOf = {
   unmeasurable: {word: "can't be measured here", tone: "", order: 4},
 };
 
+// Met targets come last.
+const urgencyOf = ({status}) => (status === "met" ? 9 : statusOf[status].order);
+
 function mustHaves() {
+  if (facts.targets?.must_haves) return make("section.card", {id: "must-haves"}, make("h2", "Must-haves"), platformTable(facts.targets));
   const rows = (facts.targets?.list || []).filter(({tier, repeats}) => tier === 1 && !repeats);
-  rows.sort((a, b) => Number(a.status === "met") - Number(b.status === "met") || statusOf[a.status].order - statusOf[b.status].order);
+  rows.sort((a, b) => urgencyOf(a) - urgencyOf(b));
   return rows.length > 0 && make("section.card", {id: "must-haves"}, make("h2", "Must-haves"), statusTable("Must-haves", rows));
 }
 
@@ -63,14 +67,35 @@ function pointsOf(list, width) {
     ]), sections.map(points));
 }
 
+function detailsOf(one) {
+  const isMet = one.status === "met", commands = [...(one.advice ?? "").matchAll(/`([^`]+)`/g)].slice(0, 1).map(([, command]) => make("code", wordsOf(command)));
+  return [!isMet && one.cases && make("span.reason", one.cases), reasonOf(one), one.status === "unsure" && make("span.reason", one.interval),
+    make("small", restOfNote(one)), !isMet && !one.limited_by && commands];
+}
+
+// Has a column for each platform. A must-have that names no platform, such as the rate of false alarms, spans them all.
+function platformTable({list, must_haves: {platforms, rows}}) {
+  const nameOf = (platform) => platform[0].toUpperCase() + platform.slice(1);
+  const resultsOf = ({target, cells}) => (cells.some(Boolean) ? cells : [list[target]]);
+  const cell = (one, i, all) => make("td.wrap", {colspan: all.length === 1 ? platforms.length : 1},
+    all.length > 1 && make("span.platform", `${nameOf(platforms[i])}: `),
+    !one ? make("span.muted", "doesn't apply") : [make(`b.${statusOf[one.status].tone}`, statusOf[one.status].word), " ",
+      make("span", {title: one.interval}, one.value),
+      !one.value ? make("small", one.note) : [one.status !== "met" && make("small", one.benchmark), detailsOf(one)]]);
+  const row = (one) => make("tr", make("th.name", {scope: "row"}, make("span", list[one.target].title), one.cells.some(Boolean) && make("small", one.caveat)),
+    make("td", list[one.target].target), resultsOf(one).map(cell));
+  const worst = (one) => Math.min(...resultsOf(one).filter(Boolean).map(urgencyOf));
+  return make("div.scroll", {tabindex: 0, role: "region", "aria-label": "Must-haves"}, make("table.stacked.statuses.by-platform",
+    make("thead", make("tr", ["Must-have", "Target", ...platforms.map(nameOf)].map((title) => make("th", {scope: "col"}, title)))),
+    make("tbody", [...rows].sort((a, b) => worst(a) - worst(b)).map(row))));
+}
+
 function statusTable(label, rows) {
-  const commands = (advice = "") => [...advice.matchAll(/`([^`]+)`/g)].slice(0, 1).map(([, command]) => make("code", wordsOf(command)));
   const row = (one) => {
     const {word, tone} = statusOf[one.status], isMet = one.status === "met";
     return make("tr", make("th.name", {scope: "row"}, make("span", one.title), !isMet && make("small", one.benchmark)), make("td", make(`b.${tone}`, word)),
       make("td.number", {title: one.interval}, one.value), make("td", `target ${one.target}`),
-      make("td.wrap", !isMet && one.cases && make("span.reason", one.cases), reasonOf(one), one.status === "unsure" && make("span.reason", one.interval),
-        make("small", restOfNote(one)), !isMet && !one.limited_by && commands(one.advice)));
+      make("td.wrap", detailsOf(one)));
   };
   return make("div.scroll", {tabindex: 0, role: "region", "aria-label": label}, make("table.stacked.statuses", make("tbody", rows.map(row))));
 }

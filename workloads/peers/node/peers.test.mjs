@@ -19,7 +19,7 @@ test("without --impl it lists who is present and who is absent, and measures not
   const {status, stdout} = start();
   assert.equal(status, 2);
   assert.equal(stdout, "");
-  assert.deepEqual(listed.map((line) => /^(?:present|absent) +(\w+)/.exec(line)[1]).sort(), ["js", "onnxruntime", "piscina", "ruv_swarm", "tfjs", "xstate"]);
+  assert.deepEqual(listed.map((line) => /^(?:present|absent) +(\w+)/.exec(line)[1]).sort(), ["js", "onnxruntime", "onnxruntime_node", "piscina", "ruv_swarm", "tfjs", "xstate"]);
   assert.ok(listed.includes("present js"), "it needs nothing");
 });
 

@@ -6,7 +6,8 @@
 import {allocate, packedBytes} from "./allocate.mjs";
 import {instantiate} from "./instance.mjs";
 
-export const blockRows = 64;   // a packed B is read once per block
+// Each block reads all of the packed B, but with smaller ones the threads end closer together. The kernel's tiles have five rows.
+export const blockRows = 40;
 const spins = 2000;     // some 20 µs: waking a thread takes longer
 const [roundAt, nextAt, doneAt, failedAt, retiredAt] = [0, 1, 2, 3, 4];
 
@@ -114,8 +115,8 @@ export class Multiplier {
   // The memory may have grown since the last call, so views are made when they are used.
   #floats(at, length) { return new Float32Array(this.#exports.memory.buffer, at, length); }
 
-  #pack() {
-    const {b, n, k} = this.#job;
+  #pack(b) {
+    const {n, k} = this.#job;
     if (this.#a === 0) {
       this.#a = allocate(this.#exports, 4 * (blockRows * (k + n) + k * n));
       this.#c = this.#a + 4 * blockRows * k;
@@ -129,21 +130,24 @@ export class Multiplier {
     }
   }
 
-  // Computes the rows of C that a block has.
-  multiply({first, rows}, round) {
-    const {a, c, n, k} = this.#job;
-    if (round !== this.#round) this.#pack();
+  // Computes the rows of C that a block has. The matrices are the job's, unless this thread has its own copies.
+  multiply({first, rows}, round, {a, b, c} = this.#job) {
+    const {n, k} = this.#job;
+    if (round !== this.#round) this.#pack(b);
     this.#round = round;
     this.#floats(this.#a, rows * k).set(a.subarray(first * k, (first + rows) * k));
     this.#exports.neural_matmul_packed(this.#a, this.#packed, this.#c, rows);
     c.set(this.#floats(this.#c, rows * n), first * n);
   }
 
-  // Multiplies blocks of the round until none is left.
-  take(control, round) {
+  // Multiplies blocks of the round until none is left, and returns their first rows.
+  take(control, round, matrices = this.#job) {
+    const taken = new Set();
     for (let block = control.take(round); block; block = control.take(round)) {
-      this.multiply(block, round);
+      this.multiply(block, round, matrices);
       control.finished(round);
+      taken.add(block.first);
     }
+    return taken;
   }
 }

@@ -18,11 +18,13 @@ import {MessageChannel, Worker, isMainThread, receiveMessageOnPort} from "node:w
 
 import {bytesMax} from "./allocate.mjs";
 import {isWhole} from "./arrays.mjs";
-import {Control, Multiplier, instanceBytes} from "./matmul_share.mjs";
+import {Control, Multiplier, blockRows, instanceBytes} from "./matmul_share.mjs";
 
 /**
  * @typedef {{m: number, n: number, k: number}} Shape
  */
+
+const floatsPerPage = 1024;
 
 // Each thread packs all of B, so more than eight threads gain little. A caller on a worker thread is presumably parallel already.
 export const defaultThreads = () => (isMainThread ? Math.max(1, Math.min(8, os.availableParallelism?.() ?? os.cpus().length)) : 1);
@@ -110,12 +112,29 @@ export class MatmulTeam {
 
   // Starts the helpers, calls `meanwhile`, and then takes part in the work. Throws after close(), or if a helper has failed in
   // this run or an earlier one. The helper's error is then the cause.
-  run(meanwhile = () => {}) {
+  run(meanwhile = () => {}) { this.#runOn(this.#job, meanwhile); }
+
+  // Does the same for matrices of the caller. Only the helpers need shared memory, so this thread's rows go straight to `c`.
+  /** @param {Float32Array} a @param {Float32Array} b @param {Float32Array} c */
+  multiply(a, b, c) {
+    this.a.set(a);
+    this.b.set(b);
+    // This touches the result's pages while the helpers are working, so that the page faults overlap with the computation.
+    const own = this.#runOn({a, b, c}, () => { for (let at = 0; at < c.length; at += floatsPerPage) c[at] = 1; });
+    const {m, n} = this.#job;
+    for (let first = 0; first < m; first += blockRows) {
+      if (!own.has(first)) c.set(this.c.subarray(first * n, (first + blockRows) * n), first * n);
+    }
+  }
+
+  /** Returns the first rows of the blocks that this thread has computed. @param {object} matrices @param {() => void} meanwhile */
+  #runOn(matrices, meanwhile) {
     if (this.#closed) throw new Error("MatmulTeam: run() after close()");
     const round = this.#control.open();
     meanwhile();
-    this.#multiplier.take(this.#control, round);
+    const own = this.#multiplier.take(this.#control, round, matrices);
     this.#control.waitUntilDone(round, () => this.#pollHelperError());
+    return own;
   }
 
   #pollHelperError() {

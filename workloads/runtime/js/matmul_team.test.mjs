@@ -89,18 +89,18 @@ test("a team changes its shape, with more and with fewer threads", {skip: built}
 });
 
 test("blocks are handed out once, in order, across the border of 32 bits", () => {
-  const control = new Control(130);
+  const control = new Control(82);
   const words = new Int32Array(control.memory);
   words.fill(2 ** 31 - 1, 0, 1);  // the round before
   words[1] = words[2] = Math.imul(2 ** 31 - 1, control.blocks);
   const round = control.open();
   assert.deepEqual([control.take(round), control.take(round), control.take(round), control.take(round)],
-                   [{first: 0, rows: 64}, {first: 64, rows: 64}, {first: 128, rows: 2}, undefined]);
+                   [{first: 0, rows: 40}, {first: 40, rows: 40}, {first: 80, rows: 2}, undefined]);
   for (let i = 0; i < 3; ++i) control.finished(round);
   control.waitUntilDone(round);
   const next = control.open();
   assert.equal(control.take(round), undefined, "who is late takes nothing of the next round");
-  assert.deepEqual(control.take(next), {first: 0, rows: 64});
+  assert.deepEqual(control.take(next), {first: 0, rows: 40});
 });
 
 test("a helper that failed is an error and no wait without end", () => {
@@ -142,7 +142,7 @@ for (const [options, message] of [
   [{m: 0, n: 1, k: 1}, /0 x 1 x 1: want sizes from 1/],
   [{m: 1, n: 1.5, k: 1}, /want sizes from 1/],
   [{m: 1, n: 1, k: 2 ** 14 + 1}, /want sizes from 1 to 16384/],
-  [{m: 1, n: 2 ** 14, k: 2 ** 14}, /1 x 16384 x 16384: each thread needs 2155872256 bytes of a module, which has 2130706432/],
+  [{m: 1, n: 2 ** 14, k: 2 ** 14}, /1 x 16384 x 16384: each thread needs 2152726528 bytes of a module, which has 2130706432/],
   [{m: 1, n: 1, k: 1, threads: 0}, /threads: 0; want 1 to 64/],
 ]) {
   test(`refuses ${JSON.stringify(options)}`, () => assert.throws(() => new MatmulTeam(undefined, options), {name: "RangeError", message}));

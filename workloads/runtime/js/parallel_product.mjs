@@ -13,7 +13,6 @@ const minMultiplications = 2 ** 26;  // about 5 ms on one thread; starting a thr
 const minSize = 128;  // in each dimension; below this, the extra copying costs as much as a second thread saves
 const maxSize = 2 ** 14;
 const maxBytes = 2 ** 30;  // for all threads together, each of which has two copies of B
-const floatsPerPage = 1024;
 
 // Threads aren't garbage collected, so this terminates them if their owner is collected without being closed.
 const finalizer = new FinalizationRegistry((/** @type {Team} */ team) => team.close());
@@ -49,16 +48,12 @@ export class ParallelProduct {
     assertSizes(a, [count, m, k], "a");
     assertSizes(b, [count, k, n], "b");
     const results = new Float32Array(count * m * n);
+    const [left, right] = [a, b].map((values) => (values instanceof Float32Array ? values : new Float32Array(values)));
     /** @param {Float32Array} values @param {number} i @param {number} size */
-    const matrix = (values, i, size) => (count === 1 ? values : values.slice(i * size, (i + 1) * size));
+    const matrix = (values, i, size) => values.subarray(i * size, (i + 1) * size);
     const team = this.#tryOrFallBack(() => this.#teamFor({m, n, k}, this.#threadsFor({m, n, k})));
     for (let i = 0; team !== null && i < count; ++i) {
-      team.a.set(matrix(a, i, m * k));
-      team.b.set(matrix(b, i, k * n));
-      // Touch the result's pages while the helpers are working, so that the page faults overlap with the computation.
-      const touchPages = () => { for (let at = i * m * n; at < (i + 1) * m * n; at += floatsPerPage) results[at] = 1; };
-      if (this.#tryOrFallBack(() => team.run(touchPages)) === null) return null;
-      results.set(team.c, i * m * n);
+      if (this.#tryOrFallBack(() => team.multiply(matrix(left, i, m * k), matrix(right, i, k * n), matrix(results, i, m * n))) === null) return null;
     }
     return team && results;
   }
