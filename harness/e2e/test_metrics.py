@@ -81,7 +81,9 @@ def test_a_counter_can_have_a_minimum(theirs, minimum, verdict):
 def test_a_counter_can_reach_zero_and_infinity(theirs):
     start(theirs, 'metrics = { misses = "less" }\n' + JUDGED)
     result, rows = gate(theirs, misses=float("inf"))
-    assert result.code == 1 and "the new one inf" in rows["misses"]["note"]
+    assert result.code == 1 and rows["misses"]["verdict"] == "slower"
+    theirs.call("accept", "--reason", "nothing is cached any more")
+    assert theirs.call("gate", "--base", "HEAD", "--no-cause").code == 0
     edit(theirs, misses={"value": 0, "noise": 0})
     shown = theirs.call("gate", "--base", "HEAD", "--no-cause").out
     assert "better" in shown and "x less" not in shown, shown

@@ -105,6 +105,7 @@ SlowdownLimit limit_for(const Verdict& v) {
                               (v.series.kind == MetricKind::count && !v.series.exact && fraction > max_count_fraction);
   const double amount = margin * std::abs(v.head_median.value_or(0) - v.base_median.value_or(0));
   if ((fraction && !was_about_zero) || amount == 0) return {.fraction = fraction.value_or(v.tolerance)};
+  if (std::isinf(amount)) return {.amount = amount, .unit = limit_unit_of(v.series)};
   const double last_digit = std::pow(10, std::floor(std::log10(amount)) - 1);
   return {.amount = std::ceil(amount / last_digit) * last_digit, .unit = limit_unit_of(v.series)};
 }

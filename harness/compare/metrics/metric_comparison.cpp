@@ -144,14 +144,6 @@ bool allow_for_unequal_calls(const BenchmarkState& state, gate::Evidence& row) {
   return true;
 }
 
-// A verdict only holds finite numbers, so its note has the others.
-void note_infinity(gate::Evidence& row) {
-  if (row.obstacle) return;
-  const double base = stats::median(row.contrast.base), head = stats::median(row.contrast.head);
-  if (std::isinf(base) || std::isinf(head))
-    row.remark = fmt::format("the old version reports {:.4g}, and the new one {:.4g}", base, head);
-}
-
 void measure_metrics(std::span<BenchmarkState> metrics, const ComparisonContext& context, double limit_s) {
   Tools& tools = context.tools;
   SessionRule rule = session_rule(context);
@@ -220,7 +212,6 @@ void add_metric_results(std::span<const BenchmarkState> metrics, const Policy& p
     const ReportedMetric& metric = *state.metric;
     gate::Evidence evidence = gate::in_own_units(evidence_of(state), metric.scale, metric.series);
     const bool is_explained = allow_for_unequal_calls(state, evidence);
-    note_infinity(evidence);
     const Verdict verdict = gate::decide(evidence, policy, today());
     const auto edit = std::ranges::find_if(
         edits, [&](const gate::Evidence& row) { return is_same_metric(row.contrast.series, metric.series); });

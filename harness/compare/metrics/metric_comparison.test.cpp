@@ -231,7 +231,7 @@ TEST_F(DeclaredMetrics, MayBeZeroOrInfiniteOrChangeByOrdersOfMagnitude) {
         SCOPED_TRACE(testing::Message() << base << " to " << head << "; " << row.note);
         EXPECT_EQ(row.verdict, base == head ? "same" : (head > base) == (better == Better::less) ? "slower" : "faster");
         if (std::isinf(head)) {
-          EXPECT_THAT(row.note, testing::HasSubstr("the new one inf"));
+          EXPECT_EQ(row.head_median, HUGE_VAL);
         } else {
           EXPECT_NEAR(row.head_median.value_or(-1), head, 0.01 * head);
         }
