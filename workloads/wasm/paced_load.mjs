@@ -16,7 +16,7 @@ export async function paced(count, perSecond, send) {
     const onDone = () => { if (--open === 0) resolve(undefined); };
     (async () => {
       for (let index = 0; index < count; ++index) {
-        while (dueMs(index) > performance.now()) await sleep(dueMs(index) - performance.now());
+        for (let leftMs; (leftMs = dueMs(index) - performance.now()) > 0;) await sleep(leftMs);
         send(index, dueMs(index)).then(onDone, reject);
       }
     })().catch(reject);

@@ -6,7 +6,7 @@ import {timers} from "./agent_timers.mjs";
 
 /**
  * @typedef {object} WorkerMemory
- * @property {() => number} read returns the bytes of this thread's heap, buffers and WebAssembly memories, with their garbage
+ * @property {() => number} read returns the bytes of this thread's heap and of the buffers that V8 reports, with their garbage
  * @property {(type: "minor" | "major") => void} collect collects the young garbage, or all of it
  * @property {(measure: () => number) => void} offer lets the main thread call this function in the middle of a turn
  * @property {() => void} exit ends the worker at once

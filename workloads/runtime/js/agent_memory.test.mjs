@@ -20,7 +20,8 @@ async function repeat(count, work) {
   for (let i = 0; i < count; ++i) await work();
 }
 
-for (const kind of Object.keys(megabyteOf)) {
+// Node 26 doesn't report WebAssembly memories, as the README says.
+for (const kind of Object.keys(megabyteOf).filter((name) => name !== "wasm" || parseInt(process.versions.node) <= 24)) {
   test(`an agent that drops its ${kind} at 85 % keeps its worker`, withLimit({}, async (agents, warnings, reports) => {
     const agent = await agents.spawn("hoarder", {kind, onPressure: "drop"});
     await repeat(70, () => agents.ask(agent, "keep"));

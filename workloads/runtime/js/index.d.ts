@@ -168,7 +168,7 @@ export interface MemoryPressure {
 }
 
 export interface WorkerStats {
-  /** The bytes of its heap, buffers and WebAssembly memories, with garbage. It's null in browsers, and if the worker didn't answer. */
+  /** The bytes that count towards `memoryLimit`, and garbage. It's null in browsers, and if the worker didn't answer. */
   memory: number | null;
   restarts: number;
 }

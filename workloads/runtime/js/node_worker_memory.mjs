@@ -27,7 +27,9 @@ export const nodeWorkerMemory = {
   },
   collect(type) {
     collector ??= exposedCollector();
-    collector(type === "minor" ? {type} : undefined);
+    // Newer versions of V8 take any argument without a type, even undefined, as a request for a minor collection.
+    if (type === "major") collector();
+    else collector({type});
     collector({type: "minor"});  // V8 frees dead buffers in the background, and only a further collection waits for that.
   },
   offer: (measure) => void Object.defineProperty(globalThis, Symbol.for("swarmperf.memory"), {value: measure}),
