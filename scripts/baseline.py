@@ -62,8 +62,14 @@ def comparison(before: dict[SeriesKey, float], rows: Iterable[dict[str, str]]) -
            for row in rows if row["impl"] == "own" and not row["lane"].endswith("/scalar")}
     common = sorted(before.keys() & now.keys())
     changed = [key for key in common if abs(now[key] - before[key]) > LEAST_CHANGE * abs(before[key])]
-    return [f"baseline: {len(changed)} of {len(common)} figures that don't depend on the machine have changed",
-            *(f"  {key.benchmark} {key.metric} ({key.platform}): {before[key]:,.7g} -> {now[key]:,.7g}" for key in changed)]
+    lines = [f"baseline: {len(changed)} of {len(common)} figures that don't depend on the machine have changed",
+             *(f"  {key.benchmark} {key.metric} ({key.platform}): {before[key]:,.7g} -> {now[key]:,.7g}" for key in changed)]
+    sizes = {key for key in before if "/" in key.platform}
+    measured = {key.platform for key in now if any(key._replace(platform=size.platform) == size for size in sizes)}
+    saved = {key.platform for key in sizes}
+    if measured and not measured & saved:
+        lines.append(f"  sizes aren't compared for {min(measured)}: the baseline is from {min(saved)}, which is other code")
+    return lines
 
 
 def compare() -> None:

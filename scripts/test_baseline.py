@@ -21,9 +21,10 @@ def test_counts_are_always_compared_and_sizes_only_with_the_same_compiler():
     assert baseline.comparison(baseline.portable_values(SAVED, {"node"}), NOW)[1:] == [tokens, "  size bytes (node/simd): 500 -> 600"]
 
 
-def test_sizes_of_another_variant_are_not_compared():
+def test_sizes_of_another_variant_are_not_compared_and_it_says_so():
     relaxed = [NOW[2] | {"lane": "node/relaxed"}]
-    assert baseline.comparison(baseline.portable_values(SAVED, {"node"}), relaxed)[1:] == []
+    assert baseline.comparison(baseline.portable_values(SAVED, {"node"}), relaxed)[1:] == [
+        "  sizes aren't compared for node/relaxed: the baseline is from node/simd, which is other code"]
 
 
 def test_the_saved_baseline_has_tokens_and_sizes():
