@@ -316,7 +316,7 @@ def expectations(tree: Tree) -> list[str]:
     needs = {".cpp": "expect(", ".mjs": "check"}
     return [f"{path}: declares benchmarks and has no {needs[Path(path).suffix]}"
             for path, text in tree.sources(".cpp", ".mjs").items()
-            if ((".bench." in path and "cases::" not in text) or ".cases." in path)
+            if ((".bench." in path and "cases::" not in text and "scriptedLoad(" not in text) or ".cases." in path)
             and needs[Path(path).suffix] not in text]
 
 

@@ -11,6 +11,7 @@ import {processes} from "./ordinary_node.mjs";
 export const scriptedLoad = ({script, argv = [], ...declared}) => ({
   ...declared, clock: "wall", threads: "multi", freshProcess: true, maxBatches: 1,
   make: (/** @type {Context} */ context) => processes(context, script, [context.folder, context.variant, ...argv].map(String), {
-    check: (/** @type {{problem: string}} */ {problem}) => problem, names: /** @type {any} */ (declared.metrics.map(({name}) => name)),
+    check: (/** @type {{problem?: string}} */ {problem}) => problem ?? `${script} didn't check its results`,
+    names: /** @type {any} */ (declared.metrics.map(({name}) => name)),
   }),
 });
