@@ -68,6 +68,7 @@ json parse_all(Text& text, const std::string& list, const std::function<void(std
 
 json parse_records(const std::string& text, const std::string& list,
                    const std::function<void(std::size_t, json&)>& record) {
+  check_nesting(text);
   return parse_all(text, list, record);
 }
 json parse_records(std::istream& text, const std::string& list, const std::function<void(std::size_t, json&)>& record) {
