@@ -286,7 +286,7 @@ class BisectSearch {
   void report_step(const BisectStep& step, const gate::Bisection& search) {
     const LineCommit& commit = result_.line[step.position];
     tools_.listener.say(fmt::format(
-        "step    {} {}: {}; {} left", short_commit(commit.id), commit.subject,
+        "step    {} \"{}\": {}; {} left", short_commit(commit.id), commit.subject,
         step.why.empty() ? step.verdict->verdict + " " +
                                (step.verdict->change ? change_text(*step.verdict->change, *step.verdict) : "")
                          : step.why,

@@ -2,6 +2,7 @@
 // option of run: what run measures is the build that is here, and it ends in one session.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
 
@@ -56,6 +57,20 @@ void open_regressions(const Backfilled& filled, Store& store) {
   trend::store(scan, history);
 }
 
+// Returns a line such as `▲ slower  BM_Parse on node is 43 % slower since 4f2a1c9e01 "Copy tokens"`. The platform is
+// only named if the benchmark was measured on several.
+std::string step_line(const Backfilled& filled, const ComparisonResult& step, const Verdict& verdict) {
+  const Series& series = verdict.series;
+  const bool has_other_platform = std::ranges::any_of(step.verdicts, [&](const Verdict& other) {
+    return other.series.benchmark == series.benchmark && other.series.lane != series.lane;
+  });
+  const auto commit = std::ranges::find(filled.commits, step.head.commit, [](const auto& c) { return c.commit.id; });
+  return fmt::format("{}  {}{} {} since {}{}\n", in_words_of(series, verdict_word(shown_as(verdict))),
+                     visible(name_with_metric(series)), has_other_platform ? " on " + visible(series.lane) : "",
+                     effect_text(verdict), short_commit(step.head.commit),
+                     commit == filled.commits.end() ? "" : " \"" + visible(commit->commit.subject) + "\"");
+}
+
 void print_text(const Backfilled& filled, bool is_timed) {
   std::vector<std::vector<std::string>> rows;
   std::size_t measured = 0;
@@ -68,10 +83,11 @@ void print_text(const Backfilled& filled, bool is_timed) {
   fmt::print("{} measured, {} skipped (measured before), {} failed\n", number_of(measured, "commit"), filled.known,
              rows.size() - measured);
   if (!filled.start.empty()) fmt::print("also measured: {}, where the range starts\n", short_commit(filled.start));
-  for_each_step(filled, [](const ComparisonResult& step, const Verdict& verdict, const std::optional<Cause>& cause) {
-    fmt::print("{}  {} {} since {}\n", in_words_of(verdict.series, verdict_word(shown_as(verdict))),
-               visible(name_with_metric(verdict.series)), effect_text(verdict), short_commit(step.head.commit));
-    if (cause) fmt::print("    {}\n", visible(cause_text(*cause)));
+  for_each_step(filled, [&](const ComparisonResult& step, const Verdict& verdict, std::optional<Cause> cause) {
+    fmt::print("{}", step_line(filled, step, verdict));
+    if (!cause) return;
+    if (cause->commit && cause->commit->id == step.head.commit && cause->commit->count == 1) cause->commit.reset();
+    fmt::print("    {}\n", visible(cause_text(*cause)));
   });
   if (filled.lacks_benchmark_files)
     fmt::print("to choose the files that old commits take from your checkout: --head-files PATH,PATH\n");

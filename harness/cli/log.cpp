@@ -89,14 +89,15 @@ std::string cause_remark(const std::vector<Finding>& findings) {
   return "";
 }
 
-// "BM_Parse is 69 % slower: Ignore upper and lower case (Ann)". Of several commits none is to be blamed unseen.
+// Returns `BM_Parse is 69 % slower: "Ignore upper and lower case" (Ann)`. Several commits are only counted.
 std::string remark_of(const Session& s, const std::string& found, const std::map<std::string, StoredName>& commits) {
   if (const std::size_t judged = screens::commits_judged(s); judged > 1)
     return fmt::format("{}{}", found.empty() ? "" : found + ": ", number_of(judged, "commit"));
   const auto commit = s.head && !s.head->dirty ? commits.find(s.head->commit) : commits.end();
   if (commit == commits.end() || commit->second.subject.empty()) return found;
   const std::string& author = commit->second.author;
-  return (found.empty() ? "" : found + ": ") + commit->second.subject + (author.empty() ? "" : " (" + author + ")");
+  return (found.empty() ? "" : found + ": ") + '"' + commit->second.subject + '"' +
+         (author.empty() ? "" : " (" + author + ")");
 }
 
 // Newest last, as a screen scrolls. What has a parent is part of it: a confirmation, a comparison with the last

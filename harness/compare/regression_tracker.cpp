@@ -83,7 +83,8 @@ std::vector<std::int64_t> record_cause(Store& store, const Series& series, const
     if (r.state == RegressionState::fixed || !series_ids.contains(r.series) || cause_of(store, r.id) == culprit.id)
       continue;
     if (!is_between(project, r.commit_before, culprit.id, r.commit_after)) continue;
-    r.note += fmt::format("{}caused by {} {}", r.note.empty() ? "" : "; ", short_commit(culprit.id), culprit.subject);
+    r.note +=
+        fmt::format("{}caused by {} \"{}\"", r.note.empty() ? "" : "; ", short_commit(culprit.id), culprit.subject);
     r.changed_ns = now_ns();
     store.history().save(r, {r.id, r.changed_ns, r.state, session, bisect_event_author, culprit.id});
     updated.push_back(r.id);

@@ -44,18 +44,25 @@ def chart(project, name="work"):
     return benchmark
 
 
-def test_a_commit_is_only_compared_on_the_platforms_that_it_reaches(project):
-    def commit(native, node):
-        for folder, lane, time in ("native", "native", native), ("node", "node/simd", node):
-            (project.folder / folder).mkdir(exist_ok=True)
-            files = scripted.files({"work": time})
-            for name in "suite.sh", "times.txt", "declaration.json":
-                (project.folder / folder / name).write_text(files[name].replace("native", lane))
-        suites = "".join(f'[[suite]]\nname = "{name}"\ncommand = "sh {name}/suite.sh"\n' for name in ("native", "node"))
-        (project.folder / "bench.toml").write_text("schema = 1\n" + suites)
-        return project.commit(f"{native} and {node}")
+def commit_two_platforms(project, native, node):
+    for folder, lane, time in ("native", "native", native), ("node", "node/simd", node):
+        (project.folder / folder).mkdir(exist_ok=True)
+        files = scripted.files({"work": time})
+        for name in "suite.sh", "times.txt", "declaration.json":
+            (project.folder / folder / name).write_text(files[name].replace("native", lane))
+    suites = "".join(f'[[suite]]\nname = "{name}"\ncommand = "sh {name}/suite.sh"\n' for name in ("native", "node"))
+    (project.folder / "bench.toml").write_text("schema = 1\n" + suites)
+    return project.commit(f"{native} and {node}")
 
-    first, *commits = commit(1000, 2000), commit(1000, 2020), commit(1010, 2020), commit(1300, 2030)
+
+def test_two_steps_of_one_benchmark_name_their_platforms(project):
+    first, slower = commit_two_platforms(project, 1000, 2000), commit_two_platforms(project, 1300, 3000)
+    out = project.call("backfill", f"{first}..HEAD", "--processes", "1").out
+    assert sorted(re.findall(rf'work on (\S+) is \d+ % slower since {slower[:10]} "1300 and 3000"', out)) == ["native", "node/simd"], out
+
+
+def test_a_commit_is_only_compared_on_the_platforms_that_it_reaches(project):
+    first, *commits = (commit_two_platforms(project, *times) for times in ((1000, 2000), (1000, 2020), (1010, 2020), (1300, 2030)))
     result = project.call("backfill", f"{first}..HEAD", "--processes", "1", "--json")
     assert [(step["lane"], step["commit_after"]) for step in result.json["steps"]] == [("native", commits[2])], result.err
     with sqlite3.connect(project.db) as store:

@@ -101,7 +101,7 @@ def test_a_regression_that_the_gate_opened_is_explained(project):
     result = project.call("bisect", "--regression", "1", "--json")
     assert result.code == 0 and result.json["found"]["commit"] == commits[1], result.err
     regression = project.call("regressions", "--json").json["results"][0]
-    assert regression["note"] == f"caused by {commits[1][:10]} number 1" and regression["state"] == "open"
+    assert regression["note"] == f'caused by {commits[1][:10]} "number 1"' and regression["state"] == "open"
     assert regression["events"][-1]["who"] == "bisect" and regression["events"][-1]["session"] > 0
     assert regression["commit_before"] == commits[0], "the gate knows it by this"
 
@@ -112,7 +112,7 @@ def test_the_regression_is_told_the_commit_however_it_was_looked_for(project):
     found = project.call("bisect", "work", commits[1], commits[3], "--json")
     assert found.code == 0 and found.json["found"]["commit"] == commits[2]
     regression = project.call("regressions", "--json").json["results"][0]
-    assert regression["note"] == f"caused by {commits[2][:10]} number 2" and regression["events"][-1]["note"] == commits[2]
+    assert regression["note"] == f'caused by {commits[2][:10]} "number 2"' and regression["events"][-1]["note"] == commits[2]
 
 
 def sessions(project):

@@ -143,7 +143,7 @@ class Backfill {
     const auto has_measured = [&] { return std::ranges::any_of(result_.commits, &BackfilledCommit::session); };
     for (std::size_t i = 0; i < chosen.size(); ++i) {
       const LineCommit& commit = commits_[chosen[i]];
-      say_(fmt::format("commit {} of {}  {} {}", i + 1, chosen.size(), short_commit(commit.id), commit.subject));
+      say_(fmt::format("commit {} of {}  {} \"{}\"", i + 1, chosen.size(), short_commit(commit.id), commit.subject));
       if (std::optional<PreparedCommit> prepared = build(chosen[i])) {
         measure(*prepared, limit_s_ > 0 ? std::max(0.01, limit_s_ - runs_s_) / double(chosen.size() - i) : 0);
         prepared.reset();
@@ -267,7 +267,7 @@ class Backfill {
       }
       result_.lacks_benchmark_files = result_.lacks_benchmark_files || !attempts.empty();
     }
-    say_(fmt::format("skipped  {} {}: {}", commit, commits_[position].subject, why));
+    say_(fmt::format("skipped  {} \"{}\": {}", commit, commits_[position].subject, why));
     record_skipped(position, *error, why);
     return std::nullopt;
   }

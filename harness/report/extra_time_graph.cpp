@@ -100,7 +100,7 @@ json extra_time_graph(const Cause& cause, const RowValues& times) {
     const double digits = std::round(all.digits * share_so_far) - before;
     ExtraTimeBox* box = &all;
     for (const std::string& function : *stack.functions) {
-      box = &box->callees[function.substr(0, function.find("[abi:"))];
+      box = &box->callees[without_abi_tags(function)];
       box->digits += digits;
     }
     box->own_digits += digits;

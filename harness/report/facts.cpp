@@ -77,7 +77,7 @@ std::string compared_versions_text(const Session& s) {
   std::string text = name_of(s.head);
   if (!details.branch.empty()) text = details.branch + (s.head && s.head->dirty ? " with uncommitted changes" : "");
   if (!details.commit_subject.empty()) {
-    text += fmt::format(": “{}”", details.commit_subject);
+    text += fmt::format(": \"{}\"", details.commit_subject);
     if (!details.commit_author.empty()) text += " by " + details.commit_author;
   } else if (details.commits > 0) {
     text += ": " + number_of(details.commits, "commit");

@@ -17,6 +17,7 @@
 #include "harness/text/build_label.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
+#include "harness/text/short_names.h"
 
 namespace page {
 namespace {
@@ -116,7 +117,7 @@ class Profile {
       const char* tone = !is_paired() || std::abs(change) < min_highlighted_change * total_.size() ? ""
                          : change > 0                                                              ? worse
                                                                                                    : better;
-      out.push_back({visible(name), longest > 0 ? rounded(t.size() / longest) : json(0),
+      out.push_back({visible(without_abi_tags(name)), longest > 0 ? rounded(t.size() / longest) : json(0),
                      is_paired() ? value_text(t.before(), "s") : "", value_text(t.after(), "s"),
                      is_paired() ? signed_time(change) : "", tone});
     }
@@ -197,7 +198,7 @@ class Profile {
       if (const double part = b->inclusive.change(); is_labelled(part)) below += part;
     }
     const std::string rest = below != 0 && below != change ? " (rest " + signed_time(change - below) + ")" : "";
-    return {{"name", visible(box.name)},
+    return {{"name", visible(without_abi_tags(box.name))},
             {"share", rounded(share)},
             {"text", box.inclusive.text()},
             {"change", is_labelled(change) ? signed_time(change) + rest : ""},

@@ -75,6 +75,7 @@ TEST(ShortNames, StayDistinctWithinAList) {
   };
   EXPECT_THAT(short_function_names({sort_of("float"), sort_of("double"), "min<int>"}),
               ElementsAre("app::sort<...float...>", "app::sort<...double...>", "min<int>"));
+  EXPECT_THAT(short_function_names({"app::spelling[abi:cxx11]", "[words]"}), ElementsAre("app::spelling", "[words]"));
 }
 
 }  // namespace

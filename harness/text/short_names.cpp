@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <cstddef>
+#include <iterator>
 #include <string_view>
 
 namespace harness {
@@ -114,7 +115,15 @@ std::string unqualified_name(const std::string& name) {
   return colons == std::string::npos ? shortened : shortened.substr(colons + 2);
 }
 
-std::vector<std::string> short_function_names(const std::vector<std::string>& names) {
+std::string without_abi_tags(std::string name) {
+  for (std::size_t at = 0; (at = name.find("[abi:", at)) != std::string::npos;)
+    name.erase(at, after_brackets(name, at) - at);
+  return name;
+}
+
+std::vector<std::string> short_function_names(const std::vector<std::string>& symbols) {
+  std::vector<std::string> names;
+  std::ranges::transform(symbols, std::back_inserter(names), without_abi_tags);
   std::vector<std::string> without_arguments = names;
   for (std::string& name : without_arguments) {
     if (name.size() > max_unshortened_name_length && name.find('<') != std::string::npos && !name.ends_with(')'))

@@ -13,8 +13,12 @@ std::string short_function_name(const std::string& name);
 // Returns the function's own name without any scope, which stays the same whether or not a compiler inlines it.
 std::string unqualified_name(const std::string& name);
 
+// Returns "spelling" for "spelling[abi:cxx11]". The compiler adds such tags, so readers don't know them from the
+// source.
+std::string without_abi_tags(std::string name);
+
 // Shortens the long names in a list. Names that would become equal keep the template argument that differs, as in
 // "sort<...float...>".
-std::vector<std::string> short_function_names(const std::vector<std::string>& names);
+std::vector<std::string> short_function_names(const std::vector<std::string>& symbols);
 
 }  // namespace harness
