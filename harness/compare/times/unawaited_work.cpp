@@ -1,5 +1,6 @@
 #include "harness/compare/times/unawaited_work.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "harness/process/adapter.h"
@@ -48,10 +49,12 @@ std::string find_unawaited_work(const Task& task, double gain_s, Launcher& launc
   if (!launcher.measures() || !reports_unawaited_work(task.head_arm->suite.kind)) return "";
   const UnawaitedWork head = unawaited_work_of(*task.head_arm, task.head, launcher);
   const auto explains_gain = [&](const UnawaitedWork& base) {
-    return head.callbacks > base.callbacks || head.seconds - base.seconds > gain_s / 2;
+    constexpr double min_noise_s = 1e-4;  // If both versions leave work, these few cold calls can't time it exactly.
+    const double noise_s = base.seconds > 0 ? std::max(base.seconds, min_noise_s) : 0;
+    return head.callbacks > base.callbacks || head.seconds - base.seconds > std::max(gain_s / 2, noise_s);
   };
   if (!explains_gain({}) || !explains_gain(unawaited_work_of(*task.base_arm, task.base, launcher))) return "";
-  return "the new version leaves work for later, in promises or callbacks that nobody awaits; await them in the "
+  return "the new version leaves work for later, in promises, tasks or callbacks that nobody awaits; await them in the "
          "benchmark";
 }
 

@@ -12,34 +12,46 @@ export const isWatchingCalls = file !== "";
 const calls = 3;
 const maxWaitMs = 300;
 const callbackTypes = /^(PROMISE|Timeout|Immediate|TickObject|Microtask|FSREQ\w+|\w+REQUEST)$/;
+const awaitableTypes = /^(PROMISE|FSREQ\w+|\w+REQUEST)$/;
 
 // Follows what one call has scheduled, and whatever that schedules in turn.
 class ScheduledWork {
   #pending = new Map();  // the resource of each promise or callback that hasn't finished, by its id
-  #known = new Set();
+  #types = new Map();  // by id
   #isTimed = true;
+  #stoppedMs = 0;
+  #busyMs = 0;
+  #waitedMs = 0;
   #running;  // the id and the start of the callback that runs late
   #hook = createHook({
     init: (id, type, trigger, resource) => {
       if (!callbackTypes.test(type) || !(this.#isTimed || this.#running)) return;
-      this.#known.add(id);
+      this.#types.set(id, type);
       this.#pending.set(id, resource);
     },
     before: (id) => {
-      if (!this.#isTimed && this.#known.has(id)) this.#running ??= {id, start: performance.now()};
+      if (!this.#isTimed && this.#types.has(id)) this.#running ??= {id, start: performance.now()};
     },
     after: (id) => {
       this.#pending.delete(id);
       if (this.#running?.id !== id) return;
-      this.lateSeconds += (performance.now() - this.#running.start) / 1000;
+      const end = performance.now();
+      this.#busyMs += end - this.#running.start;
+      // Somebody could have awaited a promise or a request, so its waiting counts, too. A plain timer may only expire a cache.
+      if (awaitableTypes.test(this.#types.get(id))) this.#waitedMs = end - this.#stoppedMs;
       this.#running = undefined;
     },
     promiseResolve: (id) => void this.#pending.delete(id),
   }).enable();
-  lateSeconds = 0;
+
+  get lateSeconds() {
+    return Math.max(this.#busyMs, this.#waitedMs) / 1000;
+  }
 
   stopClock() {
-    if (this.#isTimed) this.#pending.delete(executionAsyncId());
+    if (!this.#isTimed) return;
+    this.#pending.delete(executionAsyncId());
+    this.#stoppedMs = performance.now();
     this.#isTimed = false;
   }
 

@@ -6,8 +6,8 @@ import {tmpdir} from "node:os";
 import {join} from "node:path";
 import {test} from "node:test";
 
-// Returns whether each of the functions leaves work, if `measure` runs the `loop` around it.
-function leavesWork(measure, loop, functions) {
+// Returns whether each of the functions leaves more work than `least`, if `measure` runs the `loop` around it.
+function leavesWork(measure, loop, functions, least = 0) {
   const folder = mkdtempSync(join(tmpdir(), "unawaited-")), [question, report] = ["question", "report"].map((name) => join(folder, name));
   try {
     writeFileSync(question, JSON.stringify({wanted: ["a"], seconds: 1, answer: join(folder, "answer")}));
@@ -21,7 +21,7 @@ function leavesWork(measure, loop, functions) {
       }`;
     const env = {...process.env, SWARMPERF_QUESTION: question, SWARMPERF_UNAWAITED: report};
     const lines = execFileSync(process.execPath, ["--input-type=module", "-e", program], {env, encoding: "utf8"}).trim().split("\n");
-    return lines.map((line) => Object.values(JSON.parse(line))[0] > 0);
+    return lines.map((line) => Object.values(JSON.parse(line))[0] > least);
   } finally {
     rmSync(folder, {recursive: true});
   }
@@ -46,4 +46,9 @@ test("an awaited call only leaves what it hasn't awaited itself", () => {
   const functions = ["async () => { await new Promise(setImmediate); work(); }", "() => Promise.all([1, 2].map(async (n) => await n))",
     "async () => { await null; setImmediate(work); }"];
   assert.deepEqual(leavesWork("measured", "loopAround(fn, undefined, true)", functions), [false, false, true]);
+});
+
+test("the waiting of a promise that nobody awaits counts", () => {
+  const functions = ["async () => { new Promise((resolve) => setTimeout(resolve, 20)).then(work); }"];
+  assert.deepEqual(leavesWork("measured", "loopAround(fn, undefined, true)", functions, 0.01), [true]);
 });

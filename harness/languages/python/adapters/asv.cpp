@@ -85,7 +85,9 @@ ADAPTER({.kind = SuiteKind::asv,
          .ask = prepare_command,
          .read = parse_results,
          .names = parse_names,
-         .tested = {{"asv", "0.5", "0.6", version}}});
+         .tested = {{"asv", "0.5", "0.6", version}},
+         .failed = [](const AdapterRequest& request, const Outcome&) { return unfinished_benchmarks(request); },
+         .reports_unawaited_work = true});
 RUNTIME_HABITS({.kind = SuiteKind::asv, .stays_in_step = true});
 
 }  // namespace

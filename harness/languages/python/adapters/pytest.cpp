@@ -160,7 +160,8 @@ ADAPTER({.kind = SuiteKind::pytest,
          .tested = {{"pytest-benchmark", "3", "5", version<benchmark_version_pattern>},
                     {"pytest-codspeed", "3", "5", version<codspeed_version_pattern>}},
          .skipped = skipped_tests,
-         .failed = [](const AdapterRequest& request, const Outcome&) { return unfinished_benchmarks(request); }});
+         .failed = [](const AdapterRequest& request, const Outcome&) { return unfinished_benchmarks(request); },
+         .reports_unawaited_work = true});
 RUNTIME_HABITS({.kind = SuiteKind::pytest, .stays_in_step = true});
 
 }  // namespace

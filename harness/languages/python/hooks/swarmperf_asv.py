@@ -3,6 +3,7 @@
 Arguments: the folder of the benchmarks, and a request file with the benchmarks, the seconds for each and the result path.
 """
 import gc
+import importlib
 import itertools
 import json
 import os
@@ -23,6 +24,7 @@ from swarmperf_functions import recorder  # noqa: E402
 from swarmperf_stacks import sampling_stacks  # noqa: E402
 from swarmperf_threads import descendants_of, let_threads_rest, threads_of, watching_threads  # noqa: E402
 from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, calls_per_batch, run_for, warm_up, with_waiting  # noqa: E402
+from swarmperf_unawaited import watched  # noqa: E402
 
 try:
     from asv_runner._aux import update_sys_path
@@ -35,6 +37,8 @@ except ImportError:
     SkipNotImplemented = ()  # type: ignore[assignment,misc]
 
 BATCHES = 10  # two versions are compared batch by batch only if both have the same number of batches
+
+import_module = importlib.import_module  # A listing replaces the original.
 
 
 def names_of(benchmark: Any) -> List[str]:
@@ -49,8 +53,27 @@ def index_of(name: str, names: List[str]) -> int:
     return names.index(reordered[0] if len(reordered) == 1 else name)
 
 
+def record_progress(event: str, name: str) -> None:
+    with open(question["answer"] + ".started", "a") as file:
+        file.write(json.dumps({event: name}) + "\n")
+
+
+def import_for_listing(name: str, package: Any = None) -> types.ModuleType:
+    """If a module of benchmarks can't be imported, swarmperf lists the others without it."""
+    top, _, part = name.partition(".")
+    if top != os.path.basename(root) or not part:
+        return import_module(name, package)
+    if part in question.get("left_out", ()):
+        return types.ModuleType(name)
+    record_progress("started", part)
+    module = import_module(name, package)
+    record_progress("finished", part)
+    return module
+
+
 def list_all() -> None:
     update_sys_path(root)
+    importlib.import_module = import_for_listing
     for benchmark in disc_benchmarks(root):
         for name in names_of(benchmark):
             print("asv benchmark: " + name, flush=True)
@@ -116,6 +139,9 @@ def count_allocations(benchmark: Any, name: str) -> None:
 
 
 def find(name: str) -> Any:
+    if os.path.isfile(os.path.join(root, *name.split(".")) + ".py"):  # The listing couldn't import this module, and swarmperf wants to know why.
+        update_sys_path(root)
+        import_module(os.path.basename(root) + "." + name)
     return get_benchmark_from_name(root, name.split("(")[0])
 
 
@@ -148,6 +174,8 @@ def measure(name: str) -> Dict[str, Any]:
         use_own_timing(benchmark, seconds, asked_warm_up_s)
     if benchmark.type == "time" and has_own_timer and JOB:
         count_allocations(benchmark, name)
+    if benchmark.type == "time" and has_own_timer:
+        benchmark.func = watched(benchmark.func)
     let_threads_rest()
     try:
         with timed_part(name), recorder.benchmark(name), watching_threads(), sampling_stacks():

@@ -23,6 +23,7 @@ from swarmperf_parameters import restore_names, save_names
 from swarmperf_stacks import IS_SAMPLING, sampling_stacks
 from swarmperf_threads import let_threads_rest, watching_threads
 from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, listing_run, run_for, warm_up, with_waiting
+from swarmperf_unawaited import watched
 
 MIN_ROUND_S = 1e-4  # reading the clock then takes less than 1 % of a round
 WARM_UP_SHARE = 0.15  # as a fraction of the measuring time
@@ -144,6 +145,8 @@ def observe_codspeed() -> None:
                     fixed_rounds.append((measured[-1]["stats"]["data"], measured[-1]["stats"]["iterations"]))
                     return result
                 function, *arguments = args[parameters.index("fn"):]
+                function = watched(function)
+                args = (*args[:parameters.index("fn")], function, *arguments)
                 time_calls = TimedCalls(time.perf_counter, function, arguments, kwargs)
                 if not has_own_loop:
                     return measure(*args, **kwargs)
@@ -162,6 +165,7 @@ def observe_fixture(fixture_class: Any) -> None:
     def observed(measure: Callable[..., Any], has_fixed_rounds: bool) -> Callable[..., Any]:
         def observed_measure(*args: Any, **kwargs: Any) -> Any:
             fixture = args[0]
+            args = (fixture, watched(args[1]), *args[2:])
             if JOB and has_fixed_rounds:
                 return Counter(current_test()).count_calls_by(lambda target: measure(fixture, target, *args[2:], **kwargs), args[1])
             if JOB and not fixture.disabled:
