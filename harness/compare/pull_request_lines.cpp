@@ -69,17 +69,28 @@ void move_lines_in_result(const ChangedLines& changes, ComparisonResult& result)
   for (ComparisonResult& since : result.since_release) move_lines_in_result(changes, since);
 }
 
+// Returns the diff from the CI's merge commit to the pull request, or nothing if `head` is no such commit.
+std::optional<ChangedLines> changes_to_pull_request(const Build& head) {
+  constexpr double limit_s = 60;
+  const std::optional<PullRequest> request = pull_request_at(head.commit);
+  if (!request || !request->is_merged || head.dirty) return std::nullopt;
+  const ShellResult diff = git(fmt::format("{} {} {}", line_diff_arguments, head.commit, request->head), "", {},
+                               limit_s, Command::Keep::whole);
+  if (diff.exit != 0) return std::nullopt;
+  return ChangedLines(diff.output);
+}
+
 }  // namespace
 
 bool refer_to_pull_request(ComparisonResult& result) {
-  constexpr double limit_s = 60;
-  const std::optional<PullRequest> request = pull_request_at(result.head.commit);
-  if (!request || !request->is_merged || result.head.dirty) return false;
-  const ShellResult diff = git(fmt::format("{} {} {}", line_diff_arguments, result.head.commit, request->head), "", {},
-                               limit_s, Command::Keep::whole);
-  if (diff.exit != 0) return false;
-  move_lines_in_result(ChangedLines(diff.output), result);
-  return true;
+  const std::optional<ChangedLines> changes = changes_to_pull_request(result.head);
+  if (changes) move_lines_in_result(*changes, result);
+  return changes.has_value();
+}
+
+std::string with_lines_of_pull_request(std::string text, const Build& head) {
+  if (const std::optional<ChangedLines> changes = changes_to_pull_request(head)) move_lines_in_text(*changes, text);
+  return text;
 }
 
 }  // namespace harness

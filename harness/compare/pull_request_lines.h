@@ -2,11 +2,16 @@
 // have moved those lines, but the author and GitHub's annotations only know the pull request's head.
 #pragma once
 
+#include <string>
+
 #include "harness/compare/comparison_result.h"
 
 namespace harness {
 
 // Returns whether it has changed anything that the headline may quote. Throws only if the user interrupts it.
 bool refer_to_pull_request(ComparisonResult& result);
+
+// Does the same for a message that has lines of `head`, such as "shop.go:8".
+std::string with_lines_of_pull_request(std::string text, const Build& head);
 
 }  // namespace harness

@@ -9,9 +9,12 @@
 #include "harness/compare/memory/heap_runs.h"
 #include "harness/compare/memory/memory_comparison.h"
 #include "harness/compare/metrics/metric_declarations.h"
+#include "harness/compare/pull_request_lines.h"
 #include "harness/model/notices.h"
+#include "harness/profile/crash_site.h"
 #include "harness/versions/likely_renames.h"
 #include "harness/versions/missing_data.h"
+#include "harness/versions/unlisted_suites.h"
 #include "harness/versions/unregistered_benchmarks.h"
 
 namespace harness {
@@ -44,6 +47,17 @@ std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatche
   return {several_may_be_renamed("", renames.size(), fmt::format("{}{}", fmt::join(listed, ", "), more))};
 }
 
+// Begins the message as the note of a failed benchmark begins: "shop.go:8 in head: ".
+Error with_crash_site(const UnlistedVersion& error, const VersionPair& sides, const Launcher& launcher) {
+  constexpr double limit_s = 10;
+  const Version& version = error.is_head ? sides.head : sides.base;
+  const bool has_hung = error.setting == Setting::launch_limit;
+  const std::string line = has_hung ? "" : line_of_failed_listing(error.suite, version, launcher, limit_s);
+  const std::string text =
+      fmt::format("{}{}: {}", line.empty() ? "" : line + " in ", error.is_head ? "head" : "base", error.what());
+  return {error.exit, error.is_head ? with_lines_of_pull_request(text, version.build) : text, error.setting};
+}
+
 }  // namespace
 
 ListedVersions select_benchmarks(const PlannedComparison& planned, const Policy& policy, Launcher& launcher) {
@@ -51,6 +65,9 @@ ListedVersions select_benchmarks(const PlannedComparison& planned, const Policy&
   ListedVersions listed;
   try {
     listed = list_versions(planned.request, sides, launcher);
+  } catch (const UnlistedVersion& error) {
+    refuse_missing_data_of_listings(sides);
+    throw with_crash_site(error, sides, launcher);
   } catch (const Error& error) {
     if (!error.is_interrupt()) refuse_missing_data_of_listings(sides);  // That may be why nothing was listed.
     throw;

@@ -10,7 +10,6 @@
 #include <set>
 #include <sstream>
 
-#include "harness/process/crash_trace.h"
 #include "harness/process/language.h"
 #include "harness/process/last_words.h"
 #include "harness/process/opened_files.h"
@@ -148,7 +147,7 @@ std::vector<std::string> newly_failed(const Adapter& adapter, const AdapterReque
 struct ListingFailures {
   std::vector<std::string> names = {};
   int attempts = 0;
-  std::string first_line = {}, first_reason = {};
+  std::string first_reason = {};
 };
 
 Listing list_without(const SuiteSpec& suite, ListingFailures failures);
@@ -241,15 +240,11 @@ Listing list_without(const SuiteSpec& suite, ListingFailures failures) {
     return listing;
   }
   const std::string failure = tool_failure_reason(adapter, outcome);
-  if (failures.attempts++ == 0 && (!failure.empty() || !failed.empty())) {
-    failures.first_line = crash_line_below(suite.folder, outcome.errors + "\n" + outcome.output);
-    if (!failed.empty())
-      failures.first_reason = (failure.empty() ? "it failed" : failure) + "; it was running " + failed[0];
-  }
+  if (failures.attempts++ == 0 && !failed.empty())
+    failures.first_reason = (failure.empty() ? "it failed" : failure) + "; it was running " + failed[0];
   const auto fail = [&](const std::string& reason) {
     const std::string message =
-        fmt::format("{}{} did not list its benchmarks (kind = \"{}\"): {}{}",
-                    failures.first_line + (failures.first_line.empty() ? "" : ": "), fmt::join(suite.command, " "),
+        fmt::format("{} did not list its benchmarks (kind = \"{}\"): {}{}", fmt::join(suite.command, " "),
                     suite.kind.text(), untested_version_prefix(adapter, original_command),
                     failures.first_reason.empty() ? reason : failures.first_reason);
     refuse_full_disk(message);

@@ -1,14 +1,10 @@
 #include "harness/process/crash_trace.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cctype>
-#include <filesystem>
 #include <regex>
 #include <sstream>
 
-#include "harness/process/language.h"
 #include "harness/process/last_words.h"
 
 namespace harness {
@@ -84,21 +80,6 @@ std::vector<TraceLine> trace_lines_in(const std::string& output) {
   }
   inside_out.insert(inside_out.end(), outside_in.rbegin(), outside_in.rend());
   return inside_out;
-}
-
-std::string crash_line_below(const std::string& folder, const std::string& output) {
-  const std::filesystem::path root = folder.empty() ? "." : folder;
-  for (const auto& [file, line] : trace_lines_in(output)) {
-    const auto is_in_file = [&path = file](std::string_view part) { return path.find(part) != std::string::npos; };
-    const auto is_library = [&](const Language& each) { return std::ranges::any_of(each.library_paths, is_in_file); };
-    if (std::ranges::any_of(all_languages(), is_library)) continue;
-    for (std::string path = file; !path.empty(); path.erase(0, std::min(path.find('/'), path.size() - 1) + 1)) {
-      std::error_code ignored;
-      if (path[0] != '/' && std::filesystem::is_regular_file(root / path, ignored))
-        return fmt::format("{}:{}", path, line);
-    }
-  }
-  return "";
 }
 
 }  // namespace harness

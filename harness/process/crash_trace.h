@@ -17,8 +17,4 @@ struct TraceLine {
 // Returns the innermost line first.
 std::vector<TraceLine> trace_lines_in(const std::string& output);
 
-// Returns the innermost line whose file is below `folder`, as "src/shop.go:8", or "". A program may have been built in
-// another folder, so only the end of a path has to match.
-std::string crash_line_below(const std::string& folder, const std::string& output);
-
 }  // namespace harness

@@ -2,11 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <filesystem>
-#include <fstream>
-
-#include "harness/support/temporary.h"
-
 namespace harness {
 namespace {
 
@@ -33,15 +28,6 @@ TEST(CrashTrace, HasTheInnermostLineFirstInEachLanguage) {
       {"    #0 0x55d in digest(int, int) /a/shop.cpp:8:3\n", {{"/a/shop.cpp", 8}}},
       {"    shop_test.go:12: a log line\nBenchmarkLast-2  100  5 ns/op\n" + std::string(90000, '1'), {}}};
   for (const auto& [output, expected] : cases) EXPECT_EQ(trace_lines_in(output), expected) << output.substr(0, 300);
-}
-
-TEST(CrashTrace, PassesOverLibrariesAndFindsAFileThatWasBuiltElsewhere) {
-  const TemporaryFolder folder;
-  std::filesystem::create_directories(folder.path + "/src");
-  for (const char* name : {"/src/shop.js", "/index.js"}) std::ofstream(folder.path + name) << "\n";
-  EXPECT_EQ(crash_line_below(folder.path, "    at f (/b/node_modules/x/index.js:1:1)\n    at g (/b/src/shop.js:7:1)\n"),
-            "src/shop.js:7");
-  EXPECT_EQ(crash_line_below(folder.path, "    at g (/b/src/other.js:7:1)\n"), "");
 }
 
 }  // namespace

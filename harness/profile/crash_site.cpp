@@ -9,6 +9,7 @@
 #include "harness/process/adapter.h"
 #include "harness/process/crash_trace.h"
 #include "harness/process/language.h"
+#include "harness/process/private_folders.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/profile/call_stacks.h"
 #include "harness/profile/cause_search.h"
@@ -48,56 +49,78 @@ std::vector<TraceLine> lines_of_last_stacks(Watched watched) {
   return lines;
 }
 
+// Returns the command that lists a suite. A script that reports its own figures simply runs.
+Command listing_command(const SuiteSpec& suite, const std::string& folder) {
+  Command command;
+  command.arguments = suite.command;
+  command.folder = suite.folder;
+  command.output = Command::Keep::whole;
+  use_own_folders(command, suite);
+  if (suite.kind == SuiteKind::benchmark) {
+    command.arguments.emplace_back("--benchmark_list_tests=true");
+  } else if (!is_whole_program(suite.kind)) {
+    adapter_of(suite.kind).ask({.answer = folder + "/answer"}, command);
+  }
+  return command;
+}
+
 class CrashSearch {
  public:
-  CrashSearch(const Arm& arm, const Benchmark& benchmark, const Version& version, const Launcher& launcher,
-              Deadline end)
-      : arm_(arm), benchmark_(benchmark), sources_(project_sources_of(version)), launcher_(launcher), end_(end) {}
+  CrashSearch(const SuiteSpec& suite, const Version& version, const Launcher& launcher, Deadline end)
+      : suite_(suite), sources_(project_sources_of(version)), launcher_(launcher), end_(end) {}
 
   // A benchmark may fail only now and then, or only in a long run.
-  std::string find_line() {
+  std::string line_of_benchmark(const Arm& arm, const Benchmark& benchmark) {
     constexpr int short_attempts = 3;
     for (int attempt = 0; attempt <= short_attempts && left_s() > 0; ++attempt) {
-      const double seconds = attempt < short_attempts ? 0.02 : 2 * arm_.suite.long_run_s;
-      const std::optional<std::vector<TraceLine>> printed = run_once(seconds, false);
-      if (!printed) continue;
-      if (std::string line = project_line(*printed); !line.empty()) return line;
-      if (!language_of(arm_.suite.kind).is_linked || left_s() <= 0 || !PtraceSampler::obstacle().empty()) return "";
-      return project_line(run_once(seconds, true).value_or(std::vector<TraceLine>()));
+      LaunchRequest request;
+      request.benchmarks = {benchmark};
+      request.lane_arguments = arm.lane_arguments;
+      request.min_time_s = attempt < short_attempts ? 0.02 : 2 * suite_.long_run_s;
+      request.is_plain = true;
+      const PreparedLaunch prepared(suite_, arm.listing, request);
+      const auto [outcome, lines] = run_once(prepared.command(), prepared.limits(), false);
+      if (prepared.finish(outcome).failure.empty()) continue;
+      const std::string line = project_line(lines);
+      if (!line.empty() || !can_trace()) return line;
+      const PreparedLaunch again(suite_, arm.listing, request);
+      return project_line(run_once(again.command(), again.limits(), true).second);
     }
     return "";
   }
 
+  std::string line_of_listing() {
+    const TemporaryFolder folder;
+    const Command command = listing_command(suite_, folder.path);
+    Limits limits;
+    limits.seconds = suite_.limit_s;
+    const std::string line = project_line(run_once(command, limits, false).second);
+    return !line.empty() || !can_trace() ? line : project_line(run_once(command, limits, true).second);
+  }
+
  private:
   double left_s() const { return seconds_until(launcher_, end_); }
+  bool can_trace() const {
+    return language_of(suite_.kind).is_linked && left_s() > 0 && PtraceSampler::obstacle().empty();
+  }
 
-  // Returns nothing if the benchmark worked.
-  std::optional<std::vector<TraceLine>> run_once(double seconds, bool is_traced) {
-    LaunchRequest request;
-    request.benchmarks = {benchmark_};
-    request.lane_arguments = arm_.lane_arguments;
-    request.min_time_s = seconds;
-    request.is_plain = true;
-    const PreparedLaunch prepared(arm_.suite, arm_.listing, request);
+  std::pair<Outcome, std::vector<TraceLine>> run_once(Command command, Limits limits, bool is_traced) {
     const TemporaryFolder folder;
-    Command command = prepared.command();
     ask_for_traces(command, folder.path + "/trace");
     Sampler tracer(SampledMoment::crash);
     if (is_traced) {
-      keep_program(arm_.suite.kind, command, folder.path);
+      keep_program(suite_.kind, command, folder.path);
       command = tracer.instead_of(command);
     }
-    Limits limits = prepared.limits();
-    limits.seconds = std::min(limits.seconds, left_s());
+    limits.seconds = std::min(limits.seconds, std::max(left_s(), 0.01));
     const Outcome outcome = run(command, limits, [&] { return is_traced ? tracer.started() : void(); });
     if (outcome.took_too_long) end_ = launcher_.now();  // Another attempt would hang, too.
-    if (is_traced) return lines_of_last_stacks(tracer.take());
-    if (prepared.finish(outcome).failure.empty()) return std::nullopt;
+    if (is_traced) return {outcome, lines_of_last_stacks(tracer.take())};
     std::vector<TraceLine> lines;
     for (const std::string& text : {whole_file(folder.path + "/trace").value_or(""), outcome.errors, outcome.output}) {
       for (TraceLine& line : trace_lines_in(text)) lines.push_back(std::move(line));
     }
-    return lines;
+    return {outcome, lines};
   }
 
   std::string project_line(const std::vector<TraceLine>& lines) {
@@ -108,8 +131,7 @@ class CrashSearch {
     return "";
   }
 
-  const Arm& arm_;
-  const Benchmark& benchmark_;
+  const SuiteSpec& suite_;
   ProjectSources sources_;
   const Launcher& launcher_;
   Deadline end_;
@@ -129,6 +151,19 @@ std::pair<const Arm*, const Benchmark*> failed_benchmark_of(const Series& series
 
 }  // namespace
 
+std::string line_of_failed_listing(const std::string& suite, const Version& version, const Launcher& launcher,
+                                   double limit_s) {
+  const auto spec = std::ranges::find(version.suites, suite, &SuiteSpec::name);
+  if (!launcher.measures() || !version.footprints || limit_s <= 0) return "";
+  if (spec == version.suites.end() || spec->kind == SuiteKind::server) return "";
+  try {
+    return CrashSearch(*spec, version, launcher, after(launcher, limit_s)).line_of_listing();
+  } catch (const Error& error) {
+    if (error.is_interrupt()) throw;
+    return "";
+  }
+}
+
 void locate_crashes(std::span<Verdict> verdicts, const ListedVersions& listed, const VersionPair& sides,
                     const Launcher& launcher, double limit_s) {
   constexpr std::size_t max_searches = 3;
@@ -146,17 +181,23 @@ void locate_crashes(std::span<Verdict> verdicts, const ListedVersions& listed, c
     Verdict& v = *each;
     const bool is_head = v.base_failure.empty();
     const auto [arm, benchmark] = failed_benchmark_of(v.series, is_head ? listed.head_arms : listed.base_arms);
-    if (arm == nullptr || (!lines.contains(benchmark) && lines.size() == max_searches)) continue;
-    const auto [line, is_new] = lines.try_emplace(benchmark);
-    try {
-      if (is_new)
-        line->second = CrashSearch(*arm, *benchmark, is_head ? sides.head : sides.base, launcher, end).find_line();
-    } catch (const Error& error) {
-      if (error.is_interrupt()) throw;
+    const Version& version = is_head ? sides.head : sides.base;
+    std::string line;
+    if (arm != nullptr && !lines.contains(benchmark) && lines.size() < max_searches) {
+      try {
+        lines[benchmark] = CrashSearch(arm->suite, version, launcher, end).line_of_benchmark(*arm, *benchmark);
+      } catch (const Error& error) {
+        if (error.is_interrupt()) throw;
+      }
     }
-    if (line->second.empty()) continue;
-    v.note = line->second + " in " + v.note;
-    if (is_head) v.source = line->second;
+    if (const auto found = lines.find(benchmark); found != lines.end()) line = found->second;
+    for (const auto& [suite, error] : listed.unlisted_in_head) {
+      if (v.series.benchmark == "suite " + suite && error.setting != Setting::launch_limit)
+        line = line_of_failed_listing(suite, version, launcher, seconds_until(launcher, end));
+    }
+    if (line.empty()) continue;
+    v.note = line + " in " + v.note;
+    if (is_head) v.source = line;
   }
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <span>
+#include <string>
 
 #include "harness/versions/listed_versions.h"
 
@@ -12,5 +13,9 @@ namespace harness {
 // failed, that line also becomes the verdict's `source`. Throws only if the user interrupts it.
 void locate_crashes(std::span<Verdict> verdicts, const ListedVersions& listed, const VersionPair& sides,
                     const Launcher& launcher, double limit_s);
+
+// Returns the line on which a suite crashes while it's listed, as "shop.go:8", or "".
+std::string line_of_failed_listing(const std::string& suite, const Version& version, const Launcher& launcher,
+                                   double limit_s);
 
 }  // namespace harness

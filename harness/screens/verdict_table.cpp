@@ -117,7 +117,7 @@ class FoldedRows {
 };
 
 // Returns "= same  58 of 60 benchmarks run unchanged code". With `explains`, their names follow, one per line, because
-// names may contain commas and spaces.
+// names may contain commas and spaces. A few are also named after a crash, to show that it didn't cost their verdicts.
 std::string unchanged_text(const std::vector<Verdict>& verdicts, const char* noun, bool explains,
                            std::size_t word_columns) {
   const auto unchanged = std::ranges::count_if(verdicts, runs_unchanged_code);
@@ -126,9 +126,12 @@ std::string unchanged_text(const std::vector<Verdict>& verdicts, const char* nou
   text += verdicts.size() == 1 ? "the benchmark runs unchanged code, so it wasn't measured\n"
                                : fmt::format("{} of {} run{} unchanged code\n", unchanged,
                                              number_of(verdicts.size(), noun), unchanged == 1 ? "s" : "");
+  constexpr std::ptrdiff_t most_named = 3;
+  const bool has_failure = std::ranges::any_of(verdicts, [](const Verdict& v) { return shown_as(v) == Shown::failed; });
+  const bool names_them = explains || (has_failure && unchanged <= most_named);
   std::set<std::string> listed;  // A benchmark has a verdict for each platform.
   for (const Verdict& v : verdicts) {
-    if (explains && runs_unchanged_code(v) && listed.insert(v.series.benchmark).second)
+    if (names_them && runs_unchanged_code(v) && listed.insert(v.series.benchmark).second)
       text += "    " + visible_name(v.series.benchmark) + "\n";
   }
   return text;

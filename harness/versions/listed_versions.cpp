@@ -96,8 +96,16 @@ void explain_new_benchmarks(ListedVersions& listed, const std::vector<UnlistedSu
 ListedVersions list_versions(const Request& request, const VersionPair& sides, Launcher& launcher) {
   ListedVersions listed{selection_of(request, sides)};
   std::vector<UnlistedSuite> unlisted_in_base;
-  listed.base_arms = arms_of(launcher, sides.base.suites, request.measuring.lanes, &unlisted_in_base);
-  listed.head_arms = arms_of(launcher, sides.head.suites, request.measuring.lanes, &listed.unlisted_in_head);
+  const auto list = [&](bool is_head, std::vector<UnlistedSuite>& unlisted) {
+    try {
+      return arms_of(launcher, (is_head ? sides.head : sides.base).suites, request.measuring.lanes, &unlisted);
+    } catch (const Error& error) {
+      if (error.exit != Exit::benchmark || unlisted.empty()) throw;
+      throw UnlistedVersion(unlisted[0], is_head);
+    }
+  };
+  listed.base_arms = list(false, unlisted_in_base);
+  listed.head_arms = list(true, listed.unlisted_in_head);
   listed.matched =
       match_listed(listed.base_arms, unlisted_in_base, listed.head_arms, listed.unlisted_in_head, listed.selection);
   explain_new_benchmarks(listed, unlisted_in_base, sides);

@@ -45,7 +45,11 @@ void explain_failed_part(const Arm& arm, const Benchmark& part, bool is_head, st
 }  // namespace
 
 bool is_in_part(const std::string& name, const std::string& part) {
-  return name == part || name.starts_with(part.ends_with('/') ? part : part + "/") || name.starts_with(part + "::");
+  constexpr std::string_view separators[] = {"/", "::", " > ", "."};
+  if (!name.starts_with(part)) return false;
+  const std::string rest = name.substr(part.size());
+  return rest.empty() || part.ends_with('/') ||
+         std::ranges::any_of(separators, [&](std::string_view separator) { return rest.starts_with(separator); });
 }
 
 void explain_listing_failures(ListedVersions& listed, Launcher& launcher) {

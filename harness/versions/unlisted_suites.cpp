@@ -104,12 +104,8 @@ MatchedBenchmarks match_listed(std::vector<std::unique_ptr<Arm>>& base,
   try {
     matched = match(base, head, selection);
   } catch (const Error&) {
-    const bool is_head = !unlisted_in_head.empty();
-    if (is_head || !unlisted_in_base.empty()) {
-      const Error& error = (is_head ? unlisted_in_head : unlisted_in_base)[0].error;
-      const char* const version = !is_head ? "base: " : unlisted_in_base.empty() ? "head: " : "";
-      throw Error(error.exit, version + std::string(error.what()), error.setting);
-    }
+    if (!unlisted_in_head.empty()) throw UnlistedVersion(unlisted_in_head[0], true);
+    if (!unlisted_in_base.empty()) throw UnlistedVersion(unlisted_in_base[0], false);
     throw;
   }
   for (const Task& task : matched.tasks) require_metric_direction(task.head);

@@ -14,6 +14,14 @@
 
 namespace harness {
 
+// A comparison ends with this error if a suite's failure leaves nothing to compare.
+struct UnlistedVersion : Error {
+  UnlistedVersion(const UnlistedSuite& failure, bool of_head)
+      : Error(failure.error), suite(failure.suite), is_head(of_head) {}
+  std::string suite;
+  bool is_head;
+};
+
 // Returns a warning (W123) for each suite. `side` may be empty.
 std::vector<Finding> findings_of(const std::vector<UnlistedSuite>& unlisted, const std::string& side);
 

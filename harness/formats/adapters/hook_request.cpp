@@ -40,6 +40,7 @@ std::vector<std::string> unfinished_benchmarks(const AdapterRequest& request) {
 }
 
 bool is_requested(const AdapterRequest& request, const std::string& name) {
+  if (std::ranges::count(request.left_out, name) > 0) return false;
   const auto& requested = request.benchmarks;
   return requested.empty() ||
          std::any_of(requested.begin(), requested.end(), [&](const Benchmark& b) { return b.suite_name == name; });

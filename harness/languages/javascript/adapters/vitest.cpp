@@ -72,6 +72,10 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     arguments.emplace_back("--sequence.shuffle.files");
     add_option(command, "--sequence.seed", std::to_string(*request.seed));
   }
+  for (const std::string& part : request.left_out) {
+    if (part == file_of(part)) arguments.push_back("--exclude=" + part);
+  }
+  if (!request.left_out.empty()) arguments.emplace_back("--passWithNoTests");
   std::string names;
   for (const Benchmark& b : request.benchmarks) {
     const std::string test_name =
@@ -125,9 +129,18 @@ std::string first_error(const Outcome& outcome) {
   return "";
 }
 
-// Vitest keeps a benchmark from ending the process, so an exception is the usual failure.
-std::vector<std::string> failed_benchmarks(const AdapterRequest& request, const Outcome&) {
-  std::vector<std::string> names;
+// Returns the files that can't be imported or that lost their worker, and the benchmarks that threw. Vitest turns an
+// exit into an exception.
+std::vector<std::string> failed_benchmarks(const AdapterRequest& request, const Outcome& outcome) {
+  std::vector<std::string> names = unfinished_benchmarks(request);
+  std::istringstream lines(outcome.errors);
+  for (std::string line; std::getline(lines, line);) {  // " FAIL  a.bench.js [ a.bench.js ]"
+    line = without_escapes(line);
+    const std::size_t open = line.rfind(" [ ");
+    if (line.starts_with(" FAIL ") && line.ends_with(" ]") && open != std::string::npos)
+      names.push_back(line.substr(open + 3, line.size() - open - 5));
+  }
+  if (!names.empty()) return names;
   for (const auto& [name, result] : vitest_results(request)) {
     if (result.contains("error")) names.push_back(name);
   }

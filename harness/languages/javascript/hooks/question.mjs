@@ -3,7 +3,7 @@
 import {appendFileSync, existsSync, readFileSync} from "node:fs";
 import {reportTimedPart} from "./beside.mjs";
 import {tellFunctions} from "./functions.mjs";
-import {fileNameInVitest, isInVitest, projectOfVitest} from "./vitest.mjs";
+import {fileNameInVitest, isInVitest, pathInVitest, projectOfVitest} from "./vitest.mjs";
 
 const question = JSON.parse(readFileSync(process.env.SWARMPERF_QUESTION, "utf8"));
 const {wanted, seconds, answer, is_plain: isPlain, is_short: isShort, is_in_pair: isInPair, left_out: leftOut = []} = question;
@@ -20,7 +20,8 @@ export function nameOf(...parts) {
   return nameCounts.get(name) === 1 ? name : `${name} #${nameCounts.get(name)}`;
 }
 
-export const wants = (name) => (wanted.length === 0 ? !leftOut.includes(name) : remaining.has(name));
+export const isLeftOut = (name) => leftOut.includes(name);
+export const wants = (name) => (wanted.length === 0 ? !isLeftOut(name) : remaining.has(name));
 export const wantsExactly = (name) => remaining.has(name);
 
 // Vitest applies one pattern to all files, so it also runs benchmarks that only share their name with a wanted one. Before version 5,
@@ -42,6 +43,15 @@ function recordProgress(event) {
 export function announce(name) {
   running = name;
   recordProgress({started: name});
+}
+
+// Before version 5, Vitest names its benchmarks itself, so a crash of its worker can only be put down to the file.
+export async function announcingFile(action) {
+  const file = pathInVitest();
+  recordProgress({started: file});
+  const result = await action();
+  recordProgress({finished: file});
+  return result;
 }
 
 export function writeResult(name, result) {

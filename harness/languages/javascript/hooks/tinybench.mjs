@@ -2,7 +2,7 @@
 // has all results that a suite may read.
 import {measured, measuredAtOnce, tellSynchronous} from "./batches.mjs";
 import {concurrently, isPromise, loopAround, loopWithBreaks} from "./loops.mjs";
-import {announce, failure, inAskedOrder, isInPair, mayWantInVitest, nameOf, skip, tell, wants, wantsExactly} from "./question.mjs";
+import {announce, announcingFile, failure, inAskedOrder, isInPair, isLeftOut, mayWantInVitest, nameOf, skip, tell, wants, wantsExactly} from "./question.mjs";
 import {acceptAnySpeed, isInVitest, keepSavedResults, nameInVitest, projectOfVitest} from "./vitest.mjs";
 
 const added = new WeakMap();  // tasks of a Bench, with their names
@@ -115,7 +115,7 @@ export function observeTinybench({Bench, Task}) {
     }
     // A suite may read the results of tasks that aren't wanted, so the tool gets an empty function for them. A test of Vitest may
     // also check what the function did.
-    const known = nameOfTask(this, name), isEmpty = !wants(known) && !isInVitest();
+    const known = nameOfTask(this, name), isEmpty = isInVitest() ? isLeftOut(known) : !wants(known);
     const returned = isEmpty ? add.call(this, name, () => {}) : add.call(this, name, fn, options);
     added.set(this.getTask(name), {bench: this, fn, options: options ?? {}, name: known, isEmpty});
     return returned;
@@ -140,7 +140,8 @@ export function observeTinybench({Bench, Task}) {
     if (!known) return run.call(this);
     if (isWanted(this, known)) {
       if (known.name !== undefined) announce(known.name);
-      const result = isAborted(known) ? skip("its signal is aborted") : await measureTask(this, known).catch(failure);
+      const measure = async () => (isAborted(known) ? skip("its signal is aborted") : measureTask(this, known).catch(failure));
+      const result = await (known.name === undefined ? announcingFile(measure) : measure());
       if (known.name !== undefined) tell(known.name, result);
       results.set(this, result);
     }

@@ -11,11 +11,10 @@ export const useContext = (context) => void (scope = context);
 // Whether this is a worker that runs tests. Such a process can't exit by itself.
 export const isInVitest = () => worker() !== undefined;
 
+export const pathInVitest = () => relative(worker().config.root, worker().filepath ?? "").split(sep).join("/");
+
 // Returns the name that Vitest shows: "src/parse.bench.ts > group > test > name".
-export function nameInVitest(name) {
-  const {config, filepath, current} = worker();
-  return [relative(config.root, filepath).split(sep).join("/"), current.fullTestName, name].join(" > ");
-}
+export const nameInVitest = (name) => [pathInVitest(), worker().current.fullTestName, name].join(" > ");
 
 export const fileNameInVitest = () => basename(worker().filepath ?? "");
 
