@@ -1,6 +1,7 @@
 """Tests the causes of whole Python and Node programs, and the suspects that the diff gives if a profile names no line. Each change makes its
 program several times slower."""
 import json
+import os
 import sys
 
 import pytest
@@ -30,6 +31,14 @@ PYTHON = {"shop.py": SHOP_PY, "main.py": "import shop\n\nshop.total()\n", "table
 def test_a_python_that_a_script_starts_gets_the_line_of_an_import(project):
     cause = cause_of(gate_change(project, "sh run.sh", PYTHON, {"shop.py": ("ROUNDS = ", "import tables\nROUNDS = ")}))
     assert (cause["file"], cause["line"], cause["suspects"]) == ("shop.py", 1, []), cause
+
+
+@pytest.mark.extended
+def test_a_script_may_replace_the_variable_that_loads_the_profiler(project):
+    project.environment["PATH"] = f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"
+    files = PYTHON | {"run.sh": "PYTHONPATH=. python3 main.py\n"}
+    cause = cause_of(gate_change(project, "sh run.sh", files, {"shop.py": ("ROUNDS = ", "import tables\nROUNDS = ")}))
+    assert (cause["file"], cause["line"]) == ("shop.py", 1), cause
 
 
 def test_a_constant_is_a_suspect_everywhere(project, tmp_path):

@@ -1,10 +1,16 @@
 #include "harness/profile/program_stack_sampler.h"
 
+#include <fmt/format.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstdlib>
+#include <fstream>
+#include <sstream>
 #include <vector>
 
 #include "harness/profile/sampler.h"
+#include "harness/text/command_line.h"
 
 namespace harness {
 namespace {
@@ -12,6 +18,15 @@ namespace {
 std::vector<LoadProgramProfiler>& program_profilers() {
   static std::vector<LoadProgramProfiler> all;
   return all;
+}
+
+bool is_on_path(const char* program) {
+  const char* const path = std::getenv("PATH");
+  std::istringstream folders(path == nullptr ? "" : path);
+  for (std::string folder; std::getline(folders, folder, ':');) {
+    if (access((folder + "/" + program).c_str(), X_OK) == 0) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -28,6 +43,26 @@ void prepend_to_variable(Command& command, const std::string& name, const std::s
   for (std::string& argument : command.arguments) {
     if (argument.starts_with(name + "=")) argument.insert(name.size() + 1, value + separator);
   }
+}
+
+void prepend_for_interpreters(Command& command, const std::filesystem::path& folder,
+                              std::initializer_list<const char*> interpreters, const std::string& name,
+                              const std::string& value, char separator) {
+  prepend_to_variable(command, name, value, separator);
+  const std::filesystem::path wrappers = folder / ("wrappers-" + name);
+  std::filesystem::create_directory(wrappers);
+  for (const char* interpreter : interpreters) {
+    if (!is_on_path(interpreter)) continue;  // A script may choose the first one that exists.
+    std::ofstream(wrappers / interpreter) << fmt::format(
+        "#!/bin/sh\nown={0} value={1} PATH=:$PATH\n"
+        "while [ \"${{PATH#*:\"$own\"}}\" != \"$PATH\" ]; do PATH=${{PATH%%:\"$own\"*}}${{PATH#*:\"$own\"}}; done\n"
+        "PATH=${{PATH#:}}\n"
+        "case ${2} in *\"$value\"*) ;; *) export {2}=\"$value${{{2}:+{3}${2}}}\" ;; esac\n"
+        "exec {4} \"$@\"\n",
+        harness::quoted(wrappers.string()), harness::quoted(value), name, separator, interpreter);
+    std::filesystem::permissions(wrappers / interpreter, std::filesystem::perms::owner_all);
+  }
+  if (std::getenv("PATH") != nullptr) prepend_to_variable(command, "PATH", wrappers, ':');
 }
 
 Command ProgramStackSampler::instead_of(const Command& command) {

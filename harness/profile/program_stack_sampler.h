@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <initializer_list>
 #include <string>
 
 #include "harness/profile/stack_sampler.h"
@@ -19,6 +20,12 @@ struct ProgramProfilerRegistration {
 
 // Puts `value` at the start of a list in the command's environment, even if the command sets that list with `env`.
 void prepend_to_variable(Command& command, const std::string& name, const std::string& value, char separator);
+
+// Does the same, and also if a script replaces the list before it starts one of the `interpreters` from PATH. Those get
+// wrappers below `folder`.
+void prepend_for_interpreters(Command& command, const std::filesystem::path& folder,
+                              std::initializer_list<const char*> interpreters, const std::string& name,
+                              const std::string& value, char separator);
 
 // The profile has no samples if no process loaded a hook.
 class ProgramStackSampler final : public HookStackSampler {

@@ -16,6 +16,7 @@
 #include "harness/profile/program_stack_sampler.h"
 #include "harness/profile/script_profile.h"
 #include "harness/support/error.h"
+#include "harness/support/limited_json.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/version_pair.h"
@@ -36,7 +37,7 @@ struct NpmRun {
 };
 
 nlohmann::json package_json_section(const fs::path& folder, const char* name) {
-  const auto package = nlohmann::json::parse(whole_file(folder / "package.json").value_or(""), nullptr, false);
+  const auto package = json_or_discarded(whole_file(folder / "package.json").value_or(""));
   return package.is_object() && package.contains(name) && package[name].is_object() ? package[name]
                                                                                     : nlohmann::json::object();
 }
@@ -117,7 +118,7 @@ void follow_changed_npm_scripts(VersionPair& sides, Repository&, const Checkout&
 bool starts_vitest(const std::vector<std::string>& words) { return names_program(words, "vitest"); }
 
 void load_node_profiler(const fs::path& folder, Command& command) {
-  prepend_to_variable(command, "NODE_OPTIONS", write_node_hooks(folder, "program.mjs"), ' ');
+  prepend_for_interpreters(command, folder, {"node"}, "NODE_OPTIONS", write_node_hooks(folder, "program.mjs"), ' ');
 }
 const ProgramProfilerRegistration node_profiler(load_node_profiler);
 

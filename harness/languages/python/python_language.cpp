@@ -17,7 +17,7 @@ std::unique_ptr<StackSampler> make_python_stack_sampler() { return std::make_uni
 void load_python_profiler(const std::filesystem::path& folder, Command& command) {
   write_python_hooks(folder);
   std::filesystem::rename(folder / "swarmperf_program.py", folder / "sitecustomize.py");
-  prepend_to_variable(command, "PYTHONPATH", folder, ':');
+  prepend_for_interpreters(command, folder, {"python", "python3"}, "PYTHONPATH", folder, ':');
 }
 const ProgramProfilerRegistration python_profiler(load_python_profiler);
 

@@ -1,14 +1,18 @@
 """Samples a whole Python program, including its imports. swarmperf installs this file as sitecustomize.py in a folder of PYTHONPATH,
 so every Python that the command starts loads it. It works with Python 3.6 and newer.
 """
-import atexit
-import importlib
-import os
-import signal
-import sys
-from typing import Any, Callable
+import time
 
-from swarmperf_stacks import StackSampler, set_handler
+started_s = time.perf_counter()  # The imports below aren't part of the program's time.
+
+import atexit  # noqa: E402
+import importlib  # noqa: E402
+import os  # noqa: E402
+import signal  # noqa: E402
+import sys  # noqa: E402
+from typing import Any, Callable  # noqa: E402
+
+from swarmperf_stacks import StackSampler, set_handler  # noqa: E402
 
 
 def load_hidden_sitecustomize() -> None:
@@ -43,7 +47,7 @@ def restart_in_child() -> None:
         sampler = StackSampler()
 
 
-sampler = StackSampler()
+sampler = StackSampler(time.perf_counter() - started_s)
 signal.signal = set_programs_handler  # type: ignore[assignment]
 # These skip the exit handlers. After an exec, the timer would also kill the new program.
 for name in "_exit", "execv", "execve":

@@ -63,8 +63,9 @@ def json_string(text: str) -> str:
 class StackSampler:
     """Samples from its creation until stop(). Only the main thread can create one."""
 
-    def __init__(self) -> None:
+    def __init__(self, overhead_s: float = 0) -> None:
         self.is_running = True
+        self.overhead_s = overhead_s  # swarmperf's own time, which hasn't been reported yet
         self.times: Dict[Stack, List[float]] = {}
         self.texts: Dict[Tuple[str, str], str] = {}
         self.folder = os.getcwd()
@@ -79,6 +80,7 @@ class StackSampler:
             return
         now = perf_counter()
         self.times.setdefault(with_working_thread(stack_of(frame)), []).append(now - self.last_sample)
+        self.overhead_s += perf_counter() - now
         if now - self.last_write > WRITE_PERIOD_S:
             self.write()
         self.last_sample = perf_counter()
@@ -104,7 +106,8 @@ class StackSampler:
                 frames = ",".join(self.frame_text(code, line) for code, line in stack if not code.co_filename.startswith("<"))
                 lines.append('{"seconds":%.9f,"count":%d,"frames":[%s]}\n' % (sum(seconds), len(seconds), frames))
         self.last_write = perf_counter()
-        lines.append('{"overhead":%.9f}\n' % (self.last_write - started))
+        lines.append('{"overhead":%.9f}\n' % (self.overhead_s + self.last_write - started))
+        self.overhead_s = 0
         with open(path, "ab", buffering=0) as file:  # One write keeps the lines of several processes apart.
             file.write("".join(lines).encode(errors="replace"))
 
