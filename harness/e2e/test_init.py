@@ -53,6 +53,20 @@ def test_the_options_that_enable_benchmarks_are_found(theirs):
 
 
 @pytest.mark.extended
+def test_the_job_gets_libraries_that_cmake_found_in_another_prefix(theirs, tmp_path):
+    configs = {"benchmark": "add_library(benchmark::benchmark INTERFACE IMPORTED)\ntarget_link_libraries(benchmark::benchmark INTERFACE -lbenchmark)\n",
+               "Rare": ""}
+    for name, text in configs.items():
+        (tmp_path / f"prefix/lib/cmake/{name}").mkdir(parents=True)
+        (tmp_path / f"prefix/lib/cmake/{name}/{name}Config.cmake").write_text(text)
+    theirs.environment["CMAKE_PREFIX_PATH"] = str(tmp_path / "prefix")
+    add(theirs, {"CMakeLists.txt": PROJECT + "find_package(Rare REQUIRED)\n" + BENCHMARKS, "work.cpp": BENCH_CPP, "work.h": WORK_H})
+    result = theirs.call("init", *RELEASED)
+    assert result.code == 0 and "no Debian package is known for Rare;" in result.out, result.out + result.err
+    assert " libbenchmark-dev" in (theirs.folder / ".github/workflows/performance.yml").read_text()
+
+
+@pytest.mark.extended
 def test_a_project_that_is_too_old_for_cmake_4_is_still_configured(theirs):
     """The project imitates CMake 4's error, because older versions of CMake still accept such projects."""
     refusal = ('if(NOT CMAKE_POLICY_VERSION_MINIMUM)\n  message(FATAL_ERROR "Compatibility with CMake < 3.5 has been removed from CMake.\\n'
@@ -230,8 +244,8 @@ def test_a_project_in_a_sub_folder(theirs):
         assert job["defaults"]["run"]["working-directory"] == f"libs/{name}"
         assert job["steps"][-1]["with"]["path"] == f"libs/{name}/performance/"
         assert not (inside / ".github").exists()
-    assert 'workflows: [performance, "performance of libs/two"]' in (workflows / "performance_comment.yml").read_text()
         (inside / "bench.toml").unlink()
+    assert 'workflows: [performance, "performance of libs/two"]' in (workflows / "performance_comment.yml").read_text()
     result = theirs.call("init", "--no-ci")
     assert result.code == 0, result.err
     listed = theirs.call("list", "--json")
