@@ -42,7 +42,9 @@ std::string with_flag(const harness::Error& error) {
     case Setting::release:
       return "--release: " + text;
     case Setting::repository:
-      return text + ". Two executables need no repository: swarmperf ab OLD NEW";
+      return text +
+             ". Two executables need no repository: swarmperf ab OLD NEW. To time two programs on your PATH, add "
+             "--kind command";
     case Setting::resume:
       return "--resume: " + text;
     case Setting::store:

@@ -19,6 +19,7 @@
 #include "harness/text/build_label.h"
 #include "harness/text/cause_finding.h"
 #include "harness/text/command_line.h"
+#include "harness/text/command_pair.h"
 #include "harness/text/effect_text.h"
 #include "harness/text/headline.h"
 #include "harness/text/json.h"
@@ -159,7 +160,8 @@ Exit log_verb(const LogOptions& options) {
     rows.push_back({fmt::format("#{}", s.id), date_of(s.started_ns), s.kind,
                     s.state == SessionState::done ? "" : s.state.text(), name_of(s.base), name_of(s.head),
                     s.machine.machine_class, s.conclusion.result,
-                    remark_of(s, found_in(verdicts), commits) + cause_remark(store->findings(s.id))});
+                    remark_of(s, command_pair_headline(verdicts, s).value_or(found_in(verdicts)), commits) +
+                        cause_remark(store->findings(s.id))});
     machines.insert(s.machine.machine_class);
   }
   if (machines.size() == 1) {

@@ -248,7 +248,7 @@ Exit show(const Options& options) {
                            rows));
   if (hidden > 0) fmt::print("{} fixed; show them with --all\n", hidden);
   if (const std::size_t others = history.count_regressions_elsewhere(); others > 0)
-    fmt::print("{} of other commits; to see a branch: swarmperf regressions --branch NAME\n", others);
+    fmt::print("{} more on other branches or on none; to see a branch: swarmperf regressions --branch NAME\n", others);
   if (can_bisect) fmt::print("to find the commit: swarmperf bisect --regression ID\n");
   return Exit::ok;
 }

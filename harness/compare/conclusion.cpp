@@ -341,15 +341,16 @@ Conclusion conclusion_of(const ComparisonResult& comparison) {
   std::span<const Verdict> since_release;
   if (!comparison.since_release.empty()) since_release = comparison.since_release[0].verdicts;
   const bool is_report = comparison.exits.front() == Exit::ok && !comparison.reported.empty();
-  return {.result = result,
-          .exit = int(command_exits(comparison).front()),
-          .self_check = comparison.session.conclusion.self_check,
-          .headline = comparison.session.kind != SessionKind::gate
-                          ? command_pair_headline(comparison.verdicts, comparison.base.label, comparison.head.label)
-                                .value_or(summary(comparison.verdicts))
-                      : is_report ? "Not blocking: " + reason(result, comparison.verdicts, since_release)
-                                  : headline(result, comparison.verdicts, since_release),
-          .grounds = grounds(comparison.verdicts)};
+  return {
+      .result = result,
+      .exit = int(command_exits(comparison).front()),
+      .self_check = comparison.session.conclusion.self_check,
+      .headline =
+          comparison.session.kind != SessionKind::gate
+              ? command_pair_headline(comparison.verdicts, comparison.session).value_or(summary(comparison.verdicts))
+          : is_report ? "Not blocking: " + reason(result, comparison.verdicts, since_release)
+                      : headline(result, comparison.verdicts, since_release),
+      .grounds = grounds(comparison.verdicts)};
 }
 
 Result result_of(Exit exit) {

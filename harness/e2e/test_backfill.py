@@ -31,6 +31,15 @@ def test_a_step_in_the_middle_of_a_history_is_found_after_one_command(project):
     assert [found["commit_before"], found["commit_after"]] == commits[10:12]
 
 
+def test_a_page_with_a_slowdown_does_not_also_say_that_nothing_changed(project, tmp_path):
+    commits = row(project, [1000, 1300, 1300])
+    assert "2 to build and measure, plus the one before them" in project.call("backfill", f"{commits[0]}..HEAD").err
+    for command in ("trend",), ("run", "--processes", "4"):
+        assert project.call(*command).code == 0 and project.call("report", "--out", str(tmp_path / "page.html")).code == 0
+        page = (tmp_path / "page.html").read_text()
+        assert "became slower and still is" in page and "No benchmark looks" not in page, command
+
+
 def test_each_commit_gets_its_run_and_its_ratio_before_the_next(project):
     commits = row(project, [1000] * 4)
     assert project.call("backfill", f"{commits[0]}..", "--all", "--launches", "4", "--seed", "1").code == 0

@@ -271,7 +271,7 @@ def test_the_old_version_can_have_the_new_benchmarks(project):
     assert "--head-files FOLDER" in project.call("gate", *refs[:-1]).out
     result = project.call("gate", *refs, "--head-files", "bench.cpp")
     assert result.verdicts() == {"brought": "faster"}, result.out
-    assert result.json["base"]["dirty"] and "the old version takes from the new one: bench.cpp" in result.err
+    assert result.json["base"]["dirty"] and "both versions get the new bench.cpp" in result.err
     wrong = project.call("gate", *refs, "--head-files", "bnch.cpp")
     assert wrong.code == 2 and "--head-files: neither version has 'bnch.cpp'" in wrong.err
     project.write(work_dot_h=WORK_H.replace("second(", "renamed("), bench_dot_cpp=BENCH_CPP.replace("second(1000)", "renamed(1000)"))

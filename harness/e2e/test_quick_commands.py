@@ -25,7 +25,9 @@ def test_ab_of_two_commands_answers_in_one_sentence_and_leaves_no_files(desk, tm
     assert "W110" not in result.out and "N072" not in result.out
     assert list(desk.folder.iterdir()) == []
     assert desk.call("report").code == 0
-    assert "times as long as" in (desk.folder / "report.html").read_text()
+    page = (desk.folder / "report.html").read_text()
+    assert "times as long as &quot;sleep 0.001&quot;" in page and "cause is named" not in page
+    assert "times as long as `sleep 0.001`" in desk.call("log").out
     (tmp_path / "elsewhere").mkdir()
     assert desk.call("report", folder=tmp_path / "elsewhere").code != 0, "each folder has its own results"
 

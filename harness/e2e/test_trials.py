@@ -208,7 +208,7 @@ def test_an_edited_benchmark_is_judged_with_the_same_files(theirs, cost, tests, 
     assert result.code == code, result.out + result.err
     rows = [row for row in result.json["results"] if row["edited"]]
     assert [row["benchmark"] for row in rows] == edited and all("shop_test.go" in row["note"] for row in rows)
-    assert ("takes from the new one" in result.err) == bool(edited)
+    assert ("both versions get the new" in result.err) == bool(edited)
 
 
 @pytest.mark.parametrize("change", [

@@ -358,7 +358,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.severity = severity(e.judged.judgement.estimate, v);
     v.confirmed = false;
     v.lacks_pairs = false;
-    v.note = joined(fmt::format("in all of its {} pairs; time ran out before more", e.far_slower_pairs), e.remark);
+    v.note = joined("time ran out, but it was far slower in every pair", e.remark);
   }
   apply_policy(policy, today, v);
   if (e.lacks_long_run && (v.verdict == VerdictKind::same || v.verdict == VerdictKind::faster)) {

@@ -138,8 +138,8 @@ std::string describe_profile_difference(const ProfileResult& result, const Funct
   const std::string cause = cause_of(functions, result.changed_functions, change);
   // Only the search for the cause sees inlined functions.
   if (result.cause && cause.find(last_name(result.cause->function)) == std::string::npos)
-    return fmt::format("It takes {} longer; {} {}.", time_text(change, utf8), share_text(*result.cause),
-                       shown_name(result.cause->function));
+    return fmt::format("It takes {} longer; {} {} and what it calls.", time_text(change, utf8),
+                       share_text(*result.cause), shown_name(result.cause->function));
   if (cause.empty()) {
     const auto* const largest = largest_by(functions.self, contribution);
     return fmt::format("It takes {} {}{}.", time_text(change, utf8), direction,

@@ -207,7 +207,7 @@ class Profiling {
       if (round > 0 && spent_s / double(round) * double(round + 1) > limit_s) break;
       tools_.listener.show(double(round) / double(request_.launches),
                            extrapolate_left_s(spent_s, std::size_t(round), std::size_t(request_.launches)),
-                           task.base.name);
+                           "profiling " + task.base.name);
       const std::vector<Launch> launches = profile_round(task, round);
       tools_.store.add(session, launches);
       result_.launches.insert(result_.launches.end(), launches.begin(), launches.end());

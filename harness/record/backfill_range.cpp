@@ -97,10 +97,12 @@ class Backfill {
     for (const LineCommit& commit : commits_) is_stored.push_back(stored_.has(commit.id));
     result_.known = std::size_t(std::count(is_stored.begin(), is_stored.end(), true));
     auto chosen = evenly(is_stored, request_.points == 0 ? commits_.size() : request_.points);
-    say_(fmt::format("backfill  {}: {}, {} already measured, {} to build and measure",
-                     lane_with_configuration(request_.range, request_.configuration),
-                     number_of(commits_.size(), "commit"), result_.known, chosen.size()));
+    const std::size_t commits_in_range = commits_.size(), chosen_in_range = chosen.size();
     if (!first.empty()) add_start(first, chosen);
+    say_(fmt::format("backfill  {}: {}, {} already measured, {} to build and measure{}",
+                     lane_with_configuration(request_.range, request_.configuration),
+                     number_of(commits_in_range, "commit"), result_.known, chosen_in_range,
+                     chosen.size() > chosen_in_range ? ", plus the one before them" : ""));
     if (!chosen.empty()) measure_commits(chosen);
     measure_ratios(commits_.size() - 1);
     return result_;

@@ -20,6 +20,7 @@
 #include "harness/stats/contrast.h"
 #include "harness/store/liveness.h"
 #include "harness/text/command_line.h"
+#include "harness/text/command_pair.h"
 #include "harness/text/file_text.h"
 #include "harness/text/headline.h"
 #include "harness/text/plural.h"
@@ -112,10 +113,12 @@ void add_comparison_headline(const ReportData& report, json& page) {
   const Conclusion& c = s.conclusion;
   page["kicker"] = {visible(compared_versions_text(s)), trend::day_text(s.started_ns)};
   const bool is_finished = s.state == SessionState::done;
-  append_headline(page,
-                  !c.headline.empty() ? visible(c.headline)
-                  : is_finished       ? summary(report.verdicts)
-                                      : "No verdict: this session did not finish",
+  const std::string headline = !c.headline.empty() ? visible(c.headline)
+                               : is_finished       ? summary(report.verdicts)
+                                                   : "No verdict: this session did not finish";
+  // A terminal's backticks would look odd in a heading.
+  const bool names_commands = command_pair_headline(report.verdicts, s) == c.headline;
+  append_headline(page, names_commands ? command_pair_headline(report.verdicts, s, '"').value_or("") : headline,
                   tone_of(c.result, report.verdicts));
   add_supporting_sentence(page, unfinished_session_text(s));
   add_supporting_sentence(page, c.grounds.empty() ? grounds(report.verdicts) : visible(c.grounds));

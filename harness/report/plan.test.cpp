@@ -180,10 +180,9 @@ TEST_F(PlanPage, NamesTheBestLineOnlyWhereIntervalsAreApart) {
   }
   const json page = report(R"(chart = [{title = "Time", across = "n", names_best = true, rows = [
     {title = "ring", benchmark = "ring/n=*"}, {title = "star", benchmark = "star/n=*"}]}])");
-  EXPECT_EQ(
-      page["charts"][0]["best"],
-      "Best: ring at agents = 5, 50. In runs side by side, the lead over the worst is up to 50.00×; the points are "
-      "medians, so their ratio can differ. At agents = 1, no line is clearly ahead: they differ by at most 1 %");
+  EXPECT_EQ(page["charts"][0]["best"],
+            "Best: ring at n = 5, 50. In runs side by side, the lead over the worst is up to 50.00×; the points are "
+            "medians, so their ratio can differ. At n = 1, no line is clearly ahead: they differ by at most 1 %");
   EXPECT_EQ(page["charts"][0]["axis"]["log"], true);
   EXPECT_EQ(page["charts"][0]["lines"][0]["points"][0]["interval"].size(), 2U);
 }
@@ -196,7 +195,7 @@ TEST_F(PlanPage, ComparesLinesByTheirRatiosInEachRound) {
   const json page = report(R"(chart = [{title = "Time", across = "n", names_best = true, rows = [
     {title = "ring", benchmark = "ring/n=*"}, {title = "star", benchmark = "star/n=*"}]}])");
   EXPECT_EQ(page["charts"][0]["best"],
-            "Best: ring at agents = 5. In runs side by side, the lead over the worst is up to 1.10×; the points are "
+            "Best: ring at n = 5. In runs side by side, the lead over the worst is up to 1.10×; the points are "
             "medians, so their ratio can differ");
 }
 

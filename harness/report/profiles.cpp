@@ -24,7 +24,7 @@ namespace {
 
 using namespace harness;
 
-constexpr double min_box_width = 0.01;           // a fraction of the total; narrower boxes are only clutter
+constexpr double min_box_width = 0.01;           // a fraction of the total; smaller boxes and rows are only clutter
 constexpr double min_highlighted_change = 0.02;  // a fraction of the total; smaller changes aren't highlighted
 constexpr std::size_t max_profile_functions = 15, max_call_depth = 40;
 
@@ -105,7 +105,7 @@ class Profile {
     std::vector<const std::pair<std::string, Times>*> rows;
     double longest = 0;
     for (const auto& f : functions_) {
-      rows.push_back(&f);
+      if (f.second.size() >= min_box_width * total_.size()) rows.push_back(&f);
       longest = std::max(longest, f.second.size());
     }
     const auto weight = [&](const auto* f) { return is_paired() ? std::abs(f->second.change()) : f->second.size(); };
@@ -183,7 +183,7 @@ class Profile {
     const double self = is_paired() ? box.self.change() : box.self.size();
     // The colour follows a function's self time, so that only the cause stands out, and not its callers.
     const double full_scale = std::abs(total_.change()) > 0 ? std::abs(total_.change()) : size / 3;
-    const int strength = std::clamp(int(std::lround(3 * std::abs(self) / full_scale)), 1, 3);
+    const int strength = std::clamp(int(std::ceil(3 * std::abs(self) / full_scale)), 1, 3);
     std::vector<const Box*> order;
     for (const auto& [name, b] : box.children) {
       if (width_s(b) * share_per_s >= min_box_width) order.push_back(&b);

@@ -10,6 +10,7 @@
 #include "harness/runs/branch_history.h"
 #include "harness/store/liveness.h"
 #include "harness/support/error.h"
+#include "harness/text/command_pair.h"
 
 namespace page {
 namespace {
@@ -104,6 +105,7 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   report.verdicts = store.verdicts(session.id);
   sort_worst_first(report.verdicts);
   report.findings = store.findings(session.id);
+  std::erase_if(report.findings, [&](const Finding& f) { return is_about_installed_program(f, session); });
   if (is_run(session)) report.run = report.measured;
   if (report.shows_branch())
     report.trends = trend::scan_project(trend::project_request(options.project), *report.history, options.project);

@@ -67,7 +67,10 @@ std::string values_table_title(const Session& session) {
 }  // namespace
 
 void add_earlier(const ReportData& report, json& page) {
-  if (report.is_comparison()) return;
+  // A backfill's commits were compared in pairs, which its plain runs could only contradict.
+  if (report.is_comparison() || report.history->is_backfill(report.measured.session.id)) return;
+  // Below a headline about an older slowdown, "nothing changed" would read like its opposite.
+  const bool reports_slowdown = report.has_history() && !trend::slower(report.trends).empty();
   Table table{.id = "earlier",
               .title = "Since the run before",
               .columns = {{"Benchmark", "name"}, {"Change", "number"}, {"Before → now", "ends"}, {"Platform", "text"}}};
@@ -77,7 +80,7 @@ void add_earlier(const ReportData& report, json& page) {
                           values.base.text() + " → " + values.head.text(), about(s, report)});
   };
   if (const std::optional<KeptBuildChanges> paired = kept_build_changes(report.measured.session, *report.store)) {
-    page["grounds"].push_back(paired->summary + ".");
+    if (!reports_slowdown || !paired->changed.empty()) page["grounds"].push_back(paired->summary + ".");
     for (const Verdict& v : paired->changed)
       add_row(v.series, v.base_median.value_or(0), v.head_median.value_or(0), *v.change,
               *v.change > 0 ? worse : better);
@@ -87,11 +90,11 @@ void add_earlier(const ReportData& report, json& page) {
   if (std::ranges::any_of(report.trends.histories, is_long)) return;  // trend covers it
   const std::optional<ComparedRuns> compared = compare_with_earlier(report.measured.session, *report.store);
   if (!compared) return;
-  page["grounds"].push_back(changes_since(*compared) + ".");
   for (const auto& [kind, tone] : {std::pair{VerdictKind::slower, worse}, {VerdictKind::faster, better}}) {
     for (const ComparedSeries* row : rows_with(kind, *compared))
       add_row(row->head.series, row->base.median, row->head.median, row->change.estimate, tone);
   }
+  if (!reports_slowdown || !table.rows.empty()) page["grounds"].push_back(changes_since(*compared) + ".");
   add_table(page, std::move(table), "swarmperf compare");
 }
 

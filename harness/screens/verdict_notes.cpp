@@ -27,14 +27,6 @@ bool is_background_note(const Finding& finding) {
   return finding.urgency == Urgency::note && codes.contains(finding.code);
 }
 
-// A command such as `gzip -9` comes from the system, so the user can't build it with symbols.
-bool is_about_installed_program(const Finding& finding, const ComparisonResult& result) {
-  const std::optional<Cause> cause = cause_in(finding);
-  if (!cause || cause->benchmark != command_pair_name(result.base.label, result.head.label)) return false;
-  const std::string program = result.head.label.substr(0, result.head.label.find(' '));
-  return program.find('/') == std::string::npos && NoCause(cause->missing) > NoCause::unclear;
-}
-
 // A passing gate's answer gives the bound of the unsure benchmarks, if all of them have one.
 bool answer_has_noise_bound(const ComparisonResult& result) {
   const auto is_bounded = [](const Verdict& v) {
@@ -54,7 +46,7 @@ void drop_needless_findings(const ComparisonResult& result, std::vector<Finding>
     if (f.code == notices::undecided_gate.code) return is_decided;
     if (f.code == notices::noise_does_not_block.code) return answer_has_noise_bound(result);
     if (f.code == notices::self_check_unfinished.code) return is_stopped || ++unfinished_checks > 1;
-    if (is_about_installed_program(f, result)) return true;
+    if (is_about_installed_program(f, result.session)) return true;
     return exit != Exit::no_verdict && is_background_note(f);
   });
 }

@@ -15,7 +15,11 @@ std::string command_pair_name(const std::string& base, const std::string& head);
 
 // Returns "`sleep 2` takes 1.96 times as long as `sleep 1`", or nothing unless the only verdict is a change of the time
 // of these commands.
-std::optional<std::string> command_pair_headline(std::span<const Verdict> verdicts, const std::string& base,
-                                                 const std::string& head);
+std::optional<std::string> command_pair_headline(std::span<const Verdict> verdicts, const Session& session,
+                                                 char quote = '`');
+
+// Returns whether the finding only says that a program on PATH, such as gzip, can't be profiled. Users can't rebuild
+// that.
+bool is_about_installed_program(const Finding& finding, const Session& session);
 
 }  // namespace harness

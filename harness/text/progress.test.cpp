@@ -42,6 +42,7 @@ TEST(Progress, CountsWhileItsEstimatesDontHold) {
   EXPECT_EQ(line.text(230, false), "  4 m 30 s left  parse") << "it has held, but 95 % would contradict it";
   line.begin_step(240, "profiling parse");
   EXPECT_EQ(line.text(254, true), "  14 s so far  profiling parse");
+  EXPECT_EQ(line.text(254, false), "  4 m 14 s so far  profiling parse") << "the times in a log only rise";
 }
 
 TEST(Progress, FillsNoLog) {

@@ -58,8 +58,11 @@ void ProgressLine::update(double at_s, double share, double left_s, const std::s
 }
 
 std::string ProgressLine::text(double at_s, bool has_bar) {
-  if (!end_s_ || at_s < trusted_from_s_ || at_s > *end_s_ + 1)
-    return fmt::format("  {} so far  {}", duration_text(at_s - step_began_s_), now_.empty() ? "starting" : now_);
+  if (!end_s_ || at_s < trusted_from_s_ || at_s > *end_s_ + 1) {
+    // A log keeps its earlier lines, so its times mustn't start again with each step.
+    const double elapsed_s = has_bar ? at_s - step_began_s_ : at_s;
+    return fmt::format("  {} so far  {}", duration_text(elapsed_s), now_.empty() ? "starting" : now_);
+  }
   const double left_s = std::max(0.0, *end_s_ - at_s);
   const std::optional<double> share = rising_share_.next(share_);
   // A share never falls, so it may be far ahead of an estimate that has grown.

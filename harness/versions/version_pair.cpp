@@ -329,7 +329,8 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
                     settings, fs::path(outside.lock_file()).parent_path().parent_path().string()));
     return from_refs(request, std::move(outside), tools);
   }
-  if (request.base.text.empty() && head.dirty && base.commit == head.commit)
+  // A gate that gives both versions the same benchmark files comes here a second time.
+  if (request.base.text.empty() && request.head_files.empty() && head.dirty && base.commit == head.commit)
     name_uncommitted_changes(repository, tools);
 
   VersionPair sides;
@@ -381,7 +382,7 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
   Checkout base_to_build = base;
   if (!request.head_files.empty()) {
     base_to_build = repository.with_files_of(base, head, request.head_files);
-    say(fmt::format("the old version takes from the new one: {}", fmt::join(request.head_files, ", ")));
+    say(fmt::format("both versions get the new {}", fmt::join(request.head_files, ", ")));
   }
   try {
     if (base_lacks_config) {

@@ -52,7 +52,7 @@ function profileOf({answer, versions, functions, calls, paired, width = "time"})
   return [make("p", make("b", prose(answer)), make("small", versions)),
     calls && [flame(calls, paired), make("p.legend", `A box is as wide as the ${width} in a function and its callees. `,
       !paired ? "The yellower, the more of it is in the function itself. " : ["Colour: the function itself takes ", make("span.worse", "longer"), " or ",
-      make("span.better", "less"), ". Each box is estimated on its own, so its rest can differ a little from the table. "], "Click a box to widen it.")],
+      make("span.better", "less"), ". The rest is what the boxes below leave over. Each box is estimated separately, so that can differ a little from the table. "], "Click a box to widen it.")],
     functions.length > 0 && table([["Function, without its callees", "name"], ["Share", "share"],
       ...(paired ? ["Before", "After", "Change"] : ["Time"]).map((title) => [title, "number"])], rows, {label: "Functions"})];
 }

@@ -53,7 +53,7 @@ function penOf(chart, zoom) {
       if (labels.some((other) => box.left < other.right && other.left < box.right && box.top < other.bottom && other.top < box.bottom)) return;
       labels.push(box);
       inFont(bold, () => {
-        Object.assign(ctx, {textAlign: "left", lineJoin: "round", lineWidth: 4 * ratio, strokeStyle: colour("surface"), fillStyle: colour(paint)});
+        Object.assign(ctx, {textAlign: "left", textBaseline: "alphabetic", lineJoin: "round", lineWidth: 4 * ratio, strokeStyle: colour("surface"), fillStyle: colour(paint)});
         ctx.setLineDash([]);
         ctx.strokeText(words, left, y);  // the outline keeps the text legible in front of lines
         ctx.fillText(words, left, y);
