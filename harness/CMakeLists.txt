@@ -65,7 +65,7 @@ cmake_language(DEFER CALL unity harness)
 
 # So are the files that are added to Go's package "testing", and to JMH.
 set(go_files own_time_linux own_partner_linux own_elsewhere own_rounds own_order own_heap own_allocations own_thread_check
-    own_listing own_stack own_retention own_handles)
+    own_listing own_stack own_retention own_handles own_unawaited)
 list(TRANSFORM go_files REPLACE ".+" "languages/go/overlay/\\0.go")
 file_literals(texts "{@name@, @text@}," ${go_files})
 embed(harness harness/languages/go/overlay/sources.h harness "decltype(go_clock_sources) go_clock_sources = {{${texts}}};")

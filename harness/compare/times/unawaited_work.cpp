@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/process/adapter.h"
+#include "harness/process/language.h"
 #include "harness/support/whole_file.h"
 
 namespace harness {
@@ -54,8 +55,9 @@ std::string find_unawaited_work(const Task& task, double gain_s, Launcher& launc
     return head.callbacks > base.callbacks || head.seconds - base.seconds > std::max(gain_s / 2, noise_s);
   };
   if (!explains_gain({}) || !explains_gain(unawaited_work_of(*task.base_arm, task.base, launcher))) return "";
-  return "the new version leaves work for later, in promises, tasks or callbacks that nobody awaits; await them in the "
-         "benchmark";
+  return std::string("the new version leaves work for later, in ") +
+         (language_of(task.head_arm->suite.kind).is_linked ? "goroutines" : "promises, tasks or callbacks") +
+         " that nobody awaits; wait for them in the benchmark";
 }
 
 }  // namespace harness

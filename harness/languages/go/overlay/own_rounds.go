@@ -219,6 +219,7 @@ func ownEarlierIterations(key string) (n int) {
 func (r *ownRoundState) next() int {
 	timed := r.b.duration - r.timedBefore
 	cost := r.cost(timed)
+	ownReportUnawaited(r.number)
 	if theirs, isThere := r.meet(ownMaxSetups+1, cost, timed); isThere {
 		cost, timed = time.Duration(math.Max(float64(cost), float64(theirs.cost))), time.Duration(math.Min(float64(timed), float64(theirs.timed)))
 	}

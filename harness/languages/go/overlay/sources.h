@@ -8,6 +8,6 @@
 
 namespace harness {
 
-extern const std::array<std::pair<std::string, std::string_view>, 12> go_clock_sources;  // name and text
+extern const std::array<std::pair<std::string, std::string_view>, 13> go_clock_sources;  // name and text
 
 }  // namespace harness

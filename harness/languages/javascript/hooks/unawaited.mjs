@@ -5,11 +5,12 @@ import {createHook, executionAsyncId} from "node:async_hooks";
 import {writeFileSync} from "node:fs";
 import {performance} from "node:perf_hooks";
 import {setImmediate as nextTurn, setTimeout as sleep} from "node:timers/promises";
+import {median} from "./median.mjs";
 
 const file = process.env.SWARMPERF_UNAWAITED ?? "";
 export const isWatchingCalls = file !== "";
 
-const calls = 3;
+const calls = 5;
 const maxWaitMs = 300;
 const callbackTypes = /^(PROMISE|Timeout|Immediate|TickObject|Microtask|FSREQ\w+|\w+REQUEST)$/;
 const awaitableTypes = /^(PROMISE|FSREQ\w+|\w+REQUEST)$/;
@@ -109,9 +110,10 @@ export class WatchedCalls {
   }
 }
 
+// Reports a median, because the first call may initialise something, and a short timer sometimes fires early.
 export async function timeLateWork(timeBatch) {
-  let seconds = Infinity;
-  for (let call = 0; call <= calls; ++call) {
+  const seconds = [];
+  for (let call = 0; call < calls; ++call) {
     await sleep(call === 0 ? maxWaitMs / 10 : 0);  // The tool's own first call may have left work, too.
     startClock();
     const elapsed = timeBatch(1);
@@ -120,8 +122,8 @@ export async function timeLateWork(timeBatch) {
     work.stopClock();
     await nextTurn();
     for (let waited = 0; waited < maxWaitMs && work.countPending() > 0; waited += 5) await sleep(5);
-    seconds = Math.min(seconds, work.lateSeconds);
+    seconds.push(work.lateSeconds);
   }
   work.end();
-  return report({seconds});
+  return report({seconds: median(seconds)});
 }
