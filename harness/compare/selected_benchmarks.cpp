@@ -100,7 +100,8 @@ ListedVersions select_benchmarks(const PlannedComparison& planned, const Policy&
         "no benchmark declares a metric beside its time; give a counter a direction with metrics in its [[suite]]",
         Setting::metrics);
   const auto has_memory = [](const Task& task) { return is_program(task) || why_heap_is_hidden(task).empty(); };
-  if (policy.metrics == std::vector<Word<Metric>>{Metric::memory} && std::ranges::none_of(tasks, has_memory))
+  if (policy.metrics == std::vector<Word<Metric>>{Metric::memory} && !tasks.empty() &&
+      std::ranges::none_of(tasks, has_memory))
     throw Error(Exit::usage, notices::no_program_to_weigh("").text, Setting::metrics);
   notes.add(rename_findings(listed.matched.unmatched));
   listed.matched.findings = std::move(notes.findings);

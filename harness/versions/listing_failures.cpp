@@ -53,6 +53,15 @@ bool is_in_part(const std::string& name, const std::string& part) {
 }
 
 void explain_listing_failures(ListedVersions& listed, Launcher& launcher) {
+  // The verdict is known already, and time might run out before a pair shows it again.
+  std::vector<gate::Evidence> crashed;
+  std::erase_if(listed.matched.tasks, [&](const Task& task) {
+    if (!has_failed_in_listing(task.head) || has_failed_in_listing(task.base)) return false;
+    const std::string failure = failure_when_alone(*task.head_arm, task.head, launcher);
+    crashed.push_back(unmeasured(task, {VerdictKind::failed, "head: " + failure}));
+    return true;
+  });
+  listed.matched.unmatched.insert(listed.matched.unmatched.end(), crashed.begin(), crashed.end());
   for (const bool is_head : {true, false}) {
     for (const auto& arm : is_head ? listed.head_arms : listed.base_arms) {
       for (const Benchmark& benchmark : arm->listing.benchmarks) {

@@ -1,5 +1,5 @@
 // Gives rows to the benchmarks that failed while their suite was listed (process/adapter.h). If both versions have such
-// a benchmark, it's measured, and fails then. These are the other cases.
+// a benchmark and it failed in the old one, it's measured, and fails then. These are the other cases.
 #pragma once
 
 #include "harness/versions/listed_versions.h"
