@@ -77,6 +77,7 @@ def test_webassembly_gets_its_source_file_and_the_changed_lines(project):
                         'int unused() {\n  return 1;\n}\nextern "C" int run(int n) { return kernels::dot(n) + 1; }\n',
              "main.mjs": "import {readFileSync} from 'node:fs';\n(await WebAssembly.instantiate(readFileSync('dot.wasm'))).instance.exports.run(3e8);\n"}
     slower = files["dot.cpp"].replace("  return sum", "  for (volatile int i = 0; i < n; i = i + 1) sum += i;\n  return sum").replace("return 1", "return 2")
-    build = "clang-14 --target=wasm32 -O1 -nostdlib -Wl,--no-entry,--export=run dot.cpp -o dot.wasm"
+    # If clang links the module, it runs any wasm-opt that it finds, which removes the names.
+    build = "clang-14 --target=wasm32 -O1 -c dot.cpp && wasm-ld-14 --no-entry --export=run dot.o -o dot.wasm"
     cause = cause_of(gate_change(project, "node main.mjs", files, {"dot.cpp": (files["dot.cpp"], slower)}, build=build))
     assert (cause["function"], cause["file"], suspects_of(cause)) == ("kernels::dot", "dot.cpp", ["dot.cpp:4"]), cause

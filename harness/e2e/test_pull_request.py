@@ -174,7 +174,7 @@ def test_a_gate_that_cannot_begin_shows_none_of_another(project):
     result = project.call("gate", "--ci", "performance", "--base", "origin/none")
     assert result.code == 2 and result.out.startswith("NO VERDICT  "), result.out
     assert "of a gate before" not in "".join(file.read_text() for file in folder.iterdir())
-    assert "isn't a commit here" in (folder / "comment.md").read_text() and json.loads((folder / "result.json").read_text())["exit"] == 2
+    assert "origin has no such branch" in (folder / "comment.md").read_text() and json.loads((folder / "result.json").read_text())["exit"] == 2
 
 
 def merge_as_github(project, tmp_path):

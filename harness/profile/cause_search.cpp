@@ -18,6 +18,7 @@
 #include "harness/builds/builder.h"
 #include "harness/git/file_kinds.h"
 #include "harness/git/line_history.h"
+#include "harness/model/figure.h"
 #include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/process/language.h"
@@ -399,7 +400,9 @@ class CauseSearch {
       add_round(samplers[is_head]->take(launches[is_head], timed_s), round, is_head, profiles);
     }
     const auto operation_s = [&](bool is_head) { return stats::median(primary_sample(launches[is_head]).values); };
-    log_ratio_sum_ = (round == 0 ? 0 : log_ratio_sum_) + std::log(operation_s(true) / operation_s(false));
+    const Figure figure(primary_sample(launches[1]).series);  // A script may report a rate.
+    log_ratio_sum_ =
+        (round == 0 ? 0 : log_ratio_sum_) + figure.turned(std::log(operation_s(true) / operation_s(false)));
     profiles.is_reproduced = log_ratio_sum_ / double(round + 1) >= std::log(profiles.ratio) / 3;
     return true;
   }
@@ -508,7 +511,8 @@ ProjectSources project_sources_of(const Version& version) {
 bool needs_cause(const Verdict& verdict) {
   const Series& series = verdict.series;
   const bool is_printed_rate = series.lane == process_platform && series.better == Better::more && is_rate(series.unit);
-  return shown_as(verdict) == Shown::slower && verdict.confirmed.value_or(false) && verdict.change.value_or(0) > 0 &&
+  // A slowdown so large that time ran out fails the gate without a confirmation.
+  return shown_as(verdict) == Shown::slower && verdict.confirmed.has_value() && verdict.change.value_or(0) > 0 &&
          (series.kind == MetricKind::time || is_printed_rate) && series.primary && series.impl == own_impl;
 }
 
@@ -538,9 +542,9 @@ std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPai
   std::vector<const Verdict*> searched;
   for (const Slowdown& slowdown : slowdowns) {
     const auto is_related = [&](const Verdict* other) {
-      // A profile of WebAssembly only gives suspects, so the same slowdown in native code is worth another one.
-      const bool adds_line = is_webassembly(other->series.lane) && !is_webassembly(slowdown.verdict->series.lane);
-      return !adds_line && have_common_cause(*other, *slowdown.verdict);
+      // WebAssembly and native code may be built from different sources, and only the latter's profile has lines.
+      return is_webassembly(other->series.lane) == is_webassembly(slowdown.verdict->series.lane) &&
+             have_common_cause(*other, *slowdown.verdict);
     };
     if (searched.size() == max_reported_causes || std::ranges::any_of(searched, is_related)) continue;
     searched.push_back(slowdown.verdict);

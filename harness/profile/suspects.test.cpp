@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "harness/git/git.h"
+#include "harness/profile/cause_search.h"
 #include "harness/profile/source_outline.h"
 #include "harness/profile/wasm_sources.h"
 
@@ -101,6 +102,19 @@ TEST(Suspects, AreOtherFilesOnlyIfTheBenchmarkReadsThemOrNoCodeChanged) {
   EXPECT_THAT(both.suspects(), ElementsAre("a.c:2"));
   EXPECT_THAT(both.suspects({.files = {"sizes.json"}}), ElementsAre("sizes.json:1"));
   EXPECT_THAT(EditedProject({{"Makefile", "-FLAGS = -O2\n+FLAGS = -O0\n"}}).suspects(), ElementsAre("Makefile:1"));
+}
+
+TEST(Suspects, AreSoughtEvenIfTimeRanOutBeforeAConfirmation) {
+  Verdict far_slower;
+  far_slower.series.kind = MetricKind::time;
+  far_slower.series.primary = true;
+  far_slower.series.impl = own_impl;
+  far_slower.verdict = VerdictKind::slower;
+  far_slower.change = 7.0;
+  far_slower.confirmed = false;
+  EXPECT_TRUE(needs_cause(far_slower));
+  far_slower.verdict = VerdictKind::unsure;
+  EXPECT_FALSE(needs_cause(far_slower));
 }
 
 TEST(WasmSources, PreferTheEditedDefinitionAndThenTheNamespace) {
