@@ -55,6 +55,7 @@ Command listing_command(const SuiteSpec& suite, const std::string& folder) {
   command.arguments = suite.command;
   command.folder = suite.folder;
   command.output = Command::Keep::whole;
+  command.measured = true;  // Without the launcher in between, the tracer would take the exit status that run() awaits.
   use_own_folders(command, suite);
   if (suite.kind == SuiteKind::benchmark) {
     command.arguments.emplace_back("--benchmark_list_tests=true");
