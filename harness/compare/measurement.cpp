@@ -23,6 +23,7 @@
 #include "harness/process/step_log.h"
 #include "harness/profile/cause_search.h"
 #include "harness/profile/crash_site.h"
+#include "harness/profile/script_slowdown.h"
 #include "harness/runs/session_details.h"
 #include "harness/text/step_listener.h"
 
@@ -173,7 +174,8 @@ FoundCauses search_causes(const ComparisonInput& input, ComparisonResult result,
   if (slowdowns.empty()) return {};
   StepLog::begin("causes");
   const Deadline end = time.end.value_or(time.allowance_end);
-  const double profiling_s = seconds_until(launcher, std::min(time.allowance_end, end));
+  const Deadline profiling_end = std::max(time.allowance_end, after(launcher, script_profile_s(slowdowns)));
+  const double profiling_s = seconds_until(launcher, std::min(profiling_end, time.end.value_or(profiling_end)));
   result.findings.clear();
   try {
     const PatientInterrupts patient;  // Reading debug information can take seconds.

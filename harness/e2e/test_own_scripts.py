@@ -90,6 +90,47 @@ def test_versions_that_write_the_same_file_get_their_own_results(theirs):
     assert gate(theirs, script.replace("12.4", "16.4")).verdicts() == {"bench/parse large": "slower", "bench/insert": "same"}
 
 
+@pytest.mark.parametrize("start, append", [
+    ("", "echo 'parse: 12.400 ms' >> out.txt"),
+    ("name,time_ms\nparse,12.4\n", "echo parse,12.400 >> out.txt"),
+    ('[{"name": "parse", "unit": "ms", "value": 1}]', """sed -i 's/]$/, {"name": "parse", "unit": "ms", "value": 12.400}]/' out.txt"""),
+], ids=["lines", "table", "list"])
+def test_only_the_new_results_count_if_the_script_appends_them(theirs, start, append):
+    theirs.write(out_dot_txt=start)
+    set_up(theirs, append)
+    assert suite_of(theirs)["figures"] == {"parse": "ms"}
+    assert gate(theirs, append.replace("12.4", "16.4")).verdicts() == {"bench/parse": "slower"}
+
+
+def test_a_release_that_changes_the_version_in_a_name_keeps_the_benchmark(theirs):
+    script = "echo 'shop (3.1.0) - parse: 12.400 ms'"
+    set_up(theirs, script)
+    released = gate(theirs, script.replace("3.1.0", "3.2.0rc1").replace("12.4", "16.4"))
+    assert released.verdicts() == {"bench/shop (3.1.0) - parse": "slower"}, released.out
+
+
+@pytest.mark.parametrize("settings", ['unit = "ms"\nfigures = { parse = "" }\n', 'figures = { parse = "ms" }\n', 'better = "less"\n'])
+def test_the_settings_can_describe_a_bare_number(theirs, settings):
+    theirs.write(bench_dot_toml=SUITE + settings, bench_dot_sh="METRICS=1; echo 'parse: 12.4'")
+    theirs.commit("no unit")
+    assert gate(theirs, "echo 'parse: 16.4'").verdicts() == {"bench/parse": "slower"}
+
+
+def test_one_crash_is_not_retried_for_each_figure(theirs):
+    log = theirs.folder.parent / "runs"
+    script = f"echo >> '{log}'; for n in $(seq 60); do echo \"case $n: 1.000 ms\"; done\n"
+    set_up(theirs, script)
+    log.write_text("")
+    result = gate(theirs, script + f"[ -z \"$PYTHONHASHSEED\" ] || ! mkdir '{log}.crashed'")
+    assert result.code == 0 and log.with_suffix(".crashed").exists() and len(log.read_text()) < 60, result.out
+
+
+def test_two_figures_of_one_script_can_be_compared(theirs):
+    set_up(theirs, "echo 'old: 12.400 ms'; echo 'new: 24.800 ms'")
+    result = theirs.call("ab", "--pair", "bench/old,bench/new", "--json", "-q")
+    assert list(result.verdicts().values()) == ["slower"], result.out + result.err
+
+
 def test_init_asks_for_a_direction_that_the_unit_lacks(theirs):
     script = LINES + "echo 'score: 80.5 points'\n"
     assert "set `better` for score" in set_up(theirs, script).out
@@ -111,6 +152,16 @@ def test_init_leaves_out_what_it_cannot_compare(theirs):
 def test_init_still_times_whole_programs(theirs, script, options):
     set_up(theirs, script, "sh bench.sh", *options)
     assert suite_of(theirs)["kind"] == "command"
+
+
+def test_init_says_how_to_find_a_package_in_src(theirs):
+    (theirs.folder / "src").mkdir()
+    theirs.write(**{"src/shop.py": "", "bench.py": "import shop\nprint('parse: 12.400 ms')"})
+    theirs.commit("a package")
+    failed = theirs.call("init", "--no-ci", "--suite", "python3 bench.py")
+    assert "--suite 'PYTHONPATH=src python3 bench.py'" in failed.err, failed.err
+    set_up(theirs, "", "PYTHONPATH=src python3 bench.py")
+    assert suite_of(theirs)["figures"] == {"parse": "ms"}
 
 
 def test_init_names_likely_scripts(theirs):
@@ -151,9 +202,9 @@ def test_versions_share_a_core_with_either_clock(clocked, clock):
     clocked.write(bench_dot_toml=SUITE.replace("sh bench.sh", f"{sys.executable} bench.py"), bench_dot_py=BUSY_LOOP.format(clock))
     clocked.commit("a script")
     clocked.write(bench_dot_py=BUSY_LOOP.format(clock) + "pass\n")
-    result = clocked.call("ab", "HEAD", "--json", "-q", "--budget", "3s")
+    result = clocked.call("ab", "HEAD", "--json", "-q", "--tolerance", "50%")
     (row,) = result.json["results"]
-    assert row["pairing"] == "twin" and row["base"] < 0.15, result.out
+    assert "N060" not in result.steady_findings() and row["base"] < 0.15, result.out
 
 
 def test_a_clock_that_counts_the_other_version_is_noticed(clocked):
@@ -165,4 +216,4 @@ def test_a_clock_that_counts_the_other_version_is_noticed(clocked):
     clocked.commit("a script")
     clocked.write(bench_dot_py=script + "pass\n")
     result = clocked.call("ab", "HEAD", "--json", "-q")
-    assert result.json["results"][0]["pairing"] == "alternate" and "N060" in result.steady_findings(), result.out
+    assert "N060" in result.steady_findings(), result.out

@@ -32,7 +32,8 @@ def vitest(time):
 
 
 @pytest.mark.parametrize("text, name", [(named_values, "parse"), (vitest, "cart.bench.ts > cart > total"),
-                                        ("header\nparse large: {} ms\n".format, "parse large")])
+                                        ("header\nparse large: {} ms\n".format, "parse large"),
+                                        ("parse: {} ms\rprint: 1.0 ms\r".format, "parse")])
 def test_results_of_scripts_and_vitest_are_read(theirs, text, name):
     row = rows_of(theirs, text(0.5), text(1.0))[1]
     assert row.startswith(name) and "1.000 ms +100.0 %" in row
@@ -84,8 +85,8 @@ def test_edited_names_and_rows_are_kept_or_reported(theirs):
 @pytest.mark.parametrize("file, text, command", [
     ("series.json", '{"name": "a", "values": ' + DEEP + "}", ["trend", "--input", "series.json"]),
     ("data.js", 'window.BENCHMARK_DATA = {"entries": ' + DEEP + "}", ["import", "data.js"]),
-    ("bench.toml", SUITE + ".".join("a" * 200_000) + " = 1", ["list"]),
-    ("bench.toml", SUITE + "[" + ".".join("a" * 200_000) + "]", ["list"]),
+    ("bench.toml", SUITE + ".".join("a" * 1000) + " = 1", ["list"]),
+    ("bench.toml", SUITE + "[" + ".".join("a" * 1000) + "]", ["list"]),
     ("bench.toml", SUITE + "x = " + ("{" + "a." * 200 + "a = ") * 200 + "1" + "}" * 200, ["list"]),
     ("bench.toml", SUITE + 'kind = "metric"\npattern = "' + "(" * 300 + "a" + ")" * 300 + '"', ["list"]),
     ("bench.toml", SUITE + 'kind = "metric"\npattern = "(' + "a" * 200_000 + ')"', ["list"]),

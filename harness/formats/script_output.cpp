@@ -20,7 +20,9 @@ constexpr Notice<std::size_t, std::string> read_as_lines{
     "no tool's format was recognised, so only lines with a name and a figure were read: {}, such as '{}'",
     {"lines", "name"}};
 
-std::vector<ScriptFigure> results_in(const std::string& text) {
+std::vector<ScriptFigure> results_in(std::string text) {
+  // Otherwise, the lines of such a file would be taken for the states of a progress bar.
+  if (text.find('\n') == std::string::npos) std::ranges::replace(text, '\r', '\n');
   std::vector<ScriptFigure> figures = likely_results(script_figures(printed_text(text)));
   std::erase_if(figures, [](const ScriptFigure& figure) { return !figure.is_json && figure.readings[0].unit.empty(); });
   return figures;

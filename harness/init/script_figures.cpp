@@ -48,12 +48,12 @@ std::vector<std::string> files_written_by(const Outcome& outcome, const std::str
   return files;
 }
 
-std::vector<ScriptFigure> figures_in_file(const std::string& path) {
+// Returns "" for a binary file, and for one that's too large to be a list of results.
+std::string text_of_results(const std::string& path) {
   constexpr std::uintmax_t max_bytes = 16 << 20;
   std::error_code ignored;
-  if (fs::file_size(path, ignored) > max_bytes) return {};
-  const std::string text = whole_file(path).value_or("");
-  return text.find('\0') == std::string::npos ? likely_results(script_figures(text)) : std::vector<ScriptFigure>();
+  const std::string text = fs::file_size(path, ignored) > max_bytes ? "" : whole_file(path).value_or("");
+  return text.find('\0') == std::string::npos ? text : "";
 }
 
 // Any program may print how long it took, or the size of its output. That doesn't make it a benchmark script.
@@ -130,7 +130,7 @@ std::vector<std::string> find_script_figures(FoundSuite& suite, const Outcome& f
   std::vector<ScriptFigure> figures = printed;
   std::string file;
   for (const std::string& written : files_written_by(first, suite.command)) {
-    std::vector<ScriptFigure> in_file = figures_in_file(written);
+    std::vector<ScriptFigure> in_file = likely_results(script_figures(text_of_results(written)));
     if (rank_of(in_file) <= std::max(rank_of(figures), is_metric ? 0 : 1)) continue;
     figures = std::move(in_file);
     file = written;
@@ -143,6 +143,7 @@ std::vector<std::string> find_script_figures(FoundSuite& suite, const Outcome& f
                     visible(figures[0].name), visible(reading_text(figures[0].readings[0])),
                     direction_of_unit(figures[0].readings[0].unit) ? "" : ", and then set `better`")};
   }
+  const std::string first_text = text_of_results(file);
   const Outcome second = run_again();
   std::vector<std::string> remarks;
   if (!file.empty() && !was_written_by(second, file)) {
@@ -153,7 +154,9 @@ std::vector<std::string> find_script_figures(FoundSuite& suite, const Outcome& f
     file.clear();
     figures = is_metric || look_like_benchmarks(printed) ? printed : std::vector<ScriptFigure>();
   }
-  const std::vector<ScriptFigure> again = file.empty() ? printed_by(second) : figures_in_file(file);
+  const std::string second_text = text_of_results(file), added = without_earlier_results({}, first_text, second_text);
+  const std::vector<ScriptFigure> again = file.empty() ? printed_by(second) : script_figures(added);
+  if (added != second_text) figures = likely_results(again);  // The file has older runs, too.
   const auto is_unstable = [&](const ScriptFigure& figure) {
     return find_reading(again, figure.name, figure.readings[0].unit) == nullptr;
   };

@@ -166,6 +166,11 @@ std::optional<SuiteKind> tool_that_printed(const Outcome& outcome) {
   return std::nullopt;
 }
 
+// A script that has many scenarios may take minutes.
+double trial_limit_for(std::optional<SuiteKind> chosen) {
+  return chosen == SuiteKind::metric ? 10 * trial_limit_s : trial_limit_s;
+}
+
 // Throws Error(usage) if the run fails.
 Outcome successful_run(const std::string& command, double limit_s) {
   Outcome outcome = run_with_arguments(command, {}, limit_s);
@@ -174,10 +179,14 @@ Outcome successful_run(const std::string& command, double limit_s) {
                 fmt::format("--suite: {} runs for more than {:.0f} s; give one that ends sooner{}", command, limit_s,
                             limit_s == trial_limit_s ? ", or add --kind metric if it prints its own results" : ""));
   }
-  if (const std::string failure = how_it_ended(outcome); !failure.empty())
-    throw Error(Exit::usage, fmt::format("--suite: {} fails: {}; if it needs arguments, give them, too: --suite {}",
-                                         command, failure, harness::quoted(command + " 1000")));
-  return outcome;
+  const std::string failure = how_it_ended(outcome);
+  if (failure.empty()) return outcome;
+  const bool may_lack_package = failure.find("No module named") != std::string::npos && fs::is_directory("src") &&
+                                command.find("PYTHONPATH=") == std::string::npos;
+  throw Error(Exit::usage,
+              fmt::format("--suite: {} fails: {}; {}: --suite {}", command, failure,
+                          may_lack_package ? "if that's in src/, say so" : "if it needs arguments, give them, too",
+                          harness::quoted(may_lack_package ? "PYTHONPATH=src " + command : command + " 1000")));
 }
 
 // Runs the suite to detect its kind, judging by its output, and returns remarks for the user. Throws Error(usage) if
@@ -186,7 +195,7 @@ std::vector<std::string> detect_kind_by_running(FoundSuite& suite, const std::st
                                                 std::optional<SuiteKind> chosen) {
   const std::string& command = suite.command;
   const bool is_metric = chosen == SuiteKind::metric;
-  const double limit_s = is_metric ? 10 * trial_limit_s : trial_limit_s;
+  const double limit_s = trial_limit_for(chosen);
   const Outcome outcome = successful_run(command, limit_s);
   suite.kind = chosen ? *chosen : tool_that_printed(outcome).value_or(SuiteKind::command);
   if (suite.kind != SuiteKind::metric && (chosen || suite.kind != SuiteKind::command)) return {};
@@ -211,6 +220,11 @@ std::vector<std::string> detect_kind_by_running(FoundSuite& suite, const std::st
   if (is_metric && suite.figures.empty()) {
     remarks.emplace_back(
         R"(no figure such as "parse: 12.4 ms" was found; add a line to its [[suite]], such as pattern = '(\w+) took (\S+)')");
+  } else if (remarks.empty() && suite.figures.empty() && command.find("bench") != std::string::npos &&
+             outcome.output.find_first_of("0123456789") != std::string::npos) {
+    remarks.emplace_back(
+        R"(no figure such as "parse: 12.4 ms" was found, so the whole script is timed; to compare results in another )"
+        "form, add --kind metric, and then set `pattern`");
   }
   return remarks;
 }
@@ -238,14 +252,14 @@ bool runs_python(const std::vector<std::string>& words) {
 }
 
 // Installs the project's declared packages, and returns the command that uses them, or "" if it doesn't work that way.
-std::string with_python_environment(const std::string& command, const Search& search, Recipe& recipe) {
+std::string with_python_environment(const std::string& command, double limit_s, const Search& search, Recipe& recipe) {
   const std::vector<std::string> files = project_files();
   const std::vector<PythonSetup> setups = own_environment_setups(files, {});
   if (setups.empty()) return "";
   std::string problem = run_python_setup(setups[0], search.say);
   std::string own_command = in_own_environment(command);
   if (problem.empty() && own_command == command) problem = "the command doesn't start their Python";
-  if (problem.empty()) problem = how_it_ended(run_with_arguments(own_command, {}));
+  if (problem.empty()) problem = how_it_ended(run_with_arguments(own_command, {}, limit_s));
   if (!problem.empty()) {
     recipe.remarks.push_back(abandon_own_environment(setups[0], problem));
     return "";
@@ -344,7 +358,7 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
   }
   recipe.suites = {{suite_name_from_command(words), command, "", kind_of(program)}};
   if (build.empty() && !is_build_product && runs_python(words)) {
-    std::string python_command = with_python_environment(command, search, recipe);
+    std::string python_command = with_python_environment(command, trial_limit_for(kind), search, recipe);
     if (python_command.empty()) python_command = with_python_extensions(command, search, recipe);
     recipe.suites[0].command = python_command;
   }

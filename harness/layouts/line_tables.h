@@ -9,7 +9,7 @@ namespace harness {
 
 struct Config;
 
-// Whether a suite reports its own metrics, which may include the size of a program.
+// Whether a suite reports its own metrics, which may include the size of a program. A list of times and rates doesn't.
 bool may_measure_file_sizes(const Config& config);
 
 // Emscripten interprets the line tables flag as a request not to minify its JavaScript.

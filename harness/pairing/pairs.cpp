@@ -16,6 +16,7 @@
 #include "harness/pairing/server_turns.h"
 #include "harness/pairing/time_left.h"
 #include "harness/pairing/unfair_clock.h"
+#include "harness/process/scripts/script_suite.h"
 #include "harness/stats/summary.h"
 
 namespace harness {
@@ -93,6 +94,15 @@ GroupPairs measure_group_pairs(const Group& group, Launcher& launcher, Random& r
   const Deadline start = launcher.now();
   GroupPairs measured{launcher.pair_together(tasks, random, meanwhile), 0};
   measured.pair_s = seconds_since(launcher, start) / double(group.size());
+  // A script always runs all of its scenarios, so one more attempt is enough for all of them.
+  if (tasks[0]->base_arm->suite.kind == SuiteKind::metric && is_script_figure(tasks[0]->base)) {
+    if (std::ranges::none_of(measured.pairs, failed_launch_of)) return measured;
+    std::vector<std::array<Launch, 2>> again = launcher.pair_together(tasks, random, {});
+    for (std::size_t i = 0; i < group.size(); ++i) {
+      if (failed_launch_of(measured.pairs[i]) != nullptr) measured.pairs[i] = std::move(again[i]);
+    }
+    return measured;
+  }
   for (std::size_t i = 0; i < group.size(); ++i) {
     // The loads of a server don't share processes, and a retry would hide a load that fails intermittently.
     const bool is_own_failure = is_server(group[i]->task) && !both_failed(measured.pairs[i]);

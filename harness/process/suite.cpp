@@ -342,7 +342,7 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
   if (moves_heap) move_heap(command_, *request_.same_seed, folder_->path);
   if (suite.kind == SuiteKind::metric) {
     command_.output = Command::Keep::with_errors;
-    redirect_result_file(suite, command_, folder_->path);
+    prepare_result_file(suite, command_, folder_->path);
     return;
   }
   // A suite that declares itself may compare allocators.

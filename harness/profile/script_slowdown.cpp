@@ -30,10 +30,21 @@ double profiled_time_ratio(const Slowdown& slowdown) {
   };
   std::vector<double> ratios;
   for (const auto& [base, head] : slowdown.measured->pairs) ratios.push_back(processor_ns(head) / processor_ns(base));
+  // The script takes no longer if the scenario is tiny, or runs for a fixed time. A line whose share of the samples
+  // clearly grew then explains the slowdown.
   constexpr double smallest_visible_ratio = 1.02;
-  if (const double whole = stats::median(ratios); whole >= smallest_visible_ratio) return std::min(whole, own_ratio);
-  // The script probably runs each scenario for the same, fixed time.
-  return 1 + (own_ratio - 1) / double(slowdown.measured->task.head_arm->listing.benchmarks.size());
+  return std::min(std::max(stats::median(ratios), smallest_visible_ratio), own_ratio);
+}
+
+double script_profile_s(const std::vector<Slowdown>& slowdowns) {
+  constexpr double margin = 2;  // Profilers add time, and the suspects need some, too.
+  double longest_s = 0;
+  for (const Slowdown& slowdown : slowdowns) {
+    const Task& task = slowdown.measured->task;
+    if (is_slowdown_of_script(slowdown))
+      longest_s = std::max(longest_s, margin * (task.base_arm->listing.start_s + task.head_arm->listing.start_s));
+  }
+  return longest_s;
 }
 
 }  // namespace harness

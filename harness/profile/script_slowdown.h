@@ -14,4 +14,7 @@ double time_ratio(const Verdict& verdict);
 // Returns the same for everything that a profile sees.
 double profiled_time_ratio(const Slowdown& slowdown);
 
+// A script can't be shortened, so this returns the time for one profile of both versions, or 0 if none is a script.
+double script_profile_s(const std::vector<Slowdown>& slowdowns);
+
 }  // namespace harness

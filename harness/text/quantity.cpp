@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <cstdlib>
 #include <cstring>
@@ -105,7 +106,7 @@ Quantity change_quantity(double change, const Series& series, double base) {
   if (std::isinf(base) && change != 0) return {"from inf"};
   if (std::isinf(change) && !figure.is_ratio()) return {change > 0 ? "to inf" : "to -inf"};
   if (figure.is_ratio() && std::isinf(std::exp(std::abs(change)))) return {change > 0 ? "from 0" : "to 0"};
-  if (rate) return ratio_quantity(*rate, series.kind);
+  if (rate) return ratio_quantity(std::max(*rate, 0.0), series.kind);  // A wide interval may reach below zero.
   if (figure.is_ratio()) return ratio_quantity(std::exp(change), series.kind);
   if (series.kind == MetricKind::share) {
     const double points = 100 * change;

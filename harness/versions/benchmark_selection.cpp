@@ -174,7 +174,8 @@ BenchmarksByKey select_family(const BenchmarksByKey& all, const std::string& nam
     if (!full_name.starts_with(name) || (full_name != name && !has_parameters)) continue;
     benchmark.name = shared_name + full_name.substr(name.size());
     benchmark.impl = own_impl;
-    benchmark.version = 1;  // The versions of two different benchmarks needn't match.
+    // The versions of two different benchmarks needn't match. In a metric suite, the version says how to read it.
+    if (arm->suite.kind != SuiteKind::metric) benchmark.version = 1;
     if (!family.emplace(BenchmarkKey{std::get<0>(key), benchmark.name, benchmark.impl}, std::pair{arm, benchmark})
              .second)
       throw Error(Exit::usage, fmt::format("several benchmarks are called {}; give the full name, such as {}", name,

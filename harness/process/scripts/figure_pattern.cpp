@@ -57,8 +57,7 @@ FigurePattern parse_figure_pattern(const std::string& pattern) {
   return parsed;
 }
 
-std::vector<ScriptFigure> figures_by_pattern(const FigurePattern& pattern, const std::string& unit,
-                                             const std::string& output) {
+std::vector<ScriptFigure> figures_by_pattern(const FigurePattern& pattern, const std::string& output) {
   constexpr std::size_t max_line_bytes = 4000;  // std::regex recurses over every character
   const std::regex expression(pattern.expression);
   std::vector<ScriptFigure> figures;
@@ -74,7 +73,6 @@ std::vector<ScriptFigure> figures_by_pattern(const FigurePattern& pattern, const
       if (!reading || name.empty() || (first && first->unit.empty())) continue;
       // The last group may also be a part of the number, as in (\d+(\.\d+)?).
       if (reading->unit.empty() && own_unit.find_first_of("0123456789") == std::string::npos) reading->unit = own_unit;
-      if (reading->unit.empty() && unit != "1") reading->unit = unit;
       figures.push_back({name, {*reading}});
     }
   }

@@ -19,8 +19,6 @@ struct FigurePattern {
 // std::regex_error.
 FigurePattern parse_figure_pattern(const std::string& pattern);
 
-// Values without a unit get `unit`.
-std::vector<ScriptFigure> figures_by_pattern(const FigurePattern& pattern, const std::string& unit,
-                                             const std::string& output);
+std::vector<ScriptFigure> figures_by_pattern(const FigurePattern& pattern, const std::string& output);
 
 }  // namespace harness

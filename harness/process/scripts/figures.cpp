@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/process/scripts/table_units.h"
 #include "harness/process/terminal_text.h"
 #include "harness/support/lower_case.h"
 #include "harness/text/foreign_unit.h"
@@ -40,7 +41,7 @@ void make_names_unique(std::vector<ScriptFigure>& figures) {
 
 std::vector<ScriptFigure> script_figures(const std::string& output) {
   const std::string text = final_text(output);
-  std::vector<ScriptFigure> figures = figures_in_json(text), of_lines = figures_in_lines(text);
+  std::vector<ScriptFigure> figures = figures_in_json(text), of_lines = figures_in_lines(with_units_of_columns(text));
   make_names_unique(figures);
   make_names_unique(of_lines);
   std::ranges::move(of_lines, std::back_inserter(figures));

@@ -11,6 +11,8 @@
 
 namespace harness {
 
+inline constexpr std::size_t max_figure_line_bytes = 1000;  // std::regex recurses over every character
+
 struct Reading {
   double value = 0;       // NaN if the script wrote something else
   std::string unit = {};  // as the script wrote it, or ""
@@ -35,8 +37,7 @@ std::vector<ScriptFigure> script_figures(const std::string& output);
 // Returns only the figures that are likely to be results: if there's JSON, the other lines are a log.
 std::vector<ScriptFigure> likely_results(std::vector<ScriptFigure> figures);
 
-// Tells equal names apart: by their sections, by their units, as in "parse [MB]", or else by a number, as in "parse
-// #2".
+// Tells equal names apart by their sections ("large/parse"), their units ("parse [B]"), or else a number ("parse #2").
 void make_names_unique(std::vector<ScriptFigure>& figures);
 
 // Returns the figure's reading in this unit, or in one that converts to it. Returns null if there is none.

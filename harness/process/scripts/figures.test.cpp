@@ -22,7 +22,7 @@ std::string described(const std::vector<ScriptFigure>& figures) {
 std::string results_of(const std::string& output) { return described(likely_results(script_figures(output))); }
 
 std::string by_pattern(const std::string& pattern, const std::string& output) {
-  return described(figures_by_pattern(parse_figure_pattern(pattern), "ms", output));
+  return described(figures_by_pattern(parse_figure_pattern(pattern), output));
 }
 
 TEST(ScriptFigures, AreReadFromLines) {
@@ -52,10 +52,35 @@ TEST(ScriptFigures, AreReadFromLines) {
       {"parse (ms): 12.4", "parse (ms) = 12.4 ms"},
       {"BenchmarkGet-8   \t 1000\t 1042 ns/op", "BenchmarkGet-8 = 1042 ns/op"},
       {"set (cap)      5000000 ops in 0.708 secs, 142 ns/op, 7057960 op/sec", "set (cap) = 142 ns/op"},
+      {"parse: 12.4 ± 0.3 ms", "parse = 12.4 ms"},
+      {"parse: 12.4ms +/- 0.3ms", "parse = 12.4 ms"},
+      {"insert: 1 204 500 ops/s", "insert = 1204500 ops/s"},
+      {"insert 1\u202f204 ops/s", "insert = 1204 ops/s"},
+      {"slow: 1s 200.5ms", "slow = 1200.5 ms"},
+      {"slow: 1 min 2.5 s", "slow = 62.5 s"},
+      {"slow: 0:01:02.500000", "slow = 62.5 s"},
+      {"insert ops/s: 900", "insert ops/s = 900 ops/s"},
+      {"parse large\n  12.4 ms", "parse large = 12.4 ms"},
+      {"read: 12.5 ms, write: 30.5 ms", "read = 12.5 ms; write = 30.5 ms"},
+      {"small: encode=1.25ms decode=3.45ms", "small/encode = 1.25 ms; small/decode = 3.45 ms"},
+      {"parse: mean 12.5 ms, std dev 0.5 ms, p99 20.5 ms", "parse = 12.5 ms"},
       {"score: 12.5 points", "score = 12.5 points"},
       {"Python 3.11.2 on x86_64, sha256s", ""},
       {"12.4 ms", ""}};
   for (const auto& [line, expected] : cases) EXPECT_EQ(results_of(line), expected) << line;
+}
+
+TEST(ScriptFigures, GetTheUnitOfTheirColumn) {
+  const char* const tables[] = {
+      "case         runs  min (ms)  mean (ms)\n-----------  ----\nparse large  100   11.5      12.5\n",
+      "| case | stdev [ms] | time [ms] |\n|---|---|---|\n| parse large | 0.3 | 12.5 |\n",
+      "name,time_ms\nparse large,12.5\n",
+      "│ (index) │ name          │ ms     │\n│ 0       │ 'parse large' │ '12.5' │\n",
+      "│ (index)     │ avg ms │\n│ parse large │ 12.5   │\n"};
+  for (const char* table : tables) EXPECT_EQ(results_of(table), "parse large = 12.5 ms") << table;
+  EXPECT_EQ(results_of("size  ops/sec\n10    1,204\n20    602\n"), "10 = 1204 ops/sec; 20 = 602 ops/sec");
+  EXPECT_EQ(results_of("case  mean  ns/byte\nparse  1.25ms  3.5\n"), "parse = 1.25 ms");
+  EXPECT_EQ(results_of("name  count\nparse  12\n"), "");
 }
 
 TEST(ScriptFigures, PreferTheRateBecauseTheDurationMayBeFixed) {
@@ -121,9 +146,9 @@ TEST(ScriptFigures, HaveADirectionOnlyIfTheirUnitIsClear) {
 }
 
 TEST(ScriptFigures, CanBeCapturedByAPattern) {
-  EXPECT_EQ(by_pattern(R"((\w+)>(\S+))", "a>1.5 b>2s\n"), "a = 1.5 ms; b = 2 s");
+  EXPECT_EQ(by_pattern(R"((\w+)>(\S+))", "a>1.5 b>2s\n"), "a = 1.5 ; b = 2 s");
   EXPECT_EQ(by_pattern(R"((\w+);(\d+(\.\d+)?);(\S+))", "a;1.5;ops/s\n"), "a = 1.5 ops/s");
-  EXPECT_EQ(by_pattern(R"((?<value>\S+) for (?P<name>\d+))", "1.5 for 100\n"), "100 = 1.5 ms");
+  EXPECT_EQ(by_pattern(R"((?<value>\S+) for (?P<name>\d+))", "1.5ms for 100\n"), "100 = 1.5 ms");
   for (const char* single : {R"(loss: (\S+))", R"((\d+(\.\d+)?) tokens)", R"(([0-9.]+) (ms|s))"})
     EXPECT_EQ(parse_figure_pattern(single).name, 0U) << single;
   EXPECT_EQ(by_pattern(R"((\S+) of (\S+))", "3 of 4\n"), "") << "This pattern has always meant the number 3.";

@@ -8,6 +8,7 @@
 #include "harness/process/scripts/bencher_format.h"
 #include "harness/process/scripts/figures.h"
 #include "harness/support/input_limits.h"
+#include "harness/support/trimmed.h"
 
 namespace harness {
 namespace {
@@ -53,7 +54,7 @@ std::string string_member(const json& object, const char* key) {
 }
 
 void add_named_values(const json& node, const std::string& section, std::vector<ScriptFigure>& figures) {
-  const std::string name = string_member(node, "name");
+  const std::string name = trimmed(string_member(node, "name"), " ");
   if (!name.empty() && node.contains("value") && !node["value"].is_structured()) {
     figures.push_back({name, {json_reading(node["value"], string_member(node, "unit"))}, section, true});
   } else if (node.is_structured()) {

@@ -6,18 +6,17 @@
 #include <cmath>
 #include <regex>
 #include <set>
+#include <span>
 #include <sstream>
+#include <utility>
 
 #include "harness/process/scripts/figures.h"
-#include "harness/support/lower_case.h"
+#include "harness/process/scripts/table_units.h"
 #include "harness/support/trimmed.h"
 #include "harness/text/foreign_unit.h"
-#include "harness/text/rate.h"
 
 namespace harness {
 namespace {
-
-constexpr std::size_t max_figure_line_bytes = 1000;  // std::regex recurses over every character
 
 // A number and the word after it, with their place in a line.
 struct Amount {
@@ -82,19 +81,40 @@ std::vector<Amount> amounts_in(const std::string& line) {
   return amounts;
 }
 
-// Removes a time stamp, and turns other spaces and the borders of tables into plain spaces.
-std::string simplified_line(std::string line) {
-  static const std::regex stamp(R"(^\s*\[?(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d[\d.,:+Z]*\]?)"),
-      other_space("\u00a0|\u202f|\u2009"), border(R"(\t|\||│|┃|\.{3,}|->|=>|→)"),
-      minutes(R"((\d+):(\d\d\.\d+) \(m:ss\.mmm\)|\b(\d+)m ?(\d+(?:\.\d+)?)s\b)");
-  line = std::regex_replace(std::regex_replace(std::regex_replace(line, stamp, ""), other_space, " "), border, "  ");
-  // Node's console.time() and Go write longer times in minutes and seconds.
-  if (std::smatch found; std::regex_search(line, found, minutes)) {
-    const double seconds = 60 * reading_of_digits(found.str(1) + found.str(3)).value +
-                           reading_of_digits(found.str(2) + found.str(4)).value;
-    line = found.prefix().str() + std::to_string(seconds) + " s" + found.suffix().str();
+// Rewrites a time that has two parts, such as "1m2.5s", "1s 200ms", console.time()'s "1:02.500 (m:ss.mmm)" or Python's
+// "0:01:02.500000", as one number.
+std::string with_joined_times(std::string line) {
+  struct Form {
+    std::regex parts;
+    double factor;
+    const char* unit;
+  };
+  static const Form forms[] = {{std::regex(R"(()(\d+):(\d\d\.\d+) \(m:ss\.mmm\))"), 60, " s"},
+                               {std::regex(R"((^|[ =])0:(\d\d):(\d\d(?:\.\d+)?))"), 60, " s"},
+                               {std::regex(R"((^|[ =(])(\d+)m(?:in)? ?(\d+(?:\.\d+)?) ?s\b)"), 60, " s"},
+                               {std::regex(R"((: +|took |in )(\d+) m(?:in)? (\d+(?:\.\d+)?) ?s\b)"), 60, " s"},
+                               {std::regex(R"((^|[ =(])(\d+) ?s (\d+(?:\.\d+)?) ?ms\b)"), 1000, " ms"}};
+  for (const Form& form : forms) {
+    for (std::smatch found; std::regex_search(line, found, form.parts);) {
+      const double time = form.factor * reading_of_digits(found.str(2)).value + reading_of_digits(found.str(3)).value;
+      line = found.prefix().str() + found.str(1) + std::to_string(time) + form.unit + found.suffix().str();
+    }
   }
   return line;
+}
+
+// Removes a time stamp, the spaces in "1 204 ops/s", and the spread in "12.4 ± 0.3 ms". Other spaces and the borders of
+// tables become plain spaces.
+std::string simplified_line(std::string line) {
+  static const std::pair<std::regex, const char*> replacements[] = {
+      {std::regex(R"(^\s*\[?(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d[\d.,:+Z]*\]?)"), ""},
+      {std::regex("(\\d)(?:\u00a0|\u202f|\u2009)(?=\\d{3}(?!\\d))"), "$1"},
+      {std::regex("\u00a0|\u202f|\u2009"), " "},
+      {std::regex(R"((: +\d{1,3}) (\d{3})(?: (\d{3}))?(?!\d))"), "$1$2$3"},
+      {std::regex(R"((\d) ?(?:±|\+/-|\+-) ?[\d.,]+%? *(?=[A-Za-z]|µ|μ))"), "$1 "},
+      {std::regex(R"(\t|\||│|┃|\.{3,}|->|=>|→)"), "  "}};
+  for (const auto& [expression, replacement] : replacements) line = std::regex_replace(line, expression, replacement);
+  return with_joined_times(std::move(line));
 }
 
 // Whether a time belongs to the name, as in "sleep 5ms: 5.1 ms" and "sleep 5ms   5.1 ms".
@@ -165,16 +185,10 @@ void prefer_precise_unit(std::vector<Reading>& readings) {
   }
 }
 
-std::optional<ScriptFigure> measured_figure(const std::string& line, const std::vector<Amount>& amounts) {
-  const auto first = first_measurement(line, amounts);
-  if (first == amounts.end()) return std::nullopt;
-  const std::size_t end = name_end(line.substr(0, first->begin));
-  ScriptFigure figure{tidy_name(line.substr(0, end), line[end] == ':'), {}};
+// Returns the measurements among the amounts, the best one first.
+std::vector<Reading> ranked_readings(const std::string& line, std::span<const Amount> amounts) {
   std::vector<std::pair<ReadingRank, Reading>> ranked;
   for (auto amount = amounts.begin(); amount != amounts.end(); ++amount) {
-    if (amount->begin < end) continue;
-    if (amount < first && figure.section.empty())
-      figure.section = trimmed(line.substr(amount->begin, amount->end - amount->begin), " ");
     if (amount->is_measurement()) ranked.emplace_back(rank_of_amount(*amount, line), amount->reading);
     // In "9000 rows in 1.0 s", either number may be the one that changes.
     const auto next = amount + 1;
@@ -185,26 +199,57 @@ std::optional<ScriptFigure> measured_figure(const std::string& line, const std::
     }
   }
   std::ranges::stable_sort(ranked, {}, [](const auto& entry) { return entry.first; });
-  for (const auto& [rank, reading] : ranked) figure.readings.push_back(reading);
-  prefer_precise_unit(figure.readings);
-  return figure;
+  std::vector<Reading> readings;
+  for (const auto& [rank, reading] : ranked) readings.push_back(reading);
+  prefer_precise_unit(readings);
+  return readings;
+}
+
+// Returns the name in the text before a value, as in ", decode=". Returns "" for another view of the same scenario,
+// such as its minimum.
+std::string scenario_label(const std::string& text) {
+  static const std::regex label(R"((?:^|[,;:]| ) *([A-Za-z][\w-]*(?: [A-Za-z][\w-]*)*) *[:=]? *$)"),
+      view(R"((^|[ _-])(min|max|mean|avg|average|median|med|p\d+|q\d|std\w*|sd|dev|err\w*|iqr|mad|range|best|worst|)"
+           R"(fastest|slowest|total|elapsed|duration|wall|cpu|real|user|sys|per|each|in|of|to|at|vs|was|eta|limit|)"
+           R"(budget|target|baseline)($|[ _-]))",
+           std::regex::icase);
+  std::smatch found;
+  return std::regex_search(text, found, label) && !std::regex_search(found.str(1), view) ? found.str(1) : "";
+}
+
+// A line may have several scenarios, as in "small: encode=1.2ms decode=3.4ms" or "read: 12 ms, write: 30 ms".
+std::vector<ScriptFigure> figures_with_units(const std::string& line, const std::vector<Amount>& amounts) {
+  const auto first = first_measurement(line, amounts);
+  if (first == amounts.end()) return {};
+  const std::size_t end = name_end(line.substr(0, first->begin));
+  const std::string name = tidy_name(line.substr(0, end), line[end] == ':');
+  auto begin = std::ranges::find_if(amounts, [&](const Amount& amount) { return amount.begin >= end; });
+  const std::size_t label_begin = begin == first ? end : (first - 1)->end;
+  const std::string first_label = scenario_label(line.substr(label_begin, first->begin - label_begin));
+  std::vector<ScriptFigure> figures = {{name, {}}};
+  if (begin != first) figures[0].section = trimmed(line.substr(begin->begin, begin->end - begin->begin), " ");
+  for (auto amount = first + 1; amount != amounts.end(); ++amount) {
+    if (!amount->is_speed() || amount->unit().unit != first->unit().unit) continue;
+    const std::string label = scenario_label(line.substr((amount - 1)->end, amount->begin - (amount - 1)->end));
+    if (label.empty()) continue;
+    figures.back().readings = ranked_readings(line, {std::exchange(begin, amount), amount});
+    if (!first_label.empty()) figures[0].name = name + "/" + first_label;
+    figures.push_back(first_label.empty() ? ScriptFigure{label, {}, name}
+                                          : ScriptFigure{name + "/" + label, {}, figures[0].section});
+  }
+  figures.back().readings = ranked_readings(line, {begin, amounts.end()});
+  return figures;
 }
 
 // Reads "score: 12.5 points", and lines whose name has the unit, such as "parse_ms=12.4" and "parse (ms): 12.4".
-std::optional<ScriptFigure> plain_figure(const std::string& line) {
-  static const std::regex unit_in_name(R"([(\[]([^()\[\]]+)[)\]]$|_([mun]?s|sec|seconds|bytes)$)"),
-      rate_in_name("_per_s(ec(ond)?)?$");
+std::vector<ScriptFigure> plain_figure(const std::string& line) {
   const std::size_t separator = line.find_last_of(":=");
   std::optional<Reading> reading =
       separator == std::string::npos ? std::nullopt : parse_reading(line.substr(separator + 1));
-  if (!reading) return std::nullopt;
+  if (!reading) return {};
   const std::string name = tidy_name(line.substr(0, separator), true);
-  if (std::smatch found; reading->unit.empty() && std::regex_search(name, rate_in_name)) {
-    reading->unit = "ops/s";
-  } else if (reading->unit.empty() && std::regex_search(name, found, unit_in_name)) {
-    if (const std::string unit = found.str(1) + found.str(2); direction_of_unit(unit)) reading->unit = unit;
-  }
-  return ScriptFigure{name, {*reading}};
+  if (reading->unit.empty()) reading->unit = unit_in_title(name);
+  return {{name, {*reading}}};
 }
 
 bool is_marked_as_heading(const std::string& line) {
@@ -230,16 +275,18 @@ std::vector<ScriptFigure> figures_in_lines(const std::string& output) {
     const std::size_t indentation = raw.find_first_not_of(" \t");
     const bool is_json = raw.find("\":") != std::string::npos;
     if (indentation == std::string::npos || raw.size() > max_figure_line_bytes || is_json) continue;
-    std::optional<ScriptFigure> figure;
+    std::vector<ScriptFigure> in_line;
     if (raw.find_first_of("0123456789") != std::string::npos) {
       const std::string line = simplified_line(raw);
-      figure = measured_figure(line, amounts_in(line));
-      if (!figure) figure = plain_figure(line);
+      in_line = figures_with_units(line, amounts_in(line));
+      if (in_line.empty()) in_line = plain_figure(line);
     }
-    if (figure && !figure->name.empty()) {
-      if (!heading.empty() && (applies_to_all || indentation > 0)) figure->section = heading;
-      figures.push_back(std::move(*figure));
-    } else if (indentation == 0 && (is_marked_as_heading(raw) || !applies_to_all)) {
+    for (ScriptFigure& figure : in_line) {
+      const bool has_heading = !heading.empty() && (applies_to_all || indentation > 0);
+      if (has_heading) (figure.name.empty() ? figure.name : figure.section) = heading;
+      if (!figure.name.empty()) figures.push_back(std::move(figure));
+    }
+    if (in_line.empty() && indentation == 0 && (is_marked_as_heading(raw) || !applies_to_all)) {
       const std::string title = trimmed(raw, " #=-:\r");
       if (title.empty()) continue;  // It's a ruler.
       heading = title;

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <stdexcept>
 
+#include "harness/process/scripts/script_suite.h"
 #include "harness/support/input_limits.h"
 #include "harness/support/whole_file.h"
 
@@ -27,14 +28,18 @@ fs::path private_result_path(const SuiteSpec& suite, const std::string& folder) 
   return fs::path(folder) / ("results" + fs::path(suite.numbers.file).extension().string());
 }
 
+fs::path earlier_results_path(const std::string& folder) { return fs::path(folder) / "earlier-results"; }
+
 fs::path fixed_result_path(const SuiteSpec& suite) {
   return (fs::path(suite.folder) / suite.numbers.file).lexically_normal();
 }
 
 }  // namespace
 
-void redirect_result_file(const SuiteSpec& suite, Command& command, const std::string& folder) {
+void prepare_result_file(const SuiteSpec& suite, Command& command, const std::string& folder) {
   if (suite.numbers.file.empty()) return;
+  std::error_code missing;
+  if (has_fixed_result_file(suite)) fs::copy_file(fixed_result_path(suite), earlier_results_path(folder), missing);
   for (std::string& argument : command.arguments) {
     const std::size_t at = result_path_position(argument, suite.numbers.file);
     if (at != std::string::npos) argument = argument.substr(0, at) + private_result_path(suite, folder).string();
@@ -65,6 +70,23 @@ void save_result_file(const SuiteSpec& suite, const std::string& folder) {
   }
 }
 
+std::string without_earlier_results(const PrintedNumbers& numbers, const std::string& before,
+                                    const std::string& after) {
+  const std::size_t kept = before.find_last_not_of(" \t\r\n]}") + 1;  // A list of JSON grows before its last bracket.
+  if (kept == 0 || after.size() <= before.size() || after.compare(0, kept, before, 0, kept) != 0) return after;
+  const std::string first_line = before.substr(0, before.find('\n') + 1);
+  const bool is_header = first_line.find_first_of("0123456789[{") == std::string::npos;
+  const std::string added = (is_header ? first_line : "") + after.substr(kept);
+  // If the values never vary, a rewritten file with one more scenario also begins like the old one.
+  const std::vector<ScriptFigure> earlier = reported_figures(numbers, before);
+  const auto is_repeated = [&](const ScriptFigure& figure) {
+    return std::ranges::any_of(earlier, [&](const ScriptFigure& old) {
+      return old.name == figure.name || old.name.ends_with("/" + figure.name);
+    });
+  };
+  return std::ranges::any_of(reported_figures(numbers, added), is_repeated) ? added : after;
+}
+
 bool was_written_by(const Outcome& outcome, const std::string& path) {
   constexpr std::int64_t file_clock_lag_ns = 20'000'000;  // The kernel stamps files with the time of its last tick.
   struct stat info = {};
@@ -82,7 +104,8 @@ std::string read_result_file(const SuiteSpec& suite, const std::string& folder, 
   std::error_code ignored;
   if (fs::file_size(path, ignored) > most_file_mib << 20)
     throw std::runtime_error(fmt::format("{} is larger than the limit of {} MiB", suite.numbers.file, most_file_mib));
-  return whole_file(path).value_or("");
+  return without_earlier_results(suite.numbers, whole_file(earlier_results_path(folder)).value_or(""),
+                                 whole_file(path).value_or(""));
 }
 
 }  // namespace harness

@@ -27,13 +27,24 @@ namespace {
 // Earlier figures of the same name came from METRIC lines, and may have another unit.
 constexpr std::int64_t script_figure_version = 2;
 
-std::vector<ScriptFigure> reported_figures(const PrintedNumbers& numbers, const std::string& output) {
-  if (!numbers.pattern.empty()) return figures_by_pattern(parse_figure_pattern(numbers.pattern), numbers.unit, output);
-  std::vector<ScriptFigure> figures = script_figures(output);
-  for (ScriptFigure& figure : figures) {
-    if (figure.readings[0].unit.empty() && numbers.unit != "1") figure.readings[0].unit = numbers.unit;
-  }
-  return figures;
+std::string without_versions(const std::string& name) {
+  static const std::regex version(R"(\d+\.\d+\.\d+[\w.+-]*)");
+  return name.size() > max_figure_line_bytes ? name : std::regex_replace(name, version, "0.0.0");
+}
+
+// A name may have the project's version, as in "parser 3.1.0", and a release mustn't remove its benchmarks.
+void follow_new_version(const PrintedNumbers& numbers, const std::string& name, std::vector<ScriptFigure>& figures) {
+  const std::string wanted = without_versions(name);
+  if (wanted == name) return;
+  const auto is_successor = [&](const ScriptFigure& figure) {
+    return without_versions(figure.name) == wanted &&
+           std::ranges::count(numbers.figures, figure.name, &PrintedNumbers::Figure::name) == 0;
+  };
+  if (std::ranges::count_if(figures, is_successor) == 1) std::ranges::find_if(figures, is_successor)->name = name;
+}
+
+const std::string& unit_of_figure(const PrintedNumbers& numbers, const PrintedNumbers::Figure& figure) {
+  return figure.unit.empty() && numbers.unit != "1" ? numbers.unit : figure.unit;
 }
 
 // A direction for all figures only applies if the unit has none, because a script may mix times and rates.
@@ -85,7 +96,7 @@ ScriptRun run_script(const SuiteSpec& suite, bool with_clock) {
   command.output = Command::Keep::with_errors;
   use_own_folders(command, suite);
   if (const std::string failure = run_prepare(suite, command); !failure.empty()) throw std::runtime_error(failure);
-  redirect_result_file(suite, command, folder.path);
+  prepare_result_file(suite, command, folder.path);
   if (with_clock) load_script_clock(command, folder.path);
   Limits limits;
   limits.seconds = suite.limit_s;
@@ -98,6 +109,16 @@ ScriptRun run_script(const SuiteSpec& suite, bool with_clock) {
   return script;
 }
 
+// Names such as METRICS and METRIC_NAMES don't count.
+bool has_metric_word(const std::string& text) {
+  constexpr std::string_view word = "METRIC";
+  for (std::size_t at = text.find(word); at != std::string::npos; at = text.find(word, at + 1)) {
+    const char next = text[at + word.size()];
+    if (next != '_' && (next < 'A' || next > 'Z')) return true;
+  }
+  return false;
+}
+
 std::string missing_figure_reason(const PrintedNumbers::Figure& figure) {
   return fmt::format("the script doesn't report it{}; update `figures` in bench.toml",
                      figure.unit.empty() ? "" : " in " + figure.unit);
@@ -105,8 +126,10 @@ std::string missing_figure_reason(const PrintedNumbers::Figure& figure) {
 
 std::vector<PrintedNumbers::Figure> wanted_figures(const PrintedNumbers& numbers,
                                                    const std::vector<ScriptFigure>& reported) {
-  if (!numbers.figures.empty()) return numbers.figures;
   std::vector<PrintedNumbers::Figure> figures;
+  for (const PrintedNumbers::Figure& figure : numbers.figures)
+    figures.push_back({figure.name, unit_of_figure(numbers, figure)});
+  if (!figures.empty()) return figures;
   for (const ScriptFigure& figure : numbers.pattern.empty() ? likely_results(reported) : reported)
     figures.push_back({figure.name, figure.readings[0].unit});
   return figures;
@@ -149,21 +172,35 @@ Listing listing_of_figures(const SuiteSpec& suite, const std::vector<ScriptFigur
 
 }  // namespace
 
+std::vector<ScriptFigure> reported_figures(const PrintedNumbers& numbers, const std::string& output) {
+  std::vector<ScriptFigure> figures = numbers.pattern.empty()
+                                          ? script_figures(output)
+                                          : figures_by_pattern(parse_figure_pattern(numbers.pattern), output);
+  for (const PrintedNumbers::Figure& wanted : numbers.figures) {
+    const std::string& unit = unit_of_figure(numbers, wanted);
+    if (find_reading(figures, wanted.name, unit) != nullptr) continue;
+    follow_new_version(numbers, wanted.name, figures);
+    const auto found = std::ranges::find(figures, wanted.name, &ScriptFigure::name);
+    if (found != figures.end() && found->readings[0].unit.empty()) found->readings[0].unit = unit;
+  }
+  for (ScriptFigure& figure : figures) {
+    if (figure.readings[0].unit.empty() && numbers.unit != "1") figure.readings[0].unit = numbers.unit;
+  }
+  return figures;
+}
+
 bool may_report_figures(const SuiteSpec& suite) {
   const PrintedNumbers& numbers = suite.numbers;
   if (!numbers.pattern.empty()) return parse_figure_pattern(numbers.pattern).name != 0;
   if (!numbers.figures.empty() || !numbers.file.empty()) return true;
   // A program with METRIC lines may run for minutes, so it's worth a look at its source to spare it that run.
-  bool names_file = false;
-  for (const std::string& argument : suite.command) {
+  return !numbers.is_exact && std::ranges::none_of(suite.command, [&](const std::string& argument) {
     const std::filesystem::path path = std::filesystem::path(suite.folder) / argument;
     std::error_code ignored;
     const bool is_file = std::filesystem::is_regular_file(path, ignored) &&
                          std::filesystem::file_size(path, ignored) <= most_file_mib << 20;
-    names_file = names_file || is_file;
-    if ((is_file ? whole_file(path).value_or("") : argument).find("METRIC") != std::string::npos) return false;
-  }
-  return !numbers.is_exact && (names_file || !numbers.all.at(0).better);
+    return has_metric_word(is_file ? whole_file(path).value_or("") : argument);
+  });
 }
 
 std::optional<Listing> list_script(const SuiteSpec& suite) {
@@ -198,8 +235,10 @@ double script_figure_value(const SuiteSpec& suite, const Benchmark& benchmark, c
   // The benchmarks of a process are read one by one, and parsing its output for each would take quadratic time.
   thread_local std::string last_input;
   thread_local std::vector<ScriptFigure> reported;
-  if (std::string input = suite.numbers.pattern + '\n' + suite.numbers.unit + '\n' + outcome.output;
-      input != last_input) {
+  std::string input = suite.numbers.pattern + '\n' + suite.numbers.unit + '\n';
+  for (const auto& [name, unit] : suite.numbers.figures) input += name + '\n' + unit + '\n';
+  input += outcome.output;
+  if (input != last_input) {
     reported = reported_figures(suite.numbers, outcome.output);
     last_input = std::move(input);
   }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/process/process.h"
+#include "harness/process/scripts/figures.h"
 #include "harness/process/suite.h"
 
 namespace harness {
@@ -14,6 +15,9 @@ namespace harness {
 // Returns false if the suite's settings or files show that it has no named figures, so that it needn't run to be
 // listed.
 bool may_report_figures(const SuiteSpec& suite);
+
+// Returns all figures in a script's output, with the names and units that its settings give them.
+std::vector<ScriptFigure> reported_figures(const PrintedNumbers& numbers, const std::string& output);
 
 // Runs the script once, and lists the figures that this version has. Returns nothing if it turns out to have METRIC
 // lines or a single number. Throws Error(benchmark) if it fails.
