@@ -130,8 +130,9 @@ class LeakSearch {
   double unseen_bytes() const {
     constexpr double few_pages = 32 << 10;
     const std::optional<gate::LeakRun> outside = outside_growth(runs_.back());
+    const gate::LeakRun newest = outside ? *outside : growth_of(leak_kinds.back()).back();
     double most = 0;
-    for (const gate::HeapGrowth& one : outside ? *outside : growth_of(leak_kinds.back()).back())
+    for (const gate::HeapGrowth& one : newest)
       most = std::max(most, (!outside ? one.error_bytes : one.bytes > few_pages ? one.bytes : 0) / one.operations);
     return std::ceil(most);
   }
