@@ -134,14 +134,14 @@ for (const variant of Object.keys(variants)) {
     layers.close();
   });
 
-  // A tile under SIMD is two rows by sixteen columns, and its loop may end after the first, second or third step; small
+  // A tile under SIMD is two rows by sixteen columns, or five by eight with relaxed SIMD, and its loop may end after any step; small
   // integers make every sum exact.
   test(`${variant}: products of every shape around a tile, and deeper than a block`, {skip}, () => {
     const compute = new Compute(new WebAssembly.Module(bytes));
     const shapes = [];
-    for (const m of [1, 2, 3, 4, 5, 130]) {
+    for (const m of [1, 2, 3, 4, 5, 6, 7, 8, 11, 13, 130]) {
       for (const n of [1, 15, 16, 17, 31, 32, 33, 100]) {
-        for (const k of [1, 2, 3, 4, 5, 6, 7, 8, 343, 344, 345, 700]) shapes.push([m, n, k]);
+        for (const k of [1, 2, 3, 4, 5, 6, 7, 8, 9, 343, 344, 345, 700]) shapes.push([m, n, k]);
       }
     }
     // From half a MiB of C on a block is deeper: one of rows, two of rows, and more columns than it has.

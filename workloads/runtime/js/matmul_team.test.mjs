@@ -5,11 +5,13 @@ import {tmpdir} from "node:os";
 import {join} from "node:path";
 import {test} from "node:test";
 import {pathToFileURL} from "node:url";
+import {setFlagsFromString} from "node:v8";
 
-import {moduleUrl, variants} from "./loader.mjs";
+import {moduleUrl, nodeFlags, variants} from "./loader.mjs";
 import {Control} from "./matmul_share.mjs";
 import {MatmulTeam} from "./matmul_team.mjs";
 
+nodeFlags.relaxed.forEach((flag) => setFlagsFromString(flag));
 const folder = new URL("../../../build/wasm/", import.meta.url);
 const built = existsSync(moduleUrl({folder, variant: "simd"})) ? false : "build/wasm is not built: scripts/build wasm";
 
