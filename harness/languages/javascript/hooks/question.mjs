@@ -45,6 +45,14 @@ export function announce(name) {
   recordProgress({started: name});
 }
 
+// Wraps a call of a benchmark that yields no result.
+export function announcing(name, action) {
+  recordProgress({started: name});
+  const result = action();
+  recordProgress({finished: name});
+  return result;
+}
+
 // Before version 5, Vitest names its benchmarks itself, so a crash of its worker can only be put down to the file.
 export async function announcingFile(action) {
   const file = pathInVitest();

@@ -2,7 +2,9 @@
 // has all results that a suite may read.
 import {measured, measuredAtOnce, tellSynchronous} from "./batches.mjs";
 import {concurrently, isPromise, loopAround, loopWithBreaks} from "./loops.mjs";
-import {announce, announcingFile, failure, inAskedOrder, isInPair, isLeftOut, mayWantInVitest, nameOf, skip, tell, wants, wantsExactly} from "./question.mjs";
+import {
+  announce, announcing, announcingFile, failure, inAskedOrder, isInPair, isLeftOut, mayWantInVitest, nameOf, skip, tell, wants, wantsExactly,
+} from "./question.mjs";
 import {acceptAnySpeed, isInVitest, keepSavedResults, nameInVitest, projectOfVitest} from "./vitest.mjs";
 
 const added = new WeakMap();  // tasks of a Bench, with their names
@@ -116,7 +118,8 @@ export function observeTinybench({Bench, Task}) {
     // A suite may read the results of tasks that aren't wanted, so the tool gets an empty function for them. A test of Vitest may
     // also check what the function did.
     const known = nameOfTask(this, name), isEmpty = isInVitest() ? isLeftOut(known) : !wants(known);
-    const returned = isEmpty ? add.call(this, name, () => {}) : add.call(this, name, fn, options);
+    // The tool calls the function at once, to see whether it's asynchronous.
+    const returned = isEmpty ? add.call(this, name, () => {}) : announcing(known, () => add.call(this, name, fn, options));
     added.set(this.getTask(name), {bench: this, fn, options: options ?? {}, name: known, isEmpty});
     return returned;
   };
