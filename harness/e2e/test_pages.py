@@ -106,6 +106,8 @@ def test_every_example_of_a_page_runs(page, manual):
     for example in dict.fromkeys(examples(page)):
         if any(re.match(f"swarmperf ({pattern})", example) for pattern in COVERED_ELSEWHERE):
             continue
+        if example.startswith("swarmperf accept"):  # It reads the newest comparison, which may be that of another page's backfill.
+            manual_project.typed(manual, "swarmperf gate --budget 1m")
         proc = manual_project.typed(manual, f"set -o pipefail; {example}")
         assert proc.returncode in (0, 1, 3), f"{page.name}: {example}\n{proc.stdout}{proc.stderr}"
 
