@@ -176,6 +176,7 @@ def test_only_memory_that_keeps_growing_is_a_leak(shop, language):
         leaks = row["benchmark"].lower().endswith(("leak", "local"))
         assert (row["metric"], row["verdict"]) == ("retained bytes", "slower" if leaks else "same"), row
         assert not leaks or (2000 < row["head"] < 8000 and row["note"].endswith(place)), row
+        assert leaks or abs(row["hi"] or 0) < 1e6, row
 
 
 @pytest.mark.extended
