@@ -217,3 +217,16 @@ def test_a_clock_that_counts_the_other_version_is_noticed(clocked):
     clocked.write(bench_dot_py=script + "pass\n")
     result = clocked.call("ab", "HEAD", "--json", "-q")
     assert "N060" in result.steady_findings(), result.out
+
+
+@pytest.mark.measures
+def test_a_slower_rate_gets_its_line_although_the_script_takes_no_longer(theirs):
+    shop = "def total(rows):\n    return sum(rows)\n"
+    loop = "import time, shop\ncalls = 0\nwhile time.process_time() < 0.2:\n    shop.total(range(100))\n    calls += 1\n"
+    theirs.write(bench_dot_toml=SUITE.replace("sh bench.sh", f"{sys.executable} bench.py"), shop_dot_py=shop,
+                 bench_dot_py=loop + "print('total:', calls * 5, 'ops/s')\n")
+    theirs.commit("a script that runs for a fixed time")
+    theirs.write(shop_dot_py=shop.replace("    return", "    sorted(range(2000))\n    return"))
+    result = theirs.call("gate", "--base", "HEAD", "--json", "-q", "--tolerance", "20%")
+    cause = result.json["results"][0]["cause"]
+    assert result.code == 1 and (cause["file"], cause["line"]) == ("shop.py", 2), result.out
