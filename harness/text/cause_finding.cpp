@@ -4,6 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/text/rate.h"
+
 namespace harness {
 namespace {
 
@@ -161,8 +163,9 @@ std::optional<Cause> cause_in(const Finding& finding) {
 
 std::optional<Cause> cause_for(const Verdict& verdict, std::span<const Finding> findings) {
   const Series& series = verdict.series;
-  const bool is_own_time = series.kind == MetricKind::time && series.primary && series.impl == own_impl;
-  if (verdict.verdict != VerdictKind::slower || !is_own_time) return std::nullopt;
+  const bool is_speed = series.kind == MetricKind::time || is_rate(series.unit);
+  if (verdict.verdict != VerdictKind::slower || !is_speed || !series.primary || series.impl != own_impl)
+    return std::nullopt;
   for (const Finding& finding : findings) {
     if (finding.subject != series.benchmark) continue;
     if (std::optional<Cause> cause = cause_in(finding); cause && cause->lane == series.lane) return cause;
