@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <tuple>
 
@@ -81,12 +82,14 @@ ComparedRuns compare_beyond_noise(StoredRun base, const StoredRun& head) {
 }  // namespace
 
 bool is_of_outdated_build(const Session& run, Store& store) {
-  return std::ranges::any_of(store.findings(run.id),
-                             [](const Finding& finding) { return finding.code == notices::stale_program.code; });
+  return std::ranges::any_of(store.findings(run.id), [](const Finding& finding) {
+    return finding.code == notices::stale_program.code && nlohmann::json::parse(finding.facts).contains("source");
+  });
 }
 
 std::optional<ComparedRuns> compare_with_earlier(const Session& run, Store& store) {
-  if (is_of_outdated_build(run, store)) return std::nullopt;
+  const auto doubts_build = [](const Finding& finding) { return finding.code == notices::stale_program.code; };
+  if (std::ranges::any_of(store.findings(run.id), doubts_build)) return std::nullopt;
   constexpr int max_candidates = 5;  // a filtered run may have no benchmark in common with this one
   const std::string machine = without_clock_rate(run.machine.machine_class);
   const std::vector<Session> sessions = store.sessions();

@@ -10,7 +10,8 @@
 
 namespace harness {
 
-// Returns whether the run measured a program that may be older than its sources (W112).
+// Returns whether the run measured a program that's older than one of its sources. W112 also warns about a new commit
+// with the same program, but that commit may have changed only the data that the program reads.
 bool is_of_outdated_build(const Session& run, Store& store);
 
 // Compares with the newest earlier run on the same kind of machine that has a benchmark in common with `run`. Returns
