@@ -27,7 +27,7 @@ std::string value_name_of(const std::string& long_name) {
       {"COMMAND", " base-suite build head-suite load prepare ready "},
       {"DURATION", " budget older-than timeout warm-up "},
       {"FILE", " annotations db file junit markdown sarif summary "},
-      {"FOLDER", " base-build head-build "},
+      {"FOLDER", " base-build ci head-build "},
       {"I/N", " shard "},
       {"KIND", " kind "},
       {"LIST", " better fail-on metrics platforms tags "},

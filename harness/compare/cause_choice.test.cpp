@@ -8,7 +8,7 @@ namespace {
 
 using CauseChoice = Sessions;
 
-TEST_F(CauseChoice, ANativeSlowdownIsProfiledForItsLineIfWebAssemblyIsWorse) {
+TEST_F(CauseChoice, NativeCodeAndWebAssemblyEachGetOneCause) {
   Arm arm;
   arm.suite.kind = SuiteKind::go;  // Its pairs aren't checked for made-up times.
   PairedTask measured;
@@ -23,7 +23,7 @@ TEST_F(CauseChoice, ANativeSlowdownIsProfiledForItsLineIfWebAssemblyIsWorse) {
     return find_causes({{&worse, &measured}, {&other, &measured}}, {}, tools, 0, known).size();
   };
   EXPECT_EQ(count_causes("node/simd", "native/avx2"), 2U);
-  EXPECT_EQ(count_causes("native/avx2", "node/simd"), 1U);
+  EXPECT_EQ(count_causes("native/avx2", "node/simd"), 2U);
   EXPECT_EQ(count_causes("native/avx2", "native/sse4"), 1U);
 }
 

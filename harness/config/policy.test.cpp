@@ -49,7 +49,7 @@ TEST(Units, MinimumIsATimeASizeOrACount) {
   EXPECT_DOUBLE_EQ(parse_minimum("20ns", "minimum").value, 20e-9);
   EXPECT_EQ(parse_minimum("4 KiB", "minimum"), (Minimum{4096, "bytes"}));
   EXPECT_EQ(parse_minimum("20", "minimum"), (Minimum{20, "count"}));
-  for (const char* wrong : {"20 KB", "-1ns", "ns", "0s", "5%", "1e400s"}) {
+  for (const char* wrong : {"20 miles", "-1ns", "ns", "0s", "5%", "1e400s"}) {
     EXPECT_THROW(parse_minimum(wrong, "minimum"), Error) << wrong;
   }
 }

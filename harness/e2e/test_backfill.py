@@ -55,7 +55,8 @@ def test_commits_that_run_one_code_share_its_launches(project):
     assert result.code == 0, result.err
     assert rows_of(project, "SELECT count(*) FROM launch WHERE side = 'solo' GROUP BY session") == [(6,)] * 13
     assert rows_of(project, "SELECT count(DISTINCT started_ns) FROM launch WHERE side = 'solo'") == [(12,)]
-    assert len(list(project.folder.parent.glob("cache/*/copies/*.traces"))) == 2, "each code is surveyed once"
+    surveys = {file.read_bytes() for file in project.folder.parent.glob("cache/*/copies/*.traces/*/*")}  # Each has its own elapsed time.
+    assert len(surveys) == 2, "each code is surveyed once"
     codes = rows_of(project, "SELECT DISTINCT commit_id, hash FROM code_identity JOIN build ON build.id = build")
     assert len(codes) == 13 and len({code for _, code in codes}) == 2
     assert project.call("backfill", f"{commits[0]}..HEAD").out.startswith("0 commits measured, 12 skipped (measured before)")

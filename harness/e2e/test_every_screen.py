@@ -79,7 +79,7 @@ CASES = {
     "crashed before": (two_commits(SAME | {"rival": "wrong"}, SAME | {"core/dot": 501, "rival": "wrong"}), 0, "passed",
                        "Gate passed: none of 2 benchmarks is slower; 1 more was not measured", "PASS", 0),
     "all crashed before": (two_commits({"a": "wrong"}, {"a": "wrong 0"}), 5, "not run",
-                           "Gate failed: a did not run (base: wrong result)", "FAIL", 1),
+                           "Gate failed: a did not run (fails in both versions: wrong result)", "FAIL", 1),
     "lost": (two_commits(SAME, {"core/dot": 500}), 4, "incomparable", "Gate failed: 1 of 2 benchmarks cannot be compared", "FAIL", 1),
     "not built": (broken_build, 6, "not built", "No verdict: a version did not build", "false", 1),
     "nothing to measure": (two_commits({"a": "skipped"}, {"a": "skipped 0"}), 3, "nothing measured", "No verdict: nothing was measured",

@@ -221,9 +221,9 @@ def test_two_single_values_have_no_interval(project, tmp_path):
 
 
 @pytest.mark.parametrize("values, verdict, ratio, shown", [
-    ((0, 4096), "slower", None, " - [inf, inf] "), ((4096, 0), "faster", None, " - [-inf, -inf] "), ((0, 0), "same", 1, "+0.0 %"),
+    ((0, 4096), "slower", None, " +4.000 KiB [+4.000 KiB, "), ((4096, 0), "faster", None, " -4.000 KiB [-4.000 KiB, "), ((0, 0), "same", 1, "+0.0 %"),
 ])
-def test_a_change_from_or_to_no_bytes_has_no_figure(project, tmp_path, values, verdict, ratio, shown):
+def test_a_change_from_or_to_no_bytes_is_a_difference(project, tmp_path, values, verdict, ratio, shown):
     files = [tmp_path / "base.csv", tmp_path / "head.csv"]
     for path, value in zip(files, values):
         path.write_text("benchmark,metric,value,unit\n" + f"x,garbage,{value},B\n" * 8)

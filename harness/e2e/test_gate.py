@@ -2,6 +2,7 @@
 
 import json
 import re
+import shutil
 import sqlite3
 
 import pytest
@@ -246,7 +247,8 @@ def test_two_finished_executables_without_configuration(tmp_path, project, stran
     empty = tmp_path / "empty"
     empty.mkdir()
     project.shares_machine = True
-    result = project.call("ab", "--base-suite", f"'{stranger}'", "--head-suite", f"'{stranger}' --v=0", "--filter", "mix/1024", "--budget", "1s", "--json",
+    other = shutil.copy(stranger, tmp_path / "other")
+    result = project.call("ab", "--base-suite", f"'{stranger}'", "--head-suite", f"'{other}' --v=0", "--filter", "mix/1024", "--budget", "1s", "--json",
                           folder=empty)
     assert result.code == 0, result.err
     assert result.verdicts()["mix/1024"] in ("same", "unsure")

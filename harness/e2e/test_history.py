@@ -163,7 +163,7 @@ def test_a_change_within_one_commit_is_not_the_codes(machine, tmp_path):
 
 
 @pytest.mark.parametrize("content, part", [
-    ("", "parse error"), ("[1,2]", "holds no series"), ('{"values": 3}', "no list of values"),
+    ("", "syntax error"), ("[1,2]", "holds no series"), ('{"values": 3}', "no list of values"),
     ('{"values": ["a"]}', "is not a number"), ('{"series": [{}, {}]}', "2 series"), ('{"name": "x"}', "no list"),
 ])
 def test_bare_series_that_are_none_are_refused(tmp_path, content, part):

@@ -79,7 +79,7 @@ def test_a_counter_can_have_a_minimum(theirs, minimum, verdict):
 
 
 def test_a_counter_can_reach_zero_and_infinity(theirs):
-    start(theirs, 'metrics = { misses = "less" }\n' + JUDGED)
+    start(theirs, 'metrics = { misses = "less" }\n' + JUDGED + "allow_accept = true\n")
     result, rows = gate(theirs, misses=float("inf"))
     assert result.code == 1 and rows["misses"]["verdict"] == "slower"
     theirs.call("accept", "--reason", "nothing is cached any more")

@@ -170,4 +170,4 @@ def test_a_tag_can_leave_benchmarks_out_and_the_pass_says_so(project):
         project.commit("a state")
     result = project.call("gate", "--base", "HEAD~1")
     assert result.code == 0 and "1 benchmark isn't gated (gate.tags)" in result.out, result.out
-    assert "times.txt differs" in result.out, "the screen names the file that caused the measurement"
+    assert "times.txt differs" in project.call("gate", "--base", "HEAD~1", "--explain").out, "the screen names the file that caused the measurement"

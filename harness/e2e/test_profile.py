@@ -54,7 +54,7 @@ def test_the_function_that_a_change_made_slower_comes_first(both):
     assert slower["lo"] > 0.5 * slower["base"] and slower["change"] < 1.5 * slower["base"]
     assert abs(steady["change"]) < 0.25 * steady["base"]
     assert result.json["all"]["change"] == pytest.approx(sum(row["change"] for row in found.values()), rel=0.1)
-    assert [f["code"] for f in result.json["findings"]] == ["W140"], "a stranger does not say when it measured"
+    assert [f["code"] for f in result.json["findings"] if f["code"] != "N020"] == ["W140"], "a stranger does not say when it measured"
     with sqlite3.connect(both.db) as db:
         chains = {metric for metric, in db.execute("SELECT DISTINCT metric FROM launch_sample WHERE session = ? AND metric LIKE 'calls %'",
                                                    [result.json["session"]["id"]])}

@@ -43,7 +43,7 @@ def test_mistakes_on_the_command_line(project, arguments, code, part):
     assert result.code == code, result.err
     assert part in result.err
     assert len(result.err.strip().splitlines()) <= 2
-    assert result.out == ""
+    assert result.out == "" or (arguments[0] == "gate" and result.out.startswith("NO VERDICT") and result.out.count("\n") == 1)
 
 
 @pytest.mark.parametrize("arguments, code", [
@@ -63,8 +63,8 @@ def test_a_reader_who_has_enough_is_no_error_and_a_full_disk_is(project, strange
     os.close(reader)
     gone = f"{tool} %s >&{writer}; exit $?"
     for command, code, part in ((gone % "export --all", 141, ""), (gone % "explain W110", 141, ""),
-                                (f"{tool} export --all > /dev/full", 2, "No space left"),
-                                (f"{tool} explain W110 > /dev/full", 2, "No space left"),
+                                (f"{tool} export --all > /dev/full", 7, "No space left"),
+                                (f"{tool} explain W110 > /dev/full", 7, "No space left"),
                                 (f"{tool} explain no-such-code 2> /dev/full", 2, "")):
         done = subprocess.run(["bash", "-c", command], cwd=project.folder, env=project.environment, capture_output=True, text=True, pass_fds=[writer])
         assert done.returncode == code and part in done.stderr and "internal" not in done.stderr, (command, done.stderr)

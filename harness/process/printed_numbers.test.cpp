@@ -150,8 +150,9 @@ TEST(PrintedNumbers, BecomeTheMainMetricOfALaunch) {
 TEST(PrintedNumbers, AreReadFromBothStreamsInOrder) {
   const auto launched = [](const std::string& script) {
     SuiteSpec spec = metric_suite();
-    spec.command = {"sh", "-c", script};
+    spec.command = {"sh", "-c", "echo METRIC loss=1"};
     const Listing listing = list_suite(spec);
+    spec.command.back() = script;
     LaunchRequest request;
     request.benchmarks = listing.benchmarks;
     const PreparedLaunch prepared(spec, listing, request);

@@ -143,8 +143,9 @@ TEST_F(Page, ShowsWhichCommitMadeABenchmarkSlower) {
   EXPECT_EQ(benchmark["lines"][0]["values"].size(), 30u);
   EXPECT_FALSE(benchmark.contains("difference")) << "times change by per cent";
   EXPECT_EQ(page["runs"]["subject"][20], "Change 20");
-  EXPECT_THAT(as_markdown(page),
-              HasSubstr("| BM_Parse | +50.0 % | 5.010 µs → 7.515 µs | Change 20, Ann, 21 Nov 2026 (a000000014) |"));
+  EXPECT_THAT(
+      as_markdown(page),
+      HasSubstr("| BM_Parse | +50.0 % | 5.010 µs → 7.515 µs | a000000014 &#34;Change 20&#34;, Ann, 21 Nov 2026 |"));
 }
 
 TEST_F(Page, DrawsTheMachineWithTheNewestRunLast) {

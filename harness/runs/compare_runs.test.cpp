@@ -139,7 +139,7 @@ TEST_F(ComparedFiles, SecondaryMetricsAreListedIfTheyChanged) {
            R"(]},"gc.count":{"scoreUnit":"counts","rawData":[)" + collected + "]}}}]";
   };
   EXPECT_THAT(compare(jmh(512, 7), jmh(2048, 7)),
-              ElementsAre("a [time]: same +0.0 %", "a [gc.alloc.rate.norm]: slower +300.0 %"));
+              ElementsAre("a [gc.alloc.rate.norm]: slower +300.0 %", "a [time]: same +0.0 %"));
   EXPECT_THAT(compared.unlisted, ElementsAre("gc.count"));
   EXPECT_THAT(compare(run("old", jmh(512, 7)), run("new", jmh(512, 9)), Metrics::all),
               Contains(HasSubstr("a [gc.count]: unsure")))

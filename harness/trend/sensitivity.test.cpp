@@ -55,7 +55,7 @@ TEST(NoisyHistory, TheHeadlineMentionsNoisyBenchmarks) {
   EXPECT_EQ(headline(scan, {}), "1 of 2 benchmarks is too noisy to tell; no other is slower");
   scan.noisy = {"a", "b"};
   EXPECT_EQ(headline(scan, {}), "The runs differ too much to tell whether a benchmark is slower");
-  EXPECT_EQ(grounds(scan, {}).at(1),
+  EXPECT_EQ(grounds(scan, {}).at(0),
             "a and 1 other benchmark could take a third longer without showing it: measure more runs, or on a quieter "
             "machine.");
 }
