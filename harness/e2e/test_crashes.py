@@ -57,7 +57,8 @@ def catch2() -> Suite:
 def go() -> Suite:
     files = {"shop.go": 'package shop\n\nimport "os"\n\nvar _ = os.Args\n\nfunc init() {\n\tLOADING\n}\n\nfunc Last() {\n\tRUNNING\n}\n',
              "go.mod": "module example.org/shop\n\ngo 1.21\n",
-             "shop_test.go": 'package shop\n\nimport "testing"\n\nvar sink int\n\nfunc spin(b *testing.B) {\n\tfor i := 0; i < b.N; i++ {\n\t\tsink += i\n\t}\n}\n\n'
+             "shop_test.go": 'package shop\n\nimport "testing"\n\nvar sink int\n\n'
+                             'func spin(b *testing.B) {\n\tfor i := 0; i < b.N; i++ {\n\t\tsink += i\n\t}\n}\n\n'
                              'func BenchmarkA(b *testing.B) {\n\tb.Run("last", func(b *testing.B) { Last(); spin(b) })\n\tb.Run("next", spin)\n}\n\n'
                              "func BenchmarkB(b *testing.B) { spin(b) }\n"}
     return Suite("go", 'command = "./quick"', files, "BenchmarkA/last", ["BenchmarkA/next", "BenchmarkB"], ("go test -c -o quick",))

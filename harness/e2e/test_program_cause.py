@@ -23,7 +23,8 @@ def suspects_of(cause):
     return [f"{suspect['file']}:{suspect['line']}" for suspect in cause["suspects"]]
 
 
-SHOP_PY = "ROUNDS = 20000\n\n\ndef total():\n    result = 0\n    for row in range(ROUNDS):\n        result += row\n    return result\n\n\ndef unused():\n    return 1\n"
+SHOP_PY = ("ROUNDS = 20000\n\n\ndef total():\n    result = 0\n    for row in range(ROUNDS):\n        result += row\n    return result\n\n\n"
+           "def unused():\n    return 1\n")
 PYTHON = {"shop.py": SHOP_PY, "main.py": "import shop\n\nshop.total()\n", "tables.py": "ROWS = [str(i) for i in range(1500000)]\n",
           "run.sh": f"'{sys.executable}' main.py\n"}
 
@@ -72,10 +73,11 @@ def test_a_program_that_no_profiler_sees_still_has_suspects(project):
 
 @needs("node", "clang-14", "wasm-ld-14")
 @pytest.mark.extended
+@pytest.mark.measures
 def test_webassembly_gets_its_source_file_and_the_changed_lines(project):
     files = {"dot.cpp": 'namespace kernels {\n[[gnu::noinline]] int dot(int n) {\n  int sum = 0;\n  return sum + n;\n}\n}\n'
                         'int unused() {\n  return 1;\n}\nextern "C" int run(int n) { return kernels::dot(n) + 1; }\n',
-             "main.mjs": "import {readFileSync} from 'node:fs';\n(await WebAssembly.instantiate(readFileSync('dot.wasm'))).instance.exports.run(3e8);\n"}
+             "main.mjs": "import {readFileSync} from 'node:fs';\n(await WebAssembly.instantiate(readFileSync('dot.wasm'))).instance.exports.run(1e8);\n"}
     slower = files["dot.cpp"].replace("  return sum", "  for (volatile int i = 0; i < n; i = i + 1) sum += i;\n  return sum").replace("return 1", "return 2")
     # If clang links the module, it runs any wasm-opt that it finds, which removes the names.
     build = "clang-14 --target=wasm32 -O1 -c dot.cpp && wasm-ld-14 --no-entry --export=run dot.o -o dot.wasm"

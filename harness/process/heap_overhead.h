@@ -1,3 +1,4 @@
+// How much more the kernel may count than the live bytes of a heap.
 #pragma once
 
 namespace harness {

@@ -5,11 +5,14 @@ import {dirname, resolve} from "node:path";
 const specifierPattern = /\b(?:from|import|require)\s*\(?\s*["']([^"'\n]+)["']/g;
 const endings = ["", ".js", ".cjs", ".mjs", ".ts", "/index.js", "/index.cjs", "/index.mjs"];
 
+/** @param {string} path */
 const packageOfPath = (path) => /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1];
+/** @param {string} specifier */
 const packageOfSpecifier = (specifier) => /^(?:@[^/]+\/)?[^/]+/.exec(specifier)?.[0];
 
 // `modules` has each module's `id`, `path` and `lines`, in the order in which they were loaded. Returns a map from a module's id to
 // the `id`, `path` and `line` of its importer. An importer is always loaded earlier, so the result has no cycles.
+/** @param {{id: string | number, path: string, lines: string[]}[]} modules */
 export function findImporters(modules) {
   const importers = new Map(), byPath = new Map(), byPackage = new Map();
   for (const {id, path, lines} of modules) {

@@ -23,7 +23,8 @@ class ScheduledWork {
   #stoppedMs = 0;
   #busyMs = 0;
   #waitedMs = 0;
-  #running;  // the id and the start of the callback that runs late
+  /** @type {{id: number, start: number} | undefined} */
+  #running;  // the callback that runs late
   #hook = createHook({
     init: (id, type, trigger, resource) => {
       if (!callbackTypes.test(type) || !(this.#isTimed || this.#running)) return;
@@ -66,6 +67,7 @@ class ScheduledWork {
   }
 }
 
+/** @type {ScheduledWork} */
 let work;
 
 function startClock() {
@@ -74,6 +76,7 @@ function startClock() {
 }
 
 // A timing loop reads this clock before and after its calls. Its hooks, which run outside, may schedule what they like.
+/** @param {() => number} now */
 export function watchingClock(now) {
   let isRunning = false;
   return () => {
@@ -84,6 +87,7 @@ export function watchingClock(now) {
   };
 }
 
+/** @param {{callbacks: number} | {seconds: number}} leftOver */
 function report(leftOver) {
   writeFileSync(file, JSON.stringify(leftOver));
   return {values: [1], operations: 1, steady: true};
@@ -91,6 +95,7 @@ function report(leftOver) {
 
 // If the tool blocks the event loop, the work can only be counted.
 export class WatchedCalls {
+  /** @type {number[]} */
   #counts = [];
 
   next() {
@@ -111,6 +116,7 @@ export class WatchedCalls {
 }
 
 // Reports a median, because the first call may initialise something, and a short timer sometimes fires early.
+/** @param {(calls: number) => number | Promise<number>} timeBatch */
 export async function timeLateWork(timeBatch) {
   const seconds = [];
   for (let call = 0; call < calls; ++call) {
