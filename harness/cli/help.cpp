@@ -126,7 +126,7 @@ std::vector<OptionGroup> option_groups(const std::string& command) {
        {"timeout", "precision", "fail-fast", "fail-on", "strict", "no-cause", "resume", "cores", "pairing", "layout",
         "seed"}},
       {"Commands and servers", {"kind", "better", "prepare", "load", "ready", "pattern", "warm-up"}},
-      {"Output", {command == "ab" ? "markdown" : "summary", "annotations", "junit", "sarif", "db", "quiet"}},
+      {"Output", {command == "ab" ? "markdown" : "summary", "annotations", "junit", "sarif", "ci", "db", "quiet"}},
       {"Several machines", {"shard", "join"}}};
 }
 
