@@ -12,6 +12,7 @@
 #include "harness/builds/committed_programs.h"
 #include "harness/config/config.h"
 #include "harness/git/git.h"
+#include "harness/process/strict_listing.h"
 #include "harness/support/script_files.h"
 #include "harness/versions/commit_version.h"
 #include "harness/versions/debug_builds.h"
@@ -103,7 +104,7 @@ class CleanCheckout {
  private:
   static std::string list(const SuiteSpec& suite, Listing& listing) {
     try {
-      listing = list_suite(suite);
+      listing = list_suite_strictly(suite);
       return listing.benchmarks.empty() ? "suite " + suite.name + " has no benchmark" : "";
     } catch (const Error& error) {
       if (error.is_interrupt()) throw;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/process/built_by.h"
+#include "harness/process/strict_listing.h"
 #include "harness/process/typed_command.h"
 #include "harness/support/error.h"
 
@@ -53,7 +54,7 @@ void list_benchmarks_of(std::vector<FoundSuite>& suites) {
   for (FoundSuite& suite : suites) {
     if (!suite.problem.empty()) continue;
     try {
-      const Listing listing = list_suite(spec_of(suite));
+      const Listing listing = list_suite_strictly(spec_of(suite));
       if (listing.benchmarks.empty()) suite.problem = "it has no benchmark";
       for (const Benchmark& b : listing.benchmarks) suite.benchmarks.emplace(listing.lane, b.name);
     } catch (const Error& error) {

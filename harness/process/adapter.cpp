@@ -16,6 +16,7 @@
 #include "harness/process/private_folders.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/process/shared_core.h"
+#include "harness/process/strict_listing.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
@@ -148,6 +149,7 @@ struct ListingFailures {
   std::vector<std::string> names = {};
   int attempts = 0;
   std::string first_reason = {};
+  bool are_fatal = false;
 };
 
 Listing list_without(const SuiteSpec& suite, ListingFailures failures);
@@ -213,6 +215,12 @@ std::string match_command_output(const std::vector<std::string>& arguments, cons
 
 Listing list_adapted(const SuiteSpec& suite) { return list_without(suite, {}); }
 
+Listing list_suite_strictly(const SuiteSpec& suite) {
+  Listing listing = list_suite(suite);
+  if (std::ranges::none_of(listing.benchmarks, has_failed_in_listing)) return listing;
+  return list_without(suite, {.are_fatal = true});
+}
+
 namespace {
 
 Listing list_without(const SuiteSpec& suite, ListingFailures failures) {
@@ -229,7 +237,8 @@ Listing list_without(const SuiteSpec& suite, ListingFailures failures) {
   const RunWithClock listed =
       is_survey ? trace_with_clock(command, limits, suite.surveyed_folders) : run_with_clock(command, limits);
   const Outcome& outcome = listed.outcome;
-  const std::vector<std::string> failed = newly_failed(adapter, request, outcome);
+  const std::vector<std::string> failed =
+      failures.are_fatal ? std::vector<std::string>() : newly_failed(adapter, request, outcome);
   // Only a run without the tracer shows why a listing fails, or how fast a benchmark is that keeps opening files.
   if (is_survey &&
       (!listed.trace || listed.trace->was_slowed || !listed.trace->blind_spot.empty() || !failed.empty())) {
