@@ -51,7 +51,8 @@ test("the package is small, and includes the types and the license", {skip}, () 
   assert.ok(bytes < 2e6, `${bytes} bytes`);
   for (const name of ["LICENSE", "index.d.ts", "models.d.ts", "worker.d.ts"]) assert.ok(existsSync(join(installed, name)), name);
   const nodeOnlyFiles = readdirSync(installed).filter((name) => name.endsWith(".mjs") && / from "node:/.test(readFileSync(join(installed, name), "utf8")));
-  assert.deepEqual(nodeOnlyFiles, ["matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_models.mjs", "node_worker.mjs"], "what a browser loads imports nothing of Node");
+  assert.deepEqual(nodeOnlyFiles, ["matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_memory_watchdog.mjs", "node_models.mjs", "node_worker.mjs"],
+    "what a browser loads imports nothing of Node");
 });
 
 test("the README's esbuild instructions copy every file that a page loads by URL", {skip}, () => {
@@ -218,7 +219,8 @@ test("the benchmark of the package's defaults names the variant and the threads"
   const {stdout, stderr} = spawnSync(process.execPath, [suite, "--benchmark_format=json", "--iterations=1", "--batches=1"], {encoding: "utf8"});
   const {context, benchmarks} = JSON.parse(stdout);
   assert.equal(JSON.parse(context.swarmperf).lane, `node/${variant}`, stderr);
-  assert.deepEqual(benchmarks.map(({name, error_message}) => [name, error_message]), [[`npm/multiply/n=1000/threads=${threads}`, undefined]]);
+  const product = `npm/multiply/n=1000/threads=${threads}`;
+  assert.deepEqual(benchmarks.map(({name, error_message}) => [name, error_message]), [[product, undefined], [`${product}/impl=fma_peak`, undefined]]);
 });
 
 test("the memory of unclosed networks is garbage collected", {skip}, () => {
