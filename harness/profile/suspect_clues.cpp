@@ -6,7 +6,7 @@
 #include "harness/model/platforms.h"
 #include "harness/process/language.h"
 #include "harness/process/opened_files.h"
-#include "harness/profile/source_outline.h"
+#include "harness/profile/named_functions.h"
 #include "harness/versions/file_footprints.h"
 
 namespace harness {

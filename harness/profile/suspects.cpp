@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "harness/git/file_kinds.h"
-#include "harness/profile/source_outline.h"
+#include "harness/profile/named_functions.h"
 
 namespace harness {
 namespace {
@@ -116,7 +116,7 @@ class SuspectRanking {
  private:
   using Shares = std::array<double, 2>;  // the fractions of all samples in the old and in the new version
 
-  const SourceOutline& outline_of(bool is_head, const std::string& file) {
+  const NamedFunctions& outline_of(bool is_head, const std::string& file) {
     const auto known = outlines_.find({is_head, file});
     if (known != outlines_.end()) return known->second;
     return outlines_.try_emplace({is_head, file}, file, profiles_.lines_of(is_head, file)).first->second;
@@ -169,7 +169,7 @@ class SuspectRanking {
 
   const ComparedProfiles& profiles_;
   const SuspectClues& clues_;
-  std::map<std::pair<bool, std::string>, SourceOutline> outlines_;
+  std::map<std::pair<bool, std::string>, NamedFunctions> outlines_;
   std::map<std::pair<std::string, std::string>, Shares> function_shares_;  // by file and name, with callees
   std::map<std::pair<std::string, int>, double> line_shares_;              // in the new version, with callees
   // For each word in a sampled function, this has the largest share of the extra time that such a function has.

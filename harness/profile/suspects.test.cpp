@@ -10,7 +10,7 @@
 
 #include "harness/git/git.h"
 #include "harness/profile/cause_search.h"
-#include "harness/profile/source_outline.h"
+#include "harness/profile/named_functions.h"
 #include "harness/profile/wasm_sources.h"
 
 namespace harness {
@@ -130,9 +130,9 @@ TEST(WasmSources, PreferTheEditedDefinitionAndThenTheNamespace) {
   EXPECT_EQ(file_of("memcpy"), "");
 }
 
-TEST(SourceOutline, FindsTheInnermostFunction) {
+TEST(NamedFunctions, FindsTheInnermostFunction) {
   const auto name_at = [](const char* path, const std::string& text, int line) -> std::string {
-    const SourceOutline outline(path, split_into_lines(text));
+    const NamedFunctions outline(path, split_into_lines(text));
     return outline.function_at(line) == nullptr ? "" : outline.function_at(line)->name;
   };
   EXPECT_EQ(name_at("a.py", "class A:\n  def f(\n    a,\n  ):\n    def g():\n      pass\n    g()\n", 7), "f");

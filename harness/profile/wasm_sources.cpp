@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "harness/git/file_kinds.h"
-#include "harness/profile/source_outline.h"
+#include "harness/profile/named_functions.h"
 
 namespace harness {
 
@@ -21,7 +21,7 @@ std::string file_defining(const std::string& function, const std::vector<std::st
       return std::ranges::any_of(lines, [&](const std::string& line) { return line.find(word) != std::string::npos; });
     };
     if (!mentions(name)) continue;
-    const SourceOutline outline(file, lines);
+    const NamedFunctions outline(file, lines);
     if (std::ranges::count(outline.functions(), name, &SourceFunction::name) == 0) continue;
     const bool is_edited = std::ranges::any_of(edits, [&](const ChangedLines::Edit& edit) {
       const SourceFunction* const edited = edit.file == file ? outline.function_at(edit.number) : nullptr;

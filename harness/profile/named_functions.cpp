@@ -1,4 +1,4 @@
-#include "harness/profile/source_outline.h"
+#include "harness/profile/named_functions.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -52,12 +52,12 @@ std::vector<SourceFunction> indented_functions(const std::vector<std::string>& l
 
 }  // namespace
 
-SourceOutline::SourceOutline(const std::string& path, const std::vector<std::string>& lines) {
+NamedFunctions::NamedFunctions(const std::string& path, const std::vector<std::string>& lines) {
   const bool is_like_c = path.ends_with(".java") || (is_compiled_source(path) && !path.ends_with(".go"));
   functions_ = is_like_c ? functions_in(fmt::format("{}\n", fmt::join(lines, "\n"))) : indented_functions(lines);
 }
 
-const SourceFunction* SourceOutline::function_at(int line) const {
+const SourceFunction* NamedFunctions::function_at(int line) const {
   const auto found = std::find_if(functions_.rbegin(), functions_.rend(), [&](const SourceFunction& function) {
     return line >= int(function.first) && line <= int(function.last);
   });

@@ -11,9 +11,9 @@
 
 namespace harness {
 
-class SourceOutline {
+class NamedFunctions {
  public:
-  SourceOutline(const std::string& path, const std::vector<std::string>& lines);
+  NamedFunctions(const std::string& path, const std::vector<std::string>& lines);
 
   // Returns the innermost named function that has this line, or null if the line is at the top level.
   const SourceFunction* function_at(int line) const;
