@@ -6,7 +6,6 @@
 #include <cmath>
 
 #include "harness/builds/cached_build.h"
-#include "harness/text/step_listener.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/version_isolation.h"
 
@@ -31,7 +30,7 @@ void rule_out_stale_builds(const VersionPair& sides, std::span<const Verdict> ve
     const std::shared_ptr<CachedBuild>& build = version->footprints->cached_build;
     if (!build || !build->may_be_stale(other->footprints->manifest())) continue;
     const std::string difference =
-        build->compare_with_clean_build([&](const std::string& line) { announce_step(listener, line); });
+        build->compare_with_clean_build([&](const std::string& line) { listener.say(line); });
     if (difference.empty()) continue;
     build->discard();
     other->footprints->cached_build->discard();
