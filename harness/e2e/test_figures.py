@@ -149,6 +149,7 @@ import org.openjdk.jmh.annotations.*;
 
 
 @pytest.mark.extended
+@pytest.mark.measures
 @pytest.mark.parametrize("language", [google_mapping, extended(go_mapping, "go"), extended(node_worker, "node"),
                                       pytest.param(java_unsafe, marks=[pytest.mark.weekly, test_leaks.needs("javac", "mvn")])])
 def test_a_leak_is_found_outside_of_malloc(shop, language):

@@ -40,8 +40,9 @@ class LeakSearch {
 
   void add_second_run() {
     const auto has_grown = [&](const LeakKind& kind) { return gate::needs_second_run(growth_of(kind)); };
-    if (is_open() || (failed_run_.problem.empty() && runner_->has_time() && std::ranges::any_of(kinds(), has_grown)))
-      add_run();
+    const double min_seconds = seconds_to_show_outside_growth();
+    const bool is_doubtful = std::ranges::any_of(kinds(), has_grown) || min_seconds > 0;
+    if (is_open() || (failed_run_.problem.empty() && runner_->has_time() && is_doubtful)) add_run(min_seconds);
   }
 
   void follow_up() {
@@ -126,6 +127,17 @@ class LeakSearch {
     return all;
   }
 
+  // On a busy machine, the first run may make too few calls for a leak to outgrow the steps of the kernel's count.
+  // Returns how long a run has to be for that, or 0 if the new version hardly grew more than the old one.
+  double seconds_to_show_outside_growth() const {
+    constexpr double min_share = 1.0 / 16, margin = 4, max_seconds = 4;
+    const std::vector<gate::LeakRun> growth = growth_of(outside_kind);
+    if (growth.empty()) return 0;
+    const auto& [base, head] = growth.back();
+    const double share = (head.bytes - base.bytes) / head.error_bytes;
+    return share > min_share ? std::min(max_seconds, runs_.back().seconds * margin / share) : 0;
+  }
+
   // Returns the bytes of a call that the count of the heap may have missed.
   double unseen_bytes() const {
     constexpr double few_pages = 32 << 10;
@@ -181,11 +193,12 @@ class LeakSearch {
     if (brief.problem.empty()) runs_.push_back(brief);
   }
 
-  void add_run() {
+  void add_run(double min_seconds = 0) {
     // A quick leak gets shorter runs, and even a slow benchmark has to do more operations in each.
     constexpr double step = 2.1;
     double seconds =
         std::max(step * runs_.back().seconds, std::min(gate::leak_run_seconds.at(runs_.size()), seconds_to_proof()));
+    seconds = std::max(seconds, min_seconds);
     // A tool that chooses its own iterations may just have had a slow moment.
     for (int retries = 2;; --retries, seconds *= 1.5) {
       keep(runner_->run(benchmark_->task, seconds));
