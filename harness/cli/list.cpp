@@ -9,8 +9,10 @@
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/pairing/process_launcher.h"
+#include "harness/process/adapter.h"
 #include "harness/process/machine.h"
 #include "harness/process/runtime_traits.h"
+#include "harness/process/strict_listing.h"
 #include "harness/text/json.h"
 #include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
@@ -50,6 +52,10 @@ Exit list_verb(const Common& common, const std::string& command) {
   ProcessLauncher launcher;
   std::vector<UnlistedSuite> unlisted;
   const auto arms = arms_of(launcher, suites_here(command, common.measuring()), common.lanes, &unlisted);
+  for (const auto& arm : arms) {
+    // A benchmark that fails mustn't look like one that works, so this throws its tool's error.
+    if (std::ranges::any_of(arm->listing.benchmarks, has_failed_in_listing)) list_suite_strictly(arm->suite);
+  }
   const std::vector<Finding> findings = findings_of(unlisted, "");
   const Exit exit = findings.empty() ? Exit::ok : Exit::benchmark;
   Selection selection;
