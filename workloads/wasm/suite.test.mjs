@@ -59,7 +59,9 @@ test("reports the peak of a call in the module", {skip}, async () => {
 // Every benchmark's own check passes, on every lane that an engine offers. One tier only, so that no warm-up is needed:
 // the times of so few operations say nothing anyway.
 // The grid's 121 cells would take minutes, so this keeps each pattern and each task with five agents.
-const leftOut = "-impl=naive|^scalability/agents/.*/agents=(1|10|20|50)/workers=(1|all)$|^scalability/agents/pattern=(star|mesh|hierarchy)/task=(medium|heavy)|growth/createAgents";
+// Garbage collection and the campaign keep their smallest swarms.
+const leftOut = "-impl=naive|^scalability/agents/.*/agents=(1|10|20|50)/workers=(1|all)$|^scalability/agents/pattern=(star|mesh|hierarchy)/task=(medium|heavy)|growth/createAgents" +
+  "|^memory/gc/agents=(10|50)/|^daa/campaign/agents=(10|20)";
 const engines = [
   ["simd", ["--no-liftoff", "--single-threaded", "--wasm-lazy-compilation"]],
   ["scalar", ["--no-liftoff"], "^wasm/"],  // The next row runs the same module; only these benchmarks load others.
