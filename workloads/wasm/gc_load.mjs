@@ -31,6 +31,7 @@ await paced(latenciesMs.length, count * agentRate, async (index) => { latenciesM
 const clocks = readClocks();
 /** @type {{pausesMs: number[], reservedBytes: number[], liveBytes: number}} */
 const {pausesMs, reservedBytes, liveBytes} = await agents.ask(recorder, "end");
+const longestPauseNs = Math.max(1, 1e6 * Math.max(...pausesMs));  // A time has to be positive, also if there was no collection.
 
 for (const member of members) {
   const {number, entry} = await agents.ask(member, "oldest");
@@ -41,7 +42,7 @@ await agents.close();
 
 const sum = (/** @type {number[]} */ values) => values.reduce((total, value) => total + value, 0);
 console.log(JSON.stringify({
-  ...clocks, problem, latency_p99_ns: 1e6 * percentile(latenciesMs, 0.99), pause_max_ns: 1e6 * Math.max(0, ...pausesMs),
+  ...clocks, problem, latency_p99_ns: 1e6 * percentile(latenciesMs, 0.99), pause_max_ns: longestPauseNs,
   gc_share: 1e6 * sum(pausesMs) / clocks.load_ns, heap_bytes: Math.max(...reservedBytes), live_bytes: liveBytes,
   live_share: liveBytes * reservedBytes.length / sum(reservedBytes),
 }));

@@ -60,7 +60,8 @@ test("reports the peak of a call in the module", {skip}, async () => {
 // the times of so few operations say nothing anyway.
 // The grid's 121 cells would take minutes, so this keeps each pattern and each task with five agents.
 // Garbage collection and the campaign keep their smallest swarms.
-const leftOut = "-impl=naive|^scalability/agents/.*/agents=(1|10|20|50)/workers=(1|all)$|^scalability/agents/pattern=(star|mesh|hierarchy)/task=(medium|heavy)|growth/createAgents" +
+const leftOut = "-impl=naive|^scalability/agents/.*/agents=(1|10|20|50)/workers=(1|all)$" +
+  "|^scalability/agents/pattern=(star|mesh|hierarchy)/task=(medium|heavy)|growth/createAgents" +
   "|^memory/gc/agents=(10|50)/|^daa/campaign/agents=(10|20)";
 const engines = [
   ["simd", ["--no-liftoff", "--single-threaded", "--wasm-lazy-compilation"]],
