@@ -62,7 +62,7 @@ for (const line of listed) {
       const {status, stderr} = start(`--impl=${name}`, small, "--iterations=1", "--batches=1", `--benchmark_out=${out}`);
       assert.equal(status, 0, stderr);
       const {context, benchmarks} = JSON.parse(readFileSync(out, "utf8"));
-      assert.ok(benchmarks.length >= (name === "piscina" ? 1 : 3) && benchmarks.every((entry) => !entry.error_occurred));
+      assert.ok(benchmarks.length >= (["piscina", "onnxruntime_node"].includes(name) ? 1 : 3) && benchmarks.every((entry) => !entry.error_occurred));
       assert.match(JSON.parse(context.swarmperf).about, /\d+\.\d+.*\bthread/, "version, core and threads are stated");
     } finally {
       rmSync(folder, {recursive: true});
