@@ -32,7 +32,7 @@ struct RunOptions {
   std::string command;
 };
 
-// As for `ab`, a file is a benchmark executable, and a command line is timed as a whole.
+// `run` treats a file as a benchmark executable, and times a command line as a whole, just like `ab`.
 void take_command(RunOptions& options) {
   const std::string& command = options.command;
   if (command.empty()) return;
