@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <cstdlib>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
@@ -22,11 +21,6 @@ namespace {
 
 using namespace harness;
 namespace fs = std::filesystem;
-
-std::string job_variable(const char* name) {
-  const char* const value = std::getenv(name);
-  return value == nullptr ? "" : value;
-}
 
 // In a container, another user owns the checkout, and git doesn't even name its top folder until that's marked as safe.
 void trust_checkout() {
@@ -64,16 +58,16 @@ void fetch_submodules_of(const std::string& base) {
   if (!fs::exists(tree))
     git(fmt::format("worktree add --quiet --detach {} {}", harness::quoted(tree.string()), base), "");
   // GitHub's runners have no key for SSH.
-  const std::string server = job_variable("GITHUB_SERVER_URL");
+  const std::string server = ci_variable("GITHUB_SERVER_URL");
   const std::string rewrite =
       server.empty() ? "" : "-c " + harness::quoted("url." + server + "/.insteadOf=git@github.com:") + " ";
   if (fs::exists(tree)) git(rewrite + "submodule update --init --recursive", tree);
 }
 
 std::string repository_address() {
-  const std::string name = job_variable("GITHUB_REPOSITORY");
+  const std::string name = ci_variable("GITHUB_REPOSITORY");
   const std::string address =
-      name.empty() ? job_variable("CI_PROJECT_URL") : job_variable("GITHUB_SERVER_URL") + "/" + name;
+      name.empty() ? ci_variable("CI_PROJECT_URL") : ci_variable("GITHUB_SERVER_URL") + "/" + name;
   return address.starts_with("https://") ? address : "";
 }
 
@@ -90,7 +84,7 @@ void choose_ci_files(const std::string& folder, PairedOptions& options) {
   choose(files.junit, "junit.xml");
   choose(files.sarif, "result.sarif");
   choose(files.json, "result.json");
-  if (files.summary.empty()) files.summary = job_variable("GITHUB_STEP_SUMMARY");
+  if (files.summary.empty()) files.summary = ci_variable("GITHUB_STEP_SUMMARY");
 }
 
 void choose_ci_versions(PairedOptions& options, bool needs_base) {
@@ -117,7 +111,7 @@ void choose_ci_versions(PairedOptions& options, bool needs_base) {
 }
 
 void print_ci_annotations(const PairedOptions& options) {
-  if (job_variable("GITHUB_STEP_SUMMARY").empty() || is_stream(options.files.annotations)) return;
+  if (ci_variable("GITHUB_STEP_SUMMARY").empty() || is_stream(options.files.annotations)) return;
   std::fputs(whole_file(options.files.annotations).value_or("").c_str(), stderr);
 }
 

@@ -12,11 +12,6 @@
 namespace harness {
 namespace {
 
-std::string ci_variable(const char* name) {
-  const char* const value = std::getenv(name);
-  return value == nullptr ? "" : value;
-}
-
 // A verdict is still written after an interrupt, when git can't be started any more.
 std::string git_output_or_nothing(const std::string& arguments) {
   try {
@@ -37,6 +32,11 @@ std::string merge_queue_base() {
 }
 
 }  // namespace
+
+std::string ci_variable(const char* name) {
+  const char* const value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
 
 std::vector<std::string> ci_target_refs() {
   std::vector<std::string> refs = {merge_queue_base(), ci_variable("CI_MERGE_REQUEST_TARGET_BRANCH_SHA"),

@@ -8,6 +8,9 @@
 
 namespace harness {
 
+// Returns an environment variable of the job, or "" if it isn't set.
+std::string ci_variable(const char* name);
+
 // Returns what the change will be merged into, the most exact first: commits, and then full names of origin's branches.
 // In the pipeline of a fork, origin is the fork, whose copy of a branch may be old.
 std::vector<std::string> ci_target_refs();
