@@ -6,7 +6,7 @@ import {join} from "node:path";
 const staticImport = /^import \{([^}]*)\} from "\.\/([\w.]+)\.mjs";\n/gm;
 // JSDoc names a type as import("./file.mjs").Type, which loads nothing.
 const dynamicImport = /\b(?:import|URL)\((?:\/\*.*?\*\/ *)?"\.\/([\w.]+)\.mjs"(?!\)\.[A-Z])/g;
-const typeImport = /\bimport\("\.\/[\w.]+\.mjs"\)\.(?=[A-Z])/g;
+const typeImport = /\bimport\("\.\/[\w.]+\.m?js"\)\.(?=[A-Z])/g;
 const builtInImport = /^import \{([^}]*)\} from "(node:[\w/]+)";\n/gm;
 const declaration = /^export ((?:async )?function|class|const) (\w+)/gm;
 
@@ -60,7 +60,7 @@ export function joinedScripts(folder, roots, replaced = {}) {
       const text = read(name);
       for (const [, , next] of text.matchAll(staticImport)) addScript(next);
       for (const [, next] of text.matchAll(dynamicImport)) pending.push(next);
-      const body = rewriteImports(text).replace(typeImport, "");  // The package doesn't have those files.
+      const body = rewriteImports(text).replace(typeImport, "");  // The package lacks most of those files, and has its types in *.d.ts.
       assertJoinable(name, body);
       const names = [...text.matchAll(declaration)].map(([, , declared]) => declared);
       parts.set(name, name === root ? body : wrapped(name, body, names));

@@ -6,6 +6,7 @@ import {setFlagsFromString} from "node:v8";
 import {Worker} from "node:worker_threads";
 
 import {entry} from "./entry.mjs";
+import {watchMemory} from "./node_memory_watchdog.mjs";
 import {nodeTimers} from "./node_timers.mjs";
 
 /** @type {import("./entry.mjs").Platform["compile"]} */
@@ -51,7 +52,7 @@ function startWorker(createWorker, {onMessage, onUnreadable, onExit}) {
   return {
     post: (message, transfer) => worker.postMessage(message, transfer),
     stop: () => worker.terminate(),
-    watchMemory: async (flags, limit) => (await import("./node_memory_watchdog.mjs")).watchMemory(worker, flags, limit),
+    watchMemory: (flags, limit) => watchMemory(worker, flags, limit),
     kill(error) {
       reason = reason ?? error;
       worker.terminate();

@@ -51,8 +51,7 @@ test("the package is small, and includes the types and the license", {skip}, () 
   assert.ok(bytes < 2e6, `${bytes} bytes`);
   for (const name of ["LICENSE", "index.d.ts", "models.d.ts", "worker.d.ts"]) assert.ok(existsSync(join(installed, name)), name);
   const nodeOnlyFiles = readdirSync(installed).filter((name) => name.endsWith(".mjs") && / from "node:/.test(readFileSync(join(installed, name), "utf8")));
-  assert.deepEqual(nodeOnlyFiles, ["matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_memory_watchdog.mjs", "node_models.mjs", "node_worker.mjs"],
-    "what a browser loads imports nothing of Node");
+  assert.deepEqual(nodeOnlyFiles, ["matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_models.mjs", "node_worker.mjs"], "what a browser loads imports nothing of Node");
 });
 
 test("the README's esbuild instructions copy every file that a page loads by URL", {skip}, () => {
