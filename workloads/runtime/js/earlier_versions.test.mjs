@@ -12,14 +12,16 @@ import {skip} from "./fixture/package.mjs";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url)), folder = "workloads/runtime/js";
 const common = ["agents", "package", "page", "models", "lasting"];
+// This one isn't about the API: it knows which benchmarks npm_suite.mjs had at that commit. package.test.mjs checks today's.
+const knowsBenchmarks = /the benchmark of the package's defaults/;
 const versions = [
   {
     commit: "a20bcceb", names: common,
     // The first expects a cycle of asks, which no longer always forms, because agents ask each other directly (compat/README.md).
     // The other two aren't about the API: they know the message and the files of that commit's build script.
-    mayFail: /concurrent questions form a cycle|running package_npm by hand|without Emscripten, a git install/,
+    mayFail: [/concurrent questions form a cycle|running package_npm by hand|without Emscripten, a git install/, knowsBenchmarks],
   },
-  {commit: "1264f0a9", names: [...common, "agent_failures", "agent_messages", "agent_stress"]},
+  {commit: "1264f0a9", names: [...common, "agent_failures", "agent_messages", "agent_stress"], mayFail: [knowsBenchmarks]},
 ];
 
 for (const {commit, names, mayFail} of versions) {
@@ -36,7 +38,8 @@ for (const {commit, names, mayFail} of versions) {
     // With this variable, Node would report to our own test runner instead of printing.
     const env = {...process.env, NODE_TEST_CONTEXT: undefined};
     const {stdout, stderr} = spawnSync(process.execPath, ["--test", "--test-reporter=tap", ...files], {cwd: copy, env, encoding: "utf8", maxBuffer: 2 ** 26});
-    const failures = [...stdout.matchAll(/^ *not ok \d+ - (.*)\n(?: .*\n)*/gm)].filter(([, name]) => !mayFail?.test(name) && !name.endsWith(".test.mjs"));
+    const failures = [...stdout.matchAll(/^ *not ok \d+ - (.*)\n(?: .*\n)*/gm)]
+      .filter(([, name]) => !mayFail.some((known) => known.test(name)) && !name.endsWith(".test.mjs"));
     const crashes = [...stdout.matchAll(/^not ok \d+ - .*\.test\.mjs\n(?: .*\n)*/gm)].filter(([text]) => !text.includes("subtestsFailed"));
     assert.equal([...failures, ...crashes].map(([text]) => text).join(""), "");
     const count = (name) => Number(stdout.match(new RegExp(`^# ${name} (\\d+)`, "m"))?.[1]);
