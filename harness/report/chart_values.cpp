@@ -45,11 +45,22 @@ Budget query_for_series(const Budget& row, const Series& series, const std::stri
   return query;
 }
 
-// Returns the best value that the machine allows. `speedup` is our implementation's speed relative to the bound. It's
-// capped at 1, because the machine evidently allows whatever ours achieves.
-double chart_limit(const ChartValue& own, double speedup) {
-  const bool more_is_better = own.result.unit == "x" || with_direction(own.series).better == Better::more;
-  return more_is_better ? *own.result.value / speedup : *own.result.value * speedup;
+// In a chart of ratios, this asks for our speed relative to the bound, and in others for the bound's own value.
+Budget query_for_bound(const Budget& row, const Series& series) {
+  if (!row.versus.empty()) return query_for_series(row, series, row.bound);
+  const budget::Place bound = budget::arm_of({series.benchmark, series.impl, series.lane}, row.bound);
+  Budget query = query_for_series(row, series, "");
+  query.benchmark = bound.benchmark;
+  query.impl = bound.impl;
+  query.lane = bound.lane;
+  return query;
+}
+
+// Returns the best value that the machine allows, which is at least what ours achieves. `bound` answers that query.
+double chart_limit(const ChartValue& own, double bound) {
+  const double value = *own.result.value;
+  if (own.result.unit == "x") return value / std::min(bound, 1.0);
+  return with_direction(own.series).better == Better::more ? std::max(value, bound) : std::min(value, bound);
 }
 
 void keep_main_platforms(std::vector<ChartValue>& values, const std::map<std::string, std::size_t>& series_counts) {
@@ -86,7 +97,7 @@ std::vector<std::vector<ChartValue>> chart_values(const std::vector<budget::Char
       for (const Series& series : series_of_chart_row(row, stored)) {
         values[chart].push_back({.row = i, .series = series});
         queries.budgets.push_back(query_for_series(row, series, row.versus));
-        if (!row.bound.empty()) queries.budgets.push_back(query_for_series(row, series, row.bound));
+        if (!row.bound.empty()) queries.budgets.push_back(query_for_bound(row, series));
       }
     }
   }
@@ -102,8 +113,8 @@ std::vector<std::vector<ChartValue>> chart_values(const std::vector<budget::Char
           value.result.origins, [&](const Origin& origin) { return origin.session != card.session; });
       if (value.result.unit != "x") value.rounds = newest_run.pairs(value.series);
       if (charts[chart].rows[value.row].bound.empty()) continue;
-      const std::optional<double> speedup = card.budgets[next++].value;
-      if (value.result.value && speedup) value.limit = chart_limit(value, std::min(*speedup, 1.0));
+      const std::optional<double> bound = card.budgets[next++].value;
+      if (value.result.value && bound) value.limit = chart_limit(value, *bound);
     }
     std::erase_if(values[chart], [](const ChartValue& value) { return !value.result.value; });
     keep_main_platforms(values[chart], series_counts);

@@ -52,6 +52,7 @@ class PlanPage : public ::testing::Test {
       Launch launch;
       launch.round = i;
       launch.pairing = pairing_;
+      if (is_apart_) set_aside(launch, Aside::apart, "half of a ratio");
       launch.impl = impl;
       launch.lane = lane;
       launch.benchmarks = {benchmark};
@@ -76,8 +77,22 @@ class PlanPage : public ::testing::Test {
   std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/store.db", Access::write);
   std::int64_t session_ = 0;
   Pairing pairing_ = Pairing::solo;
+  bool is_apart_ = false;
   double drift_ = 1e-5;  // from one process to the next
 };
+
+TEST_F(PlanPage, TheLimitOfATimeIsTheBoundsOwnTime) {
+  measure("product", "own", 80e-3);
+  pairing_ = Pairing::alternate;
+  measure("product", "peak", 54e-3);
+  is_apart_ = true;
+  measure("product", "own", 120e-3);  // Next to other work, ours is slower, and the bound isn't.
+  const json page =
+      report(R"(chart = [{title = "a", bound = "impl=peak", rows = [{benchmark = "product"}]}])",
+             R"(target = [{id = "a", title = "a", target = "< 50 ms", benchmark = "product", bound = "impl=peak"}])");
+  EXPECT_THAT(page.dump(), HasSubstr("this machine allows 54.00 ms at best"));
+  EXPECT_THAT(page.dump(), HasSubstr("this machine allows 54.00 ms, as"));
+}
 
 TEST_F(PlanPage, DrawsALimitAndATargetAsMarksOnTheBar) {
   measure_ratio("dot", 2);

@@ -331,11 +331,15 @@ void add_bound(Measured& m, const Budget& b, const Newest& ours, const Sources& 
   const std::optional<Point> point = limit == nullptr ? std::nullopt : sources.newest(limit->id);
   const std::optional<Ratio> gain = point ? ratio_of({limit->series, *point}, ours, sources) : std::nullopt;
   if (!gain) return;
-  const double factor = std::max(1.0, gain->measured.value);
   const bool compares = !compared_with(b).empty();
+  // Pairs run next to other work, and our own value doesn't. Scaling it by their ratio could give an impossible time.
+  const double alone = stats::median(point->launches);
+  const bool more_is_better = harness::with_direction(ours.series).better == harness::Better::more;
+  const double factor = std::max(1.0, compares         ? gain->measured.value
+                                      : more_is_better ? alone / m.value
+                                                       : m.value / alone);
   Measured best;
-  best.value = compares || harness::with_direction(ours.series).better == harness::Better::more ? m.value * factor
-                                                                                                : m.value / factor;
+  best.value = compares || more_is_better ? m.value * factor : m.value / factor;
   m.bound = fmt::format("this machine allows {} at best, as {} shows",
                         compares ? fmt::format("{:.1f} times", best.value)
                                  : harness::with_unit(best.value, harness::shown_unit(ours.series)),
