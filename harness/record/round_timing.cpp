@@ -225,7 +225,9 @@ class RoundTiming {
   }
 
   std::vector<BenchmarkFailure> run() {
-    say("Measuring " + number_of(tasks_.size(), "benchmark"));
+    std::set<std::string> names;  // The summary also counts names, whatever their platforms.
+    for (const RoundTask& t : tasks_) names.insert(t.task.base.name);
+    say("Measuring " + number_of(names.size(), "benchmark"));
     take_usual_rounds();
     decide_targets();
     report_disturbances();

@@ -114,6 +114,11 @@ class SimulatedCores final : public SimulatedCore {
   SimulatedCore first_, second_;
 };
 
+struct LineRecorder : Listener {
+  std::vector<std::string> lines;
+  void say(const std::string& line) override { lines.push_back(line); }
+};
+
 class TimedInRounds : public testing::Test {
  protected:
   TimedInRounds() {
@@ -143,8 +148,7 @@ class TimedInRounds : public testing::Test {
     build.key = build.label = "here";
     OpenSession session(*store_, {SessionKind::run, std::nullopt, std::nullopt, build});
     SimulatedCores launcher(machine_);
-    Listener listener;
-    Tools tools{*store_, launcher, listener};
+    Tools tools{*store_, launcher, listener_};
     Random random(1);
     failures_ = time_in_rounds({tools, random, 1, session.id(), targets_.budgets, limit_s}, offered_,
                                needs_of(targets_.budgets, chart_rows_, offered_));
@@ -155,6 +159,7 @@ class TimedInRounds : public testing::Test {
   const TemporaryFolder folder_;
   const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/x.db", Access::write);
   SimulatedMachine machine_;
+  LineRecorder listener_;
   Arm simd_, scalar_;
   std::vector<Task> offered_;
   budget::Targets targets_;
@@ -206,6 +211,7 @@ TEST_F(TimedInRounds, OnlyTargetsNearTheirLimitGetMoreRounds) {
   EXPECT_EQ(machine_.launches["near naive node/simd"], 6U);
   EXPECT_EQ(machine_.launches["on naive node/simd"], 24U);
   EXPECT_EQ(machine_.launches["unused own node/simd"], 0U);
+  EXPECT_EQ(listener_.lines.front(), "Measuring 3 benchmarks") << "the summary doesn't count implementations, either";
 }
 
 TEST_F(TimedInRounds, ASlowValueFarFromItsLimitIsOnlyMeasuredTwice) {

@@ -67,10 +67,10 @@ class SoloTiming {
     calibrate_all();
     if (tasks_.empty()) return {failures_, left_out_};
     double round_s = 0;
-    std::set<Key> benchmarks;
+    std::set<std::string> benchmarks;  // The summary also counts names, whatever their platforms.
     for (const TimedTask& t : tasks_) {
       round_s += t.launch_s / double(t.turns);
-      benchmarks.insert(benchmark_of(t));
+      benchmarks.insert(t.task.base.name);
     }
     rounds_ = context_.launches > 0 ? context_.launches : usual_launches;
     if (context_.launches == 0 && context_.limit_s > 0) {
