@@ -289,8 +289,12 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
         const std::string others = !unconfirmed.empty() ? unconfirmed + ", "
                                    : doubts < total     ? "no slowdown was found, but "
                                                         : "";
+        // The table counts all unsure benchmarks, so the headline has to explain why its number is lower.
+        const std::size_t harmless =
+            names_of(verdicts, [](const Verdict& v) { return shown_as(v) == Shown::unsure; }).size() - doubts;
+        const std::string rest = harmless == 0 ? "" : fmt::format("; {} more can only be the same or faster", harmless);
         return {passed, others + benchmarks_are_text(doubts, total) + (is_noise ? " too noisy to judge" : " unsure") +
-                            caveats_text(verdicts)};
+                            caveats_text(verdicts) + rest};
       }
       const auto is_unchanged_or_removed = [](const Verdict& v) {
         return runs_unchanged_code(v) || shown_as(v) == Shown::missing;

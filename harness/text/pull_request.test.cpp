@@ -162,6 +162,10 @@ TEST(Headline, SaysWhatDecidesTheGate) {
        {verdict("same", "a"), verdict("unsure", "b", 0.045)},
        "Gate passed: no slowdown was found, but 1 of 2 benchmarks is too noisy to judge; it's at most 6 % slower"},
       {Result::passed,
+       {verdict("same", "a"), verdict("unsure", "b", 0.045), verdict("unsure", "c", -0.045)},
+       "Gate passed: no slowdown was found, but 1 of 3 benchmarks is too noisy to judge; it's at most 6 % slower; 1 "
+       "more can only be the same or faster"},
+      {Result::passed,
        {verdict("same", "a"), verdict("unsure", "b", std::log(0.25))},
        "Gate passed: none of 2 benchmarks is slower; b is 4.0 times as fast (not confirmed)"},
       {Result::unsure,
