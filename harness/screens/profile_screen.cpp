@@ -199,6 +199,7 @@ std::string as_text(const ProfileResult& s) {
   if (!lines.empty()) out += table({{"hottest line"}, {"of"}}, lines) + "\n";
   if (found.left_out > 0)
     out += fmt::format("{} below {:.0f} % left out\n", number_of(found.left_out, "function"), 100 * least_share);
+  if (s.launches.size() > 2) out += "each time is a median over processes, so the rows don't add up exactly\n";
   for (const Finding& f : s.findings) out += fmt::format("{}  {}\n", f.code, visible(f.text));
   out += fmt::format("to see the flame graph: swarmperf report --session {}\n", s.session.id);
   if (s.cause) {
