@@ -42,11 +42,11 @@ double allowance_s(bool can_fail, double spent_s, double left_s) {
   return can_fail ? std::max(left_s, share_s) : std::min(left_s, std::max(min_remark_s, share_s));
 }
 
-std::vector<Task> tasks_that_can_leak(std::span<const BenchmarkState> states, Launcher& launcher) {
+std::vector<Task> tasks_that_can_leak(std::span<const TimeState> states, Launcher& launcher) {
   std::vector<Task> tasks;
-  for (const BenchmarkState& state : states) {
+  for (const TimeState& state : states) {
     const Task& task = state.measured.task;
-    if (!state.is_control && !is_program(task) && !task.base.is_fresh_process && state.measured.failure.empty())
+    if (!is_program(task) && !task.base.is_fresh_process && state.measured.failure.empty())
       tasks.emplace_back(task).equal_calls = plan_equal_calls(state.measured, launcher);
   }
   return tasks;
@@ -94,7 +94,7 @@ MeasuredFigures measure_figures(const ComparisonInput& input, const MeasuredScop
   if (input.is_timed() && !timed.empty()) {  // Without tasks, there's no need for a self-check.
     TimeComparison times(context, limit, paired);
     times.calibrate(timed);
-    if (const BenchmarkState* slower = times.sweep_until_failure())
+    if (const PairedState* slower = times.sweep_until_failure())
       unless_interrupted(paired.interruption, [&] { times.profile_early(*slower); });
     times.settle_doubts();
     add_untimed(untimed, context, limit, paired);

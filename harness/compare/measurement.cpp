@@ -136,13 +136,13 @@ MeasuredComparison judge_rows(const ComparisonContext& context, const PlannedCom
           .is_unfinished = rows.signal.has_value()};
 }
 
-bool has_benchmark_pairs(const BenchmarkState& state) { return !state.is_control && !state.measured.pairs.empty(); }
+bool has_benchmark_pairs(const TimeState& state) { return !state.measured.pairs.empty(); }
 
-std::vector<Slowdown> slowdowns_among(const ComparisonResult& result, std::span<const BenchmarkState> states) {
+std::vector<Slowdown> slowdowns_among(const ComparisonResult& result, std::span<const TimeState> states) {
   std::vector<Slowdown> slowdowns;
   for (const Verdict& verdict : result.verdicts) {
     if (!needs_cause(verdict)) continue;
-    const auto state = std::ranges::find_if(states, [&](const BenchmarkState& s) {
+    const auto state = std::ranges::find_if(states, [&](const TimeState& s) {
       if (!has_benchmark_pairs(s) || !s.measured.failure.empty()) return false;
       const Series& series = primary_sample(s.measured.pairs.back()[1]).series;
       return series.lane == verdict.series.lane && series.impl == own_impl &&

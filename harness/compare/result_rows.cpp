@@ -46,7 +46,7 @@ void skip_empty_benchmarks(std::vector<gate::Evidence>& all, std::span<const Tas
   }
 }
 
-void add_row_of_time(const ComparisonContext& context, const ImpactAnalysis& impact, const BenchmarkState& state,
+void add_row_of_time(const ComparisonContext& context, const ImpactAnalysis& impact, const TimeState& state,
                      ResultRows& rows) {
   const PairedTask& measured = state.measured;
   gate::Evidence& evidence = rows.evidence.emplace_back(evidence_of(state));
@@ -70,11 +70,10 @@ ResultRows rows_of_figures(const ComparisonInput& input, const MeasuredScope& sc
     rows.evidence.insert(rows.evidence.end(), more.begin(), more.end());
   };
   add(paired.uncalibrated);
-  for (const BenchmarkState& state : paired.states) {
+  for (const TimeState& state : paired.states) {
     // If the time isn't requested, a benchmark only gets its row for having no pairs.
     const bool has_pairs = state.measured.failure.empty() && !state.measured.pairs.empty();
     const Task& task = state.measured.task;
-    if (state.is_control) continue;
     if (!has_pairs || (input.is_timed() && !skips_time(task, input.options))) {
       add_row_of_time(input.context, scope.impact, state, rows);
     } else if (input.is_timed() && !(input.judges(Metric::declared) && has_declared_metrics(task))) {
@@ -135,12 +134,14 @@ void check_versions(const ComparisonInput& input, std::span<const Task> measured
 }
 
 // Says what a pass doesn't cover. Searching for functions that no benchmark times may take `search_s`.
-void add_coverage(const ComparisonInput& input, const MeasuredScope& scope, std::span<const BenchmarkState> states,
+void add_coverage(const ComparisonInput& input, const MeasuredScope& scope, std::span<const TimeState> states,
                   std::span<const Verdict> verdicts, double search_s, ResultRows& rows) {
   const VersionPair& sides = input.context.sides;
   const bool has_slowdown = std::ranges::any_of(verdicts, [](auto& v) { return v.verdict == VerdictKind::slower; });
   if (scope.ungated && !has_slowdown) rows.notes.add(rows.coverage_notes.emplace_back(*scope.ungated));
-  if (const auto skipped = std::size_t(std::ranges::count_if(states, &BenchmarkState::skips_long_run)); skipped > 0) {
+  if (const auto skipped =
+          std::size_t(std::ranges::count_if(states, [](const TimeState& state) { return state.long_runs.is_skipped; }));
+      skipped > 0) {
     const Finding note = some_had_no_long_pair("", skipped, scope.tasks.size());
     rows.notes.add(note);
     if (std::ranges::none_of(verdicts, [](auto& v) { return shown_as(v) == Shown::slower; }))

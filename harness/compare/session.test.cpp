@@ -496,7 +496,7 @@ TEST_F(Sessions, StoreASlowdownFoundByAGateAsARegression) {
 
 TEST(SequentialTest, GivesUpOnANoisyServerOnlyAfter24Pairs) {
   Arm arm;
-  BenchmarkState state;
+  TimeState state;
   state.measured.task.base_arm = &arm;
   state.judged.judgement.call = gate::Call::unsure;
   const auto more_pairs_after = [&](std::size_t pairs) {

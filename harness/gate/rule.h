@@ -1,6 +1,6 @@
 // The rule of a comparison: a pure function from a figure's pairs so far to its next step. A figure is a benchmark's
-// time, or any other of its metrics. judge.h judges the numbers at each look, and compare/times/runner.h launches what
-// the rule asks for. docs/judging.md explains the rule in words.
+// time, or any other of its metrics. judge.h judges the numbers at each look, and compare/times/sampling.h launches
+// what the rule asks for. docs/judging.md explains the rule in words.
 #pragma once
 
 #include <cstddef>

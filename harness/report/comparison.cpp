@@ -10,7 +10,7 @@
 
 #include "harness/compare/edited_benchmarks.h"
 #include "harness/compare/times/control_session.h"
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 #include "harness/gate/contrast.h"
 #include "harness/model/figure.h"
 #include "harness/model/uncompared.h"

@@ -125,7 +125,7 @@ std::string as_markdown(const Study& study, const std::vector<Check>& checks, co
   text += fmt::format(
       R"(Seed {}; {} sessions of {} benchmarks per kind of noise, {} judgements per cell, {} intervals per coverage figure.
 
-The launches are simulated. The sessions are run by the code that `gate` runs (`harness/compare/times/runner.h`), on a clock of
+The launches are simulated. The sessions are run by the code that `gate` runs (`harness/compare/times/sampling.h`), on a clock of
 their own. Shares are per cent. A target is `met` or `missed` when the whole 99.9 % interval of the worst case lies on that
 side of it, `unsure` when more sessions would have to decide. Shares are judged per kind of noise with the spreads of 1, 2 and
 3 % taken together; the tables below hold each spread alone.

@@ -5,7 +5,7 @@
 #include <mutex>
 
 #include "harness/compare/times/long_runs.h"
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 #include "harness/validate/custom_rule_simulation.h"
 
 namespace validate {
@@ -49,18 +49,18 @@ class Simulation final : public Launcher {
     blank_.samples = {{Series{}, 1, {0}}};
   }
 
-  std::vector<BenchmarkState> subjects() const {
-    std::vector<BenchmarkState> subjects;
+  std::vector<TimeState> subjects() const {
+    std::vector<TimeState> subjects;
     for (const Arm& arm : arms_) {
       Task task;
       task.base_arm = task.head_arm = &arm;
       task.pairing = Pairing::twin;
       task.operation_s = 1e-6;
       task.measured_s = gate::thresholds.short_run_s;
-      subjects.push_back(
-          {.measured = {.task = task, .wanted = gate::looks.front().pairs, .pair_s = pair_s / double(cores_.size())}});
+      subjects.emplace_back(
+          PairedTask{.task = task, .wanted = gate::looks.front().pairs, .pair_s = pair_s / double(cores_.size())});
     }
-    plan_runs(subjects, 0);
+    plan_runs(pointers_to(subjects), 0);
     return subjects;
   }
 
@@ -139,17 +139,18 @@ std::array<Launch, 2> Core::pair(const Task& task, std::int64_t round, harness::
 std::vector<Outcome> simulate(std::span<const Benchmark> benchmarks, const SimulatedSession& session,
                               std::uint64_t seed) {
   Simulation simulation(benchmarks, session.cores, seed);
-  std::vector<BenchmarkState> subjects = simulation.subjects();
+  std::vector<TimeState> subjects = simulation.subjects();
   Policy policy{.tolerance = session.tolerance};
   if (!session.unsure_blocks) policy.fail_on = {Shown::slower, Shown::failed};
   Random random(seed + 1);
-  run_session(subjects, simulation, random, {.policy = policy, .time_limit_s = session.time_limit_s},
-              {.will_recheck = [&](std::span<BenchmarkState* const> suspects) {
-                for (const BenchmarkState* suspect : suspects) simulation.begin_recheck(suspect->measured.task);
-              }});
+  sample_until_decided(pointers_to(subjects), simulation, random,
+                       {.policy = policy, .time_limit_s = session.time_limit_s},
+                       {.will_recheck = [&](PairedStates suspects) {
+                         for (const PairedState* suspect : suspects) simulation.begin_recheck(suspect->measured.task);
+                       }});
   simulation.end_recheck();
   std::vector<Outcome> outcomes;
-  for (BenchmarkState& subject : subjects) {
+  for (TimeState& subject : subjects) {
     Outcome outcome{.first = subject.judged.judgement.call,
                     .verdict = gate::decide(evidence_of(subject), policy, today()),
                     .pairs = subject.measured.pairs.size(),
@@ -164,9 +165,9 @@ std::vector<Outcome> simulate(std::span<const Benchmark> benchmarks, const Simul
 
 Verdict simulate(const Benchmark& benchmark, const StoppingRule& rule, std::uint64_t seed) {
   Simulation simulation(std::span(&benchmark, 1), 1, seed);
-  std::vector<BenchmarkState> subjects = simulation.subjects();
+  std::vector<TimeState> subjects = simulation.subjects();
   Random random(seed + 1);
-  run_by_rule(subjects, simulation, random, rule, Deadline::max());
+  run_by_rule(pointers_to(subjects), simulation, random, rule, Deadline::max());
   return gate::decide(evidence_of(subjects[0]), {}, today());
 }
 

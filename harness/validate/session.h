@@ -1,5 +1,5 @@
 // Simulated sessions: benchmarks whose true change is known, through the session that gate runs
-// (compare/times/runner.h). Only the launcher is made up.
+// (compare/times/sampling.h). Only the launcher is made up.
 #pragma once
 
 #include <cstdint>

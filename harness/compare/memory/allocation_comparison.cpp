@@ -65,19 +65,19 @@ void require_countable_benchmark(std::span<const Task> tasks) {
   throw Error(Exit::usage, "allocations cannot be counted for any of the benchmarks: " + why, Setting::metrics);
 }
 
-std::vector<AllocationState> allocation_states(std::span<const BenchmarkState> timed, const Policy& policy) {
+std::vector<AllocationState> allocation_states(std::span<const TimeState> timed, const Policy& policy) {
   const bool needs_verdicts = has_metric(policy.metrics, Metric::allocations);
-  std::vector<const BenchmarkState*> runnable;
-  for (const BenchmarkState& state : timed) {
+  std::vector<const TimeState*> runnable;
+  for (const TimeState& state : timed) {
     const bool is_comparable =
         state.measured.pairs.empty() ? needs_verdicts && state.measured.failure.empty() : !evidence_of(state).obstacle;
-    if (!state.is_control && is_comparable) runnable.push_back(&state);
+    if (is_comparable) runnable.push_back(&state);
   }
   // Start with the benchmarks that may have become slower or faster, in case time runs out.
   std::stable_partition(runnable.begin(), runnable.end(),
-                        [](const BenchmarkState* state) { return state->judged.judgement.call != gate::Call::same; });
+                        [](const TimeState* state) { return state->judged.judgement.call != gate::Call::same; });
   std::vector<AllocationState> states;
-  for (const BenchmarkState* state : runnable) {
+  for (const TimeState* state : runnable) {
     const gate::Contrast times = state->measured.pairs.empty() ? gate::Contrast() : contrast_of(state->measured);
     const bool has_times = !times.head.empty() && times.series.kind == MetricKind::time;
     states.push_back({task_for_counting(state->measured.task, has_times ? stats::median(times.head) : 0)});

@@ -10,10 +10,10 @@
 namespace harness {
 
 struct AllocationInput {
-  std::span<const BenchmarkState> timed;  // used if time is a metric
-  std::span<const Task> selected;         // used otherwise
-  double timing_s = 0;                    // how long the timing step took
-  double left_s = 0;                      // seconds until the time limit
+  std::span<const TimeState> timed;  // used if time is a metric
+  std::span<const Task> selected;    // used otherwise
+  double timing_s = 0;               // how long the timing step took
+  double left_s = 0;                 // seconds until the time limit
 };
 
 struct AllocationResults {

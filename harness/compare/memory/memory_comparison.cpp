@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "harness/compare/times/paired_state.h"
 #include "harness/gate/peak_memory.h"
 
 namespace harness {
@@ -11,10 +12,10 @@ bool is_program(const Task& task) {
   return has_peak(task.base_arm->suite.kind) && has_peak(task.head_arm->suite.kind);
 }
 
-std::vector<gate::Evidence> judge_memory(std::span<const BenchmarkState> states, const Policy& policy) {
+std::vector<gate::Evidence> judge_memory(std::span<const TimeState> states, const Policy& policy) {
   std::vector<gate::Contrast> all;
-  for (const BenchmarkState& state : states) {
-    if (state.is_control || !state.measured.failure.empty()) continue;
+  for (const TimeState& state : states) {
+    if (!state.measured.failure.empty()) continue;
     gate::Contrast peaks;
     for (const auto& [base, head] : state.measured.pairs) {
       const std::optional<Sample> base_peak = gate::peak_of(base), head_peak = gate::peak_of(head);

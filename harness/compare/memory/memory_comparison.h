@@ -4,12 +4,18 @@
 #include <span>
 #include <vector>
 
-#include "harness/compare/times/runner.h"
+#include "harness/config/policy.h"
+#include "harness/gate/verdict.h"
+#include "harness/pairing/pairs.h"
 
 namespace harness {
 
+class TimeState;  // paired_state.h
+
 bool is_program(const Task& task);
 
-std::vector<gate::Evidence> judge_memory(std::span<const BenchmarkState> states, const Policy& policy);
+std::vector<gate::Evidence> judge_memory(std::span<const TimeState> states, const Policy& policy);
 
 }  // namespace harness
+
+#include "compat/names/memory_comparison.h"

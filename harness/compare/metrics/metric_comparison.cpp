@@ -9,7 +9,7 @@
 #include <tuple>
 
 #include "harness/compare/metrics/metric_declarations.h"
-#include "harness/compare/metrics/reported_metric.h"
+#include "harness/compare/metrics/shared_pairs.h"
 #include "harness/compare/times/long_runs.h"
 #include "harness/compare/times/overruled_slowdowns.h"
 #include "harness/model/notice.h"
@@ -35,14 +35,14 @@ bool is_covered_elsewhere(const Series& series) {
 }
 
 // Returns the metrics that the old version has reported in any run, under the benchmark's new name.
-std::vector<Series> metrics_of(const BenchmarkState& benchmark) {
+std::vector<Series> metrics_of(const TimeState& benchmark) {
   const PairedTask& measured = benchmark.measured;
-  if (benchmark.is_control || !measured.failure.empty() || measured.pairs.empty()) return {};
+  if (!measured.failure.empty() || measured.pairs.empty()) return {};
   // Each number of a whole program is a benchmark of its own.
   if (is_whole_program(measured.task.base_arm->suite.kind)) return {};
   std::vector<Series> metrics;
   std::set<std::string> names;
-  for (const auto* pair : all_pairs_of(benchmark)) {
+  for (const auto* pair : benchmark.all_pairs()) {
     for (const Sample& sample : (*pair)[0].samples) {
       if (is_covered_elsewhere(sample.series) || !names.insert(sample.series.metric).second) continue;
       metrics.emplace_back(sample.series).benchmark = primary_sample((*pair)[1]).series.benchmark;
@@ -71,30 +71,29 @@ PairedTask reduced_to(const ReportedMetric& metric, const PairedTask& paired) {
 }
 
 // Drops the metric's pairs so far, and changes the task of its next ones.
-void start_again(BenchmarkState& state, const std::function<void(Task&)>& change, bool keeps_pairs = false) {
-  for (Task* task : {&state.measured.task, &state.fresh.task, &state.long_pairs.task,
-                     state.usual_task ? &*state.usual_task : &state.measured.task}) {
+void start_again(MetricState& state, const std::function<void(Task&)>& change, bool keeps_pairs = false) {
+  for (Task* task : {&state.measured.task, &state.fresh.task, &state.long_runs.paired.task,
+                     state.plan.usual_task ? &*state.plan.usual_task : &state.measured.task}) {
     if (task->base_arm != nullptr) change(*task);
   }
   if (keeps_pairs) return;
   state.measured.pairs.clear();
   state.fresh = {};
-  if (state.long_pairs.task.is_long) require_long_pair(state);
+  if (state.long_runs.paired.task.is_long) require_long_pair(state);
 }
 
 // A metric begins with the pairs that the time has had, if their calls are equal. Without a launcher, no more follow.
-BenchmarkState state_of_metric(const BenchmarkState& benchmark, const ReportedMetric& metric, Launcher* launcher) {
-  BenchmarkState state{.measured = reduced_to(metric, benchmark.measured),
-                       .fresh = reduced_to(metric, benchmark.fresh),
-                       .usual_task = benchmark.usual_task,
-                       .long_pairs = reduced_to(metric, benchmark.long_pairs),
-                       .needs_long_run = benchmark.needs_long_run,
-                       .isolates_long_run = true,
-                       .has_quieter_pairs = benchmark.has_quieter_pairs,
-                       .skips_long_run = benchmark.skips_long_run,
-                       .has_long_runs_in_turn = benchmark.has_long_runs_in_turn,
-                       .metric = std::make_shared<const ReportedMetric>(metric)};
-  if (state.usual_task) state.usual_task->grouping = Grouping::never;
+MetricState state_of_metric(const TimeState& benchmark, const ReportedMetric& metric, Launcher* launcher) {
+  MetricState state(metric);
+  state.measured = reduced_to(metric, benchmark.measured);
+  state.fresh = reduced_to(metric, benchmark.fresh);
+  state.plan = {.usual_task = benchmark.plan.usual_task, .has_quieter_pairs = benchmark.plan.has_quieter_pairs};
+  state.long_runs = {.paired = reduced_to(metric, benchmark.long_runs.paired),
+                     .is_needed = benchmark.long_runs.is_needed,
+                     .is_skipped = benchmark.long_runs.is_skipped,
+                     .is_isolated = true,
+                     .is_in_turn = benchmark.long_runs.is_in_turn};
+  if (state.plan.usual_task) state.plan.usual_task->grouping = Grouping::never;
   const auto equal_calls = launcher != nullptr ? plan_equal_calls(benchmark.measured, *launcher) : std::nullopt;
   const bool can_fail = metric.is_gated && launcher != nullptr;
   start_again(
@@ -107,19 +106,19 @@ BenchmarkState state_of_metric(const BenchmarkState& benchmark, const ReportedMe
       task.pairing = best_pairing(task);
     });
   }
-  if (state.long_pairs.task.is_long && (metric.depends_on_length || metric.needs_more_calls)) {
+  if (state.long_runs.paired.task.is_long && (metric.depends_on_length || metric.needs_more_calls)) {
     switch_to_long_runs(state, {});
-    state.long_run_note = metric.needs_more_calls ? "judged by long runs, because short ones have too few calls for it"
-                                                  : "judged by long runs, because it depends on a run's length";
+    state.long_runs.note = metric.needs_more_calls ? "judged by long runs, because short ones have too few calls for it"
+                                                   : "judged by long runs, because it depends on a run's length";
   }
   return state;
 }
 
 // Says what was assumed if the tool made more calls in one version. Returns whether those could explain a change, which
 // then has no verdict.
-bool allow_for_unequal_calls(const BenchmarkState& state, gate::Evidence& row) {
+bool allow_for_unequal_calls(const MetricState& state, gate::Evidence& row) {
   constexpr double max_calls_difference = 0.1;  // A tool that only takes a time may miss by this much.
-  const ReportedMetric& metric = *state.metric;
+  const ReportedMetric& metric = state.metric;
   if (row.obstacle || metric.is_level) return false;
   std::vector<double> ratios;
   for (const auto& [base, head] : state.measured.pairs)
@@ -144,10 +143,12 @@ bool allow_for_unequal_calls(const BenchmarkState& state, gate::Evidence& row) {
   return true;
 }
 
-void measure_metrics(std::span<BenchmarkState> metrics, const ComparisonContext& context, double limit_s) {
+void measure_metrics(std::span<MetricState> metrics, const ComparisonContext& context, double limit_s) {
   Tools& tools = context.tools;
-  SessionRule rule = session_rule(context);
+  SamplingRule rule = session_rule(context);
   rule.time_limit_s = limit_s;
+  SharedPairs shared(metrics, tools.launcher, context.random);
+  rule.take_pairs = std::bind_front(&SharedPairs::take, &shared);
   const PairEvent store_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double) {
     std::array stored = {pair[0], pair[1]};
     for (Launch& launch : stored) {
@@ -157,11 +158,11 @@ void measure_metrics(std::span<BenchmarkState> metrics, const ComparisonContext&
     // The session's estimate would count a shared pair once for each metric.
     tools.listener.show(done, HUGE_VAL, "metrics of " + task.name());
   };
-  const auto announce = [&](std::span<BenchmarkState* const> suspects) {
+  const auto announce = [&](PairedStates suspects) {
     announce_step(tools.listener, fmt::format("measuring {} again", number_of(suspects.size(), "metric")));
   };
-  run_session(metrics, tools.launcher, context.random, rule,
-              {.looked = store_pair, .rechecked = store_pair, .will_recheck = announce});
+  sample_until_decided(pointers_to(metrics), tools.launcher, context.random, rule,
+                       {.looked = store_pair, .rechecked = store_pair, .will_recheck = announce});
 }
 
 Finding metric_remark(const Verdict& verdict) {
@@ -179,7 +180,7 @@ Finding metric_remark(const Verdict& verdict) {
 }
 
 // A metric that doesn't fail the gate gets little time, but what all of its pairs show is still worth a remark.
-bool is_worth_remark(const Verdict& verdict, const BenchmarkState& state) {
+bool is_worth_remark(const Verdict& verdict, const MetricState& state) {
   if (verdict.verdict != VerdictKind::unsure)
     return verdict.verdict == VerdictKind::slower || verdict.verdict == VerdictKind::faster;
   const std::vector<double>& differences = state.judged.differences;
@@ -187,14 +188,14 @@ bool is_worth_remark(const Verdict& verdict, const BenchmarkState& state) {
          gate::all_show_change(differences, state.judged.tolerance);
 }
 
-std::optional<Finding> too_few_calls(const BenchmarkState& state) {
+std::optional<Finding> too_few_calls(const MetricState& state) {
   const PairedTask& measured = state.measured;
-  const double needed = calls_for_percentile(measured.task.base, state.metric->series.metric);
+  const double needed = calls_for_percentile(measured.task.base, state.metric.series.metric);
   if (measured.pairs.empty()) return std::nullopt;
   const auto& [base, head] = measured.pairs.back();
   const std::int64_t calls = std::min(base.samples[0].iterations, head.samples[0].iterations);
   if (double(calls) >= needed) return std::nullopt;
-  return metric_warning(state.metric->series,
+  return metric_warning(state.metric.series,
                         fmt::format("a run had only {}, but this percentile needs {} calls, so it may miss slow ones; "
                                     "raise long_run in its [[suite]]",
                                     number_of(std::size_t(calls), "iteration"), needed));
@@ -205,11 +206,11 @@ bool is_same_metric(const Series& a, const Series& b) {
 }
 
 // Adds a row for each gated metric, and findings for the others. A slowdown replaces its metric's row in `edits`.
-void add_metric_results(std::span<const BenchmarkState> metrics, const Policy& policy,
-                        std::vector<gate::Evidence>& edits, MetricResults& results) {
+void add_metric_results(std::span<const MetricState> metrics, const Policy& policy, std::vector<gate::Evidence>& edits,
+                        MetricResults& results) {
   std::set<std::pair<const Arm*, std::string>> failed;
-  for (const BenchmarkState& state : metrics) {
-    const ReportedMetric& metric = *state.metric;
+  for (const MetricState& state : metrics) {
+    const ReportedMetric& metric = state.metric;
     gate::Evidence evidence = gate::in_own_units(evidence_of(state), metric.scale, metric.series);
     const bool is_explained = allow_for_unequal_calls(state, evidence);
     const Verdict verdict = gate::decide(evidence, policy, today());
@@ -219,7 +220,7 @@ void add_metric_results(std::span<const BenchmarkState> metrics, const Policy& p
       if (failed.emplace(state.measured.task.head_arm, state.name()).second) results.evidence.push_back(evidence);
     } else if (!metric.is_gated) {
       if (!is_explained && is_worth_remark(verdict, state)) results.findings.push_back(metric_remark(verdict));
-    } else if (verdict.verdict == VerdictKind::unsure && is_rarely_reported(state)) {
+    } else if (verdict.verdict == VerdictKind::unsure && state.is_rarely_reported()) {
       results.findings.push_back(metric_warning(metric.series, "most runs don't report it, so it isn't judged"));
     } else if (edit == edits.end() || verdict.verdict == VerdictKind::slower) {
       if (edit != edits.end()) {
@@ -234,13 +235,13 @@ void add_metric_results(std::span<const BenchmarkState> metrics, const Policy& p
 
 }  // namespace
 
-MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<const Task> selected,
+MetricResults compare_metrics(std::span<const TimeState> states, std::span<const Task> selected,
                               const ComparisonContext& context, double limit_s,
                               const std::function<bool(const Series&)>& skips_metric) {
   const std::string& only = context.request.metric_name;
   std::vector<gate::Evidence> edits = edited_metrics(selected);
-  std::vector<BenchmarkState> metrics;
-  for (const BenchmarkState& benchmark : states) {
+  std::vector<MetricState> metrics;
+  for (const TimeState& benchmark : states) {
     for (const Series& series : metrics_of(benchmark)) {
       if ((!only.empty() && series.metric != only) || (skips_metric && skips_metric(series))) continue;
       const auto is_its_row = [&](const gate::Evidence& row) { return is_same_metric(row.contrast.series, series); };
@@ -253,7 +254,7 @@ MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<
   }
   if (!metrics.empty()) measure_metrics(metrics, context, limit_s);
 
-  MetricResults results{{}, find_overruled_slowdowns(metrics)};
+  MetricResults results{{}, find_overruled_slowdowns(pointers_to(metrics))};
   add_metric_results(metrics, context.policy, edits, results);
   if (!context.request.pair.empty() || !only.empty()) return results;
   for (gate::Evidence& edit : edits) {
@@ -267,15 +268,15 @@ MetricResults compare_metrics(std::span<const BenchmarkState> states, std::span<
   return results;
 }
 
-std::vector<gate::Evidence> estimate_metrics(std::span<const BenchmarkState> states, const Policy& policy) {
+std::vector<gate::Evidence> estimate_metrics(std::span<const TimeState> states, const Policy& policy) {
   std::vector<gate::Evidence> rows;
-  for (const BenchmarkState& benchmark : states) {
+  for (const TimeState& benchmark : states) {
     for (const Series& series : metrics_of(benchmark)) {
       const std::optional<ReportedMetric> metric = examine_metric(benchmark, series, policy);
       if (!metric || !metric->is_gated) continue;
-      BenchmarkState state = state_of_metric(benchmark, *metric, nullptr);
+      MetricState state = state_of_metric(benchmark, *metric, nullptr);
       if (state.measured.pairs.empty()) continue;
-      state.needs_long_run = false;
+      state.long_runs.is_needed = false;
       state.judged = gate::judge(contrast_of(state.measured), gate::Tolerance(metric->scale.tolerance, true), true);
       rows.push_back(gate::in_own_units(evidence_of(state), metric->scale, metric->series));
     }

@@ -47,9 +47,9 @@ void add_metric_edits(const std::vector<MetricInfo>& base, const std::vector<Met
 }
 
 // Returns a sample of each metric that one version of the benchmark has reported in any run.
-std::map<std::string, const Sample*> reported_by(const BenchmarkState& state, std::size_t side) {
+std::map<std::string, const Sample*> reported_by(const TimeState& state, std::size_t side) {
   std::map<std::string, const Sample*> samples;
-  for (const auto* pair : all_pairs_of(state)) {
+  for (const auto* pair : state.all_pairs()) {
     for (const Sample& sample : (*pair)[side].samples) {
       if (!sample.values.empty()) samples.try_emplace(sample.series.metric, &sample);
     }
@@ -80,15 +80,15 @@ gate::Evidence dropped_metric(const Series& series) {
   return {.contrast = {series, {}, {}}, .obstacle = gate::Obstacle{VerdictKind::missing, dropped_metric_note}};
 }
 
-std::vector<Finding> find_unmatched_declarations(std::span<const BenchmarkState> states) {
+std::vector<Finding> find_unmatched_declarations(std::span<const TimeState> states) {
   struct DeclaringSuite {
     std::set<std::string> unreported;
     std::set<std::string> unmeasured;  // These benchmarks might report the metric.
   };
   std::map<std::string, DeclaringSuite> suites;
   std::vector<Finding> findings;
-  for (const BenchmarkState& state : states) {
-    if (state.is_control || !state.measured.failure.empty() || state.measured.pairs.empty()) continue;
+  for (const TimeState& state : states) {
+    if (!state.measured.failure.empty() || state.measured.pairs.empty()) continue;
     const Task& task = state.measured.task;
     const auto [entry, is_new] = suites.try_emplace(task.head_arm->suite.name);
     DeclaringSuite& suite = entry->second;

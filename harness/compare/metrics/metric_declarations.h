@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 
 namespace harness {
 
@@ -16,7 +16,7 @@ std::vector<gate::Evidence> edited_metrics(std::span<const Task> tasks);
 gate::Evidence dropped_metric(const Series& series);
 
 // Names the declared metrics that no benchmark reports, and those that only the new version reports.
-std::vector<Finding> find_unmatched_declarations(std::span<const BenchmarkState> states);
+std::vector<Finding> find_unmatched_declarations(std::span<const TimeState> states);
 
 // Names the metrics that an override gives a minimum in a unit that isn't theirs.
 std::vector<Finding> find_unfit_minimums(const Policy& policy, std::span<const Verdict> verdicts);

@@ -84,18 +84,9 @@ std::optional<std::array<Launch, 2>> ReportedMetric::reduce(const std::array<Lau
   return reduced;
 }
 
-std::vector<const std::array<Launch, 2>*> all_pairs_of(const BenchmarkState& benchmark) {
-  std::vector<const std::array<Launch, 2>*> all;
-  for (const PairedTask* task : {&benchmark.measured, &benchmark.long_pairs, &benchmark.fresh, &benchmark.replaced}) {
-    for (const auto& pair : task->pairs) all.push_back(&pair);
-  }
-  return all;
-}
-
-std::optional<ReportedMetric> examine_metric(const BenchmarkState& benchmark, const Series& series,
-                                             const Policy& policy) {
+std::optional<ReportedMetric> examine_metric(const TimeState& benchmark, const Series& series, const Policy& policy) {
   std::array<MetricReadings, 2> sides;
-  for (const auto* pair : all_pairs_of(benchmark)) {
+  for (const auto* pair : benchmark.all_pairs()) {
     const auto base = read_metric((*pair)[0], series), head = read_metric((*pair)[1], series);
     if (!base || !head) continue;
     sides[0].push_back(*base);

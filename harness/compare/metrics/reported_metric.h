@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/paired_state.h"
 #include "harness/gate/figure_scale.h"
 
 namespace harness {
@@ -29,22 +29,13 @@ struct ReportedMetric {
   std::optional<std::array<Launch, 2>> reduce(const std::array<Launch, 2>& pair) const;
 };
 
-// Returns all pairs that the benchmark has had, of any length.
-std::vector<const std::array<Launch, 2>*> all_pairs_of(const BenchmarkState& benchmark);
-
 // Finds out from the benchmark's pairs how the metric behaves. Returns nothing if no pair has it in both versions.
-std::optional<ReportedMetric> examine_metric(const BenchmarkState& benchmark, const Series& series,
-                                             const Policy& policy);
+std::optional<ReportedMetric> examine_metric(const TimeState& benchmark, const Series& series, const Policy& policy);
 
 // Returns the fewest calls that a percentile such as "p99-ns" needs, which is 100 there. It's 0 for other metrics, and
 // for those that the benchmark declares itself, because such a benchmark may take many samples in each iteration.
 double calls_for_percentile(const Benchmark& benchmark, const std::string& metric);
 // With just the fewest calls, a percentile is the slowest call of the run, so runs aim at this multiple.
 inline constexpr double percentile_call_factor = 2;
-
-// Whether a metric's state has met so many pairs without its value that it should stop asking for more.
-inline bool is_rarely_reported(const BenchmarkState& metric) {
-  return metric.pairs_without_metric > gate::looks.front().pairs + metric.measured.pairs.size();
-}
 
 }  // namespace harness

@@ -3,9 +3,13 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/compare/metrics/reported_metric.h"
-
 namespace harness {
+
+SharedPairs::SharedPairs(std::span<MetricState> metrics, Launcher& launcher, Random& random)
+    : launcher_(launcher), random_(random) {
+  for (MetricState& state : metrics)
+    owners_[&state.measured] = owners_[&state.fresh] = owners_[&state.long_runs.paired] = &state;
+}
 
 SharedPairs::Pool& SharedPairs::pool_of(const PairedTask& paired) {
   const Task& task = paired.task;
@@ -14,13 +18,14 @@ SharedPairs::Pool& SharedPairs::pool_of(const PairedTask& paired) {
   return entry->second;
 }
 
-void SharedPairs::hand_out(PairedTask& task, BenchmarkState& metric) {
+void SharedPairs::hand_out(PairedTask& task) {
+  MetricState& state = *owners_.at(&task);
   Pool& pool = pool_of(task);
   const PairedTask& launched = pool.launched;
-  for (std::size_t& used = pool.used[&metric]; task.pairs.size() < task.wanted && used < launched.pairs.size();) {
-    auto pair = metric.metric->reduce(launched.pairs[used++]);
+  for (std::size_t& used = pool.used[&state]; task.pairs.size() < task.wanted && used < launched.pairs.size();) {
+    auto pair = state.metric.reduce(launched.pairs[used++]);
     if (pair) task.pairs.push_back(std::move(*pair));
-    metric.pairs_without_metric += !pair;
+    state.pairs_without_metric += !pair;
   }
   std::tie(task.pair_s, task.together, task.cores) = std::tie(launched.pair_s, launched.together, launched.cores);
   if (task.pairs.size() >= task.wanted || launched.failure.empty()) return;
@@ -28,31 +33,25 @@ void SharedPairs::hand_out(PairedTask& task, BenchmarkState& metric) {
       std::tie(launched.failure, launched.base_failure, launched.common_failure, launched.may_have_collided);
 }
 
-bool SharedPairs::take(std::span<PairedTask* const> tasks, const Owners& owners, Launcher& launcher, Random& random,
-                       Deadline deadline, const OnPair& on_pair) {
+bool SharedPairs::take(std::span<PairedTask* const> tasks, Deadline deadline, const OnPair& on_pair) {
   std::vector<PairedTask*> to_launch;
   std::map<const PairedTask*, PairedTask*> launched_for;
   for (PairedTask* task : tasks) {
-    BenchmarkState& owner = *owners.at(task);
-    PairedTask& launched = owner.metric ? pool_of(*task).launched : *task;
-    if (owner.metric) {
-      hand_out(*task, owner);
-      if (task->pairs.size() >= task->wanted) continue;
-      // A metric may have asked for quieter pairs, but a collision overrules that.
-      if (launched.task.turns_for != NoSharingReason::collision) launched.task = task->task;
-      launched.wanted = std::max(launched.wanted, launched.pairs.size() + task->wanted - task->pairs.size());
-      launched.tolerates_crashes = task->tolerates_crashes;
-      launched.crashes[0] = std::max(launched.crashes[0], task->crashes[0]);
-    }
+    PairedTask& launched = pool_of(*task).launched;
+    hand_out(*task);
+    if (task->pairs.size() >= task->wanted) continue;
+    // A metric may have asked for quieter pairs, but a collision overrules that.
+    if (launched.task.turns_for != NoSharingReason::collision) launched.task = task->task;
+    launched.wanted = std::max(launched.wanted, launched.pairs.size() + task->wanted - task->pairs.size());
+    launched.tolerates_crashes = task->tolerates_crashes;
+    launched.crashes[0] = std::max(launched.crashes[0], task->crashes[0]);
     if (launched_for.try_emplace(&launched, task).second) to_launch.push_back(&launched);
   }
   const auto report = [&](PairedTask& launched, std::span<const Launch> pair) {
     on_pair(*launched_for.at(&launched), pair);
   };
-  const bool is_in_time = take_pairs(to_launch, launcher, random, deadline, report);
-  for (PairedTask* task : tasks) {
-    if (owners.at(task)->metric) hand_out(*task, *owners.at(task));
-  }
+  const bool is_in_time = take_pairs(to_launch, launcher_, random_, deadline, report);
+  for (PairedTask* task : tasks) hand_out(*task);
   for (PairedTask* launched : to_launch) launched->wanted = launched->pairs.size();
   return is_in_time;
 }

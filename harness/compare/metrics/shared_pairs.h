@@ -7,28 +7,30 @@
 #include <string>
 #include <tuple>
 
-#include "harness/compare/times/runner.h"
+#include "harness/compare/metrics/metric_state.h"
 
 namespace harness {
 
 class SharedPairs {
  public:
-  using Owners = std::map<const PairedTask*, BenchmarkState*>;
+  SharedPairs(std::span<MetricState> metrics, Launcher& launcher, Random& random);
 
   // Works like take_pairs(). `on_pair` gets each launched pair once, with all its samples, and a task that wanted it.
-  bool take(std::span<PairedTask* const> tasks, const Owners& owners, Launcher& launcher, Random& random,
-            Deadline deadline, const OnPair& on_pair);
+  bool take(std::span<PairedTask* const> tasks, Deadline deadline, const OnPair& on_pair);
 
  private:
   // The pairs of one benchmark that were launched in the same way.
   struct Pool {
     PairedTask launched;
-    std::map<const BenchmarkState*, std::size_t> used = {};  // how many of them each metric has had
+    std::map<const MetricState*, std::size_t> used = {};  // how many of them each metric has had
   };
 
   Pool& pool_of(const PairedTask& task);
-  void hand_out(PairedTask& task, BenchmarkState& metric);
+  void hand_out(PairedTask& task);
 
+  Launcher& launcher_;
+  Random& random_;
+  std::map<const PairedTask*, MetricState*> owners_;
   std::map<std::tuple<const Arm*, std::string, bool, Pairing>, Pool> pools_;
 };
 

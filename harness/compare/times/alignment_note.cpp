@@ -49,7 +49,7 @@ double spread_of_alignments(const PairedTask& task, bool is_head) {
 
 }  // namespace
 
-std::optional<Finding> alignment_note(const BenchmarkState& state, const std::vector<std::string>& changed_functions) {
+std::optional<Finding> alignment_note(const TimeState& state, const std::vector<std::string>& changed_functions) {
   const Task& task = state.measured.task;
   // In suites with random alignment, such as Go's, layout numbers are unrelated to alignment.
   if (has_random_alignment(task.base_arm->suite.kind)) return std::nullopt;

@@ -15,7 +15,7 @@ using Times = std::array<double, 4>;
 template <class TimesOf>
 std::string alignment_note_of(std::int64_t parts, const TimesOf& times_of) {
   const Arm arm;
-  BenchmarkState state;
+  TimeState state;
   state.measured.task.base_arm = &arm;
   state.measured.task.parts = parts;
   for (std::size_t i = 0; i < 16; ++i) {

@@ -84,13 +84,16 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
       const double launch_s = pair_s(task, calibration) * double(cores_of(task)) / 2;
       results.diagnostics.add(notice(task.base.name, duration_text(launch_s), with_unit(task.measured_s, "s")));
     }
-    results.states.push_back({.measured = {.task = task,
-                                           .wanted = first_look_of(task),
-                                           .base_failure = are_controls ? "" : failure,
-                                           .pair_s = pair_s(task, calibration),
-                                           .together = group_size,
-                                           .cores = cores_of(task)},
-                              .is_control = are_controls});
+    PairedTask paired{.task = task,
+                      .wanted = first_look_of(task),
+                      .pair_s = pair_s(task, calibration),
+                      .together = group_size,
+                      .cores = cores_of(task)};
+    if (are_controls) {
+      results.self_checks.emplace_back(std::move(paired));
+    } else {
+      results.states.emplace_back(std::move(paired)).measured.base_failure = failure;
+    }
   };
   for (Task& task : tasks) task.compares_clocks = !are_controls && may_need_real_time(task);
   const std::vector<std::vector<std::size_t>> groups = groups_of(tasks, std::identity());
@@ -144,8 +147,8 @@ PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tool
   return calibrate_tasks(std::move(tasks), false, limit_s, tools, random);
 }
 
-PairedResults calibrate_self_checks(std::vector<Task> tasks, Tools& tools, Random& random) {
-  return calibrate_tasks(std::move(tasks), true, std::numeric_limits<double>::infinity(), tools, random);
+std::vector<SelfCheckState> calibrate_self_checks(std::vector<Task> tasks, Tools& tools, Random& random) {
+  return calibrate_tasks(std::move(tasks), true, std::numeric_limits<double>::infinity(), tools, random).self_checks;
 }
 
 }  // namespace harness

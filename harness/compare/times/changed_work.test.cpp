@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 
 namespace harness {
 namespace {
@@ -18,7 +18,7 @@ Launch launch(double time_s, double items) {
 }
 
 TEST(SessionWithChangedWork, ScalesTimesToTheOldAmount) {
-  BenchmarkState state;
+  TimeState state;
   for (int i = 0; i < 8; ++i) state.measured.pairs.push_back({launch(1e-6, 10), launch(1.9e-6, 20)});
   const gate::Contrast contrast = contrast_of(state.measured);
   EXPECT_NEAR(contrast.head[0] / contrast.base[0], 0.95, 1e-9);
@@ -27,7 +27,7 @@ TEST(SessionWithChangedWork, ScalesTimesToTheOldAmount) {
 }
 
 TEST(SessionWithChangedWork, KeepsTheTimesOfABenchmarkThatWasNotEdited) {
-  BenchmarkState state;
+  TimeState state;
   state.measured.task.has_equal_files = true;
   for (int i = 0; i < 8; ++i) state.measured.pairs.push_back({launch(1e-6, 10), launch(2e-6, 20)});
   const gate::Contrast contrast = contrast_of(state.measured);

@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t min_unused_recorded_pairs = 8;
 
 // Returns the recorded pairs that follow the first look at which a session would have stopped to confirm a change.
-std::vector<std::array<Launch, 2>> unused_recorded_pairs(const BenchmarkState& state) {
+std::vector<std::array<Launch, 2>> unused_recorded_pairs(const PairedState& state) {
   const gate::Judged& overall = state.judged;
   const double slack = gate::slack(contrast_of(state.measured));
   const auto& pairs = state.measured.pairs;
@@ -31,9 +31,9 @@ std::vector<std::array<Launch, 2>> unused_recorded_pairs(const BenchmarkState& s
   return {};
 }
 
-std::vector<gate::Settled> settled_by_new_pairs(std::span<BenchmarkState* const> suspects) {
+std::vector<gate::Settled> settled_by_new_pairs(PairedStates suspects) {
   std::vector<gate::Suspect> inputs;
-  for (const BenchmarkState* suspect : suspects) {
+  for (const PairedState* suspect : suspects) {
     inputs.push_back({suspect->judged, {}, 0});
     const gate::Contrast contrast = contrast_of(suspect->fresh);
     if (contrast.base.empty()) continue;
@@ -43,7 +43,7 @@ std::vector<gate::Settled> settled_by_new_pairs(std::span<BenchmarkState* const>
   return gate::settle(inputs);
 }
 
-void store_confirmation(BenchmarkState& suspect, const gate::Settled& settled, const SessionRule& rule,
+void store_confirmation(PairedState& suspect, const gate::Settled& settled, const SamplingRule& rule,
                         bool is_recorded) {
   const PairedTask& fresh = suspect.fresh;
   gate::ConfirmationResult& recheck = suspect.recheck.emplace(
@@ -61,17 +61,17 @@ void store_confirmation(BenchmarkState& suspect, const gate::Settled& settled, c
 
 }  // namespace
 
-std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states) {
-  std::vector<BenchmarkState*> found;
-  for (BenchmarkState& state : states) {
-    const bool is_measured = state.measured.failure.empty() && !state.measured.pairs.empty();
-    if (state.is_control || !is_measured || state.recheck || !state.long_run_contradiction.empty()) continue;
-    if (gate::needs_confirmation(state.judged)) found.push_back(&state);
+std::vector<PairedState*> suspects_among(PairedStates states) {
+  std::vector<PairedState*> found;
+  for (PairedState* state : states) {
+    const bool is_measured = state->measured.failure.empty() && !state->measured.pairs.empty();
+    if (state->is_self_check() || !is_measured || state->recheck || !state->long_runs.contradiction.empty()) continue;
+    if (gate::needs_confirmation(state->judged)) found.push_back(state);
   }
   return found;
 }
 
-void prepare_new_pairs(BenchmarkState& suspect) {
+void prepare_new_pairs(PairedState& suspect) {
   const PairedTask& measured = suspect.measured;
   if (!suspect.fresh.pairs.empty() || !suspect.fresh.failure.empty()) return;
   suspect.fresh = {.task = measured.task,
@@ -81,13 +81,12 @@ void prepare_new_pairs(BenchmarkState& suspect) {
                    .pace = measured.pace};
 }
 
-std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> suspects, const SessionRule& rule,
-                                           double left_s) {
+std::vector<std::size_t> plan_confirmation(PairedStates suspects, const SamplingRule& rule, double left_s) {
   std::vector<gate::Judged> judged;
-  for (const BenchmarkState* suspect : suspects) judged.push_back(suspect->judged);
+  for (const PairedState* suspect : suspects) judged.push_back(suspect->judged);
   std::vector<double> pair_s(suspects.size());
   for (const auto& group :
-       groups_of(suspects, [](const BenchmarkState* each) -> const Task& { return each->fresh.task; })) {
+       groups_of(suspects, [](const PairedState* each) -> const Task& { return each->fresh.task; })) {
     for (const std::size_t i : group) {
       PairedTask& fresh = suspects[i]->fresh;
       fresh.together = group.size();
@@ -95,16 +94,17 @@ std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> susp
       pair_s[i] = fresh.pair_s;
     }
   }
-  const auto benchmark_of = [](const BenchmarkState* each) {
+  const auto benchmark_of = [](const PairedState* each) {
     return std::pair(each->measured.task.head_arm, each->name());
   };
   for (std::size_t i = 0; i < suspects.size(); ++i) {  // The metrics of a benchmark share their pairs.
-    if (suspects[i]->metric) pair_s[i] /= double(std::ranges::count(suspects, benchmark_of(suspects[i]), benchmark_of));
+    if (suspects[i]->metric_series())
+      pair_s[i] /= double(std::ranges::count(suspects, benchmark_of(suspects[i]), benchmark_of));
   }
   return gate::fresh_pairs(judged, pair_s, left_s, rule.versions);
 }
 
-bool settle_early(BenchmarkState& state, const gate::Observations& seen) {
+bool settle_early(PairedState& state, const gate::Observations& seen) {
   const std::optional<gate::Confirmation> confirmation = gate::early_confirmation(seen);
   if (!confirmation || !state.fresh.failure.empty()) return false;
   state.judged.judgement.call = confirmation->estimate > 0 ? gate::Call::suspect : gate::Call::faster;
@@ -113,14 +113,14 @@ bool settle_early(BenchmarkState& state, const gate::Observations& seen) {
   return true;
 }
 
-bool is_confirmed_slower(const BenchmarkState& state) {
+bool is_confirmed_slower(const PairedState& state) {
   const std::optional<gate::ConfirmationResult>& recheck = state.recheck;
   return recheck && recheck->failure.empty() && state.judged.judgement.call == gate::Call::suspect &&
          recheck->confirmation.estimate > 0 &&
          gate::confirmed(recheck->confirmation, recheck->adjusted_p, state.judged.tolerance);
 }
 
-void settle_suspects(std::span<BenchmarkState* const> suspects, const SessionRule& rule) {
+void settle_suspects(PairedStates suspects, const SamplingRule& rule) {
   const std::vector<gate::Settled> settled = settled_by_new_pairs(suspects);
   for (std::size_t i = 0; i < suspects.size(); ++i) store_confirmation(*suspects[i], settled[i], rule, false);
 }
@@ -129,17 +129,17 @@ void settle_suspects(std::span<BenchmarkState* const> suspects, const SessionRul
 // However, its measurement wasn't stopped early based on the data, so all rounds can be used for the
 // multiple-comparison correction, and the later rounds only have to reproduce the result. Eight later rounds suffice
 // for any number of benchmarks.
-void settle_recorded_suspects(std::span<BenchmarkState> states, const SessionRule& rule) {
-  std::vector<BenchmarkState*> suspects = suspects_among(states);
-  for (BenchmarkState* suspect : suspects) suspect->fresh.pairs = unused_recorded_pairs(*suspect);
-  std::erase_if(suspects, [](const BenchmarkState* suspect) { return suspect->fresh.pairs.empty(); });
+void settle_recorded_suspects(PairedStates states, const SamplingRule& rule) {
+  std::vector<PairedState*> suspects = suspects_among(states);
+  for (PairedState* suspect : suspects) suspect->fresh.pairs = unused_recorded_pairs(*suspect);
+  std::erase_if(suspects, [](const PairedState* suspect) { return suspect->fresh.pairs.empty(); });
   if (suspects.empty()) return;
   std::vector<double> p_values;
-  std::map<const BenchmarkState*, std::size_t> position;
-  for (const BenchmarkState& state : states) {
-    if (state.is_control || state.judged.differences.empty()) continue;
-    position[&state] = p_values.size();
-    p_values.push_back(gate::confirm(state.judged.differences, state.judged.judgement.estimate > 0).p);
+  std::map<const PairedState*, std::size_t> position;
+  for (const PairedState* state : states) {
+    if (state->is_self_check() || state->judged.differences.empty()) continue;
+    position[state] = p_values.size();
+    p_values.push_back(gate::confirm(state->judged.differences, state->judged.judgement.estimate > 0).p);
   }
   const std::vector<double> adjusted = stats::holm(p_values);
   std::vector<gate::Settled> settled = settled_by_new_pairs(suspects);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "harness/compare/times/paired_state.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/controls.h"
 
@@ -33,12 +34,11 @@ std::vector<Task> control_tasks(double tolerance, Launcher& launcher, std::vecto
   return tasks;
 }
 
-std::vector<Finding> judge_controls(std::span<const BenchmarkState> states) {
+std::vector<Finding> judge_controls(std::span<const SelfCheckState> states) {
   std::vector<Finding> failed;
-  for (const BenchmarkState& state : states) {
-    if (!state.is_control) continue;
+  for (const SelfCheckState& state : states) {
     const PairedTask& task = state.measured;
-    const bool injected = task.task.base_arm->suite.command != task.task.head_arm->suite.command;
+    const bool injected = state.has_planted_slowdown();
     const gate::Judgement& j = state.judged.judgement;
     const double measured_percent = 100 * std::expm1(j.estimate);
     if (!task.failure.empty()) {
@@ -53,11 +53,11 @@ std::vector<Finding> judge_controls(std::span<const BenchmarkState> states) {
   return failed;
 }
 
-std::vector<Finding> unfinished_controls(std::span<const BenchmarkState> states) {
+std::vector<Finding> unfinished_controls(std::span<const SelfCheckState> states) {
   std::vector<Finding> found;
-  for (const BenchmarkState& state : states) {
+  for (const SelfCheckState& state : states) {
     const std::size_t pairs = state.measured.pairs.size(), wanted = gate::looks.front().pairs;
-    if (!state.is_control || !state.measured.failure.empty() || pairs >= wanted) continue;
+    if (!state.measured.failure.empty() || pairs >= wanted) continue;
     found.push_back(ended_before_self_check("", state.name(), pairs, wanted));
   }
   return found;

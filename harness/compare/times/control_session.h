@@ -7,10 +7,12 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/compare/times/runner.h"
 #include "harness/model/model.h"
+#include "harness/pairing/pairs.h"
 
 namespace harness {
+
+class SelfCheckState;  // paired_state.h
 
 // As they are called in the database, beside the benchmarks.
 inline constexpr std::string_view unchanged_control = "control/unchanged", planted_control = "control/planted";
@@ -26,8 +28,10 @@ inline constexpr Effort control_effort{.batches = 4};
 std::vector<Task> control_tasks(double tolerance, Launcher& launcher, std::vector<std::unique_ptr<Arm>>& arms);
 
 // One finding per control that failed: then no verdict of the session can be believed.
-std::vector<Finding> judge_controls(std::span<const BenchmarkState> subjects);
+std::vector<Finding> judge_controls(std::span<const SelfCheckState> states);
 // One per control that the budget left without a first look: it neither held nor failed.
-std::vector<Finding> unfinished_controls(std::span<const BenchmarkState> subjects);
+std::vector<Finding> unfinished_controls(std::span<const SelfCheckState> states);
 
 }  // namespace harness
+
+#include "compat/names/control_session.h"

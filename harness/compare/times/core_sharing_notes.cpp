@@ -3,6 +3,7 @@
 #include <map>
 
 #include "harness/compare/times/confirmation.h"
+#include "harness/compare/times/paired_state.h"
 #include "harness/model/notices.h"
 #include "harness/process/runtime_traits.h"
 
@@ -32,9 +33,9 @@ const char* reason(NoSharingReason why) {
 
 }  // namespace
 
-std::vector<Finding> core_sharing_notes(std::span<const BenchmarkState> states) {
+std::vector<Finding> core_sharing_notes(std::span<const TimeState> states) {
   std::map<std::string, std::vector<std::string>> names;  // by reason
-  for (const BenchmarkState& state : states) {
+  for (const TimeState& state : states) {
     // The first collision may not happen until the pairs that confirm a change.
     const Task& task =
         state.fresh.task.turns_for == NoSharingReason::collision ? state.fresh.task : state.measured.task;
@@ -52,7 +53,7 @@ std::vector<Finding> core_sharing_notes(std::span<const BenchmarkState> states) 
   return findings;
 }
 
-std::optional<Finding> busy_cores_note(std::span<const BenchmarkState> states, double others_share) {
+std::optional<Finding> busy_cores_note(std::span<const TimeState> states, double others_share) {
   static constexpr Notice<double, std::string> cores_were_busy{
       "W173",
       "other programs used {:.0f} % of the processors, which can hide lost parallelism in {}; measure again when they "
@@ -61,11 +62,11 @@ std::optional<Finding> busy_cores_note(std::span<const BenchmarkState> states, d
       Urgency::urgent};
   constexpr double busy_share = 0.15;
   std::vector<std::string> names;
-  for (const BenchmarkState& state : states) {
+  for (const TimeState& state : states) {
     const Task& task = state.measured.task;
     const bool has_threads =
         task.turns_for == NoSharingReason::several_threads || (!task.base.twin && !task.base.single_threaded);
-    if (has_threads && !state.is_control && !state.measured.pairs.empty() && !is_confirmed_slower(state) &&
+    if (has_threads && !state.measured.pairs.empty() && !is_confirmed_slower(state) &&
         task.base_arm->suite.kind != SuiteKind::metric)
       names.push_back(state.name());
   }

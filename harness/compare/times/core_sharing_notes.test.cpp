@@ -3,11 +3,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "harness/compare/times/paired_state.h"
+
 namespace harness {
 namespace {
 
 TEST(CoreSharingNotes, ReportEachReasonOnce) {
-  std::vector<BenchmarkState> states(5);
+  std::vector<TimeState> states(5);
   for (std::size_t i = 0; i < states.size(); ++i) states[i].measured.task.base.name = std::string(1, char('a' + i));
   states[1].measured.task.turns_for = states[2].measured.task.turns_for = states[4].measured.task.turns_for =
       NoSharingReason::several_threads;
@@ -23,7 +25,7 @@ TEST(CoreSharingNotes, ReportEachReasonOnce) {
 
 TEST(CoreSharingNotes, BusyCoresOnlyMatterToBenchmarksWithThreads) {
   const Arm arm;
-  std::vector<BenchmarkState> states(1);
+  std::vector<TimeState> states(1);
   Task& task = states[0].measured.task;
   task.base_arm = &arm;
   task.base.twin = true;

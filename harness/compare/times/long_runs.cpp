@@ -42,7 +42,7 @@ double seconds_for_percentiles(const PairedTask& measured) {
 
 // A process has to end within the suite's limit, on half a core, even if it spends most of its time untimed. The
 // processes' own durations show that; a pair's cost may also include linking a layout.
-double long_run_seconds(const BenchmarkState& state) {
+double long_run_seconds(const PairedState& state) {
   constexpr double runs_in_limit = 6;
   const PairedTask& measured = state.measured;
   const Task& task = measured.task;
@@ -62,11 +62,11 @@ double long_run_seconds(const BenchmarkState& state) {
 }
 
 // `start_share_s` is how much of a process's start the benchmark has to pay for.
-double short_run_seconds(const BenchmarkState& state, double start_share_s = 0) {
-  const Task& usual = *state.usual_task;
+double short_run_seconds(const PairedState& state, double start_share_s = 0) {
+  const Task& usual = *state.plan.usual_task;
   if (first_share(usual.base_arm->suite.kind) >= 1) return SuiteSpec().long_run_s;
   // Four parts are quieter than one run, even if each is half as long.
-  const double factor = !state.has_quieter_pairs ? 1 : usual.parts > 1 ? 0.5 : 2;
+  const double factor = !state.plan.has_quieter_pairs ? 1 : usual.parts > 1 ? 0.5 : 2;
   return std::clamp((start_share_s + usual.prepared_s) / 2, factor * gate::thresholds.short_run_s,
                     gate::thresholds.max_short_run_s);
 }
@@ -109,26 +109,26 @@ bool joins_sweeps(const Task& task) {
          std::ranges::all_of(task.base.metrics, &MetricInfo::exact) && task.grouping != Grouping::never;
 }
 
-void plan_short_runs(BenchmarkState& state) {
+void plan_short_runs(PairedState& state) {
   PairedTask& measured = state.measured;
   const Task usual = measured.task;
   if (!prefers_short_runs(usual)) return;
-  state.usual_task = usual;
+  state.plan.usual_task = usual;
   measured.task = as_short_run(usual, short_run_seconds(state));
-  if (!state.is_control && joins_sweeps(usual)) measured.task.grouping = Grouping::always;
+  if (!state.is_self_check() && joins_sweeps(usual)) measured.task.grouping = Grouping::always;
   measured.task.measured_s = usual.measured_s;  // The planned cost is still that of the usual task.
   set_run_length(measured, usual, short_run_seconds(state));
 }
 
 // Returns one benchmark of each function. The one with the median time is least likely to be a trivial case.
-std::vector<BenchmarkState*> one_of_each_function(std::span<BenchmarkState> states) {
-  std::map<BenchmarkFunction, std::vector<BenchmarkState*>> functions;
-  for (BenchmarkState& state : states) {
-    if (state.needs_long_run) functions[benchmark_function(state.measured.task)].push_back(&state);
+std::vector<PairedState*> one_of_each_function(PairedStates states) {
+  std::map<BenchmarkFunction, std::vector<PairedState*>> functions;
+  for (PairedState* state : states) {
+    if (state->long_runs.is_needed) functions[benchmark_function(state->measured.task)].push_back(state);
   }
-  std::vector<BenchmarkState*> chosen;
+  std::vector<PairedState*> chosen;
   for (auto& [function, members] : functions) {
-    std::ranges::stable_sort(members, {}, [](const BenchmarkState* each) { return each->measured.task.operation_s; });
+    std::ranges::stable_sort(members, {}, [](const PairedState* each) { return each->measured.task.operation_s; });
     chosen.push_back(members[members.size() / 2]);
   }
   return chosen;
@@ -136,19 +136,17 @@ std::vector<BenchmarkState*> one_of_each_function(std::span<BenchmarkState> stat
 
 // An earlier benchmark in the same process can hide a slowdown, for example by filling a cache. So each long pair gets
 // processes of its own if that's cheap, and otherwise one of each function, unless a time limit is too short for it.
-void isolate_long_runs(std::span<BenchmarkState> states, double left_s) {
+void isolate_long_runs(PairedStates states, double left_s) {
   constexpr double cheap_s = 10, max_fraction_of_time = 0.25;
-  const auto isolate_within = [](const std::vector<BenchmarkState*>& chosen, double limit_s) {
+  const auto isolate_within = [](PairedStates chosen, double limit_s) {
     double extra_s = 0;
-    for (const BenchmarkState* state : chosen) {
+    for (const PairedState* state : chosen) {
       const PairedTask& task = state->measured;
       if (!is_indivisible(task.task)) extra_s += pair_cost_s(task, 1) - task.pair_s;
     }
-    for (BenchmarkState* state : chosen) state->isolates_long_run |= extra_s <= limit_s;
+    for (PairedState* state : chosen) state->long_runs.is_isolated |= extra_s <= limit_s;
   };
-  std::vector<BenchmarkState*> all;
-  for (BenchmarkState& state : states) all.push_back(&state);
-  isolate_within(all, std::min(cheap_s, max_fraction_of_time * left_s));
+  isolate_within(states, std::min(cheap_s, max_fraction_of_time * left_s));
   isolate_within(one_of_each_function(states), max_fraction_of_time * left_s);
 }
 
@@ -160,57 +158,58 @@ bool has_waited(const Task& task, const LongPair& pair) {
 
 }  // namespace
 
-void plan_runs(std::span<BenchmarkState> states, double left_s) {
-  for (BenchmarkState& state : states) {
-    const Task& task = state.measured.task;
-    state.needs_long_run = has_plain_run(task) && !state.is_control && task.base_arm->suite.long_run_s > 0;
+void plan_runs(PairedStates states, double left_s) {
+  for (PairedState* state : states) {
+    const Task& task = state->measured.task;
+    state->long_runs.is_needed = has_plain_run(task) && !state->is_self_check() && task.base_arm->suite.long_run_s > 0;
   }
   isolate_long_runs(states, left_s);
-  for (BenchmarkState& state : states) {
-    if (has_plain_run(state.measured.task)) plan_short_runs(state);
-    if (state.needs_long_run) require_long_pair(state);
+  for (PairedState* state : states) {
+    if (has_plain_run(state->measured.task)) plan_short_runs(*state);
+    if (state->long_runs.is_needed) require_long_pair(*state);
   }
 }
 
-void ration_long_pairs(std::span<BenchmarkState> states, const Policy& policy) {
-  const auto wanted = std::size_t(std::ranges::count_if(states, &BenchmarkState::needs_long_run));
+void ration_long_pairs(PairedStates states, const Policy& policy) {
+  const auto wanted =
+      std::size_t(std::ranges::count_if(states, [](const PairedState* state) { return state->long_runs.is_needed; }));
   if (wanted <= gate::thresholds.max_benchmarks_with_long_pairs) return;
-  const std::vector<BenchmarkState*> chosen = one_of_each_function(states);
-  for (BenchmarkState& state : states) {
-    const Task& task = state.measured.task;
-    if (!state.needs_long_run || std::ranges::count(chosen, &state) > 0 || is_server(task) ||
+  const std::vector<PairedState*> chosen = one_of_each_function(states);
+  for (PairedState* state : states) {
+    const Task& task = state->measured.task;
+    if (!state->long_runs.is_needed || std::ranges::count(chosen, state) > 0 || is_server(task) ||
         task.base_arm->suite.has_explicit_long_run || task.grouping == Grouping::never ||
         gate::fails_on(policy, series_of(task.base, task.base_arm->listing.lane), Shown::unsure))
       continue;
-    state.needs_long_run = false;
-    state.skips_long_run = true;
-    state.long_pairs = {};
+    state->long_runs.is_needed = false;
+    state->long_runs.is_skipped = true;
+    state->long_runs.paired = {};
   }
 }
 
-void require_long_pair(BenchmarkState& state) {
-  state.needs_long_run = true;
-  state.skips_long_run = false;
-  state.long_pairs = planned_long_pairs(state);
+void require_long_pair(PairedState& state) {
+  state.long_runs.is_needed = true;
+  state.long_runs.is_skipped = false;
+  state.long_runs.paired = planned_long_pairs(state);
 }
 
-void run_long_pairs_in_turn(BenchmarkState& state) {
-  const Task& task = state.long_pairs.task;
+void run_long_pairs_in_turn(PairedState& state) {
+  const Task& task = state.long_runs.paired.task;
   if (!task.is_long || task.pairing != Pairing::twin || is_server(task)) return;
-  state.has_long_runs_in_turn = true;
+  state.long_runs.is_in_turn = true;
   require_long_pair(state);
 }
 
-PairedTask planned_long_pairs(const BenchmarkState& state) {
+PairedTask planned_long_pairs(const PairedState& state) {
   const PairedTask& measured = state.measured;
-  Task task = state.usual_task.value_or(measured.task);
+  Task task = state.plan.usual_task.value_or(measured.task);
   // The short pairs may have collided.
-  task.pairing = state.has_long_runs_in_turn ? Pairing::alternate : Pairing(measured.task.pairing);
+  task.pairing = state.long_runs.is_in_turn ? Pairing::alternate : Pairing(measured.task.pairing);
   task.turns_for = measured.task.turns_for;
-  if (!state.metric && !measured.pairs.empty() && std::isfinite(state.judged.judgement.estimate))
+  if (!state.metric_series() && !measured.pairs.empty() && std::isfinite(state.judged.judgement.estimate))
     task.pilot_ratio = std::exp(state.judged.judgement.estimate);
   PairedTask plain{.task = as_plain_run(std::move(task), long_run_seconds(state)), .cores = measured.cores};
-  const bool is_isolated = state.isolates_long_run && !is_indivisible(plain.task);
+  const bool is_isolated = state.long_runs.is_isolated && !is_indivisible(plain.task);
   if (is_isolated) plain.task.grouping = Grouping::never;
   const bool stays_in_group = start_s(plain.task) >= slow_start_s && !is_isolated;
   plain.together = stays_in_group ? std::min(measured.together, largest_group_of(plain.task)) : 1;
@@ -219,27 +218,27 @@ PairedTask planned_long_pairs(const BenchmarkState& state) {
   return plain;
 }
 
-void make_pairs_quieter(BenchmarkState& state) {
+void make_pairs_quieter(PairedState& state) {
   // If the versions take turns, longer runs would only be further apart.
-  if (!state.usual_task || state.usual_task->pairing != Pairing::twin) return;
-  if (std::exchange(state.has_quieter_pairs, true)) return;
+  if (!state.plan.usual_task || state.plan.usual_task->pairing != Pairing::twin) return;
+  if (std::exchange(state.plan.has_quieter_pairs, true)) return;
   // The noise may be a sign that the barrier doesn't work with this program.
-  if (sweeps_with_barrier(*state.usual_task)) state.measured.task.grouping = state.usual_task->grouping;
-  state.measured.task.parts = state.usual_task->parts;
-  set_run_length(state.measured, *state.usual_task, short_run_seconds(state));
+  if (sweeps_with_barrier(*state.plan.usual_task)) state.measured.task.grouping = state.plan.usual_task->grouping;
+  state.measured.task.parts = state.plan.usual_task->parts;
+  set_run_length(state.measured, *state.plan.usual_task, short_run_seconds(state));
 }
 
 void fit_short_runs(std::span<const PairRequest> requests, bool is_urgent) {
   const auto pairs_of = [](const PairRequest& request) -> PairedTask& { return *request.parts().front().first; };
   for (const auto& group : groups_of(requests, [&](const PairRequest& r) -> const Task& { return pairs_of(r).task; })) {
     for (const std::size_t i : group) {
-      const BenchmarkState& state = *requests[i].state;
+      const PairedState& state = *requests[i].state;
       PairedTask& pairs = pairs_of(requests[i]);
       // A quick start is mostly the listing's own work, such as one call of each benchmark.
-      if (!state.usual_task || pairs.task.is_long || start_s(pairs.task) < slow_start_s) continue;
+      if (!state.plan.usual_task || pairs.task.is_long || start_s(pairs.task) < slow_start_s) continue;
       const double warm_up_s = warm_up_per_benchmark_s(pairs.task.base_arm->listing.lane);
       const double start_share_s = is_urgent ? 0 : start_s(pairs.task) / double(group.size()) + warm_up_s;
-      set_run_length(pairs, *state.usual_task, short_run_seconds(state, start_share_s));
+      set_run_length(pairs, *state.plan.usual_task, short_run_seconds(state, start_share_s));
     }
   }
 }
@@ -259,9 +258,9 @@ std::vector<double> long_run_differences(const PairedTask& long_pairs) {
   return differences;
 }
 
-void switch_to_long_runs(BenchmarkState& state, const gate::LongRunCheck& check) {
-  PairedTask plain = std::exchange(state.long_pairs, {});
-  if (!state.metric) plain.task.pilot_ratio = std::exp(check.mean);
+void switch_to_long_runs(PairedState& state, const gate::LongRunCheck& check) {
+  PairedTask plain = std::exchange(state.long_runs.paired, {});
+  if (!state.metric_series()) plain.task.pilot_ratio = std::exp(check.mean);
   const auto holds_for_most = [&](const auto& holds) {
     return 2 * std::size_t(std::ranges::count_if(plain.pairs, holds)) > plain.pairs.size();
   };
@@ -281,65 +280,54 @@ void switch_to_long_runs(BenchmarkState& state, const gate::LongRunCheck& check)
     plain.pairs.clear();
   }
   // The row will have the size that long runs show, so the note mustn't give another estimate of it.
-  state.long_run_note = fmt::format(
+  state.long_runs.note = fmt::format(
       "judged by the means of long runs; short ones show {}, but they can miss a rare cost, and disturb caches and "
       "branch prediction",
-      difference_text(state, check.short_change));
-  state.replaced = std::exchange(state.measured, std::move(plain));
-  state.replaced_change = check.short_change;
+      state.difference_text(check.short_change));
+  state.long_runs.replaced = std::exchange(state.measured, std::move(plain));
+  state.long_runs.replaced_change = check.short_change;
   state.judged = {};
   state.fresh = {};
   state.recheck.reset();
-  state.usual_task.reset();
-  state.usual_pairs = 0;
-  state.needs_long_run = false;
+  state.plan.usual_task.reset();
+  state.plan.usual_pairs = 0;
+  state.long_runs.is_needed = false;
 }
 
-void conclude_long_runs(BenchmarkState& state, const gate::Observations& seen) {
-  state.needs_long_run = gate::lacks_long_runs(seen);
+void conclude_long_runs(PairedState& state, const gate::Observations& seen) {
+  state.long_runs.is_needed = gate::lacks_long_runs(seen);
   if (seen.long_runs.empty()) return;
   const gate::LongRunCheck check = gate::check_long_runs(seen);
   const std::size_t pairs = seen.long_runs.size();
-  const double seconds = long_run_s(state.long_pairs.task);
+  const double seconds = long_run_s(state.long_runs.paired.task);
   if (check.agrees) {
     if (seconds < 0.8 * state.measured.task.base_arm->suite.long_run_s)
-      state.long_run_note =
+      state.long_runs.note =
           fmt::format("its long run was cut to {:.2g} s to fit into the suite's limit; raise that", seconds);
-  } else if (!state.needs_long_run) {
+  } else if (!state.long_runs.is_needed) {
     const auto [lowest, highest] = std::ranges::minmax(seen.long_runs);
-    state.long_run_note = fmt::format(
+    state.long_runs.note = fmt::format(
         "{} of {} long runs showed up to {}; if that's a rare cost, a larger long_run in its [[suite]] measures it",
-        check.disagreeing, pairs, difference_text(state, check.mean > check.short_change ? highest : lowest));
+        check.disagreeing, pairs, state.difference_text(check.mean > check.short_change ? highest : lowest));
   } else if (check.short_change > seen.judged.tolerance && check.mean <= seen.judged.tolerance) {
-    state.long_run_contradiction = fmt::format(
+    state.long_runs.contradiction = fmt::format(
         "{} {}, and time ran out before more could settle it",
-        pairs == 1 ? "a long run shows" : fmt::format("{} long runs show", pairs), difference_text(state, check.mean));
+        pairs == 1 ? "a long run shows" : fmt::format("{} long runs show", pairs), state.difference_text(check.mean));
   } else {
-    state.long_run_note = fmt::format("long runs show {}", difference_text(state, check.mean));
+    state.long_runs.note = fmt::format("long runs show {}", state.difference_text(check.mean));
   }
 }
 
-std::string difference_text(const BenchmarkState& state, double difference) {
-  const ReportedMetric* const metric = state.metric.get();
-  if (metric != nullptr && !metric->scale.is_relative) {
-    if (std::abs(difference) <= metric->scale.tolerance) return "no change";
-    return difference > 0 ? "a worse value" : "a better value";
-  }
-  if (metric != nullptr && metric->series.better == Better::more) difference = 0 - difference;
-  const bool is_log_ratio = metric == nullptr || metric->scale.uses_ratios;
-  return fmt::format("{:+.1f} %", 100 * (is_log_ratio ? std::expm1(difference) : difference));
-}
-
-std::string method_note(const BenchmarkState& state) {
+std::string method_note(const PairedState& state) {
   const auto& shares = state.measured.task.cpu_shares;
-  if (!shares) return state.long_run_note;
+  if (!shares) return state.long_runs.note;
   const auto waits = [](double share) { return share < min_long_run_cpu_fraction; };
   const char* const why = waits((*shares)[0]) && waits((*shares)[1]) ? "both versions wait"
                           : waits((*shares)[1])                      ? "the new version waits"
                           : waits((*shares)[0])                      ? "the old version waits"
                                                                      : "other threads do a part of the work";
-  return fmt::format("judged by real time, because {}{}{}", why, state.long_run_note.empty() ? "" : "; ",
-                     state.long_run_note);
+  return fmt::format("judged by real time, because {}{}{}", why, state.long_runs.note.empty() ? "" : "; ",
+                     state.long_runs.note);
 }
 
 }  // namespace harness

@@ -5,7 +5,6 @@
 #include <optional>
 #include <set>
 
-#include "harness/compare/metrics/reported_metric.h"
 #include "harness/compare/times/confirmation.h"
 #include "harness/compare/times/long_runs.h"
 #include "harness/gate/rule.h"
@@ -25,13 +24,13 @@ constexpr Notice<std::string, std::string> slower_only_in_short_runs{
     "N084", "short runs show {}{}, but long runs don't, and those decide", {"change", "metric"}};
 
 // Launches that come from one process have the same start time.
-std::set<std::int64_t> starts_of_shared_processes(std::span<const BenchmarkState> states) {
-  std::map<std::int64_t, const BenchmarkState*> first_user;
+std::set<std::int64_t> starts_of_shared_processes(PairedStates states) {
+  std::map<std::int64_t, const PairedState*> first_user;
   std::set<std::int64_t> shared;
-  for (const BenchmarkState& state : states) {
-    for (const auto* pair : all_pairs_of(state)) {
+  for (const PairedState* state : states) {
+    for (const auto* pair : state->all_pairs()) {
       const std::int64_t start_ns = (*pair)[1].started_ns;
-      if (start_ns != 0 && first_user.try_emplace(start_ns, &state).first->second != &state) shared.insert(start_ns);
+      if (start_ns != 0 && first_user.try_emplace(start_ns, state).first->second != state) shared.insert(start_ns);
     }
   }
   return shared;
@@ -39,9 +38,9 @@ std::set<std::int64_t> starts_of_shared_processes(std::span<const BenchmarkState
 
 // Returns the slowdown that most pairs in shared processes show, if the other pairs don't. The order in such a process
 // is random, so a benchmark that came first shows none.
-std::optional<double> slowdown_in_shared_processes(const BenchmarkState& state, const std::set<std::int64_t>& shared) {
+std::optional<double> slowdown_in_shared_processes(const PairedState& state, const std::set<std::int64_t>& shared) {
   std::vector<double> together, alone;
-  for (const PairedTask* task : {&state.replaced, &state.measured, &state.fresh, &state.long_pairs}) {
+  for (const PairedTask* task : {&state.long_runs.replaced, &state.measured, &state.fresh, &state.long_runs.paired}) {
     const std::vector<double> differences = long_run_differences(*task);
     for (std::size_t i = 0; i < differences.size(); ++i)
       (shared.contains(task->pairs[i][1].started_ns) ? together : alone).push_back(differences[i]);
@@ -62,20 +61,21 @@ std::optional<double> slowdown_in_shared_processes(const BenchmarkState& state, 
 
 }  // namespace
 
-std::vector<Finding> find_overruled_slowdowns(std::span<const BenchmarkState> states) {
+std::vector<Finding> find_overruled_slowdowns(PairedStates states) {
   const std::set<std::int64_t> shared = starts_of_shared_processes(states);
   std::vector<Finding> findings;
-  for (const BenchmarkState& state : states) {
-    const bool has_row = !state.is_control && (!state.metric || state.metric->is_gated);
-    if (!has_row || !state.measured.failure.empty() || state.measured.pairs.empty() || is_confirmed_slower(state))
+  for (const PairedState* state : states) {
+    if (!state->is_gated() || !state->measured.failure.empty() || state->measured.pairs.empty() ||
+        is_confirmed_slower(*state))
       continue;
-    const double tolerance = state.judged.tolerance;
-    const bool has_ratios = state.judged.scale == stats::Scale::ratio;
-    if (const auto change = has_ratios ? slowdown_in_shared_processes(state, shared) : std::nullopt) {
-      findings.push_back(slower_only_together(state.name(), difference_text(state, *change)));
-    } else if (state.replaced_change > tolerance && state.judged.judgement.estimate < tolerance) {
-      findings.push_back(slower_only_in_short_runs(state.name(), difference_text(state, state.replaced_change),
-                                                   state.metric ? " for " + state.metric->series.metric : ""));
+    const double tolerance = state->judged.tolerance;
+    const bool has_ratios = state->judged.scale == stats::Scale::ratio;
+    if (const auto change = has_ratios ? slowdown_in_shared_processes(*state, shared) : std::nullopt) {
+      findings.push_back(slower_only_together(state->name(), state->difference_text(*change)));
+    } else if (state->long_runs.replaced_change > tolerance && state->judged.judgement.estimate < tolerance) {
+      findings.push_back(
+          slower_only_in_short_runs(state->name(), state->difference_text(state->long_runs.replaced_change),
+                                    state->metric_series() ? " for " + state->metric_series()->metric : ""));
     }
   }
   return findings;

@@ -5,10 +5,10 @@
 #include <span>
 #include <vector>
 
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 
 namespace harness {
 
-std::vector<Finding> find_overruled_slowdowns(std::span<const BenchmarkState> states);
+std::vector<Finding> find_overruled_slowdowns(PairedStates states);
 
 }  // namespace harness

@@ -23,7 +23,7 @@
 #include "harness/compare/times/overruled_slowdowns.h"
 #include "harness/compare/times/remembered.h"
 #include "harness/compare/times/resume.h"
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 #include "harness/compare/times/warm_up_check.h"
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/notes.h"
@@ -50,11 +50,9 @@ namespace {
 constexpr double noisy_factor = 4;  // Noisy benchmarks need about 20 pairs instead of 4, but no more long ones.
 
 // A benchmark that runs on several platforms counts once, as in the headline.
-std::size_t count_measured_benchmarks(std::span<const BenchmarkState> states) {
+std::size_t count_measured_benchmarks(std::span<const TimeState> states) {
   std::set<std::string> names;
-  for (const BenchmarkState& state : states) {
-    if (!state.is_control) names.insert(state.measured.task.base.name);
-  }
+  for (const TimeState& state : states) names.insert(state.measured.task.base.name);
   return names.size();
 }
 
@@ -73,16 +71,16 @@ std::string limit_text(double estimate_s, const TimeForPairs& time, std::optiona
 
 // Returns a line such as "Measuring 2 benchmarks, about 20 s". If preparing data takes most of the time, the line
 // mentions that.
-std::string plan_text(std::span<const BenchmarkState> states, double estimate_s, const TimeForPairs& time,
+std::string plan_text(PairedResults& results, double estimate_s, const TimeForPairs& time,
                       std::optional<double> budget_s) {
   double total_s = 0, preparing_s = 0;
-  for (const BenchmarkState& state : states) {
-    const PairedTask& measured = state.measured;
+  for (const PairedState* state : results.all()) {
+    const PairedTask& measured = state->measured;
     const double pairs = double(first_look_of(measured.task));
     total_s += pairs * measured.pair_s;
     preparing_s += pairs * 2 * measured.task.prepared_s / double(measured.cores);
   }
-  return fmt::format("Measuring {}{} about {}{}{}", number_of(count_measured_benchmarks(states), "benchmark"),
+  return fmt::format("Measuring {}{} about {}{}{}", number_of(count_measured_benchmarks(results.states), "benchmark"),
                      estimate_s > time.longest_s ? " needs" : ",", duration_text(std::max(1.0, estimate_s)),
                      preparing_s > 0.5 * total_s ? ", most of it to prepare data (W125)" : "",
                      limit_text(estimate_s, time, budget_s));
@@ -112,16 +110,16 @@ double batch_duration_ratio(const PairedTask& task) {
   return std::max(median_ratio, 1 / median_ratio);
 }
 
-std::vector<Finding> findings_of(const BenchmarkState& state) {
+std::vector<Finding> findings_of(const TimeState& state) {
   const PairedTask& task = state.measured;
   std::vector<Finding> findings;
   const std::string& name = task.name();
-  const std::size_t long_pairs = task.task.is_plain ? std::min<std::size_t>(state.long_pairs.disturbed, 1) : 0;
+  const std::size_t long_pairs = task.task.is_plain ? std::min<std::size_t>(state.long_runs.paired.disturbed, 1) : 0;
   if (task.disturbed > 0) {
     const bool could_take_turns = task.task.pairing == Pairing::twin && can_pair(task.task, Pairing::lockstep);
     const auto& notice = could_take_turns ? notices::disturbed_together : notices::disturbed;
     findings.push_back(notice(name, task.disturbed + long_pairs, task.pairs.size(), task.disturbance,
-                              task.repeated + state.long_pairs.repeated));
+                              task.repeated + state.long_runs.paired.repeated));
   }
   if (const std::optional<Finding> warm_up_warning = never_steady(task)) findings.push_back(*warm_up_warning);
   const bool is_program = task.task.base_arm != nullptr && is_whole_program(task.task.base_arm->suite.kind);
@@ -138,12 +136,12 @@ std::vector<Finding> findings_of(const BenchmarkState& state) {
 
 // Notes for each benchmark whether a small change is real, where its noise comes from, and whether other programs
 // slowed it. Returns findings about disturbed pairs. With `is_one_build`, every difference is noise.
-std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_one_build) {
+std::vector<Finding> add_noise_notes(std::span<TimeState> states, bool is_one_build) {
   std::vector<Finding> findings;
-  std::vector<BenchmarkState*> judged;
+  std::vector<TimeState*> judged;
   std::vector<gate::Judged> judgements;
-  for (BenchmarkState& state : states) {
-    if (state.is_control || state.measured.pairs.empty() || !state.measured.failure.empty()) continue;
+  for (TimeState& state : states) {
+    if (state.measured.pairs.empty() || !state.measured.failure.empty()) continue;
     std::ranges::copy(findings_of(state), std::back_inserter(findings));
     judged.push_back(&state);
     judgements.push_back(state.judged);
@@ -160,40 +158,41 @@ std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_o
   return findings;
 }
 
-TimeForPairs time_budget_for_pairs(std::span<const BenchmarkState> states, const TimeLimit& limit) {
+TimeForPairs time_budget_for_pairs(PairedStates states, const TimeLimit& limit) {
   double first_look_s = 0, confirmations_s = 0;
-  for (const BenchmarkState& state : states) {
-    first_look_s += state.measured.pair_s * double(first_look_of(state.measured.task));
-    if (state.needs_long_run) first_look_s += state.long_pairs.pair_s;
-    if (!state.is_control) confirmations_s += state.measured.pair_s * double(gate::confirmation_pairs(0));
+  for (const PairedState* state : states) {
+    first_look_s += state->measured.pair_s * double(first_look_of(state->measured.task));
+    if (state->long_runs.is_needed) first_look_s += state->long_runs.paired.pair_s;
+    if (!state->is_self_check()) confirmations_s += state->measured.pair_s * double(gate::confirmation_pairs(0));
   }
   return limit.for_pairs(first_look_s, confirmations_s);
 }
 
 // Predicts how many pairs each benchmark needs, from its noise in earlier comparisons on this kind of machine. A
 // benchmark whose values never vary needs only one pair.
-void predict_pairs_from_history(std::span<BenchmarkState> states, const RememberedSpreads& remembered,
-                                const SessionRule& rule) {
+void predict_pairs_from_history(PairedStates states, const RememberedSpreads& remembered, const SamplingRule& rule) {
   const double tolerance = rule.policy.tolerance;
-  for (BenchmarkState& state : states) {
-    const std::optional<double> spread = remembered.of(state.measured.task);
-    if (!spread || state.measured.task.seen) continue;
-    const bool will_agree = ends_if_pairs_agree(state, rule) && gate::fit_tolerance(*spread) < tolerance;
-    state.usual_pairs = will_agree ? double(gate::thresholds.agreeing_pairs) : gate::expected_pairs(*spread, tolerance);
+  for (PairedState* state : states) {
+    const std::optional<double> spread = remembered.of(state->measured.task);
+    if (!spread || state->measured.task.seen) continue;
+    const bool will_agree = ends_if_pairs_agree(*state, rule) && gate::fit_tolerance(*spread) < tolerance;
+    state->plan.usual_pairs =
+        will_agree ? double(gate::thresholds.agreeing_pairs) : gate::expected_pairs(*spread, tolerance);
   }
 }
 
 // Returns a text such as "BM_Parse takes 2.9 times as long" if the benchmark fails a gate; else "".
-std::string failure_reason(const BenchmarkState& slower, std::span<const BenchmarkState> states, const Policy& policy) {
+std::string failure_reason(const PairedState& slower, std::span<const SelfCheckState> self_checks,
+                           const Policy& policy) {
   const Verdict verdict = gate::decide(evidence_of(slower), policy, today());
   // A server's result is only final after check_server().
   const bool fails = shown_as(verdict) == Shown::slower && gate::fails_on(policy, verdict.series, Shown::slower) &&
                      !is_server(slower.measured.task);
-  return fails && judge_controls(states).empty() ? reason(Result::slower, std::span(&verdict, 1)) : "";
+  return fails && judge_controls(self_checks).empty() ? reason(Result::slower, std::span(&verdict, 1)) : "";
 }
 
 // Judges the session's self-checks, and adds a blocking finding for each one that failed or didn't finish.
-SelfCheck self_check_of(std::span<const BenchmarkState> states, Diagnostics& diagnostics) {
+SelfCheck self_check_of(std::span<const SelfCheckState> states, Diagnostics& diagnostics) {
   const std::vector<Finding> failed = judge_controls(states), unfinished = unfinished_controls(states);
   diagnostics.add_blocking(failed);
   diagnostics.add_blocking(unfinished);
@@ -205,7 +204,7 @@ std::pair<const Arm*, std::string> benchmark_key(const Task& task) { return {tas
 
 }  // namespace
 
-SessionRule session_rule(const ComparisonContext& context) {
+SamplingRule session_rule(const ComparisonContext& context) {
   const Request& request = context.request;
   // Times and declared metrics each get half of the error rate.
   return {.policy = context.policy,
@@ -216,7 +215,7 @@ SessionRule session_rule(const ComparisonContext& context) {
 
 // Stores the pairs of a session. Confirmations get a session of their own, with new processes, layouts and start
 // orders.
-void TimeComparison::begin_session(std::span<BenchmarkState> states) {
+void TimeComparison::begin_session(PairedStates states) {
   Tools& tools = context_.tools;
   time_ = time_budget_for_pairs(states, limit_);
   rule_ = session_rule(context_);
@@ -234,9 +233,9 @@ void TimeComparison::begin_session(std::span<BenchmarkState> states) {
                         : session == context_.session.id() ? "measuring " + task.name()
                                                            : "measuring " + task.name() + " again");
   };
-  const auto will_recheck = [this, &tools](std::span<BenchmarkState* const> suspects) {
+  const auto will_recheck = [this, &tools](PairedStates suspects) {
     std::set<std::string> names;
-    for (const BenchmarkState* suspect : suspects) names.insert(suspect->measured.task.base.name);
+    for (const PairedState* suspect : suspects) names.insert(suspect->measured.task.base.name);
     announce_step(tools.listener,
                   fmt::format("measuring {} again",
                               names.size() == 1 ? suspects[0]->name() : number_of(names.size(), "benchmark")));
@@ -247,7 +246,7 @@ void TimeComparison::begin_session(std::span<BenchmarkState> states) {
     confirm.seed = context_.random() >> 1;
     confirmation_session_.emplace(tools.store, confirm);
   };
-  session_ = start_session(
+  session_ = start_sampling(
       states, tools.launcher, context_.random, rule_,
       {.looked = [this, on_pair](const auto&... pair) { on_pair(context_.session.id(), pair...); },
        .rechecked = [this, on_pair](const auto&... pair) { on_pair(confirmation_session_->id(), pair...); },
@@ -255,12 +254,12 @@ void TimeComparison::begin_session(std::span<BenchmarkState> states) {
 }
 
 // Measures until the first benchmark fails the gate, or else to the end.
-const BenchmarkState* TimeComparison::continue_session() {
+const PairedState* TimeComparison::continue_session() {
   const Request& request = context_.request;
-  const BenchmarkState* slower = nullptr;
+  const PairedState* slower = nullptr;
   const auto measure = [&] {
     while ((slower = session_->next_slowdown()) != nullptr) {
-      const std::string why = failure_reason(*slower, results_.states, context_.policy);
+      const std::string why = failure_reason(*slower, results_.self_checks, context_.policy);
       // With a broken base, earlier commits may be the cause.
       if (why.empty() || !request.broken_base.empty() || std::exchange(has_said_failure_, true)) continue;
       // The result of a single benchmark follows in a moment.
@@ -294,9 +293,9 @@ void TimeComparison::update_plan(double left_s) {
   Tools& tools = context_.tools;
   const double spent_s = seconds_since(tools.launcher, start_);
   if (!announced_s_ && (!session_ || can_estimate_duration(results_.states))) {
-    const double total_s = spent_s + estimated_duration_s(results_.states, background_load_.share().value_or(0), rule_);
+    const double total_s = spent_s + estimated_duration_s(results_.all(), background_load_.share().value_or(0), rule_);
     announced_s_ = noisy_factor * total_s;
-    tools.listener.say(plan_text(results_.states, total_s, time_, context_.policy.budget_s));
+    tools.listener.say(plan_text(results_, total_s, time_, context_.policy.budget_s));
   } else if (announced_s_ && spent_s > *announced_s_ && left_s >= min_correction_s) {
     tools.listener.say(fmt::format("This takes longer than expected: about {} more", duration_text(left_s)));
     announced_s_ = spent_s + left_s;
@@ -308,19 +307,18 @@ void TimeComparison::calibrate(std::vector<Task> tasks) {
   results_ = calibrate_benchmarks(std::move(tasks), limit_.for_calibration_s(), tools, context_.random);
   std::vector<Task> controls = control_tasks(context_.policy.tolerance, tools.launcher, results_.control_arms);
   if (controls.empty()) results_.diagnostics.add_blocking(std::vector{notices::no_self_check("")});
-  std::ranges::move(calibrate_self_checks(std::move(controls), tools, context_.random).states,
-                    std::back_inserter(results_.states));
-  plan_runs(results_.states, context_.policy.budget_s ? limit_.left_s() : std::numeric_limits<double>::infinity());
-  if (!context_.request.is_thorough && !context_.request.precision) ration_long_pairs(results_.states, context_.policy);
+  results_.self_checks = calibrate_self_checks(std::move(controls), tools, context_.random);
+  plan_runs(results_.all(), context_.policy.budget_s ? limit_.left_s() : std::numeric_limits<double>::infinity());
+  if (!context_.request.is_thorough && !context_.request.precision) ration_long_pairs(results_.all(), context_.policy);
 }
 
-const BenchmarkState* TimeComparison::sweep_until_failure() {
+const PairedState* TimeComparison::sweep_until_failure() {
   Tools& tools = context_.tools;
-  std::vector<BenchmarkState>& states = results_.states;
+  const std::vector<PairedState*> states = results_.all();
   if (context_.request.resume) {
     restore_pairs(tools.store, context_.session.id(), states);
     std::size_t restored_pairs = 0;
-    for (const BenchmarkState& state : states) restored_pairs += state.measured.pairs.size();
+    for (const PairedState* state : states) restored_pairs += state->measured.pairs.size();
     if (restored_pairs > 0) tools.listener.say(fmt::format("resume  {} pairs were already measured", restored_pairs));
   }
   const RememberedSpreads spreads(tools.store, context_.session.record().machine.machine_class);
@@ -331,11 +329,11 @@ const BenchmarkState* TimeComparison::sweep_until_failure() {
   return continue_session();
 }
 
-void TimeComparison::profile_early(const BenchmarkState& slower) {
+void TimeComparison::profile_early(const PairedState& slower) {
   constexpr double min_wait_s = 20, pairs_for_profile = 2, clear_share = 0.9;
   if (!context_.request.find_causes || !context_.request.pair.empty() || context_.policy.budget_s) return;
   const Verdict verdict = gate::decide(evidence_of(slower), context_.policy, today());
-  const double left_s = estimated_duration_s(results_.states, 0, rule_);
+  const double left_s = estimated_duration_s(results_.all(), 0, rule_);
   if (left_s < min_wait_s || !needs_cause(verdict)) return;
   StepLog::begin("causes");
   const double profile_s = pairs_for_profile * pair_cost_s(slower.measured, 1) * double(slower.measured.cores);
@@ -353,44 +351,43 @@ void TimeComparison::settle_doubts() {
 }
 
 void TimeComparison::add_long_pairs(std::span<const Task> tasks) {
-  std::vector<BenchmarkState*> originals;
-  std::vector<BenchmarkState> copies;
-  for (BenchmarkState& state : results_.states) {
-    if (!state.skips_long_run || std::ranges::count(tasks, benchmark_key(state.measured.task), benchmark_key) == 0)
+  if (results_.interruption || results_.has_failed_fast) return;
+  std::vector<PairedState*> chosen;
+  for (TimeState& state : results_.states) {
+    if (!state.long_runs.is_skipped ||
+        std::ranges::count(tasks, benchmark_key(state.measured.task), benchmark_key) == 0)
       continue;
-    originals.push_back(&state);
-    require_long_pair(copies.emplace_back(state));
+    require_long_pair(state);
+    chosen.push_back(&state);
   }
-  if (copies.empty() || results_.interruption || results_.has_failed_fast) return;
-  begin_session(copies);
+  if (chosen.empty()) return;
+  begin_session(chosen);
   settle_doubts();
-  for (std::size_t i = 0; i < copies.size(); ++i) *originals[i] = std::move(copies[i]);
 }
 
 void TimeComparison::finish() {
-  std::vector<BenchmarkState>& states = results_.states;
+  std::vector<TimeState>& states = results_.states;
   if (confirmation_session_ && !results_.interruption) confirmation_session_->done();
   confirmation_session_.reset();
   results_.diagnostics.add(core_sharing_notes(states));
-  if (std::ranges::any_of(states, &BenchmarkState::is_control))
-    results_.self_check = self_check_of(states, results_.diagnostics);
+  if (!results_.self_checks.empty()) results_.self_check = self_check_of(results_.self_checks, results_.diagnostics);
   results_.diagnostics.add(add_noise_notes(states, context_.sides.is_one_build));
-  results_.diagnostics.add(find_overruled_slowdowns(states));
+  results_.diagnostics.add(find_overruled_slowdowns(pointers_to(states)));
 }
 
 PairedResults measure_without_times(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit) {
   Tools& tools = context.tools;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_calibration_s(), tools, context.random);
   std::vector<PairedTask*> programs;
-  for (BenchmarkState& state : results.states) {
+  for (TimeState& state : results.states) {
     const Task& task = state.measured.task;
     const bool has_metrics = has_metric(context.policy.metrics, Metric::declared) && has_declared_metrics(task);
     if (!has_metrics && !is_program(task)) state.measured.wanted = 1;  // This pair shows whether the new version runs.
     programs.push_back(&state.measured);
     if (!has_metrics || is_program(task)) continue;
-    plan_runs({&state, 1}, limit.left_s());
-    state.long_pairs.wanted = state.needs_long_run;
-    if (state.needs_long_run) programs.push_back(&state.long_pairs);
+    plan_runs(std::array<PairedState*, 1>{&state}, limit.left_s());
+    state.long_runs.paired.wanted = state.long_runs.is_needed;
+    if (state.long_runs.is_needed) programs.push_back(&state.long_runs.paired);
   }
   const Deadline end = after(tools.launcher, limit.left_s());
   const Deadline start = tools.launcher.now();
@@ -401,11 +398,11 @@ PairedResults measure_without_times(std::vector<Task> tasks, const ComparisonCon
     }
     tools.store.add(context.session.id(), stored);
     const double spent_s = seconds_since(tools.launcher, start);
-    const double left_s = std::min(estimated_duration_s(results.states, 0), std::max(0.0, limit.left_s()));
+    const double left_s = std::min(estimated_duration_s(results.all(), 0), std::max(0.0, limit.left_s()));
     tools.listener.show(spent_s / (spent_s + left_s + 1e-9), left_s, task.name());
   });
-  for (BenchmarkState& state : results.states) {
-    if (!state.long_pairs.failure.empty()) state.measured = std::exchange(state.long_pairs, {});
+  for (TimeState& state : results.states) {
+    if (!state.long_runs.paired.failure.empty()) state.measured = std::exchange(state.long_runs.paired, {});
   }
   return results;
 }

@@ -28,7 +28,7 @@ struct ComparisonContext {
 };
 
 // Returns the rule for the comparison's times and metrics, without a time limit.
-SessionRule session_rule(const ComparisonContext& context);
+SamplingRule session_rule(const ComparisonContext& context);
 
 // Measures the times of both versions, along with self-checks. Each step adds to `results`, also if a signal ends it.
 class TimeComparison {
@@ -38,9 +38,9 @@ class TimeComparison {
 
   void calibrate(std::vector<Task> tasks);
   // Takes pairs until a benchmark fails the gate, and returns it. Returns null if none does.
-  const BenchmarkState* sweep_until_failure();
+  const PairedState* sweep_until_failure();
   // The causes are searched after all benchmarks. If that's a long wait, the first one is worth an extra profile.
-  void profile_early(const BenchmarkState& slower);
+  void profile_early(const PairedState& slower);
   // Takes pairs until each benchmark is decided, or isn't worth more time.
   void settle_doubts();
   // Measures these benchmarks further if they've had no long pair.
@@ -49,8 +49,8 @@ class TimeComparison {
   void finish();
 
  private:
-  void begin_session(std::span<BenchmarkState> states);
-  const BenchmarkState* continue_session();
+  void begin_session(PairedStates states);
+  const PairedState* continue_session();
   void update_plan(double left_s);
 
   const ComparisonContext& context_;
@@ -60,8 +60,8 @@ class TimeComparison {
   std::optional<OpenSession> confirmation_session_;
   LaunchBuffer buffer_{context_.tools.store};
   TimeForPairs time_ = {};
-  SessionRule rule_;
-  std::unique_ptr<RunningSession> session_;  // null once it has ended
+  SamplingRule rule_;
+  std::unique_ptr<PairSampler> session_;  // null once it has ended
   Deadline start_;
   std::optional<double> announced_s_;
   bool has_said_failure_ = false;

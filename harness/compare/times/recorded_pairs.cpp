@@ -8,7 +8,7 @@
 #include <tuple>
 
 #include "harness/compare/conclusion.h"
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 #include "harness/gate/settle.h"
 #include "harness/model/notices.h"
 #include "harness/process/machine.h"
@@ -132,7 +132,7 @@ ComparisonResult judge_recorded(const std::vector<Launch>& launches, const std::
   result.session.machine = this_machine();
   result.base.label = "base of " + label;
   result.head.label = "head of " + label;
-  std::vector<BenchmarkState> states;
+  std::vector<TimeState> states;
   std::vector<std::pair<const RecordedRounds*, std::size_t>> state_indices;  // each series, and its index in `states`
   for (const auto& [key, rounds] : series) {
     state_indices.emplace_back(&rounds, states.size());
@@ -141,12 +141,12 @@ ComparisonResult judge_recorded(const std::vector<Launch>& launches, const std::
       result.findings.push_back(notices::odd_rounds(rounds.series.benchmark, why_unpaired(rounds).why));
       state_indices.back().second = series.size();
     } else {
-      states.push_back({.measured = std::move(task)});
+      states.emplace_back(std::move(task));
     }
   }
   RecordedDataLauncher launcher;
   Random random;
-  run_session(states, launcher, random, {.policy = policy, .is_thorough = true});
+  sample_until_decided(pointers_to(states), launcher, random, {.policy = policy, .is_thorough = true});
   for (const auto& [rounds, position] : state_indices) {
     const bool is_paired = position < series.size();
     const gate::Evidence evidence =

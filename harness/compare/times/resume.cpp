@@ -7,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "harness/compare/times/paired_state.h"
 #include "harness/process/machine.h"
 #include "harness/support/error.h"
 
@@ -27,7 +28,7 @@ Session reopen_newest(Store& store, SessionKind kind, const Build& base, const B
   return store.reopen(found->id, this_machine().fingerprint);
 }
 
-void restore_pairs(Store& store, std::int64_t session, std::span<BenchmarkState> states) {
+void restore_pairs(Store& store, std::int64_t session, PairedStates states) {
   using Key = std::tuple<std::string, std::string, std::string>;  // lane, impl, benchmark
   std::map<Key, std::map<std::int64_t, std::array<std::optional<Launch>, 2>>> rounds;
   // Plain runs that replaced short batches can't be mixed with new short ones, so such benchmarks start over.
@@ -43,13 +44,13 @@ void restore_pairs(Store& store, std::int64_t session, std::span<BenchmarkState>
     rounds[key][launch.round][is_head] = std::move(launch);
   }
   for (const Key& key : restarted) rounds.erase(key);
-  for (BenchmarkState& state : states) {
-    Task& task = state.measured.task;
+  for (PairedState* state : states) {
+    Task& task = state->measured.task;
     for (auto& [round, pair] : rounds[{task.base_arm->listing.lane, task.base.impl, task.base.name}]) {
       if (!pair[0] || !pair[1] || pair[0]->pairing != task.pairing) continue;
       if (pair[0]->samples.at(0).series.clock != task.base.clock) continue;
       if (task.iterations > 0 && !task.is_plain) task.iterations = pair[0]->samples.at(0).iterations;
-      state.measured.pairs.push_back({std::move(*pair[0]), std::move(*pair[1])});
+      state->measured.pairs.push_back({std::move(*pair[0]), std::move(*pair[1])});
     }
   }
 }

@@ -1,7 +1,5 @@
-// Runs a session: it measures pairs until each benchmark is decided or time runs out, and then measures new pairs of
-// the benchmarks that look slower or faster. gate, ab, bisect, try, comparisons of files and the simulations of
-// validate all use this code, each with its own launcher. gate/rule.h decides what each benchmark needs next, and
-// time_budget.h which of them get it.
+// The interface of sessions that earlier versions offered, with one type for benchmarks, self-checks and metrics.
+// swarmperf itself uses sampling.h, and compat/harness/runner.cpp translates between the two.
 #pragma once
 
 #include <functional>
@@ -19,9 +17,9 @@
 
 namespace harness {
 
-struct ReportedMetric;  // reported_metric.h
+struct ReportedMetric;
 
-// A benchmark, or one of its metrics, and its results so far. The caller fills in `measured`.
+// A benchmark or a self-check, and its results so far. The caller fills in `measured`.
 struct BenchmarkState {
   PairedTask measured;
   bool is_control = false;  // a self-check, which is judged but never confirmed
@@ -49,9 +47,8 @@ struct BenchmarkState {
   bool has_long_runs_in_turn = false;       // Its long pairs don't share a core, although its short ones do.
   PairedTask replaced = {};                 // the short pairs, once long ones have replaced them
   double replaced_change = 0;               // the median of their differences
-  // If this is set, the state judges that metric, and its launches have no other sample.
-  std::shared_ptr<const ReportedMetric> metric = {};
-  std::size_t pairs_without_metric = 0;
+  std::shared_ptr<const ReportedMetric> metric = {};  // unused
+  std::size_t pairs_without_metric = 0;               // unused
 
   const std::string& name() const { return measured.name(); }
 };

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 #include "harness/pairing/server_turns.h"
 
 namespace harness {
@@ -49,7 +49,7 @@ class ScriptedServers final : public Launcher {
 std::string checked_server_verdict(const ScriptedServer& base, const ScriptedServer& head) {
   Arm arm;
   arm.suite.kind = SuiteKind::server;
-  BenchmarkState state;
+  TimeState state;
   Task& task = state.measured.task;
   task.base.name = "api/cpu";
   task.base.clock = process_cpu_clock;
@@ -60,7 +60,7 @@ std::string checked_server_verdict(const ScriptedServer& base, const ScriptedSer
   launcher.versions = {base, head};
   Random random;
   const Policy policy;
-  run_session(std::span(&state, 1), launcher, random, {.policy = policy});
+  sample_until_decided(std::array<PairedState*, 1>{&state}, launcher, random, {.policy = policy});
   gate::Evidence evidence = evidence_of(state);
   std::string codes;
   for (const Finding& finding : check_server(evidence, state.measured, policy)) codes += " " + finding.code;
@@ -127,7 +127,7 @@ TEST(ServerConfirmation, UsesTheLaunchesThatTheOtherClockStillNeeds) {
   arm.suite.kind = SuiteKind::server;
   arm.suite.name = "api";
   arm.suite.server.loads.emplace_back();
-  std::array<BenchmarkState, 2> states;
+  std::array<TimeState, 2> states;
   for (const std::size_t i : {0u, 1u}) {
     Task& task = states[i].measured.task;
     task.base.name = task.base.suite_name = i == 0 ? "api/cpu" : "api/wall";
@@ -144,8 +144,8 @@ TEST(ServerConfirmation, UsesTheLaunchesThatTheOtherClockStillNeeds) {
       if (task.name() == "api/cpu") events += letter;
     };
   };
-  run_session(states, launcher, random, {},
-              {.looked = record('l'), .rechecked = record('c'), .will_recheck = [&](auto) { events += ' '; }});
+  sample_until_decided(pointers_to(states), launcher, random, {},
+                       {.looked = record('l'), .rechecked = record('c'), .will_recheck = [&](auto) { events += ' '; }});
   EXPECT_EQ(gate::decide(evidence_of(states[0]), Policy(), today()).verdict, "slower");
   EXPECT_EQ(launcher.starts, states[1].measured.pairs.size()) << "the confirmation needs no launch of its own";
   EXPECT_EQ(events, "lll ccccc") << "no pair both finds and confirms the change";

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t exact_pairs = 2;  // enough to see whether a size or count is reproducible
 
-void judge(BenchmarkState& state, const StoppingRule& rule, std::size_t benchmarks, bool final) {
+void judge(PairedState& state, const StoppingRule& rule, std::size_t benchmarks, bool final) {
   if (state.measured.pairs.empty()) return;
   const gate::Contrast contrast = contrast_of(state.measured);
   state.tolerance = gate::Tolerance(rule.tolerance, true);
@@ -46,7 +46,7 @@ void judge(BenchmarkState& state, const StoppingRule& rule, std::size_t benchmar
 
 // Returns how many pairs a benchmark needs next, while it may still end early. The rule only looks at the interval's
 // width, and so doesn't bias the estimate.
-std::optional<std::size_t> pairs_if_heavy(BenchmarkState& state, const StoppingRule& rule) {
+std::optional<std::size_t> pairs_if_heavy(PairedState& state, const StoppingRule& rule) {
   constexpr double heavy_pair_s = 0.4;
   constexpr std::size_t pairs_for_interval = 6;
   const PairedTask& task = state.measured;
@@ -86,10 +86,10 @@ StoppingRule rule_of_fixed_pairs(std::size_t pairs, double tolerance) {
   return {.judge = estimate, .fewest_pairs = pairs, .tolerance = tolerance};
 }
 
-void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const StoppingRule& rule,
-                 Deadline deadline, const PairEvent& on_progress) {
+void run_by_rule(PairedStates states, Launcher& launcher, Random& random, const StoppingRule& rule, Deadline deadline,
+                 const PairEvent& on_progress) {
   const std::size_t cores = launcher.places().size();
-  const auto test = [&](BenchmarkState& state, bool final) {
+  const auto test = [&](PairedState& state, bool final) {
     const PairedTask& task = state.measured;
     const std::size_t pairs = task.pairs.size();
     const std::size_t min_pairs = task.task.is_plain && !rule.tolerance_if_heavy ? rule.fewest_pairs
@@ -106,20 +106,21 @@ void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& r
     }
     const bool is_open = state.judged.judgement.call == gate::Call::open;
     const std::size_t wanted = is_open ? next_pairs(pairs, rule.fewest_pairs, cores) : pairs;
-    state.usual_pairs = is_open ? expected_pairs(wanted, rule) : 0;
+    state.plan.usual_pairs = is_open ? expected_pairs(wanted, rule) : 0;
     return wanted;
   };
-  for (BenchmarkState& state : states)
-    state.usual_pairs = state.measured.task.seen ? 1 : expected_pairs(rule.fewest_pairs, rule);
-  const double limit_s = deadline == Deadline::max() ? SessionRule().time_limit_s : seconds_until(launcher, deadline);
-  run_session(states, launcher, random, {.time_limit_s = limit_s, .custom_test = test}, {.looked = on_progress});
+  for (PairedState* state : states)
+    state->plan.usual_pairs = state->measured.task.seen ? 1 : expected_pairs(rule.fewest_pairs, rule);
+  const double limit_s = deadline == Deadline::max() ? SamplingRule().time_limit_s : seconds_until(launcher, deadline);
+  sample_until_decided(states, launcher, random, {.time_limit_s = limit_s, .custom_test = test},
+                       {.looked = on_progress});
 }
 
 PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
                               const TimeLimit& limit) {
   Tools& tools = context.tools;
   PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_calibration_s(), tools, context.random);
-  plan_runs(results.states, limit.left_s());
+  plan_runs(results.all(), limit.left_s());
   LaunchBuffer buffer(tools.store);
   const PairEvent on_progress = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     buffer.add(context.session.id(), pair);
@@ -129,7 +130,7 @@ PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& 
   Deferred final_flush;
   final_flush.set([&] { buffer.store(); });
   finishing(final_flush, [&] {
-    run_by_rule(results.states, tools.launcher, context.random, rule, after(tools.launcher, limit.left_s()),
+    run_by_rule(results.all(), tools.launcher, context.random, rule, after(tools.launcher, limit.left_s()),
                 on_progress);
   });
   results.diagnostics.add(core_sharing_notes(results.states));

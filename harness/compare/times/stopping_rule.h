@@ -28,8 +28,8 @@ struct StoppingRule {
 StoppingRule rule_of_fixed_pairs(std::size_t pairs, double tolerance);
 
 // Takes pairs until the rule has decided every benchmark, or until the deadline.
-void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const StoppingRule& rule,
-                 Deadline deadline, const PairEvent& on_progress = {});
+void run_by_rule(PairedStates states, Launcher& launcher, Random& random, const StoppingRule& rule, Deadline deadline,
+                 const PairEvent& on_progress = {});
 
 PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
                               const TimeLimit& limit);

@@ -63,13 +63,13 @@ double pairs_until_decided(const PairRequest& request) {
 // Returns the cost of `pairs` of the request's main kind without their start-up, plus that of its long pairs.
 double own_cost_of_request_s(const PairRequest& request, double pairs) {
   const double long_pairs = request.parts().size() > 1 ? double(request.step.long_pairs) : 0;
-  return own_cost_s(main_task(request)) * pairs + request.state->long_pairs.pair_s * long_pairs;
+  return own_cost_s(main_task(request)) * pairs + request.state->long_runs.paired.pair_s * long_pairs;
 }
 
 // Returns the size of a benchmark's apparent change if that's at least twice the tolerance; else 0. Such a benchmark
 // goes first, because users most want to know about large changes. Until the benchmark has a pair, the change is
 // estimated from its calibration.
-double urgency_of(const BenchmarkState& state, const gate::Judged& judged) {
+double urgency_of(const PairedState& state, const gate::Judged& judged) {
   if (state.measured.pairs.empty()) {
     constexpr double least_ratio = 1.5;  // between launches at different times, less is often noise
     const double size = std::abs(std::log(state.measured.task.pilot_ratio));
@@ -89,8 +89,8 @@ double urgency_of_request(const PairRequest& request) {
 // Returns how much slower the benchmark looks, if that's enough to interrupt the others for; else 0.
 double large_slowdown_of(const PairRequest& request) {
   constexpr double min_slowdown = 0.18;  // single pairs of equal versions seldom differ by more
-  const BenchmarkState& state = *request.state;
-  if (state.is_control || state.measured.pairs.empty() || request.step.phase == gate::Phase::testing) return 0;
+  const PairedState& state = *request.state;
+  if (state.is_self_check() || state.measured.pairs.empty() || request.step.phase == gate::Phase::testing) return 0;
   const double change = state.judged.judgement.estimate;
   // A suspicion only lasts while all pairs show a large change, so a smaller one suffices from the second pair on.
   const bool is_repeated = state.measured.pairs.size() > 1 && (request.step.phase == gate::Phase::suspecting ||
@@ -111,7 +111,7 @@ PairRequests worst_slowdown_first(const PairRequests& requests) {
   // A confirmation often needs one more pair, which costs no time if a core would be idle.
   if (gate::Step& step = worst.step; step.fresh_pairs > 0 && start_s(requested_task(worst)) >= slow_start_s)
     step.fresh_pairs += (step.fresh_pairs + step.long_pairs) % main_task(worst).cores > 0;
-  PairRequests chosen = requests_where(requests, [](const PairRequest& r) { return r.state->is_control; });
+  PairRequests chosen = requests_where(requests, [](const PairRequest& r) { return r.state->is_self_check(); });
   chosen.push_back(worst);
   double spare_s = start_cost_s(main_task(worst)) * (worst.step.fresh_pairs > 0 ? 0.25 : 0.5);
   const std::vector<std::size_t> group = groups_of(ranked, requested_task).front();
@@ -120,8 +120,8 @@ PairRequests worst_slowdown_first(const PairRequests& requests) {
     spare_s -= own_cost_s(main_task(other));
     if (spare_s < 0) break;
     const bool joins_long_pair = worst.step.long_pairs > 0 && large_slowdown_of(other) > 0 &&
-                                 other.state->long_pairs.pair_s <= spare_s && !other.state->isolates_long_run;
-    if (joins_long_pair) spare_s -= other.state->long_pairs.pair_s;
+                                 other.state->long_runs.paired.pair_s <= spare_s && !other.state->long_runs.is_isolated;
+    if (joins_long_pair) spare_s -= other.state->long_runs.paired.pair_s;
     if (!joins_long_pair && other.step.pairs + other.step.fresh_pairs > 0) other.step.long_pairs = 0;
     for (std::size_t* pairs : {&other.step.pairs, &other.step.fresh_pairs})
       *pairs = std::min(*pairs, main_pairs(worst));
@@ -221,7 +221,7 @@ void add_benchmarks_to_chosen_processes(const PairRequests& candidates,
 // Chooses the self-checks, without which no result is trusted, and the benchmarks that can be decided in time. If no
 // benchmark can be, and `at_least_one` is set, chooses the most urgent benchmark, or else the cheapest.
 PairRequests affordable_requests(const PairRequests& requests, double left_s, bool at_least_one) {
-  const auto is_self_check = [](const PairRequest& r) { return r.state->is_control && is_essential(r); };
+  const auto is_self_check = [](const PairRequest& r) { return r.state->is_self_check() && is_essential(r); };
   PairRequests granted = requests_where(requests, is_self_check);
   const PairRequests candidates = requests_where(requests, std::not_fn(is_self_check));
   left_s -= cost_of_requests_s(granted);
@@ -248,12 +248,12 @@ PairRequests affordable_requests(const PairRequests& requests, double left_s, bo
 
 std::vector<std::pair<PairedTask*, std::size_t>> PairRequest::parts() const {
   std::vector<std::pair<PairedTask*, std::size_t>> all = {
-      {&state->measured, step.pairs}, {&state->fresh, step.fresh_pairs}, {&state->long_pairs, step.long_pairs}};
+      {&state->measured, step.pairs}, {&state->fresh, step.fresh_pairs}, {&state->long_runs.paired, step.long_pairs}};
   std::erase_if(all, [](const auto& part) { return part.second == 0; });
   return all;
 }
 
-TimeBudget::TimeBudget(const Launcher& launcher, const SessionRule& rule)
+TimeBudget::TimeBudget(const Launcher& launcher, const SamplingRule& rule)
     : launcher_(launcher),
       usual_s_(rule.time_limit_s),
       planned_s_(std::max(usual_s_, rule.planned_s)),

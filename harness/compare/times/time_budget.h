@@ -7,14 +7,14 @@
 #include <utility>
 #include <vector>
 
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 #include "harness/gate/rule.h"
 
 namespace harness {
 
 // The pairs that a benchmark needs before it can be judged again.
 struct PairRequest {
-  BenchmarkState* state;
+  PairedState* state;
   gate::Step step;
 
   // Returns the kinds of pairs that the step asks for, each with its number. Long pairs come last.
@@ -30,7 +30,7 @@ struct TimeGrant {
 class TimeBudget {
  public:
   // The clock starts now.
-  TimeBudget(const Launcher& launcher, const SessionRule& rule);
+  TimeBudget(const Launcher& launcher, const SamplingRule& rule);
 
   // Returns nothing once the time for measuring is over. If `are_suspects` is set, the remaining time is reserved for
   // confirmations. Until `is_answer_known`, the worst large slowdown goes before all other benchmarks.

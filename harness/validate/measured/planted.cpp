@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "harness/compare/times/long_runs.h"
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 #include "harness/pairing/controls.h"
 #include "harness/support/error.h"
 #include "harness/validate/measured/study.h"
@@ -21,9 +21,9 @@ constexpr std::size_t max_launches_for_peers = 24;  // for the rules of other to
 
 void run_planted_session(const Task& task, Launcher& launcher, Random& random, Planted& row) {
   const Policy policy{.tolerance = tolerance};
-  BenchmarkState states[] = {{.measured = {.task = task, .wanted = gate::looks.front().pairs}}};
-  plan_runs(states, 0);
-  run_session(states, launcher, random, {.policy = policy});
+  TimeState states[] = {TimeState({.task = task, .wanted = gate::looks.front().pairs})};
+  plan_runs(pointers_to(states), 0);
+  sample_until_decided(pointers_to(states), launcher, random, {.policy = policy});
   PairedTask& measured = states[0].measured;
   const Verdict verdict = gate::decide(evidence_of(states[0]), policy, today());
   if (verdict.verdict == VerdictKind::failed) throw Error(Exit::benchmark, task.base.name + ": " + verdict.note);

@@ -1,4 +1,4 @@
-#include "harness/compare/times/runner.h"
+#include "harness/compare/times/sampling.h"
 
 #include <fmt/format.h>
 
@@ -11,22 +11,16 @@
 #include <utility>
 #include <vector>
 
-#include "harness/compare/metrics/reported_metric.h"
-#include "harness/compare/metrics/shared_pairs.h"
 #include "harness/compare/times/confirmation.h"
 #include "harness/compare/times/duration_estimate.h"
 #include "harness/compare/times/long_runs.h"
 #include "harness/compare/times/observations.h"
 #include "harness/compare/times/time_budget.h"
-#include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/settle.h"
-#include "harness/gate/work_per_operation.h"
 #include "harness/pairing/benchmark_function.h"
 #include "harness/pairing/groups.h"
 #include "harness/process/step_log.h"
-#include "harness/runs/work_normalisation.h"
 #include "harness/support/error.h"
-#include "harness/versions/benchmark_selection.h"
 
 namespace harness {
 namespace {
@@ -54,7 +48,7 @@ const char* phase_text(gate::Phase phase) {
 }
 
 // Example: "large change suspected at +41.0 %: 1 short, 1 long"
-std::string step_text(const BenchmarkState& state, const gate::Step& step) {
+std::string step_text(const PairedState& state, const gate::Step& step) {
   std::string text = phase_text(step.phase);
   if (!state.judged.differences.empty() && state.judged.scale == stats::Scale::ratio)
     text += fmt::format(" at {:+.1f} %", 100 * std::expm1(state.judged.judgement.estimate));
@@ -83,7 +77,7 @@ double next_pair_s(const PairedTask& task) {
 // Pairs of several kinds may run together, and then count as the earliest kind.
 const char* step_name_of(std::span<const PairRequest> requests) {
   const auto is_first = [](const PairRequest& r) {
-    return !r.state->is_control && r.step.fresh_pairs == 0 &&
+    return !r.state->is_self_check() && r.step.fresh_pairs == 0 &&
            r.state->measured.pairs.size() < gate::thresholds.agreeing_pairs;
   };
   if (std::ranges::any_of(requests, is_first)) return "first pairs";
@@ -92,31 +86,35 @@ const char* step_name_of(std::span<const PairRequest> requests) {
 }
 
 // Measures the pairs that the rule requests and the time budget grants, and reports them.
-class Runner final : public RunningSession {
+class Runner final : public PairSampler {
  public:
-  Runner(std::span<BenchmarkState> states, Launcher& launcher, Random& random, SessionRule rule, SessionEvents events)
-      : states_(states), launcher_(launcher), random_(random), rule_(std::move(rule)), events_(std::move(events)) {
+  Runner(PairedStates states, Launcher& launcher, Random& random, SamplingRule rule, SamplingEvents events)
+      : states_(states.begin(), states.end()),
+        launcher_(launcher),
+        random_(random),
+        rule_(std::move(rule)),
+        events_(std::move(events)) {
     std::vector<const Task*> tasks;
-    for (BenchmarkState& state : states_) {
-      short_pairs_.push_back(&state.measured);
-      state.measured.wanted = 0;  // The rule asks for all pairs.
-      reports_[&state] = {.round = std::int64_t(state.measured.pairs.size()),
-                          .has_long_pair = !state.long_pairs.pairs.empty(),
-                          .will_be_rechecked = !state.fresh.pairs.empty()};
-      if (!state.is_control) tasks.push_back(&state.measured.task);
+    for (PairedState* state : states_) {
+      short_pairs_.push_back(&state->measured);
+      state->measured.wanted = 0;  // The rule asks for all pairs.
+      reports_[state] = {.round = std::int64_t(state->measured.pairs.size()),
+                         .has_long_pair = !state->long_runs.paired.pairs.empty(),
+                         .will_be_rechecked = !state->fresh.pairs.empty()};
+      if (!state->is_self_check()) tasks.push_back(&state->measured.task);
     }
     benchmarks_ = tasks.size();
     if (launcher_.measures()) launches_ = std::max<std::size_t>(1, groups_of(tasks).size());
   }
 
-  const BenchmarkState* next_slowdown() override {
+  const PairedState* next_slowdown() override {
     if (!launcher_.measures()) {
-      for (BenchmarkState& state : states_) judge_pairs(state, rule_, true);
+      for (PairedState* state : states_) judge_pairs(*state, rule_, true);
       settle_recorded_suspects(states_, rule_);
       return nullptr;
     }
     if (!are_tests_over_) {
-      if (const BenchmarkState* slower = take_looks()) return slower;
+      if (const PairedState* slower = take_looks()) return slower;
       finish_tests();
       if (!rule_.custom_test) confirm();
     }
@@ -136,32 +134,29 @@ class Runner final : public RunningSession {
     std::optional<bool> may_confirm = {}, is_confirmed_alone = {};
   };
 
-  gate::Observations observe(const BenchmarkState& state, std::size_t suspects = 0) const {
+  gate::Observations observe(const PairedState& state, std::size_t suspects = 0) const {
     gate::Observations seen = observations_of(state, state.judged, rule_);
     seen.benchmarks = rule_.versions * std::max<std::size_t>(benchmarks_, 1);
     seen.suspects = rule_.versions * suspects;
     return seen;
   }
 
-  static bool is_measurable(const BenchmarkState& state) {
-    return state.measured.failure.empty() && state.fresh.failure.empty() && !is_rarely_reported(state);
-  }
-
   // Returns a new slowdown, or null once the tests need no more pairs.
-  const BenchmarkState* take_looks() {
+  const PairedState* take_looks() {
     while (true) {
       rescale_planned_costs(short_pairs_);
       allot_cheap_pairs();
       std::vector<PairRequest> requests;
-      for (BenchmarkState& state : states_) {
-        const PairRequest request{&state, next_step_of(state)};
+      for (PairedState* state : states_) {
+        const PairRequest request{state, next_step_of(*state)};
         if (request.step.pairs + request.step.long_pairs + request.step.fresh_pairs > 0) requests.push_back(request);
       }
       if (std::exchange(are_requests_outdated_, false)) continue;
-      const auto is_self_check = [](const PairRequest& request) { return request.state->is_control; };
+      const auto is_self_check = [](const PairRequest& request) { return request.state->is_self_check(); };
       const bool are_self_checks_over = std::ranges::none_of(requests, is_self_check);
-      if (const BenchmarkState* slower = are_self_checks_over ? unreported_slowdown() : nullptr) return slower;
-      const bool is_answer_known = std::ranges::any_of(states_, is_confirmed_slower);
+      if (const PairedState* slower = are_self_checks_over ? unreported_slowdown() : nullptr) return slower;
+      const bool is_answer_known =
+          std::ranges::any_of(states_, [](const PairedState* state) { return is_confirmed_slower(*state); });
       if (is_answer_known && !are_self_checks_over) std::erase_if(requests, std::not_fn(is_self_check));
       const bool are_suspects = !rule_.custom_test && !suspects_among(states_).empty();
       const std::optional<TimeGrant> grant = budget_.grant(requests, are_suspects, is_answer_known);
@@ -173,30 +168,30 @@ class Runner final : public RunningSession {
   // Sets how many pairs each undecided benchmark is worth. If time is short, the budget prefers likely slowdowns.
   void allot_cheap_pairs() {
     if (rule_.custom_test) return;
-    std::vector<BenchmarkState*> undecided;
-    for (BenchmarkState& state : states_) {
-      state.cheap_pairs = 0;
-      if (!is_measurable(state) || state.recheck) continue;
-      judge_pairs(state, rule_, false);
-      const gate::Call call = state.judged.judgement.call;
+    std::vector<PairedState*> undecided;
+    for (PairedState* state : states_) {
+      state->plan.cheap_pairs = 0;
+      if (!state->is_measurable() || state->recheck) continue;
+      judge_pairs(*state, rule_, false);
+      const gate::Call call = state->judged.judgement.call;
       const bool is_open = call == gate::Call::open || call == gate::Call::unsure;
-      if (is_open && !state.is_control && !state.judged.differences.empty() && state.measured.pair_s > 0)
-        undecided.push_back(&state);
+      if (is_open && !state->is_self_check() && !state->judged.differences.empty() && state->measured.pair_s > 0)
+        undecided.push_back(state);
     }
     const gate::Thresholds& limits = gate::thresholds;
-    for (BenchmarkState* state : undecided) {
+    for (PairedState* state : undecided) {
       const bool is_harmless =
           rule_.is_gate && !rule_.policy.strict && state->judged.judgement.hi < state->judged.tolerance;
       const auto pairs_in = [&](double seconds) { return std::size_t(seconds / next_pair_s(state->measured)); };
       const std::size_t more = pairs_in(is_harmless ? limits.harmless_settling_s : limits.settling_s),
                         shared = pairs_in(limits.cheap_pairs_s / (is_harmless ? 2 : 1) / double(undecided.size()));
       const std::size_t first = gate::looks.front().pairs;
-      state->cheap_pairs = std::max(first + shared, std::min(state->measured.pairs.size(), first + more) + more);
+      state->plan.cheap_pairs = std::max(first + shared, std::min(state->measured.pairs.size(), first + more) + more);
     }
   }
 
   // In a shared process, a neighbour's garbage could fail a benchmark.
-  void prepare_confirmation(BenchmarkState& suspect) {
+  void prepare_confirmation(PairedState& suspect) {
     prepare_new_pairs(suspect);
     PairedTask& fresh = suspect.fresh;
     if (suspect.judged.judgement.estimate <= 0 || is_indivisible(fresh.task) || !fresh.pairs.empty()) return;
@@ -212,7 +207,7 @@ class Runner final : public RunningSession {
   }
 
   // A speed-up can't change a gate's result, so only the first ones are confirmed if that's expensive.
-  bool may_confirm(const BenchmarkState& state) {
+  bool may_confirm(const PairedState& state) {
     if (!rule_.is_gate || rule_.policy.strict || state.judged.judgement.call != gate::Call::faster) return true;
     std::optional<bool>& answer = reports_[&state].may_confirm;
     if (answer) return *answer;
@@ -222,15 +217,15 @@ class Runner final : public RunningSession {
   }
 
   // Asks the rule, and carries out the parts of its answer that need no pairs.
-  gate::Step next_step_of(BenchmarkState& state) {
-    if (!is_measurable(state) || (state.recheck && !rule_.custom_test)) return {};
+  gate::Step next_step_of(PairedState& state) {
+    if (!state.is_measurable() || (state.recheck && !rule_.custom_test)) return {};
     std::optional<std::size_t> custom_pairs;
     if (!rule_.custom_test) {
       judge_pairs(state, rule_, false);
     } else if (!state.measured.pairs.empty()) {
       custom_pairs = rule_.custom_test(state, false);
     }
-    if (state.skips_long_run && gate::calls_for_long_pair(observe(state))) require_long_pair(state);
+    if (state.long_runs.is_skipped && gate::calls_for_long_pair(observe(state))) require_long_pair(state);
     if (!has_long_turns_ && gate::looks_changed(observe(state))) run_long_pairs_in_turn(state);
     gate::Observations seen = observe(state);
     seen.custom_pairs = custom_pairs;
@@ -238,23 +233,23 @@ class Runner final : public RunningSession {
     if (step.phase == gate::Phase::switching_to_long) {
       state.steps.push_back(step_text(state, step));
       switch_to_long_runs(state, gate::check_long_runs(seen));
-      for (BenchmarkState& other : states_) {  // The function's other benchmarks probably have the same rare cost.
-        if (other.skips_long_run &&
-            benchmark_function(other.measured.task) == benchmark_function(state.measured.task)) {
-          require_long_pair(other);
+      for (PairedState* other : states_) {  // The function's other benchmarks probably have the same rare cost.
+        if (other->long_runs.is_skipped &&
+            benchmark_function(other->measured.task) == benchmark_function(state.measured.task)) {
+          require_long_pair(*other);
           are_requests_outdated_ = true;
         }
       }
       // The store drops a benchmark's earlier pairs when its rounds start again.
       reports_[&state].round = 0;
       for (const auto& pair : state.measured.pairs) {
-        if (!state.metric) report(state, state.measured, pair);
+        if (!state.metric_series()) report(state, state.measured, pair);
       }
       return next_step_of(state);
     }
     if (step.phase == gate::Phase::done && gate::is_early_suspect(seen) && settle_early(state, seen))
       conclude_long_runs(state, seen);
-    if (step.phase == gate::Phase::screening && state.is_control) step = {gate::Phase::testing, seen.first_look};
+    if (step.phase == gate::Phase::screening && state.is_self_check()) step = {gate::Phase::testing, seen.first_look};
     // Cores that would be idle take further pairs, unless they can divide a long group among them.
     const bool is_divisible =
         state.measured.together > 1 && !is_indivisible(state.measured.task) &&
@@ -263,60 +258,61 @@ class Runner final : public RunningSession {
       const std::size_t max_pairs = std::min(gate::thresholds.early_pairs - 1, seen.first_look);
       step.pairs = std::clamp<std::size_t>(state.measured.cores / launches_, 1, max_pairs);
     }
-    if (step.long_pairs > 0 && seen.long_runs.empty() && state.long_pairs.task.turns_for != NoSharingReason::collision)
-      state.long_pairs = planned_long_pairs(state);
+    if (step.long_pairs > 0 && seen.long_runs.empty() &&
+        state.long_runs.paired.task.turns_for != NoSharingReason::collision)
+      state.long_runs.paired = planned_long_pairs(state);
     if (step.phase == gate::Phase::confirming && !may_confirm(state)) return {};
-    state.has_late_looks |= step.is_cheap;
+    state.plan.has_late_looks |= step.is_cheap;
     if (step.needs_quieter_pairs) make_pairs_quieter(state);
     if (step.fresh_pairs > 0) prepare_confirmation(state);
     return step;
   }
 
-  const BenchmarkState* unreported_slowdown() {
-    for (const BenchmarkState& state : states_) {
-      if (is_confirmed_slower(state) && !std::exchange(reports_[&state].is_slower, true)) return &state;
+  const PairedState* unreported_slowdown() {
+    for (const PairedState* state : states_) {
+      if (is_confirmed_slower(*state) && !std::exchange(reports_[state].is_slower, true)) return state;
     }
     return nullptr;
   }
 
   void finish_tests() {
     if (std::exchange(are_tests_over_, true)) return;
-    for (BenchmarkState& state : states_) {
-      if (state.measured.pairs.empty() || (state.recheck && !rule_.custom_test)) continue;
+    for (PairedState* state : states_) {
+      if (state->measured.pairs.empty() || (state->recheck && !rule_.custom_test)) continue;
       if (rule_.custom_test) {
-        rule_.custom_test(state, true);
+        rule_.custom_test(*state, true);
       } else {
-        judge_pairs(state, rule_, true);
+        judge_pairs(*state, rule_, true);
       }
-      if (!state.fresh.failure.empty()) fail_with(state.fresh, "", state.measured);
-      const gate::Observations seen = observe(state);
-      conclude_long_runs(state, seen);
+      if (!state->fresh.failure.empty()) fail_with(state->fresh, "", state->measured);
+      const gate::Observations seen = observe(*state);
+      conclude_long_runs(*state, seen);
       // The noise of the first pairs doesn't show which tolerance would work.
       if (seen.may_get_quieter && seen.pairs >= seen.first_look && !rule_.custom_test &&
           gate::pairs_for_test(seen) > seen.pairs &&
-          state.judged.judgement.spread * gate::hopeless_ratio > state.judged.tolerance && !seen.is_too_imprecise)
-        state.judged.judgement.note = fmt::format("time ran out after {} pairs; allow more time", seen.pairs);
-      if (!rule_.custom_test) note_if_far_slower(state);
+          state->judged.judgement.spread * gate::hopeless_ratio > state->judged.tolerance && !seen.is_too_imprecise)
+        state->judged.judgement.note = fmt::format("time ran out after {} pairs; allow more time", seen.pairs);
+      if (!rule_.custom_test) note_if_far_slower(*state);
     }
   }
 
-  void note_if_far_slower(BenchmarkState& state) const {
+  void note_if_far_slower(PairedState& state) const {
     const gate::Observations seen = observe(state);
-    state.far_slower_pairs = !state.is_control && gate::is_far_slower(seen) ? seen.pairs + seen.fresh.size() : 0;
+    state.far_slower_pairs = !state.is_self_check() && gate::is_far_slower(seen) ? seen.pairs + seen.fresh.size() : 0;
   }
 
   void confirm() {
-    const std::vector<BenchmarkState*> suspects = suspects_among(states_);
+    const std::vector<PairedState*> suspects = suspects_among(states_);
     if (!suspects.empty()) {
       const Deadline end = budget_.likely_end(0);
-      for (BenchmarkState* suspect : suspects) prepare_confirmation(*suspect);
+      for (PairedState* suspect : suspects) prepare_confirmation(*suspect);
       const std::vector<std::size_t> planned_pairs = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
       std::vector<PairRequest> requests;
       do {
         requests.clear();
         for (std::size_t i = 0; i < suspects.size(); ++i) {
           const gate::Step step = gate::next_step(observe(*suspects[i], suspects.size()));
-          if (planned_pairs[i] > 0 && step.fresh_pairs > 0 && is_measurable(*suspects[i]) && may_confirm(*suspects[i]))
+          if (planned_pairs[i] > 0 && step.fresh_pairs > 0 && suspects[i]->is_measurable() && may_confirm(*suspects[i]))
             requests.push_back({suspects[i], step});
         }
       } while (!requests.empty() && take(requests, end));
@@ -324,11 +320,11 @@ class Runner final : public RunningSession {
     }
   }
 
-  void finish_confirmations(std::vector<BenchmarkState*> suspects) {
+  void finish_confirmations(std::vector<PairedState*> suspects) {
     if (rule_.custom_test) return;
-    for (BenchmarkState* suspect : suspects) note_if_far_slower(*suspect);
+    for (PairedState* suspect : suspects) note_if_far_slower(*suspect);
     settle_suspects(suspects, rule_);
-    for (BenchmarkState* suspect : suspects) {
+    for (PairedState* suspect : suspects) {
       if (!is_confirmed_slower(*suspect)) settle_early(*suspect, observe(*suspect));
     }
   }
@@ -346,9 +342,9 @@ class Runner final : public RunningSession {
     constexpr double min_interval_s = 0.05;
     if (estimated_at_ && seconds_since(launcher_, *estimated_at_) < min_interval_s) return;
     rescale_planned_costs(short_pairs_);
-    for (BenchmarkState& state : states_) {
-      const bool is_new = state.measured.pairs.size() < gate::thresholds.agreeing_pairs && !state.recheck;
-      if (is_new && is_measurable(state) && !are_tests_over_ && !rule_.custom_test) judge_pairs(state, rule_, false);
+    for (PairedState* state : states_) {
+      const bool is_new = state->measured.pairs.size() < gate::thresholds.agreeing_pairs && !state->recheck;
+      if (is_new && state->is_measurable() && !are_tests_over_ && !rule_.custom_test) judge_pairs(*state, rule_, false);
     }
     const double needed_s = estimated_duration_s(states_, 0, rule_), spent_s = seconds_since(launcher_, start_);
     const double launch_s =
@@ -358,36 +354,36 @@ class Runner final : public RunningSession {
     estimated_at_ = launcher_.now();
   }
 
-  void report(BenchmarkState& state, const PairedTask& task, std::span<const Launch> pair) {
+  void report(PairedState& state, const PairedTask& task, std::span<const Launch> pair) {
     const PairEvent& event = &task == &state.fresh ? events_.rechecked : events_.looked;
     if (!event) return;
     update_progress(task);
     if (&task == &state.fresh) return event(task, pair, done_, left_s_);
     Reports& reports = reports_[&state];
     const bool is_valid = pair[0].failure.empty() && pair[1].failure.empty();
-    const bool is_check = &task == &state.long_pairs && (reports.has_long_pair || !first_long_pair_counts(state));
+    const bool is_check = &task == &state.long_runs.paired && (reports.has_long_pair || !first_long_pair_counts(state));
     std::array<Launch, 2> stored = {pair[0], pair[1]};
     for (Launch& launch : stored) {
       launch.round = is_check ? launch.round : reports.round;
       if (is_check && launch.failure.empty()) set_aside(launch, Aside::apart, "a long run, to look for rare costs");
     }
     reports.round += is_valid && !is_check;
-    reports.has_long_pair |= is_valid && &task == &state.long_pairs;
+    reports.has_long_pair |= is_valid && &task == &state.long_runs.paired;
     event(task, stored, done_, left_s_);
   }
 
   // Returns false if the deadline came first.
   bool take(std::span<const PairRequest> requests, Deadline deadline, bool is_urgent = false) {
     std::vector<PairedTask*> tasks;
-    SharedPairs::Owners owners;
-    std::vector<BenchmarkState*> new_suspects, first_long_pairs;
+    std::map<const PairedTask*, PairedState*> owners;
+    std::vector<PairedState*> new_suspects, first_long_pairs;
     StepLog::begin(step_name_of(requests));
     fit_short_runs(requests, is_urgent);
     for (const auto& [state, step] : requests) {
       for (const auto& [task, pairs] : PairRequest{state, step}.parts()) {
         task->wanted = task->pairs.size() + pairs;
-        task->tolerates_crashes = rule_.policy.fail_on.has_value() && !state->is_control;
-        for (const PairedTask* other : {&state->measured, &state->long_pairs})
+        task->tolerates_crashes = rule_.policy.fail_on.has_value() && !state->is_self_check();
+        for (const PairedTask* other : {&state->measured, &state->long_runs.paired})
           task->crashes[0] = std::max<std::size_t>(task->crashes[0], !other->base_failure.empty());
         tasks.push_back(task);
         owners[task] = state;
@@ -395,33 +391,34 @@ class Runner final : public RunningSession {
       state->steps.push_back(step_text(*state, step));
       if (step.fresh_pairs > 0 && !std::exchange(reports_[state].will_be_rechecked, true))
         new_suspects.push_back(state);
-      if (step.long_pairs > 0 && state->long_pairs.pairs.empty()) first_long_pairs.push_back(state);
+      if (step.long_pairs > 0 && state->long_runs.paired.pairs.empty()) first_long_pairs.push_back(state);
     }
     if (!new_suspects.empty() && events_.will_recheck) events_.will_recheck(new_suspects);
     const OnPair on_pair = [&](PairedTask& task, std::span<const Launch> pair) {
       report(*owners.at(&task), task, pair);
     };
-    const bool is_in_time = shared_pairs_.take(tasks, owners, launcher_, random_, deadline, on_pair);
+    const bool is_in_time = rule_.take_pairs ? rule_.take_pairs(tasks, deadline, on_pair)
+                                             : take_pairs(tasks, launcher_, random_, deadline, on_pair);
     for (PairedTask* task : tasks) task->wanted = task->pairs.size();
-    for (BenchmarkState* state : first_long_pairs) {
-      if (first_long_pair_counts(*state) && !state->long_pairs.pairs.empty())
-        state->measured.pairs.push_back(state->long_pairs.pairs.front());
+    for (PairedState* state : first_long_pairs) {
+      if (first_long_pair_counts(*state) && !state->long_runs.paired.pairs.empty())
+        state->measured.pairs.push_back(state->long_runs.paired.pairs.front());
     }
     for (const auto& [state, step] : requests) {
-      if (!state->long_pairs.failure.empty()) fail_with(state->long_pairs, " (in a long run)", state->measured);
+      if (!state->long_runs.paired.failure.empty())
+        fail_with(state->long_runs.paired, " (in a long run)", state->measured);
     }
     return is_in_time;
   }
 
-  const std::span<BenchmarkState> states_;
+  const std::vector<PairedState*> states_;
   std::vector<PairedTask*> short_pairs_;
   Launcher& launcher_;
   Random& random_;
-  const SessionRule rule_;
-  const SessionEvents events_;
+  const SamplingRule rule_;
+  const SamplingEvents events_;
   const bool has_long_turns_ = launcher_.has_long_turns();
-  SharedPairs shared_pairs_;
-  std::map<const BenchmarkState*, Reports> reports_;
+  std::map<const PairedState*, Reports> reports_;
   std::size_t benchmarks_ = 0;  // without the self-checks
   std::size_t launches_ = 1;    // the pairs of processes that a round of these benchmarks needs
   double faster_s_ = 0;         // the planned time for confirming speed-ups
@@ -433,72 +430,22 @@ class Runner final : public RunningSession {
   double done_ = 0, left_s_ = 0;
 };
 
-// Checks whether an operation handles more or less data than in the old version. One pair suffices, because the amount
-// is the same in all pairs.
-gate::ChangedWork changed_work_of(const PairedTask& task) {
-  gate::Work base, head;
-  if (task.pairs.empty()) return {};
-  gate::add_work(task.pairs[0][0], base);
-  gate::add_work(task.pairs[0][1], head);
-  return gate::changed_work(base, head);
-}
-
 }  // namespace
 
-void run_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,
-                 const SessionEvents& events) {
+void sample_until_decided(PairedStates states, Launcher& launcher, Random& random, const SamplingRule& rule,
+                          const SamplingEvents& events) {
   Runner runner(states, launcher, random, rule, events);
   try {
-    while (const BenchmarkState* slower = runner.next_slowdown()) {
-      if (events.found_slower && events.found_slower(*slower)) return runner.stop(false);
-    }
+    while (runner.next_slowdown() != nullptr) continue;
   } catch (const Error& error) {
     if (error.is_interrupt()) runner.stop(true);
     throw;
   }
 }
 
-std::unique_ptr<RunningSession> start_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random,
-                                              const SessionRule& rule, const SessionEvents& events) {
+std::unique_ptr<PairSampler> start_sampling(PairedStates states, Launcher& launcher, Random& random,
+                                            const SamplingRule& rule, const SamplingEvents& events) {
   return std::make_unique<Runner>(states, launcher, random, rule, events);
-}
-
-gate::Evidence evidence_of(const BenchmarkState& state) {
-  const PairedTask& task = state.measured;
-  if (!task.failure.empty() || task.pairs.empty()) return unmeasured(task.task, why_no_pairs(task));
-  std::string remark = method_note(state);
-  const auto add = [&](const std::string& more) { remark += (remark.empty() || more.empty() ? "" : "; ") + more; };
-  add(state.remark);
-  for (const PairedTask* each : {&task, &state.long_pairs, &state.fresh}) {
-    if (!each->failure.empty() || each->base_failure.empty()) continue;
-    const bool is_once = each->crashes[0] + each->crashes[1] <= 1;
-    add((is_once ? "the old version failed once: " : "it fails now and then, also in the old version: ") +
-        each->base_failure);
-    break;
-  }
-  constexpr const char* unscaled = "it reports another amount of work, but wasn't edited, so its times aren't scaled";
-  for (const Finding& work : findings_of(changed_work_of(task))) add(task.task.has_equal_files ? unscaled : work.text);
-  return {.contrast = contrast_of(task),
-          .judged = state.judged,
-          .tolerance = state.tolerance.share,
-          .pairing = task.task.pairing,
-          .recheck = state.recheck,
-          .remark = std::move(remark),
-          .layout_spread = state.layout_spread,
-          .does_same_work = state.does_same_work,
-          .lacks_long_run = state.needs_long_run,
-          .long_run_contradiction = state.long_run_contradiction,
-          .far_slower_pairs = state.far_slower_pairs};
-}
-
-std::size_t first_look_of(const Task& task) { return task.seen ? 1 : gate::looks.front().pairs; }
-
-gate::Contrast contrast_of(const PairedTask& task) {
-  gate::Contrast values = primary_values(task);
-  const double growth = task.task.has_equal_files ? 1 : gate::growth(values.series, changed_work_of(task));
-  for (double& head : values.head) head /= growth;
-  for (auto& [base, head] : values.compared) head /= growth;
-  return values;
 }
 
 }  // namespace harness
