@@ -306,8 +306,12 @@ void gemm_pack(const Gemm& g, float* packed) {
   const size depth_step = packed_depth(g);
   for (size p = 0; p < g.k; p += depth_step) {
     const size depth = smaller(depth_step, g.k - p);
-    for (size j = 0; j < g.n; j += wide) {
-      pack_panel(g, p, j, depth, smaller(wide, g.n - j), packed + p * round_up(g.n, wide) + j * depth);
+    // WebAssembly's panels are one cache line wide, so a few whole rows at a time keep the reads in order.
+    const size rows = is_wasm_simd && !g.transpose_b ? 16 : depth;
+    for (size d = 0; d < depth; d += rows) {
+      float* const to = packed + p * round_up(g.n, wide) + d * wide;
+      for (size j = 0; j < g.n; j += wide)
+        pack_panel(g, p + d, j, smaller(rows, depth - d), smaller(wide, g.n - j), to + j * depth);
     }
   }
 }

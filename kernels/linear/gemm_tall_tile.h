@@ -1,7 +1,7 @@
-// The tile of a matrix product with relaxed SIMD: five rows and two vectors. The eight sums of whole_tile() only just
-// hide the latency of a fused multiply-add, so every delay is lost time; ten leave some slack. They fit V8's 15
-// registers only if a step loads its rows of A in two blocks, and if products need no register, as they do without
-// fusing. gemm_tile_v8.h explains the blocks.
+// The tile of a matrix product with relaxed SIMD: four rows and two vectors, with a pointer for each row. A fused
+// multiply-add is so quick that the instructions around it set the pace, above all the branch that ends each block
+// (gemm_tile_v8.h). Eight sums and six loads fit V8's 15 registers, so a step is one block. Five rows need two, which
+// costs a Cascade Lake a tenth of its speed.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@
 namespace kernels::KERNEL_ISA {
 namespace {
 
-constexpr size tall_rows = 5, tall_vectors = 2;
+constexpr size tall_rows = 4, tall_vectors = 2;
 
 // The pointers begin one step before their matrices, which only integers may do.
 KERNEL_INLINE const float* floats_at(std::uintptr_t address) {
@@ -44,7 +44,6 @@ inline KERNEL_NOINLINE void tall_tile(const Operands& o, size depth, size first_
     const float* b = floats_at(at_b);
     const vec<float> right[] = {load(b), load(b + step)};
     KERNEL_UNROLL for (size i = 0; i < tall_rows; ++i) {
-      if (i == tall_rows / 2 && at_b == 0) return false;  // This never happens, but it ends a block.
       const vec<float> left(floats_at(at_a[i])[offset]);
       KERNEL_UNROLL for (size j = 0; j < tall_vectors; ++j) total[i][j] = fma(left, right[j], total[i][j]);
     }
@@ -58,9 +57,9 @@ inline KERNEL_NOINLINE void tall_tile(const Operands& o, size depth, size first_
 }
 
 // Computes most rows of a column, whose width is a multiple of a tile's, in tall tiles, and moves the operands past
-// them. Returns the number of rows that are left, which is even if possible, because a tile of one row is slow.
+// them. Returns the number of rows that are left.
 KERNEL_INLINE size tall_tiles(Operands& o, size m, size depth, size width) {
-  for (; m >= tall_rows && m != 6 && m != 8; m -= tall_rows) {
+  for (; m >= tall_rows; m -= tall_rows) {
     for (size j = 0; j < width; j += tall_vectors * lanes<float>) tall_tile(o, depth, j);
     o.a += tall_rows * o.a_row;
     o.c += tall_rows * o.c_row;

@@ -6,7 +6,7 @@
 import {allocate, packedBytes} from "./allocate.mjs";
 import {instantiate} from "./instance.mjs";
 
-// Each block reads all of the packed B, but with smaller ones the threads end closer together. The kernel's tiles have five rows.
+// Each block reads all of the packed B, but with smaller ones the threads end closer together. The kernel's tiles have four rows.
 export const blockRows = 40;
 const spins = 2000;     // some 20 µs: waking a thread takes longer
 const [roundAt, nextAt, doneAt, failedAt, retiredAt] = [0, 1, 2, 3, 4];
