@@ -54,6 +54,18 @@ KERNEL_INLINE void map(Input input, float* y, size n, F f) {
 // waits for a result.
 #define KERNEL_EACH KERNEL_UNROLL for (size k = 0; k < count; ++k)
 
+// Keeps the steps in that order in WebAssembly. Otherwise clang finishes one vector before it begins the next, and
+// Chromium, unlike Node 20, runs them as they're written. A constant() only leaves a loop if it comes before this.
+KERNEL_INLINE vec<float> in_order(vec<float> x) {
+#if defined(__wasm_simd128__) && KERNEL_HIDES_VECTORS
+  vec<float>::register_type value = x;
+  asm volatile("" : "+r"(value));
+  return value;
+#else
+  return x;
+#endif
+}
+
 // f for each vector of an array, one after the other.
 template <size count, class F>
 KERNEL_INLINE void each(vec<float> (&v)[count], F f) {
@@ -135,16 +147,22 @@ KERNEL_INLINE void sigmoid_of(vec<float> (&x)[count]) {
   vec<std::int32_t> exponent[count];
   vec<float> n[count], c[count], e[count];
   // Below -104 the result rounds to 0, from 17 on to 1. min and max return their second operand for NaN.
-  KERNEL_EACH x[k] = min(constant(43.0f), max(constant(-104.0f), x[k]));
-  KERNEL_EACH n[k] = fma(x[k], constant(1.44269504f), constant(rounding_shift));
+  const vec<float> lowest = constant(-104.0f), highest = constant(43.0f), shift = constant(rounding_shift);
+  const vec<float> log2_e = constant(1.44269504f), ln2_high = constant(-0.693359375f),
+                   ln2_low = constant(2.12194440e-4f);
+  const vec<float> half = constant(scale / 2), term_0 = constant(scale), term_2 = constant(scale / 4 * coth_2);
+  const vec<float> term_4 = constant(scale / 16 * coth_4);
+  KERNEL_EACH x[k] = in_order(min(highest, max(lowest, x[k])));
+  KERNEL_EACH n[k] = in_order(fma(x[k], log2_e, shift));
   KERNEL_EACH exponent[k] = shift_left<23>(bits(n[k]));
-  KERNEL_EACH n[k] = n[k] - constant(rounding_shift);
-  KERNEL_EACH x[k] = fma(n[k], constant(-0.693359375f), x[k]);
-  KERNEL_EACH x[k] = fma(n[k], constant(2.12194440e-4f), x[k]);
-  KERNEL_EACH c[k] = x[k] * x[k];
-  KERNEL_EACH x[k] = x[k] * constant(scale / 2);
-  KERNEL_EACH c[k] = fma(fma(c[k], constant(scale / 16 * coth_4), constant(scale / 4 * coth_2)), c[k], constant(scale));
-  KERNEL_EACH e[k] = from_bits(bits(c[k] + x[k]) + exponent[k]);
+  KERNEL_EACH n[k] = in_order(n[k] - shift);
+  KERNEL_EACH x[k] = in_order(fma(n[k], ln2_high, x[k]));
+  KERNEL_EACH x[k] = in_order(fma(n[k], ln2_low, x[k]));
+  KERNEL_EACH c[k] = in_order(x[k] * x[k]);
+  KERNEL_EACH x[k] = x[k] * half;
+  KERNEL_EACH e[k] = in_order(fma(c[k], term_4, term_2));
+  KERNEL_EACH c[k] = in_order(fma(e[k], c[k], term_0));
+  KERNEL_EACH e[k] = in_order(from_bits(bits(c[k] + x[k]) + exponent[k]));
   KERNEL_EACH x[k] = e[k] / (e[k] - x[k] + c[k]);
 }
 
@@ -152,17 +170,22 @@ KERNEL_INLINE void sigmoid_of(vec<float> (&x)[count]) {
 // digits cancel. One part of ln 2 is enough, because tanh is flat where n is large.
 template <size count>
 KERNEL_INLINE void tanh_of(vec<float> (&x)[count]) {
-  constexpr float shift = rounding_shift + 126;  // The low bits become the exponent of 2^n / 2.
-  vec<float> h[count], n[count], c[count];
+  vec<float> h[count], n[count], c[count], sum[count];
   // From 9.02 on the result rounds to 1. min returns its second operand for NaN.
-  KERNEL_EACH h[k] = min(constant(10.0f), abs(x[k]));
-  KERNEL_EACH n[k] = fma(h[k], constant(2.88539008f), constant(shift));
-  KERNEL_EACH h[k] = fma(n[k] - constant(shift), constant(-0.34657359f), h[k]);
-  KERNEL_EACH n[k] = from_bits(shift_left<23>(bits(n[k]))) - constant(0.5f);
-  KERNEL_EACH c[k] = h[k] * h[k];
-  KERNEL_EACH c[k] = fma(fma(c[k], constant(coth_4), constant(coth_2)), c[k], constant(1.0f));
-  KERNEL_EACH h[k] = fma(n[k], c[k] + h[k], h[k]) / fma(n[k], c[k] + h[k], c[k]);
-  KERNEL_EACH x[k] = from_bits(bits(h[k]) | (bits(x[k]) & bits(constant(-0.0f))));
+  const vec<float> highest = constant(10.0f), two_log2_e = constant(2.88539008f), half_ln2 = constant(-0.34657359f);
+  const vec<float> shift = constant(rounding_shift + 126);  // The low bits become the exponent of 2^n / 2.
+  const vec<float> half = constant(0.5f), sign = constant(-0.0f);
+  const vec<float> term_0 = constant(1.0f), term_2 = constant(coth_2), term_4 = constant(coth_4);
+  KERNEL_EACH h[k] = in_order(min(highest, abs(x[k])));
+  KERNEL_EACH n[k] = in_order(fma(h[k], two_log2_e, shift));
+  KERNEL_EACH h[k] = in_order(fma(n[k] - shift, half_ln2, h[k]));
+  KERNEL_EACH n[k] = in_order(from_bits(shift_left<23>(bits(n[k]))) - half);
+  KERNEL_EACH c[k] = in_order(h[k] * h[k]);
+  KERNEL_EACH sum[k] = in_order(fma(c[k], term_4, term_2));
+  KERNEL_EACH c[k] = in_order(fma(sum[k], c[k], term_0));
+  KERNEL_EACH sum[k] = in_order(c[k] + h[k]);
+  KERNEL_EACH h[k] = in_order(fma(n[k], sum[k], h[k]) / fma(n[k], sum[k], c[k]));
+  KERNEL_EACH x[k] = from_bits(bits(h[k]) | (bits(x[k]) & bits(sign)));
 }
 
 KERNEL_INLINE vec<float> sigmoid_of(vec<float> x) {
