@@ -69,7 +69,8 @@ std::vector<Need> needs_at(const budget::Budget& b, const std::vector<budget::Pl
                      b.across.empty() ? "" : b.section,
                      budget::split_at_parameter(places[i].benchmark, b.across).first});
     const budget::Place bound = has_bound ? budget::arm_of(places[i], b.bound) : places[i];
-    if (bound != places[i] && std::ranges::count(offered, bound) > 0) needs.push_back({places[i], bound, is_for_chart});
+    if (bound != places[i] && std::ranges::count(offered, bound) > 0)
+      needs.push_back({.own = places[i], .other = bound, .is_for_chart = is_for_chart, .is_bound = true});
   }
   return needs;
 }

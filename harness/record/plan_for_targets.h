@@ -33,6 +33,7 @@ struct Need {
   bool is_for_chart = false;
   std::string line_chart = {};  // the chart, if this is a point of a line
   double x = 0;                 // its position there
+  bool is_bound = false;        // `other` is a limit of the machine, such as its arithmetic alone.
 };
 
 // Returns the values and ratios that targets and charts need from the offered tasks, including their bounds. A need may

@@ -36,6 +36,11 @@ bool needs_whole_machine(const Task& task) {
   return needs_exclusive_run(task) || (!fits_one_core(task) && !is_unaffected_by_load(task));
 }
 
+// A native launch that may count for a history gets a process of its own, as in any other run. That costs little.
+bool can_join_process(const Task& task, bool is_quiet) {
+  return can_share_process(task) && !(is_quiet && runs_natively(task));
+}
+
 // Before a benchmark's first launch, the result is a guess that lets potentially long jobs start early.
 double expected_launch_s(const RoundTask& t) {
   if (t.operation_s > 0) return t.launch_s;
@@ -53,8 +58,9 @@ class RoundPlanner {
 
   void add_ratio(std::size_t own, std::size_t other) {
     const Task &a = tasks_[own].task, &b = tasks_[other].task;
-    RoundJob job{.is_quiet = needs_whole_machine(a) || needs_whole_machine(b), .first = {own, other}};
-    const bool can_group = can_share_process(a) && can_share_process(b) && a.base.name == b.base.name;
+    const bool is_quiet = needs_whole_machine(a) || needs_whole_machine(b) || tasks_[other].is_bound;
+    RoundJob job{.is_quiet = is_quiet, .first = {own, other}};
+    const bool can_group = can_join_process(a, is_quiet) && can_join_process(b, is_quiet) && a.base.name == b.base.name;
     if (can_group && a.base_arm == b.base_arm) {
       job.method = JobMethod::one_process;
     } else if (can_group && a.base_arm->listing.lockstep && b.base_arm->listing.lockstep) {
@@ -84,9 +90,7 @@ class RoundPlanner {
     if (has_value_.contains(own)) return;
     const RoundTask& t = tasks_[own];
     const bool is_quiet = t.has_history || needs_whole_machine(t.task);
-    // A native benchmark with a history gets a process of its own, as in any other run, because that costs little.
-    const bool is_grouped = can_share_process(t.task) && !(is_quiet && runs_natively(t.task));
-    add({.method = is_grouped ? JobMethod::one_process : JobMethod::own_processes,
+    add({.method = can_join_process(t.task, is_quiet) ? JobMethod::one_process : JobMethod::own_processes,
          .is_quiet = is_quiet,
          .first = {own}});
   }

@@ -23,6 +23,8 @@ struct RoundTask {
   // The points of a line chart have the same group, and take turns in the order of `x`. Other tasks have 0.
   std::size_t chart_group = 0;
   double x = 0;
+  // A limit of the machine is only true on idle cores, because other work slows it less than it slows real code.
+  bool is_bound = false;
 };
 
 // A value or a ratio to measure once. The numbers are positions in the list of tasks.

@@ -218,6 +218,7 @@ class RoundTiming {
     for (const Need& need : needs) {
       RoundRequest request{position_of(need.own)};
       if (need.other) request.other = position_of(*need.other);
+      if (need.is_bound) tasks_[*request.other].is_bound = true;
       RoundQuantity& quantity = quantity_for(request);
       (need.is_for_chart ? quantity.is_for_chart : quantity.is_for_target) = true;
       if (!need.line_chart.empty() && !has_browser(quantity)) join_line_chart(need, quantity);

@@ -1,8 +1,8 @@
 // Measures what targets and charts need, in rounds, and no more often than it takes to decide each target.
 //
 // Each round first measures ratios on all cores, each as a pair on one core. Then it gives the machine to one process
-// at a time: to benchmarks with several threads, and to those whose times make up the history. After about three
-// rounds, only undecided targets are measured further, the cheap ones first.
+// at a time: to benchmarks with several threads, to bounds, and to those whose times make up the history. After about
+// three rounds, only undecided targets are measured further, the cheap ones first.
 #pragma once
 
 #include <cstdint>

@@ -268,6 +268,17 @@ TEST_F(TimedInRounds, TheHistoryOnlyGetsTimesThatHadTheMachineToThemselves) {
   EXPECT_EQ(machine_.concurrent_launches["threads own node/simd"], 0U);
 }
 
+TEST_F(TimedInRounds, ABoundIsOnlyMeasuredOnIdleCores) {
+  offer("gemm", "own", simd_, 1e-3);
+  offer("gemm", "peak", simd_, 0.8e-3);
+  target("gemm", ">= 0.7x", "impl=peak");
+  target("gemm", "< 0.5 ms");
+  targets_.budgets.back().bound = "impl=peak";
+  EXPECT_NEAR(run()[0].value.value_or(0), 0.8, 0.01);
+  EXPECT_EQ(machine_.concurrent_launches["gemm own node/simd"], 0U);
+  EXPECT_EQ(machine_.concurrent_launches["gemm peak node/simd"], 0U);
+}
+
 TEST_F(TimedInRounds, ManyBenchmarksShareAProcess) {
   for (int i = 0; i < 20; ++i) {
     offer("core/" + std::to_string(i), "own", simd_, 1e-6);
