@@ -1,8 +1,11 @@
 // The main thread's handle on one worker thread, from its start to its death. A restarted worker gets a new one.
 import {BatchReader, Channel} from "./agent_channel.mjs";
 import {decodeError} from "./agent_errors.mjs";
+import {memoryCheckMs, memoryLimitError, memoryStepShare} from "./agent_memory.mjs";
 import {timers} from "./agent_timers.mjs";
 import {WorkerFlags} from "./agent_worker_flags.mjs";
+
+/** @typedef {{limit: number, stepBytes: number, intervalMs: number}} MemoryWatch */
 
 const minStartTimeoutMs = 60_000;  // A worker gets at least this long to load its script.
 const statsTimeoutMs = 1000;
@@ -12,7 +15,7 @@ const statsTimeoutMs = 1000;
  * @property {(message: unknown, transfer?: any[]) => void} post
  * @property {(reason: Error) => void} kill ends the worker, and calls `onExit` once its last messages have arrived
  * @property {() => unknown} stop
- * @property {(flags: WorkerFlags, limit: number) => Promise<Error | null>} [watchMemory] resolves to an error if a long turn exceeds the limit
+ * @property {(flags: WorkerFlags, watch: MemoryWatch) => Promise<number>} [watchMemory] resolves to the worker's bytes if a long turn exceeds the limit
  * @typedef {{memory: number | null, mailboxes: Map<number, number>}} ThreadStats
  * @typedef {{onMessage: (message: any) => void, onUnreadable: () => void, onExit: (reason: unknown) => void}} WorkerEvents
  * @typedef {(createWorker: (() => unknown) | null, events: WorkerEvents) => WorkerHandle} StartWorker
@@ -75,7 +78,11 @@ export class WorkerThread {
       onUnreadable: () => { if (!this.#isStopped && !reader.readFallback()) worker.kill(new Error("it sent a message that cannot be read")); },
       onExit: (reason) => { if (!this.#isStopped) listener.onDeath(this.exitReason ?? reason); },
     });
-    if (options.memoryLimit !== Infinity) worker.watchMemory?.(this.flags, options.memoryLimit).then((error) => error && worker.kill(error));
+    const limit = options.memoryLimit;
+    if (limit !== Infinity) {
+      worker.watchMemory?.(this.flags, {limit, stepBytes: memoryStepShare * limit, intervalMs: memoryCheckMs})
+        .then((bytes) => bytes > 0 && worker.kill(memoryLimitError(bytes, limit)));
+    }
   }
 
   /**

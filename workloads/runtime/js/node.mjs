@@ -52,7 +52,7 @@ function startWorker(createWorker, {onMessage, onUnreadable, onExit}) {
   return {
     post: (message, transfer) => worker.postMessage(message, transfer),
     stop: () => worker.terminate(),
-    watchMemory: (flags, limit) => watchMemory(worker, flags, limit),
+    watchMemory: (flags, watch) => watchMemory(worker, flags, watch),
     kill(error) {
       reason = reason ?? error;
       worker.terminate();

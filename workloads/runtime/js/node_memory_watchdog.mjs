@@ -1,7 +1,6 @@
 // Stops a handler that allocates without ever returning, which keeps its worker from checking its own memory (agent_memory.mjs).
 // Only Node's inspector can run code in a busy thread. It's used within the process, opens no port, and is only connected while the
-// process grows and a worker is silent.
-import {memoryCheckMs, memoryLimitError, memoryStepShare} from "./agent_memory.mjs";
+// process grows and a worker is silent. Every program loads this file, so it imports nothing of the agents.
 import {nodeTimers} from "./node_timers.mjs";
 
 const answerTimeoutMs = 10_000;  // A thread that's stuck in a system call can't be interrupted.
@@ -30,21 +29,22 @@ async function measureBusyWorker(threadId) {
 }
 
 /**
- * Resolves to an error once a busy worker is beyond its limit, or to null when it has ended.
- * @param {import("node:worker_threads").Worker} worker @param {import("./agent_worker_flags.mjs").WorkerFlags} flags @param {number} limit
+ * Resolves to the bytes of a busy worker once they're beyond its limit, or to 0 when it has ended.
+ * @param {import("node:worker_threads").Worker} worker @param {import("./agent_worker_flags.mjs").WorkerFlags} flags
+ * @param {import("./agent_thread.mjs").MemoryWatch} watch
  */
-export async function watchMemory(worker, flags, limit) {
+export async function watchMemory(worker, flags, {limit, stepBytes, intervalMs}) {
   for (let checks = -1, baseline = 0; ;) {
-    await nodeTimers.sleep(memoryCheckMs);
-    if (flags.hasDied || worker.threadId < 0) return null;
+    await nodeTimers.sleep(intervalMs);
+    if (flags.hasDied || worker.threadId < 0) return 0;
     const resident = process.memoryUsage.rss(), isSilent = flags.memoryChecks === checks;
     checks = flags.memoryChecks;
     baseline = isSilent ? Math.min(baseline, resident) : resident;
-    if (resident - baseline < memoryStepShare * limit) continue;
+    if (resident - baseline < stepBytes) continue;
     baseline = resident;
     // Node may be built without the inspector, or forbid it. Then `turnLimit` still ends the handler.
     const memory = await measureBusyWorker(worker.threadId).catch(() => 0);
     // If the worker has finished its turn meanwhile, its agents get their chance to drop data.
-    if (memory > limit && flags.memoryChecks === checks) return memoryLimitError(memory, limit);
+    if (memory > limit && flags.memoryChecks === checks) return memory;
   }
 }
