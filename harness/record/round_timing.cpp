@@ -179,7 +179,7 @@ std::vector<JobLaunch> run_job(const RoundJob& job, std::span<const RoundTask> t
 
 constexpr std::int64_t usual_rounds = 3;  // a comparison with an earlier run needs this many launches
 constexpr std::int64_t chart_rounds = 6;  // for the quick ratios of a chart; the fewest that give an exact interval
-constexpr std::int64_t line_chart_rounds = 12;  // With this many, one or two outliers hardly widen an interval.
+constexpr std::int64_t line_chart_rounds = 9;  // With this many, an interval leaves out an outlier on each side.
 constexpr std::int64_t max_rounds_per_quantity = 24;
 constexpr double quick_ratio_s = 0.3, costly_launch_s = 1.5, costly_history_s = 5;
 // Undecided targets get extra time: `extra_time_fraction` of what the usual rounds took, but at least

@@ -180,7 +180,7 @@ TEST_F(TimedInRounds, ThePointsOfLineChartsTakeTurns) {
     EXPECT_EQ(launch.pairing, Pairing::alternate);
     last_digits[launch.round] += launch.benchmarks[0].back();
   }
-  EXPECT_EQ(last_digits.size(), 12U);
+  EXPECT_EQ(last_digits.size(), 9U);
   for (const auto& [round, digits] : last_digits) EXPECT_EQ(digits, "555000");
 }
 

@@ -19,7 +19,10 @@ function make(context, threads) {
       team.b[i * n + j] = right(i, j);
     }
   }
+  // One product takes long enough for V8 to compile the kernel, but a helper may only join the second.
+  team.run();
   return {
+    isWarm: true,
     run(operations) {
       for (let i = 0; i < operations; ++i) team.run();
       return operations;
