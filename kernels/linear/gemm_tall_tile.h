@@ -20,34 +20,40 @@ KERNEL_INLINE const float* floats_at(std::uintptr_t address) {
   return reinterpret_cast<const float*>(address);  // NOLINT(performance-no-int-to-ptr)
 }
 
-// Computes the tile that begins at `first_column`. The depth is at least 1.
-inline KERNEL_NOINLINE void tall_tile(const Operands& o, size depth, size first_column) {
-  constexpr size step = lanes<float>;
-  constexpr std::uintptr_t a_step = 8 * sizeof(float);
+// Computes the tile that begins at `first_column`. The depth is at least 1. If the rows of B are known to be `b_row`
+// floats apart, their distance becomes part of each load, which saves an addition in each step.
+template <size b_row>
+KERNEL_NOINLINE void tall_tile(const Operands& o, size depth, size first_column) {
+  constexpr size unrolled = 8;
+  constexpr std::uintptr_t a_step = unrolled * sizeof(float), highest = std::uintptr_t(-65536);
   vec<float> total[tall_rows][tall_vectors];
   std::uintptr_t at_a[tall_rows];
   KERNEL_UNROLL for (size i = 0; i < tall_rows; ++i) {
     KERNEL_UNROLL for (size j = 0; j < tall_vectors; ++j) total[i][j] = vec<float>(0.0f);
     at_a[i] = reinterpret_cast<std::uintptr_t>(o.a + i * o.a_row) - a_step;
   }
-  const std::uintptr_t b_step = o.b_depth * sizeof(float);
-  std::uintptr_t at_b = reinterpret_cast<std::uintptr_t>(o.b + first_column) - b_step, last_b = at_b + depth * b_step;
-  KERNEL_OPAQUE(last_b);
-  // Adds one row of B, and returns whether there is another. The pointers to A only move in the first of eight steps.
+  const std::uintptr_t b_step = (b_row > 0 ? unrolled * b_row : o.b_depth) * sizeof(float);
+  std::uintptr_t at_b = reinterpret_cast<std::uintptr_t>(o.b + first_column) - b_step;
+  size steps_left = depth + unrolled;
+  // Adds one row of B, and returns whether there is another. Most pointers only move in the first of eight steps.
   const auto step_on = [&](size offset) KERNEL_INLINE_LAMBDA {
     KERNEL_UNROLL for (size i = 0; i < tall_rows && offset == 0; ++i) {
       at_a[i] += a_step;
       KERNEL_OPAQUE(at_a[i]);
     }
-    at_b += b_step;
+    if (offset == 0) steps_left -= unrolled;
+    if (offset == 0 || b_row == 0) at_b += b_step;
     KERNEL_OPAQUE(at_b);
-    const float* b = floats_at(at_b);
-    const vec<float> right[] = {load(b), load(b + step)};
+    KERNEL_OPAQUE(steps_left);
+    // A distance can only be part of a load if adding it can't overflow.
+    if (at_b >= highest) __builtin_unreachable();
+    const std::uintptr_t b = at_b + offset * b_row * sizeof(float);
+    const vec<float> right[] = {load(floats_at(b)), load(floats_at(b + sizeof(vec<float>)))};
     KERNEL_UNROLL for (size i = 0; i < tall_rows; ++i) {
       const vec<float> left(floats_at(at_a[i])[offset]);
       KERNEL_UNROLL for (size j = 0; j < tall_vectors; ++j) total[i][j] = fma(left, right[j], total[i][j]);
     }
-    return at_b != last_b;
+    return steps_left != offset + 1;
   };
   const auto four_steps = [&](size first) KERNEL_INLINE_LAMBDA {
     return step_on(first) && step_on(first + 1) && step_on(first + 2) && step_on(first + 3);
@@ -58,9 +64,12 @@ inline KERNEL_NOINLINE void tall_tile(const Operands& o, size depth, size first_
 
 // Computes most rows of a column, whose width is a multiple of a tile's, in tall tiles, and moves the operands past
 // them. Returns the number of rows that are left.
-KERNEL_INLINE size tall_tiles(Operands& o, size m, size depth, size width) {
+template <size width>
+KERNEL_INLINE size tall_tiles(Operands& o, size m, size depth) {
+  const bool is_packed = o.b_depth == width;
   for (; m >= tall_rows; m -= tall_rows) {
-    for (size j = 0; j < width; j += tall_vectors * lanes<float>) tall_tile(o, depth, j);
+    for (size j = 0; j < width; j += tall_vectors * lanes<float>)
+      is_packed ? tall_tile<width>(o, depth, j) : tall_tile<0>(o, depth, j);
     o.a += tall_rows * o.a_row;
     o.c += tall_rows * o.c_row;
   }

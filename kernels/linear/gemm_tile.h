@@ -217,7 +217,7 @@ void column(Operands& o, size m, size depth, size width) {
   const Read read = o.read;
   constexpr size height = rows_of(vectors);
 #ifdef __wasm_relaxed_simd__
-  if (vectors == shape.vectors && width == wide && depth > 0) m = tall_tiles(o, m, depth, wide);
+  if (vectors == shape.vectors && width == wide && depth > 0) m = tall_tiles<wide>(o, m, depth);
 #endif
   const size tiles = (m + height - 1) / height, fewest = tiles == 0 ? 0 : m / tiles, higher = m - tiles * fewest;
   for (size t = 0; t < tiles; ++t) {

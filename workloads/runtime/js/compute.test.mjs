@@ -134,7 +134,7 @@ for (const variant of Object.keys(variants)) {
     layers.close();
   });
 
-  // A tile under SIMD is two rows by sixteen columns, or five by eight with relaxed SIMD, and its loop may end after any step; small
+  // A tile under SIMD is two rows by sixteen columns, or four by eight with relaxed SIMD, and its loop may end after any step; small
   // integers make every sum exact.
   test(`${variant}: products of every shape around a tile, and deeper than a block`, {skip}, () => {
     const compute = new Compute(new WebAssembly.Module(bytes));
