@@ -1,6 +1,6 @@
-// Judges pairs that another tool measured, following the rule in runner.h as closely as possible. All rounds are judged
-// at once. An apparent change is confirmed with the rounds that follow the point at which a live session would have
-// detected it, if there are enough of them.
+// Judges pairs that another tool measured, following the rule in sampling.h as closely as possible. All rounds are
+// judged at once. An apparent change is confirmed with the rounds that follow the point at which a live session would
+// have detected it, if there are enough of them.
 #pragma once
 
 #include <string>
