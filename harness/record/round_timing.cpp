@@ -312,7 +312,10 @@ class RoundTiming {
     if (!q.request.other)
       return cost_s(q) < (own.has_history && !is_only_a_bar ? costly_history_s : costly_launch_s) ? usual_rounds : 2;
     // A slow baseline is called once. The launches of our own implementation show how much such a value varies.
-    if (cost_s(q) >= costly_launch_s && !tasks_[*q.request.other].has_history) return 1;
+    // They don't show that for a bound, which a busy host slows much less.
+    const RoundTask& other = tasks_[*q.request.other];
+    const double costly_s = other.is_bound && q.is_for_target ? costly_history_s : costly_launch_s;
+    if (cost_s(q) >= costly_s && !other.has_history) return 1;
     return q.is_for_chart && cost_s(q) < quick_ratio_s ? chart_rounds : usual_rounds;
   }
 

@@ -279,6 +279,16 @@ TEST_F(TimedInRounds, ABoundIsOnlyMeasuredOnIdleCores) {
   EXPECT_EQ(machine_.concurrent_launches["gemm peak node/simd"], 0U);
 }
 
+TEST_F(TimedInRounds, AShareOfABoundGetsThreePairsEvenIfTheyTakeSeconds) {
+  offer("gemm", "own", simd_, 0.6);
+  offer("gemm", "peak", simd_, 0.5);
+  target("gemm", ">= 0.1x", "impl=peak");
+  target("gemm", "< 1 ms");
+  targets_.budgets.back().bound = "impl=peak";
+  run();
+  EXPECT_EQ(machine_.launches["gemm peak node/simd"], 3U);
+}
+
 TEST_F(TimedInRounds, ManyBenchmarksShareAProcess) {
   for (int i = 0; i < 20; ++i) {
     offer("core/" + std::to_string(i), "own", simd_, 1e-6);
