@@ -159,6 +159,23 @@ def test_a_leak_is_found_outside_of_malloc(shop, language):
     assert row["lo"] < row["hi"], "the kernel's count isn't exact"
 
 
+@pytest.mark.extended
+def test_growth_outside_of_malloc_casts_no_doubt_on_a_counted_leak(shop):
+    code = """char* volatile row;
+void leak(State& s) {
+  for (auto _ : s) {
+    memset(mmap(nullptr, 262144, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), 1, 262144);
+    memset(row = new char[65536], 1, 65536);
+    if (!changed) delete[] row;
+    work();
+  }
+}
+"""
+    commit_versions(shop, google(code, ["leak"]))
+    row = rows_of(shop, "memory")["leak", "retained bytes"]
+    assert row["verdict"] == "slower" and 0 < row["lo"] < row["hi"], row
+
+
 @pytest.mark.skipif(not ctypes.util.find_library("jemalloc"), reason="not installed: jemalloc")
 def test_new_of_another_allocator_is_counted(shop):
     code = """char* volatile row;

@@ -210,19 +210,21 @@ class LeakSearch {
   gate::Evidence row_of(const LeakKind& kind, const std::string& note, double requested_fraction = 1) const {
     const auto [call, base, head] = judgement(kind);
     const double steps = head >= 10 ? 1 : head >= 0.5 ? 10 : 1e4;  // in each byte, file or thread
-    // The kernel counts whole pages.
-    const double unseen = is_outside(kind)
-                              ? std::ceil(growth_of(kind).back()[1].error_bytes / growth_of(kind).back()[1].operations)
-                          : std::string_view(kind.metric) == retained_metric ? unseen_bytes()
-                                                                             : 0;
+    const gate::HeapGrowth newest = growth_of(kind).back()[1];
+    const double error = kind.is_bytes() ? std::ceil(newest.error_bytes / newest.operations) : 0;
+    double unseen = std::string_view(kind.metric) == retained_metric ? unseen_bytes() : 0;
+    // The kernel counts whole pages, and an unconfirmed growth may be the runtime's own.
+    if (is_outside(kind) || call == LeakCall::open) unseen = std::max(unseen, error);
     const auto rounded = [&](double value) { return std::round(steps * value * requested_fraction) / steps; };
     gate::Evidence row = counted_row(series_of_kind(kind), rounded(base), rounded(head), unseen,
                                      call == LeakCall::leak   ? gate::Call::suspect
                                      : call == LeakCall::none ? gate::Call::same
                                                               : gate::Call::unsure,
                                      tolerance_of(kind));
-    row.judged.judgement.note =
-        is_outside(kind) && call != LeakCall::leak ? fmt::format("{}; {}", outside_note, note) : note;
+    gate::Judgement& judged = row.judged.judgement;
+    // What the count has missed can't undo a leak that it has shown.
+    if (call == LeakCall::leak) judged.lo = std::max(judged.lo, judged.estimate - error);
+    judged.note = is_outside(kind) && call != LeakCall::leak ? fmt::format("{}; {}", outside_note, note) : note;
     return row;
   }
 
