@@ -222,7 +222,7 @@ class LeakSearch {
                                                               : gate::Call::unsure,
                                      tolerance_of(kind));
     gate::Judgement& judged = row.judged.judgement;
-    // What the count has missed can't undo a leak that it has shown.
+    // The count has shown this leak, so any memory that it missed can't undo that.
     if (call == LeakCall::leak) judged.lo = std::max(judged.lo, judged.estimate - error);
     judged.note = is_outside(kind) && call != LeakCall::leak ? fmt::format("{}; {}", outside_note, note) : note;
     return row;
