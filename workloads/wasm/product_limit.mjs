@@ -1,5 +1,5 @@
 // Times 200 products of 1000 × 1000 in turns with their arithmetic alone, on one thread and on all. A busy host slows the product more, so this
-// prints the fastest times beside the medians.
+// prints the fastest times and the medians.
 //   node workloads/wasm/product_limit.mjs
 import {readFileSync} from "node:fs";
 
