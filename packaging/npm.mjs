@@ -1,21 +1,23 @@
-// Assembles the npm package: the scripts that its entry points need (joined.mjs), the WebAssembly modules with their hashes in
+// Assembles the npm package: the scripts that its entry points need (bundle.mjs), the WebAssembly modules with their hashes in
 // their names, and a package.json derived from the repository's. Prints the sizes.
 //   node packaging/npm.mjs MODULES PACKAGE [TOOL PROGRAM]
 // With --without-wasm instead of MODULES, functions that need a module reject with an error that explains how to get it.
 // TOOL is the unpacked archive of a release, and makes `npx swarmperf` work. PROGRAM then becomes a separate package with only the
 // program, which npm installs on machines that can run it. Neither the runtime nor a web page needs those 12 MB.
+// If SWARMPERF_SOURCE_MAPS names a folder, it gets source maps for a package in node_modules, next to the repository's sources.
 import {createHash} from "node:crypto";
 import {chmodSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync} from "node:fs";
 import {basename, join, resolve} from "node:path";
 import {fileURLToPath} from "node:url";
 import {brotliCompressSync, gzipSync} from "node:zlib";
 
-import {joinedScripts, libraryScripts} from "./joined.mjs";
+import {bundleScripts} from "./bundle.mjs";
 import {modules} from "../workloads/runtime/js/modules.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const source = join(root, "workloads/runtime/js");
 const [modulesFolder, outFolder, tool, program] = process.argv.slice(2).map((path) => resolve(path));
+const mapsFolder = process.env.SWARMPERF_SOURCE_MAPS;
 const hasWasm = process.argv[2] !== "--without-wasm";
 // The keys are values of e_machine in an ELF file's header, and `cpu` is Node's name for the processor.
 const processors = {62: {cpu: "x64", name: "x86-64"}, 183: {cpu: "arm64", name: "arm64"}};
@@ -44,15 +46,6 @@ function writeModules() {
     `  ${name}: {\n${Object.entries(files).map(([variant, file]) => `    ${variant}: ${entry(file)},\n`).join("")}  },\n`);
   const text = `// A file whose content changes has another name, so servers may let it be kept for ever.\nexport const modules = {\n${lines.join("")}};\n`;
   return {text, bytes: [...sizes.values()].reduce((sum, size) => sum + size, 0), compressed};
-}
-
-// The schema validator is copied in, so that the package installs without a network, and pages need no bundler or import map.
-function validatorScripts() {
-  const library = libraryScripts(join(root, "node_modules/@cfworker/json-schema/dist/esm"), ["validate"]);
-  const notice = readFileSync(join(root, "packaging/validator_license.txt"), "utf8");
-  const imports = 'import {dereference} from "./library_dereference.mjs";\nimport {validate} from "./library_validate.mjs";';
-  const schema = readFileSync(join(source, "schema.mjs"), "utf8").replace(/^import .* from "@cfworker\/json-schema";$/m, imports);
-  return {...library, library_validate: `/*!\n${notice}*/\n${library.library_validate}`, schema};
 }
 
 // npm only accepts a package from a workflow if the package names the workflow's repository.
@@ -87,8 +80,10 @@ const {version, description, license, type, engines, exports} = JSON.parse(readF
 const packageExports = JSON.parse(JSON.stringify(exports).replaceAll(gitInstallPrefix, "./"));
 const entries = Object.values(packageExports).flatMap((conditions) => Object.values(conditions)).map((path) => basename(path));
 const {text, bytes, compressed} = writeModules();
-const roots = entries.filter((name) => name.endsWith(".mjs")).map((name) => basename(name, ".mjs"));
-for (const [name, script] of joinedScripts(source, roots, {modules: text, ...validatorScripts()})) writeFileSync(join(outFolder, `${name}.mjs`), script);
+for (const [name, bundle] of await bundleScripts(root, entries.filter((path) => path.endsWith(".mjs")), text)) {
+  writeFileSync(join(outFolder, name), bundle.text);
+  if (mapsFolder) writeFileSync(join(mapsFolder, `${name}.map`), JSON.stringify({...JSON.parse(bundle.sourceMap), sourceRoot: "../../"}));
+}
 for (const name of entries.filter((name) => name.endsWith(".d.ts"))) cpSync(join(source, name), join(outFolder, name));
 const manual = readFileSync(join(source, "README.md"), "utf8");
 writeFileSync(join(outFolder, "README.md"), tool ? `${readFileSync(join(root, "packaging/npm_tool.md"), "utf8")}\n${manual.replace(/^# /, "## ")}` : manual);

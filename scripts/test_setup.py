@@ -229,11 +229,12 @@ def test_the_program_and_the_benchmarks_get_only_their_own_npm_packages_and_the_
     (machine / "package.json").write_text("all\n")
     (machine / ".npmrc").touch()
     (machine / "node_modules/installed-by-hand").mkdir()
-    says(machine, "npm", f"cat package.json >> '{machine}/called'; mkdir -p node_modules/{{uplot,playwright-core,@cfworker/json-schema}}")
-    for part in "tool", "tool", "bench", "tool", "bench", "all", "bench", "tool":
+    says(machine, "npm", f"cat package.json >> '{machine}/called'; mkdir -p node_modules/{{uplot,playwright-core,@cfworker/json-schema,esbuild,@esbuild/any}}")
+    for part in "tool", "tool", "npm", "tool", "bench", "all", "bench", "tool":
         done, called = run_setup(machine, part)
         assert done.returncode == 0 and (machine / "node_modules/uplot").is_dir(), done.stderr
         assert (machine / "node_modules/installed-by-hand").is_dir()
+    assert (machine / "node_modules/@esbuild/any").is_dir()
     for_tool, for_bench = (json.loads(line)["devDependencies"] for line in called[:2])
     assert list(for_tool) == ["uplot"] and called[2:] == ["all"]
     pinned = json.loads((SCRIPTS.parent / "package-lock.json").read_text())["packages"]

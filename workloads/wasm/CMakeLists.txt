@@ -81,6 +81,7 @@ wasm_modules(suite suite_parts -sINITIAL_MEMORY=32MB -sTOTAL_STACK=5MB --profili
 set(module_link -sMALLOC=emmalloc -sINITIAL_MEMORY=4MB -sTOTAL_STACK=256KB -sEXPORTED_FUNCTIONS=_malloc,_free)
 file(GLOB modules CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/workloads/runtime/js/*.wasm.cpp)
 add_custom_target(modules)
+set(module_targets)
 foreach(source ${modules})
   get_filename_component(name ${source} NAME_WE)
   add_library(${name}_parts OBJECT ${source})
@@ -106,6 +107,7 @@ foreach(source ${modules})
     target_sources(${module} PRIVATE $<TARGET_OBJECTS:kernel_tables>)
   endforeach()
   add_dependencies(modules ${built})
+  list(APPEND module_targets ${built})
 endforeach()
 
 # JavaScript is copied, so that the folder needs nothing of the source tree. Benchmarks keep their paths: these are
@@ -133,3 +135,13 @@ foreach(source ${benchmarks})
   copy_to(benchmarks/${path} ${source})
 endforeach()
 add_custom_target(suite_scripts ALL DEPENDS ${copies})
+
+# Benchmarks and tests use the npm package as its users do: packed, and installed by npm. They import it as "#swarmperf".
+file(GLOB package_sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/workloads/runtime/js/*.mjs ${CMAKE_SOURCE_DIR}/workloads/runtime/js/*.d.ts
+     ${CMAKE_SOURCE_DIR}/packaging/*.mjs ${CMAKE_SOURCE_DIR}/package*.json)
+list(FILTER package_sources EXCLUDE REGEX "\\.test\\.mjs$")
+set(install_script ${CMAKE_CURRENT_SOURCE_DIR}/install_package.sh)
+set(installed_marker ${CMAKE_BINARY_DIR}/benchmarks/node_modules/.installed)
+add_custom_command(OUTPUT ${installed_marker} DEPENDS ${install_script} ${package_sources} ${module_targets} VERBATIM
+                   COMMAND ${install_script} ${CMAKE_BINARY_DIR} COMMENT "Packing and installing the npm package")
+add_custom_target(installed_package ALL DEPENDS ${installed_marker})

@@ -1,7 +1,8 @@
 // Asking, spawning and recovery with createAgents(), on one worker. Spawning and recovery do the work of the native benchmarks of the same name.
 // One more recovery has agents that wait.
-import {createAgents} from "../runtime/js/node.mjs";
+import {createAgents} from "#swarmperf";
 import {script} from "./agent_swarm.mjs";
+import {sendOrThrow} from "./checked_send.mjs";
 import {prepareClassifiers, repeated} from "./classifiers.mjs";
 import {callers, lightAsks} from "./light_asks.mjs";
 
@@ -31,7 +32,7 @@ async function recovery(context, count, fault) {
   let operations = 0, longestNs = 0;
   const run = repeated(async () => {
     const startMs = performance.now();
-    for (const agent of failing) agents.send(agent, fault);
+    for (const agent of failing) sendOrThrow(agents, agent, fault);
     await Promise.all(Array.from({length: requestCount}, (_, i) => classify(members[i % count], i % count)));
     longestNs = Math.max(longestNs, 1e6 * (performance.now() - startMs));
     ++operations;
@@ -58,7 +59,7 @@ async function recoveryWhileWaiting(context) {
     const calls = Promise.all(waiters.map((agent) => agents.ask(agent, modelCallMs)));
     await classify(neighbour, 0);  // The calls have begun by now.
     const startMs = performance.now();
-    agents.send(crasher, "exit");
+    sendOrThrow(agents, crasher, "exit");
     await classify(neighbour, 0);
     longestNs = Math.max(longestNs, 1e6 * (performance.now() - startMs));
     tally.wrong += (await calls).filter((answer) => answer !== modelCallMs).length;

@@ -1,12 +1,14 @@
-// A swarm as a program would write it: agents from createAgents(), placed in blocks as natively. It runs the jobs of swarm_jobs.mjs.
-import {createAgents} from "../runtime/js/node.mjs";
+// A swarm as a program would write it: agents from createAgents(), which run the jobs of swarm_jobs.mjs. Neighbours talk the most, so the
+// swarm uses spawn()'s option `worker` to ask for one block of agents on each worker, which is how the native runtime places them.
+import {createAgents} from "#swarmperf";
+import {sendOrThrow} from "./checked_send.mjs";
 import {settingsOf} from "./swarm_agent.mjs";
 import {SwarmJobs, sharedMemory} from "./swarm_jobs.mjs";
 
 export const script = new URL("swarm_agent.mjs", import.meta.url);
 
 /**
- * @param {{folder: URL, variant: string}} context
+ * @param {{variant: string}} context
  * @param {import("./swarm_agent.mjs").Member["shape"] & {workers?: number}} shape
  */
 export async function startSwarm(context, shape) {
@@ -30,7 +32,7 @@ export async function startSwarm(context, shape) {
       Atomics.store(running, 0, shape.agents);
       // The agent that finishes the last job notifies this thread.
       const ended = /** @type {any} */ (Atomics).waitAsync(running, 0, shape.agents).value;
-      addresses.forEach((agent, job) => agents.send(agent, job));
+      addresses.forEach((agent, job) => sendOrThrow(agents, agent, job));
       if (failure === null) await ended;
       if (failure !== null) throw failure;
     },

@@ -9,13 +9,13 @@ import {runInNewContext} from "node:vm";
 import {slope} from "./slope.mjs";
 
 const bareBytes = process.memoryUsage.rss(), startNs = process.hrtime.bigint(), startCpu = process.cpuUsage();
-const [folder, variant, figure, keepBytes = "0"] = process.argv.slice(2);
+const [, variant, figure, keepBytes = "0"] = process.argv.slice(2);
 const hour = 3600, warmUp = 1200, sampleEvery = 240, roundsAtOnce = 8;
 
 if (figure === "growth") setFlagsFromString("--expose-gc");
-const {createAgents} = await import("../runtime/js/node.mjs");
+const {createAgents} = await import("#swarmperf");
 const agents = await createAgents({script: new URL("swarm_agent.mjs", import.meta.url), workers: 1});
-const settings = {folder: new URL("modules/", folder).href, variant}, image = Float32Array.from({length: 784}, (_, i) => i % 97 / 97);
+const settings = {variant}, image = Float32Array.from({length: 784}, (_, i) => i % 97 / 97);
 let problem = "";
 
 async function spawnAndAsk() {

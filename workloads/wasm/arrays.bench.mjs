@@ -1,6 +1,6 @@
 // Operations of the npm package's createArrays(): products with a packed matrix, whose inputs and check are in vector_product.mjs, and
 // merging the changes of ten agents, as in a campaign (campaign.mjs).
-import {configure, createArrays} from "../runtime/js/node.mjs";
+import {configure, createArrays} from "#swarmperf";
 import {settingsOf} from "./swarm_agent.mjs";
 import {vectorProduct} from "./vector_product.mjs";
 

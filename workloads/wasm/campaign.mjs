@@ -1,7 +1,8 @@
 // The campaign of runtime/training/campaign.h, written with the npm package's public functions. Agents train a network together, vote on
 // each step with their stakes, and are paid for the steps that stand. After two rejected steps in a row, changes are merged by their median.
-import {configure, createAgents, createArrays, createLedger, createNetwork} from "../runtime/js/node.mjs";
+import {configure, createAgents, createArrays, createLedger, createNetwork} from "#swarmperf";
 import {batch, generateImages, imageCountOf, modelOf, score, stepsPerRound, widths} from "./campaign_agent.mjs";
+import {sendOrThrow} from "./checked_send.mjs";
 
 const wantedLoss = 0.3, maxRounds = 50, judgedImages = 512, purse = 1_000_000n, treasury = 0;
 const wage = BigInt(stepsPerRound * batch);  // one token for each image of a round
@@ -11,7 +12,7 @@ const wage = BigInt(stepsPerRound * batch);  // one token for each image of a ro
  * @param {import("./swarm_agent.mjs").ModuleSettings} settings @param {{agents: number, faulty?: number, rounds?: number}} plan
  */
 export async function runCampaign(settings, {agents: count, faulty = 0, rounds: roundLimit = maxRounds}) {
-  configure(/** @type {any} */ (settings));
+  configure(settings);
   const [agents, arrays, ledger, network] = await Promise.all([
     createAgents({script: new URL("campaign_agent.mjs", import.meta.url), workers: 1}), createArrays(), createLedger(), createNetwork({widths}),
   ]);
@@ -31,7 +32,7 @@ export async function runCampaign(settings, {agents: count, faulty = 0, rounds: 
       if (++rejectedInARow === 2) merging = "median";
       continue;
     }
-    for (const member of members) agents.send(member, {accept: true});
+    for (const member of members) sendOrThrow(agents, member, {accept: true});
     for (const to of accounts) ledger.perform({from: sponsor, to, amount: wage, operation: "task"});
     [model, standing, rejectedInARow] = [proposal, score(network, proposal, unseen), 0];
     ++accepted;

@@ -6,7 +6,7 @@ import {skip} from "../runtime/js/fixture/package.mjs";
 import {campaignProblem, runCampaign} from "./campaign.mjs";
 import {settingsOf} from "./swarm_agent.mjs";
 
-const settings = settingsOf({folder: new URL("../../build/wasm/", import.meta.url), variant: "simd"});
+const settings = settingsOf({variant: "simd"});
 
 test("a faulty agent's steps are rejected and unpaid, until the median makes it harmless", {skip}, async () => {
   const outcome = await runCampaign(settings, {agents: 10, faulty: 1});

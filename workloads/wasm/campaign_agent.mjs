@@ -1,5 +1,5 @@
 // The agents of campaign.mjs. Each trains the shared model on images that only it has, and votes on each merged step.
-import {configure, createNetwork} from "../runtime/js/node.mjs";
+import {configure, createNetwork} from "#swarmperf";
 
 /**
  * @typedef {import("../runtime/js/index.js").Network} Network
@@ -76,7 +76,7 @@ let isConfigured = false;  // Each call of configure() would make the next agent
  * @param {{index: number, isFaulty: boolean, settings: import("./swarm_agent.mjs").ModuleSettings}} data
  */
 export async function trainer({index, isFaulty, settings}) {
-  if (!isConfigured) configure(/** @type {any} */ (settings));
+  if (!isConfigured) configure(settings);
   isConfigured = true;
   const network = await createNetwork({widths, batchMax: batch}), images = generateImages(imageCountOf(index), index + 1);
   let standingLoss = score(network, modelOf(network), images).loss, latestLoss = standingLoss, next = 0;

@@ -1,5 +1,5 @@
 // The agents that the benchmarks of spawning, recovery and the soak share.
-import {createAgents} from "../runtime/js/node.mjs";
+import {createAgents} from "#swarmperf";
 import {script} from "./agent_swarm.mjs";
 import {imageLength, loadClassifier, settingsOf} from "./swarm_agent.mjs";
 

@@ -3,7 +3,7 @@
 //   node gc_load.mjs FOLDER VARIANT AGENTS objects|arrays|nothing SECONDS
 import {isDeepStrictEqual} from "node:util";
 
-import {createAgents} from "../runtime/js/node.mjs";
+import {createAgents} from "#swarmperf";
 import {entriesPerAsk, entryOf} from "./history_agent.mjs";
 import {agentRate, paced, percentile, startClocks} from "./paced_load.mjs";
 

@@ -49,8 +49,8 @@ export default [
     metrics: steps.map((name) => ({name, unit: "ns", kind: "time"})),
   },
   {
-    name: "wasm/load/package", clock: "wall", freshProcess: true, maxBatches: 4,
-    make: ({folder, variant}) => processes({}, "package_start.mjs", [folder.href ?? folder, variant], {check}),
+    name: "wasm/load/package", version: 2, clock: "wall", freshProcess: true, maxBatches: 4,
+    make: ({variant}) => processes({}, "package_start.mjs", [variant], {check}),
   },
   features("together", {}),
   features("one_by_one", {impl: "one_by_one"}),

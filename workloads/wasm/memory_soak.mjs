@@ -6,15 +6,15 @@ import {setFlagsFromString} from "node:v8";
 import {runInNewContext} from "node:vm";
 
 import {inputs} from "../runtime/js/coordination.mjs";
-import {configure, createLedger, createNetwork, createSwarm} from "../runtime/js/node.mjs";
+import {configure, createLedger, createNetwork, createSwarm} from "#swarmperf";
 import {slope} from "./slope.mjs";
 
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc");
-const [folder, variant, keepBytes = "0"] = process.argv.slice(2);
+const [, variant, keepBytes = "0"] = process.argv.slice(2);
 const hour = 3600, warmUp = 1200, sampleEvery = 120, agentsAtATime = 2;
 
-configure({folder: new URL("modules/", folder), variant});
+configure({variant});
 const swarm = await createSwarm({seats: agentsAtATime, warm: agentsAtATime});
 const tokens = await createLedger();
 const accounts = [tokens.open(10n ** 9n), tokens.open(10n ** 9n)];

@@ -4,11 +4,11 @@ const bareBytes = process.memoryUsage.rss();
 const start_ns = process.hrtime.bigint();
 const cpu = process.cpuUsage();
 
-const swarmperf = await import("../runtime/js/node.mjs");
+const swarmperf = await import("#swarmperf");
 const inputs = 784, outputs = 10;
 
-const [folder, variant, how] = process.argv.slice(2);
-swarmperf.configure({folder: new URL("modules/", folder), variant});
+const [, variant, how] = process.argv.slice(2);
+swarmperf.configure({variant});
 const swarm = await swarmperf.createSwarm({seats: 8, warm: 8});
 // V8 counts WebAssembly's memory as external, but Node doesn't count it as a buffer.
 const linearBytes = ({external, arrayBuffers} = process.memoryUsage()) => external - arrayBuffers;

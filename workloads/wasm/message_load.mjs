@@ -1,7 +1,7 @@
 // Runs in a process of its own, and prints as JSON the latency of messages from agents on one worker to an agent on another. It counts from
 // the time at which a message was due, so a late timer counts, too.
 //   node message_load.mjs FOLDER VARIANT AGENTS RATE
-import {createAgents} from "../runtime/js/node.mjs";
+import {createAgents} from "#swarmperf";
 import {startClocks} from "./paced_load.mjs";
 
 const [count, rate] = process.argv.slice(4).map(Number), seconds = 0.4, messages = rate * seconds;

@@ -1,15 +1,14 @@
 #!/usr/bin/env node
-// Measures the npm package with its defaults, as a user would get it: its own scripts, in Node without flags, timed from call
+// Measures the npm package with its defaults, as a user gets it: packed and installed, in Node without flags, timed from call
 // to result. The package picks the SIMD variant (shown in the lane) and the thread count (shown in the benchmark's name).
 //   node workloads/wasm/npm_suite.mjs --benchmark_min_time=1
 import {main} from "../../harness/bench/node/main.mjs";
 import {scriptBenchmark} from "../../harness/bench/node/script.mjs";
-import {defaultThreads} from "../runtime/js/matmul_team.mjs";
-import {createAgents, createArrays, support} from "../runtime/js/node.mjs";
+import {createAgents, createArrays, support} from "#swarmperf";
 import {productProblem} from "../runtime/js/product_problem.mjs";
 
 const n = 1000;
-const threads = defaultThreads();
+const {threads} = await createArrays();
 
 // The elements are small integers, so the product is exact in any order of summation.
 /** @param {(row: number, column: number) => number} element */
@@ -55,5 +54,5 @@ const multiply = {name: `npm/multiply/n=${n}/threads=${threads}`, clock: "wall",
 const limit = {...multiply, impl: "fma_peak", make: makeLimit};
 process.exitCode = await main(new URL(".", import.meta.url), process.argv.slice(2), {
   lane: `node/${support().variant}`,
-  find: async () => [multiply, limit].map((spec) => scriptBenchmark(spec, "workloads/wasm/npm_suite.mjs:18", {})),
+  find: async () => [multiply, limit].map((spec) => scriptBenchmark(spec, "workloads/wasm/npm_suite.mjs:17", {})),
 });

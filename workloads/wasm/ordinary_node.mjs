@@ -9,6 +9,7 @@ import {nodeFlags} from "../runtime/js/loader.mjs";
 // A script may use a minute of processor time, which doesn't depend on the machine's load. The timeout only ends a hang.
 const defaultCpuLimitMs = 60_000;
 const timeoutMs = 600_000;
+const unsettledAwait = 13;  // Node exits with this code if a script still awaits something, and Node 20 prints nothing then.
 
 // Returns the processor time of all children that have ended. Linux counts it in ticks of 10 ms.
 function childrenCpuMs() {
@@ -45,6 +46,7 @@ function flaggedNode({variant, cpuLimitMs = defaultCpuLimitMs}, flags, script, .
   const start = process.hrtime.bigint();
   const child = spawnSync(process.execPath, [...ofVariant, ...flags, path, ...argv], {encoding: "utf8", timeout: timeoutMs, env});
   const process_ns = Number(process.hrtime.bigint() - start);
+  if (child.status === unsettledAwait) throw new Error(`${script}: Node's event loop ran empty before the work was done`);
   if (child.status !== 0) throw new Error(`${script}: ${child.error?.message ?? reason(child.stderr)}`);
   if (childrenCpuMs() - cpuBeforeMs > cpuLimitMs) throw new Error(`${script} used more than ${cpuLimitMs / 1000} s of processor time`);
   return {...JSON.parse(child.stdout), process_ns};

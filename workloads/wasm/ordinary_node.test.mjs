@@ -19,6 +19,13 @@ test("a script that uses too much processor time fails", (t) => {
   assert.throws(() => ordinaryNode({variant: "scalar", cpuLimitMs: 100}, script), /used more than 0\.1 s of processor time/);
 });
 
+test("a script that waits for nothing fails, and says so", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "script-"));
+  t.after(() => rmSync(folder, {recursive: true}));
+  writeFileSync(join(folder, "stalls.mjs"), "await new Promise(() => {});");
+  assert.throws(() => ordinaryNode({variant: "scalar"}, join(folder, "stalls.mjs")), /event loop ran empty before the work was done/);
+});
+
 test("only flags that this Node knows are passed on", () => {
   assert.equal(takes("--no-such-flag-of-any-engine"), false);
   assert.equal(takes("--single-threaded"), true);

@@ -1,10 +1,10 @@
 // Runs in a process of its own for wasm/load/package. It imports the npm package, creates one object of each module, and prints as JSON
-// how long that took. Usage: node package_start.mjs FOLDER VARIANT
-const [folder, variant] = process.argv.slice(2);
+// how long that took. Usage: node package_start.mjs VARIANT
+const variant = /** @type {any} */ (process.argv[2]);
 const startNs = process.hrtime.bigint(), startCpu = process.cpuUsage();
 
-const swarmperf = await import("../runtime/js/node.mjs");
-swarmperf.configure({folder: new URL("modules/", folder), variant});
+const swarmperf = await import("#swarmperf");
+swarmperf.configure({variant});
 const [hashes] = await Promise.all([
   swarmperf.createHashes(), swarmperf.createSwarm(), swarmperf.createArrays(), swarmperf.createLedger(), swarmperf.createNetwork({widths: [2, 8, 2]}),
 ]);

@@ -1,5 +1,5 @@
 // Runs in a process of its own, and prints as JSON how many of 200 requests 50 agents answer, if `memoryLimit` has room for the tables of fewer than ten.
-import {createAgents} from "../runtime/js/node.mjs";
+import {createAgents} from "#swarmperf";
 import {tableBytes} from "./load_agents.mjs";
 import {startClocks} from "./paced_load.mjs";
 

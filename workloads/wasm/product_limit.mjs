@@ -4,7 +4,7 @@
 import {readFileSync} from "node:fs";
 
 import {moduleBenchmarks} from "../../harness/bench/node/module.mjs";
-import {createAgents, createArrays, support} from "../runtime/js/node.mjs";
+import {createAgents, createArrays, support} from "#swarmperf";
 import {percentile} from "./paced_load.mjs";
 import {peak} from "./peak_agent.mjs";
 

@@ -1,11 +1,11 @@
-// Prints the throughput of 50 agents on two workers, relative to one. The two swarms take turns, so that a change in the machine's
+// Prints the throughput of 50 agents in two blocks on two workers, relative to one. The two swarms take turns, so that a change in the machine's
 // speed affects both. It needs two idle cores, and `scripts/build wasm`.
 //   node workloads/wasm/second_worker.mjs
-import {support} from "../runtime/js/node.mjs";
+import {support} from "#swarmperf";
 import {startSwarm} from "./agent_swarm.mjs";
 import {outcomeProblem, tasksPerOperation} from "./swarm_jobs.mjs";
 
-const context = {folder: new URL("../../build/wasm/", import.meta.url), variant: support().variant};
+const context = {variant: support().variant};
 const warmUpRounds = 10, rounds = 101;
 
 /** @param {number[]} values @param {number} share */

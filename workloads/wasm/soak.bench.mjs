@@ -5,6 +5,7 @@ import {setTimeout as sleep} from "node:timers/promises";
 import {setFlagsFromString} from "node:v8";
 import {runInNewContext} from "node:vm";
 
+import {sendOrThrow} from "./checked_send.mjs";
 import {prepareClassifiers, repeated} from "./classifiers.mjs";
 
 const agentCount = 50, turns = 20, turnMs = 10, operationsPerSample = 25;
@@ -30,7 +31,7 @@ async function make(context) {
   const run = repeated(async () => {
     const startMs = performance.now();
     for (let turn = 0; turn < turns; ++turn) {
-      if (turn % 5 === 0) agents.send(members[(failing += 7) % agentCount], "throw");
+      if (turn % 5 === 0) sendOrThrow(agents, members[(failing += 7) % agentCount], "throw");
       await Promise.all(members.map(classify));
       const spareMs = startMs + (turn + 1) * turnMs - performance.now();
       if (spareMs >= 1) await sleep(spareMs);

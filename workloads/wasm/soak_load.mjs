@@ -1,6 +1,7 @@
 // Runs in a process of its own, and prints the figures of scalability/soak as JSON. Each of 50 agents is asked 100 times a second, and
 // 20 a second fail. An answer counts as available if it comes within 5 ms of the time at which its question was due.
 //   node soak_load.mjs FOLDER VARIANT
+import {sendOrThrow} from "./checked_send.mjs";
 import {prepareClassifiers} from "./classifiers.mjs";
 import {agentRate, paced, startClocks} from "./paced_load.mjs";
 
@@ -11,7 +12,7 @@ let failing = 0, served = 0, answering = agentCount;
 
 /** @param {number} turn @param {number} dueMs */
 async function runTurn(turn, dueMs) {
-  if (turn % 5 === 0) agents.send(members[(failing += 7) % agentCount], "throw");
+  if (turn % 5 === 0) sendOrThrow(agents, members[(failing += 7) % agentCount], "throw");
   const results = await Promise.allSettled(members.map(classify)), answered = results.filter(({status}) => status === "fulfilled").length;
   answering = Math.min(answering, answered);
   if (performance.now() - dueMs <= deadlineMs) served += answered;

@@ -110,6 +110,15 @@ test("an engine without SIMD takes the scalar lane, and refuses the other by nam
   assert.match(stderr, /this Node runs no WebAssembly SIMD/);
 });
 
+test("a profile of the installed package names the lines of its sources", {skip}, async () => {
+  const {originalPlace} = await import(join(folder, "node/source_maps.mjs")), bundle = join(folder, "benchmarks/node_modules/swarmperf/ledger.mjs");
+  const linesOf = (path) => readFileSync(path, "utf8").split("\n"), line = 1 + linesOf(bundle).findIndex((text) => text.includes("RangeError"));
+  const [source, sourceLine] = originalPlace(bundle, line, 1);
+  assert.match(source, /benchmarks\/workloads\/runtime\/js\/\w+\.mjs$/);
+  assert.match(linesOf(source)[sourceLine - 1], /RangeError/);
+  assert.deepEqual([originalPlace(bundle, 0, line), originalPlace(source, 7, 1)], [[source, 0], [source, 7]]);
+});
+
 test("the size declared is the size of the file", {skip}, async () => {
   const {json} = await suite([], "--variant=simd", "--benchmark_filter=^wasm/size$", "--iterations=2", "--batches=1");
   assert.equal(json.benchmarks[0].module_bytes, readFileSync(join(folder, "modules/neural.wasm")).length);

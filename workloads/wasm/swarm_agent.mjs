@@ -1,10 +1,11 @@
 // The agents of the benchmarks of createAgents().
-import {configure, createArrays, createNetwork} from "../runtime/js/node.mjs";
+import {configure, createArrays, createNetwork} from "#swarmperf";
 import {nodeWorkerMemory} from "../runtime/js/node_worker_memory.mjs";
+import {sendOrThrow} from "./checked_send.mjs";
 import {SwarmJobs, finished} from "./swarm_jobs.mjs";
 
 /**
- * @typedef {{folder: string, variant: string}} ModuleSettings
+ * @typedef {{variant: any}} ModuleSettings
  * @typedef {import("../runtime/js/index.js").Self<any>} Self
  * @typedef {object} Member
  * @property {number} index
@@ -15,8 +16,8 @@ import {SwarmJobs, finished} from "./swarm_jobs.mjs";
  * @property {Int32Array} running the number of unfinished jobs
  */
 
-/** Returns the settings that make the package load a suite's modules. @param {{folder: URL | string, variant: string}} context */
-export const settingsOf = ({folder, variant}) => ({folder: new URL("modules/", folder).href, variant});
+/** Returns the settings that make the package load the variant that the suite measures. @param {{variant: string}} context @returns {ModuleSettings} */
+export const settingsOf = ({variant}) => ({variant});
 
 // The agents of a thread share these, and with them one instance of the modules.
 /** @type {Promise<SwarmJobs> | undefined} */
@@ -37,7 +38,7 @@ export async function member(data, self) {
   /** @param {number} job @param {Float32Array} [half] */
   function advance(job, half) {
     const next = jobs.advance(job, index, half);
-    if (next !== finished) self.send(addresses[next], copiesData ? {job, half: jobs.halfForPartner(job)} : job);
+    if (next !== finished) sendOrThrow(self, addresses[next], copiesData ? {job, half: jobs.halfForPartner(job)} : job);
     else if (Atomics.sub(running, 0, 1) === 1) Atomics.notify(running, 0);
   }
   return (/** @type {any} */ message) => {
@@ -79,7 +80,7 @@ export function memoryProbe(_, self) {
   const kept = [];
   return async (/** @type {{partner?: number, keepBytes?: number, collects?: boolean}} */ {partner, keepBytes, collects}) => {
     if (partner !== undefined) {
-      for (let i = 0; i < 9; ++i) self.send(partner, i);
+      for (let i = 0; i < 9; ++i) sendOrThrow(self, partner, i);
       if (keepBytes > 0) kept.push(new Uint8Array(keepBytes).fill(1));
       return self.ask(partner, 9);
     }

@@ -6,7 +6,7 @@ import {skip} from "../runtime/js/fixture/package.mjs";
 import {startSwarm} from "./agent_swarm.mjs";
 import {SwarmJobs, finished, outcomeProblem, patterns, sharedMemory} from "./swarm_jobs.mjs";
 
-const context = {folder: new URL("../../build/wasm/", import.meta.url), variant: "simd"};
+const context = {variant: "simd"};
 
 // workloads/scalability/task_routes.cpp gives these for 23 tasks, if it's compiled for WebAssembly with SIMD.
 const checksums = {light: 10936472715275526611n, medium: 2371464885531982805n, heavy: 17891721929265528226n};

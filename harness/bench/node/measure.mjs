@@ -12,6 +12,7 @@
 import {startClock} from "./clock.mjs";
 import {firstLine} from "./failure.mjs";
 import {isProfiling, startProfile} from "./profile.mjs";
+import {Stall, watchForStall} from "./stall.mjs";
 import {SteadyDetector} from "./tiers.mjs";
 import {tokenOf} from "./token.mjs";
 
@@ -99,7 +100,7 @@ async function prepare(work, benchmark, options, tier) {
 }
 
 // In lockstep, all work waits for its turn, because a browser's wall clock would count what the other process does.
-async function inTurn(token, work) {
+async function withToken(token, work) {
   token.wait();
   try {
     return await work();
@@ -150,6 +151,8 @@ async function watchProcess(work, {growthBetween, readSettledLevels}) {
 // Returns the entries of one benchmark for Google Benchmark's JSON: one per batch, or one that says what failed.
 export async function measure(benchmark, index, options, tier) {
   const {name, clock} = benchmark.declaration;
+  const {unlessStalled, stop: stopStallCheck} = watchForStall();
+  const inTurn = (token, step) => withToken(token, () => unlessStalled(step()));
   let work;
   try {
     const token = tokenOf(options.lockstep);
@@ -164,7 +167,7 @@ export async function measure(benchmark, index, options, tier) {
     const stopProfile = await startProfile();
     // swarmperf chooses batches by their timed part, which may be a tenth of what a new process costs.
     const batches = options.iterations > 0 ? Math.min(options.batches, benchmark.maxBatches ?? Infinity) : options.batches;
-    const stopWatching = options.liveHeap && await (work.watchHeap?.() ?? watchProcess(work, options.liveHeap));
+    const stopWatching = options.liveHeap && await unlessStalled(work.watchHeap?.() ?? watchProcess(work, options.liveHeap));
     for (let batch = 0; batch < batches; ++batch) {
       let batch_start_s, batch_end_s;
       const {realNs, cpuNs} = await inTurn(token, async () => {
@@ -180,7 +183,7 @@ export async function measure(benchmark, index, options, tier) {
       });
     }
     stopProfile();
-    if (stopWatching) Object.assign(entries.at(-1), await stopWatching(n * batches));
+    if (stopWatching) Object.assign(entries.at(-1), await unlessStalled(stopWatching(n * batches)));
     await inTurn(token, async () => {
       await check(work);
       Object.assign(entries.at(-1), await metrics(work));
@@ -188,13 +191,13 @@ export async function measure(benchmark, index, options, tier) {
     return entries;
   } catch (error) {
     // A trap in the module, an exception of a benchmark, a wrong result: it costs this benchmark and nothing else.
-    const message = error instanceof WrongResult ? error.message : `crashed: ${firstLine(error)}`;
+    const message = error instanceof WrongResult || error instanceof Stall ? error.message : `crashed: ${firstLine(error)}`;
     // The zeros are what Google Benchmark writes there; its compare.py wants the members.
     return [{
       ...entry(name, index, options), error_occurred: true, error_message: message, iterations: 0, real_time: 0,
       cpu_time: 0, time_unit: "ns",
     }];
   } finally {
-    await work?.close?.();
+    await unlessStalled(work?.close?.()).finally(stopStallCheck);
   }
 }

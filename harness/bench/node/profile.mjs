@@ -2,6 +2,8 @@
 import {appendFileSync} from "node:fs";
 import {fileURLToPath} from "node:url";
 
+import {originalPlace} from "./source_maps.mjs";
+
 /** @typedef {import("node:inspector").Profiler.ProfileNode} ProfileNode */
 
 const file = process.env.SWARMPERF_STACKS ?? "";
@@ -20,7 +22,8 @@ function frameOf({callFrame: {functionName, url, lineNumber}}, runningLine = 0) 
   if (url.startsWith("wasm:")) return [[functionName, url, 0]];
   // A gate would take the line of a function's declaration for the line that is slow.
   const line = process.env.SWARMPERF_FUNCTION_LINES ? lineNumber + 1 : runningLine;
-  return url.startsWith("file:") && !url.startsWith(hostFolder) ? [[functionName || "an anonymous function", fileURLToPath(url), line]] : [];
+  if (!url.startsWith("file:") || url.startsWith(hostFolder)) return [];
+  return [[functionName || "an anonymous function", ...originalPlace(fileURLToPath(url), line, lineNumber + 1)]];
 }
 
 /** @param {ProfileNode[]} nodes */

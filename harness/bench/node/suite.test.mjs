@@ -92,6 +92,15 @@ test("a benchmark that is wrong or crashes costs itself and nothing else", () =>
   assert.equal(json().benchmarks.length, 2 + 2 + 2 + 2);
 });
 
+test("a benchmark that waits for nothing fails and says so, and the next ones still run", (t) => {
+  const file = join(folder, "benchmarks/stalls.bench.mjs"), never = "() => new Promise(() => {})";
+  t.after(() => rmSync(file));
+  writeFileSync(file, `export default [{name: "core/a/make", make: ${never}}, {name: "core/a/run", make: () => ({run: ${never}})}];`);
+  const {status, json} = suite("--benchmark_filter=^core/(a/.*|good/n=10)$", ...fixed);
+  assert.equal(status, 1);
+  assert.deepEqual(json().benchmarks.map((entry) => /event loop ran empty before the work was done/.test(entry.error_message)), [true, true, false, false]);
+});
+
 test("a filter that matches nothing is an empty answer with a word about it", () => {
   const {status, stderr, json} = suite("--benchmark_filter=^core/none$", ...fixed);
   assert.equal(status, 0);

@@ -15,7 +15,7 @@ import {Counter} from "./fixture/bank/record.mjs";
 import {runProgram} from "./fixture/bank/run.mjs";
 import {openBrowser, serveFolder, skip as whyNoBrowser} from "./fixture/static_server.mjs";
 
-const {createAgents} = await import(process.env.BANK_PACKAGE ?? "./node.mjs");
+const {createAgents} = await import(process.env.BANK_PACKAGE ?? "#swarmperf");
 const seed = Number(process.env.BANK_SEED ?? 1), count = Number(process.env.BANK_PROGRAMS ?? 40);
 const driver = fileURLToPath(new URL("../../../build/release/bank_driver", import.meta.url));
 

@@ -7,7 +7,7 @@ import {test} from "node:test";
 
 import {begun, gate, until} from "./fixture/messaging_agents.mjs";
 import {call, withAgents} from "./fixture/with_agents.mjs";
-import {openSteps} from "./node_models.mjs";
+import {openSteps} from "#swarmperf/models";
 
 const sources = (reports) => reports.map(({source}) => source);
 const exit = call(() => process.exit(1));

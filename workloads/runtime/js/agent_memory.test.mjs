@@ -5,7 +5,7 @@ import {test} from "node:test";
 import {megabyteOf} from "./fixture/memory_agents.mjs";
 import {begun, gate, until} from "./fixture/messaging_agents.mjs";
 import {withAgents} from "./fixture/with_agents.mjs";
-import {createAgents} from "./node.mjs";
+import {createAgents} from "#swarmperf";
 
 const memoryLimit = 32e6, script = new URL("fixture/memory_agents.mjs", import.meta.url);
 

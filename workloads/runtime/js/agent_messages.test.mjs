@@ -4,7 +4,7 @@ import {spawnSync} from "node:child_process";
 import {test} from "node:test";
 
 import {begun, finished, gate, until} from "./fixture/messaging_agents.mjs";
-import {call, script, withAgents} from "./fixture/with_agents.mjs";
+import {call, packageUrl, script, withAgents} from "./fixture/with_agents.mjs";
 
 const range = (length) => Array.from({length}, (_, i) => i);
 const outcome = (promise) => promise.then(() => "answered", ({name}) => name);
@@ -210,7 +210,7 @@ test("wrong options are refused", withAgents({}, async (agents) => {
 }));
 
 const outputOf = (body, ...flags) => {
-  const program = `import("${new URL("node.mjs", import.meta.url)}").then(async ({createAgents}) => {
+  const program = `import("${packageUrl}").then(async ({createAgents}) => {
     const start = () => createAgents({script: "${script}", workers: 1});
     ${body}
   });`;

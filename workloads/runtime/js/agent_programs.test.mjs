@@ -4,13 +4,13 @@ import {spawnSync} from "node:child_process";
 import {test} from "node:test";
 
 import {begun, gate, until} from "./fixture/messaging_agents.mjs";
-import {call, script, withAgents} from "./fixture/with_agents.mjs";
+import {call, packageUrl, script, withAgents} from "./fixture/with_agents.mjs";
 
 const range = (length) => Array.from({length}, (_, i) => i);
 
 function outputOf(body, before = "") {
   const program = `${before}
-    const {createAgents} = await import("${new URL("node.mjs", import.meta.url)}");
+    const {createAgents} = await import("${packageUrl}");
     const start = (plan) => createAgents({script: "${script}", workers: 2, onError() {}, ...plan});
     ${body}`;
   const {status, stdout, stderr} = spawnSync(process.execPath, ["--input-type=module", "--eval", program], {encoding: "utf8", timeout: 120_000});

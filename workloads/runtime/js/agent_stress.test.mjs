@@ -9,7 +9,7 @@ import {runInNewContext} from "node:vm";
 
 import {until} from "./fixture/messaging_agents.mjs";
 import {act, agentCount, randomNumbers, sharedTables, totals} from "./fixture/stress_agents.mjs";
-import {createAgents} from "./node.mjs";
+import {createAgents} from "#swarmperf";
 
 setFlagsFromString("--expose-gc");
 const collectGarbage = runInNewContext("gc");

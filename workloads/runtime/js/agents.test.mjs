@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import {spawnSync} from "node:child_process";
 import {test} from "node:test";
 
-import {createAgents} from "./node.mjs";
+import {createAgents} from "#swarmperf";
+import {packageUrl} from "./fixture/with_agents.mjs";
 
 const script = new URL("fixture/agents.mjs", import.meta.url);
 
@@ -134,7 +135,7 @@ test("timeouts may be as large as MAX_SAFE_INTEGER", withAgents({turnLimit: Numb
 }));
 
 test("a program exits without close(), even if an agent never answered", () => {
-  const program = `import("${new URL("node.mjs", import.meta.url)}").then(async ({createAgents}) => {
+  const program = `import("${packageUrl}").then(async ({createAgents}) => {
     const agents = await createAgents({script: "${script}", workers: 1});
     await agents.ask(await agents.spawn("servant"), "wait", {timeout: 5}).catch(() => {});
   });`;
