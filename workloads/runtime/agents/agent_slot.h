@@ -34,6 +34,15 @@ class MessageCounts {
     const std::uint64_t read = read_.load(std::memory_order_acquire);
     return sent_to.load(std::memory_order_relaxed) + sent_while_idle_.load(std::memory_order_relaxed) - read;
   }
+  // Returns whether the slot really has `capacity` unread messages. unread_messages() also counts those that came and
+  // went between its loads, so a refusal is checked again in the other order, which can only count too few.
+  bool is_full(std::uint64_t capacity) const {
+    if (unread_messages() < capacity) [[likely]]
+      return false;
+    const auto sent = sent_to.load(std::memory_order_acquire) + sent_while_idle_.load(std::memory_order_acquire);
+    const auto read = read_.load(std::memory_order_acquire);
+    return sent >= read && sent - read >= capacity;
+  }
   // The sender that wakes the slot needs no locked instruction (Coordinator::send).
   void count_sent(bool is_exclusive) {
     if (is_exclusive)

@@ -114,7 +114,7 @@ void Core::close() {
 
 bool Core::has_room(Address agent) const {
   const std::size_t index = swarm::Coordinator::place_of(agent);
-  return index >= seats_.size() || seats_[index]->unread_messages() < plan_.letters;
+  return index >= seats_.size() || !seats_[index]->is_full(plan_.letters);
 }
 
 inline void Core::post_counted(AgentSlot& slot, TicketMessage& message) {
@@ -125,7 +125,7 @@ bool Core::send(std::unique_ptr<TicketMessage> message) {
   const std::size_t index = swarm::Coordinator::place_of(message->to);
   if (!is_for_receive(kind_of(*message)) || index >= seats_.size() || closes_.load(std::memory_order_relaxed)) {
     deliver(std::move(message));
-  } else if (AgentSlot& slot = *seats_[index]; slot.unread_messages() < plan_.letters) [[likely]] {
+  } else if (AgentSlot& slot = *seats_[index]; !slot.is_full(plan_.letters)) [[likely]] {
     post_counted(slot, *message.release());
   } else {
     give_back(std::move(message), Kind::refused);

@@ -30,7 +30,7 @@ function longStack() {
   }
 }
 
-/** Resolves to true if a handler is certain to wait for the ask. @param {import("./agent_outbox.mjs").Request} request @returns {Promise<boolean>} */
+/** Resolves to true if a handler is certain to wait for the ask. @param {import("./agent_request.mjs").Request} request @returns {Promise<boolean>} */
 export const isAwaited = (request) => new Promise((report) => {
   const adopt = request.resolve;
   const answer = new Promise((resolve, reject) => { Object.assign(request, {resolve, reject}); });

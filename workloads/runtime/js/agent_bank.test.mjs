@@ -3,7 +3,7 @@
 // BANK_PACKAGE another version's node.mjs.
 import assert from "node:assert/strict";
 import {execFileSync} from "node:child_process";
-import {existsSync} from "node:fs";
+import {existsSync, readFileSync} from "node:fs";
 import {test} from "node:test";
 import {fileURLToPath} from "node:url";
 
@@ -14,16 +14,17 @@ import {programs} from "./fixture/bank/programs.mjs";
 import {Counter} from "./fixture/bank/record.mjs";
 import {runProgram} from "./fixture/bank/run.mjs";
 import {openBrowser, serveFolder, skip as whyNoBrowser} from "./fixture/static_server.mjs";
+import {packageUrl} from "./fixture/with_agents.mjs";
 
 const {createAgents} = await import(process.env.BANK_PACKAGE ?? "#swarmperf");
 const seed = Number(process.env.BANK_SEED ?? 1), count = Number(process.env.BANK_PROGRAMS ?? 40);
 const driver = fileURLToPath(new URL("../../../build/release/bank_driver", import.meta.url));
 
 // A fault may depend on the interleaving, so shrinking is only worth a few seconds.
-async function assertNoFaults(t, run, numRuns, hangs) {
+async function assertNoFaults(t, run, numRuns, arbitrary) {
   const totals = {bookings: 0, failures: 0};
   let shrinkUntil = Infinity;
-  await fc.assert(fc.asyncProperty(programs(hangs), async (program) => {
+  await fc.assert(fc.asyncProperty(arbitrary, async (program) => {
     if (performance.now() > shrinkUntil) return;
     const outcome = await run(program), faults = audit(program, outcome);
     totals.bookings += outcome.record.bookings.filter(Boolean).length;
@@ -37,13 +38,15 @@ async function assertNoFaults(t, run, numRuns, hangs) {
 
 const underNode = (program) => runProgram(createAgents, program);
 
-test(`the bank's books are right while workers crash (seed ${seed})`, (t) => assertNoFaults(t, underNode, count, false));
+test(`the bank's books are right while workers crash (seed ${seed})`, (t) => assertNoFaults(t, underNode, count, programs("node", false)));
 
-test(`the bank's books are right while workers also hang (seed ${seed})`, (t) => assertNoFaults(t, underNode, Math.ceil(count / 5), true));
+test(`the bank's books are right while workers also hang (seed ${seed})`, (t) =>
+  assertNoFaults(t, underNode, Math.ceil(count / 5), programs("node", true)));
 
 test(`the bank's books are right in Chromium (seed ${seed})`, {skip: whyNoBrowser}, async (t) => {
   const server = await serveFolder(fileURLToPath(new URL(".", import.meta.url)), (path, answer) => {
     Object.assign(answer.headers, {"Cross-Origin-Opener-Policy": "same-origin", "Cross-Origin-Embedder-Policy": "require-corp"});
+    if (path.startsWith("/package/")) Object.assign(answer, {status: 200, body: readFileSync(new URL(path.slice("/package/".length), packageUrl))});
     if (path === "/index.html") Object.assign(answer, {status: 200, body: "<!doctype html>"});
   });
   t.after(server.close);
@@ -52,11 +55,11 @@ test(`the bank's books are right in Chromium (seed ${seed})`, {skip: whyNoBrowse
   const page = await browser.newPage();
   await page.goto(server.url);
   const inPage = (program) => page.evaluate(async (plan) => {
-    const [runtime, bank] = await Promise.all([import("/index.mjs"), import("/fixture/bank/run.mjs")]);
+    const [runtime, bank] = await Promise.all([import("/package/index.mjs"), import("/fixture/bank/run.mjs")]);
     return bank.runProgram(runtime.createAgents, plan);
   }, program);
-  await assertNoFaults(t, inPage, Math.ceil(count / 5), false);
+  await assertNoFaults(t, inPage, Math.ceil(count / 5), programs("browser", false));
 });
 
 test(`the bank's books are right in C++ (seed ${seed})`, {skip: !existsSync(driver) && "bank_driver is not built: scripts/build release"}, (t) =>
-  assertNoFaults(t, (program) => JSON.parse(execFileSync(driver, {input: JSON.stringify(program), timeout: 120_000})), 2 * count, false));
+  assertNoFaults(t, (program) => JSON.parse(execFileSync(driver, {input: JSON.stringify(program), timeout: 120_000})), 2 * count, programs("c++", false)));

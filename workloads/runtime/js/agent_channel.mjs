@@ -3,19 +3,22 @@
 // the sender goes on computing. The others leave together at the end of that turn, or earlier if agent_peers.mjs finds that
 // the receiver needs them. A worker with a backlog batches all of them.
 import {timers} from "./agent_timers.mjs";
+import {prepareViews, restoreBuffers} from "./message_views.mjs";
 
 /** A frame has five values: its type, an agent, a message's id, a value and extra data. */
 export const Frame = {
-  send: 1,  // The extra data are the objects that the message transfers, or null.
-  ask: 2,  // The extra data are AskOptions, or null.
+  send: 1,  // The extra data are the message's bytes, or null if they aren't counted.
+  ask: 2,  // The extra data are AskOptions, or as for `send`.
   answer: 3,
   failure: 4,  // An ask has failed. The value is an EncodedError.
   cancel: 5,  // The value is the reason, as an EncodedError.
-  room: 6,  // The value is the number of messages that have left the agent's mailbox.
+  room: 6,  // The value is the number of messages that have left the agent's mailbox, or a worker's freed bytes (agent_room.mjs).
   control: 7,  // The value is an object with a `kind`, for everything that is rare.
   expired: 8,  // The receiver has found that an ask's deadline has passed.
   fallback: 9,  // The value is a frame that replaces the next batch if that can't be read.
   saved: 10,  // The value is an agent's state. If it's handling another thread's ask, the id is that ask's, and the extra data name its sender.
+  counter: 11,  // The value is the memory in which the receiver counts what it frees, or null once that's no longer needed.
+  buffers: 12,  // The value lists the batch's views that were Buffers.
 };
 
 /**
@@ -23,7 +26,8 @@ export const Frame = {
  * @typedef {(...frame: FrameValues) => void} FrameHandler
  * @typedef {(batch: unknown[], transfer: Transferable[]) => boolean | void} Post returns false if the receiver has died
  * @typedef {(type: number, agent: number, id: number, value: number) => boolean} WriteNumber delivers a frame without a batch, if it can
- * @typedef {Pick<Channel, "send" | "write" | "writeNow" | "control" | "transfer" | "freeRoom" | "flush" | "lastMessageId">} ChannelLike
+ * @typedef {Pick<Channel, "send" | "write" | "writeNow" | "control" | "shareCounter" | "free" | "flush" | "lastMessageId">} ChannelLike
+ * @typedef {{key: number, memory: Int32Array, unreported: number}} FreedCount
  */
 
 const frameLength = 5, maxBatchLength = 256 * frameLength;
@@ -79,6 +83,7 @@ export class BatchReader {
     this.#fallback = null;
     for (let i = 1; i < batch.length; i += frameLength) {
       if (batch[i] === Frame.fallback) this.#fallback = batch[i + 3];
+      else if (batch[i] === Frame.buffers) restoreBuffers(batch[i + 3]);
       else this.#handle(batch[i], batch[i + 1], batch[i + 2], batch[i + 3], batch[i + 4]);
     }
     return true;
@@ -100,8 +105,12 @@ export class Channel {
   #batch = [batchMarker];
   /** @type {Transferable[]} */
   #transfer = [];
-  /** The number of messages that have left each agent's mailbox since the last batch. @type {Map<number, number>} */
-  #freed = new Map();
+  /** The objects that each sent message of the batch moves, by its id. @type {Map<number, Transferable[]>} */
+  #transferOf = new Map();
+  /** The counts of the room that the other thread's messages have given back. @type {Map<number, FreedCount>} */
+  #counts = new Map();
+  /** Those that have changed since the last batch. @type {FreedCount[]} */
+  #changedCounts = [];
   #isUsed = false;
   #isCollecting = false;
   /** Whether the batch has a send or an ask. */
@@ -116,11 +125,12 @@ export class Channel {
 
   /** Discards all further frames, and returns the sent messages that haven't left. */
   close() {
-    /** @type {{agent: number, position: number, value: unknown, transfer: Transferable[] | null}[]} */
+    /** @type {{agent: number, position: number, value: unknown, transfer: Transferable[] | null, bytes: number}[]} */
     const unsent = [];
     const batch = this.#batch;
     for (let i = 1; i < batch.length; i += frameLength) {
-      if (batch[i] === Frame.send) unsent.push({agent: batch[i + 1], position: batch[i + 2], value: batch[i + 3], transfer: batch[i + 4]});
+      const [type, agent, position, value, bytes] = batch.slice(i, i + frameLength);
+      if (type === Frame.send) unsent.push({agent, position, value, transfer: this.#transferOf.get(position) ?? null, bytes: bytes ?? 0});
     }
     [this.#batch, this.#transfer, this.#post] = [[batchMarker], [], () => {}];
     return unsent;
@@ -145,10 +155,27 @@ export class Channel {
     this.#markUsed();
   }
 
-  /** @param {import("./agent_outbox.mjs").Room} room @param {number} id @param {unknown} value */
-  send({agent}, id, value) {
-    if (typeof value === "number" && this.#bypasses(Frame.send, agent, id, value)) this.lastMessageId = id;
-    else this.write(Frame.send, agent, id, value, null);
+  /** @param {import("./agent_room.mjs").Room} room @param {number} id @param {unknown} value @param {Transferable[] | null} transfer @param {number} bytes */
+  send({agent}, id, value, transfer, bytes) {
+    if (transfer !== null) {
+      this.transfer(transfer);
+      this.#transferOf.set(id, transfer);
+    } else if (typeof value === "number" && this.#bypasses(Frame.send, agent, id, value)) {
+      return void (this.lastMessageId = id);
+    }
+    this.write(Frame.send, agent, id, value, bytes || null);
+  }
+
+  /** Gives the other thread the memory in which it counts freed room, or takes that back. @param {number} key @param {Int32Array | null} memory */
+  shareCounter(key, memory) {
+    this.#batch.push(Frame.counter, key, 0, memory, null);
+    this.#markUsed();
+  }
+
+  /** Handles the other thread's call of shareCounter(). @param {number} key @param {Int32Array | null} memory */
+  onCounter(key, memory) {
+    if (memory === null) this.#counts.delete(key);
+    else this.#counts.set(key, {key, memory, unreported: 0});
   }
 
   /**
@@ -175,22 +202,29 @@ export class Channel {
   /** Marks objects of the next frame to be moved instead of copied. @param {Transferable[]} objects */
   transfer(objects) { this.#transfer.push(...objects); }
 
-  /** Lets the other thread know that one of its messages has left an agent's mailbox. @param {number} agent */
-  freeRoom(agent) {
-    this.#freed.set(agent, (this.#freed.get(agent) ?? 0) + 1);
+  /** Gives room back to the other thread: a place in an agent's mailbox, or bytes. @param {number} key @param {number} amount */
+  free(key, amount) {
+    const count = /** @type {FreedCount} */ (this.#counts.get(key));
+    count.memory[0] += amount;
+    if (count.unreported === 0) this.#changedCounts.push(count);
+    count.unreported += amount;
     this.#markUsed();
   }
 
   flush() {
-    if (this.#freed.size > 0) {
-      for (const [agent, count] of this.#freed) if (!this.#bypasses(Frame.room, agent, 0, count)) this.#batch.push(Frame.room, agent, 0, count, null);
-      this.#freed.clear();
+    for (let count; (count = this.#changedCounts.pop()); count.unreported = 0) {
+      if (!this.#bypasses(Frame.room, count.key, 0, count.unreported)) this.#batch.push(Frame.room, count.key, 0, count.unreported, null);
     }
     this.hasMessages = false;
-    if (this.#batch.length === 1 || this.#post(this.#batch, this.#transfer) === false) return;
+    if (this.#batch.length === 1 || this.#post(this.#preparedBatch(), this.#transfer) === false) return;
     // postMessage() has copied the batch, so its array is used again. Unlike setting the length, pop() keeps the array's capacity.
     while (this.#batch.length > 1) this.#batch.pop();
-    this.#transfer.length = 0;
+    if (this.#transfer.length > 0) [this.#transfer, this.#transferOf] = [[], new Map()];
+  }
+
+  #preparedBatch() {
+    const prepared = prepareViews(this.#batch, this.#transfer);
+    return prepared === null ? this.#batch : [batchMarker, Frame.buffers, 0, 0, prepared.buffers, null, ...prepared.value.slice(1)];
   }
 
   endTurn() {

@@ -13,7 +13,7 @@ import {timers} from "./agent_timers.mjs";
 
 /**
  * @typedef {import("./agent_message.mjs").Message} Message
- * @typedef {import("./agent_outbox.mjs").Request} Request
+ * @typedef {import("./agent_request.mjs").Request} Request
  * @typedef {{asker: number, agent: number, id: number, key: string, depth: number}} Edge an ask that a probe has followed
  * @typedef {{name: string, goal: "find" | "prove" | "break", first: Edge | null, victim: Edge | null}} Probe
  */

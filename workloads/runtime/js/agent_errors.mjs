@@ -1,5 +1,6 @@
 // Carries errors between threads, and defines the errors that several threads raise. structuredClone() alone would drop an
 // error's custom name and its fields, such as `code`, and Node can't clone a DOMException at all.
+import {copyOf} from "./message_copy.mjs";
 
 /**
  * @typedef {object} EncodedError
@@ -35,7 +36,7 @@ function encodeField(value, parents) {
   if (parents.includes(value)) return {value: undefined};  // An error may be its own cause.
   if (value instanceof Error) return {error: encodeError(value, parents)};
   if (Array.isArray(value) && value.some((item) => item instanceof Error)) return {list: value.map((item) => encodeField(item, [...parents, value]))};
-  return {value: structuredClone(value)};
+  return {value: copyOf(value)};
 }
 
 /**
@@ -94,7 +95,9 @@ export function withoutLargeFields(encoded) {
 export const namedError = (name, message) => Object.assign(new Error(message), {name});
 /** @param {unknown} agent */
 export const unknownAgentError = (agent) => new RangeError(`agent: ${String(agent)}; want what spawn() returned, and no agent that was retired`);
+export const closedError = () => new Error("these agents are closed");
 /** @param {number} agent */
 export const retiredError = (agent) => new Error(`agent ${agent} was retired`);
-/** @param {Error} cause */
-export const killedWorkerError = (cause) => new Error(`the worker died of this message, twice: ${cause.message}`, {cause});
+/** @param {Error} cause @param {{isCertain: boolean}} culprit */
+export const killedWorkerError = (cause, {isCertain}) =>
+  new Error(`the worker died of this message, ${isCertain ? "twice" : "probably, as it has died in each of many attempts"}: ${cause.message}`, {cause});

@@ -1,5 +1,6 @@
 // The receiving side of a worker. It reads the frames of the main thread and of the other workers, puts messages into mailboxes,
 // and sends answers back. Messages between its own agents take the same path, through a channel that is only a function call.
+import {Backlog} from "./agent_backlog.mjs";
 import {Frame, flushChannels, flushMessages} from "./agent_channel.mjs";
 import {DeadlockDetector} from "./agent_deadlocks.mjs";
 import {decodeError, encodeError, killedWorkerError, retiredError} from "./agent_errors.mjs";
@@ -9,6 +10,7 @@ import {Ordering} from "./agent_ordering.mjs";
 import {Outbox} from "./agent_outbox.mjs";
 import {Peers} from "./agent_peers.mjs";
 import {Recovery} from "./agent_recovery.mjs";
+import {bytesKeyOf} from "./agent_room.mjs";
 import {AgentRunner} from "./agent_runner.mjs";
 import {Scheduler} from "./agent_scheduler.mjs";
 import {timers} from "./agent_timers.mjs";
@@ -47,16 +49,16 @@ class LocalChannel {
   constructor(host) { this.#host = host; }
 
   /** @type {Channel["send"]} */
-  send(room, id, value) { this.#host.receiveLocal(room, id, value); }
+  send(room, id, value, _transfer, bytes) { this.#host.receiveLocal(room, id, value, bytes); }
   /** @type {import("./agent_channel.mjs").FrameHandler} */
   write(type, agent, id, value, extra) { this.#host.receive(this.#host.local, type, agent, id, value, extra); }
   /** @type {Channel["writeNow"]} */
   writeNow(type, agent, id, value) { this.write(type, agent, id, type === Frame.answer ? copyOf(value) : value, null); }
   /** @param {object} command */
   control(command) { this.write(Frame.control, 0, 0, command, null); }
-  /** @param {number} agent */
-  freeRoom(agent) { this.#host.outbox.receive(Frame.room, agent, 0, 1); }
-  transfer() {}
+  /** @type {Channel["free"]} */
+  free(key, amount) { this.#host.outbox.receive(Frame.room, key, 0, amount); }
+  shareCounter() {}
   flush() {}
 }
 
@@ -70,10 +72,10 @@ export class AgentHost {
   #deadlocks = new DeadlockDetector(this);
   stoppedAgents = new StoppedAgents();
   #drops = new DropCounter((command) => this.tellMain(command));
-  /** Asks that wait for their senders' earlier messages (agent_outbox.mjs). @type {LinkedQueue<Message>} */
+  /** The placeholders of asks that wait with their senders (agent_outbox.mjs). @type {LinkedQueue<Message>} */
   #parked = new LinkedQueue();
-  /** The message whose handler is on the stack, unless it's a neighbour's sent message. @type {Message | null} */
-  executing = null;
+  /** Whether a handler is on the stack, unless it has a neighbour's sent message. */
+  isExecuting = false;
   #kinds;
   #limitsAsks;
   #received = 0;
@@ -89,13 +91,16 @@ export class AgentHost {
     this.main = new Peer(mainName, toMain);
     this.local = new Peer(name, new LocalChannel(this));
     this.peers = new Peers(this, index, size);
-    const budget = memoryLimit !== Infinity && platform.memory !== null ? new MemoryBudget(this, platform.memory, memoryLimit) : null;
+    this.backlog = new Backlog(this, memoryLimit);
+    const budget = this.budget = memoryLimit !== Infinity && platform.memory !== null ? new MemoryBudget(this, platform.memory, memoryLimit) : null;
     this.scheduler = new Scheduler(this.flags, size > 1 ? this.peers : null, platform.scope, () => {
       if (this.#seemsIdle) toMain.control({kind: "active"});
       this.#seemsIdle = false;
-      budget?.check();
+      if (budget === null) return;
+      budget.check();
+      budget.hasHandlerRun = true;
     });
-    this.outbox = new Outbox(this.peers.channels, mailboxCapacity);
+    this.outbox = new Outbox(this.peers.channels, {index, size, mailboxCapacity, memoryLimit}, this.#drops);
     this.handlerTimeout = handlerTimeout;
     this.#kinds = kinds;
     this.#limitsAsks = mailboxCapacity !== null;
@@ -104,11 +109,13 @@ export class AgentHost {
   /** Handles one frame. @param {Peer} sender @param {number} type @param {number} agent @param {number} id @param {any} value @param {any} extra */
   receive(sender, type, agent, id, value, extra) {
     if (type === Frame.send || type === Frame.ask) {
-      const message = new Message(sender, agent, id, value, type === Frame.ask ? extra ?? plainAsk : null);
+      const options = extra === null || typeof extra === "number" ? plainAsk : extra, bytes = typeof extra === "number" ? extra : options.bytes;
+      const message = new Message(sender, agent, id, value, type === Frame.ask ? options : null);
+      if (bytes !== 0) this.backlog.add(message, bytes);
       ++this.#received;
       if (id > sender.lastReceivedId) sender.lastReceivedId = id;
       if (type === Frame.ask) sender.asks.set(id, message);
-      if (!extra?.isParked) return this.#admit(message);
+      if (!options.isParked) return this.#admit(message);
       this.#parked.push(message);
       this.#deadlocks.follow(message);
     } else if (type === Frame.cancel) {
@@ -116,21 +123,27 @@ export class AgentHost {
       if (message !== undefined) this.#cancel(message, decodeError(value));
     } else if (type === Frame.control) {
       this.#obey(sender, id, value);
+    } else if (type === Frame.counter) {
+      /** @type {Channel} */ (sender.channel).onCounter(agent, value);
     } else {
       if (id > sender.lastConfirmedId) sender.lastConfirmedId = id;
       this.outbox.receive(type, agent, id, value);
     }
   }
 
-  /** Handles a neighbour's sent message as receive() would, but without looking anything up. @type {Channel["send"]} */
-  receiveLocal(room, id, value) {
+  /**
+   * Handles a neighbour's sent message as receive() would, but without looking anything up.
+   * @param {import("./agent_room.mjs").Room} room @param {number} id @param {unknown} value @param {number} bytes
+   */
+  receiveLocal(room, id, value, bytes) {
     if (room.runner === null || room.runner.isRemoved) room.runner = this.agents.get(room.agent) ?? null;
-    if (room.runner === null) return this.receive(this.local, Frame.send, room.agent, id, value, null);
+    if (room.runner === null) return this.receive(this.local, Frame.send, room.agent, id, value, bytes);
     const message = this.#spareMessages.pop() ?? new Message(this.local, 0, 0, undefined, null);
     message.agent = room.agent;
     message.id = id;
     message.value = value;
     message.room = room;
+    if (bytes !== 0) this.backlog.add(message, bytes);
     room.runner.enqueue(message);
   }
 
@@ -154,16 +167,17 @@ export class AgentHost {
 
   /** Takes a message out of its queue, and gives the room back to its sender. @param {Message} message */
   dequeue(message) {
+    const isPlaceholder = message.queue === this.#parked;
     message.queue?.remove(message);
-    if (message.room !== null) this.outbox.freeRoom(message.room, 1);
-    else if (message.ask === null ? !message.isStart : this.#limitsAsks) message.sender.channel.freeRoom(message.agent);
+    if (message.room !== null) this.outbox.freeLocalRoom(message.room);
+    else if (message.ask === null ? !message.isStart : this.#limitsAsks && !isPlaceholder) message.sender.channel.free(message.agent, 1);
   }
 
   /** Marks a message as dealt with. If it hasn't begun, it never will. @param {Message} message */
   settle(message) {
     message.isSettled = true;
     if (message.ask !== null) message.sender.asks.delete(message.id);
-    if (message.queue !== null) this.dequeue(message);
+    if (message.queue !== null) this.#discard(message);
     this.recovery.end(message);
   }
 
@@ -211,17 +225,33 @@ export class AgentHost {
 
   /** Posts what the dying worker still has, and what it was doing. */
   onExit() {
-    const runners = [...this.agents.values()], {executing} = this;
+    const runners = [...this.agents.values()], {budget} = this;
     flushChannels();
     this.#drops.report();
-    // A suspect on this worker can cause a neighbour's message, or make another worker send one.
-    const isFromOutside = executing !== null && (executing.sender === this.main || (executing.sender !== this.local && executing.ask !== null));
     /** @type {import("./agent_blame.mjs").ExitState} */
     const state = {
-      wasInHandler: executing !== null, isUnrelated: isFromOutside && !this.recovery.running.has(executing),
+      wasInHandler: this.isExecuting || (budget !== null && budget.isExceeded && budget.hasHandlerRun),
       runningCount: runners.filter(({current}) => current !== null).length, hasProgressed: runners.some(({hasProgressed}) => hasProgressed),
     };
     this.toMain.control({kind: "exit", state});
+  }
+
+  /** Stops all agents, and aborts their signals. Returns whether any of them may be cleaning up. @param {Error} reason */
+  close(reason) {
+    const runners = [...this.agents.values()], hasListeners = runners.some((runner) => runner.hasSignalListeners);
+    this.peers.disconnect();
+    this.ordering.discard();
+    if (this.flags.isClosing) while (this.flags.pendingRemovals > 0) this.flags.onRemoval();
+    this.outbox.reject([...this.outbox.requests.values()], reason);
+    for (const runner of runners) runner.stop(reason);
+    for (const agent of this.agents.keys()) this.recovery.forget(agent);
+    return hasListeners;
+  }
+
+  /** Gives back the room and the bytes of a message that will never begin. @param {Message} message */
+  #discard(message) {
+    this.dequeue(message);
+    this.backlog.remove(message);
   }
 
   /** @param {Message} message */
@@ -241,6 +271,7 @@ export class AgentHost {
   #reply(message, type, value) {
     const {sender, agent, id} = message;
     if (sender === this.local) return sender.channel.writeNow(type, agent, id, value, null);
+    if (message.debt !== null) this.backlog.remove(message);  // The bytes then go back in the same batch.
     if (this.peers.all.length > 1) flushMessages();  // An ask that has been answered isn't repeated, so its messages must be safe by then.
     if (sender === this.main) this.ordering.announceMessages(this.peers.all);
     const replacement = isSmall(value) ? null : type === Frame.answer ? tooDeepError("the answer cannot be sent") : {...value, fields: []};
@@ -255,7 +286,7 @@ export class AgentHost {
   /** Refuses a message to an agent that doesn't exist. @param {Message} message */
   #bounce(message) {
     const {agent} = message, reason = this.stoppedAgents.errorFor(agent), isNew = agent !== this.#lastUnknownAgent;
-    this.dequeue(message);
+    this.#discard(message);
     this.reject(message, reason);
     if (message.ask !== null) return;
     // Only a stopped agent's messages are all counted. A stream of messages to any other gets one report.
@@ -277,7 +308,7 @@ export class AgentHost {
       case "remove": return this.#remove(command);
       case "reconnect": return this.#reconnect(command);
       case "repeated": return this.recovery.onRepeated(sender);
-      case "unpark": return this.#unpark(sender.asks.get(id));
+      case "unpark": return this.#unpark(sender, sender.asks.get(id), command);
       case "waitFor": return this.ordering.waitFor(this.peers.all[command.index], id);
       case "probe": return this.#deadlocks.follow(sender.asks.get(id), command.probe);
       case "breakCycle": return this.#deadlocks.breakCycle(command.victim);
@@ -286,9 +317,15 @@ export class AgentHost {
     }
   }
 
-  /** @param {Message | undefined} message */
-  #unpark(message) {
-    if (message?.queue !== this.#parked) return;
+  /** An ask has left its sender. @param {Peer} sender @param {Message | undefined} message its placeholder @param {{agent: number, value: unknown, bytes: number}} command */
+  #unpark(sender, message, {agent, value, bytes}) {
+    if (message?.queue !== this.#parked) {  // It has been rejected meanwhile, to break a cycle.
+      if (this.#limitsAsks) sender.channel.free(agent, 1);
+      if (bytes !== 0) sender.channel.free(bytesKeyOf(this.peers.index), bytes);
+      return;
+    }
+    message.value = value;
+    if (bytes !== 0) this.backlog.add(message, bytes);
     this.#parked.remove(message);
     this.#admit(message);
   }
@@ -336,14 +373,19 @@ export class AgentHost {
     this.recovery.forget(agent);
   }
 
-  /** Another worker has died. @param {{address: import("./agent_link.mjs").PeerAddress, error: EncodedError, culprit: AskId | null}} command */
-  #reconnect({address, error, culprit}) {
+  /**
+   * Another worker has died. If it's abandoned, it has no agents, and can't even load its script to say so.
+   * @param {{address: import("./agent_link.mjs").PeerAddress, error: EncodedError, culprit: import("./agent_blame.mjs").Culprit | null, isAbandoned: boolean}} command
+   */
+  #reconnect({address, error, culprit, isAbandoned}) {
     const reason = decodeError(error), askerDied = new Error(`the asking agent's worker died: ${reason.message}`);
     let isDone = false;
     this.peers.reconnect(address, ({peer: old, channel}) => {
-      const blamed = culprit?.sender === this.local.name && this.outbox.requests.get(culprit.id);
-      if (blamed) this.outbox.reject([blamed], killedWorkerError(reason));
-      this.outbox.repeatAsks(address.index, channel.close());
+      const unsent = channel.close();
+      this.outbox.repeatAsks(address.index, isAbandoned ? [] : unsent, ({agent, id}) => {
+        if (isAbandoned) return this.stoppedAgents.errorFor(agent);
+        return culprit?.sender === this.local.name && culprit.id === id ? killedWorkerError(reason, culprit) : null;
+      });
       // The asker may never have meant to wait, so its asks still run. Their signals let handlers skip work that nobody needs.
       for (const message of [...old.asks.values()]) {
         if (message.queue === null || message.queue === this.#parked) this.#cancel(message, askerDied);

@@ -81,6 +81,11 @@ export class Link {
     });
   }
 
+  disconnect() {
+    this.#inRing = null;
+    this.#port.close();
+  }
+
   #readRing() {
     this.#inRing?.read(this.#readCount, this.#handle);
     this.#host.ordering.resume();

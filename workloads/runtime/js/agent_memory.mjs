@@ -16,6 +16,8 @@ export const minMemoryLimit = 16e6, memoryCheckMs = 50;
 const pressureShare = 0.85;
 /** After a collection, memory may grow by this share of the limit, so that a nearly full worker doesn't spend all its time collecting. */
 export const memoryStepShare = 0.05;
+/** To make space for stalled senders, garbage is collected at most this often. */
+const reliefCollectionMs = 1000;
 
 /** @param {number} memory @param {number} limit */
 export const memoryLimitError = (memory, limit) => namedError("MemoryLimitError",
@@ -27,6 +29,12 @@ export class MemoryBudget {
   #limit;
   /** The next collection is due at this many bytes. */
   #threshold;
+  #lastReliefCollectionMs = -Infinity;
+  /** The tag of the code that has taken the worker beyond its limit since the last check, if code is traced. @type {number | null} */
+  #exceedingTag = null;
+  /** Whether a handler may have run since the last check. If the worker dies in a check, a message is then to blame. */
+  hasHandlerRun = false;
+  isExceeded = false;
 
   /** @param {import("./agent_host.mjs").AgentHost} host @param {WorkerMemory} memory @param {number} limit */
   constructor(host, memory, limit) {
@@ -40,9 +48,19 @@ export class MemoryBudget {
 
   /** Runs before each time slice, and never during a turn. */
   check() {
+    this.#host.flags.countMemoryCheck();
+    if (this.#reaches(this.#threshold)) this.#relieve();
+    this.hasHandlerRun = false;
+    this.#exceedingTag = null;
+  }
+
+  /** @param {number} tag marks the code that has just run (agent_recovery.mjs) */
+  onSwitch(tag) {
+    if (this.#exceedingTag === null && this.#read() > this.#limit) this.#exceedingTag = tag;
+  }
+
+  #relieve() {
     const host = this.#host, limit = this.#limit;
-    host.flags.countMemoryCheck();
-    if (!this.#reaches(this.#threshold)) return;
     let memory = this.#liveBytes();
     if (memory >= pressureShare * limit) {
       host.tellMain({kind: "memoryPressure", memory});
@@ -52,19 +70,38 @@ export class MemoryBudget {
     this.#threshold = Math.max(pressureShare * limit, memory + memoryStepShare * limit);
     if (memory <= limit) return;
     host.tellMain({kind: "memoryExceeded", memory});
+    this.isExceeded = true;
+    host.flags.activeTag = this.#exceedingTag ?? 0;
+    // A large message may be larger than its estimate. It would then be repeated for ever, without beginning, and without being blamed.
+    const [largest] = this.#exceedingTag ? [] : host.backlog.largeWaiting.sort((a, b) => b.bytes - a.bytes);
+    if (largest !== undefined) host.recovery.begin(largest);
+    this.hasHandlerRun ||= largest !== undefined;
     this.#memory.exit();
   }
 
+  /** A large message only counts once it has begun. It would otherwise kill the worker before any handler could be blamed for it. */
+  #read() { return this.#host.backlog.largeWaiting.reduce((rest, {bytes}) => rest - bytes, this.#memory.read()); }
+
   /** Most garbage is young, and collecting only that is quick. @param {number} bytes */
   #reaches(bytes) {
-    if (this.#memory.read() < bytes) return false;
+    if (this.#read() < bytes) return false;
     this.#memory.collect("minor");
-    return this.#memory.read() >= bytes;
+    return this.#read() >= bytes;
   }
 
   #liveBytes() {
     this.#memory.collect("major");
-    return this.#memory.read();
+    return this.#read();
+  }
+
+  /** Returns whether the worker can take more messages without pressure. @param {number} bytes */
+  #fits(bytes) {
+    const fitsNow = () => this.#memory.read() + bytes < pressureShare * this.#limit;
+    if (!fitsNow() && timers.now() - this.#lastReliefCollectionMs >= reliefCollectionMs) {
+      this.#memory.collect("major");
+      this.#lastReliefCollectionMs = timers.now();
+    }
+    return fitsNow();
   }
 
   /** Agents also allocate outside their turns: when they start, and in timers. */
@@ -72,6 +109,7 @@ export class MemoryBudget {
     for (;;) {
       await timers.sleep(memoryCheckMs);
       this.check();
+      this.#host.backlog.relieveStalledSenders((bytes) => this.#fits(bytes));
     }
   }
 }

@@ -9,11 +9,12 @@ import {timers} from "./agent_timers.mjs";
  * @property {number} asker the agent whose handler waits for the answer, or 0
  * @property {number} depth the length of the chain of asks that ends with this one
  * @property {boolean} isRepeated whether the ask was unanswered when the receiver's worker died
- * @property {boolean} isParked whether the ask stays out of the mailbox until the sender's earlier messages have got room
+ * @property {boolean} isParked whether this is only a placeholder for an ask that still waits with its sender
+ * @property {number} bytes its estimated size, or 0 if that isn't counted
  */
 
 /** @type {AskOptions} */
-export const plainAsk = {deadline: Infinity, cancelled: null, asker: 0, depth: 0, isRepeated: false, isParked: false};
+export const plainAsk = {deadline: Infinity, cancelled: null, asker: 0, depth: 0, isRepeated: false, isParked: false, bytes: 0};
 
 /** A thread that sends messages to this one, or this thread itself. */
 export class Peer {
@@ -23,6 +24,8 @@ export class Peer {
   lastReceivedId = 0;
   /** This thread's messages to it, up to this id, can no longer be overtaken (agent_ordering.mjs). */
   lastConfirmedId = 0;
+  /** @type {import("./agent_backlog.mjs").Debt} */
+  debt = {owedBytes: 0, finishedBytes: 0};
 
   /**
    * @param {string} name is unique, also among restarts of a worker and runs of the program
@@ -51,11 +54,15 @@ export class Message {
     this.id = id;
     this.value = value;
     this.ask = ask;
-    /** The room that a neighbour's sent message takes up. @type {import("./agent_outbox.mjs").Room | null} */
+    /** The room that a neighbour's sent message takes up. @type {import("./agent_room.mjs").Room | null} */
     this.room = null;
+    /** With a `memoryLimit`, these are the message's size, and the account that has it until the handler has finished. */
+    this.bytes = 0;
+    /** @type {import("./agent_backlog.mjs").Debt | null} */
+    this.debt = null;
     /** Whether the message has been answered, cancelled or dropped. Its handler may still be running. */
     this.isSettled = false;
-    /** The handler's own asks, and its messages that wait for room. @type {Set<import("./agent_outbox.mjs").Request> | null} */
+    /** The handler's own asks, and its messages that wait for room. @type {Set<import("./agent_request.mjs").Request> | null} */
     this.awaited = null;
     /**
      * The controller is created on demand, because that takes longer than handling a light message.

@@ -54,6 +54,9 @@ export class Ordering {
     });
   };
 
+  /** Drops the frames that are held. */
+  discard() { this.#frames = []; }
+
   /** Runs after each batch from another worker. */
   resume() {
     if (!this.#condition?.()) return;

@@ -1,23 +1,33 @@
 // The sending side of a thread: send(), sendWhenRoom() and ask(), for the main thread and for the agents of a worker alike.
 //
-// Threads may have no memory in common, so each one counts its own messages in every mailbox, and the receiver reports when they
-// have left it. A copy of each ask is kept until it's answered, so that it can be repeated if the receiver's worker dies.
+// Each thread counts its own messages in every mailbox (agent_room.mjs). What doesn't fit waits here, in one queue for each agent. A copy
+// of each ask is kept until it's answered, so that it can be repeated if the receiver's worker dies.
 import {Frame, sharedInts, workerIndexOf} from "./agent_channel.mjs";
 import {decodeError, encodeError, namedError, unknownAgentError} from "./agent_errors.mjs";
+import {Request} from "./agent_request.mjs";
+import {ByteWindow, Room, bytesKeyOf, maxCountedBytes} from "./agent_room.mjs";
 import {maxTimerMs, startTimeout, timers} from "./agent_timers.mjs";
 import {assertOptions} from "./arrays.mjs";
-import {LinkedQueue} from "./linked_queue.mjs";
-import {copyOf} from "./message_copy.mjs";
+import {copyOf, copyWithTransfer} from "./message_copy.mjs";
+import {estimateBytes} from "./message_size.mjs";
 
 /**
  * @typedef {import("./agent_channel.mjs").ChannelLike} ChannelLike
  * @typedef {import("./agent_message.mjs").Message} Message
  * @typedef {{timeout?: number, signal?: AbortSignal, transfer?: Transferable[]}} Options
  * @typedef {{requests: Set<Request>, flag: Int32Array, listener: () => void}} Subscription the requests that share a signal
+ * @typedef {object} OutboxOptions
+ * @property {number} index this worker's, or -1 on the main thread
+ * @property {number} size the number of workers
+ * @property {number | null} mailboxCapacity is null for the default, which doesn't limit asks
+ * @property {number} memoryLimit
  */
 
 const defaultCapacity = 1024;
 const minRoomsToSweep = 1024, cachedRooms = 256;
+/** The receiver's record of a message takes about this much. */
+const envelopeBytes = 200;
+const resolved = Promise.resolve();
 
 /** @param {Options} options @param {string[]} known */
 function validate(options, known) {
@@ -30,7 +40,7 @@ function validate(options, known) {
 }
 
 /** Returns a copy of a message, and the transferred objects within that copy. @param {unknown} value @param {Transferable[]} [transfer] */
-const snapshot = (value, transfer) => (transfer ? structuredClone({value, transfer}, {transfer}) : {value: copyOf(value), transfer: null});
+const snapshot = (value, transfer) => (transfer ? copyWithTransfer(value, transfer) : {value: copyOf(value), transfer: null});
 
 const ignore = () => {};
 
@@ -46,62 +56,15 @@ const keepCallbacks = (resolve, reject) => {
 /** @param {Request} request */
 const timeoutError = ({isAsk, timeout}) => namedError("TimeoutError", `no ${isAsk ? "answer" : "room in the mailbox"} within ${timeout} ms`);
 
-/** An ask that waits for its answer, or a message that waits for room. */
-export class Request {
-  /** @type {Request | null} */
-  previous = null;
-  /** @type {Request | null} */
-  next = null;
-  /** @type {LinkedQueue<Request> | null} */
-  queue = null;
-  /** @type {Transferable[] | null} */
-  transfer = null;
-  /** @type {AbortSignal | null} */
-  signal = null;
-  /** @type {(() => void) | null} */
-  stopTimer = null;
-  timeout = Infinity;
-  deadline = Infinity;
-  /** @type {(value: unknown) => void} */
-  resolve = ignore;
-  /** @type {(reason: unknown) => void} */
-  reject = ignore;
-
-  /**
-   * @param {boolean} isAsk @param {number} id @param {number} agent @param {unknown} value
-   * @param {number} sender the sending agent, or 0 @param {Message | null} parent the message that it's handling
-   */
-  constructor(isAsk, id, agent, value, sender, parent) {
-    this.isAsk = isAsk;
-    this.id = id;
-    /** Orders the request among the ids of the messages that have been posted. It changes when a parked ask goes on. */
-    this.position = id;
-    this.agent = agent;
-    this.value = value;
-    this.sender = sender;
-    this.parent = parent;
-  }
-}
-
-/** This thread's part of one agent's mailbox. */
-export class Room {
-  used = 0;
-  /** The messages that wait for room, and the asks that are parked behind them. @type {LinkedQueue<Request> | null} */
-  waiting = null;
-  /** Caches the agent, if it lives on this thread. @type {import("./agent_runner.mjs").AgentRunner | null} */
-  runner = null;
-
-  /** @param {number} agent @param {number} worker the index of its worker */
-  constructor(agent, worker) {
-    this.agent = agent;
-    this.worker = worker;
-  }
-}
-
 export class Outbox {
   #channels;
+  #index;
   #capacity;
   #limitsAsks;
+  #memoryLimit;
+  #drops;
+  /** There is one for each worker, but only with a `memoryLimit`. @type {ByteWindow[] | null} */
+  #windows;
   /** @type {Map<number, Room>} */
   #rooms = new Map();
   /** A lookup in the map would take a tenth of a light message's time. @type {(Room | null)[]} */
@@ -109,6 +72,9 @@ export class Outbox {
   #roomsToSweep = minRoomsToSweep;
   /** @type {Map<AbortSignal, Subscription>} */
   #subscriptions = new Map();
+  #isTurnEndQueued = false;
+  /** This number changes whenever the sender's code has returned or awaited something. */
+  turn = 1;
   /** The sent messages that wait for room. @type {Set<Request>} */
   waiting = new Set();
   /** @type {Map<number, Request>} */
@@ -117,12 +83,16 @@ export class Outbox {
 
   /**
    * @param {ChannelLike[]} channels one for each worker; the caller replaces the channel of a worker that has died
-   * @param {number | null} capacity is null for the default, which doesn't limit asks
+   * @param {OutboxOptions} options @param {import("./agent_undeliverable.mjs").DropCounter} drops
    */
-  constructor(channels, capacity) {
+  constructor(channels, {index, size, mailboxCapacity, memoryLimit}, drops) {
     this.#channels = channels;
-    this.#capacity = capacity ?? defaultCapacity;
-    this.#limitsAsks = capacity !== null;
+    this.#index = index;
+    this.#capacity = mailboxCapacity ?? defaultCapacity;
+    this.#limitsAsks = mailboxCapacity !== null;
+    this.#memoryLimit = memoryLimit;
+    this.#drops = drops;
+    this.#windows = memoryLimit === Infinity ? null : Array.from({length: size}, (_, worker) => new ByteWindow(worker, worker !== index, memoryLimit, size));
   }
 
   /** Whether every ask has been settled, and every message has left its mailbox. */
@@ -131,22 +101,32 @@ export class Outbox {
   /** @param {number} agent */
   channelOf(agent) { return this.#channels[workerIndexOf(agent, this.#channels.length)]; }
 
+  /** Returns the number of messages and asks for an agent that wait here. @param {number} agent */
+  countWaiting(agent) { return this.#rooms.get(agent)?.waiting?.count() ?? 0; }
+
   /** @param {number} agent @param {unknown} value @param {Options} [options] */
   send(agent, value, options) {
-    if (options !== undefined) return this.#sendWithOptions(agent, value, options);
     const room = this.#roomOf(agent);
-    if (room.used >= this.#capacity) return false;
-    this.#post(room, copyOf(value), null);
+    if (options !== undefined || this.#windows !== null || room.used >= this.#capacity) return this.#sendWithChecks(room, value, options);
+    this.#post(room, copyOf(value), null, 0);
     return true;
   }
 
-  /** @param {number} agent @param {unknown} value @param {Options} options */
-  #sendWithOptions(agent, value, options) {
-    validate(options, ["transfer"]);
-    const room = this.#roomOf(agent);
-    if (room.used >= this.#capacity) return false;
-    const copy = snapshot(value, options.transfer);
-    this.#post(room, copy.value, copy.transfer);
+  /** @param {Room} room @param {unknown} value @param {Options | undefined} options */
+  #sendWithChecks(room, value, options) {
+    if (options !== undefined) validate(options, ["transfer"]);
+    if (this.#isFull(room)) return false;
+    const bytes = this.#bytesOf(value, false, options?.transfer), isMain = this.#index < 0;
+    if (bytes > this.#memoryLimit) {
+      this.#drops.add(room.agent, this.#oversizeError(bytes));
+      this.#drops.report();
+      return true;
+    }
+    // An agent's message can't wait here: it would fill that agent's own worker, and be lost if that one died.
+    if (!isMain && !this.#makeSpace(room, bytes)) return false;
+    const copy = snapshot(value, options?.transfer);
+    if (isMain && this.#mustWait(room, bytes)) this.#hold(this.#acceptedMessage(room, this.nextId++, copy.value, copy.transfer, bytes));
+    else this.#post(room, copy.value, copy.transfer, bytes);
     return true;
   }
 
@@ -154,13 +134,16 @@ export class Outbox {
   sendWhenRoom(agent, value, options = {}, sender = 0, parent = null) {
     return new Promise((resolve, reject) => {
       validate(options, ["timeout", "signal", "transfer"]);
-      const copy = snapshot(value, options.transfer), room = this.#roomOf(agent);
-      if (room.used < this.#capacity) return resolve(this.#post(room, copy.value, copy.transfer));
-      const request = new Request(false, this.nextId++, agent, copy.value, sender, parent);
+      const room = this.#roomOf(agent), bytes = this.#bytesOf(value, false, options.transfer);
+      if (bytes > this.#memoryLimit) throw this.#oversizeError(bytes);
+      const copy = snapshot(value, options.transfer);
+      // This waits for a report instead of reading the shared count, so that a producer's loop gives the event loop a turn.
+      if (room.used < this.#capacity && !this.#mustWait(room, bytes)) return resolve(this.#post(room, copy.value, copy.transfer, bytes));
+      const request = new Request(false, this.nextId++, room, copy.value, sender, parent);
       request.transfer = copy.transfer;
-      (room.waiting ??= new LinkedQueue()).push(request);
-      this.waiting.add(request);
+      request.bytes = bytes;
       this.#track(request, options, resolve, reject);
+      this.#hold(request);
     });
   }
 
@@ -171,13 +154,15 @@ export class Outbox {
     try {
       if (options !== undefined) validate(options, ["timeout", "signal"]);
       const room = this.#roomOf(agent);
-      if (room.used >= this.#capacity && this.#limitsAsks) return this.#refuseAsk(agent);
-      const request = new Request(true, this.nextId++, agent, copyOf(value), sender, parent);
-      // An ask must not overtake messages that wait for room. It leaves all the same, so that the receiver can find deadlocks.
-      if (room.waiting?.first) room.waiting.push(request);
+      if (this.#limitsAsks && this.#isFull(room)) return this.#refuseAsk(agent);
+      const bytes = this.#bytesOf(value, true);
+      if (bytes > this.#memoryLimit) throw this.#oversizeError(bytes);
+      const request = new Request(true, this.nextId++, room, copyOf(value), sender, parent);
+      request.bytes = bytes;
       this.#track(request, options, resolve, reject);
-      this.#postAsk(request, false);
-      if (this.requests.size === 1) this.channelOf(agent).flush();  // A lone ask has nothing to be batched with.
+      if (this.#mustWait(room, bytes)) this.#hold(request);
+      else this.#postAsk(request);
+      if (this.requests.size === 1) this.#channels[room.worker].flush();  // A lone ask has nothing to be batched with.
     } catch (problem) {
       reject(problem);
     }
@@ -190,35 +175,27 @@ export class Outbox {
     return new Promise((_, reject) => { timers.defer(() => reject(error)); });
   }
 
+  /** @param {number} bytes */
+  #oversizeError(bytes) {
+    const [size, limit] = [Math.ceil(bytes / 1e6), Math.floor(this.#memoryLimit / 1e6)];
+    return namedError("MemoryLimitError", `the message takes ${size} MB, but memoryLimit allows ${limit} MB; send it in parts, or raise the limit`);
+  }
+
   /** Handles a frame of the type `answer`, `failure`, `expired` or `room`. @param {number} type @param {number} agent @param {number} id @param {any} value */
   receive(type, agent, id, value) {
-    if (type === Frame.room) return this.freeRoom(this.#roomOf(agent), value);
+    if (type === Frame.room) return this.#onReport(agent, value);
     const request = this.requests.get(id);
     if (request === undefined) return;  // It has timed out or been cancelled.
     this.#untrack(request);
     if (type === Frame.answer) request.resolve(value);
     else request.reject(type === Frame.expired ? timeoutError(request) : decodeError(value));
+    if (request.room.waiting !== null) this.#fill(request.room, false);
   }
 
-  /** @param {Room} room @param {number} count */
-  freeRoom(room, count) {
-    room.used -= count;
-    if (room.waiting !== null) this.#fill(room, room.waiting);
-  }
-
-  /** @param {Room} room @param {LinkedQueue<Request>} waiting */
-  #fill(room, waiting) {
-    for (let request; (request = waiting.first) !== null && (request.isAsk || room.used < this.#capacity);) {
-      waiting.remove(request);
-      if (request.isAsk) {
-        request.position = this.nextId++;
-        this.#channels[room.worker].write(Frame.control, room.agent, request.id, {kind: "unpark"}, null);
-      } else {
-        this.#untrack(request);
-        this.#post(room, request.value, request.transfer);
-        request.resolve(undefined);
-      }
-    }
+  /** A neighbour's sent message has left its mailbox. @param {Room} room */
+  freeLocalRoom(room) {
+    --room.used;
+    if (room.waiting !== null) this.#fill(room, false);
   }
 
   /** Rejects requests, without notifying their receivers. @param {Request[]} requests @param {unknown} reason */
@@ -227,28 +204,44 @@ export class Outbox {
       this.#untrack(request);
       request.reject(reason);
     }
-    // Asks may have been parked behind them.
-    for (const {agent, isAsk} of requests) if (!isAsk) this.freeRoom(this.#roomOf(agent), 0);
+    for (const {room} of requests) this.#fill(room, false);  // Others may have waited behind them.
+    if (requests.some(({isAsk}) => !isAsk)) this.#drops.report();
   }
 
   /**
    * Repeats the unanswered asks to a worker that has been restarted, and whose mailboxes are therefore empty.
    * @param {number} index @param {ReturnType<import("./agent_channel.mjs").Channel["close"]>} unsent the messages that never left for the dead worker
+   * @param {(request: Request) => Error | null} errorOf returns the error for a request that's rejected instead
    */
-  repeatAsks(index, unsent) {
-    const rooms = [...this.#rooms.values()].filter(({worker}) => worker === index), channel = this.#channels[index];
-    const asks = [...this.requests.values()].filter(({isAsk, agent}) => isAsk && workerIndexOf(agent, this.#channels.length) === index);
-    for (const room of rooms) room.used = 0;
-    for (const item of [...asks, ...unsent].sort((a, b) => a.position - b.position)) {
-      if (item instanceof Request) {
-        this.#postAsk(item, true);
-      } else {
-        ++this.#roomOf(item.agent).used;
-        this.#write(item.agent, item.position, item.value, item.transfer);
-      }
+  repeatAsks(index, unsent, errorOf) {
+    for (const request of this.requests.values()) {
+      const error = request.room.worker === index ? errorOf(request) : null;
+      if (error === null) continue;
+      this.#untrack(request);
+      request.reject(error);
     }
-    channel.control({kind: "repeated"});
-    for (const room of rooms) this.freeRoom(room, 0);
+    const rooms = [...this.#rooms.values()].filter(({worker}) => worker === index);
+    const asks = [...this.requests.values()].filter(({isAsk, room}) => isAsk && room.worker === index), waitingAsks = asks.filter(({queue}) => queue !== null);
+    const messages = unsent.map(({agent, position, value, transfer, bytes}) => this.#acceptedMessage(this.#roomOf(agent), position, value, transfer, bytes));
+    const departed = [...asks.filter(({queue}) => queue === null), ...messages].sort((a, b) => a.position - b.position);
+    this.#windows?.[index].reset();
+    for (const room of rooms) {
+      room.reset();
+      room.openAsks = 0;
+    }
+    /** The requests that the new worker has no memory for yet, by room. @type {Map<Room, Request[]>} */
+    const delayed = new Map();
+    for (const request of departed) {
+      const {room, isAsk, bytes} = request;
+      request.isRepeated = isAsk;
+      request.hasPlaceholder = false;
+      if (!delayed.has(room) && this.#admits(room, bytes, !isAsk)) this.#depart(request);
+      else if (!delayed.get(room)?.push(request)) delayed.set(room, [request]);
+    }
+    for (const request of [...delayed.values()].flat().reverse()) this.#hold(request, true);
+    for (const request of waitingAsks) this.#postPlaceholder(request);
+    this.#channels[index].control({kind: "repeated"});
+    for (const room of [...rooms, ...delayed.keys()]) this.#fill(room, false);
   }
 
   /** @param {number} agent */
@@ -260,41 +253,164 @@ export class Outbox {
   /** @param {number} agent */
   #addRoom(agent) {
     if (!(Number.isSafeInteger(agent) && agent >= 1)) throw unknownAgentError(agent);
-    // A worker isn't notified when an agent elsewhere is retired, so unused entries are removed from time to time.
-    if (this.#rooms.size >= this.#roomsToSweep) {
-      for (const [other, {used, waiting}] of this.#rooms) if (used === 0 && !waiting?.first) this.#rooms.delete(other);
-      this.#roomCache.fill(null);
-      this.#roomsToSweep = minRoomsToSweep + 2 * this.#rooms.size;
-    }
-    const room = new Room(agent, workerIndexOf(agent, this.#channels.length));
+    if (this.#rooms.size >= this.#roomsToSweep) this.#sweepRooms();
+    const worker = workerIndexOf(agent, this.#channels.length), room = new Room(agent, worker, worker !== this.#index);
     this.#rooms.set(agent, room);
     return room;
   }
 
-  /** @param {Room} room @param {unknown} copy @param {Transferable[] | null} transfer */
-  #post(room, copy, transfer) {
-    const channel = this.#channels[room.worker];
+  /** A worker isn't notified when an agent elsewhere is retired, so unused entries are removed from time to time. */
+  #sweepRooms() {
+    for (const [agent, room] of this.#rooms) {
+      if (!room.isSettled || room.openAsks > 0 || room.waiting?.first) continue;
+      this.#rooms.delete(agent);
+      if (room.counter !== null) this.#channels[room.worker].shareCounter(agent, null);
+    }
+    this.#roomCache.fill(null);
+    this.#roomsToSweep = minRoomsToSweep + 2 * this.#rooms.size;
+  }
+
+  /** Returns 0 for what needn't be counted. The capacity already limits sent numbers. @param {unknown} value @param {boolean} isAsk @param {Transferable[]} [transfer] */
+  #bytesOf(value, isAsk, transfer) {
+    return this.#windows === null || (typeof value === "number" && !isAsk) ? 0 : envelopeBytes + estimateBytes(value, transfer);
+  }
+
+  /** Returns whether a mailbox has `mailboxCapacity` messages, not just by the latest report. @param {Room} room */
+  #isFull(room) {
+    if (room.used + room.held < this.#capacity) return false;
+    room.refresh(this.turn);
+    this.#fill(room, false);
+    return room.used + room.held >= this.#capacity;
+  }
+
+  /** @param {Room} room @param {number} bytes @param {boolean} cannotWait */
+  #admits(room, bytes, cannotWait) { return bytes === 0 || /** @type {ByteWindow[]} */ (this.#windows)[room.worker].admits(room, bytes, cannotWait); }
+
+  /** Nothing may overtake what waits for the same agent. @param {Room} room @param {number} bytes */
+  #mustWait(room, bytes) { return (room.waiting !== null && room.waiting.first !== null) || !this.#admits(room, bytes, false); }
+
+  /** Returns whether an agent's send() may post its message now. Those that wait ahead of it leave first. @param {Room} room @param {number} bytes */
+  #makeSpace(room, bytes) {
+    if (!this.#mustWait(room, bytes)) return true;
+    room.refresh(this.turn);
+    this.#windows?.[room.worker].refresh(this.turn);
+    this.#fill(room, true);
+    return !room.waiting?.first && this.#admits(room, bytes, true);
+  }
+
+  /** @param {number} key an agent, or the key of a worker's bytes @param {number} amount */
+  #onReport(key, amount) {
+    if (key < 0) {
+      const window = /** @type {ByteWindow[]} */ (this.#windows)[bytesKeyOf(key)];
+      window.onReport(amount);
+      for (let room; (room = window.takeUnblocked()) !== null;) this.#fill(room, false);
+    } else {
+      const room = this.#roomOf(key);
+      room.onReport(amount);
+      if (room.waiting !== null) this.#fill(room, false);
+    }
+  }
+
+  /** Returns a request for a message that send() has accepted. @param {Room} room @param {number} id @param {unknown} copy @param {Transferable[] | null} transfer @param {number} bytes */
+  #acceptedMessage(room, id, copy, transfer, bytes) {
+    const request = new Request(false, id, room, copy, 0, null);
+    return Object.assign(request, {transfer, bytes, reject: (/** @type {unknown} */ reason) => this.#drops.add(room.agent, reason)});
+  }
+
+  /** Makes a request wait here. @param {Request} request @param {boolean} isFirst whether it goes ahead of those that wait already */
+  #hold(request, isFirst = false) {
+    const {room, isAsk} = request;
+    if (isFirst) room.queue.unshift(request);
+    else room.queue.push(request);
+    if (!isAsk || this.#limitsAsks) ++room.held;
+    if (isAsk) this.#postPlaceholder(request);
+    else this.waiting.add(request);
+    this.requests.set(request.id, request);
+    this.#windows?.[room.worker].block(room);
+  }
+
+  /** @param {Request} request */
+  #unhold(request) {
+    request.queue?.remove(request);
+    if (!request.isAsk || this.#limitsAsks) --request.room.held;
+  }
+
+  /** Lets the requests that wait for an agent leave, as far as they fit. @param {Room} room @param {boolean} cannotWait */
+  #fill(room, cannotWait) {
+    for (let request; (request = room.waiting?.first);) {
+      const {isAsk, bytes} = request;
+      if ((!isAsk || this.#limitsAsks) && room.used >= this.#capacity) return;
+      if (!this.#admits(room, bytes, cannotWait)) return this.#windows?.[room.worker].block(room);
+      if (isAsk) this.#unhold(request);
+      else this.#untrack(request);
+      request.position = this.nextId++;
+      this.#depart(request);
+    }
+  }
+
+  /** @param {Request} request */
+  #depart(request) {
+    if (request.isAsk) return this.#postAsk(request);
+    this.#post(request.room, request.value, request.transfer, request.bytes, request.position);
+    request.resolve(undefined);
+  }
+
+  /** @param {Room} room @param {unknown} copy @param {Transferable[] | null} transfer @param {number} bytes */
+  #post(room, copy, transfer, bytes, id = this.nextId++) {
     ++room.used;
-    if (transfer === null) channel.send(room, this.nextId++, copy);
-    else this.#write(room.agent, this.nextId++, copy, transfer);
+    if (room.isRemote) this.#noteRemote(room, 1);
+    this.#channels[room.worker].send(room, id, copy, transfer, bytes === 0 ? 0 : this.#takeBytes(room, bytes));
   }
 
-  /** @param {number} agent @param {number} id @param {unknown} copy @param {Transferable[] | null} transfer */
-  #write(agent, id, copy, transfer) {
-    const channel = this.channelOf(agent);
-    if (transfer !== null) channel.transfer(transfer);
-    channel.write(Frame.send, agent, id, copy, transfer);
+  /** @param {Request} request */
+  #postAsk(request) {
+    const {room, agent, id, value} = request, channel = this.#channels[room.worker];
+    const bytes = request.bytes === 0 ? 0 : this.#takeBytes(room, request.bytes);
+    ++room.openAsks;
+    if (this.#limitsAsks) ++room.used;
+    if (this.#limitsAsks && room.isRemote) this.#noteRemote(room, 1);
+    if (request.hasPlaceholder) channel.write(Frame.control, agent, id, {kind: "unpark", agent, value, bytes}, null);
+    else channel.write(Frame.ask, agent, id, value, this.#askOptions(request, bytes, false));
   }
 
-  /** @param {Request} request @param {boolean} isRepeated */
-  #postAsk({agent, id, value, deadline, signal, parent, queue}, isRepeated) {
-    if (this.#limitsAsks) ++this.#roomOf(agent).used;
-    const isPlain = deadline === Infinity && signal === null && parent === null && queue === null && !isRepeated;
-    this.channelOf(agent).write(Frame.ask, agent, id, value, isPlain ? null : {
+  /**
+   * Tells the receiver of an ask that waits here, without its value. It needs that to find deadlocks, and after a restart, to know
+   * which asks will still come.
+   * @param {Request} request
+   */
+  #postPlaceholder(request) {
+    request.hasPlaceholder = request.parent !== null || request.isRepeated;
+    if (request.hasPlaceholder) this.#channels[request.room.worker].write(Frame.ask, request.agent, request.id, undefined, this.#askOptions(request, 0, true));
+  }
+
+  /** An object would slow a light ask down, so a plain one only gets its size. @param {Request} request @param {number} bytes @param {boolean} isParked */
+  #askOptions({deadline, signal, parent, isRepeated}, bytes, isParked) {
+    return deadline === Infinity && signal === null && parent === null && !isRepeated ? bytes || null : {
       deadline, cancelled: (signal && this.#subscriptions.get(signal)?.flag) ?? null, asker: parent?.agent ?? 0, depth: (parent?.ask?.depth ?? 0) + 1,
-      isRepeated, isParked: queue !== null,
-    });
+      isRepeated, isParked, bytes,
+    };
   }
+
+  /** Returns the bytes that have been counted. @param {Room} room @param {number} bytes */
+  #takeBytes(room, bytes) {
+    const window = /** @type {ByteWindow[]} */ (this.#windows)[room.worker], counted = Math.min(bytes, maxCountedBytes);
+    window.used += counted;
+    if (window.isRemote) this.#noteRemote(window, counted);
+    return counted;
+  }
+
+  /** @param {import("./agent_room.mjs").Usage} usage @param {number} amount */
+  #noteRemote(usage, amount) {
+    usage.noteRemote(amount, this.turn, this.#channels[usage.worker]);
+    if (this.#isTurnEndQueued) return;
+    this.#isTurnEndQueued = true;
+    resolved.then(this.#endTurn);
+  }
+
+  #endTurn = () => {
+    this.#isTurnEndQueued = false;
+    ++this.turn;
+  };
 
   /** @param {Request} request @param {Options | undefined} options @param {Request["resolve"]} resolve @param {Request["reject"]} reject */
   #track(request, options, resolve, reject) {
@@ -310,7 +426,8 @@ export class Outbox {
   #untrack(request) {
     this.requests.delete(request.id);
     if (!request.isAsk) this.waiting.delete(request);
-    request.queue?.remove(request);
+    if (request.queue !== null) this.#unhold(request);
+    else if (request.isAsk) --request.room.openAsks;
     request.parent?.awaited?.delete(request);
     request.stopTimer?.();
     if (request.signal !== null) this.#unsubscribe(request, request.signal);

@@ -57,9 +57,13 @@ export class Peers {
     });
   }
 
+  /** Stops receiving, because the agents are being closed. */
+  disconnect() { for (const link of this.#links) link.disconnect(); }
+
   /** Runs between two turns. Returns whether it has read a batch, whose answers may have resolved promises. */
   exchange() {
     const links = this.#links;
+    ++this.#host.outbox.turn;
     for (let i = 0; i < links.length; ++i) links[i].flushIfDue();
     return this.#host.flags.hasPosts && this.#poll();
   }

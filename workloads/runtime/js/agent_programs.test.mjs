@@ -1,6 +1,9 @@
 // Tests agents in the surroundings that real programs have: mocks, tracing, Node's options, timers that ask, and deep data.
 import assert from "node:assert/strict";
 import {spawnSync} from "node:child_process";
+import {mkdtempSync, rmSync, writeFileSync} from "node:fs";
+import {tmpdir} from "node:os";
+import {join} from "node:path";
 import {test} from "node:test";
 
 import {begun, gate, until} from "./fixture/messaging_agents.mjs";
@@ -102,7 +105,6 @@ test("a value that's too deep for the main thread gives an error, and takes no o
 }));
 
 const threadsOf = (agents, members) => Promise.all(members.map((agent) => agents.ask(agent, call((self) => globalThis.firstAgent ??= self.agent))));
-const crossings = (threads) => threads.filter((thread, i) => i > 0 && thread !== threads[i - 1]).length;
 
 test("spawn() takes a worker, or an agent to be near", withAgents({workers: 3}, async (agents) => {
   const first = await agents.spawn("evaluator", null, {worker: 2});
@@ -113,13 +115,46 @@ test("spawn() takes a worker, or an agent to be near", withAgents({workers: 3}, 
   }
 }));
 
-test("by default, a few agents are spread, and many are placed in blocks", withAgents({workers: 2}, async (agents) => {
-  const series = [];
-  while (series.length < 50) series.push(await agents.spawn("evaluator"));
-  const threads = await threadsOf(agents, series), onFirst = threads.filter((thread) => thread === threads[0]).length;
-  assert.equal(crossings(threads.slice(0, 6)), 5);
-  assert.ok(crossings(threads) <= 14 && Math.abs(onFirst - 25) <= 4, threads.join());
-  series.forEach((agent) => agents.retire(agent));
-  const together = await threadsOf(agents, await Promise.all(range(50).map(() => agents.spawn("evaluator"))));
-  assert.deepEqual([crossings(together), together[24] === together[25]], [1, false]);
+test("by default, each agent goes to the worker that has the fewest, so the first agents of a pool use all workers", withAgents({workers: 4}, async (agents) => {
+  const pool = await Promise.all(range(16).map(() => agents.spawn("evaluator")));
+  while (pool.length < 32) pool.push(await agents.spawn("evaluator"));
+  assert.deepEqual(await threadsOf(agents, pool), range(32).map((i) => pool[i % 4]));
+  agents.retire(pool[6]);
+  assert.deepEqual(await threadsOf(agents, [await agents.spawn("evaluator")]), [pool[2]]);
+}));
+
+for (const [name, text] of [
+  ["kinds.cjs", "module.exports = {doubler: () => (number) => 2 * number};"], ["named.cjs", "exports.doubler = () => (number) => 2 * number;"],
+  ["default.mjs", "export default {doubler: () => (number) => 2 * number};"],
+]) {
+  test(`kinds are found in ${name}`, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), "kinds-"));
+    t.after(() => rmSync(folder, {recursive: true}));
+    writeFileSync(join(folder, name), text);
+    await withAgents({script: join(folder, name)}, async (agents) => {
+      assert.equal(await agents.ask(await agents.spawn("doubler"), 21), 42);
+      await assert.rejects(agents.spawn("toString"), /the script exports doubler$/);
+    })();
+  });
+}
+
+for (const workers of [1, 2]) {
+  test(`Buffers stay Buffers, and slices travel without the rest of their buffer, on ${workers} worker(s)`, withAgents({workers}, async (agents) => {
+    const [relay, echo] = [await agents.spawn("evaluator"), await agents.spawn("evaluator")], whole = Buffer.alloc(1e6, "abc");
+    for (const input of [whole.subarray(1, 4), {list: range(100).map((i) => whole.subarray(3 * i, 3 * i + 2)), map: new Map([["a", Uint8Array.of(1, 2).subarray(1)]])}]) {
+      const back = await agents.ask(relay, call((self, [to, message]) => self.ask(to, message), [echo, call((_, value) => value, input)]));
+      assert.deepEqual(back, input);
+      assert.ok((back.list ?? [back]).every(({buffer, length}) => buffer.byteLength === length));
+    }
+    const answer = await agents.ask(echo, call(() => Buffer.alloc(1e6, "tea").subarray(3, 6)));
+    assert.deepEqual([answer, answer.buffer.byteLength], [Buffer.from("tea"), 3]);
+    await assert.rejects(agents.ask(echo, call(() => { throw Object.assign(new Error(), {body: Buffer.from("no")}); })), {body: Buffer.from("no")});
+  }));
+}
+
+test("a Buffer also stays one in an agent's data and saved state, and if it's moved", withAgents({}, async (agents) => {
+  const agent = await agents.spawn("evaluator", Buffer.from("data")), moved = Buffer.alloc(3, "abc");
+  agents.send(agent, call((self, input) => { self.save({input}); process.exit(1); }, moved), {transfer: [moved.buffer]});
+  await until(() => agents.restarts === 1);
+  assert.deepEqual([await agents.ask(agent, call((self, _, data) => `${data} ${self.saved.input}`)), moved.length], ["data abc", 0]);
 }));

@@ -4,12 +4,15 @@
 //
 // Every wait here concerns only one agent or has a time limit, so that a slow agent doesn't hold its neighbours up.
 import {timers} from "./agent_timers.mjs";
+import {unrelatedTag} from "./agent_worker_flags.mjs";
 import {LinkedQueue} from "./linked_queue.mjs";
 
 /**
  * @typedef {import("./agent_message.mjs").Message} Message
  * @typedef {import("./agent_message.mjs").Peer} Peer
  * @typedef {{keys: string[], limitMs: number}} Isolation names the suspects to isolate, and how long each may keep the next one waiting
+ * @typedef {{enter: (tag: number) => void, leave: () => void, stop: () => void}} Tracer gives a tag to the running code, and to all that it starts
+ * @typedef {(onSwitch: (from: number, to: number) => void) => Tracer} CreateTracer
  */
 
 /** The starts get this long to themselves, so that a start that kills the worker isn't confused with an ask. */
@@ -32,7 +35,12 @@ export class Recovery {
   /** The ask that each agent may have been handling when it last saved. @type {Map<number, {sender: Peer, id: number}>} */
   #interrupted = new Map();
   /** The suspects that have begun, and aren't settled yet. @type {Set<Message>} */
-  running = new Set();
+  #running = new Set();
+  /** @type {WeakMap<Message, number>} */
+  #tags = new WeakMap();
+  #lastTag = 0;
+  /** @type {Tracer | undefined} */
+  #tracer;
 
   /** @param {import("./agent_host.mjs").AgentHost} host */
   constructor(host) { this.#host = host; }
@@ -80,22 +88,43 @@ export class Recovery {
     }
   }
 
-  /** @param {Message} message is about to run */
+  /** Returns whether the message is traced. If it is, call leave() when its handler has returned. @param {Message} message is about to run */
   begin(message) {
-    if (!isSuspect(message)) return;
-    this.running.add(message);
-    this.#announce(message, "executing");
+    if (this.#running.size === 0 && !isSuspect(message)) return false;
+    const host = this.#host, tracer = this.#tracer ??= host.platform.createTracer?.((from, to) => {
+      host.budget?.onSwitch(from);
+      host.flags.activeTag = to;
+    });
+    if (tracer !== undefined) this.#tags.set(message, isSuspect(message) ? ++this.#lastTag : this.#tagOfCause(message));
+    if (isSuspect(message)) {
+      this.#running.add(message);
+      this.#announce(message, "executing");
+    }
+    tracer?.enter(this.#tags.get(message) ?? 0);
+    return tracer !== undefined;
+  }
+
+  leave() { this.#tracer?.leave(); }
+
+  /** A suspect on this worker can ask a neighbour, or make another worker send a message. @param {Message} message isn't a suspect */
+  #tagOfCause({sender, id, ask}) {
+    const {local, main, outbox} = this.#host, parent = sender === local && outbox.requests.get(id)?.parent;
+    if (sender === main || (sender !== local && ask !== null)) return unrelatedTag;
+    return (parent && this.#tags.get(parent)) || 0;
   }
 
   /** @param {Message} message has returned a promise */
   onWait(message) {
-    if (this.running.size > 0 && this.running.has(message)) this.#announce(message, "waiting");
+    if (this.#running.size > 0 && this.#running.has(message)) this.#announce(message, "waiting");
   }
 
   /** @param {Message} message has been settled */
   end(message) {
     if (this.#held.size === 0 && !isSuspect(message)) return;
-    if (this.running.delete(message)) this.#announce(message, "done");
+    if (this.#running.delete(message)) {
+      this.#announce(message, "done");
+      if (this.#running.size === 0) timers.defer(() => this.#running.size === 0 && this.#tracer?.stop());
+    }
     if (this.#isInterrupted(message)) this.#resume(message.agent);
     const isLastStart = this.#starts.delete(message) && this.#starts.size === 0, wasAlone = this.#alone === message;
     if (wasAlone) this.#alone = null;
@@ -155,7 +184,8 @@ export class Recovery {
   }
 
   /** @param {Message} message @param {import("./agent_blame.mjs").Suspect["state"]} state */
-  #announce({key, agent, isStart, sender, id}, state) {
-    this.#host.main.channel.control({kind: "suspect", suspect: {key, agent, sender: isStart ? null : sender.name, id, state}});
+  #announce(message, state) {
+    const {key, agent, isStart, sender, id} = message, tag = this.#tags.get(message) ?? 0;
+    this.#host.main.channel.control({kind: "suspect", suspect: {key, agent, sender: isStart ? null : sender.name, id, state, tag}});
   }
 }

@@ -1,21 +1,37 @@
-// Limits the restarts of one agent or worker. The rules are those of the C++ runtime (workloads/runtime/agents/restart_policy.cpp).
+// Limits the restarts of one agent or worker. If the program sets `maxRestarts`, the rules are those of the C++ runtime
+// (workloads/runtime/agents/restart_policy.cpp). The default is more patient, so that agents outlast a short outage of a server.
 import {timers} from "./agent_timers.mjs";
 
-const windowMs = 60_000, firstPauseMs = 10, maxPauseMs = 5000;
+const windowMs = 60_000, firstPauseMs = 10;
+export const maxPauseMs = 5000;
+const defaultMaxRestarts = 3;
+/** By default, the failures within this time after a counted one belong to the same outage, and don't count. */
+const outageMs = 5000;
+/** By default, a worker's last restart comes no sooner than this after the first death that counts. */
+const lastRestartDelayMs = 8000;
 
 export class RestartPolicy {
   #maxRestarts;
+  #outageMs;
   /** The times of the recent failures. @type {number[]} */
   #failures = [];
+  #outageStartMs = NaN;
   #nextPauseMs = 0;
 
-  /** @param {number} maxRestarts within a minute */
-  constructor(maxRestarts) { this.#maxRestarts = maxRestarts; }
+  /** @param {number | null} maxRestarts within a minute, or null for the default */
+  constructor(maxRestarts) {
+    this.#maxRestarts = maxRestarts ?? defaultMaxRestarts;
+    this.#outageMs = maxRestarts === null ? outageMs : 0;
+  }
+
+  /** The time since the oldest failure that counts, if the next failure would be one too many, and otherwise Infinity. */
+  get lastChanceAfterMs() { return this.#failures.length === this.#maxRestarts ? timers.now() - this.#failures[0] || 0 : Infinity; }
 
   /** Records a failure, and returns whether it's within the limit. */
   allowsRestart() {
     const now = timers.now();
-    if (this.#maxRestarts === Infinity) return true;
+    if (this.#maxRestarts === Infinity || now - this.#outageStartMs < this.#outageMs) return true;
+    this.#outageStartMs = now;
     this.#failures = [...this.#failures.filter((time) => !(now - time >= windowMs)), now];
     return this.#failures.length <= this.#maxRestarts;
   }
@@ -39,20 +55,29 @@ export class RestartPolicy {
 export class WorkerRestartPolicy {
   #isStrict;
   #allDeaths;
-  #deathsWithoutMessage;
+  #deathsWithoutMessage = new RestartPolicy(defaultMaxRestarts);
+  #failedLoads;
 
-  /** @param {number} maxRestarts @param {boolean} isStrict whether the program has set that limit */
-  constructor(maxRestarts, isStrict) {
-    this.#isStrict = isStrict;
-    this.#allDeaths = new RestartPolicy(maxRestarts);
-    this.#deathsWithoutMessage = new RestartPolicy(maxRestarts);
+  /** @param {number | null} maxRestarts */
+  constructor(maxRestarts) {
+    this.#isStrict = maxRestarts !== null;
+    this.#allDeaths = new RestartPolicy(maxRestarts ?? defaultMaxRestarts);
+    this.#failedLoads = this.#isStrict ? this.#allDeaths : new RestartPolicy(null);
   }
 
   /** Returns the pause before the restart, or null if there are too many. @param {import("./agent_blame.mjs").ExitState | null} exit */
   onDeath(exit) {
     const isWithinLimit = this.#allDeaths.allowsRestart();
-    if (this.#isStrict ? !isWithinLimit : exit?.runningCount === 0 && !this.#deathsWithoutMessage.allowsRestart()) return null;
+    const counts = !this.#isStrict && exit !== null && exit.runningCount === 0 && !exit.wasInHandler;
+    if (this.#isStrict ? !isWithinLimit : counts && !this.#deathsWithoutMessage.allowsRestart()) return null;
     // A timer that kills the worker again and again may leave time for some messages, which doesn't show that the outage has ended.
-    return this.#allDeaths.nextPauseMs(exit === null ? isWithinLimit : exit.hasProgressed && (isWithinLimit || exit.wasInHandler));
+    const pauseMs = this.#allDeaths.nextPauseMs(exit === null ? isWithinLimit : exit.hasProgressed && (isWithinLimit || exit.wasInHandler));
+    return counts ? Math.max(pauseMs, lastRestartDelayMs - this.#deathsWithoutMessage.lastChanceAfterMs) : pauseMs;
+  }
+
+  /** Returns the pause before the next attempt to load the script, or null if there are too many. @param {boolean} isFirst since the worker's death */
+  onFailedLoad(isFirst) {
+    if (isFirst && !this.#isStrict) this.#failedLoads = new RestartPolicy(null);
+    return this.#failedLoads.allowsRestart() ? Math.max(firstPauseMs, this.#failedLoads.nextPauseMs(false)) : null;
   }
 }

@@ -1,7 +1,7 @@
 // One agent on its worker: its mailbox, its handler, and the `self` that its code sees. The mailbox outlives a failure of the
 // agent. The main thread, which has the saved state, decides whether the agent starts again (agent_supervisor.mjs).
 import {awaitAgentCode} from "./agent_await_check.mjs";
-import {encodeError, namedError, retiredError} from "./agent_errors.mjs";
+import {closedError, encodeError, namedError, retiredError} from "./agent_errors.mjs";
 import {Yield} from "./agent_scheduler.mjs";
 import {startTimeout} from "./agent_timers.mjs";
 import {LinkedQueue} from "./linked_queue.mjs";
@@ -29,7 +29,7 @@ class Self {
     const {agent} = start, {flags, outbox} = host;
     // An instance that has failed or been retired may still have timers or a waiting handler, which must not act any more.
     const isStopped = () => runner.start !== start || (flags.pendingRemovals > 0 && flags.isBeingRemoved(agent) && host.agents.has(agent));
-    const refuse = () => Promise.reject(runner.start === start || runner.isRemoved ? retiredError(agent)
+    const refuse = () => Promise.reject(flags.isClosing ? closedError() : runner.start === start || runner.isRemoved ? retiredError(agent)
       : new Error(`this instance of agent ${agent} has failed, and can't send any more messages`));
     this.agent = agent;
     this.saved = start.value.saved;
@@ -56,7 +56,10 @@ class Self {
 
   get signal() {
     // A handler that computes without a pause can't receive a cancellation, but it can poll this getter.
-    const message = this.#message, reason = message.isSettled ? null : message.expiry();
+    const {flags} = this.#host, message = this.#message;
+    flags.markSignalUse();
+    if (flags.isClosing) message.abort(closedError());
+    const reason = message.isSettled ? null : message.expiry();
     if (reason !== null) this.#host.expire(message, reason);
     return message.signal;
   }
@@ -81,6 +84,8 @@ export class AgentRunner {
   /** @type {PressureListener | null} */
   pressureListener = null;
   #isPaused = false;
+  /** Stops the timer of `handlerTimeout`. @type {(() => void) | null} */
+  #stopTimer = null;
   /** @type {((message: unknown) => any) | null} */
   #handler = null;
   #host;
@@ -92,6 +97,9 @@ export class AgentRunner {
 
   /** Whether the agent has a message whose sender hasn't given up. */
   get hasOpenMessages() { return this.mailbox.first !== null || (this.current !== null && !this.current.isSettled && !this.current.isStart); }
+
+  /** Whether anybody can be listening to the signal of the agent, or of its running message. */
+  get hasSignalListeners() { return [this.start, this.current].some((message) => message?.cancellation?.controller); }
 
   /** Calls the agent's factory. @param {Message} start @param {Record<string, any>} kinds the script's exports */
   create(start, kinds) {
@@ -107,14 +115,17 @@ export class AgentRunner {
     };
     this.current = start;
     start.value = null;
-    host.recovery.begin(start);
-    try {
-      if (typeof kinds[name] !== "function") throw new RangeError(`kind: "${name}"; the script exports ${Object.keys(kinds).join(", ") || "nothing"}`);
-      host.platform.scope.run(() => awaitAgentCode(kinds[name](data, self), onHandler, onProblem));
-      host.recovery.onWait(start);
-    } catch (problem) {
-      onProblem(problem);
-    }
+    host.platform.scope.run(() => {
+      const isTraced = host.recovery.begin(start);
+      try {
+        if (typeof kinds[name] !== "function") throw new RangeError(`kind: "${name}"; the script exports ${Object.keys(kinds).join(", ") || "nothing"}`);
+        awaitAgentCode(kinds[name](data, self), onHandler, onProblem);
+        host.recovery.onWait(start);
+      } catch (problem) {
+        onProblem(problem);
+      }
+      if (isTraced) host.recovery.leave();
+    });
   }
 
   /** Calls the agent's listener, and returns whether it has one. @param {import("./index.js").MemoryPressure} pressure */
@@ -153,7 +164,7 @@ export class AgentRunner {
     if (message.room === null) return this.#runOther(message, handler);
     // Messages between neighbours are the most frequent, and V8 compiles this short path into one piece.
     this.mailbox.remove(message);
-    host.outbox.freeRoom(message.room, 1);
+    host.outbox.freeLocalRoom(message.room);
     try {
       const result = handler(message.value);
       if (typeof result?.then === "function") return this.#await(message, result);
@@ -177,17 +188,19 @@ export class AgentRunner {
       this.#endTurn();
       return Yield.nothing;
     }
-    host.recovery.begin(message);
+    const isTraced = host.recovery.begin(message);
     let result;
     try {
-      host.executing = message;
+      host.isExecuting = true;
       result = handler(message.value);
-      host.executing = null;
+      host.isExecuting = false;
       if (typeof result?.then === "function") return this.#await(message, result);
     } catch (problem) {
-      host.executing = null;
+      host.isExecuting = false;
       this.#onThrow(message, problem);
       return Yield.microtasks;
+    } finally {
+      if (isTraced) host.recovery.leave();
     }
     this.#onReturn(message, result);
     return message.sender === host.local ? Yield.microtasks : Yield.nothing;
@@ -196,7 +209,9 @@ export class AgentRunner {
   /** Ends the current instance. Its running message and its messages that wait for room are rejected, and its signals abort. @param {unknown} reason */
   stop(reason) {
     const {current, start} = this, {outbox} = this.#host;
-    this.current = this.#handler = this.savedIn = this.pressureListener = null;
+    this.#stopTimer?.();
+    this.current = this.#handler = this.savedIn = this.pressureListener = this.#stopTimer = null;
+    if (current !== null) this.#host.backlog.remove(current);
     for (const message of [current, start]) {
       if (message === null) continue;
       this.#host.reject(message, reason);
@@ -208,17 +223,20 @@ export class AgentRunner {
 
   /** @param {Message} message @param {PromiseLike<unknown>} result */
   #await(message, result) {
-    const {handlerTimeout, local, recovery} = this.#host;
-    const stopTimer = handlerTimeout === Infinity ? null : startTimeout(handlerTimeout, () => {
+    const {budget, handlerTimeout, local, recovery} = this.#host;
+    message.value = undefined;  // Only the handler decides how long a large message stays in memory.
+    const stopTimer = this.#stopTimer = handlerTimeout === Infinity ? null : startTimeout(handlerTimeout, () => {
       if (this.current !== message) return;
       this.#fail("handlerTimeout", namedError("TimeoutError", `agent ${message.agent} didn't finish a message within ${handlerTimeout} ms (handlerTimeout)`));
     });
     recovery.onWait(message);
     awaitAgentCode(result, (value) => {
       stopTimer?.();
+      if (budget !== null) budget.hasHandlerRun = true;
       if (this.current === message) this.#onReturn(message, value);
     }, (problem) => {
       stopTimer?.();
+      if (budget !== null) budget.hasHandlerRun = true;
       if (this.current === message) this.#onThrow(message, problem);
     });
     // An answer that is only a few microtasks away should leave the thread before a neighbour begins a long turn.
@@ -244,6 +262,8 @@ export class AgentRunner {
   }
 
   #endTurn() {
+    const {current} = this;
+    if (current !== null && current.debt !== null) this.#host.backlog.remove(current);
     this.current = null;
     if (this.mailbox.first !== null) this.#host.scheduler.schedule(this);
   }

@@ -2,7 +2,6 @@
 // on one that fails too often.
 import {Frame, workerIndexOf} from "./agent_channel.mjs";
 import {decodeError, encodeError, retiredError, withoutLargeFields} from "./agent_errors.mjs";
-import {Placement} from "./agent_placement.mjs";
 import {RestartPolicy} from "./agent_restart_policy.mjs";
 import {timers} from "./agent_timers.mjs";
 import {StoppedAgents, stoppedError} from "./agent_undeliverable.mjs";
@@ -10,7 +9,7 @@ import {copyOf} from "./message_copy.mjs";
 
 /**
  * @typedef {(error: Error, context: import("./index.js").ErrorContext) => void} Report
- * @typedef {{name: string, data: unknown, worker: number | undefined, resolve: (agent: number) => void, reject: (error: Error) => void}} Spawn
+ * @typedef {{resolve: (agent: number) => void, reject: (error: Error) => void}} Spawn
  * @typedef {object} AgentRecord
  * @property {import("./agent_host.mjs").Start} start
  * @property {Spawn | null} spawn is null once the agent has started
@@ -25,9 +24,6 @@ export class Supervisor {
   /** @type {Map<number, AgentRecord>} */
   #records = new Map();
   #stoppedAgents = new StoppedAgents();
-  #placement = new Placement();
-  /** The calls of spawn() that have no worker yet. They're placed together. @type {Spawn[]} */
-  #unplaced = [];
   /** For each worker, its agents and the number that its next agent gets. @type {{agents: Map<number, AgentRecord>, nextAgent: number}[]} */
   #workers;
   #threads;
@@ -38,7 +34,7 @@ export class Supervisor {
 
   /**
    * @param {import("./agent_thread.mjs").WorkerThread[]} threads is kept up to date by the caller
-   * @param {import("./agent_outbox.mjs").Outbox} outbox @param {{size: number, maxRestarts: number}} options @param {Report} report
+   * @param {import("./agent_outbox.mjs").Outbox} outbox @param {{size: number, maxRestarts: number | null}} options @param {Report} report
    */
   constructor(threads, outbox, {size, maxRestarts}, report) {
     this.#workers = Array.from({length: size}, (_, index) => ({agents: new Map(), nextAgent: index + 1}));
@@ -48,13 +44,21 @@ export class Supervisor {
     this.#report = report;
   }
 
-  /** @param {string} name @param {unknown} data @param {number} [worker] @returns {Promise<number>} */
-  spawn(name, data, worker) {
+  /** @param {string} name @param {unknown} data @param {number} index the worker's @returns {Promise<number>} */
+  spawn(name, data, index = this.#emptiestWorker()) {
     return new Promise((resolve, reject) => {
-      if (this.#unplaced.push({name, data: copyOf(data), worker, resolve, reject}) === 1) Promise.resolve().then(() => this.#placeAll());
+      const worker = this.#workers[index], agent = worker.nextAgent, start = {agent, name, data: copyOf(data), saved: undefined, savedIn: null};
+      const record = {start, spawn: {resolve, reject}, policy: null, isPausing: false, restarts: 0};
+      worker.nextAgent += this.#workers.length;
+      worker.agents.set(agent, record);
+      this.#records.set(agent, record);
       ++this.pendingSpawns;
+      this.#start(record);
     });
   }
+
+  /** @param {number} index */
+  hasAgentsOn(index) { return this.#workers[index].agents.size > 0; }
 
   /** Throws unless the agent can receive messages. @param {number} agent */
   assertExists(agent) {
@@ -95,7 +99,9 @@ export class Supervisor {
     if (record === undefined) return this.#report(error, {source, agent, description: `${failure}, and has been retired since`});
     const policy = record.policy ??= new RestartPolicy(this.#maxRestarts);
     if (!policy.allowsRestart()) {
-      this.#report(error, {source, agent, description: `${failure}, and has been stopped, because maxRestarts allows only ${this.#maxRestarts} restarts a minute`});
+      const reason = this.#maxRestarts === null ? "it keeps failing; to restart it for ever, set maxRestarts to Infinity"
+        : `maxRestarts allows only ${this.#maxRestarts} restarts a minute`;
+      this.#report(error, {source, agent, description: `${failure}, and has been stopped, because ${reason}`});
       return this.#giveUp(record, error);
     }
     this.#report(error, {source, agent, description: `${failure}, and is restarted from its saved state`});
@@ -115,11 +121,9 @@ export class Supervisor {
     if (record) this.#giveUp(record, error);
   }
 
-  /** Stops all agents of a worker. Returns how many there were. @param {number} index @param {Error} error */
+  /** Stops all agents of a worker. @param {number} index @param {Error} error */
   stopAgentsOn(index, error) {
-    const records = [...this.#workers[index].agents.values()];
-    for (const record of records) this.#giveUp(record, error);
-    return records.length;
+    for (const record of [...this.#workers[index].agents.values()]) this.#giveUp(record, error);
   }
 
   /** Returns what a new worker needs to recreate its agents. @param {number} index */
@@ -133,13 +137,12 @@ export class Supervisor {
   stats(workers) {
     return [...this.#records.values()].map(({start: {agent, name}, restarts}) => {
       const worker = workerIndexOf(agent, workers.length), mailboxes = workers[worker]?.mailboxes;
-      return {agent, kind: name, worker, mailbox: mailboxes ? mailboxes.get(agent) ?? 0 : null, restarts};
+      return {agent, kind: name, worker, mailbox: mailboxes ? (mailboxes.get(agent) ?? 0) + this.#outbox.countWaiting(agent) : null, restarts};
     });
   }
 
   /** @param {Error} reason */
   close(reason) {
-    for (const {reject} of this.#unplaced.splice(0)) reject(reason);
     for (const record of this.#records.values()) {
       record.isPausing = false;
       this.#takeSpawn(record)?.reject(reason);
@@ -148,24 +151,10 @@ export class Supervisor {
     for (const {agents} of this.#workers) agents.clear();
   }
 
-  #placeAll() {
-    const spawns = this.#unplaced.splice(0);
-    for (let first = 0, end = 1; first < spawns.length; first = end++) {
-      const {name, worker} = spawns[first];
-      while (worker === undefined && spawns[end]?.name === name && spawns[end].worker === undefined) ++end;
-      const indexes = worker === undefined ? this.#placement.choose(name, end - first, this.#workers.map(({agents}) => agents.size)) : [worker];
-      for (const [i, index] of indexes.entries()) this.#add(spawns[first + i], index);
-    }
-  }
-
-  /** @param {Spawn} spawn @param {number} index */
-  #add(spawn, index) {
-    const worker = this.#workers[index], agent = worker.nextAgent;
-    const record = {start: {agent, name: spawn.name, data: spawn.data, saved: undefined, savedIn: null}, spawn, policy: null, isPausing: false, restarts: 0};
-    worker.nextAgent += this.#workers.length;
-    worker.agents.set(agent, record);
-    this.#records.set(agent, record);
-    this.#start(record);
+  /** Returns the first of the workers with the fewest agents. One that's down is only chosen if all are. */
+  #emptiestWorker() {
+    const loads = this.#workers.map(({agents}, index) => (this.#threads[index].isDown ? Infinity : agents.size));
+    return loads.indexOf(Math.min(...loads));
   }
 
   /** @param {AgentRecord} record */

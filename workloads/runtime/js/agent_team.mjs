@@ -6,17 +6,19 @@
 // aren't repeated.
 import {SuspectTracker} from "./agent_blame.mjs";
 import {Frame, workerIndexOf} from "./agent_channel.mjs";
-import {decodeError, encodeError, killedWorkerError} from "./agent_errors.mjs";
+import {closedError, decodeError, encodeError, killedWorkerError} from "./agent_errors.mjs";
 import {memoryLimitError} from "./agent_memory.mjs";
 import {Outbox} from "./agent_outbox.mjs";
-import {WorkerRestartPolicy} from "./agent_restart_policy.mjs";
+import {WorkerRestartPolicy, maxPauseMs} from "./agent_restart_policy.mjs";
 import {Supervisor} from "./agent_supervisor.mjs";
-import {WorkerThread} from "./agent_thread.mjs";
+import {LoadError, WorkerThread} from "./agent_thread.mjs";
 import {timers} from "./agent_timers.mjs";
+import {DropCounter} from "./agent_undeliverable.mjs";
 import {SharedSteps} from "./shared_steps.mjs";
 
-const defaultMaxRestarts = 3;
 const firstPollMs = 10, maxPollMs = 50, maxHangCheckMs = 15_000;
+/** New agents avoid a worker that pauses for this long. */
+const longPauseMs = 1000;
 
 /**
  * @typedef {import("./index.js").ErrorContext} ErrorContext
@@ -26,6 +28,7 @@ const firstPollMs = 10, maxPollMs = 50, maxHangCheckMs = 15_000;
  * @property {number} size
  * @property {number} turnLimit
  * @property {number} [handlerTimeout]
+ * @property {number} [cleanupTimeout]
  * @property {number} [memoryLimit]
  * @property {import("./index.js").AgentsPlan["onMemoryPressure"] | null} [onMemoryPressure]
  * @property {number | null} [mailboxCapacity]
@@ -33,11 +36,13 @@ const firstPollMs = 10, maxPollMs = 50, maxHangCheckMs = 15_000;
  * @property {import("./agent_supervisor.mjs").Report | null} [onError]
  */
 
-/** @type {Record<string, (agent: number, dropped: number) => string>} */
+/** @type {Record<string, (agent: number, dropped: number, error: Error) => string>} */
 const reportDescriptions = {
   unhandledRejection: () => "a promise in an agent was rejected, and nothing handled that; is an `await` missing?",
   cancelledHandler: (agent) => `agent ${agent} threw on an ask that had been cancelled or had timed out`,
-  undeliverable: (agent, dropped) => `messages to agent ${agent} are dropped, because it doesn't exist: ${dropped} since the last report`,
+  undeliverable: (agent, dropped, {name}) =>
+    `messages to agent ${agent} are dropped, because ${name === "MemoryLimitError" ? "they're too large" : "it doesn't exist"}: ${dropped} since the last report`,
+  cleanup: () => "an agent failed while it was cleaning up after close()",
   memoryPressure: (agent) => `agent ${agent} threw in the function that it had passed to self.onMemoryPressure()`,
   save: (agent) => `agent ${agent} saved a state that cannot be read, so a restart would give it the one before`,
 };
@@ -64,12 +69,16 @@ export class Team {
   /** Counts the calls and notices that show that there may be new work. */
   #activity = 0;
   #ready;
+  #hasStarted = false;
   /** @type {{resolve: (value?: unknown) => void, reject: (error: Error) => void} | undefined} */
   #readyCallbacks;
   /** The error for new calls, once they are refused. @type {Error | null} */
   #closeReason = null;
   /** @type {Promise<unknown> | null} */
   #stopped = null;
+  /** Ends a drain that a plain close() cuts short. */
+  #onStop = () => {};
+  #stopBegun = new Promise((resolve) => { this.#onStop = () => resolve(null); });
   /** The number of restarts of each worker. @type {number[]} */
   #restarts;
 
@@ -77,11 +86,11 @@ export class Team {
   constructor(platform, options) {
     Object.assign(timers, platform.timers);
     this.#platform = platform;
-    this.#options = {handlerTimeout: Infinity, memoryLimit: Infinity, mailboxCapacity: null, maxRestarts: null, onError: null, ...options};
-    const {size, mailboxCapacity, maxRestarts} = this.#options;
+    this.#options = {handlerTimeout: Infinity, cleanupTimeout: 0, memoryLimit: Infinity, mailboxCapacity: null, maxRestarts: null, onError: null, ...options};
+    const {size, mailboxCapacity, maxRestarts, memoryLimit} = this.#options;
     this.#restarts = Array(size).fill(0);
-    this.#outbox = new Outbox(this.#channels, mailboxCapacity);
-    this.#supervisor = new Supervisor(this.#threads, this.#outbox, {size, maxRestarts: maxRestarts ?? defaultMaxRestarts}, (...report) => this.#report(...report));
+    this.#outbox = new Outbox(this.#channels, {index: -1, size, mailboxCapacity, memoryLimit}, new DropCounter((report) => this.#onReport(report)));
+    this.#supervisor = new Supervisor(this.#threads, this.#outbox, {size, maxRestarts}, (...report) => this.#report(...report));
     this.#steps = new SharedSteps(platform.openSteps);
     this.#ready = new Promise((resolve, reject) => { this.#readyCallbacks = {resolve, reject}; });
     this.#ready.catch(() => {});  // ready() still sees the error.
@@ -140,8 +149,8 @@ export class Team {
 
   /** Stops the workers. With `drain`, it only refuses new messages until the agents have finished their work. */
   async close(drain = false) {
-    const reason = this.#closeReason ??= new Error("these agents are closed");
-    if (drain) await this.#keepAliveUntilIdle(true);
+    const reason = this.#closeReason ??= closedError();
+    if (drain) await Promise.race([this.#keepAliveUntilIdle(true), this.#stopBegun]);
     await this.#stop(reason);
   }
 
@@ -180,10 +189,13 @@ export class Team {
    */
   async #untilIdle(isDraining) {
     const isMainIdle = () => this.#supervisor.pendingSpawns === 0 && this.#outbox.isIdle;
+    // If messages wait for a worker that's down, their senders aren't idle. A drain also waits for its agents to start again.
+    /** @type {(thread: WorkerThread, index: number) => Promise<number | null> | number} */
+    const statusOf = (thread, index) => (thread.isDown && !(isDraining && this.#supervisor.hasAgentsOn(index)) ? 0 : thread.status(isDraining));
     for (let previous = null, pauseMs = isDraining ? 0 : firstPollMs; ; pauseMs = Math.min(maxPollMs, 2 * pauseMs + 1)) {
       if (previous === null && pauseMs > 0) await timers.sleep(pauseMs);
       if (this.#stopped !== null) return this.#activity;
-      const counts = isMainIdle() ? await Promise.all(this.#threads.map((thread) => thread.status(isDraining))) : [null];
+      const counts = isMainIdle() ? await Promise.all(this.#threads.map(statusOf)) : [null];
       const current = !counts.includes(null) && isMainIdle() ? [...counts, this.#activity].join() : null;
       if (current !== null && current === previous) return this.#activity;
       previous = previous === null ? current : null;
@@ -210,10 +222,7 @@ export class Team {
   #reportWorker(error, description) { this.#report(error, {source: "worker", agent: undefined, description}); }
 
   /** @param {number} index */
-  #resetPolicy(index) {
-    const {maxRestarts} = this.#options;
-    this.#policies[index] = new WorkerRestartPolicy(maxRestarts ?? defaultMaxRestarts, maxRestarts !== null);
-  }
+  #resetPolicy(index) { this.#policies[index] = new WorkerRestartPolicy(this.#options.maxRestarts); }
 
   /** @param {number} index @param {SuspectTracker} suspects */
   #replaceThread(index, suspects) {
@@ -238,25 +247,35 @@ export class Team {
     const options = {index, size, name: thread.name, mainName: this.#name, mailboxCapacity, handlerTimeout, memoryLimit};
     thread.start((events) => this.#platform.startWorker(worker, events), script, options, {
       onFrame: (type, agent, id, value, sender) => {
-        if (type === Frame.control) this.#onCommand(index, value);
+        if (type === Frame.control && value.kind === "report") this.#onReport(value);
+        else if (this.#stopped !== null) return;
+        else if (type === Frame.control) this.#onCommand(index, value);
         else if (type === Frame.saved) this.#supervisor.onSaved(agent, value, id === 0 ? null : {sender, id});
         else this.#outbox.receive(type, agent, id, value);
       },
-      onReady: () => { if (this.#threads.every(({isReady}) => isReady)) this.#readyCallbacks?.resolve(); },
-      onLoadError: (error) => this.#fail(new Error(`the agents' script cannot be loaded: ${error.message}`, {cause: error})),
+      onReady: () => {
+        this.#hasStarted ||= this.#threads.every(({isReady}) => isReady);
+        if (this.#hasStarted) this.#readyCallbacks?.resolve();
+      },
       onDeath: (reason) => this.#onDeath(index, reason instanceof Error ? reason : decodeError(encodeError(reason))),
       onStepsCall: (call) => this.#steps.handle(thread, call),
     });
   }
 
+  /** Once the agents are being closed, only their cleaning up is of interest. @param {any} report */
+  #onReport({source, agent, dropped, error: encoded}) {
+    if (this.#stopped !== null && source !== "cleanup") return;
+    const error = decodeError(encoded);
+    this.#report(error, {source, agent, description: reportDescriptions[source](agent, dropped, error), ...(dropped && {dropped})});
+  }
+
   /** @param {number} index @param {any} command */
   #onCommand(index, command) {
-    const {agent, source, error, dropped, memory} = command, thread = this.#threads[index], {memoryLimit: limit, onMemoryPressure} = this.#options;
+    const {agent, source, error, memory} = command, thread = this.#threads[index], {memoryLimit: limit, onMemoryPressure} = this.#options;
     switch (command.kind) {
       case "answered": return this.#supervisor.onAnswered(agent);
       case "started": return this.#supervisor.onStarted(agent);
       case "failed": return this.#supervisor.onFailed(agent, source, decodeError(error), command.hasProgressed);
-      case "report": return this.#report(decodeError(error), {source, agent, description: reportDescriptions[source](agent, dropped), ...(dropped && {dropped})});
       case "sent": return this.#threads.find(({name}) => name === command.to)?.channel.write(Frame.control, 0, command.id, {kind: "waitFor", index}, null);
       case "suspect": return thread.suspects.update(command.suspect);
       case "status": return thread.onStatus(command.activity);
@@ -271,56 +290,84 @@ export class Team {
   /** @param {number} index @param {Error} reason */
   #onDeath(index, reason) {
     const dead = this.#threads[index];
-    if (!dead.isReady) return this.#fail(new Error(`a worker cannot start: ${reason.message}`, {cause: reason}));
-    const {culprit, next} = dead.suspects.judge(dead.exitState), pauseMs = this.#policies[index].onDeath(dead.exitState);
-    dead.stop();
     this.#steps.releaseAll(dead);
-    const blamed = culprit?.sender === this.#name && this.#outbox.requests.get(culprit.id);
-    if (blamed) this.#outbox.reject([blamed], killedWorkerError(reason));
+    if (!dead.isReady) return this.#onFailedStart(index, reason);
+    const {culprit, next} = dead.suspects.judge(dead.exitState, dead.flags.activeTag), pauseMs = this.#policies[index].onDeath(dead.exitState);
+    const hadAgents = this.#supervisor.hasAgentsOn(index);
+    dead.stop();
     if (pauseMs === null) {
-      // If the worker has no agents, the script itself keeps killing it.
-      if (this.#supervisor.stopAgentsOn(index, reason) === 0) return this.#fail(new Error(`a worker keeps dying: ${reason.message}`, {cause: reason}));
-      this.#reportWorker(reason, "a worker died more often than maxRestarts allows, so its agents have been stopped, and their messages are lost");
-      this.#resetPolicy(index);
+      this.#giveUpOn(index, reason, "a worker died more often than maxRestarts allows");
     } else {
       ++this.#restarts[index];
       this.#reportWorker(reason, "a worker died, and is restarted with its agents; the sent messages in their mailboxes are lost");
-      if (culprit?.sender === null) this.#supervisor.blame(culprit.agent, killedWorkerError(reason));
+      if (culprit?.sender === null) this.#supervisor.blame(culprit.agent, killedWorkerError(reason, culprit));
     }
-    this.#replaceThread(index, next);
+    this.#reconnect(index, next, {reason, culprit, isAbandoned: false});
+    // If a worker without agents keeps dying, the script itself kills it, and a pause gives its cause time to go away.
+    this.#restartThread(index, pauseMs ?? (hadAgents ? 0 : maxPauseMs));
+  }
+
+  /** @param {number} index @param {Error} cause */
+  #onFailedStart(index, cause) {
+    const reason = cause instanceof LoadError ? cause : new Error(`a worker cannot start: ${cause.message}`, {cause}), thread = this.#threads[index];
+    if (!this.#hasStarted) return void this.#stop(reason);
+    const pauseMs = this.#policies[index].onFailedLoad(!thread.isDown), hasAgents = this.#supervisor.hasAgentsOn(index);
+    if (hasAgents && pauseMs !== null) {
+      this.#reportWorker(reason, "a worker could not load the agents' script, and tries again after a pause; messages to its agents wait");
+    } else {
+      thread.stop();
+      if (hasAgents) this.#giveUpOn(index, reason, "a worker failed to load the agents' script more often than maxRestarts allows");
+      this.#reconnect(index, new SuspectTracker(), {reason, culprit: null, isAbandoned: true});
+    }
+    this.#threads[index].markDown();
+    this.#restartThread(index, pauseMs ?? maxPauseMs);
+  }
+
+  /** @param {number} index @param {Error} reason @param {string} problem */
+  #giveUpOn(index, reason, problem) {
+    const outcome = this.#supervisor.hasAgentsOn(index) ? "its agents have been stopped, and their messages are lost" : "it pauses";
+    this.#supervisor.stopAgentsOn(index, reason);
+    this.#reportWorker(reason, `${problem}, so ${outcome}`);
+    this.#resetPolicy(index);
+  }
+
+  /**
+   * Replaces a dead worker's thread, and makes every sender repeat its asks.
+   * @param {number} index @param {SuspectTracker} suspects @param {{reason: Error, culprit: import("./agent_blame.mjs").Culprit | null, isAbandoned: boolean}} death
+   */
+  #reconnect(index, suspects, {reason, culprit, isAbandoned}) {
+    this.#replaceThread(index, suspects);
     this.#restore(index, (other) => {
-      const {port1, port2} = new MessageChannel();
+      const {port1, port2} = new MessageChannel(), address = this.#addressOf(index, port2);
       this.#channels[other].transfer([port2]);
-      this.#channels[other].control({kind: "reconnect", address: this.#addressOf(index, port2), error: {...encodeError(reason), fields: []}, culprit});
+      this.#channels[other].control({kind: "reconnect", address, error: {...encodeError(reason), fields: []}, culprit, isAbandoned});
       return port1;
     });
-    this.#outbox.repeatAsks(index, []);
+    this.#outbox.repeatAsks(index, [], ({id}) => (culprit?.sender === this.#name && culprit.id === id ? killedWorkerError(reason, culprit) : null));
     this.#onActivity();
-    this.#restartThread(index, pauseMs ?? 0);
   }
 
   /** @param {number} index @param {number} pauseMs */
   async #restartThread(index, pauseMs) {
+    if (pauseMs >= longPauseMs) this.#threads[index].markDown();
     if (pauseMs > 0) await timers.sleep(pauseMs);
     try {
       this.#startThread(index);
     } catch (problem) {
-      this.#fail(new Error(`a worker cannot start: ${encodeError(problem).message}`, {cause: problem}));
+      this.#onFailedStart(index, decodeError(encodeError(problem)));
     }
-  }
-
-  /** @param {Error} reason */
-  #fail(reason) {
-    if (this.#threads.every(({isReady}) => isReady) || this.#threadCount > this.size) this.#reportWorker(reason, "all agents have been stopped");
-    this.#stop(reason);
   }
 
   /** @param {Error} reason */
   #stop(reason) {
     if (this.#stopped !== null) return this.#stopped;
     this.#closeReason = reason;
-    this.#stopped = Promise.all(this.#threads.flatMap((thread) => [thread.stop(), this.#steps.releaseAll(thread)]));
-    this.#keepAlive.port1.close();
+    this.#holdProgram();
+    this.#stopped = Promise.all(this.#threads.map(async (thread) => {
+      await thread.close(this.#options.cleanupTimeout);
+      await this.#steps.releaseAll(thread);
+    })).finally(() => this.#keepAlive.port1.close());
+    this.#onStop();
     this.#readyCallbacks?.reject(reason);
     this.#supervisor.close(reason);
     this.#outbox.reject([...this.#outbox.requests.values()], reason);

@@ -1,4 +1,5 @@
-// The main thread's handle on one worker thread, from its start to its death. A restarted worker gets a new one.
+// The main thread's handle on one worker thread, from its start to its death. A restarted worker gets a new one, but a further attempt
+// to load the script doesn't, so no message is lost meanwhile.
 import {BatchReader, Channel} from "./agent_channel.mjs";
 import {decodeError} from "./agent_errors.mjs";
 import {memoryCheckMs, memoryLimitError, memoryStepShare} from "./agent_memory.mjs";
@@ -22,10 +23,15 @@ const statsTimeoutMs = 1000;
  * @typedef {object} ThreadListener
  * @property {import("./agent_channel.mjs").FrameHandler} onFrame
  * @property {() => void} onReady
- * @property {(error: Error) => void} onLoadError
- * @property {(reason: unknown) => void} onDeath
+ * @property {(reason: unknown) => void} onDeath is also called if the script can't be loaded
  * @property {(call: import("./shared_steps.mjs").StepsCall) => Promise<unknown>} onStepsCall
  */
+
+/** The agents' script has thrown while it was imported, or can't be found. */
+export class LoadError extends Error {
+  /** @param {Error} cause */
+  constructor(cause) { super(`the agents' script cannot be loaded: ${cause.message}`, {cause}); }
+}
 
 export class WorkerThread {
   /**
@@ -36,6 +42,8 @@ export class WorkerThread {
   channel = new Channel((batch, transfer) => void this.#ports.port1.postMessage(batch, transfer));
   flags = new WorkerFlags();
   isReady = false;
+  /** Whether the worker won't be ready soon, because its script has failed to load, or because it's pausing for long. */
+  isDown = false;
   /** @type {import("./agent_blame.mjs").ExitState | null} */
   exitState = null;
   /** The reason for the worker's death, if the worker has announced it. @type {Error | null} */
@@ -43,6 +51,8 @@ export class WorkerThread {
   /** @type {WorkerHandle | null} */
   #worker = null;
   #isStopped = false;
+  /** This is set while the worker's agents clean up. @type {((lingers: boolean) => void) | null} */
+  #onClosed = null;
   #silentChecks = 0;
   /** @type {((activity: number | null) => void)[]} */
   #statusCallbacks = [];
@@ -62,21 +72,32 @@ export class WorkerThread {
   start(startWorker, script, options, listener) {
     if (this.#isStopped) return;
     const reader = new BatchReader(listener.onFrame), port = this.#ports.port2;
+    const isCurrent = () => !this.#isStopped && this.#worker === worker;
+    const onExit = (/** @type {unknown} */ reason) => {
+      if (this.#onClosed !== null) return this.#onClosed(false);
+      if (!isCurrent()) return;
+      if (!this.isReady) this.#worker = null;
+      if (!this.isReady) worker.stop();
+      listener.onDeath(this.exitReason ?? reason);
+    };
+    this.#silentChecks = 0;
     const worker = this.#worker = startWorker({
       onMessage: (message) => {
-        if (this.#isStopped) return;
+        if (!isCurrent()) return;
         this.#silentChecks = 0;
         if (reader.read(message)) return;
-        if (message?.kind === "hello") worker.post({kind: "begin", script, options: {...options, flags: this.flags.memory}, port}, [port]);
-        if (message?.kind === "failed to begin") listener.onLoadError(decodeError(message.error));
+        if (message?.kind === "hello") worker.post({kind: "begin", script, options: {...options, flags: this.flags.memory}});
+        if (message?.kind === "failed to begin") onExit(new LoadError(decodeError(message.error)));
+        if (message?.kind === "closed") this.#onClosed?.(message.lingers);
         if (message?.kind === "steps") listener.onStepsCall(message).then((reply) => worker.post(reply));
         if (message?.kind === "ready") {
-          this.isReady = true;
+          [this.isReady, this.isDown] = [true, false];
+          worker.post({kind: "connect", port}, [port]);
           listener.onReady();
         }
       },
-      onUnreadable: () => { if (!this.#isStopped && !reader.readFallback()) worker.kill(new Error("it sent a message that cannot be read")); },
-      onExit: (reason) => { if (!this.#isStopped) listener.onDeath(this.exitReason ?? reason); },
+      onUnreadable: () => { if (isCurrent() && !reader.readFallback()) worker.kill(new Error("it sent a message that cannot be read")); },
+      onExit,
     });
     const limit = options.memoryLimit;
     if (limit !== Infinity) {
@@ -91,7 +112,7 @@ export class WorkerThread {
    * @param {number} intervalMs the time between two calls @param {number} turnLimit
    */
   checkForHang(intervalMs, turnLimit) {
-    if (this.#worker === null) return;
+    if (this.#worker === null || this.#onClosed !== null) return;
     const limit = this.isReady ? turnLimit : Math.max(minStartTimeoutMs, turnLimit);
     if (this.#silentChecks === 0) this.#worker.post({kind: "ping"});
     if (this.#silentChecks++ * intervalMs >= limit) this.#worker.kill(new Error(`it did not react for ${limit} ms (turnLimit)`));
@@ -112,6 +133,11 @@ export class WorkerThread {
     return new Promise((resolve) => { this.#statusCallbacks.push(resolve); });
   }
 
+  markDown() {
+    this.isDown = true;
+    for (const callback of this.#statusCallbacks) callback(null);  // They stay in the list, because their replies may still come.
+  }
+
   /** @param {number | null} activity */
   onStatus(activity) { this.#statusCallbacks.shift()?.(activity); }
 
@@ -126,6 +152,21 @@ export class WorkerThread {
 
   /** @param {ThreadStats | null} stats */
   onStats(stats) { this.#statsCallbacks.shift()?.(stats); }
+
+  /** Aborts the agents' signals, and gives them time to clean up before it stops the worker. @param {number} timeoutMs */
+  async close(timeoutMs) {
+    const worker = this.#worker;
+    if (worker === null || !this.isReady || this.#isStopped || timeoutMs === 0 || !this.flags.mayUseSignals) return this.stop();
+    const timeout = timers.sleep(timeoutMs), closed = new Promise((resolve) => { this.#onClosed = resolve; });
+    this.flags.announceClosing();
+    worker.post({kind: "close"});
+    // A browser can't tell when the agents have finished, so their worker gets all of its time, but in the background.
+    if (await Promise.race([closed, timeout]) === true) {
+      this.#worker = null;
+      timeout.then(() => worker.stop());
+    }
+    await this.stop();
+  }
 
   async stop() {
     this.#isStopped = true;

@@ -3,7 +3,11 @@
 import {sharedInts} from "./agent_channel.mjs";
 
 // The owner reads the first cache line in every turn, and writes the second whenever it runs out of work.
-const posted = 0, removalCount = 1, hasDied = 2, isIdle = 16, isAsleep = 17, memoryChecks = 18, removedAgents = 32, keptRemovals = 256;
+const posted = 0, removalCount = 1, hasDied = 2, isClosing = 3;
+const isIdle = 16, isAsleep = 17, memoryChecks = 18, activeTag = 19, usesSignals = 20, removedAgents = 32, keptRemovals = 256;
+
+/** This tag marks the code of a message that isn't a suspect, and that no suspect can have caused (agent_blame.mjs). */
+export const unrelatedTag = -1;
 
 /** These return a sender's bits in the result of takePosts(). Workers whose indexes differ by 15 share them. @param {number} sender */
 export const ringBit = (sender) => 1 << sender % 15;
@@ -20,6 +24,21 @@ export class WorkerFlags {
 
   get hasDied() { return this.memory[hasDied] !== 0; }
   markDead() { Atomics.store(this.memory, hasDied, 1); }
+
+  get isClosing() { return Atomics.load(this.memory, isClosing) !== 0; }
+  /** This also counts as a removal, so that no further turn begins. */
+  announceClosing() {
+    Atomics.store(this.memory, isClosing, 1);
+    this.announceRemoval(0);
+  }
+
+  /** Whether an agent may have read `self.signal`, and so may want to clean up. Without shared memory, we can't know. */
+  get mayUseSignals() { return this.memory[usesSignals] !== 0 || this.memory.buffer instanceof ArrayBuffer; }
+  markSignalUse() { this.memory[usesSignals] = 1; }
+
+  /** The tag of the suspect whose code is running, `unrelatedTag`, or 0 if it's unknown. The main thread reads it after the worker's death. */
+  get activeTag() { return this.memory[activeTag]; }
+  set activeTag(tag) { this.memory[activeTag] = tag; }
 
   /** Whether the worker has no message to handle. This is only a hint. */
   get isIdle() { return this.memory[isIdle] !== 0; }

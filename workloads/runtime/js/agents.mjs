@@ -13,7 +13,8 @@ import {assertOptions, isWhole} from "./arrays.mjs";
  */
 
 const maxWorkers = 64;
-const optionNames = ["script", "worker", "workers", "turnLimit", "handlerTimeout", "mailboxCapacity", "maxRestarts", "memoryLimit", "onMemoryPressure", "onError"];
+const optionNames = ["script", "worker", "workers", "turnLimit", "handlerTimeout", "cleanupTimeout", "mailboxCapacity", "maxRestarts", "memoryLimit",
+  "onMemoryPressure", "onError"];
 
 /** @param {any} plan @param {boolean} measuresMemory */
 function validatedMemoryOptions({memoryLimit = Infinity, onMemoryPressure = null}, measuresMemory) {
@@ -29,6 +30,7 @@ function validatedMemoryOptions({memoryLimit = Infinity, onMemoryPressure = null
 function validatedOptions(plan = {}, {cores, base, measuresMemory}) {
   assertOptions(plan, optionNames, "plan");
   const {script = null, worker = null, workers, turnLimit = 60_000, handlerTimeout = Infinity, mailboxCapacity = null, maxRestarts = null, onError = null} = plan;
+  const {cleanupTimeout = 2000} = plan;
   if ((script === null) === (worker === null)) throw new TypeError("createAgents: want either script, the address of a module, or worker, a function that starts one");
   if (worker !== null && typeof worker !== "function") throw new TypeError("worker: want a function that returns a new Worker");
   if (script !== null && typeof script !== "string" && !(script instanceof URL)) throw new TypeError("script: want a URL or a string");
@@ -36,6 +38,7 @@ function validatedOptions(plan = {}, {cores, base, measuresMemory}) {
   if (!(Number.isInteger(size) && size >= 1 && size <= maxWorkers)) throw new RangeError(`workers: ${size}; want 1 to ${maxWorkers}`);
   if (!(turnLimit > 0)) throw new RangeError(`turnLimit: ${turnLimit}; want milliseconds, or Infinity`);
   if (!(handlerTimeout > 0)) throw new RangeError(`handlerTimeout: ${handlerTimeout}; want milliseconds, or Infinity`);
+  if (typeof cleanupTimeout !== "number" || !(cleanupTimeout >= 0)) throw new RangeError(`cleanupTimeout: ${String(cleanupTimeout)}; want milliseconds from 0 up`);
   if (![null, Infinity].includes(mailboxCapacity) && !isWhole(mailboxCapacity, Infinity)) {
     throw new RangeError(`mailboxCapacity: ${mailboxCapacity}; want a number of messages from 1 up, or Infinity`);
   }
@@ -45,7 +48,8 @@ function validatedOptions(plan = {}, {cores, base, measuresMemory}) {
   if (onError !== null && typeof onError !== "function") throw new TypeError("onError: want a function that takes an error");
   return {
     script: script === null ? null : new URL(String(script), base()).href, worker, size, turnLimit, mailboxCapacity, maxRestarts, onError,
-    handlerTimeout: handlerTimeout > maxTimerMs ? Infinity : handlerTimeout, ...validatedMemoryOptions(plan, measuresMemory),
+    handlerTimeout: handlerTimeout > maxTimerMs ? Infinity : handlerTimeout, cleanupTimeout: Math.min(maxTimerMs, cleanupTimeout),
+    ...validatedMemoryOptions(plan, measuresMemory),
   };
 }
 

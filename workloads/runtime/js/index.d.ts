@@ -178,7 +178,7 @@ export interface AgentStats {
   kind: string;
   /** The index of its worker. */
   worker: number;
-  /** The number of messages that wait for the agent. It's null if the worker didn't answer. */
+  /** The number of messages that wait for the agent, on its worker or on the main thread. It's null if the worker didn't answer. */
   mailbox: number | null;
   /** How often the agent itself failed and was restarted. Its worker's restarts don't count. */
   restarts: number;
@@ -194,7 +194,7 @@ export interface Self<Saved = unknown> {
   readonly agent: number;
   /** The last value passed to save() if the agent has been restarted; otherwise undefined. */
   readonly saved: Saved | undefined;
-  /** Aborts when the current message is cancelled or times out. Outside a handler, it aborts when the agent fails or is retired. */
+  /** Aborts when the current message is cancelled or times out. Outside a handler, it aborts when the agent fails, is retired or is closed. */
   readonly signal: AbortSignal;
   /** Identifies the current message, and stays the same if an ask is repeated. It's undefined outside a handler. */
   readonly messageId: string | undefined;
@@ -213,8 +213,9 @@ export interface Self<Saved = unknown> {
 export type Kind = (data: any, self: Self<any>) => ((message: any) => unknown) | Promise<(message: any) => unknown>;
 
 export interface ErrorContext {
-  source: "handler" | "handlerTimeout" | "cancelledHandler" | "start" | "unhandledRejection" | "undeliverable" | "save" | "memoryPressure" | "worker";
-  /** It's undefined for the sources "unhandledRejection" and "worker". */
+  source: "handler" | "handlerTimeout" | "cancelledHandler" | "start" | "unhandledRejection" | "undeliverable" | "save" | "memoryPressure" | "worker"
+    | "cleanup";
+  /** It's undefined for the sources "unhandledRejection", "worker" and "cleanup". */
   agent: number | undefined;
   /** A sentence about what happened, and what was done about it. */
   description: string;
@@ -233,14 +234,19 @@ export interface AgentsPlan {
   turnLimit?: number;
   /** Milliseconds after which an agent is restarted if its handler's promise hasn't settled. Default: Infinity. */
   handlerTimeout?: number;
+  /** Milliseconds that agents get for cleaning up, after close() has aborted their signals. Default: 2000. */
+  cleanupTimeout?: number;
   /** The number of messages that each thread may have waiting for one agent. Default: 1024 for send(), and no limit for ask(). */
   mailboxCapacity?: number;
   /**
    * How often an agent or a worker is restarted within a minute. After a further failure, the agent or the worker's agents are stopped.
-   * Default: 3, and a worker's death in the middle of a message doesn't count.
+   * Default: 3, but an agent's failures within five seconds count as one, and a worker's death of a message doesn't count.
    */
   maxRestarts?: number;
-  /** The bytes that each worker may hold, from 16e6 up. A worker that holds more is restarted. Browsers refuse this option. Default: Infinity. */
+  /**
+   * The bytes that each worker may hold, from 16e6 up. A worker that holds more is restarted, and messages wait with their senders before they
+   * fill it. Browsers refuse this option. Default: Infinity.
+   */
   memoryLimit?: number;
   /** Is called when a worker holds 85 % of `memoryLimit`, and again as it grows. */
   onMemoryPressure?: (pressure: MemoryPressure) => void;
@@ -253,7 +259,7 @@ export interface Agents extends AsyncDisposable {
   readonly workers: number;
   /** The number of times that a worker died and was restarted. */
   readonly restarts: number;
-  /** Starts an agent, and resolves to its number, which may be sent to other agents. By default, many agents of one kind are placed in blocks. */
+  /** Starts an agent, and resolves to its number, which may be sent to other agents. By default, it goes to the worker that has the fewest. */
   spawn(kind: string, data?: unknown, options?: SpawnOptions): Promise<number>;
   /** Delivers a message at most once, in order for each sender. Returns false, and sends nothing, if the mailbox is full. */
   send(agent: number, message?: unknown, options?: SendOptions): boolean;
@@ -265,7 +271,7 @@ export interface Agents extends AsyncDisposable {
   retire(agent: number): boolean;
   /** Returns the state of each worker and agent. It waits a second at most for a worker that's busy. */
   stats(): Promise<AgentsStats>;
-  /** Stops the workers, and rejects all unanswered messages. With `drain`, the agents first finish all their messages. */
+  /** Rejects all unanswered messages, aborts the agents' signals, lets them clean up, and stops the workers. With `drain`, the agents first finish all their messages. */
   close(options?: {drain?: boolean}): Promise<void>;
 }
 

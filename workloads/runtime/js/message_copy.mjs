@@ -1,5 +1,6 @@
-// Copies a message, with the same result as structuredClone(). That function takes microseconds even for a tiny object, so small
-// trees of plain objects, arrays and typed arrays are copied here, and everything else is left to it.
+// Copies a message, with the same result as structuredClone(), except for slices and Buffers (message_views.mjs). That function takes
+// microseconds even for a tiny object, so small trees of plain objects, arrays and typed arrays are copied here.
+import {bufferPrototype, isFixedBuffer, prepareViews, restoreBuffers} from "./message_views.mjs";
 
 const maxObjects = 32, maxArrayLength = 64;
 const unsupported = Symbol("unsupported");
@@ -18,12 +19,12 @@ const isImmutable = (value) => value === null || (typeof value !== "object" && t
 function copyTree(value, seen) {
   if (typeof value !== "object" || seen.length >= maxObjects) return unsupported;
   const prototype = Object.getPrototypeOf(value);
-  const isTyped = typedArrays.has(prototype), identity = isTyped ? value.buffer : value;
+  const isTyped = typedArrays.has(prototype) || prototype === bufferPrototype, identity = isTyped ? value.buffer : value;
   if (seen.includes(identity)) return unsupported;
   seen.push(identity);
   if (isTyped) {
-    const ownsBuffer = identity instanceof ArrayBuffer && value.byteLength === identity.byteLength && !(/** @type {any} */ (identity).resizable);
-    return ownsBuffer && value.length > 0 ? value.slice() : unsupported;
+    if (!isFixedBuffer(identity) || value.length === 0) return unsupported;
+    return prototype === bufferPrototype ? globalThis.Buffer.from(new Uint8Array(value).buffer) : value.slice();
   }
   const isShortArray = prototype === Array.prototype && value.length <= maxArrayLength;
   if (!isShortArray && prototype !== Object.prototype) return unsupported;
@@ -51,9 +52,16 @@ function roomAfter(value, room) {
 /** Returns true only for a value that is so small that every thread's stack is deep enough to read it. @param {unknown} value */
 export const isSmall = (value) => roomAfter(value, maxObjects) >= 0;
 
+/** Returns a copy of a message, and the moved objects within that copy. @template T @param {T} value @param {Transferable[]} transfer */
+export function copyWithTransfer(value, transfer) {
+  const copy = structuredClone({value, buffers: [], ...prepareViews(value, transfer), transfer}, {transfer});
+  restoreBuffers(copy.buffers);
+  return copy;
+}
+
 /** Throws a DataCloneError if the value can't be copied. @template T @param {T} value @returns {T} */
 export function copyOf(value) {
   if (isImmutable(value)) return value;
   const copy = copyTree(value, []);
-  return copy === unsupported ? structuredClone(value) : copy;
+  return copy === unsupported ? copyWithTransfer(value, []).value : copy;
 }

@@ -3,6 +3,7 @@ import {parentPort, receiveMessageOnPort, workerData} from "node:worker_threads"
 
 import {createAsyncScope} from "./node_async_scope.mjs";
 import {nodeTimers} from "./node_timers.mjs";
+import {createTracer} from "./node_tracer.mjs";
 import {nodeWorkerMemory} from "./node_worker_memory.mjs";
 import {serveAgents} from "./serve.mjs";
 import {connectToSharedSteps} from "./shared_steps.mjs";
@@ -59,11 +60,17 @@ export function serve(kinds) {
     listen: (listener) => parent.on("message", listener),
     onUnhandledRejection: (listener) => process.on("unhandledRejection", listener),
     onExit: (listener) => process.on("exit", listener),
+    catchExceptions: (listener) => process.on("uncaughtException", listener),
+    // The thread ends by itself once its agents have no more timers, files or sockets to wait for.
+    awaitCleanup() {
+      parent.unref();
+      process.on("beforeExit", () => { if (hasPendingSteps()) setTimeout(() => {}, 1); });
+    },
     crash: (error) => process.nextTick(() => { throw error; }),
-    openInbox, memory: nodeWorkerMemory, scope: createAsyncScope(), timers: nodeTimers,
+    openInbox, createTracer, memory: nodeWorkerMemory, scope: createAsyncScope(), timers: nodeTimers,
   };
   [process.stdout, process.stderr].forEach(unbuffer);
-  connectToSharedSteps(platform);
+  const hasPendingSteps = connectToSharedSteps(platform);
   serveAgents(platform, kinds);
 }
 

@@ -148,6 +148,21 @@ test("sending, limits, cancelling and reports work without shared memory", {skip
   assert.deepEqual(got, [[true, true, true, false], 6, "TimeoutError", "AbortError", ["handler", "unhandledRejection"], 0]);
 });
 
+test("close() aborts the agents' signals in a page, too", {skip}, async () => {
+  const {got} = await inPage(async () => {
+    const agents = await window.s.createAgents({script: "messaging_agents.mjs", workers: 1, cleanupTimeout: 60_000}), channel = new BroadcastChannel("farewell");
+    const farewell = new Promise((resolve) => { channel.onmessage = ({data}) => resolve(data); });
+    const waitForAbort = ({signal}) => new Promise(() => {
+      signal.onabort = () => setTimeout(() => new BroadcastChannel("farewell").postMessage(signal.reason.message), 5);
+    });
+    agents.send(await agents.spawn("evaluator"), {code: String(waitForAbort)});
+    await agents.ask(await agents.spawn("recorder"), "list");
+    await agents.close();
+    return farewell;
+  });
+  assert.equal(got, "these agents are closed");
+});
+
 const multiply = async () => {
   const product = await window.s.createMultiplier({m: 130, n: 20, k: 30, threads: 2}).catch((problem) => problem.message);
   if (typeof product === "string") return product;

@@ -11,7 +11,7 @@ import {decodeError, encodeError} from "./agent_errors.mjs";
 /** The key of the global function that opens a proxy. It's global because "swarmperf/models" and the worker are separate bundles. */
 const sharedStepsKey = Symbol.for("swarmperf.openSharedSteps");
 
-/** Runs in the worker. @param {Pick<import("./serve.mjs").WorkerPlatform, "post" | "listen">} platform */
+/** Runs in the worker. Returns a function that tells whether a call waits for its reply. @param {Pick<import("./serve.mjs").WorkerPlatform, "post" | "listen">} platform */
 export function connectToSharedSteps({post, listen}) {
   /** @type {Map<number, PendingCall>} */
   const pending = new Map();
@@ -37,6 +37,7 @@ export function connectToSharedSteps({post, listen}) {
     await remote("open")();
     return {read: remote("read"), append: remote("append"), forget: remote("forget"), close: () => (closed ??= remote("close")())};
   };
+  return () => pending.size > 0;
 }
 
 /** Runs in the main thread, and owns the files. */

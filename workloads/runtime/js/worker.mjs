@@ -39,8 +39,13 @@ const platform = {
     platform.post({kind: "halted"});
     globalThis.close();
   }),
+  catchExceptions: (listener) => globalThis.addEventListener("error", (event) => {
+    event.preventDefault();
+    listener(event.error);
+  }),
+  awaitCleanup: () => browserTimers.defer(() => platform.post({kind: "closed", lingers: true})),
   crash: (error) => browserTimers.defer(() => { throw error; }),
-  openInbox, memory: null, scope: {run: (work) => work(), isDirty: false}, timers: browserTimers,
+  openInbox, createTracer: null, memory: null, scope: {run: (work) => work(), isDirty: false}, timers: browserTimers,
 };
 
 /** @param {Record<string, any>} kinds */
