@@ -45,7 +45,7 @@ struct Burst {
   unsigned run() {
     unsigned intact = 0, received = 0;
     for (unsigned i = 0; i < message_count; ++i)
-      sender.send({.from = i, .to = 1, .kind = 2, .payload = payloads[i]}, 0);
+      if (!sender.send({.from = i, .to = 1, .kind = 2, .payload = payloads[i]}, 0)) return 0;
     sender.flush();
     while (received < message_count && receiver.state() == Channel::State::open) {
       sender.turn(0, [](const Letter&) {});
