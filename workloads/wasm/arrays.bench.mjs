@@ -12,6 +12,7 @@ async function merging(context, how) {
   const arrays = await createArrays({threads: 1});
   // At each position, the agents have the numbers 0 to 9 in another order, plus an offset.
   const changes = Array.from({length: agents}, (_, agent) => Float32Array.from({length: parameters}, (__, i) => (3 * agent + i) % agents + i % 7));
+  /** @type {Float32Array} */
   let merged = new Float32Array();
   return {
     /** @param {number} operations */
@@ -32,6 +33,7 @@ const merges = /** @type {const} */ (["mean", "median"]).map((how) => ({
 export default [...merges, vectorProduct(async (context, x, b, n) => {
   configure(settingsOf(context));
   const arrays = await createArrays({threads: 1}), packed = arrays.pack(b, {k: n, n});
+  /** @type {Float32Array} */
   let last = new Float32Array();
   return {
     /** @param {number} operations */

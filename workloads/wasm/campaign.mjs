@@ -24,7 +24,9 @@ export async function runCampaign(settings, {agents: count, faulty = 0, rounds: 
 
   /** @type {"mean" | "median"} */
   let merging = "mean";
-  let model = modelOf(network), standing = score(network, model, unseen), rounds = 0, accepted = 0, rejectedInARow = 0;
+  /** @type {Float32Array} */
+  let model = modelOf(network);
+  let standing = score(network, model, unseen), rounds = 0, accepted = 0, rejectedInARow = 0;
   for (; standing.loss > wantedLoss && rounds < roundLimit; ++rounds) {
     const proposal = arrays.merge(await askAll({train: model}), merging);
     for (let i = 0; i < proposal.length; ++i) proposal[i] += model[i];

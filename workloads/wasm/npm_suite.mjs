@@ -18,6 +18,7 @@ async function make() {
   const arrays = await createArrays();
   const a = matrix((row, column) => (row * 7 + column * 3) % 5 - 2);
   const b = matrix((row, column) => (row * 11 + column * 5) % 7 - 3);
+  /** @type {Float32Array} */
   let c = new Float32Array();
   return {
     /** @param {number} operations */

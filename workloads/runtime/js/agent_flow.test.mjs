@@ -30,7 +30,7 @@ test("the main thread finds room that no report has brought yet", withAgents({sc
   assert.ok(agents.send(agent, 0));
 }));
 
-const bodies = {bytes: () => new Uint8Array(4e5), text: () => "x".repeat(4e5), objects: () => Array.from({length: 50}, () => Array(1000).fill(0.5))};
+const bodies = {bytes: () => new Uint8Array(4e5), text: () => "x".repeat(4e5), objects: () => Array.from({length: 50}, (_, id) => ({id, values: new Float64Array(1000)}))};
 
 for (const [method, body] of [["sendWhenRoom", "bytes"], ["sendWhenRoom", "text"], ["send", "objects"], ["ask", "bytes"]]) {
   test(`${body} that the main thread passes to ${method} wait there, and arrive in order`, limited({}, async (agents, counters, reports) => {

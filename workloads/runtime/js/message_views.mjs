@@ -86,8 +86,9 @@ function replaceAncestors(replacements, parents) {
   for (const object of replacements.keys()) {
     for (const parent of parents.get(object) ?? []) {
       if (replacements.has(parent)) continue;
-      const isCollection = parent instanceof Map || parent instanceof Set;
-      replacements.set(parent, isCollection ? new (parent instanceof Map ? Map : Set)() : Array.isArray(parent) ? new Array(parent.length) : Object.create(null));
+      if (parent instanceof Map) replacements.set(parent, new Map());
+      else if (parent instanceof Set) replacements.set(parent, new Set());
+      else replacements.set(parent, Array.isArray(parent) ? new Array(parent.length) : Object.create(null));
     }
   }
   const replaced = (/** @type {unknown} */ part) => replacements.get(part) ?? part;

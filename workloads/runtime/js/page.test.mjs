@@ -150,10 +150,10 @@ test("sending, limits, cancelling and reports work without shared memory", {skip
 
 test("close() aborts the agents' signals in a page, too", {skip}, async () => {
   const {got} = await inPage(async () => {
-    const agents = await window.s.createAgents({script: "messaging_agents.mjs", workers: 1, cleanupTimeout: 60_000}), channel = new BroadcastChannel("farewell");
+    const agents = await window.s.createAgents({script: "messaging_agents.mjs", workers: 1, cleanupTimeout: 60_000}), channel = new window.BroadcastChannel("farewell");
     const farewell = new Promise((resolve) => { channel.onmessage = ({data}) => resolve(data); });
     const waitForAbort = ({signal}) => new Promise(() => {
-      signal.onabort = () => setTimeout(() => new BroadcastChannel("farewell").postMessage(signal.reason.message), 5);
+      signal.onabort = () => setTimeout(() => new globalThis.BroadcastChannel("farewell").postMessage(signal.reason.message), 5);
     });
     agents.send(await agents.spawn("evaluator"), {code: String(waitForAbort)});
     await agents.ask(await agents.spawn("recorder"), "list");
