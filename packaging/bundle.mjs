@@ -6,9 +6,10 @@ import {basename, join} from "node:path";
 import {build} from "esbuild";
 
 const sourceFolder = "workloads/runtime/js";
-// esbuild doesn't follow the URL of a worker's script, so we look for the scripts that a bundle loads in its text. JSDoc names a type as
-// import("./file.mjs").Type, which loads nothing.
-const loadedScript = /\b(?:import|URL)\("\.\/(\w+\.mjs)"(?!\)\.[A-Z])/g;
+// esbuild doesn't follow the URL of a worker's script, so we look for the scripts that a bundle loads in its text.
+const loadedScript = /\b(?:import|URL)\("\.\/(\w+\.mjs)"/g;
+// esbuild keeps some JSDoc, which names types by their files. The package lacks those files, and has its types in *.d.ts.
+const typeImport = /\bimport\("\.\/[\w.]+\.m?js"\)\.(?=[A-Z])/g;
 
 /** @param {string} moduleList replaces the text of modules.mjs @returns {import("esbuild").Plugin} */
 const runtimePlugin = (moduleList) => ({
@@ -16,6 +17,7 @@ const runtimePlugin = (moduleList) => ({
   setup({onResolve, onLoad}) {
     onResolve({filter: /^\.\//}, ({kind, path}) => (kind === "dynamic-import" ? {path, external: true} : undefined));
     onLoad({filter: /\/runtime\/js\/modules\.mjs$/}, () => ({contents: moduleList}));
+    onLoad({filter: /\/runtime\/js\/\w+\.mjs$/}, ({path}) => ({contents: readFileSync(path, "utf8").replace(typeImport, "")}));
   },
 });
 

@@ -3,7 +3,7 @@
 // the sender goes on computing. The others leave together at the end of that turn, or earlier if agent_peers.mjs finds that
 // the receiver needs them. A worker with a backlog batches all of them.
 import {timers} from "./agent_timers.mjs";
-import {prepareViews, restoreBuffers} from "./message_views.mjs";
+import {hasRestoredBuffers, mayHaveViews, prepareViews, restoreBuffers} from "./message_views.mjs";
 
 /** A frame has five values: its type, an agent, a message's id, a value and extra data. */
 export const Frame = {
@@ -188,7 +188,7 @@ export class Channel {
     const start = this.#batch.length;
     this.#batch.push(type, agent, id, value, extra);
     try {
-      this.flush();
+      this.flush(hasRestoredBuffers || mayHaveViews(value));
     } catch (problem) {
       this.#batch.splice(start, frameLength);
       this.#markUsed();
@@ -211,12 +211,13 @@ export class Channel {
     this.#markUsed();
   }
 
-  flush() {
+  /** @param {boolean} preparesViews whether the batch may have a slice or a Buffer */
+  flush(preparesViews = hasRestoredBuffers) {
     for (let count; (count = this.#changedCounts.pop()); count.unreported = 0) {
       if (!this.#bypasses(Frame.room, count.key, 0, count.unreported)) this.#batch.push(Frame.room, count.key, 0, count.unreported, null);
     }
     this.hasMessages = false;
-    if (this.#batch.length === 1 || this.#post(this.#preparedBatch(), this.#transfer) === false) return;
+    if (this.#batch.length === 1 || this.#post(preparesViews ? this.#preparedBatch() : this.#batch, this.#transfer) === false) return;
     // postMessage() has copied the batch, so its array is used again. Unlike setting the length, pop() keeps the array's capacity.
     while (this.#batch.length > 1) this.#batch.pop();
     if (this.#transfer.length > 0) [this.#transfer, this.#transferOf] = [[], new Map()];

@@ -108,7 +108,8 @@ export class Outbox {
   send(agent, value, options) {
     const room = this.#roomOf(agent);
     if (options !== undefined || this.#windows !== null || room.used >= this.#capacity) return this.#sendWithChecks(room, value, options);
-    this.#post(room, copyOf(value), null, 0);
+    this.#post(room, copyOf(value), null, 0, this.nextId++);
+    if (room.isRemote) this.#pin(room, 0);
     return true;
   }
 
@@ -125,8 +126,12 @@ export class Outbox {
     // An agent's message can't wait here: it would fill that agent's own worker, and be lost if that one died.
     if (!isMain && !this.#makeSpace(room, bytes)) return false;
     const copy = snapshot(value, options?.transfer);
-    if (isMain && this.#mustWait(room, bytes)) this.#hold(this.#acceptedMessage(room, this.nextId++, copy.value, copy.transfer, bytes));
-    else this.#post(room, copy.value, copy.transfer, bytes);
+    if (isMain && this.#mustWait(room, bytes)) {
+      this.#hold(this.#acceptedMessage(room, this.nextId++, copy.value, copy.transfer, bytes));
+    } else {
+      this.#post(room, copy.value, copy.transfer, bytes, this.nextId++);
+      if (room.isRemote) this.#pin(room, bytes);
+    }
     return true;
   }
 
@@ -138,7 +143,7 @@ export class Outbox {
       if (bytes > this.#memoryLimit) throw this.#oversizeError(bytes);
       const copy = snapshot(value, options.transfer);
       // This waits for a report instead of reading the shared count, so that a producer's loop gives the event loop a turn.
-      if (room.used < this.#capacity && !this.#mustWait(room, bytes)) return resolve(this.#post(room, copy.value, copy.transfer, bytes));
+      if (room.used < this.#capacity && !this.#mustWait(room, bytes)) return resolve(this.#post(room, copy.value, copy.transfer, bytes, this.nextId++));
       const request = new Request(false, this.nextId++, room, copy.value, sender, parent);
       request.transfer = copy.transfer;
       request.bytes = bytes;
@@ -355,11 +360,11 @@ export class Outbox {
     request.resolve(undefined);
   }
 
-  /** @param {Room} room @param {unknown} copy @param {Transferable[] | null} transfer @param {number} bytes */
-  #post(room, copy, transfer, bytes, id = this.nextId++) {
-    ++room.used;
-    if (room.isRemote) this.#noteRemote(room, 1);
-    this.#channels[room.worker].send(room, id, copy, transfer, bytes === 0 ? 0 : this.#takeBytes(room, bytes));
+  /** @param {Room} room @param {unknown} copy @param {Transferable[] | null} transfer @param {number} bytes @param {number} id */
+  #post(room, copy, transfer, bytes, id) {
+    const channel = this.#channels[room.worker];
+    room.add(1, channel);
+    channel.send(room, id, copy, transfer, bytes === 0 ? 0 : this.#takeBytes(room, bytes));
   }
 
   /** @param {Request} request */
@@ -367,8 +372,8 @@ export class Outbox {
     const {room, agent, id, value} = request, channel = this.#channels[room.worker];
     const bytes = request.bytes === 0 ? 0 : this.#takeBytes(room, request.bytes);
     ++room.openAsks;
-    if (this.#limitsAsks) ++room.used;
-    if (this.#limitsAsks && room.isRemote) this.#noteRemote(room, 1);
+    if (this.#limitsAsks) room.add(1, channel);
+    if (this.#limitsAsks && room.isRemote) this.#pin(room, 0);
     if (request.hasPlaceholder) channel.write(Frame.control, agent, id, {kind: "unpark", agent, value, bytes}, null);
     else channel.write(Frame.ask, agent, id, value, this.#askOptions(request, bytes, false));
   }
@@ -393,15 +398,15 @@ export class Outbox {
 
   /** Returns the bytes that have been counted. @param {Room} room @param {number} bytes */
   #takeBytes(room, bytes) {
-    const window = /** @type {ByteWindow[]} */ (this.#windows)[room.worker], counted = Math.min(bytes, maxCountedBytes);
-    window.used += counted;
-    if (window.isRemote) this.#noteRemote(window, counted);
+    const counted = Math.min(bytes, maxCountedBytes);
+    this.#windows?.[room.worker].add(counted, this.#channels[room.worker]);
     return counted;
   }
 
-  /** @param {import("./agent_room.mjs").Usage} usage @param {number} amount */
-  #noteRemote(usage, amount) {
-    usage.noteRemote(amount, this.turn, this.#channels[usage.worker]);
+  /** Keeps a message to another thread counted until the sender's turn ends. @param {Room} room @param {number} bytes */
+  #pin(room, bytes) {
+    room.pin(1, this.turn);
+    if (bytes !== 0) this.#windows?.[room.worker].pin(bytes, this.turn);
     if (this.#isTurnEndQueued) return;
     this.#isTurnEndQueued = true;
     resolved.then(this.#endTurn);

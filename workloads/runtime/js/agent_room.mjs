@@ -45,9 +45,14 @@ export class Usage {
   /** Whether nothing is in use, and no report is on its way. */
   get isSettled() { return this.used === 0 && this.#subtracted === this.#reported; }
 
-  /** Notes that an amount goes to another thread. @param {number} amount @param {number} turn @param {import("./agent_channel.mjs").ChannelLike} channel */
-  noteRemote(amount, turn, channel) {
-    if (this.counter === null) channel.shareCounter(this.agent, this.counter = sharedInts(1));
+  /** Call this before the message is written. @param {number} amount @param {import("./agent_channel.mjs").ChannelLike} channel */
+  add(amount, channel) {
+    this.used += amount;
+    if (this.isRemote && this.counter === null) channel.shareCounter(this.agent, this.counter = sharedInts(1));
+  }
+
+  /** Keeps refresh() from freeing an amount during the turn that has added it. @param {number} amount @param {number} turn */
+  pin(amount, turn) {
     this.#addedInTurn = (this.#turn === turn ? this.#addedInTurn : 0) + amount;
     this.#turn = turn;
   }
@@ -56,7 +61,7 @@ export class Usage {
   onReport(amount) { this.#subtract((this.#reported = this.#reported + amount | 0) - this.#subtracted | 0); }
 
   /**
-   * Reads the shared count. What the current turn has sent stays in use, as it would for a neighbour on the same worker, so a loop of
+   * Reads the shared count. What the current turn has pinned stays in use, as it would for a neighbour on the same worker, so a loop of
    * send() gives the same results wherever its receiver runs.
    * @param {number} turn
    */

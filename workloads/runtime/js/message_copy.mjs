@@ -24,7 +24,10 @@ function copyTree(value, seen) {
   seen.push(identity);
   if (isTyped) {
     if (!isFixedBuffer(identity) || value.length === 0) return unsupported;
-    return prototype === bufferPrototype ? globalThis.Buffer.from(new Uint8Array(value).buffer) : value.slice();
+    if (prototype !== bufferPrototype) return value.slice();
+    const bytes = new Uint8Array(value);
+    restoreBuffers([bytes]);
+    return bytes;
   }
   const isShortArray = prototype === Array.prototype && value.length <= maxArrayLength;
   if (!isShortArray && prototype !== Object.prototype) return unsupported;
@@ -53,8 +56,8 @@ function roomAfter(value, room) {
 export const isSmall = (value) => roomAfter(value, maxObjects) >= 0;
 
 /** Returns a copy of a message, and the moved objects within that copy. @template T @param {T} value @param {Transferable[]} transfer */
-export function copyWithTransfer(value, transfer) {
-  const copy = structuredClone({value, buffers: [], ...prepareViews(value, transfer), transfer}, {transfer});
+export function copyWithTransfer(value, transfer, prepared = prepareViews(value, transfer)) {
+  const copy = structuredClone({value, buffers: [], ...prepared, transfer}, {transfer});
   restoreBuffers(copy.buffers);
   return copy;
 }
@@ -63,5 +66,7 @@ export function copyWithTransfer(value, transfer) {
 export function copyOf(value) {
   if (isImmutable(value)) return value;
   const copy = copyTree(value, []);
-  return copy === unsupported ? copyWithTransfer(value, []).value : copy;
+  if (copy !== unsupported) return copy;
+  const prepared = prepareViews(value, []);
+  return prepared === null ? structuredClone(value) : copyWithTransfer(value, [], prepared).value;
 }

@@ -3,13 +3,32 @@
 import {forEachPart} from "./message_parts.mjs";
 
 const objectBytes = 24, fieldBytes = 8;
+const maxSmallBytes = 1000, maxSmallDepth = 4;
 
 /** V8 takes two bytes for each character, unless all are Latin-1. @param {unknown} value */
 const textBytes = (value) => (typeof value === "string" ? value.length * (/[\u0100-\uffff]/.test(value) ? 2 : 1) : 0);
 
+/** Most messages are small trees of plain objects, which need no record of what has been counted. Returns Infinity for any other. @param {any} value @returns {number} */
+function smallTreeBytes(value, depth = 0) {
+  if (value.constructor !== Object || depth > maxSmallDepth) return Infinity;
+  let bytes = objectBytes;
+  for (const key in value) {
+    const field = value[key];
+    bytes += fieldBytes + (typeof field === "string" ? field.length : typeof field === "object" && field !== null ? smallTreeBytes(field, depth + 1) : 0);
+    if (bytes > maxSmallBytes) return Infinity;
+  }
+  return bytes;
+}
+
 /** @param {unknown} value @param {Transferable[]} [transfer] the buffers that move as a whole */
-export function estimateBytes(value, transfer = []) {
+export function estimateBytes(value, transfer) {
   if (typeof value !== "object" || value === null) return textBytes(value);
+  const bytes = transfer === undefined ? smallTreeBytes(value) : Infinity;
+  return bytes === Infinity ? graphBytes(value, transfer ?? []) : bytes;
+}
+
+/** @param {object} value @param {Transferable[]} transfer */
+function graphBytes(value, transfer) {
   /** @type {Set<any>} */
   const objects = new Set([value, ...transfer]);
   /** The bytes that the message uses of each buffer. @type {Map<ArrayBufferLike, number>} */

@@ -16,9 +16,14 @@ export const isFixedBuffer = (buffer) => buffer instanceof ArrayBuffer && !Refle
 /** @param {ArrayBufferView} view */
 const isSlice = (view) => view.byteLength < view.buffer.byteLength && isFixedBuffer(view.buffer);
 
+/** While this is false, no copy that this thread has made or received has a Buffer, so copies needn't be searched. */
+export let hasRestoredBuffers = false;
+
 /** Turns the copies of Buffers into Buffers again. @param {ArrayBufferView[]} views */
 export function restoreBuffers(views) {
-  if (bufferPrototype !== undefined) for (const view of views) Object.setPrototypeOf(view, bufferPrototype);
+  if (bufferPrototype === undefined || views.length === 0) return;
+  for (const view of views) Object.setPrototypeOf(view, bufferPrototype);
+  hasRestoredBuffers = true;
 }
 
 let depth = 0, objectsLeft = 0;
@@ -28,11 +33,28 @@ function search(value) {
   if (typeof value !== "object" || value === null || --objectsLeft <= 0) return;
   if (ArrayBuffer.isView(value)) {
     if (isBuffer(value) || isSlice(value)) objectsLeft = 0;
-  } else {
-    if (++depth > maxQuickDepth) objectsLeft = 0;
-    else forEachPart(value, search);
-    --depth;
+    return;
   }
+  // A call for each number or string would take most of the time, so the usual containers have loops of their own.
+  if (++depth > maxQuickDepth) {
+    objectsLeft = 0;
+  } else if (Array.isArray(value)) {
+    for (let i = 0; i < value.length; ++i) if (typeof value[i] === "object") search(value[i]);
+  } else if (value.constructor === Object) {
+    for (const key in value) if (typeof value[key] === "object") search(value[key]);
+  } else {
+    forEachPart(value, search);
+  }
+  --depth;
+}
+
+/** Returns false if a value certainly has neither a slice nor a Buffer. @param {unknown} value */
+export function mayHaveViews(value) {
+  if (typeof value !== "object") return false;
+  depth = 0;
+  objectsLeft = maxQuickObjects;
+  search(value);
+  return objectsLeft <= 0;
 }
 
 /** Returns each object of a value, with the objects that contain it. @param {object} value */
@@ -104,10 +126,7 @@ function replaceAncestors(replacements, parents) {
  * @template T @param {T} value @param {readonly unknown[]} transfer @returns {{value: T, buffers: ArrayBufferView[]} | null}
  */
 export function prepareViews(value, transfer) {
-  depth = 0;
-  objectsLeft = maxQuickObjects;
-  search(value);
-  if (objectsLeft > 0) return null;
+  if (!mayHaveViews(value)) return null;
   const parents = parentsWithin(/** @type {object} */ (value)), views = [...parents.keys()].filter(ArrayBuffer.isView), moved = new Set(transfer);
   // A buffer that's moved, or that's a part of the message itself, stays whole.
   const replacements = compactSlices(views.filter(({buffer}) => isFixedBuffer(buffer) && !moved.has(buffer) && !parents.has(buffer)));
