@@ -108,8 +108,14 @@ export class Outbox {
   send(agent, value, options) {
     const room = this.#roomOf(agent);
     if (options !== undefined || this.#windows !== null || room.used >= this.#capacity) return this.#sendWithChecks(room, value, options);
-    this.#post(room, copyOf(value), null, 0, this.nextId++);
-    if (room.isRemote) this.#pin(room, 0);
+    const copy = copyOf(value);
+    if (room.isRemote) {
+      this.#post(room, copy, null, 0, this.nextId++);
+      this.#pin(room, 0);
+    } else {  // V8 only compiles a neighbour's message into one piece if its path is short.
+      ++room.used;
+      this.#channels[room.worker].send(room, this.nextId++, copy, null, 0);
+    }
     return true;
   }
 

@@ -10,6 +10,15 @@ const typedArrays = new Set([Float32Array, Float64Array, Int8Array, Int16Array, 
 /** @param {unknown} value */
 const isImmutable = (value) => value === null || (typeof value !== "object" && typeof value !== "function" && typeof value !== "symbol");
 
+/** @param {any} view @param {any} prototype */
+function copyView(view, prototype) {
+  if (!isFixedBuffer(view.buffer) || view.length === 0) return unsupported;
+  if (prototype !== bufferPrototype) return typedArrays.has(prototype) ? view.slice() : unsupported;
+  const bytes = new Uint8Array(view);
+  restoreBuffers([bytes]);
+  return bytes;
+}
+
 /**
  * Returns a copy of an object, or `unsupported`.
  * @param {any} value
@@ -19,16 +28,10 @@ const isImmutable = (value) => value === null || (typeof value !== "object" && t
 function copyTree(value, seen) {
   if (typeof value !== "object" || seen.length >= maxObjects) return unsupported;
   const prototype = Object.getPrototypeOf(value);
-  const isTyped = typedArrays.has(prototype) || prototype === bufferPrototype, identity = isTyped ? value.buffer : value;
+  const isTyped = prototype !== Object.prototype && ArrayBuffer.isView(value), identity = isTyped ? value.buffer : value;
   if (seen.includes(identity)) return unsupported;
   seen.push(identity);
-  if (isTyped) {
-    if (!isFixedBuffer(identity) || value.length === 0) return unsupported;
-    if (prototype !== bufferPrototype) return value.slice();
-    const bytes = new Uint8Array(value);
-    restoreBuffers([bytes]);
-    return bytes;
-  }
+  if (isTyped) return copyView(value, prototype);
   const isShortArray = prototype === Array.prototype && value.length <= maxArrayLength;
   if (!isShortArray && prototype !== Object.prototype) return unsupported;
   /** @type {any} */
@@ -66,7 +69,11 @@ export function copyWithTransfer(value, transfer, prepared = prepareViews(value,
 export function copyOf(value) {
   if (isImmutable(value)) return value;
   const copy = copyTree(value, []);
-  if (copy !== unsupported) return copy;
+  return copy === unsupported ? copyGraph(value) : copy;
+}
+
+/** @template T @param {T} value @returns {T} */
+function copyGraph(value) {
   const prepared = prepareViews(value, []);
   return prepared === null ? structuredClone(value) : copyWithTransfer(value, [], prepared).value;
 }
