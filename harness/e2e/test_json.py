@@ -54,7 +54,6 @@ def test_what_moves_and_explains(stored, tmp_path):
     assert holds("report", swarmperf("report", "--db", other, "-o", str(tmp_path / "r.html"), "--json").stdout)["report"]
     assert holds("doctor", swarmperf("doctor", "--json").stdout)["results"]
     assert holds("explain", swarmperf("explain", "W110", "--json").stdout)["results"]
-    assert holds("validate", swarmperf("validate", "--statistics", "--sessions", "1", "--json", "-q").stdout)["checks"]
 
 
 def test_a_verb_whose_key_is_not_there_is_noticed():

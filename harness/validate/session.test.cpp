@@ -113,8 +113,29 @@ TEST(Checks, WilsonIsThePublishedInterval) {
   EXPECT_EQ(wilson({0, 0}).hi, 1);
 }
 
+// The study has one row of each sort that the checks read. A real one takes many seconds; test_validate.py runs that.
+Study made_up_study() {
+  Study study;
+  for (const double change : {-0.10, 0.0, 0.05, 0.06, 0.10}) {
+    for (const double spread : {0.01, 0.03}) {
+      PowerCell& cell = study.power.emplace_back();
+      cell.kind = "quiet";
+      cell.change = change;
+      cell.spread = spread;
+      cell.covered = cell.covered_by_four = {1, 1};
+    }
+  }
+  for (const bool is_hard : {false, true}) {
+    SessionRow& row = study.sessions.emplace_back();
+    row.hard = is_hard;
+    row.with_slower = {0, 1};
+  }
+  study.coverage.push_back({"quiet", true, {{1, 1}}});
+  return study;
+}
+
 TEST(Checks, AMissIsNotCalledMet) {
-  Study study = run_study({1, 1}, [](const std::string&) {});
+  Study study = made_up_study();
   const auto result = [&](std::string_view what) {
     for (const Check& c : checks_of(study)) {
       if (c.what.find(what) != std::string::npos) return c.result.text();

@@ -1,18 +1,30 @@
 """The verb: repeatable by its seed, JSON that holds what the tables show, refusals before any work."""
 
 import json
-import pathlib
 import signal
 import subprocess
 
-TOOL = pathlib.Path(__file__).resolve().parents[2] / "build/release/swarmperf"
+import pytest
+from conftest import TOOL
+from json_page import holds
 
 
 def validate(*arguments):
     return subprocess.run([TOOL, "validate", *map(str, arguments)], capture_output=True, text=True, timeout=600)
 
 
-def test_a_seed_makes_the_study_and_another_seed_another_one():
+@pytest.fixture(scope="module")
+def study(tmp_path_factory):
+    """Returns the result and the page of the smallest study, with the default seed. The tests share it, because it takes many seconds."""
+    page = tmp_path_factory.mktemp("study") / "validation.md"
+    return validate("--statistics", "--sessions", 1, "--json", "--markdown", page), page
+
+
+def test_the_keys_of_a_study_are_documented(study):
+    assert holds("validate", study[0].stdout)["checks"]
+
+
+def test_a_seed_makes_the_study_and_another_seed_another_one(study):
     def power(seed):
         result = validate("--statistics", "--sessions", 1, "--seed", seed, "--json", "--quiet")
         assert result.stderr == "" and result.returncode in (0, 1)
@@ -20,14 +32,13 @@ def test_a_seed_makes_the_study_and_another_seed_another_one():
         assert out["seed"] == seed
         return out["power"]
 
-    first = power(7)
-    assert first == power(7)
+    first = json.loads(study[0].stdout)["power"]
+    assert first == power(1)
     assert first != power(8)
 
 
-def test_exit_and_summary_follow_the_checks(tmp_path):
-    page = tmp_path / "validation.md"
-    result = validate("--statistics", "--sessions", 1, "--json", "--markdown", page)
+def test_exit_and_summary_follow_the_checks(study):
+    result, page = study
     results = [c["result"] for c in json.loads(result.stdout)["checks"]]
     assert result.returncode == (1 if "missed" in results else 0)
     assert f"{results.count('met')} met, {results.count('unsure')} unsure, {results.count('missed')} missed" in result.stderr
