@@ -55,6 +55,7 @@ include_directories(${PROJECT_SOURCE_DIR} ${old_paths})
 # A file's role is the suffix before .cpp; a folder's CMakeLists.txt only calls this.
 include(cmake/roles.cmake)
 include(cmake/unity.cmake)
+include(cmake/compile_time.cmake)
 include(cmake/installed_library.cmake)
 
 if(with_tests AND NOT EMSCRIPTEN)

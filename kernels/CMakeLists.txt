@@ -42,6 +42,7 @@ target_include_directories(swarmperf_kernels PUBLIC $<BUILD_INTERFACE:${generate
 if(NOT EMSCRIPTEN)
   find_package(Threads REQUIRED)
   target_link_libraries(swarmperf_kernels PUBLIC swarmperf_agents_base Threads::Threads)
+  precompile_standard_headers(swarmperf_agents_base swarmperf_kernels)
 endif()
 target_compile_options(swarmperf_kernels PRIVATE -fno-exceptions -fno-rtti)
 

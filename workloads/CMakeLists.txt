@@ -37,7 +37,9 @@ add_library(swarmperf_workloads STATIC ${sources})
 target_link_libraries(swarmperf_workloads PUBLIC swarmperf_kernels Threads::Threads)
 target_compile_options(swarmperf_workloads PRIVATE -fno-exceptions -fno-rtti)
 # These run agents, whose code may throw, or include cpp-httplib, which catches exceptions.
-set_source_files_properties(scalability/cycle.cpp scalability/round.cpp runtime/monitor/alerts/webhook.cpp PROPERTIES COMPILE_OPTIONS "-fexceptions;-frtti")
+set_source_files_properties(scalability/cycle.cpp scalability/round.cpp runtime/monitor/alerts/webhook.cpp PROPERTIES COMPILE_OPTIONS "-fexceptions;-frtti"
+                            SKIP_PRECOMPILE_HEADERS ON)
+lightly_optimised(runtime/monitor/alerts/webhook.cpp daa/prompt_savings/main.cpp)
 
 if(NOT EMSCRIPTEN)
   require_package(nlohmann_json)
@@ -46,6 +48,8 @@ if(NOT EMSCRIPTEN)
   link_system_libraries(swarmperf_workloads lz4 sodium sqlite3 xxhash)
   add_library(swarmperf_agents_together STATIC ${together})
   target_link_libraries(swarmperf_agents_together PUBLIC swarmperf_workloads)
+  precompile_standard_headers(swarmperf_agents_base swarmperf_workloads)
+  precompile_standard_headers(swarmperf_agents_alone swarmperf_agents_together)
   target_link_libraries(swarmperf_agents INTERFACE $<BUILD_INTERFACE:swarmperf_agents_together>)  # packaging/swarmperfConfig.cmake does, too
   add_library(swarmperf_runtime INTERFACE)
   target_link_libraries(swarmperf_runtime INTERFACE swarmperf_agents swarmperf_agents_together swarmperf_workloads swarmperf_kernels)
@@ -63,10 +67,12 @@ if(NOT EMSCRIPTEN)
   list(REMOVE_ITEM workload_benches ${tool_benches})
   add_executable(suite native_main.cpp ${kernel_benches} ${workload_benches})
   target_link_libraries(suite PRIVATE swarmperf_bench ${remote} agents swarmperf_workloads swarmperf_kernels nlohmann_json::nlohmann_json)
+  precompile_standard_headers(swarmperf_agents_alone suite)
   if(TARGET agents_llm)
     # An executable of its own, so that `suite` doesn't load libcurl, and changes to llm/ don't rebuild it.
     add_executable(suite_models ${tool_benches})
     target_link_libraries(suite_models PRIVATE swarmperf_bench_main agents_llm nlohmann_json::nlohmann_json)
+    precompile_standard_headers(swarmperf_agents_alone suite_models)
   endif()
   add_subdirectory(peers)
 

@@ -5,12 +5,14 @@ role_sources(scheduler_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/scheduler)
 add_library(swarmperf_agents_base STATIC ${base_of_agents} ${scheduler_sources})
 target_link_libraries(swarmperf_agents_base PUBLIC Threads::Threads)
 target_compile_options(swarmperf_agents_base PRIVATE -fno-exceptions -fno-rtti)
+precompile_standard_headers(swarmperf_agents_base swarmperf_agents_base)
 installed_library(base swarmperf_agents_base)
 
 if(with_training)  # Campaigns vote and pay, so they're part of swarmperf::runtime.
   add_library(swarmperf_training STATIC ${CMAKE_CURRENT_SOURCE_DIR}/training/federation.cpp ${CMAKE_CURRENT_SOURCE_DIR}/training/images.cpp)
   target_link_libraries(swarmperf_training PUBLIC swarmperf_kernels)
   target_compile_options(swarmperf_training PRIVATE -fno-exceptions -fno-rtti)
+  precompile_standard_headers(swarmperf_agents_base swarmperf_training)
   installed_library(training swarmperf_training)
 endif()
 if(NOT with_agents)
@@ -26,13 +28,15 @@ list(APPEND agent_sources ${monitor}/gauges.cpp ${monitor}/status_file.cpp)
 set(plain_sources ${monitor}/monitor.cpp ${monitor}/alerts/channels.cpp ${monitor}/alerts/rules_file.cpp
     ${CMAKE_CURRENT_SOURCE_DIR}/prompts/cache.cpp ${CMAKE_CURRENT_SOURCE_DIR}/prompts/router.cpp
     ${state}/agent_memory.cpp ${state}/compression.cpp ${state}/sqlite_file.cpp ${state}/step_log.cpp ${state}/store.cpp)
-set_source_files_properties(${plain_sources} PROPERTIES COMPILE_OPTIONS "-fno-exceptions;-fno-rtti")
+set_source_files_properties(${plain_sources} PROPERTIES COMPILE_OPTIONS "-fno-exceptions;-fno-rtti" SKIP_PRECOMPILE_HEADERS ON)
+lightly_optimised(${monitor}/status_file.cpp remote/journal.cpp llm/mcp.cpp llm/mcp_headers.cpp llm/mcp_process.cpp)
 
 add_library(swarmperf_agents_alone STATIC ${agent_sources} ${plain_sources})
 target_link_libraries(swarmperf_agents_alone PUBLIC swarmperf_agents_base PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 link_system_libraries(swarmperf_agents_alone lz4 sqlite3 xxhash)
 require_headers(ASIO_INCLUDE_DIR Asio asio/io_context.hpp)
 target_include_directories(swarmperf_agents_alone SYSTEM PRIVATE ${ASIO_INCLUDE_DIR})
+precompile_standard_headers(swarmperf_agents_alone swarmperf_agents_alone)
 # Where there is more of the runtime, this brings it along.
 add_library(swarmperf_agents INTERFACE)
 target_link_libraries(swarmperf_agents INTERFACE swarmperf_agents_alone)
@@ -51,6 +55,7 @@ function(agents_library name folder library)
   target_link_libraries(${target} PUBLIC swarmperf_agents_alone INTERFACE swarmperf_agents
                         PRIVATE $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
   link_system_libraries(${target} ${library})
+  precompile_standard_headers(swarmperf_agents_alone ${target})
   installed_library(agents ${target})
   if(NOT PROJECT_IS_TOP_LEVEL)
     set_target_properties(${target} PROPERTIES EXCLUDE_FROM_ALL ON)  # built when somebody links it
