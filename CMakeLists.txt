@@ -108,8 +108,8 @@ if(PROJECT_IS_TOP_LEVEL AND with_tool AND with_suites AND NOT EMSCRIPTEN)
       add_dependencies(bench_programs ${program})
     endif()
   endforeach()
-  if(with_tests)  # scripts/test starts the end-to-end tests once these exist.
+  if(with_tests)  # scripts/test starts the end-to-end tests once these exist. The few that need a suite of ours wait for the whole build.
     add_custom_target(e2e_programs)
-    add_dependencies(e2e_programs bench_programs compare_example habits odd_names odd_suite scripted_times stranger)
+    add_dependencies(e2e_programs swarmperf compare_example habits odd_names odd_suite scripted_times stranger)
   endif()
 endif()

@@ -1,9 +1,32 @@
-"""Isolates every Python test from its caller, also if pytest is started by hand, and records what each test costs."""
+"""Isolates every Python test from its caller, also if pytest is started by hand. Selects the tests of a tier, and records what each costs."""
+import json
 import os
+from pathlib import Path
 from unittest import mock
 
 import pytest
 from isolation import isolated_environment
+from tiers import ROOT, Selection, group_of
+
+shared_fixtures_cpu_s = {}  # This maps the name of each fixture that tests share to the processor time of its setup.
+
+
+def pytest_addoption(parser):
+    parser.addoption("--selection", help="the file in which scripts/run_tests.py describes the tests to run")
+
+
+def id_of(item):
+    return item.nodeid.replace(str(ROOT), "")  # A parameter may be a path.
+
+
+def pytest_collection_modifyitems(config, items):
+    for item in items:
+        item.user_properties.append(("id", id_of(item)))
+    if file := config.getoption("selection"):
+        choice = json.loads(Path(file).read_text())
+        selection = Selection(**choice["selection"])
+        items[:] = [item for item in items if group_of(id_of(item)).name == choice["group"]
+                    and selection.includes(id_of(item), bool(item.get_closest_marker("extended")), bool(item.get_closest_marker("weekly")))]
 
 
 @pytest.fixture(scope="session", autouse=True)
@@ -18,12 +41,18 @@ def processor_seconds():
     return sum(os.times()[:4])  # This includes the child processes that have ended.
 
 
-def pytest_runtest_setup(item):
-    item.started_at_cpu_s = processor_seconds()
+@pytest.hookimpl(hookwrapper=True)
+def pytest_fixture_setup(fixturedef):
+    started_s = processor_seconds()
+    yield
+    shared_fixtures_cpu_s[fixturedef.argname] = 0 if fixturedef.scope == "function" else processor_seconds() - started_s
 
 
 @pytest.fixture(autouse=True)
 def record_processor_time(request, record_property):
-    """Adds the test's processor time to the JUnit file, because its wall time mostly shows how busy the machine was."""
+    """Adds the test's processor time to the JUnit file, because its wall time mostly shows how busy the machine was. A shared fixture
+    counts for each test that uses it, so that a slow one puts them all into one tier, and isn't set up in both."""
+    started_s = processor_seconds()  # pytest sets up the shared fixtures before this one.
     yield
-    record_property("cpu_s", round(processor_seconds() - request.node.started_at_cpu_s, 2))
+    shared_s = sum(shared_fixtures_cpu_s.get(name, 0) for name in request.fixturenames)
+    record_property("cpu_s", round(processor_seconds() - started_s + shared_s, 2))

@@ -39,16 +39,22 @@ function(unoptimised)
   endforeach()
 endfunction()
 
-# role_tests(<target> <folder> <libraries...>): one executable of every *.test.cpp below the folder
-function(role_tests target folder)
-  role_sources(sources test ${folder})
+# role_tests(<target> <folders> <libraries...>): one executable of every *.test.cpp below the folders
+function(role_tests target folders)
+  set(sources)
+  foreach(folder ${folders})
+    role_sources(found test ${folder})
+    list(APPEND sources ${found})
+  endforeach()
   if(NOT sources OR NOT with_tests)
     return()
   endif()
-  add_executable(${target} ${sources})
+  add_executable(${target} ${sources} ${PROJECT_SOURCE_DIR}/cmake/print_processor_time.cpp)
+  set_source_files_properties(${PROJECT_SOURCE_DIR}/cmake/print_processor_time.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   target_link_libraries(${target} PRIVATE ${ARGN} GTest::gmock GTest::gtest GTest::gtest_main)
   # These headers are half of what most tests take to compile.
   target_precompile_headers(${target} PRIVATE <gmock/gmock.h> <gtest/gtest.h>)
-  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 300 LABELS ${target})
+  # The limits only end what hangs: on a slow and busy machine, a test can take fifty times its processor time.
+  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 600 PROPERTIES TIMEOUT 1500 LABELS ${target})
   cmake_language(EVAL CODE "cmake_language(DEFER CALL unity ${target})")  # A deferred call would read ${target} too late.
 endfunction()

@@ -331,8 +331,8 @@ set_source_files_properties(impact/reachability.test.cpp binary/trapped_copy.tes
                             formats/adapters/adapters.test.cpp formats/adapters/adapter_requests.test.cpp
                             screens/golden.test.cpp PROPERTIES
   COMPILE_DEFINITIONS "SWARMPERF_BINARIES=\"${CMAKE_BINARY_DIR}\";SWARMPERF_SOURCES=\"${CMAKE_SOURCE_DIR}\"")
-add_dependencies(harness_tests stranger odd_names habits odd_suite swarmperf-control clock_probe
+add_dependencies(harness_tests stranger odd_names habits odd_suite scripted_times swarmperf-control clock_probe
                  waits_first old_versions cannot_wait libjvm)
 if(TARGET swarmperf-clock)
-  add_dependencies(harness_tests swarmperf-clock swarmperf-heap swarmperf-sweep)
+  add_dependencies(harness_tests swarmperf-launch swarmperf-allocations swarmperf-clock swarmperf-heap swarmperf-sweep)
 endif()

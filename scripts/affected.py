@@ -1,20 +1,59 @@
-"""Finds the tests that a change can affect: those that depend on a changed file through an #include, an import or a name, nearest first.
-
-A header depends on the files that implement it, and an end-to-end test on the commands that it calls. An adapter or a format
-registers itself, so no header leads to it: such a file affects the tests next to it, and those that name it or its language. A file
-that configures the build or the tests affects all tests.
-"""
+"""Chooses the tests of `scripts/test --changed`: the cheap ones of each part that changed, and the slow ones of each folder that changed."""
 import re
 import subprocess
-from collections import deque
-from functools import cached_property
 from pathlib import Path
 
-EVERYTHING = re.compile(r"(^|/)(CMakeLists\.txt|CMakePresets\.json|[^/]*\.cmake|package(-lock)?\.json|conftest\.py|pytest\.ini)$"
-                        r"|^scripts/(build|setup|test|packages\.txt|run_tests\.py|affected\.py|isolation\.py)$|^harness/(store/schema|e2e/tools)/")
+from tiers import CPP, GROUPS, Selection, group_of, has_tests_in, matches
+
 TEST = re.compile(r"(^|/)(test_[^/]*\.py|[^/]*\.test\.(cpp|mjs))$")
-NOT_AN_IMPLEMENTATION = re.compile(r"\.(test|bench|peer)\.cpp$")  # these don't implement the header of the same name
-STYLE = "scripts/test_tidy.py"  # reads every file
+ADDED_S_MAX = 45  # This limits the recorded cost of the slow tests that are added.
+QUICK_PARTS = " ".join({group.part for group in GROUPS if group.is_quick})
+# The first pattern that matches a changed path names the parts that it affects. Any other path can affect all of them.
+PARTS = {
+    r"docs/examples/(?!compare)\w+\.cpp|workloads/runtime/README\.md": "network harness",
+    r"workloads/runtime/js/README\.md": "node harness",
+    r".*\.md$|docs/": "harness",  # Its tests check the manual against the program.
+    r"harness/store/schema/|harness/report/": "harness reports",
+    r"harness/|compat/harness/": "harness",
+    r"kernels/.*\.test\.(cpp|h)$": "kernels",
+    r"workloads/runtime/(llm|remote)/": "network",
+    r"(workloads|compat)/.*\.test\.(cpp|h)$": "runtime",
+    r"workloads/runtime/js/.*\.(mjs|ts|json)$": "node",
+    r".*\.(bench|cases|peer)\.|baselines/|bench\.toml|workloads/(peers|wasm)/": "benchmarks",
+    r"kernels/": "kernels runtime node",
+    r"workloads/runtime/agents/": "runtime network",  # WebAssembly doesn't have it.
+    r"compat/swarm/": "runtime",
+    r"workloads/": "runtime node",
+    r"reports/|ci/studies/": "reports",
+    r"ci/|packaging/|action\.yml": "scripts harness",
+    r"scripts/|\.ci/|\.github/|fuzz/": "scripts",
+}
+# A folder of the harness has the end-to-end files whose names have its own name, or one of these words. So do its subfolders.
+END_TO_END_WORDS = {
+    "binary": "unchanged alignment debug_builds",
+    "builds": "build checkouts",
+    "compare": "gate sessions policy accept metrics leaks memory shared_core",
+    "config": "policy refusals",
+    "discovery": "init",
+    "formats": "result_files imported_histories suites",
+    "gate": "policy fail_on accept long_runs",
+    "git": "checkouts branches versions",
+    "impact": "unchanged unread module_code untimed_functions",
+    "layouts": "gate alignment heap_offset",
+    "optimise": "try",
+    "pairing": "gate shared_core sweeps counts",
+    "process": "suites crashes own_scripts shared_core bad_samples",
+    "profile": "cause",
+    "record": "backfill anchors run_for_targets",
+    "report": "serve watch pages",
+    "runs": "machines history",
+    "screens": "every_screen advice pull_request",
+    "stats": "gate one_estimate",
+    "store": "history read_only merged_ids",
+    "targets": "budgets",
+    "trend": "history regression_list one_estimate anchors team",
+    "versions": "own_files edited_benchmarks",
+}
 
 
 def git(root: Path, *arguments: str) -> list[str]:
@@ -29,131 +68,68 @@ def changed_files(root: Path) -> list[str]:
     return sorted({*git(root, "diff", "--name-only", base), *git(root, "ls-files", "--others", "--exclude-standard")})
 
 
-class DependencyGraph:
-    """The direct dependencies of each file in the tree."""
-
-    def __init__(self, texts: dict[str, str]):
-        self.texts = texts
-        self.parts: dict[tuple[str, str], list[str]] = {}  # the files that implement each header, by folder and stem
-        self.modules: dict[str, list[str]] = {}  # Python files, by module name
-        self.commands: dict[str, str] = {}
-        self.wasm_sources = {path for path in texts if path.endswith(".cpp") and path.startswith(("kernels/", "workloads/", "harness/bench/"))
-                             and not re.search(r"(\.test|\.peer|\.native\.bench|native_main|_host)\.cpp$", path)}
-        for path, text in texts.items():
-            file = Path(path)
-            if file.suffix == ".cpp" and not NOT_AN_IMPLEMENTATION.search(path):
-                self.parts.setdefault((str(file.parent), file.name.split(".")[0]), []).append(path)
-                self.commands |= {name: path for name in re.findall(r'^VERB\("(\w+)"', text, re.MULTILINE)}
-            elif file.suffix == ".py":
-                self.modules.setdefault(file.stem, []).append(path)
-
-    def dependencies_of(self, path: str) -> set[str]:
-        text, file = self.texts.get(path, ""), Path(path)
-        found: set[str] = set()
-        if file.suffix in (".h", ".cpp"):
-            found |= set(re.findall(r'^\s*#\s*include\s*"([^"]+)"', text, re.MULTILINE))
-            if file.suffix == ".h":
-                found |= set(self.parts.get((str(file.parent), file.stem), []))
-        elif file.suffix == ".py":
-            for name in re.findall(r"^\s*(?:import|from) (\w+)", text, re.MULTILINE):
-                found |= set(self.modules.get(name, []))
-            if path.startswith("harness/e2e/"):
-                found |= {self.commands[word] for word in re.findall(r'"(\w+)"', text) if word in self.commands}
-        elif file.suffix == ".mjs":
-            for name in re.findall(r"""["'](\.{1,2}/[^"']+\.mjs)["']""", text):
-                found.add(str((Path("/") / file.parent / name).resolve().relative_to("/")))
-            if "build/wasm" in text:
-                found |= self.wasm_sources
-        return found & self.texts.keys()
+def parts_of(path: str) -> list[str]:
+    return next((parts for pattern, parts in PARTS.items() if re.match(pattern, path)), QUICK_PARTS).split()
 
 
-def distances_from(start: str, edges: dict[str, set[str]]) -> dict[str, int]:
-    distance, queue = {start: 0}, deque([start])
-    while queue:
-        path = queue.popleft()
-        for other in edges.get(path, set()) - distance.keys():
-            distance[other] = distance[path] + 1
-            queue.append(other)
-    return distance
+def folder_of(path: str) -> Path:
+    """Returns the folder whose tests are near a file, such as harness/gate, harness/languages/go or workloads/runtime/llm."""
+    depth = 3 if path.startswith(("harness/languages/", "workloads/runtime/")) else 2
+    return Path(*Path(path).parent.parts[:depth])
 
 
-class Selection:
-    """Finds the tests of one file at a time."""
-
-    def __init__(self, texts: dict[str, str]):
-        self.texts = texts
-        self.tests = sorted(path for path in texts if TEST.search(path))
-        self.dependents: dict[str, set[str]] = {}
-        graph = DependencyGraph(texts)
-        for path in texts:
-            for to in graph.dependencies_of(path):
-                self.dependents.setdefault(to, set()).add(path)
-
-    @cached_property
-    def names_in_tests(self) -> dict[str, set[str]]:
-        """Returns the words of each test that may name a tool or a file: those in strings, paths and qualified names."""
-        return {test: {*re.findall(r"""(?:["'/-]|::)(\w+)""", self.texts[test]), *re.findall(r"[a-z]+", Path(test).name)} for test in self.tests}
-
-    def tests_near(self, path: str) -> set[str]:
-        """Returns the tests in the nearest folder that has any, and those in the same top folder that name the file or its language."""
-        file = Path(path)
-        names = {file.parent.name if file.stem == "main" else file.name.split(".")[0], *re.findall(r"^harness/languages/(\w+)/", path)}
-        top = "harness/" if file.parts[0] == "ci" else file.parts[0] + "/"  # The program contains the templates of ci/.
-        found = {test for test in self.tests if file.suffix != ".md" and test.startswith(top) and names & self.names_in_tests[test]}
-        if path not in self.texts:  # An asset or a document only affects its own folder.
-            return found | {test for test in self.tests if Path(test).parent == file.parent}
-        for folder in file.parents:
-            if near := {test for test in self.tests if test.startswith(f"{folder}/".removeprefix("./")) and test != STYLE}:
-                return found | near
-        return found
-
-    def distances_to_tests(self, path: str) -> dict[str, int]:
-        reached = {test: steps for test, steps in distances_from(path, self.dependents).items() if test in self.texts and TEST.search(test)}
-        return reached if reached.keys() - {STYLE} else dict.fromkeys(self.tests_near(path), 1) | reached
+def tests_in(root: Path, file: str) -> tuple[list[str], list[str]]:
+    """Returns patterns for the IDs of a file's tests, and the names of their groups."""
+    if not file.endswith(".cpp"):
+        return [re.escape(file)], [group.name for group in GROUPS if has_tests_in(group, file)]
+    top = ("workloads/runtime" if file.startswith(("workloads/runtime/llm/", "workloads/runtime/remote/"))
+           else file.split("/")[0] if file.startswith(("harness/", "kernels/")) else "workloads")  # ctest's folder
+    text = (root / file).read_text()
+    suites = set(re.findall(r"^(?:TYPED_)?TEST(?:_F|_P)?\((\w+),", text, re.MULTILINE))
+    instances = {f"{prefix}/{suite}" for prefix, suite in re.findall(r"^INSTANTIATE_TEST_SUITE_P\((\w+), (\w+)", text, re.MULTILINE)}
+    names = sorted(suites | instances)
+    return [rf"{top}::(\w+/)?{name}[./]" for name in names], [group_of(f"{top}::{name}.").name for name in names]
 
 
-def affected(texts: dict[str, str], changed: list[str]) -> list[str]:
-    """Returns the affected tests, nearest first. `texts` maps the path of each source file to its contents."""
-    selection = Selection(texts)
-    tests = selection.tests
-    if any(EVERYTHING.search(path) for path in changed):
-        return tests
-    distance: dict[str, int] = {}
-    for path in changed:
-        distance |= {test: min(steps, distance.get(test, steps)) for test, steps in selection.distances_to_tests(path).items()}
-    if changed and STYLE in texts:
-        distance.setdefault(STYLE, 0)
-    # A test that is named after a changed folder runs first: test_gate.py for a change in gate/.
-    named = {f"test_{Path(path).parent.name}.py" for path in changed}
-    return sorted((test for test in tests if test in distance), key=lambda test: (Path(test).name not in named, distance[test], test))
+def end_to_end_files(word: str) -> str:
+    return rf"harness/e2e/test_(\w+_)?{re.escape(word)}s?(_\w+)?\.py"
 
 
-def needed_builds(texts: dict[str, str], tests: list[str]) -> tuple[set[str], bool]:
-    """Returns the native targets that these tests need, and whether they need the WebAssembly modules. The names come from the paths
-    in the tests and their helpers, so some may be no targets."""
-    graph = DependencyGraph(texts)
-    imports = {path: {to for to in graph.dependencies_of(path) if Path(to).suffix == Path(path).suffix}
-               for path in texts if path.endswith((".py", ".mjs"))}
-    targets: set[str] = set()
-    needs_modules = False
-    for test in tests:
-        if test.startswith("scripts/"):  # These tests make up their build folders.
-            targets |= set(re.findall(r'parent / "build/release/(\w+)', texts[test]))
-            continue
-        files = {*distances_from(test, imports), str(Path(test).with_name("conftest.py"))} if test.endswith(".py") else distances_from(test, imports)
-        text = "".join(texts.get(file, "") for file in files)
-        targets |= set(re.findall(r'(?:build/release/|BINARIES (?:/ "|"/))(\w+)', text))
-        if test.endswith(".cpp"):
-            top = Path(test).parts[0]
-            targets.add(f"{top if top in ('harness', 'kernels') else 'workloads'}_tests")
-        if re.search(r'BINARIES / \w', text):
-            targets.add("bench_programs")
-        if 'build/release"' in text:
-            targets.add("all")
-        needs_modules |= not test.endswith(".py") and "build/wasm" in text
-    return targets, needs_modules
+def end_to_end_tests_near(path: str) -> list[str]:
+    """Returns patterns for the end-to-end tests of a file of the harness. Those of a command or a language have its name."""
+    parts = Path(path).parts
+    if parts[0] != "harness" or len(parts) < 3 or parts[1] == "e2e":
+        return []
+    if parts[1] == "languages" and len(parts) > 3:
+        return [rf"harness/e2e/.*(?<![a-z]){parts[2]}(?![a-z_])"]  # It also matches a parameter, as in [go-panic].
+    words = [parts[-1].split(".")[0]] if parts[1] == "cli" else [*parts[1:-1], *END_TO_END_WORDS.get(parts[1], "").split()]
+    return [end_to_end_files(word) for word in words]
 
 
-def test_suites(text: str) -> list[str]:
-    """Returns the names of the GoogleTest suites in a file."""
-    return sorted(set(re.findall(r"^(?:TYPED_)?TEST(?:_F|_P)?\((\w+),", text, re.MULTILINE)))
+def select_changed(root: Path, changed: list[str], test_files: list[str], slow: dict[str, float]) -> tuple[Selection, list[str]]:
+    """Returns the selection, and the slow tests of the changed folders that it leaves out for their cost."""
+    selection = Selection("changed", slow, sorted({"style", *(part for path in changed for part in parts_of(path))}))
+    sources = [path for path in changed if not TEST.search(path) and not path.endswith(".md")]
+    folders = {folder_of(path) for path in sources} - {Path("harness/e2e")}  # Nearly all of its tests use its helpers.
+    # A nearby test isn't worth building the suites, or the C++ tests of another part.
+    affordable = {group.name for group in GROUPS if group.part != "benchmarks" and group.runner != CPP}
+    for file in test_files:
+        if file in changed:
+            patterns, groups = tests_in(root, file)
+            selection.edited += patterns
+            selection.other_groups += groups
+        elif folder_of(file) in folders:
+            patterns, groups = tests_in(root, file)
+            selection.nearby += patterns
+            selection.other_groups += affordable.intersection(groups)
+    selection.nearby += sorted({pattern for path in sources for pattern in end_to_end_tests_near(path)})
+
+    groups_that_run = selection.groups()
+    candidates = [test for test in slow if selection.is_slow(test) and group_of(test) in groups_that_run
+                  and matches(selection.nearby, test) and not matches(selection.edited, test)]
+    left_out: list[str] = []
+    total_s = 0.0
+    for test in sorted(candidates, key=lambda test: (slow[test], test)):
+        total_s += slow[test]
+        (selection.added if total_s <= ADDED_S_MAX else left_out).append(test)
+    return selection, left_out

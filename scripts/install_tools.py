@@ -30,8 +30,8 @@ PIP = [[sys.executable, "-m", "venv", "venv"], ["venv/bin/python", "-m", "pip", 
 MAVEN = ["mvn", "--quiet", "--batch-mode", "org.apache.maven.plugins:maven-dependency-plugin:3.7.0:copy-dependencies", "-DoutputDirectory=lib",
          "-Dmdep.stripVersion=true"]
 TOOLS = [
-    Tool("crates", [["cargo", "vendor", "--quiet"]], is_extended=False),
-    Tool("jmh", [MAVEN], is_extended=False),
+    Tool("crates", [["cargo", "vendor", "--quiet"]]),
+    Tool("jmh", [MAVEN]),
     # scripts/environment.sh adds this tool's bin/ to PATH.
     Tool("clang-format", [*PIP, ["mkdir", "bin"], ["ln", "-s", "../venv/bin/clang-format", "bin/clang-format-14"]], is_extended=False, is_optional=True,
          replaces="clang-format-14"),

@@ -1,88 +1,65 @@
-"""Tests that a change selects the tests that depend on it, and that a change to the build or the fixtures selects all
-tests."""
+"""Tests which tests `scripts/test --changed` chooses for a change of this repository."""
+import re
 import subprocess
-from pathlib import Path
 
+import affected
 import pytest
-from affected import DependencyGraph, Selection, affected, changed_files, distances_from, git, needed_builds, test_suites as suites_in
+from affected import changed_files, select_changed
+from run_tests import find_test_files
+from tiers import GROUPS, ROOT
 
-TREE = {
-    "gate/judge.h": "#pragma once\n",
-    "gate/judge.cpp": '#include "gate/judge.h"\n#include "gate/inner.h"\n',
-    "gate/inner.h": "",
-    "gate/judge.test.cpp": '#include "gate/judge.h"\nTEST(Judge, A) {}\nTEST_F(Others, B) {}\n',
-    "trend/trend.test.cpp": '#include "trend/trend.h"\n',
-    "trend/trend.h": "",
-    "harness/cli/gate.cpp": '#include "gate/judge.h"\nVERB("gate", "x")\n',
-    "harness/cli/log.cpp": 'VERB("log", "x")\n',
-    "harness/e2e/conftest.py": "",
-    "harness/e2e/test_gate.py": 'import scripted\nproject.call("gate")\n',
-    "harness/e2e/test_log.py": 'project.call("log")\n',
-    "harness/e2e/scripted.py": "",
-    "web/a.mjs": "",
-    "web/a.test.mjs": 'import {a} from "./a.mjs";\n',
-    "web/b.test.mjs": "",
-    "scripts/test_tidy.py": "",
-}
-STYLE = ["scripts/test_tidy.py"]
+FILES = find_test_files()
+E2E = "harness/e2e/test_"
 
 
-def test_tests_that_depend_on_a_changed_file_run_nearest_first():
-    assert affected(TREE, ["gate/inner.h"]) == ["harness/e2e/test_gate.py", *STYLE, "gate/judge.test.cpp"]
-    assert affected(TREE, ["trend/trend.h"]) == [*STYLE, "trend/trend.test.cpp"]
-    assert affected(TREE, ["web/a.mjs"]) == [*STYLE, "web/a.test.mjs"]
-    assert affected(TREE, ["harness/e2e/scripted.py"]) == [*STYLE, "harness/e2e/test_gate.py"]
-    assert affected(TREE, ["gate/judge.test.cpp"]) == ["gate/judge.test.cpp", *STYLE]
+def select(*changed: str, slow: dict[str, float] | None = None):
+    return select_changed(ROOT, list(changed), FILES, slow or {})[0]
 
 
-def test_an_asset_affects_the_tests_in_its_folder():
-    assert affected(TREE, ["web/style.css"]) == [*STYLE, "web/a.test.mjs", "web/b.test.mjs"]
+@pytest.mark.parametrize("path, targets", [
+    ("harness/gate/rule.cpp", "e2e_programs harness_tests"),
+    ("harness/process/process.cpp", "e2e_programs harness_tests"),
+    ("kernels/linear/dot.test.cpp", "kernels_tests"),
+    ("workloads/runtime/js/loader.mjs", "installed_package bank_driver"),
+    ("workloads/runtime/llm/mcp.cpp", "network_tests runtime_programs"),
+    ("workloads/scalability/test_soak.py", "workloads_tests installed_package bank_driver release wasm"),
+    ("reports/figures.py", "e2e_programs"),
+    ("CMakeLists.txt", "e2e_programs harness_tests kernels_tests workloads_tests installed_package bank_driver")])
+def test_a_change_builds_only_its_parts(path, targets):
+    groups = select(path).groups()
+    assert {build[-1] for group in groups for build in group.builds} == set(targets.split()) and groups[0].name == "style"
 
 
-def test_an_empty_change_runs_nothing_and_a_build_change_runs_everything():
-    assert affected(TREE, []) == []
-    everything = {path for path in TREE if "test" in path.rsplit("/", 1)[-1]} - {"harness/e2e/conftest.py"}
-    for path in "CMakeLists.txt", "harness/e2e/conftest.py", "scripts/build":
-        assert set(affected(TREE, [path])) == everything
+def test_a_change_runs_the_cheap_tests_of_its_part_and_the_slow_ones_of_its_folder():
+    near = [f"{E2E}history.py::test_a", f"{E2E}regression_list.py::test_a", "harness::Changes.A"]
+    far = [f"{E2E}init.py::test_a", "harness::Checks.A"]
+    selection = select("harness/trend/steps.cpp", slow=dict.fromkeys(near + far, 5))
+    assert list(filter(selection.includes, near + far)) == near
+    assert selection.includes(f"{E2E}init.py::test_new") and not selection.includes("kernels::Dot.New")
+    assert selection.includes(f"{E2E}history.py::test_new", is_extended=True) and not selection.includes(f"{E2E}init.py::test_new", is_extended=True)
+    assert not selection.includes(near[0], is_weekly=True)
 
 
-@pytest.fixture(scope="module")
-def sources() -> dict[str, str]:
-    root = Path(__file__).resolve().parent.parent
-    paths = [path for path in git(root, "ls-files") if path.endswith((".cpp", ".h", ".py", ".mjs")) and (root / path).is_file()]
-    if not paths:
-        pytest.skip("the sources aren't in git")
-    return {path: (root / path).read_text(errors="replace") for path in paths}
+def test_a_language_and_a_command_get_the_slow_tests_that_name_them():
+    go, backfill = [f"{E2E}crashes.py::test_a[go-panic]", f"{E2E}go.py::test_a"], [f"{E2E}backfill.py::test_a"]
+    slow = dict.fromkeys([*go, *backfill, f"{E2E}crashes.py::test_a[google_benchmark-signal]", f"{E2E}try.py::test_ideas_go_on"], 5)
+    assert select("harness/languages/go/adapters/go.cpp", slow=slow).added == go
+    assert select("harness/cli/backfill.cpp", slow=slow).added == backfill
 
 
-def test_every_source_has_a_test_of_its_behaviour(sources: dict[str, str]) -> None:
-    selection, graph = Selection(sources), DependencyGraph(sources)
-    # One search from all tests at once is much quicker than one from each source.
-    reached = distances_from("", {path: graph.dependencies_of(path) for path in sources} | {"": {*selection.tests} - {*STYLE}})
-    assert [path for path in sources.keys() - reached.keys() - {*STYLE} if not selection.distances_to_tests(path).keys() - STYLE] == []
+def test_the_dearest_tests_of_a_folder_are_left_out_unless_their_file_changed():
+    slow = {f"{E2E}gate.py::test_dear": affected.ADDED_S_MAX, f"{E2E}gate.py::test_cheap": 2}
+    selection, left_out = select_changed(ROOT, ["harness/gate/rule.cpp"], FILES, slow)
+    assert (left_out, selection.added) == ([f"{E2E}gate.py::test_dear"], [f"{E2E}gate.py::test_cheap"])
+    assert all(map(select(f"{E2E}gate.py", slow=slow).includes, slow))
+    assert select("harness/validate/session.test.cpp", slow={"harness::Checks.A": 900}).includes("harness::Checks.A")
 
 
-@pytest.mark.parametrize("source, test", [
-    ("harness/languages/go/adapters/go.cpp", "harness/formats/adapters/adapters.test.cpp"),
-    ("harness/languages/go/adapters/go.cpp", "harness/e2e/test_trials.py"),
-    ("harness/store/prune.cpp", "harness/store/prune.test.cpp"),
-    ("ci/pull_request.yml", "harness/e2e/test_pull_request.py")])
-def test_a_file_without_a_header_reaches_its_tests(sources: dict[str, str], source: str, test: str) -> None:
-    assert test in affected(sources, [source])
-
-
-@pytest.mark.parametrize("test, targets, needs_modules", [
-    ("scripts/test_tidy.py", set(), False),
-    ("harness/gate/rule.test.cpp", {"harness_tests"}, False),
-    ("harness/e2e/test_gate.py", {"swarmperf", "scripted_times", "stranger"}, False),
-    ("workloads/scalability/test_soak.py", {"suite"}, False),
-    ("workloads/runtime/js/loader.test.mjs", set(), True)])
-def test_only_what_a_test_needs_is_built(sources: dict[str, str], test: str, targets: set[str], needs_modules: bool) -> None:
-    assert needed_builds(sources, [test]) == (targets, needs_modules)
-
-
-def test_suites_of_a_file():
-    assert suites_in(TREE["gate/judge.test.cpp"]) == ["Judge", "Others"]
+def test_the_tables_name_existing_parts_folders_and_tests():
+    assert {part for parts in affected.PARTS.values() for part in parts.split()} <= {group.part for group in GROUPS}
+    for folder, words in affected.END_TO_END_WORDS.items():
+        assert (ROOT / "harness" / folder).is_dir()
+        assert [word for word in words.split() if not any(re.match(affected.end_to_end_files(word), file) for file in FILES)] == []
 
 
 def test_changed_files_include_branch_commits_and_uncommitted_changes(tmp_path):

@@ -6,8 +6,10 @@ import subprocess
 import lint
 import pytest
 
+pytestmark = pytest.mark.extended
 
-@pytest.mark.parametrize("is_clang_tidy", [pytest.param(False, id="scripts"), pytest.param(True, id="clang-tidy", marks=pytest.mark.extended)])
+
+@pytest.mark.parametrize("is_clang_tidy", [False, True], ids=["scripts", "clang-tidy"])
 def test_new_files_pass(is_clang_tidy):
     for tool in "flake8", "mypy", "shellcheck":
         assert shutil.which(tool), f"{tool} is not installed: scripts/setup"

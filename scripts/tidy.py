@@ -80,7 +80,7 @@ DOORS = {
     r"benchmark/benchmark\.h": r"harness/bench/native_host\.cpp|docs/examples/words/words_bench\.cpp|harness/e2e/forms/.*",
     r"sqlite3\.h|SQLiteCpp/": r"harness/store/.*|(workloads/runtime/state/sqlite_file|fuzz/turns)\.cpp",
     r"libpq-fe\.h": r"harness/store/shared/server\.cpp",
-    r"gtest/|gmock/": r".*\.test\.cpp|.*/testing\.h",
+    r"gtest/|gmock/": r".*\.test\.cpp|.*/testing\.h|cmake/print_processor_time\.cpp",
     r"CLI/": r"harness/cli/(app\.cpp|command_tree\.h)",
     r"toml\+\+/|toml\.h": r"harness/config/toml_reader\.h|packaging/static/tomlplusplus\.cpp",
     r"zlib\.h": r"harness/support/inflate\.cpp|docs/examples/train_digits\.cpp",
@@ -113,7 +113,7 @@ BANNED = re.compile(r"\b(fixme|xxx|stub(bed|s)?|placeholder|dummy|for now|not (y
                     r"|/root/|/home/\w|://(registry|deb)\.|(?<![\w.])/work/", re.IGNORECASE)
 UNNAMED_TODO = re.compile(r"\bTODO\b(?!\(\w+\))")
 # Not ours to style.
-FOREIGN_TEXT = re.compile(r"(^|/)(package-lock\.json|LICENSE)$|(^|/)(fixtures?|seeds|stranger)/")
+FOREIGN_TEXT = re.compile(r"(^|/)(package-lock\.json|LICENSE|slow_tests\.txt)$|(^|/)(fixtures?|seeds|stranger)/")
 
 
 class Tree:

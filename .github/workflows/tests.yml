@@ -1,4 +1,4 @@
-# The tests, by the script that people run too. scripts/weekly has the newest tools, from conda-forge.
+# Both tiers of tests, by the scripts that people run too. scripts/weekly has the newest tools, from conda-forge.
 name: tests
 on:
   # A push to another branch is tested through its pull request. With both events, it would be tested twice.
@@ -43,7 +43,7 @@ jobs:
           path: ~/.cache/ccache
           key: compiled-${{ github.run_id }}
           restore-keys: compiled-
-      - name: test
+      - name: test, quick tier and extended tier
         run: git config --global --add safe.directory "$PWD" && ./.ci/run
       # Pull requests and the merge queue read the default branch's cache. So does performance.yml, whose builds need the same objects.
       - uses: actions/cache/save@v5
@@ -78,7 +78,7 @@ jobs:
           restore-keys: ${{ matrix.system }}-compiled-
       - name: try
         run: git config --global --add safe.directory "$PWD" && ./scripts/try
-      - name: test
+      - name: test, quick tier
         run: ./scripts/test
       - name: bench
         run: ./scripts/bench --filter 'core/dot/*'

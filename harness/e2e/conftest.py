@@ -7,7 +7,6 @@ import pathlib
 import shutil
 import signal
 import subprocess
-import time
 import tomllib
 
 import pytest
@@ -19,6 +18,8 @@ TOOL = ROOT / "build/release/swarmperf"
 RELEASED = "--releases", "https://example.invalid/{version}", "--sha256", "0" * 64
 # Only the outer run needs this plugin, and loading it takes a third of the time of each pytest that a session starts.
 WITHOUT_XDIST = "-p no:xdist -p no:xdist.looponfail"
+# This limit only ends a command that hangs. On a slow machine, a command can wait for many minutes until others release the machine's lock.
+HANG_S = 1500
 # A busy machine adds these findings to any session with real times.
 BUSY_MACHINE = {"N020", "W120", "W121", "W127", "W173"}
 
@@ -121,7 +122,7 @@ class Project:
         return subprocess.Popen([self.tool, *arguments], cwd=folder or self.folder, env=self.environment | lock, text=True,
                                 stdin=subprocess.DEVNULL, stdout=stdout, stderr=subprocess.PIPE, **more)
 
-    def call(self, *arguments, folder=None, timeout=300):
+    def call(self, *arguments, folder=None, timeout=HANG_S):
         process = self.start(*arguments, folder=folder)
         try:
             out, err = process.communicate(timeout=timeout)
@@ -155,11 +156,6 @@ def mark_if_measuring(request, record_property):
     if judged_real_times or request.node.get_closest_marker("measures"):
         record_property("measures", True)
     judged_real_times.clear()
-
-
-def pytest_runtest_setup(item):
-    if time.time() > float(os.environ.get("TESTS_BEGIN_UNTIL", "inf")):
-        pytest.skip("no time was left; scripts/test runs all")
 
 
 @pytest.fixture(scope="session", autouse=True)

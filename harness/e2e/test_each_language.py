@@ -1,4 +1,4 @@
-"""Runs one real gate in each language: the real tool measures a commit that does four times the work. The extended tier has all other tools."""
+"""Runs one real gate in each language: the real tool measures a commit that does four times the work."""
 import shutil
 import sys
 
@@ -52,8 +52,9 @@ def rust():
         "benches/speed.rs": "#[divan::bench]\nfn mix() -> u32 { work::work() }\nfn main() { divan::main() }\n"}
 
 
-@pytest.mark.parametrize("language", [cpp, pytest.param(go, marks=needs("go")), pytest.param(java, marks=needs("javac", "mvn")), javascript, python,
-                                      pytest.param(rust, marks=needs("cargo"))])
+@pytest.mark.parametrize("language", [cpp, pytest.param(go, marks=needs("go")), javascript, python,
+                                      pytest.param(java, marks=[pytest.mark.extended, needs("javac", "mvn")]),
+                                      pytest.param(rust, marks=[pytest.mark.extended, needs("cargo")])])
 def test_four_times_the_work_fails_the_gate(theirs, tmp_path, language):
     kind, start, build, files = language()
     program = shutil.copytree(theirs.tool.parent, tmp_path / "program", symlinks=True)
@@ -63,6 +64,6 @@ def test_four_times_the_work_fails_the_gate(theirs, tmp_path, language):
     files["bench.toml"] = f'schema = 1\n[build]\ncommands = {build}\n[[suite]]\nname = "speed"\nkind = "{kind}"\n{start}\nlong_run = "0.1s"\n'
     for steps in 5000, 20000:
         add(theirs, {name: text.replace("STEPS", str(steps)) for name, text in files.items()})
-    gate = theirs.call("gate", "--base", "HEAD~1", "--no-cause", "--layout", "as-built", "--tolerance", "50%", "--json", timeout=900)
+    gate = theirs.call("gate", "--base", "HEAD~1", "--no-cause", "--layout", "as-built", "--tolerance", "50%", "--json")
     assert gate.code == 1 and list(gate.verdicts().values()) == ["slower"], gate.out + gate.err
     assert 2 < gate.json["results"][0]["ratio"] < 8

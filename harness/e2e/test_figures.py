@@ -24,7 +24,7 @@ void work() { for (volatile int i = 0; i < (changed ? 4000 : 40000); i = i + 1) 
 
 
 def rows_of(project, metrics):
-    gate = project.call("gate", "--base", "HEAD~1", "--metrics", metrics, "--all", "--json", timeout=900)
+    gate = project.call("gate", "--base", "HEAD~1", "--metrics", metrics, "--all", "--json")
     assert gate.json.get("results"), gate.out + gate.err
     return {(row["benchmark"].split("::")[-1].lower().removeprefix("test_").removeprefix("benchmark"), row["metric"]): row
             for row in gate.json["results"]}
@@ -176,6 +176,7 @@ void leak(State& s) {
     assert row["verdict"] == "slower" and 0 < row["lo"] < row["hi"], row
 
 
+@pytest.mark.extended
 @pytest.mark.skipif(not ctypes.util.find_library("jemalloc"), reason="not installed: jemalloc")
 def test_new_of_another_allocator_is_counted(shop):
     code = """char* volatile row;
@@ -191,7 +192,7 @@ def test_the_history_and_bisect_follow_a_peak(shop):
     code = "void rows(State& s) { for (auto _ : s) { void* volatile all = malloc(1000000 << 3 * changed); free(all); work(); } }\n"
     commit_versions(shop, google(code, ["rows"]), '[gate]\nmetrics = ["time", "memory", "peak"]\n', versions=(0, 0, 1, 1))
     step = shop.git("rev-parse", "HEAD~1")
-    assert shop.call("backfill", "HEAD~3..HEAD", timeout=900).code == 0
+    assert shop.call("backfill", "HEAD~3..HEAD").code == 0
     regressions = shop.call("regressions", "--json").json["results"]
     assert [one["metric"] for one in regressions] == ["peak bytes"] and step[:7] in str(regressions), regressions
     found = shop.call("bisect", "rows", "HEAD~3", "--metric", "peak bytes")

@@ -170,7 +170,7 @@ def extended(language, *programs):
     pytest.param(criterion, marks=[pytest.mark.weekly, needs("cargo")]), pytest.param(catch2, marks=pytest.mark.weekly)])
 def test_only_memory_that_keeps_growing_is_a_leak(shop, language):
     place = commit_versions(shop, language, "[gate]\nfail_on = []\n")  # A gate that blocks would stop at the first leak.
-    gate = shop.call("gate", "--base", "HEAD~1", "--metrics", "memory", "--all", "--json", timeout=900)
+    gate = shop.call("gate", "--base", "HEAD~1", "--metrics", "memory", "--all", "--json")
     assert len(gate.json.get("results", [])) > 1 and "W150" not in gate.steady_findings(), gate.out + gate.err
     for row in gate.json["results"]:
         leaks = row["benchmark"].lower().endswith(("leak", "local"))

@@ -125,7 +125,7 @@ BENCHMARKS = {google: "peak setup file socket thread", python: "peak file thread
 @pytest.mark.measures
 def test_each_kind_is_found_and_named(shop, language):
     place = commit_versions(shop, language, "[gate]\nfail_on = []\n")
-    gate = shop.call("gate", "--base", "HEAD~1", "--metrics", "memory,peak", "--all", "--json", timeout=900)
+    gate = shop.call("gate", "--base", "HEAD~1", "--metrics", "memory,peak", "--all", "--json")
     rows = gate.json.get("results")
     assert rows, gate.out + gate.err
     for name in BENCHMARKS[language].split():

@@ -111,11 +111,11 @@ def test_strict_makes_no_verdict_of_one_unsure(project, where):
     base = commit(project, base_times, more)
     commit(project, head_times, more)
     strict = ["--strict"] if where == "command line" else []
-    result = project.call("gate", "--base", base, *strict, "--json", timeout=180)
+    result = project.call("gate", "--base", base, *strict, "--json")
     assert result.verdicts()["edge"] == "unsure", result.json
     assert result.code == 3
     if where == "command line":
-        assert project.call("gate", "--base", base, "--json", timeout=180).code == 0
+        assert project.call("gate", "--base", base, "--json").code == 0
 
 
 @pytest.mark.parametrize("side", ["base", "head"])

@@ -45,7 +45,7 @@ def site(theirs):
 
 
 def compare(site, habit, *more, load=LOAD):
-    result = site.call("ab", "--kind", "server", SERVER, f"{SERVER} {habit}", "--load", load, *more, timeout=1200)
+    result = site.call("ab", "--kind", "server", SERVER, f"{SERVER} {habit}", "--load", load, *more)
     return result.code, " ".join((result.out + result.err).split())
 
 
@@ -71,7 +71,7 @@ def test_the_documented_example_measures_work_and_waiting(example):
 @pytest.mark.weekly
 def test_the_documented_example_finds_a_slowdown(example):
     example.write(habits="works sleeps")
-    result = example.call("gate", "--base", "HEAD", "--json", timeout=1200)
+    result = example.call("gate", "--base", "HEAD", "--json")
     assert (result.code, result.verdicts()) == (1, {"api/cpu": "slower", "api/wall": "slower"}), result.err
     assert "peak memory" in result.out
 

@@ -5,12 +5,12 @@ import signal
 import subprocess
 
 import pytest
-from conftest import TOOL
+from conftest import HANG_S, TOOL
 from json_page import holds
 
 
 def validate(*arguments):
-    return subprocess.run([TOOL, "validate", *map(str, arguments)], capture_output=True, text=True, timeout=600)
+    return subprocess.run([TOOL, "validate", *map(str, arguments)], capture_output=True, text=True, timeout=HANG_S)
 
 
 @pytest.fixture(scope="module")

@@ -63,3 +63,31 @@ function(agents_library name folder library)
 endfunction()
 agents_library(agents_remote remote nats)
 agents_library(agents_llm llm curl)
+
+if(NOT with_tests)
+  return()
+endif()
+# runtime_tests(<target> <folders> <libraries...>)
+function(runtime_tests target folders)
+  role_tests(${target} "${folders}" ${ARGN} agents)
+  unoptimised(${target})
+  target_precompile_headers(${target} PRIVATE <nlohmann/json.hpp> <filesystem> <fstream> <future> <random>)
+  # In a batch, g++ takes a test for a header, and warns about coroutines that use its private types.
+  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+  # Users' unoptimised builds have no tail calls, so coroutines must work without them.
+  target_compile_options(${target} PRIVATE -fno-optimize-sibling-calls)
+  target_compile_definitions(${target} PRIVATE "SWARMPERF_SOURCES=\"${PROJECT_SOURCE_DIR}\"")  # for recorded conversations
+endfunction()
+
+# The tests of llm/ and remote/ are a program of their own, because the quick tier doesn't wait for these libraries.
+set(network_folders)
+set(network_libraries)
+foreach(name llm remote)
+  if(TARGET agents_${name})
+    list(APPEND network_folders ${CMAKE_CURRENT_SOURCE_DIR}/${name})
+    list(APPEND network_libraries agents_${name})
+  endif()
+endforeach()
+if(network_folders)
+  runtime_tests(network_tests "${network_folders}" ${network_libraries} nlohmann_json::nlohmann_json)
+endif()
