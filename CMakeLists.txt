@@ -50,6 +50,7 @@ endif()
 # Source locations in the suite's declaration, and equal binaries from different folders.
 add_compile_options(-ffile-prefix-map=${PROJECT_SOURCE_DIR}/=)
 include(cmake/old_paths.cmake)
+include(cmake/old_names.cmake)
 include_directories(${PROJECT_SOURCE_DIR} ${old_paths})
 
 # A file's role is the suffix before .cpp; a folder's CMakeLists.txt only calls this.

@@ -95,8 +95,12 @@ def test_layers(tmp_path, path, header, allowed):
 
 @pytest.mark.parametrize("path, rest, allowed", [("harness/gate/a.h", "", True), ("harness/gate/a.h", "int f();\n", False), ("harness/gate/b.h", "", False)])
 def test_only_the_last_line_of_a_header_includes_its_earlier_names(tmp_path, path, rest, allowed):
-    files = {**ANY, "compat/names/a.h": include("harness/gate/a.h"), path: include("compat/names/a.h") + rest}
+    files = {**ANY, "compat/names.txt": "harness/gate/a.h gate\n  Old = New\n", path: include("compat/names/a.h") + rest}
     assert bool(tidy.layers(tree(tmp_path, files))) != allowed
+
+
+def test_earlier_names_that_no_header_includes_are_reported(tmp_path):
+    assert "harness/gate/a.h must end with" in tidy.layers(tree(tmp_path, {**ANY, "compat/names.txt": "harness/gate/a.h gate\n  Old = New\n"}))[0]
 
 
 def test_installed(tmp_path):

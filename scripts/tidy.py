@@ -173,11 +173,14 @@ def layers(tree: Tree) -> list[str]:
     """Includes go only where the table allows."""
     problems = []
     moved = {row[0]: row[1:] for row in map(str.split, tree.text.get("compat/headers.txt", "").splitlines()) if row}
+    renamed = re.findall(r"^\w\S*", tree.text.get("compat/names.txt", ""), re.MULTILINE)
+    problems += [f"compat/names.txt: {path} must end with #include \"compat/names/{Path(path).name}\"" for path in renamed
+                 if not tree.text.get(path, "").endswith(f'#include "compat/names/{Path(path).name}"\n')]
     for path, number, header in tree.includes():
         if header in moved and header not in tree.text:
             problems.append(f"{path}:{number}: {header} is an old path; include {' or '.join(moved[header])}")
         if within(header, "compat/names"):
-            if f'#include "{path}"' not in tree.text.get(header, "") or number != len(tree.text[path].splitlines()):
+            if path not in renamed or Path(header).name != Path(path).name or number != len(tree.text[path].splitlines()):
                 problems.append(f"{path}:{number}: only the header whose earlier names are in {header} includes it, in its last line")
         elif within(header, "compat") and not within(path, "compat"):
             problems.append(f"{path}:{number}: {header} is there for older programs; include what took its place")
@@ -238,6 +241,7 @@ def installed(tree: Tree) -> list[str]:
     listed = {line for line in tree.text.get(INSTALLED, "").splitlines() if line and not line.startswith("#")}
     wanted = {(path, header) for path, _, header in tree.includes() if path in listed and header in tree.text}
     wanted |= {("compat/headers.txt", header) for row in rows for header in row[1:] if header in tree.text}
+    wanted |= {("compat/names.txt", header) for header in re.findall(r"(?<!\S)[\w/]+\.h\b", tree.text.get("compat/names.txt", "")) if header in tree.text}
     return ([f"{INSTALLED}: {header} isn't there; if it moved, add its old path to compat/headers.txt" for header in sorted(listed - set(tree.text))]
             + [f"{path}: {header} isn't installed; add it to {INSTALLED}" for path, header in sorted(wanted) if header not in listed])
 

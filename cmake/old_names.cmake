@@ -1,0 +1,20 @@
+# Writes the headers compat/names/*.h from the table compat/names.txt, next to those of old_paths.cmake.
+set(old_name_table ${PROJECT_SOURCE_DIR}/compat/names.txt)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${old_name_table})
+block()
+  file(READ ${old_name_table} table)
+  string(REGEX REPLACE "\n  ([A-Za-z0-9_]+ = [^\n]+)" "\n  using \\1;" table "${table}")
+  string(REPLACE ";" "<semicolon>" table "${table}")  # A list can't hold them.
+  string(REGEX MATCHALL "\n[a-z][^\n]+(\n  [^\n]+)+" sections "${table}")
+  foreach(section IN LISTS sections)
+    string(REGEX MATCH "^\n([^ ]+) ([^ \n]+)([^\n]*)(.*)" section "${section}")
+    set(header ${CMAKE_MATCH_1})
+    set(namespace ${CMAKE_MATCH_2})
+    set(other_headers "${CMAKE_MATCH_3}")
+    string(REPLACE "<semicolon>" ";" declarations "${CMAKE_MATCH_4}")
+    string(REGEX REPLACE " ?([^ ]+)" "#include \"\\1\"\n" includes "${header}${other_headers}")
+    cmake_path(GET header FILENAME name)
+    file(CONFIGURE OUTPUT ${old_paths}/compat/names/${name} @ONLY
+         CONTENT "// These are earlier names for the declarations of the first header below.\n#pragma once\n@includes@namespace @namespace@ {@declarations@\n}\n")
+  endforeach()
+endblock()
