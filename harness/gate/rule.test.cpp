@@ -68,6 +68,18 @@ TEST(Rule, NeedsFewerPairsTheLargerAChangeIs) {
   }
 }
 
+TEST(Rule, AsksForQuieterPairsOnlyIfAQuarterOfThemAreFarFromTheRest) {
+  const auto needs_quieter_pairs = [](const std::vector<double>& differences) {
+    const Judged judged = judged_by(differences);
+    const Step step = next_step({.judged = judged, .pairs = differences.size()});
+    EXPECT_EQ(step.phase, Phase::testing);
+    return step.needs_quieter_pairs;
+  };
+  EXPECT_FALSE(needs_quieter_pairs({0.02, 0.06, 0.03, 0.07, 0.01, 0.05, 0.04, 0.055}));
+  EXPECT_FALSE(needs_quieter_pairs({0.02, 0.06, 0.03, 0.07, 0.01, 0.05, 0.04, -0.1}));
+  EXPECT_TRUE(needs_quieter_pairs({0.02, 0.06, 0.03, 0.07, 0.01, 0.05, 0.2, -0.1}));
+}
+
 TEST(Rule, GoesThroughItsPhasesInOrder) {
   using enum Phase;
   EXPECT_EQ(follow_rule_at(3).phases, (std::vector{screening, suspecting, confirming_early, done}));
