@@ -11,6 +11,7 @@
 #include "harness/model/notices.h"
 #include "harness/screens/verdict_notes.h"
 #include "harness/screens/versions_screen.h"
+#include "harness/text/allocation_text.h"
 #include "harness/text/cause_finding.h"
 #include "harness/text/headline.h"
 #include "harness/text/log_detection.h"
@@ -61,6 +62,16 @@ TEST(VerdictScreen, GroupsRowsWithTheSameReason) {
   }
   EXPECT_THAT(text_with(VerdictKind::skipped, "CPU does not support AVX-512", 3), HasSubstr("BM_Wide/02"));
   EXPECT_THAT(text_with(VerdictKind::missing, "only in base", 53), HasSubstr("BM_Wide/52"));
+}
+
+TEST(VerdictScreen, AnIncomparableRowKeepsItsReasonBesideItsAllocations) {
+  ComparisonResult compared = passed_gate();
+  Verdict& v = compared.verdicts.emplace_back();
+  v.series.benchmark = "BM_Find";
+  v.verdict = VerdictKind::incomparable;
+  v.note = "nobody awaits it";
+  compared.findings = {allocation_finding(v.series, {.base_calls = 100, .head_calls = 10})};
+  EXPECT_THAT(as_text(compared), HasSubstr("nobody awaits it; allocations"));
 }
 
 TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {

@@ -46,15 +46,20 @@ std::string padded_word(Shown word, std::size_t columns) {
   return text + std::string(std::max(columns, width(text)) - width(text), ' ') + "  ";
 }
 
-// Replaces each note with the row's remark. A change of allocations comes first, since nothing else shows it.
+// Replaces each note with the row's remark. A change of allocations goes before that, since nothing else shows it,
+// except in a row without a result, whose remark is the reason for that.
 std::vector<Verdict> with_remarks(std::vector<Verdict> verdicts, const std::vector<Finding>& findings) {
   std::vector<Verdict> allocations = verdicts;
   for (Verdict& v : allocations) v.note.clear();
   allocations = with_allocation_notes(std::move(allocations), findings);
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     Verdict& v = verdicts[i];
-    const bool shows_allocations = !allocations[i].note.empty() && v.verdict != VerdictKind::failed;
-    v.note = shows_allocations ? allocations[i].note : row_remark(v, is_edited(v, findings));
+    const std::string &allocation_note = allocations[i].note, remark = row_remark(v, is_edited(v, findings));
+    if (allocation_note.empty() || v.verdict == VerdictKind::failed) {
+      v.note = remark;
+    } else {
+      v.note = v.base_median || remark.empty() ? allocation_note : fmt::format("{}; {}", remark, allocation_note);
+    }
   }
   return verdicts;
 }

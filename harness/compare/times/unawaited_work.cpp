@@ -13,6 +13,7 @@ namespace {
 // A hook reports the seconds of one call's late work if it can wait for that, and otherwise counts the callbacks.
 struct UnawaitedWork {
   double seconds = 0, callbacks = 0;
+  double timer_seconds = 0;  // It's only the waiting for a timer that has lost a race.
 };
 
 class UnawaitedWorkTap final : public Tap {
@@ -27,7 +28,7 @@ class UnawaitedWorkTap final : public Tap {
   UnawaitedWork take() const {
     const auto report = nlohmann::json::parse(whole_file(folder_.path + "/work").value_or(""), nullptr, false);
     if (!report.is_object()) return {};
-    return {report.value("seconds", 0.0), report.value("callbacks", 0.0)};
+    return {report.value("seconds", 0.0), report.value("callbacks", 0.0), report.value("timer_seconds", 0.0)};
   }
 
  private:
@@ -44,6 +45,12 @@ UnawaitedWork unawaited_work_of(const Arm& arm, const Benchmark& benchmark, Laun
   return tap.take();
 }
 
+// A timeout lasts far longer than a call. If the loser of a race ends when the old version's call did, it's the work.
+bool matches_gain(double waiting_s, double gain_s) {
+  constexpr double timer_resolution_s = 0.002;
+  return waiting_s > gain_s / 2 && waiting_s < 1.5 * gain_s + timer_resolution_s;
+}
+
 }  // namespace
 
 std::string find_unawaited_work(const Task& task, double gain_s, Launcher& launcher) {
@@ -52,7 +59,10 @@ std::string find_unawaited_work(const Task& task, double gain_s, Launcher& launc
   const auto explains_gain = [&](const UnawaitedWork& base) {
     constexpr double min_noise_s = 1e-4;  // If both versions leave work, these few cold calls can't time it exactly.
     const double noise_s = base.seconds > 0 ? std::max(base.seconds, min_noise_s) : 0;
-    return head.callbacks > base.callbacks || head.seconds - base.seconds > std::max(gain_s / 2, noise_s);
+    const bool leaves_more_callbacks = head.callbacks > base.callbacks;
+    const bool leaves_more_work = head.seconds - base.seconds > std::max(gain_s / 2, noise_s);
+    const bool has_new_timer = head.timer_seconds > 2 * base.timer_seconds;
+    return leaves_more_callbacks || leaves_more_work || (has_new_timer && matches_gain(head.timer_seconds, gain_s));
   };
   if (!explains_gain({}) || !explains_gain(unawaited_work_of(*task.base_arm, task.base, launcher))) return "";
   return std::string("the new version leaves work for later, in ") +

@@ -14,6 +14,8 @@ const calls = 5;
 const maxWaitMs = 300;
 const callbackTypes = /^(PROMISE|Timeout|Immediate|TickObject|Microtask|FSREQ\w+|\w+REQUEST)$/;
 const awaitableTypes = /^(PROMISE|FSREQ\w+|\w+REQUEST)$/;
+// The callback of a timeout only settles a promise, but creating its error may take a while in a process that has slept.
+const minTimeoutMs = 10, maxTimeoutCallbackMs = 1;
 
 // Follows what one call has scheduled, and whatever that schedules in turn.
 class ScheduledWork {
@@ -23,16 +25,24 @@ class ScheduledWork {
   #stoppedMs = 0;
   #busyMs = 0;
   #waitedMs = 0;
+  #lostTimerMs = 0;
+  #isStartingRace = false;
+  /** @type {{delayMs: number, busyMs: number, waitedMs: number} | undefined} */
+  #beforeTimer;  // the totals before the timer whose turn this is
   /** @type {{id: number, start: number} | undefined} */
   #running;  // the callback that runs late
   #hook = createHook({
     init: (id, type, trigger, resource) => {
-      if (!callbackTypes.test(type) || !(this.#isTimed || this.#running)) return;
+      if (!callbackTypes.test(type) || !(this.#isTimed || this.#running) || this.#isStartingRace) return;
       this.#types.set(id, type);
       this.#pending.set(id, resource);
     },
     before: (id) => {
-      if (!this.#isTimed && this.#types.has(id)) this.#running ??= {id, start: performance.now()};
+      const type = this.#types.get(id);
+      if (this.#isTimed || type === undefined) return;
+      if (type !== "PROMISE") this.#beforeTimer = undefined;
+      if (type === "Timeout") this.#beforeTimer = {delayMs: this.#pending.get(id)?._idleTimeout, busyMs: this.#busyMs, waitedMs: this.#waitedMs};
+      this.#running ??= {id, start: performance.now()};
     },
     after: (id) => {
       this.#pending.delete(id);
@@ -48,6 +58,31 @@ class ScheduledWork {
 
   get lateSeconds() {
     return Math.max(this.#busyMs, this.#waitedMs) / 1000;
+  }
+
+  get lostTimerSeconds() {
+    return this.#lostTimerMs / 1000;
+  }
+
+  /** Starts a race, whose own promises are nobody's work. @param {unknown[]} contestants @param {() => Promise<unknown>} start */
+  watchRace(contestants, start) {
+    const onSettled = () => this.#excuseLostTimer();
+    this.#isStartingRace = true;
+    try {
+      for (const contestant of contestants) if (contestant instanceof Promise) contestant.then(onSettled, onSettled);
+      return start();
+    } finally {
+      this.#isStartingRace = false;
+    }
+  }
+
+  // Only its length tells a timeout from work that waits, so that's reported by itself. What it computes still counts.
+  #excuseLostTimer() {
+    if (!this.#beforeTimer) return;
+    const {delayMs, busyMs, waitedMs} = this.#beforeTimer;
+    this.#lostTimerMs = Math.max(this.#lostTimerMs, performance.now() - this.#stoppedMs);
+    this.#waitedMs = waitedMs;
+    if (delayMs >= minTimeoutMs && this.#busyMs - busyMs < maxTimeoutCallbackMs) this.#busyMs = busyMs;
   }
 
   stopClock() {
@@ -75,6 +110,18 @@ function startClock() {
   work = new ScheduledWork();
 }
 
+// Replaces Promise.race and Promise.any. The result restores them.
+function watchRaces() {
+  const {race, any} = Promise;
+  /** @param {Function} original */
+  const watched = (original) => /** @this {PromiseConstructor} @param {Iterable<unknown>} values */ function(values) {
+    const contestants = [...values];
+    return work.watchRace(contestants, () => original.call(this, contestants));
+  };
+  Object.assign(Promise, {race: watched(race), any: watched(any)});
+  return () => Object.assign(Promise, {race, any});
+}
+
 // A timing loop reads this clock before and after its calls. Its hooks, which run outside, may schedule what they like.
 /** @param {() => number} now */
 export function watchingClock(now) {
@@ -87,7 +134,7 @@ export function watchingClock(now) {
   };
 }
 
-/** @param {{callbacks: number} | {seconds: number}} leftOver */
+/** @param {{callbacks: number} | {seconds: number, timer_seconds: number}} leftOver */
 function report(leftOver) {
   writeFileSync(file, JSON.stringify(leftOver));
   return {values: [1], operations: 1, steady: true};
@@ -118,18 +165,21 @@ export class WatchedCalls {
 // Reports a median, because the first call may initialise something, and a short timer sometimes fires early.
 /** @param {(calls: number) => number | Promise<number>} timeBatch */
 export async function timeLateWork(timeBatch) {
-  const seconds = [];
+  const seconds = [], timerSeconds = [];
   for (let call = 0; call < calls; ++call) {
     await sleep(call === 0 ? maxWaitMs / 10 : 0);  // The tool's own first call may have left work, too.
     startClock();
+    const restoreRaces = watchRaces();
     const elapsed = timeBatch(1);
     if (typeof elapsed === "number") work.stopClock();
     await elapsed;
     work.stopClock();
+    restoreRaces();
     await nextTurn();
     for (let waited = 0; waited < maxWaitMs && work.countPending() > 0; waited += 5) await sleep(5);
     seconds.push(work.lateSeconds);
+    timerSeconds.push(work.lostTimerSeconds);
   }
   work.end();
-  return report({seconds: median(seconds)});
+  return report({seconds: median(seconds), timer_seconds: median(timerSeconds)});
 }

@@ -6,8 +6,9 @@ import {tmpdir} from "node:os";
 import {join} from "node:path";
 import {test} from "node:test";
 
-// Returns whether each of the functions leaves more work than `least`, if `measure` runs the `loop` around it.
-function leavesWork(measure, loop, functions, least = 0) {
+// Returns whether each of the functions leaves more work than `least`, if `measure` runs the `loop` around it. `key` chooses
+// another figure of the report than its first.
+function leavesWork(measure, loop, functions, least = 0, key = undefined) {
   const folder = mkdtempSync(join(tmpdir(), "unawaited-")), [question, report] = ["question", "report"].map((name) => join(folder, name));
   try {
     writeFileSync(question, JSON.stringify({wanted: ["a"], seconds: 1, answer: join(folder, "answer")}));
@@ -21,7 +22,7 @@ function leavesWork(measure, loop, functions, least = 0) {
       }`;
     const env = {...process.env, SWARMPERF_QUESTION: question, SWARMPERF_UNAWAITED: report};
     const lines = execFileSync(process.execPath, ["--input-type=module", "-e", program], {env, encoding: "utf8"}).trim().split("\n");
-    return lines.map((line) => Object.values(JSON.parse(line))[0] > least);
+    return lines.map((line) => JSON.parse(line)).map((left) => (key ? left[key] : Object.values(left)[0]) > least);
   } finally {
     rmSync(folder, {recursive: true});
   }
@@ -51,4 +52,19 @@ test("an awaited call only leaves what it hasn't awaited itself", () => {
 test("the waiting of a promise that nobody awaits counts", () => {
   const functions = ["async () => { new Promise((resolve) => setTimeout(resolve, 20)).then(work); }"];
   assert.deepEqual(leavesWork("measured", "loopAround(fn, undefined, true)", functions, 0.01), [true]);
+});
+
+const sleeping = "new Promise((resolve) => setTimeout(resolve, 30))";
+const racing = (loser) => `() => Promise.race([Promise.resolve(1), ${loser}])`;
+
+test("a timer that has lost a race is reported by itself", () => {
+  const timers = [sleeping, "new Promise((_, reject) => setTimeout(() => reject(new Error('late')), 30))", `${sleeping}.then(() => 'late')`].map(racing);
+  assert.deepEqual(leavesWork("measured", "loopAround(fn, undefined, true)", timers, 0.02), [false, false, false]);
+  assert.deepEqual(leavesWork("measured", "loopAround(fn, undefined, true)", timers.slice(0, 1), 0.01, "timer_seconds"), [true]);
+});
+
+test("work that has lost a race counts", () => {
+  const spin = "() => { for (const end = performance.now() + 5; performance.now() < end;); }";
+  const losers = [`${sleeping}.then(${spin})`, `new Promise((resolve) => setTimeout(() => resolve((${spin})()), 10))`, `${sleeping}.then(() => ${sleeping})`];
+  assert.deepEqual(leavesWork("measured", "loopAround(fn, undefined, true)", losers.map(racing), 0.004), [true, true, true]);
 });
