@@ -209,8 +209,7 @@ def test_a_parallel_benchmark_gets_single_runs_with_the_usual_collector(with_clo
         launches = set(store.execute("SELECT pairing, length(data) / 8 FROM launch JOIN sample ON launch = launch.id JOIN series ON series = series.id "
                                      "WHERE side != 'solo' AND benchmark = 'BenchmarkParallel' AND metric = 'time'"))
     assert launches == {("alternate", 1)}
-    # A check for leaks may follow, whose runs have gcstoptheworld=2 and aren't timed.
-    assert not any("gcstoptheworld=1" in setting for *_, setting in notes(with_clock))
+    assert not any("gcstoptheworld" in setting for *_, setting in notes(with_clock))
 
 
 def test_an_edited_test_file_only_counts_for_the_benchmarks_of_its_package(theirs):

@@ -67,26 +67,17 @@ def test_other_tools_measure_several_benchmarks_in_a_process(theirs, clocked, la
 
 # Each process logs its start and whether it's traced.
 GO_SUITE = """package shop
-import ("fmt"; "os"; "runtime"; "sync"; "testing")
+import ("fmt"; "os"; "sync"; "testing")
 var sum int
 func init() {
     log, _ := os.OpenFile(os.Getenv("STARTS"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0600)
     fmt.Fprintln(log, os.Getenv("SWARMPERF_TRACER_SCHEDSTAT") != "")
 }
-// Each goroutine holds a thread, because on a busy machine, Go may run both on the same one.
 func BenchmarkFanOut(b *testing.B) {
-    var started, group sync.WaitGroup
-    started.Add(2)
+    var group sync.WaitGroup
     for k := 0; k < 2; k++ {
         group.Add(1)
-        go func() {
-            runtime.LockOSThread()
-            defer runtime.UnlockOSThread()
-            started.Done()
-            started.Wait()
-            for i := 0; i < 1000*b.N; i++ { sum += i }
-            group.Done()
-        }()
+        go func() { for i := 0; i < b.N; i++ { sum += i }; group.Done() }()
     }
     group.Wait()
     b.ReportMetric(1000, "ns/op")

@@ -5,6 +5,7 @@ package testing
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"runtime"
 	"strconv"
@@ -79,7 +80,15 @@ func (b *B) ownCount(n int) string {
 	once := b.ownRun(n, findsFunctions)
 	live := b.ownLiveBytes()
 	twice := b.ownRun(2*n, findsFunctions)
-	retention := ownFigureJSON("retained bytes", b.ownLiveBytes()-live, 2*n, 1024, "")
+	const errorBytes, maxRepeats = 1024, 3
+	growth := b.ownLiveBytes() - live
+	// The runtime keeps the records of its threads and goroutines, and needs more of them at random moments. Only a leak grows every time.
+	for repeats := 0; growth > errorBytes && repeats < maxRepeats && !b.failed; repeats++ {
+		live = b.ownLiveBytes()
+		b.ownRun(2*n, false)
+		growth = math.Min(growth, b.ownLiveBytes()-live)
+	}
+	retention := ownFigureJSON("retained bytes", growth, 2*n, errorBytes, "")
 	if b.failed {
 		return `"error": "it failed while it was counted"`
 	}

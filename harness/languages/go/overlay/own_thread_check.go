@@ -18,6 +18,8 @@ func init() {
 	}
 }
 
+func ownIsThreadCheck() bool { return ownBallast != nil }
+
 var ownHasRunParallel bool // The current benchmark has called RunParallel with more than one processor.
 
 func ownNoteParallelRun() {
@@ -26,14 +28,14 @@ func ownNoteParallelRun() {
 
 // ownFinishCollection keeps a collection that a large setup has begun from running during the timed part.
 func ownFinishCollection() {
-	if ownBallast != nil {
+	if ownIsThreadCheck() {
 		runtime.GC()
 	}
 }
 
 // ownStayOnThread stops the scheduler from spreading a single goroutine's time over several threads. Its result ends that.
 func ownStayOnThread() func() {
-	if ownBallast == nil {
+	if !ownIsThreadCheck() {
 		return func() {}
 	}
 	runtime.LockOSThread()

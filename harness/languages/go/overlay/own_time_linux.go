@@ -125,13 +125,15 @@ func (c *ownClock) readThread(name []byte) ownThreadTime {
 	return now
 }
 
-// readThreads returns how long all threads waited since they were last read, and how long all but the busiest one ran.
+// readThreads returns how long all threads waited since they were last read, and how long all but the measuring one ran. That's the
+// busiest one, except in the check for threads. There, the benchmark's goroutine has a thread to itself, so all work of other goroutines
+// counts, even if a busy machine lets them share one thread.
 func (c *ownClock) readThreads() (waited, byOthers int64) {
 	folder, isOpen := ownOpen(&append(c.path[:0], "/proc/self/task\x00"...)[0])
 	if !isOpen {
 		return
 	}
-	busiest, number := int64(0), 0
+	measuring, number, caller := int64(0), 0, int64(syscall.Gettid())
 	for {
 		size := ownTransfer(syscall.SYS_GETDENTS64, folder, c.entries[:])
 		if size <= 0 {
@@ -154,13 +156,17 @@ func (c *ownClock) readThreads() (waited, byOthers int64) {
 				waited += thread.waited
 			}
 			byOthers += thread.ran
-			if thread.ran > busiest {
-				busiest = thread.ran
+			isMeasuring := thread.ran > measuring
+			if ownIsThreadCheck() {
+				isMeasuring = thread.id == caller
+			}
+			if isMeasuring {
+				measuring = thread.ran
 			}
 		}
 	}
 	syscall.RawSyscall(syscall.SYS_CLOSE, folder, 0, 0)
-	return waited, byOthers - busiest
+	return waited, byOthers - measuring
 }
 
 // update returns how long the program has run or slept since the last update.
