@@ -116,7 +116,7 @@ MeasuredComparison judge_rows(const ComparisonContext& context, const PlannedCom
     mark_as_stopped(verdicts, "at the first slowdown");
   }
   for (std::size_t i = 0; i < verdicts.size(); ++i)
-    rows.notes.add(gate::added_noise(rows.evidence[i].contrast, verdicts[i]));
+    rows.notes.add(gate::added_noise(rows.evidence[i].contrast, verdicts[i], verdicts.size()));
   rows.notes.add(find_unfit_minimums(context.policy, verdicts));
   rows.notes.add(mark_edited(verdicts, planned.edited));
   rows.notes.add(gate::ended_acknowledgements(context.policy, today()));

@@ -9,7 +9,7 @@
 
 namespace gate {
 
-// Returns at most one finding.
-std::vector<harness::Finding> added_noise(const Contrast& contrast, const harness::Verdict& verdict);
+// Returns at most one finding. All `rows` of the comparison share the chance of a false one.
+std::vector<harness::Finding> added_noise(const Contrast& contrast, const harness::Verdict& verdict, std::size_t rows);
 
 }  // namespace gate
