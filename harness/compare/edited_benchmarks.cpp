@@ -10,8 +10,8 @@
 #include "harness/compare/comparison_plan.h"
 #include "harness/gate/policy.h"
 #include "harness/git/file_kinds.h"
-#include "harness/model/memory_metrics.h"
 #include "harness/model/notice.h"
+#include "harness/model/uncompared.h"
 #include "harness/versions/benchmark_edits.h"
 #include "harness/versions/benchmark_files.h"
 #include "harness/versions/command_edits.h"
@@ -203,7 +203,7 @@ std::vector<Finding> mark_edited(std::span<Verdict> verdicts, const EditedBenchm
   std::set<std::string> files, benchmarks;
   for (Verdict& verdict : verdicts) {
     const auto found = edited.files.find(verdict.series.benchmark);
-    if (found == edited.files.end() || is_unchecked_memory(verdict)) continue;
+    if (found == edited.files.end() || is_unchecked_figure(verdict)) continue;
     const char* how = has_same_files ? "both versions ran the new one" : "each version ran its own";
     if (runs_unchanged_code(verdict)) {
       if (!has_same_files) continue;  // The edit doesn't reach this benchmark after all.

@@ -46,8 +46,10 @@ std::vector<Task> tasks_that_can_leak(std::span<const TimeState> states, Launche
   std::vector<Task> tasks;
   for (const TimeState& state : states) {
     const Task& task = state.measured.task;
-    if (!is_program(task) && !task.base.is_fresh_process && state.measured.failure.empty())
-      tasks.emplace_back(task).equal_calls = plan_equal_calls(state.measured, launcher);
+    if (is_program(task) || task.base.is_fresh_process || !state.measured.failure.empty()) continue;
+    const CallCosts costs = estimate_call_costs(state.measured, state.long_runs.paired);
+    tasks.emplace_back(task).call_cost = slower_of(costs);
+    tasks.back().equal_calls = plan_equal_calls(state.measured, costs, launcher);
   }
   return tasks;
 }

@@ -75,7 +75,9 @@ class ScriptedLauncher final : public Launcher {
   // asked for into the time that it runs.
   std::function<double(double asked_s)> run_length;
   std::function<bool(std::size_t side)> crashes;  // It's asked for each run of a benchmark's pair.
-  std::vector<Task> paired_tasks;                 // the task of each pair that had counters, or was long
+  // With counters, each call also runs this long with its timer stopped, and a run ends at the suite's limit.
+  double untimed_s = 0;
+  std::vector<Task> paired_tasks;  // the task of each pair that had counters, or was long
 
   Listing list(const SuiteSpec& suite, const std::vector<std::string>&) override {
     ++listed;
@@ -233,7 +235,7 @@ class ScriptedLauncher final : public Launcher {
     return pair_of(task, 0, base_s, head_s);
   }
 
-  std::array<Launch, 2> pair_of(const Task& task, std::int64_t round, double base_s, double head_s) const {
+  std::array<Launch, 2> pair_of(const Task& task, std::int64_t round, double base_s, double head_s) {
     const auto factor = base_factors.find(task.base.name + " " + task.base_arm->suite.command.at(0));
     if (factor != base_factors.end()) base_s *= factor->second;
     std::array<Launch, 2> launches = {launch(task, base_s), launch(task, head_s)};
@@ -248,6 +250,7 @@ class ScriptedLauncher final : public Launcher {
         std::tie(launches[side].exit, launches[side].failure) = std::pair(-6, "ended by SIGABRT");
       skip_or_fail(launches[side], task, side == 0 ? *task.base_arm : *task.head_arm);
     }
+    pass(1e-9 * double(std::max(launches[0].elapsed_ns, launches[1].elapsed_ns)));
     return launches;
   }
 
@@ -259,8 +262,17 @@ class ScriptedLauncher final : public Launcher {
     request.is_head = side == 1;
     ask_for_equal_calls(task, long_run_s(task), max_duration_ratio, request);
     const double run_s = run_length ? run_length(request.min_time_s) : request.min_time_s;
-    const double calls = request.iterations > 0 ? double(request.iterations)
-                                                : std::max(1.0, std::round(run_s / launch.samples[0].values[0]));
+    const SuiteSpec& suite = task.base_arm->suite;
+    const double timed_s = launch.samples[0].values[0];
+    // Go ends a run by its real time, and Google Benchmark by the part that it measures.
+    const double filled_s = suite.kind == SuiteKind::go ? timed_s + untimed_s : timed_s;
+    const double calls =
+        request.iterations > 0 ? double(request.iterations) : std::max(1.0, std::round(run_s / filled_s));
+    if (untimed_s > 0) {
+      const double real_s = (launch.pairing == Pairing::twin ? 2 : 1) * calls * (timed_s + untimed_s);
+      launch.elapsed_ns = std::int64_t(1e9 * std::min(real_s, suite.limit_s));
+      if (real_s > suite.limit_s) std::tie(launch.exit, launch.failure) = std::pair(-9, "it did not end within 60 s");
+    }
     launch.samples[0].iterations = std::int64_t(calls);
     Series series = launch.samples[0].series;
     series.kind = MetricKind::count;

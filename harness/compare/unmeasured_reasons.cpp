@@ -23,6 +23,17 @@ gate::Obstacle not_in_time(const Task& task) {
   return obstacle;
 }
 
+// If the new version finished, it may have mended a hang, so that row only blocks if the project wants it to.
+gate::Obstacle stopped_at_limit(const PairedTask& task) {
+  const std::string advice = "; raise limit in its [[suite]]";
+  if (task.base_failure.empty()) {
+    return {VerdictKind::unsure, "swarmperf stopped the run of both versions: " + task.failure + advice,
+            Unmeasured::not_counted};
+  }
+  return {VerdictKind::failed, "swarmperf stopped the run of the old version: " + task.base_failure + advice,
+          Unmeasured::none, task.base_failure};
+}
+
 }  // namespace
 
 gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Effort& effort, Launcher& launcher,
@@ -43,6 +54,7 @@ gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Ef
 
 gate::Obstacle why_no_pairs(const PairedTask& task) {
   if (task.failure.empty()) return not_in_time(task.task);
+  if (task.has_timed_out) return stopped_at_limit(task);
   if (!task.common_failure.empty()) return fails_in_both(task.common_failure, task.base_failure);
   std::string advice;
   if (!task.pairs.empty() && !task.base_failure.empty()) {

@@ -77,7 +77,7 @@ CASES = {
     "crashed": (two_commits(SAME, SAME | {"core/dot": "wrong"}), 5, "not run",
                 "Gate failed: core/dot did not run (head: wrong result)", "FAIL", 1),
     "crashed before": (two_commits(SAME | {"rival": "wrong"}, SAME | {"core/dot": 501, "rival": "wrong"}), 0, "passed",
-                       "Gate passed: none of 2 benchmarks is slower; 1 more was not measured", "PASS", 0),
+                       "Gate passed: none of 2 benchmarks is slower; 1 more was not measured (rival: fails in both versions: wrong result)", "PASS", 0),
     "all crashed before": (two_commits({"a": "wrong"}, {"a": "wrong 0"}), 5, "not run",
                            "Gate failed: a did not run (fails in both versions: wrong result)", "FAIL", 1),
     "lost": (two_commits(SAME, {"core/dot": 500}), 4, "incomparable", "Gate failed: 1 of 2 benchmarks cannot be compared", "FAIL", 1),

@@ -92,6 +92,94 @@ def test_a_peak_is_found_outside_of_malloc_and_below_the_start(shop, language):
     assert rows["replaced", "peak bytes"]["head"] == pytest.approx(8e6, rel=0.1)
 
 
+def google_moves():
+    return google("""constexpr std::size_t size = 24 << 20;
+char* volatile block;
+void fill(void* memory, std::size_t bytes = size) { std::memset(block = (char*)memory, 1, bytes); }
+void use_mapping() { fill(mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)); munmap(block, size); }
+void use_malloc(std::size_t bytes = size) { fill(malloc(bytes), bytes); free(block); }
+void touched(State& s) { static char* kept = changed ? new char[size] : new char[size](); for (auto _ : s) fill(kept); }
+void moved(State& s) { for (auto _ : s) changed ? use_malloc() : use_mapping(); }
+void unshared(State& s) { static char* kept = changed ? nullptr : new char[size](); for (auto _ : s) changed ? use_malloc() : fill(kept); }
+void grown(State& s) { for (auto _ : s) changed ? use_malloc(size + size / 4) : use_mapping(); }
+void added(State& s) { static char* kept = changed ? new char[size]() : new char[size]; for (auto _ : s) { fill(kept); if (changed) use_malloc(); } }
+""", ["touched", "moved", "unshared", "grown", "added"])()
+
+
+def python_moves():
+    return *test_leaks.python()[:3], {"shop.py": "changed = NEW\n", "test_shop.py": """import mmap
+from shop import changed
+SIZE = 24 << 20
+def fill(block): block[::4096] = b"x" * (len(block) >> 12)
+def buffer(is_touched):
+    block = mmap.mmap(-1, SIZE)
+    if is_touched: fill(block)
+    return block
+def test_touched(benchmark): benchmark(fill, buffer(not changed))
+def test_moved(benchmark): benchmark(lambda: fill(bytearray(SIZE) if changed else buffer(False)))
+def test_unshared(benchmark): benchmark(lambda kept: fill(kept or bytearray(SIZE)), None if changed else bytearray(SIZE))
+def test_grown(benchmark): benchmark(lambda: fill(bytearray(SIZE + SIZE // 4) if changed else buffer(False)))
+def test_added(benchmark): benchmark(lambda kept: fill(kept) or fill(bytearray(SIZE * changed)), buffer(changed))
+"""}
+
+
+# The tests of CallPeakRule cover the same moves with made-up figures.
+@pytest.mark.measures
+@pytest.mark.parametrize("language", [extended(google_moves), pytest.param(python_moves, marks=pytest.mark.weekly)])
+def test_memory_that_has_only_moved_is_no_higher_peak(shop, language):
+    commit_versions(shop, language, REPORTS)
+    verdicts = {name: row["verdict"] for (name, _), row in rows_of(shop, "peak").items()}
+    assert verdicts == {"touched": "same", "moved": "same", "unshared": "same", "grown": "slower", "added": "slower"}
+
+
+def google_pauses():
+    return google("""#include <unistd.h>
+void* volatile block;
+void leak(State& s) {
+  for (auto _ : s) {
+    s.PauseTiming(); usleep(5000); s.ResumeTiming();
+    for (volatile int i = 0; i < 3000; i = i + 1) {}
+    block = malloc(4096);
+    if (!changed) free(block);
+  }
+}
+""", ["leak"])()
+
+
+def go_pauses():
+    *suite, files = test_leaks.go()
+    return *suite, {"go.mod": files["go.mod"], "shop.go": "package shop\nconst changed = NEW\n", "shop_test.go": """package shop
+import ("testing"; "time")
+var kept [][]byte
+func BenchmarkLeak(b *testing.B) {
+    for i := 0; i < b.N; i++ {
+        b.StopTimer(); time.Sleep(10 * time.Millisecond); b.StartTimer()
+        kept = append(kept[:changed*len(kept)], make([]byte, 4096))
+    }
+}
+"""}
+
+
+def divan_pauses():
+    return test_leaks.rust("divan", "0.1", """
+#[divan::bench] fn leak(b: divan::Bencher) {
+    b.with_inputs(|| std::thread::sleep(std::time::Duration::from_millis(5))).bench_values(|_| shop::leak())
+}
+fn main() { divan::main() }
+""")
+
+
+# DeclaredMetrics.UntimedSetupNeverChangesAVerdict covers the same estimate with made-up times.
+@pytest.mark.weekly
+@pytest.mark.measures
+@pytest.mark.parametrize("language", [google_pauses, pytest.param(go_pauses, marks=test_leaks.needs("go")),
+                                      pytest.param(divan_pauses, marks=test_leaks.needs("cargo"))])
+def test_a_leak_is_found_if_most_of_a_call_is_untimed(shop, language):
+    commit_versions(shop, language)
+    (row,) = (row for (_, metric), row in rows_of(shop, "memory").items() if metric == "retained bytes")
+    assert row["verdict"] == "slower" and row["head"] == pytest.approx(4096, rel=0.2), row
+
+
 def google_mapping():
     return google("""void leak(State& s) {
   for (auto _ : s) {

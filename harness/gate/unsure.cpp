@@ -93,6 +93,7 @@ bool may_be_decided(const Verdict& v) {
 Remedy remedy_of(const Verdict& v) {
   // What was counted, and what a fresh session did not confirm, says so itself.
   if (v.series.mode == harness::Mode::insn || v.confirmed.has_value() || only_runs_in_head(v)) return Remedy::as_noted;
+  if (v.unmeasured == harness::Unmeasured::not_counted) return Remedy::as_noted;
   // Before the first look nothing is known of its spread either.
   if (v.pairs < std::int64_t(looks.front().pairs)) return Remedy::more_time;
   if (!v.hi) return Remedy::as_noted;

@@ -16,6 +16,9 @@ inline constexpr const char* allocated_metric = "allocated bytes";
 // memory. The others are how far that, and malloc's level, have risen at most since the first call began.
 inline constexpr const char *resident_growth = "resident growth", *resident_rise = "resident rise",
                             *heap_rise = "heap rise";
+// These show whether the process needs more memory, and have no rows either: its resident memory before the first call,
+// and malloc's highest level during a call.
+inline constexpr const char *first_resident = "first resident", *heap_top = "heap top";
 inline constexpr const char *files_metric = "open files", *sockets_metric = "open sockets",
                             *threads_metric = "running threads";
 

@@ -31,9 +31,14 @@ inline bool lacks_shard(const Verdict& v) {
   return v.verdict == VerdictKind::missing && v.unmeasured == Unmeasured::no_time;
 }
 
+// Whether the gate was asked for a figure other than the time, and has no way to measure it. The note has the reason.
+inline bool is_unchecked_figure(const Verdict& v) {
+  return is_unchecked_memory(v) || (v.verdict == VerdictKind::skipped && v.unmeasured == Unmeasured::not_counted);
+}
+
 // A gate with such a benchmark may exit with 0, but doesn't say PASS.
 inline bool is_uncompared(const Verdict& v) {
-  return only_runs_in_head(v) || is_refused(v) || is_unattributed(v) || is_unchecked_memory(v);
+  return only_runs_in_head(v) || is_refused(v) || is_unattributed(v) || is_unchecked_figure(v);
 }
 
 // Screens show this word instead of "new".

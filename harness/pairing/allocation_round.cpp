@@ -21,7 +21,7 @@ constexpr double longer_run_factor = 4;
 
 std::int64_t operations_to_count(const Task& task, double retention_s) {
   if (retention_s > 0) return std::llround(std::clamp(retention_s / std::max(task.operation_s, 1e-9), 2.0, 2e9));
-  constexpr double target_s = 0.002;
+  const double target_s = stretched_run_s(task, 0.002);
   const double max_operations = task.iterations > 0 ? 1e6 : 1e4;  // Native suites can run more, revealing rarer calls.
   return task.operation_s > 0 ? std::llround(std::clamp(target_s / task.operation_s, 1.0, max_operations)) : 1;
 }
@@ -86,7 +86,9 @@ class CountingProcess {
     // Several batches are easier to recognise among the clock readings, but slow batches aren't worth repeating.
     constexpr double slow_batch_s = 0.01;
     request.batches = round.tasks.size() == 1 && task.prepared_s + task.operation_s > slow_batch_s ? 1 : 3;
-    request.min_time_s = length_factor * counter_.seconds / double(request.batches);
+    const double overrun = overrun_factor(task.call_cost), asked_retention_s = round.retention_s / overrun;
+    const double asked_s = overrun > 1 ? stretched_run_s(task, counter_.seconds) / overrun : counter_.seconds;
+    request.min_time_s = length_factor * asked_s / double(request.batches);
     if (task.iterations > 0) request.iterations = job_.operations[0];
     if (round.retention_s > 0) {
       // A suite that keeps its state repeats one batch as a warm-up, so its batches should be short.
@@ -95,7 +97,7 @@ class CountingProcess {
       request.is_plain =
           tool_of(arm_.suite.kind).is_test_framework;  // Catch2's other runs have a limit on their samples.
       request.iterations /= request.batches;
-      if (language_of(arm_.suite.kind).is_linked) request.min_time_s = min_time_for(arm_.suite, round.retention_s);
+      if (language_of(arm_.suite.kind).is_linked) request.min_time_s = min_time_for(arm_.suite, asked_retention_s);
     }
     request.told_by_time = task.iterations > 0 && !arm_.listing.fixed_iterations;
     if (task.pairing == Pairing::twin) request.core = 0;  // selects the clock and the settings of the timed pairs
@@ -106,7 +108,7 @@ class CountingProcess {
     // Hooks have the job's operations, which are equal already.
     if (round.retention_s > 0 && counter_.chooses_operations && language_of(arm_.suite.kind).is_linked &&
         round.tasks.size() == 1) {
-      ask_for_equal_calls(task, round.retention_s, 1, request);
+      ask_for_equal_calls(task, asked_retention_s, 1, request);
       // Without its search for the iterations, Google Benchmark would have no warm-up.
       if (task.equal_calls && request.told_by_time && arm_.suite.kind == SuiteKind::benchmark) request.batches = 2;
     }

@@ -17,7 +17,7 @@ struct CountedAllocations {
 
 struct AllocationRound {
   // The tasks belong to one group (groups.h), whose suite kind has an allocation counter. Their `operation_s` is that
-  // of the slower version.
+  // of the slower version, with its untimed setup.
   std::vector<const Task*> tasks = {};
   std::vector<int> cores = {};  // for benchmarks with one thread
   std::uint32_t seed = 1;

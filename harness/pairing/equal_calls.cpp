@@ -2,29 +2,15 @@
 
 #include <algorithm>
 #include <cmath>
-#include <vector>
 
 #include "harness/pairing/batch_length.h"
-#include "harness/stats/summary.h"
 
 namespace harness {
-namespace {
 
-double median_call_s(const PairedTask& measured, std::size_t side) {
-  std::vector<double> times;
-  for (const auto& pair : measured.pairs) {
-    const Sample& primary = primary_sample(pair[side]);
-    times.push_back(stats::median((primary.series.metric == "time" ? primary : pair[side].samples[0]).values));
-  }
-  return stats::median(times);
-}
-
-}  // namespace
-
-std::optional<EqualCalls> plan_equal_calls(const PairedTask& measured, Launcher& launcher) {
+std::optional<EqualCalls> plan_equal_calls(const PairedTask& measured, const CallCosts& costs, Launcher& launcher) {
   const Task& task = measured.task;
   if (measured.pairs.empty() || task.iterations > 0 || has_fixed_iterations(task.base)) return std::nullopt;
-  const double base_s = median_call_s(measured, 0), head_s = median_call_s(measured, 1);
+  const double base_s = filled_by_call_s(costs[0]), head_s = filled_by_call_s(costs[1]);
   if (!(base_s > 0 && head_s > 0)) return std::nullopt;
   // An adapter gets both a number and a time, and passes on what its tool takes.
   const auto takes_number = [&](const Arm* arm) {
@@ -33,13 +19,13 @@ std::optional<EqualCalls> plan_equal_calls(const PairedTask& measured, Launcher&
   return EqualCalls{base_s, head_s / base_s, takes_number(task.base_arm) && takes_number(task.head_arm)};
 }
 
-bool has_equal_calls(const PairedTask& measured) {
+bool has_equal_calls(const PairedTask& measured, const CallCosts& costs) {
   constexpr double max_speed_difference = 0.01;
   const auto is_equal = [](const std::array<Launch, 2>& pair) {
     return primary_sample(pair[0]).iterations == primary_sample(pair[1]).iterations;
   };
   return std::ranges::all_of(measured.pairs, is_equal) ||
-         std::abs(median_call_s(measured, 1) / median_call_s(measured, 0) - 1) <= max_speed_difference;
+         std::abs(filled_by_call_s(costs[1]) / filled_by_call_s(costs[0]) - 1) <= max_speed_difference;
 }
 
 void ask_for_equal_calls(const Task& task, double seconds, double max_ratio, LaunchRequest& request) {

@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cmath>
 #include <future>
 #include <utility>
@@ -14,6 +13,7 @@
 #include "harness/model/platforms.h"
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/batch_length.h"
+#include "harness/pairing/call_cost.h"
 #include "harness/pairing/equal_calls.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/groups.h"
@@ -184,21 +184,6 @@ std::vector<CountedLaunch> Launcher::counted(const Task&, std::int64_t, std::int
   throw Error(Exit::no_verdict, "cannot count: " + counting_obstacle());
 }
 
-Deadline after(const Launcher& launcher, double seconds) {
-  // Infinite or very long limits would overflow the clock.
-  constexpr double longest_s = 1e9;
-  const std::chrono::duration<double> length(std::min(seconds, longest_s));
-  return launcher.now() + std::chrono::duration_cast<Deadline::duration>(length);
-}
-
-double seconds_until(const Launcher& launcher, Deadline deadline) {
-  return std::chrono::duration<double>(deadline - launcher.now()).count();
-}
-
-double seconds_since(const Launcher& launcher, Deadline start) {
-  return std::chrono::duration<double>(launcher.now() - start).count();
-}
-
 namespace {
 
 void prepare_calibration(Task& task) {
@@ -217,6 +202,14 @@ void lengthen_last_call(Task& task, double per_op_s) {
   task.min_time_s = std::clamp(safety_factor * longest_s, task.min_time_s, task.measured_s);
 }
 
+// A benchmark that pauses its timer in each call gets a single run, short enough for the suite's limit.
+void allow_for_pauses(Task& task, const CallCost& cost) {
+  task.call_cost = cost;
+  task.min_time_s = std::min(task.min_time_s, affordable_run_s(task, short_run_limit_fraction));
+  task.measured_s = std::max(task.min_time_s, cost.timed_s);
+  task.prepared_s = task.measured_s * (overrun_factor(cost) - 1);
+}
+
 // Google Benchmark calls a benchmark again and again until it has found how many iterations fill the time, and then
 // once for each further repetition. If every call spends a long time preparing data, this reduces the number of calls.
 // Version 1.8 and later need only one call, and another launch shows how long that call takes.
@@ -229,6 +222,8 @@ void minimise_benchmark_calls(Task& task, Launch& launch, double per_op_s, Launc
   if (per_op_s <= 0 || preparation_s < slow_preparation_s || !is_google_benchmark) return;
   task.prepared_s = preparation_s;
   task.batches = 1;
+  if (const CallCost cost = probe_call_cost(task, launch, launcher, random); cost.untimed_s > 0)
+    return allow_for_pauses(task, cost);
   const bool accepts_iterations = launcher.takes_iterations(*task.base_arm) &&
                                   (task.head_arm == nullptr || launcher.takes_iterations(*task.head_arm));
   if (!accepts_iterations) {

@@ -48,6 +48,13 @@ struct EqualCalls {
   bool takes_number = false;  // Otherwise, the tool only takes a time.
 };
 
+// How long one call of a benchmark really takes (call_cost.h).
+struct CallCost {
+  double timed_s = 0;
+  double untimed_s = 0;              // It's 0 unless most of a call runs with the timer stopped.
+  bool tool_counts_untimed = false;  // Both parts fill the time that the tool is asked for.
+};
+
 // A benchmark and its calibration. If there's nothing to compare, head is unused.
 struct Task {
   Benchmark base, head;
@@ -83,6 +90,7 @@ struct Task {
   std::array<const Launch*, 2> surveyed = {};
   std::string judged_metric = {};  // If set, this metric is judged instead of the primary one.
   std::optional<EqualCalls> equal_calls = {};
+  CallCost call_cost = {};
 };
 
 using Random = std::mt19937_64;

@@ -34,6 +34,13 @@ const Launch* failed_launch_of(const std::array<Launch, 2>& pair) {
 
 bool both_failed(const std::array<Launch, 2>& pair) { return !pair[0].failure.empty() && !pair[1].failure.empty(); }
 
+// Whether swarmperf has stopped the process, which was still working, at the suite's limit.
+bool was_stopped_at_limit(const Launch& launch, const Arm& arm) {
+  constexpr double nearly = 0.99;
+  if (launch.failure.empty() || launch.only_waited) return false;
+  return 1e-9 * double(launch.elapsed_ns) >= nearly * arm.suite.limit_s;
+}
+
 // Whether Google Benchmark itself finds out how many iterations fill the time.
 bool chooses_iterations(const Task& task) {
   return task.iterations == 0 && !task.is_plain && !task.cpu_shares && task.base_arm != nullptr &&
@@ -80,7 +87,8 @@ GroupPairs measure_single_pair(const PairedTask& task, Launcher& launcher, Rando
     Task sequential = task.task;
     sequential.pairing = Pairing::alternate;
     auto sequential_pair = launcher.pair(sequential, 0, random, {});
-    if (both_failed(sequential_pair)) pair = std::move(sequential_pair);
+    const bool was_held_up = was_stopped_at_limit(pair[0], *task.task.base_arm) && !sequential_pair[1].failure.empty();
+    if (both_failed(sequential_pair) || was_held_up) pair = std::move(sequential_pair);
   }
   return {{std::move(pair)}, seconds_since(launcher, start)};
 }
@@ -140,6 +148,13 @@ void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) 
     task.base_failure = pair[0].failure;
     return set_aside(pair[1], Aside::repeated, "the old version failed");
   }
+  const bool has_base_timed_out = was_stopped_at_limit(pair[0], *task.task.base_arm);
+  // We chose the run's length, and the benchmark has worked before, so neither version is to blame.
+  if (task.failure.empty() && has_base_timed_out && was_stopped_at_limit(pair[1], *task.task.head_arm)) {
+    task.failure = pair[0].failure;
+    task.base_failure.clear();
+    task.has_timed_out = true;
+  }
   if (const Launch* const failed = failed_launch_of(pair); failed != nullptr && task.failure.empty()) {
     // Calibration has launched base alone, and also head if they share a core and read the wall clock.
     const bool worked_before = failed->side == Side::base || !task.pairs.empty() ||
@@ -150,11 +165,13 @@ void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) 
         ran_concurrently && worked_before && failed->exit != 0 && (had_neighbour || !both_failed(pair));
     task.failure = failed->side + ": " + failed->failure;
     task.base_failure = failed->side == Side::base ? failed->failure : "";
+    task.has_timed_out = has_base_timed_out && failed == &pair[0];
     if (pair[0].pairing == Pairing::alternate && !task.may_have_collided)
       task.common_failure = common_failure(task.task, pair[0], pair[1]);
     if (task.crashes[1] > task.crashes[0] + 1) {  // The old version may have crashed in this pair by chance.
       task.failure = "head: " + task.head_failure;
       task.base_failure = task.common_failure = "";
+      task.has_timed_out = false;
     }
   }
   if (task.failure.empty() && !discard_if_disturbed(task, pair)) task.pairs.push_back(pair);

@@ -36,6 +36,8 @@ struct PairedTask {
   bool tolerates_crashes = false;                 // see flaky.h; otherwise, only the old version may crash, once
   std::array<std::size_t, 2> crashes = {};        // tolerated crashes of base and head
   std::string head_failure = {};                  // how head crashed last
+  // swarmperf has stopped base at the suite's limit. It has stopped head, too, unless `base_failure` is set.
+  bool has_timed_out = false;
 
   const std::string& name() const { return task.base.name; }
 };

@@ -362,6 +362,7 @@ void AllocationLog::add_growth(const ClockReadings& clock, std::size_t first, st
     heap.figures[resident_growth] = {growth, operations, resident_error_bytes};
     heap.figures[resident_rise] = {double(end.handles.resident_peak - earliest.handles.resident_bytes)};
     heap.figures[heap_rise] = {double(top - earliest.live_bytes)};
+    heap.figures[first_resident] = {double(earliest.handles.resident_bytes)};
   }
   add_live_stacks(
       clock.process, clock.header.calls, start.calls, end.calls,
@@ -391,7 +392,11 @@ void AllocationLog::raise_peak(const ClockReadings& clock, const TimedIntervals&
   };
   Retention& peak = heap.figures[peak_metric];
   const double known_bytes = peak.bytes;
-  for (const auto& interval : intervals) peak.bytes = std::max(peak.bytes, height_of(interval));
+  double& top_bytes = heap.figures[heap_top].bytes;
+  for (const auto& interval : intervals) {
+    peak.bytes = std::max(peak.bytes, height_of(interval));
+    top_bytes = std::max(top_bytes, double(top_of(interval).live_bytes));
+  }
   // The log has the latest stacks, so they come from the last interval that's about as high.
   constexpr double nearly = 0.9;
   if (known_bytes >= nearly * peak.bytes) return;

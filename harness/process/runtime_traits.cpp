@@ -31,6 +31,7 @@ bool has_random_alignment(SuiteKind kind) { return runtime_traits_of(kind).has_r
 bool stays_in_step(SuiteKind kind) { return runtime_traits_of(kind).stays_in_step; }
 bool has_sub_benchmarks(SuiteKind kind) { return runtime_traits_of(kind).has_sub_benchmarks; }
 ResultMark result_mark(SuiteKind kind) { return runtime_traits_of(kind).result_mark; }
+bool counts_untimed_setup(SuiteKind kind) { return runtime_traits_of(kind).counts_untimed_setup; }
 std::string_view why_no_clock(SuiteKind kind) { return runtime_traits_of(kind).why_no_clock; }
 
 void let_spread(SuiteKind kind, Command& command) {

@@ -38,6 +38,8 @@ struct RuntimeTraits {
   // All benchmarks whose names are equal up to the first slash belong to one function.
   bool has_sub_benchmarks = false;
   ResultMark result_mark = {};
+  // Setup with the timer stopped also fills the time that the tool is asked for, and its samples have all their calls.
+  bool counts_untimed_setup = false;
 };
 
 // These look up the traits of a kind, and use the defaults if it registered none.
@@ -47,6 +49,7 @@ bool has_random_alignment(SuiteKind kind);
 bool stays_in_step(SuiteKind kind);
 bool has_sub_benchmarks(SuiteKind kind);
 ResultMark result_mark(SuiteKind kind);
+bool counts_untimed_setup(SuiteKind kind);
 void let_spread(SuiteKind kind, Command& command);
 void keep_program(SuiteKind kind, Command& command, const std::string& folder);
 std::string_view why_no_clock(SuiteKind kind);

@@ -5,27 +5,34 @@
 
 #include "harness/compare/memory/allocation_counts.h"
 #include "harness/compare/memory/outside_memory.h"
+#include "harness/gate/call_peak_rule.h"
 #include "harness/model/memory_metrics.h"
+#include "harness/pairing/call_cost.h"
 #include "harness/stats/summary.h"
 
 namespace harness {
 namespace {
 
 // A round has two sides, so the commit takes both.
-std::optional<Task> task_against_itself(Task task, std::span<const Launch> launches) {
+std::optional<Task> task_against_itself(Task task, std::span<const Launch> launches, Launcher& launcher,
+                                        Random& random) {
   task.head = task.base;
   task.head_arm = task.base_arm;
   if (task.base.impl != own_impl || task.base.is_fresh_process || !why_heap_is_hidden(task).empty())
     return std::nullopt;
+  const Launch* timed = nullptr;
   for (const Launch& launch : launches) {
     if (launch.impl != own_impl || launch.lane != task.base_arm->listing.lane || !launch.failure.empty()) continue;
     for (const Sample& sample : launch.samples) {
       if (sample.series.benchmark != task.base.name) continue;
       if (is_heap_metric(sample.series)) return std::nullopt;
-      if (sample.series.metric == "time") task.operation_s = std::max(task.operation_s, stats::median(sample.values));
+      if (sample.series.metric != "time") continue;
+      task.operation_s = std::max(task.operation_s, stats::median(sample.values));
+      if (launch.benchmarks.size() == 1) timed = &launch;
     }
   }
   task.pairing = best_pairing(task);
+  if (timed != nullptr) task.call_cost = probe_call_cost(task, *timed, launcher, random);
   task.iterations = task.base_arm->listing.fixed_iterations ? 1 : 0;
   return task.operation_s > 0 ? std::optional(task_for_counting(task, task.operation_s)) : std::nullopt;
 }
@@ -69,7 +76,7 @@ void record_heap_figures(std::span<const Task> tasks, std::span<const Word<Metri
   if (!watches_heap(metrics)) return;
   const std::vector<Launch> timed = tools.store.launches(session);
   for (const Task& each : tasks) {
-    const std::optional<Task> task = task_against_itself(each, timed);
+    const std::optional<Task> task = task_against_itself(each, timed, tools.launcher, random);
     if (!task) continue;
     WatchedBenchmark benchmark{*task};
     benchmark.first_run = watch_heaps({&*task}, benchmark.first_run_s(), tools.launcher, random)[0];
@@ -88,7 +95,7 @@ void record_heap_figures(std::span<const Task> tasks, std::span<const Word<Metri
       launch.samples.push_back(
           {benchmark.series(peak_metric),
            1,
-           {std::round((*peaks)[1].bytes + (outside >= least_outside_change_bytes ? outside : 0))}});
+           {std::round((*peaks)[1].bytes + (outside >= gate::least_outside_change_bytes ? outside : 0))}});
     }
     if (!launch.samples.empty()) tools.store.add(session, std::span(&launch, 1));
   }

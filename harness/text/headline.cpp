@@ -24,7 +24,7 @@ namespace harness {
 namespace {
 
 constexpr std::size_t max_headline_name_length = 80;  // in characters; a headline truncates longer names
-constexpr std::size_t max_failure_length = 120;
+constexpr std::size_t max_failure_length = 120, max_reason_length = 160;
 
 using Names = std::set<std::string>;
 
@@ -160,6 +160,30 @@ std::string coverage_suffix(std::span<const Verdict> verdicts) {
                      measured.size() == 1 ? "was" : "were", unchanged, unchanged == 1 ? "doesn't" : "don't");
 }
 
+// Returns a text such as "the peak of BM_Parse [peak bytes]", or "the metric misses of BM_Parse".
+std::string figure_text(const Verdict& v) {
+  const std::string metric = visible_name(metric_argument(v.series));
+  if (is_heap_metric(v.series)) return fmt::format("the {} of {}", metric, name_of(v));
+  return fmt::format("the metric {} of {}", metric, cut_for_headline(v.series.benchmark, max_headline_name_length));
+}
+
+// Returns the reason of the first row that matches, as in " (BM_Parse: its clock has changed)", or "".
+template <class Predicate>
+std::string first_reason_text(std::span<const Verdict> verdicts, Predicate matches) {
+  const auto first = std::ranges::find_if(verdicts, [&](const Verdict& v) { return matches(v) && !v.note.empty(); });
+  if (first == verdicts.end()) return "";
+  return fmt::format(" ({}: {})", name_of(*first), cut_for_headline(first->note, max_reason_length));
+}
+
+bool fails_in_both_versions(const Verdict& v) { return v.unmeasured == Unmeasured::failed_in_both; }
+bool is_incomparable(const Verdict& v) { return v.verdict == VerdictKind::incomparable; }
+
+// The word "unsure" would suggest noise, and that the benchmark's time is in doubt.
+bool withholds_without_comparison(const Verdict& v) {
+  constexpr std::int64_t first_look = 8;
+  return v.withholds && v.pairs < (is_secondary_metric(v.series) ? first_look : 1);
+}
+
 // Returns a text such as "BM_Parse and 2 more only run in the new version", or "".
 std::string uncompared_text(std::span<const Verdict> verdicts) {
   std::string text;
@@ -174,13 +198,11 @@ std::string uncompared_text(std::span<const Verdict> verdicts) {
              : others == 0      ? " only runs in the new version"
                                 : " only run in the new version");
   }
-  if (const auto first = std::ranges::find_if(verdicts, is_unchecked_memory); first != verdicts.end()) {
-    constexpr std::size_t max_reason_length = 160;
-    const std::size_t others = names_of(verdicts, is_unchecked_memory).size() - 1;
-    text +=
-        fmt::format("{}the {} of {} wasn't compared ({}){}", text.empty() ? "" : "; ", metric_argument(first->series),
-                    name_of(*first), cut_for_headline(first->note, max_reason_length),
-                    others == 0 ? "" : fmt::format(", nor that of {} more", others));
+  if (const auto first = std::ranges::find_if(verdicts, is_unchecked_figure); first != verdicts.end()) {
+    const std::size_t others = names_of(verdicts, is_unchecked_figure).size() - 1;
+    text += fmt::format("{}{} wasn't compared ({}){}", text.empty() ? "" : "; ", figure_text(*first),
+                        cut_for_headline(first->note, max_reason_length),
+                        others == 0 ? "" : fmt::format(", nor that of {} more", others));
   }
   return text;
 }
@@ -322,7 +344,7 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
                     : fmt::format("none of {} benchmarks {}", run, worse)) +
               with_unconfirmed(coverage_suffix(verdicts)) +
               (skipped == 0 ? "" : fmt::format("; {} more {} not measured", skipped, skipped == 1 ? "was" : "were")) +
-              caveats_text(verdicts)};
+              first_reason_text(verdicts, fails_in_both_versions) + caveats_text(verdicts)};
     }
     case Result::accepted:
       return {passed, with_unconfirmed(largest_change_text(verdicts, Shown::acknowledged) + ", as accepted") +
@@ -347,11 +369,13 @@ HeadlineParts headline_parts_of(Result result, std::span<const Verdict> verdicts
         return {failed, "a part of it did not report"};
       return {failed, total == 0 ? "the two versions cannot be compared"
                                  : fmt::format("{} of {} benchmarks cannot be compared",
-                                               count_shown_as(verdicts, Shown::missing, Shown::incomparable), total)};
+                                               count_shown_as(verdicts, Shown::missing, Shown::incomparable), total) +
+                                       first_reason_text(verdicts, is_incomparable)};
     case Result::unsure:
       if (std::ranges::none_of(verdicts, &Verdict::withholds))
         return {no_verdict, "the comparison with the last release is unsure"};
-      return {no_verdict, (unconfirmed.empty() ? "" : unconfirmed + ", ") + subject_for(Shown::unsure) + " unsure"};
+      return {no_verdict, (unconfirmed.empty() ? "" : unconfirmed + ", ") + subject_for(Shown::unsure) + " unsure" +
+                              first_reason_text(verdicts, withholds_without_comparison)};
     case Result::unchecked:
       return {no_verdict, "the self-check of this session failed"};
     case Result::unmeasured:

@@ -16,6 +16,7 @@
 #include "harness/impact/allocating_function.h"
 #include "harness/model/notice.h"
 #include "harness/model/platforms.h"
+#include "harness/pairing/call_cost.h"
 #include "harness/pairing/counted.h"
 #include "harness/stats/summary.h"
 #include "harness/support/error.h"
@@ -80,7 +81,9 @@ std::vector<AllocationState> allocation_states(std::span<const TimeState> timed,
   for (const TimeState* state : runnable) {
     const gate::Contrast times = state->measured.pairs.empty() ? gate::Contrast() : contrast_of(state->measured);
     const bool has_times = !times.head.empty() && times.series.kind == MetricKind::time;
-    states.push_back({task_for_counting(state->measured.task, has_times ? stats::median(times.head) : 0)});
+    Task task = state->measured.task;
+    task.call_cost = slower_of(estimate_call_costs(state->measured, state->long_runs.paired));
+    states.push_back({task_for_counting(std::move(task), has_times ? stats::median(times.head) : 0)});
     AllocationState& added = states.back();
     added.judges_small_changes = needs_verdicts;
     added.failure = why_not_launched(added.task, needs_verdicts);
@@ -227,7 +230,7 @@ class AllocationVerdicts {
       if (counted.obstacle && std::ranges::any_of(evidence_, is_from_valgrind)) return;
       std::erase_if(evidence_, is_from_valgrind);
       if (counted.obstacle && is_timed && !grew_in_every_pair(state.calls()) && !grew_in_every_pair(state.bytes()))
-        return unsupported_[counted.obstacle->why].push_back(state.task.base.name);
+        return leave_unjudged(state, counted.obstacle->why);
       return evidence_.push_back(std::move(counted));
     }
     // Valgrind sees an allocator that's linked into the program, but only if its function is called malloc.
@@ -239,7 +242,7 @@ class AllocationVerdicts {
     // A gate that relies on Valgrind mustn't start passing just because Valgrind was uninstalled.
     const std::string no_valgrind = uncountable(state.task).empty() ? context_.tools.launcher.counting_obstacle() : "";
     if (is_timed && state.failure->problem != Problem::failed && no_valgrind.empty())
-      return unsupported_[state.failure->why].push_back(state.task.base.name);
+      return leave_unjudged(state, state.failure->why);
     const std::string why = state.failure->why + (no_valgrind.empty() ? "" : "; " + no_valgrind);
     evidence_.push_back(unsure_allocation_evidence(state, "its allocations weren't counted: " + why));
   }
@@ -254,6 +257,12 @@ class AllocationVerdicts {
  private:
   static bool has_calls(const gate::Evidence& counted) {
     return std::ranges::any_of(counted.contrast.head, [](double calls) { return calls > 0; });
+  }
+
+  // The row keeps the headline from saying that the gate has passed.
+  void leave_unjudged(const AllocationState& state, const std::string& why) {
+    unsupported_[why].push_back(state.task.base.name);
+    evidence_.emplace_back(unsure_allocation_evidence(state, why)).obstacle->kind = VerdictKind::skipped;
   }
 
   bool add_from_valgrind(const Task& task, bool needs_calls) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "harness/model/memory_metrics.h"
+#include "harness/pairing/call_cost.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/stats/summary.h"
@@ -200,10 +201,13 @@ Task task_for_counting(Task task, double operation_s) {
   counting.pairing = task.pairing;
   counting.turns_for = task.turns_for;
   counting.operation_s = std::max(operation_s, task.operation_s);
+  if (task.call_cost.untimed_s > 0) counting.operation_s = std::max(counting.operation_s, whole_call_s(task.call_cost));
+  counting.call_cost = task.call_cost;
   counting.measured_s = task.measured_s;
   counting.equal_calls = task.equal_calls;
-  // A counting process has one number of iterations for all of its benchmarks.
-  counting.grouping = task.prepared_s > 0 || task.iterations > 0 ? Grouping::never : Grouping::always;
+  // A counting process has one number of iterations and one time for all of its benchmarks.
+  const bool needs_own_length = task.prepared_s > 0 || task.iterations > 0 || overrun_factor(task.call_cost) > 1;
+  counting.grouping = needs_own_length ? Grouping::never : Grouping::always;
   return counting;
 }
 

@@ -46,7 +46,7 @@ AllocationRound new_allocation_round(Launcher& launcher, Random& random);
 std::optional<gate::LeakRun> leak_run_of(const std::array<CountedAllocations, 2>& pair,
                                          const char* metric = retained_metric);
 
-// Returns a copy of a calibrated task with the settings for counting.
+// Returns a copy of a calibrated task with the settings for counting. Its `operation_s` includes untimed setup.
 Task task_for_counting(Task task, double operation_s);
 
 void take_allocation_pairs(std::span<AllocationState> states, const AllocationPlan& plan, Launcher& launcher,

@@ -8,6 +8,7 @@
 #include "harness/compare/memory/allocation_counts.h"
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/model/platforms.h"
+#include "harness/pairing/call_cost.h"
 #include "harness/pairing/groups.h"
 
 namespace harness {
@@ -48,7 +49,9 @@ Series WatchedBenchmark::series(const char* metric) const {
   return series;
 }
 
-double WatchedBenchmark::first_run_s() const { return std::max(gate::leak_run_seconds[0], 2.1 * task.operation_s); }
+double WatchedBenchmark::first_run_s() const {
+  return std::max(stretched_run_s(task, gate::leak_run_seconds[0]), 2.1 * task.operation_s);
+}
 
 gate::Evidence WatchedBenchmark::unchecked_row(const char* metric, const std::string& why) const {
   return {.contrast = {series(metric), {}, {}},
@@ -91,8 +94,9 @@ std::vector<WatchedBenchmark> HeapRunner::screen(std::span<const Task> calibrate
     if (!one.first_run.problem.empty()) continue;
     // A native tool's single batch can't be told apart from those of other benchmarks.
     const Arm& arm = *one.task.base_arm;
-    const bool needs_own_time =
+    const bool has_unequal_speeds =
         one.task.equal_calls && chooses_operations(one.task) && std::abs(one.task.equal_calls->time_ratio - 1) > 0.1;
+    const bool needs_own_time = has_unequal_speeds || one.task.call_cost.untimed_s > 0;
     const bool can_share = arm.suite.kind != SuiteKind::benchmark && !needs_own_time &&
                            allocation_counter_of(arm.suite.kind)->takes_several(arm.suite, arm.listing);
     one.task.grouping = can_share ? Grouping::if_start_is_slow : Grouping::never;

@@ -11,8 +11,6 @@
 namespace harness {
 
 inline constexpr const char* outside_note = "the memory comes from outside of malloc";
-// Allocators and huge pages take memory in steps, so the kernel's count of a peak has to change far more than ours.
-inline constexpr double least_outside_change_bytes = 8 << 20, least_outside_tolerance = 0.25;
 
 // Returns each version's growth that its heaps don't explain, or nothing if the kernel's count wasn't read.
 std::optional<gate::LeakRun> outside_growth(const HeapRun& run);

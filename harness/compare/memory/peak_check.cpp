@@ -19,19 +19,52 @@ namespace {
 constexpr Notice<std::string, std::string, std::string> peak_has_changed{
     "W177", "a call {} on {}{}", {"effect", "lane", "place"}, Urgency::urgent};
 
-// Holds the peaks of a benchmark's runs, as we count them, and with what only the kernel has seen.
-struct PeakReadings {
-  std::vector<double> base = {}, head = {}, whole_base = {}, whole_head = {};
-  double unseen = 0;
-
-  void add(const gate::LeakRun& counted, const std::optional<std::array<double, 2>>& outside) {
-    constexpr double own_work_bytes = 1 << 20;  // Stacks and the tool's tables don't come from malloc either.
-    const auto [base_outside, head_outside] = outside.value_or(std::array{0.0, 0.0});
-    whole_base.push_back(base.emplace_back(std::round(counted[0].bytes)) + base_outside);
-    whole_head.push_back(head.emplace_back(std::round(counted[1].bytes)) + head_outside);
-    if (std::max(base_outside, head_outside) > own_work_bytes) unseen = std::max({unseen, base_outside, head_outside});
+gate::PeakPair peak_pair_of(const HeapRun& run, const gate::LeakRun& counted) {
+  const std::optional<std::array<double, 2>> outside = outside_peaks(run);
+  const auto first = leak_run_of(run.pair, first_resident), rise = leak_run_of(run.pair, heap_rise),
+             top = leak_run_of(run.pair, heap_top);
+  gate::PeakPair pair;
+  for (const std::size_t side : {0u, 1u}) {
+    pair[side] = {.counted = std::round(counted[side].bytes), .outside = outside ? (*outside)[side] : 0};
+    if (!outside || !first || !rise || !top) continue;
+    pair[side].heap_top = (*top)[side].bytes;
+    // The kernel's count misses blocks that are freed between two readings, so malloc's own rise is used for those.
+    pair[side].process_top = (*first)[side].bytes + (*rise)[side].bytes + pair[side].outside;
   }
-};
+  return pair;
+}
+
+double median_peak(std::span<const gate::PeakPair> pairs, std::size_t side, bool includes_outside) {
+  std::vector<double> peaks;
+  for (const gate::PeakPair& pair : pairs)
+    peaks.push_back(pair[side].counted + (includes_outside ? pair[side].outside : 0));
+  return stats::median(peaks);
+}
+
+// Returns the most bytes that our count has missed in any run, or 0 if they're too few to be the benchmark's.
+double most_outside_bytes(std::span<const gate::PeakPair> pairs) {
+  constexpr double own_work_bytes = 1 << 20;  // Stacks and the tool's tables don't come from malloc either.
+  double most = 0;
+  for (const auto& [base, head] : pairs) most = std::max({most, base.outside, head.outside});
+  return most > own_work_bytes ? most : 0;
+}
+
+gate::Evidence peak_row(const Series& series, std::span<const gate::PeakPair> pairs, const gate::PeakJudgement& judged,
+                        double tolerance) {
+  constexpr double huge_page_bytes = 2 << 20;
+  const double outside_bytes = most_outside_bytes(pairs);
+  const bool has_moved_into_malloc =
+      judged.has_moved && outside_bytes > 0 && pairs.back()[0].outside > pairs.back()[1].outside;
+  const bool includes_outside = judged.is_outside || has_moved_into_malloc;
+  gate::Evidence row =
+      counted_row(series, median_peak(pairs, 0, includes_outside), median_peak(pairs, 1, includes_outside),
+                  includes_outside ? huge_page_bytes : outside_bytes, judged.call, tolerance);
+  std::string& note = row.judged.judgement.note;
+  if (outside_bytes > 0) note = "it also uses memory from outside of malloc";
+  if (judged.is_outside) note = outside_note;
+  if (judged.has_moved) note = "the memory has only moved, and the process needs no more";
+  return row;
+}
 
 // Whether one version made so many more calls, and kept so much of them, that its peak may just be a larger array.
 bool is_explained_by_calls(const HeapRun& run) {
@@ -62,10 +95,9 @@ void check_peak(const WatchedBenchmark& benchmark, const HeapRunner& runner, Met
   const double tolerance = gate::tolerance_of(policy, series, {}).share;
   const double minimum = gate::figure_of(policy, series).minimum;
   std::vector<HeapRun> runs = {benchmark.first_run};
-  PeakReadings seen;
-  bool is_outside = false;
-  gate::Call call = gate::Call::open;
-  while (call == gate::Call::open) {
+  std::vector<gate::PeakPair> pairs;
+  gate::PeakJudgement judged;
+  while (true) {
     const HeapRun& last = runs.back();
     const std::optional<gate::LeakRun> peaks = leak_run_of(last.pair, peak_metric);
     if (last.obstacle) return results.evidence.push_back({.contrast = {series, {}, {}}, .obstacle = last.obstacle});
@@ -73,50 +105,37 @@ void check_peak(const WatchedBenchmark& benchmark, const HeapRunner& runner, Met
       return results.evidence.push_back(benchmark.unchecked_row(
           peak_metric, last.problem.empty() ? "a version doesn't report its peak" : last.problem));
     }
-    seen.add(*peaks, outside_peaks(last));
-    call = gate::judge_call_peaks(seen.base, seen.head, tolerance, minimum);
-    const gate::Call whole =
-        gate::judge_call_peaks(seen.whole_base, seen.whole_head, std::max(tolerance, least_outside_tolerance),
-                               std::max(minimum, least_outside_change_bytes));
-    // The kernel's count can find a higher peak, or show that a lower one has only moved, but it proves no gain.
-    const bool has_grown_outside = seen.whole_head.back() - seen.head.back() >=
-                                   seen.whole_base.back() - seen.base.back() + least_outside_change_bytes / 2;
-    is_outside = has_grown_outside && (call == gate::Call::same || call == gate::Call::faster) &&
-                 whole != gate::Call::faster && whole != call;
-    if (is_outside) call = whole;
-    if (call != gate::Call::open) break;
+    pairs.push_back(peak_pair_of(last, *peaks));
+    judged = gate::judge_peak_pairs(pairs, tolerance, minimum);
+    if (judged.call != gate::Call::open) break;
     if (runs.size() == 1 && !runner.has_time() && !results.findings.empty()) {
-      if (is_outside || seen.head[0] > seen.base[0])
-        return results.evidence.push_back({.contrast = {series, {}, {}}, .obstacle = not_in_time()});
+      const bool looks_higher = judged.is_outside || pairs[0][1].counted > pairs[0][0].counted;
+      if (looks_higher) return results.evidence.push_back({.contrast = {series, {}, {}}, .obstacle = not_in_time()});
       return results.evidence.push_back(benchmark.unchecked_row(peak_metric, "it looks lower, but time ran out"));
     }
     runs.push_back(runner.run(benchmark.task, gate::peak_run_lengths.at(runs.size()) * benchmark.first_run_s()));
   }
   if (runs.size() > 1) runner.store(series, runs);
-  if (call == gate::Call::unsure)
+  if (judged.call == gate::Call::unsure)
     return results.evidence.push_back(benchmark.unchecked_row(peak_metric, "its peak varies too much from run to run"));
 
-  if (call != gate::Call::same && !is_outside && is_explained_by_calls(runs.back())) {
+  const bool has_count_changed = judged.call != gate::Call::same && !judged.is_outside;
+  if (has_count_changed && is_explained_by_calls(runs.back())) {
     return results.evidence.push_back(
         benchmark.unchecked_row(peak_metric, "its tool made more calls in one version, which may explain its peak"));
   }
 
-  const double base = stats::median(is_outside ? seen.whole_base : seen.base),
-               head = stats::median(is_outside ? seen.whole_head : seen.head);
-  constexpr double huge_page_bytes = 2 << 20;
-  gate::Evidence& row = results.evidence.emplace_back(
-      counted_row(series, base, head, is_outside ? huge_page_bytes : seen.unseen, call, tolerance));
-  if (is_outside || seen.unseen > 0)
-    row.judged.judgement.note = is_outside ? outside_note : "it also uses memory from outside of malloc";
-  if (call == gate::Call::same) return;
-  const std::string place =
-      call == gate::Call::suspect && !is_outside ? runner.find_line(benchmark, peak_metric).place : "";
-  if (!place.empty()) row.judged.judgement.note = "allocated at " + place;
-  results.findings.push_back(peak_has_changed(series.benchmark, effect_text(gate::decide(row, policy, today())),
-                                              series.lane,
-                                              is_outside      ? std::string("; ") + outside_note
-                                              : place.empty() ? ""
-                                                              : "; the extra bytes are allocated at " + place));
+  gate::Evidence& row = results.evidence.emplace_back(peak_row(series, pairs, judged, tolerance));
+  if (judged.call == gate::Call::same) return;
+  std::string origin = judged.is_outside ? std::string("; ") + outside_note : "";
+  if (has_count_changed && judged.call == gate::Call::suspect) {
+    if (const std::string place = runner.find_line(benchmark, peak_metric).place; !place.empty()) {
+      row.judged.judgement.note = "allocated at " + place;
+      origin = "; the extra bytes are allocated at " + place;
+    }
+  }
+  results.findings.push_back(
+      peak_has_changed(series.benchmark, effect_text(gate::decide(row, policy, today())), series.lane, origin));
 }
 
 }  // namespace harness

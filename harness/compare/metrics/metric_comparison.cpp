@@ -94,11 +94,14 @@ MetricState state_of_metric(const TimeState& benchmark, const ReportedMetric& me
                      .is_isolated = true,
                      .is_in_turn = benchmark.long_runs.is_in_turn};
   if (state.plan.usual_task) state.plan.usual_task->grouping = Grouping::never;
-  const auto equal_calls = launcher != nullptr ? plan_equal_calls(benchmark.measured, *launcher) : std::nullopt;
+  const CallCosts costs = estimate_call_costs(benchmark.measured, benchmark.long_runs.paired);
+  const auto equal_calls = launcher != nullptr ? plan_equal_calls(benchmark.measured, costs, *launcher) : std::nullopt;
+  const auto set_calls = [&](Task& task) {
+    task.equal_calls = equal_calls;
+    task.call_cost = slower_of(costs);
+  };
   const bool can_fail = metric.is_gated && launcher != nullptr;
-  start_again(
-      state, [&](Task& task) { task.equal_calls = equal_calls; },
-      has_equal_calls(benchmark.measured) || (metric.is_level && !can_fail));
+  start_again(state, set_calls, has_equal_calls(benchmark.measured, costs) || (metric.is_level && !can_fail));
   // A percentile from a shared core includes the other version's turns.
   if (state.measured.task.pairing == Pairing::twin && is_named_like_tail(metric.series)) {
     start_again(state, [](Task& task) {
@@ -216,12 +219,17 @@ void add_metric_results(std::span<const MetricState> metrics, const Policy& poli
     const Verdict verdict = gate::decide(evidence, policy, today());
     const auto edit = std::ranges::find_if(
         edits, [&](const gate::Evidence& row) { return is_same_metric(row.contrast.series, metric.series); });
+    if (state.measured.has_timed_out && !metric.is_gated) continue;  // Its pairs could only have added a remark.
     if (verdict.verdict == VerdictKind::failed) {  // A crash concerns the whole benchmark, so one row is enough.
       if (failed.emplace(state.measured.task.head_arm, state.name()).second) results.evidence.push_back(evidence);
     } else if (!metric.is_gated) {
       if (!is_explained && is_worth_remark(verdict, state)) results.findings.push_back(metric_remark(verdict));
     } else if (verdict.verdict == VerdictKind::unsure && state.is_rarely_reported()) {
       results.findings.push_back(metric_warning(metric.series, "most runs don't report it, so it isn't judged"));
+      if (edit != edits.end()) continue;
+      results.evidence.push_back(
+          {.contrast = {metric.series, {}, {}},
+           .obstacle = gate::Obstacle{VerdictKind::skipped, "most runs don't report it", Unmeasured::not_counted}});
     } else if (edit == edits.end() || verdict.verdict == VerdictKind::slower) {
       if (edit != edits.end()) {
         evidence.remark = edit->obstacle->why;  // A change can't excuse itself by editing the declaration.

@@ -31,6 +31,7 @@ void SharedPairs::hand_out(PairedTask& task) {
   if (task.pairs.size() >= task.wanted || launched.failure.empty()) return;
   std::tie(task.failure, task.base_failure, task.common_failure, task.may_have_collided) =
       std::tie(launched.failure, launched.base_failure, launched.common_failure, launched.may_have_collided);
+  task.has_timed_out = launched.has_timed_out;
 }
 
 bool SharedPairs::take(std::span<PairedTask* const> tasks, Deadline deadline, const OnPair& on_pair) {

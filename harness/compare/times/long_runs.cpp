@@ -13,6 +13,7 @@
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/pairing/benchmark_function.h"
+#include "harness/pairing/call_cost.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
@@ -37,28 +38,16 @@ double seconds_for_percentiles(const PairedTask& measured) {
   for (const Sample& sample : measured.pairs[0][0].samples) {
     if (sample.series.judged) calls = std::max(calls, calls_for_percentile(measured.task.base, sample.series.metric));
   }
-  return std::min(max_s, percentile_call_factor * calls * measured.task.operation_s);
+  if (calls == 0) return 0;
+  const CallCost cost = estimate_call_costs(measured, {})[0];
+  const double call_s = measured.task.operation_s + (cost.tool_counts_untimed ? cost.untimed_s : 0);
+  return std::min(max_s, percentile_call_factor * calls * call_s);
 }
 
-// A process has to end within the suite's limit, on half a core, even if it spends most of its time untimed. The
-// processes' own durations show that; a pair's cost may also include linking a layout.
 double long_run_seconds(const PairedState& state) {
-  constexpr double runs_in_limit = 6;
   const PairedTask& measured = state.measured;
-  const Task& task = measured.task;
-  const SuiteSpec& suite = task.base_arm->suite;
-  double slowdown = 1;
-  if (measures_as_long_as_asked(suite.kind) && task.measured_s > 0 && !measured.pairs.empty()) {
-    const auto& [base, head] = measured.pairs.back();
-    const double sharing = task.pairing == Pairing::alternate ? 1 : 2;
-    const double launch_s = 1e-9 * double(std::max(base.elapsed_ns, head.elapsed_ns)) / sharing;
-    const double fixed_s = (start_s(task) / double(measured.together) + task.prepared_s) * double(task.parts);
-    slowdown = (launch_s - fixed_s) / task.measured_s;
-  }
-  // A smaller slowdown may just be caused by a busy machine.
-  constexpr double significant_slowdown = 20;
-  return std::min(std::max(suite.long_run_s, seconds_for_percentiles(measured)),
-                  suite.limit_s / runs_in_limit / (slowdown < significant_slowdown ? 1 : slowdown));
+  const double wanted_s = std::max(measured.task.base_arm->suite.long_run_s, seconds_for_percentiles(measured));
+  return std::min(wanted_s, affordable_run_s(measured, long_run_limit_fraction));
 }
 
 // `start_share_s` is how much of a process's start the benchmark has to pay for.
@@ -67,8 +56,10 @@ double short_run_seconds(const PairedState& state, double start_share_s = 0) {
   if (first_share(usual.base_arm->suite.kind) >= 1) return SuiteSpec().long_run_s;
   // Four parts are quieter than one run, even if each is half as long.
   const double factor = !state.plan.has_quieter_pairs ? 1 : usual.parts > 1 ? 0.5 : 2;
-  return std::clamp((start_share_s + usual.prepared_s) / 2, factor * gate::thresholds.short_run_s,
-                    gate::thresholds.max_short_run_s);
+  const double wanted_s = std::clamp((start_share_s + usual.prepared_s) / 2, factor * gate::thresholds.short_run_s,
+                                     gate::thresholds.max_short_run_s);
+  return overrun_factor(usual.call_cost) > 1 ? std::min(wanted_s, affordable_run_s(usual, short_run_limit_fraction))
+                                             : wanted_s;
 }
 
 void set_run_length(PairedTask& pairs, const Task& usual, double seconds) {

@@ -372,7 +372,8 @@ RUNTIME_HABITS({.kind = SuiteKind::go,
                 .why_no_clock = "swarmperf couldn't add its clock to the package \"testing\", so Go uses its own; let "
                                 "swarmperf build the benchmarks, with Go 1.16 to 1.27",
                 .stays_in_step = true,
-                .has_sub_benchmarks = true});
+                .has_sub_benchmarks = true,
+                .counts_untimed_setup = true});
 
 }  // namespace
 }  // namespace harness::go_suite

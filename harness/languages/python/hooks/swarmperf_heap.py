@@ -70,7 +70,7 @@ class HeapWatcher:
             ctypes.c_int64.in_dll(library, "swarmperf_" + name) for name in ("live_bytes", "peaks", "troughs", "resident_peak"))
         self.highest_of_all = ctypes.c_int64.from_address(ctypes.addressof(self.highest) + 16)  # The second peak spans all calls.
         self.has_own_allocator, self.finds_lines = has_own_allocator, finds_lines
-        self.peak_bytes = self.traced_peak_bytes = self.start_bytes = 0
+        self.peak_bytes = self.traced_peak_bytes = self.start_bytes = self.top_bytes = 0
         self.start_s = self.timed_s = 0.0
         self.traces_calls = False
         self.peak_tracer: Any = None
@@ -91,6 +91,7 @@ class HeapWatcher:
         else:
             dip = min(self.start_bytes, self.live.value) - self.lowest.value  # A call may free its last result first.
             self.peak_bytes = max(self.peak_bytes, self.highest.value - self.start_bytes + max(0, dip))
+            self.top_bytes = max(self.top_bytes, self.highest.value)
         self.timed_s = clock() - self.start_s
 
     def peak_figures(self) -> Figures:
@@ -104,7 +105,7 @@ class HeapWatcher:
         self.highest_of_all.value = first_live = self.live.value
         run(1)
         figures = self.measure_growth(run, operations, is_fixed)
-        self.peak_bytes = 0
+        self.peak_bytes = self.top_bytes = 0
         for _ in self.single_calls(operations):
             run(1)
         self.traces_calls = True
@@ -119,6 +120,8 @@ class HeapWatcher:
         if self.read_resident():
             figures["resident rise"] = {"bytes": self.resident_peak.value - first_resident}
             figures["heap rise"] = {"bytes": self.highest_of_all.value - first_live + self.traced_peak_bytes}
+            figures["first resident"] = {"bytes": first_resident}
+            figures["heap top"] = {"bytes": self.top_bytes + self.traced_peak_bytes}
         return {**figures, **self.peak_figures()}
 
     @staticmethod

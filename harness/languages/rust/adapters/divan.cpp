@@ -156,7 +156,8 @@ std::int64_t sample_size(const CountingJob& job) {
 // and the last timed interval is that benchmark's last sample.
 std::string prepare_counting(const CountingJob& job, Command& command) {
   replace_option(command, "--min-time", "0");
-  replace_option(command, "--max-time", fmt::format("{:.0f}", job.suite.limit_s));
+  // The counts assume that all samples were taken, so divan mustn't give up before the process's own limit.
+  replace_option(command, "--max-time", fmt::format("{:.0f}", job.suite.limit_s + 100 * job.retention_s));
   replace_option(command, "--sample-count", std::to_string(counted_samples(job)));
   replace_option(command, "--sample-size", std::to_string(sample_size(job)));
   return start_allocation_log(job, command);
@@ -195,7 +196,7 @@ ADAPTER({.kind = SuiteKind::divan,
          .tested = {{"divan", "0.1.20", "0.1.21", version}},
          .skipped = unmeasured_benchmarks,
          .failed = crashed_benchmark});
-RUNTIME_HABITS({.kind = SuiteKind::divan, .result_mark = {" │ ", "\n"}});
+RUNTIME_HABITS({.kind = SuiteKind::divan, .result_mark = {" │ ", "\n"}, .counts_untimed_setup = true});
 
 }  // namespace
 }  // namespace harness::divan_suite

@@ -21,7 +21,7 @@ namespace {
 constexpr const char* lane = "native";
 constexpr std::string_view divan_column_separator = "│";
 constexpr std::size_t divan_column_count = 6;  // fastest, slowest, median, mean, samples, iters
-constexpr std::size_t median = 2, mean = 3;
+constexpr std::size_t median = 2, mean = 3, iters = 5;
 constexpr std::size_t max_divan_row_bytes = 12'000;  // bytes; std::regex recurses over every character
 
 // Splits a line into cells; the first one contains the tree's branches and the name. A name may contain the separator,
@@ -54,7 +54,7 @@ Sample time_of(const std::string& name, const std::vector<std::string>& cells, s
   const ForeignUnit time_unit = foreign_unit(seconds_per_unit > 1 ? "s" : unit);
   if (time_unit.kind != MetricKind::time) throw BadFormat(error_message);
   return foreign_sample(foreign_series(name, "time", time_unit, lane), {value * seconds_per_unit}, time_unit,
-                        error_prefix);
+                        error_prefix, std::max<std::int64_t>(1, std::strtoll(cells[iters].c_str(), nullptr, 10)));
 }
 
 class Tree {
