@@ -322,9 +322,9 @@ TEST_F(Sessions, ConfirmTheLargestChangeFirstIfTimeIsShort) {
   Request request;
   request.measuring.time_limit_s = 48 * ScriptedLauncher::pair_s;  // 32 first pairs, controls included, and 15 more
   const ComparisonResult result = compare(request);
-  EXPECT_EQ(verdict(result, "b").verdict, "slower") << "the greater change comes first";
-  EXPECT_EQ(verdict(result, "a").note,
-            "looked slower (+6.0 %), but time ran out before it was confirmed; allow more time");
+  EXPECT_EQ(verdict(result, "b").confirmed, true) << "the greater change comes first";
+  EXPECT_EQ(verdict(result, "a").verdict, "slower");
+  EXPECT_EQ(verdict(result, "a").note, "time ran out, but its pairs so far prove the change");
 }
 
 TEST_F(Sessions, HaveNoVerdictIfASelfCheckFails) {

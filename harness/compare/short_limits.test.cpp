@@ -65,6 +65,19 @@ TEST_F(Sessions, DecideTheLargestChangeFirst) {
   EXPECT_GT(unsure, 0) << "the time would have sufficed";
 }
 
+TEST_F(Sessions, ConfirmASlowdownBeforeNarrowingOtherRows) {
+  for (int i = 0; i < 5; ++i) launcher_.benchmarks["noisy" + std::to_string(i)] = scattered(1e-3, 1.03, 0.07);
+  Request request;
+  request.measuring.time_limit_s = 110 * ScriptedLauncher::pair_s;  // The first looks take 64 pairs.
+  std::size_t pairs_until_confirmed = 0;
+  launcher_.benchmarks["slower"] = [&, times = scattered(1e-3, 1.07, 0.02)](std::size_t pair) {
+    pairs_until_confirmed = launcher_.pairs;
+    return times(pair);
+  };
+  EXPECT_EQ(verdict(compare(request), "slower").confirmed, true);
+  EXPECT_EQ(pairs_until_confirmed, 64u + 12);
+}
+
 // Starting a process takes as long as measuring 60 benchmarks. If each benchmark were charged only its share of that
 // time, many would be started but none decided.
 TEST_F(Sessions, DecideASlowStartingSuiteWithinAShortLimit) {

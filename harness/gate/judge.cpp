@@ -56,7 +56,8 @@ const Look* reached(std::size_t pairs) {
 }
 
 // What is judged at which error. Where no more can be had between two looks, the next one is taken early, at its own
-// error, as long as so few pairs can decide anything at it: an error already spent is not spent twice.
+// error. Pairs that are too few for that error get their whole range, which includes the last look's interval, and so
+// spends no more.
 struct Counted {
   std::size_t pairs;
   double error;
@@ -64,8 +65,7 @@ struct Counted {
 Counted seen_at(const Look& look, std::size_t pairs, bool final) {
   if (!final || pairs == look.pairs) return {look.pairs, look.error};
   const Look& next = &look == &looks.back() ? look : *(&look + 1);
-  if (std::ldexp(1.0, -int(pairs)) > next.error) return {look.pairs, look.error};
-  return {pairs, next.error};
+  return {pairs, std::max(next.error, std::ldexp(1.0, -int(pairs)))};
 }
 
 // The signed-rank test needs 24 pairs to outweigh a single outlier. The sign test forgives one pair in eight from the

@@ -79,7 +79,7 @@ TEST(Judge, AnErrorIsNotSpentTwiceWhereTheBudgetEndsBetweenLooks) {
   EXPECT_EQ(ten.error, looks[1].error);
   EXPECT_TRUE(std::isfinite(ten.hi));
   const Judgement nine = judge(around(0, 9), five, true);  // 1/512 is above the next look's error
-  EXPECT_EQ(nine.error, looks[0].error);
+  EXPECT_EQ(nine.error, 1.0 / 512) << "the ninth pair counts, and can only widen the first look's interval";
   EXPECT_TRUE(std::isfinite(nine.hi));
 }
 

@@ -6,6 +6,7 @@
 #include "harness/gate/pairs_to_decide.h"
 #include "harness/gate/settle.h"
 #include "harness/stats/planning.h"
+#include "harness/stats/signed_rank.h"
 #include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
 
@@ -79,6 +80,15 @@ bool may_be_clear_change(const Observations& seen) {
   const Judged& judged = seen.judged;
   return needs_confirmation(judged) || all_show_change(judged.differences, judged.tolerance) ||
          all_show_change(seen.long_runs, judged.tolerance + spreads * judged.judgement.spread);
+}
+
+// Returns half the width of Student's interval for the mean of so many `pairs` that scatter like the `differences`.
+double student_half_width(std::span<const double> differences, double one_sided_error, std::size_t pairs) {
+  const double mean = stats::mean(differences);
+  double squares = 0;
+  for (const double difference : differences) squares += (difference - mean) * (difference - mean);
+  const double deviation = std::sqrt(squares / double(differences.size() - 1));
+  return stats::student_quantile_above(differences.size() - 1, one_sided_error) * deviation / std::sqrt(double(pairs));
 }
 
 Step confirmation_step(const Observations& seen) {
@@ -277,15 +287,10 @@ std::optional<Confirmation> early_confirmation(const Observations& seen) {
   const double count = double(all.size()), error = thresholds.early_error / double(seen.benchmarks);
   if (std::pow(thresholds.two_speeds_chance, count) > error) return std::nullopt;
   // The noise may be as large as the change, which Student's test notices.
-  const double mean = stats::mean(all);
-  double squares = 0;
-  for (const double difference : all) squares += (difference - mean) * (difference - mean);
-  const double deviation = std::sqrt(squares / (count - 1));
-  const auto half_width = [&](double one_sided_error, double pairs) {
-    return stats::student_quantile_above(all.size() - 1, one_sided_error) * deviation / std::sqrt(pairs);
-  };
-  if (std::abs(mean) - half_width(error, count) <= seen.judged.tolerance) return std::nullopt;
-  const double estimate = stats::median(seen.fresh), width = half_width(confirmation_error, double(seen.fresh.size()));
+  if (std::abs(stats::mean(all)) - student_half_width(all, error, all.size()) <= seen.judged.tolerance)
+    return std::nullopt;
+  const double estimate = stats::median(seen.fresh);
+  const double width = student_half_width(all, confirmation_error, seen.fresh.size());
   return Confirmation{estimate - width, estimate, estimate + width, thresholds.early_error};
 }
 
@@ -294,6 +299,19 @@ bool is_far_slower(const Observations& seen) {
   const auto is_far = [](double difference) { return difference >= thresholds.far_change; };
   return pairs >= 2 && is_far(change) && change * pairs >= thresholds.far_sum &&
          std::ranges::all_of(seen.long_runs, is_far);
+}
+
+bool proves_slowdown(const Judged& pooled, std::size_t benchmarks, bool has_both_orders) {
+  const std::vector<double>& all = pooled.differences;
+  if (pooled.judgement.call != Call::suspect || !needs_confirmation(pooled)) return false;
+  // The first pairs may have stood out by chance, so the whole interval has to show what new pairs would have to.
+  if (pooled.judgement.lo < pooled.tolerance / 2) return false;
+  const double error = thresholds.pooled_error / double(benchmarks);
+  if (stats::signed_rank_p_greater(all) <= error) return true;
+  // A rank test needs more pairs than these, so each kind of accident is ruled out as in early_confirmation().
+  const bool rules_out_two_speeds = std::pow(thresholds.two_speeds_chance, double(all.size())) <= error;
+  const bool rules_out_noise = stats::mean(all) > student_half_width(all, error, all.size());
+  return has_both_orders && rules_out_two_speeds && rules_out_noise;
 }
 
 }  // namespace gate

@@ -40,6 +40,9 @@ struct Thresholds {
   // times the smallest change reaches `far_sum`: four pairs at twice the time, or two at 3.5 times.
   double far_change = 0.4, far_sum = 2.5;
 
+  // The chance that a session calls any figure slower by accident, when it judges all pairs because time ran out.
+  double pooled_error = 0.005;
+
   // In a larger session, only one benchmark of each function is sure to get a long pair.
   std::size_t max_benchmarks_with_long_pairs = 40;
   // A pair that's slower than the median by this many tolerances may have met a rare cost.
@@ -151,5 +154,8 @@ std::size_t early_new_pairs(double change);
 std::optional<Confirmation> early_confirmation(const Observations& seen);
 // Whether the benchmark is so much slower in every pair that it fails a gate even if time ran out.
 bool is_far_slower(const Observations& seen);
+// Takes all pairs of a figure whose test or confirmation ran out of time. Returns whether they prove a slowdown without
+// new pairs, even as the worst of all the session's benchmarks.
+bool proves_slowdown(const Judged& pooled, std::size_t benchmarks, bool has_both_orders);
 
 }  // namespace gate

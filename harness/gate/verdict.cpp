@@ -345,6 +345,10 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.note = fmt::format("short runs show {}, but {}; allow more time", change_text(v.change.value_or(0), v),
                          e.long_run_contradiction);
     v.lacks_pairs = true;
+  } else if (e.lacks_pairs && v.pairs >= std::int64_t(looks.front().pairs)) {
+    v.note = fmt::format("looked {} ({}), {}", direction_word(v.series, true),
+                         change_text(e.judged.judgement.estimate, v), why_unconfirmed(v, 0, 0, ""));
+    v.confirmed = false;
   } else if (needs_confirmation(e.judged)) {
     v.note = fmt::format("looks {}, but was not confirmed", direction);
     v.lacks_pairs |= e.judged.judgement.call == Call::suspect;
@@ -358,7 +362,9 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.severity = severity(e.judged.judgement.estimate, v);
     v.confirmed = false;
     v.lacks_pairs = false;
-    v.note = joined("time ran out, but it was far slower in every pair", e.remark);
+    v.note = joined(e.far_slower_pairs < looks.front().pairs ? "time ran out, but it was far slower in every pair"
+                                                             : "time ran out, but its pairs so far prove the change",
+                    e.remark);
   }
   apply_policy(policy, today, v);
   if (e.lacks_long_run && (v.verdict == VerdictKind::same || v.verdict == VerdictKind::faster)) {

@@ -49,7 +49,7 @@ struct Evidence {
   bool does_same_work = false;                      // by instruction counts, used when times are inconclusive
   bool lacks_long_run = false;                      // time ran out before long runs could rule out a rare cost
   std::string long_run_contradiction = {};          // how unfinished long runs contradict a slowdown, if they do
-  std::size_t far_slower_pairs = 0;                 // time ran out after so many pairs, which were all far slower
+  std::size_t far_slower_pairs = 0;                 // time ran out, but so many pairs prove a slowdown (rule.h)
   bool lacks_pairs = false;                         // time ran out before it was settled
 };
 

@@ -37,6 +37,7 @@ class DeclaredMetrics : public Sessions {
     launcher_.paired_tasks.clear();
     Request request{.kind = SessionKind::gate, .find_causes = false};
     request.measuring.seed = random_() >> 1;
+    request.measuring.time_limit_s = budget_s_;
     return compare(request, sides_);
   }
   Verdict metric_row() {
@@ -71,9 +72,13 @@ class DeclaredMetrics : public Sessions {
     return red;
   }
   double normal(double deviation) { return std::normal_distribution<>(0, deviation)(random_); }
+  double between(double low, double high) {
+    return low * std::pow(high / low, std::uniform_real_distribution<>()(random_));
+  }
   double heavy_tailed() { return std::student_t_distribution<>(4)(random_); }
 
   VersionPair sides_ = sides_of("suite", "");
+  std::optional<double> budget_s_;
   ComparisonResult result_;
   std::mt19937_64 random_{1};
 };
@@ -175,9 +180,6 @@ TEST_F(DeclaredMetrics, LongPairsJudgeOneThatDependsOnTheLength) {
 
 // Each round draws a kind of figure, a change of speed, a tool, and whether the figure has doubled.
 TEST_F(DeclaredMetrics, SpeedNeverChangesAVerdictAndADoublingIsAlwaysFound) {
-  const auto between = [&](double low, double high) {
-    return low * std::pow(high / low, std::uniform_real_distribution<>()(random_));
-  };
   for (int round = 0; round < 90; ++round) {
     const double fixed = between(1e3, 1e6), capacity = between(100, 4000), time_ratio = between(0.05, 20);
     const std::vector<std::pair<const char*, std::function<double(double calls, double factor)>>> shapes = {
@@ -204,6 +206,70 @@ TEST_F(DeclaredMetrics, SpeedNeverChangesAVerdictAndADoublingIsAlwaysFound) {
     if (shape.first == std::string("cache")) continue;  // A short run may only fill a part of it.
     EXPECT_NEAR(row.head_median.value_or(0) / row.base_median.value_or(0), has_doubled ? 2 : 1, 0.2);
   }
+}
+
+// Each round also draws a setup that's up to 3,000 times as long as the timed part of its call.
+TEST_F(DeclaredMetrics, UntimedSetupNeverChangesAVerdict) {
+  launcher_.run_length = [&](double asked_s) { return asked_s * std::exp(normal(0.01)); };
+  for (int round = 0; round < 24; ++round) {
+    const int tool = round % 3;  // It's Go, or Google Benchmark with or without a number of iterations.
+    const bool has_doubled = round / 3 % 2 == 1, is_sum = round / 6 % 2 == 1;
+    const double time_ratio = between(tool == 0 ? 1 : 0.5, 2);  // A faster Go benchmark would be run for real.
+    for (Version* version : {&sides_.base, &sides_.head})
+      version->suites[0].kind = tool == 0 ? SuiteKind::go : SuiteKind::benchmark;
+    launcher_.accepts_iterations = tool == 1;
+    launcher_.benchmarks["shop"] = scattered(1e-5, time_ratio);
+    launcher_.untimed_s = between(1e-4, 3e-2);
+    report({.name = "misses"}, [&](bool is_head, double calls) {
+      return (is_head && has_doubled ? 2 : 1) * (is_sum ? calls : 100) * (1 + normal(0.01));
+    });
+    const Verdict row = metric_row();
+    SCOPED_TRACE(testing::Message() << "round " << round << ": tool " << tool << ", " << time_ratio
+                                    << " times the time, " << launcher_.untimed_s << " s untimed; " << row.note << "; "
+                                    << result_.session.conclusion.headline);
+    EXPECT_EQ(row.verdict, has_doubled ? "slower" : "same");
+  }
+}
+
+// Each round draws a budget, which ends anywhere from the first pair to the confirmation.
+TEST_F(DeclaredMetrics, ABudgetThatRunsOutLosesNoPair) {
+  launcher_.takes_s = 1;
+  sides_.policy.metrics = {Metric::time};  // Then all pairs are those of the time.
+  int cut_short = 0;
+  for (int round = 0; round < 60; ++round) {
+    const double factor = round % 2 == 0 ? 1 : 1.18;
+    budget_s_ = between(18, 45);
+    launcher_.benchmarks["shop"] = [&](std::size_t) { return std::pair(1e-5, 1e-5 * factor * (1 + normal(0.03))); };
+    report({.name = "misses"}, [](bool, double) { return 100; });
+    result_ = gate_metrics();
+    const Verdict time = *std::ranges::find_if(result_.verdicts, [](const Verdict& v) { return v.series.primary; });
+    const std::int64_t pairs = time.pairs + time.fresh_pairs.value_or(0);
+    SCOPED_TRACE(testing::Message() << "round " << round << ": " << pairs << " pairs; " << time.note);
+    if (!time.confirmed.value_or(false) && time.verdict != VerdictKind::same) {
+      EXPECT_EQ(pairs, std::ssize(launcher_.paired_tasks));
+    }
+    if (factor == 1 || pairs >= 8) {
+      EXPECT_EQ(time.verdict == VerdictKind::slower, factor > 1);
+    }
+    if (factor > 1) {
+      EXPECT_NE(result_.exits.front(), Exit::ok);
+    }
+    cut_short += time.verdict == VerdictKind::slower && time.confirmed == false ? 1 : 0;
+  }
+  EXPECT_GT(cut_short, 0) << "no budget ended during a confirmation";
+}
+
+TEST_F(DeclaredMetrics, OurOwnTimeoutIsNotTheOldVersionsFailure) {
+  report({.name = "misses"}, [](bool is_head, double) { return is_head ? 200 : 100; });
+  const auto counters = launcher_.counters;
+  launcher_.counters = [&](std::size_t side, double calls) {
+    if (launcher_.paired_tasks.size() == 4 && side == 1) launcher_.untimed_s = 10;  // That's the time's last pair.
+    return counters(side, calls);
+  };
+  EXPECT_EQ(metric_row().verdict, "unsure");
+  EXPECT_EQ(result_.exits, std::vector{Exit::no_verdict});
+  EXPECT_THAT(result_.session.conclusion.headline,
+              testing::HasSubstr("shop [misses]: swarmperf stopped the run of both versions: it did not end within"));
 }
 
 TEST_F(DeclaredMetrics, AToolThatIgnoresTheTimeGetsNoVerdictFromAGuess) {
@@ -285,6 +351,8 @@ TEST_F(DeclaredMetrics, AreNamedIfTheyAreNotReportedAsDeclared) {
   EXPECT_THAT(findings(), testing::HasSubstr("mises: no benchmark reports it"));
   EXPECT_THAT(findings(), testing::HasSubstr("errors: only the new version reports it, as 500"));
   EXPECT_THAT(findings(), testing::HasSubstr("retries: most runs don't report it"));
+  EXPECT_THAT(result_.session.conclusion.headline,
+              testing::HasSubstr("the metric retries of shop wasn't compared (most runs don't report it)"));
 }
 
 TEST_F(DeclaredMetrics, GetLongPairsWithoutTheTimeToo) {

@@ -358,6 +358,7 @@ void TimeComparison::add_long_pairs(std::span<const Task> tasks) {
         std::ranges::count(tasks, benchmark_key(state.measured.task), benchmark_key) == 0)
       continue;
     require_long_pair(state);
+    state.pooled.reset();
     chosen.push_back(&state);
   }
   if (chosen.empty()) return;

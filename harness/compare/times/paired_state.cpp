@@ -61,15 +61,17 @@ gate::Evidence evidence_of(const PairedState& state) {
   }
   constexpr const char* unscaled = "it reports another amount of work, but wasn't edited, so its times aren't scaled";
   for (const Finding& work : findings_of(changed_work_of(task))) add(task.task.has_equal_files ? unscaled : work.text);
-  return {.contrast = contrast_of(task),
-          .judged = state.judged,
+  const std::optional<PooledPairs>& pooled = state.pooled;
+  return {.contrast = pooled ? pooled->contrast : contrast_of(task),
+          .judged = pooled ? pooled->judged : state.judged,
           .tolerance = state.tolerance.share,
           .pairing = task.task.pairing,
-          .recheck = state.recheck,
+          .recheck = pooled ? std::nullopt : state.recheck,
           .remark = std::move(remark),
           .lacks_long_run = state.long_runs.is_needed,
           .long_run_contradiction = state.long_runs.contradiction,
-          .far_slower_pairs = state.far_slower_pairs};
+          .far_slower_pairs = state.far_slower_pairs,
+          .lacks_pairs = pooled && pooled->awaits_confirmation};
 }
 
 std::size_t first_look_of(const Task& task) { return task.seen ? 1 : gate::looks.front().pairs; }

@@ -36,6 +36,13 @@ struct LongRunState {
   double replaced_change = 0;      // the median of their differences
 };
 
+// All pairs of a figure whose test or confirmation ran out of time (pooled_pairs.h).
+struct PooledPairs {
+  gate::Contrast contrast;
+  gate::Judged judged;
+  bool awaits_confirmation = false;  // It looks slower, so it mustn't pass as noise.
+};
+
 // The pairs so far, and what the rule has made of them.
 class PairedState {
  public:
@@ -44,9 +51,10 @@ class PairedState {
   gate::Tolerance tolerance = 0.0;
   PairedTask fresh = {};                                 // the confirmation's new pairs
   std::optional<gate::ConfirmationResult> recheck = {};  // the confirmation's result
+  std::optional<PooledPairs> pooled = {};                // If it's set, it replaces both results in the row.
   PairPlan plan = {};
   LongRunState long_runs = {};
-  std::size_t far_slower_pairs = 0;     // Time ran out after so many pairs, which were all far slower; else 0.
+  std::size_t far_slower_pairs = 0;     // Time ran out, but so many pairs prove a slowdown; else 0.
   std::vector<std::string> steps = {};  // the steps that the rule took, in words
   std::string remark = {};              // a note for the user
 

@@ -15,6 +15,7 @@
 #include "harness/compare/times/duration_estimate.h"
 #include "harness/compare/times/long_runs.h"
 #include "harness/compare/times/observations.h"
+#include "harness/compare/times/pooled_pairs.h"
 #include "harness/compare/times/time_budget.h"
 #include "harness/gate/settle.h"
 #include "harness/pairing/benchmark_function.h"
@@ -117,6 +118,7 @@ class Runner final : public PairSampler {
       if (const PairedState* slower = take_looks()) return slower;
       finish_tests();
       if (!rule_.custom_test) confirm();
+      pool_unfinished_pairs();
     }
     return unreported_slowdown();
   }
@@ -124,6 +126,7 @@ class Runner final : public PairSampler {
   void stop(bool is_interrupted) override {
     finish_tests();
     if (is_interrupted) finish_confirmations(suspects_among(states_));
+    pool_unfinished_pairs();
   }
 
  private:
@@ -131,6 +134,7 @@ class Runner final : public PairSampler {
   struct Reports {
     std::int64_t round = 0;  // numbers the next pair that counts
     bool has_long_pair = false, will_be_rechecked = false, is_slower = false;
+    bool is_unfinished = false;  // It still wanted pairs when its test or its confirmation ended.
     std::optional<bool> may_confirm = {}, is_confirmed_alone = {};
   };
 
@@ -282,6 +286,8 @@ class Runner final : public PairSampler {
       if (rule_.custom_test) {
         rule_.custom_test(*state, true);
       } else {
+        judge_pairs(*state, rule_, false);
+        reports_[state].is_unfinished = gate::next_step(observe(*state)).phase != gate::Phase::done;
         judge_pairs(*state, rule_, true);
       }
       if (!state->fresh.failure.empty()) fail_with(state->fresh, "", state->measured);
@@ -322,10 +328,21 @@ class Runner final : public PairSampler {
 
   void finish_confirmations(std::vector<PairedState*> suspects) {
     if (rule_.custom_test) return;
-    for (PairedState* suspect : suspects) note_if_far_slower(*suspect);
+    for (PairedState* suspect : suspects) {
+      note_if_far_slower(*suspect);
+      reports_[suspect].is_unfinished = gate::next_step(observe(*suspect, suspects.size())).fresh_pairs > 0;
+      if (suspect->fresh.has_timed_out) fail_with(suspect->fresh, "", suspect->measured);
+    }
     settle_suspects(suspects, rule_);
     for (PairedState* suspect : suspects) {
       if (!is_confirmed_slower(*suspect)) settle_early(*suspect, observe(*suspect));
+    }
+  }
+
+  void pool_unfinished_pairs() {
+    for (PairedState* state : states_) {
+      if (std::exchange(reports_[state].is_unfinished, false) && !state->is_self_check())
+        pool_pairs(*state, observe(*state));
     }
   }
 
@@ -335,6 +352,7 @@ class Runner final : public PairSampler {
     measured.base_failure = failed.base_failure;
     measured.common_failure = failed.common_failure;
     measured.may_have_collided = failed.may_have_collided;
+    measured.has_timed_out = failed.has_timed_out;
   }
 
   void update_progress(const PairedTask& latest) {

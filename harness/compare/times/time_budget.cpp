@@ -186,6 +186,15 @@ PairRequests cheap_suspicions(const PairRequests& requests) {
   return cost_of_requests_s(suspected) <= max_share * cost_of_requests_s(requests) ? suspected : PairRequests();
 }
 
+// Whether the pairs would confirm a slowdown, or complete the first look of a benchmark whose pairs are all slower.
+bool settles_likely_slowdown(const PairRequest& request) {
+  const gate::Judged& judged = request.state->judged;
+  if (request.state->is_self_check() || !request.state->is_gated() || !is_essential(request)) return false;
+  if (judged.judgement.call == gate::Call::suspect) return true;
+  const bool is_always_slower = judged.differences.size() > 1 && std::ranges::min(judged.differences) > 0;
+  return is_always_slower && judged.judgement.estimate >= judged.tolerance;
+}
+
 // Adds other benchmarks that the chosen processes can measure, because they cost little extra if starting a process
 // takes seconds.
 void add_benchmarks_to_chosen_processes(const PairRequests& candidates,
@@ -280,7 +289,9 @@ std::optional<TimeGrant> TimeBudget::grant(PairRequests requests, bool are_suspe
   // A confirmation can share processes and cores with other benchmarks' tests, but mustn't take time that they need.
   const auto is_confirmation = [](const PairRequest& r) { return r.step.phase == gate::Phase::confirming; };
   if (std::ranges::all_of(requests, is_confirmation)) return std::nullopt;
-  if (cost_of_requests_s(requests) > seconds_until(launcher_, looks_end_) / 2) std::erase_if(requests, is_confirmation);
+  const bool is_time_short = cost_of_requests_s(requests) > seconds_until(launcher_, looks_end_) / 2;
+  const PairRequests likely_slowdowns = requests_where(requests, settles_likely_slowdown);
+  if (is_time_short) std::erase_if(requests, is_confirmation);
   const auto is_test = [&](const PairRequest& r) { return !is_confirmation(r); };
   std::size_t test_pairs = 0;
   for (const PairRequest& request : requests_where(requests, is_test))
@@ -296,10 +307,15 @@ std::optional<TimeGrant> TimeBudget::grant(PairRequests requests, bool are_suspe
     if (!is_urgent && !is_answer_known && confirms_) granted = cheap_suspicions(essential);
     if (granted.empty()) {
       const bool fits = cost_of_requests_s(requests) <= seconds_until(launcher_, looks_end_);
-      granted = fits ? requests : affordable_requests(essential, left_s, false);
+      const bool must_save_time = is_time_short && !likely_slowdowns.empty();
+      granted = fits && !must_save_time ? requests : affordable_requests(essential, left_s, false);
     }
     if (!granted.empty()) return TimeGrant{std::move(granted), first_looks_end_, is_urgent};
   }
+  // Likely slowdowns go before narrower intervals, and may use the time that's reserved for confirmations.
+  if (const Deadline end = likely_end(0);
+      confirms_ && is_time_short && !likely_slowdowns.empty() && launcher_.now() < end)
+    return TimeGrant{affordable_requests(likely_slowdowns, seconds_until(launcher_, end), true), end};
   if (seconds_until(launcher_, looks_end_) <= 0) {
     const double more_s = are_suspects ? 0 : spare_confirmation_s(requests);
     if (more_s <= 0) return std::nullopt;

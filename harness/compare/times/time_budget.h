@@ -33,7 +33,8 @@ class TimeBudget {
   TimeBudget(const Launcher& launcher, const SamplingRule& rule);
 
   // Returns nothing once the time for measuring is over. If `are_suspects` is set, the remaining time is reserved for
-  // confirmations. Until `is_answer_known`, the worst large slowdown goes before all other benchmarks.
+  // confirmations. Until `is_answer_known`, the worst large slowdown goes before all other benchmarks. If time is
+  // short, first looks come first, then likely slowdowns, and narrower intervals last.
   std::optional<TimeGrant> grant(std::vector<PairRequest> requests, bool are_suspects, bool is_answer_known);
 
   // Returns when the last pair has to be done, given that first looks need another `needed_s` seconds. Only a first
