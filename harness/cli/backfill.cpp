@@ -12,6 +12,7 @@
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
+#include "harness/model/shown_series.h"
 #include "harness/process/machine.h"
 #include "harness/runs/branch_history.h"
 #include "harness/screens/summary_table.h"
@@ -111,7 +112,7 @@ void print_json(const Backfilled& filled) {
   for_each_step(filled, [&](const ComparisonResult& step, const Verdict& verdict, const std::optional<Cause>& cause) {
     out["steps"].push_back({{"benchmark", verdict.series.benchmark},
                             {"lane", verdict.series.lane},
-                            {"metric", verdict.series.metric},
+                            {"metric", shown_metric(verdict.series)},
                             {"commit_before", step.base.commit},
                             {"commit_after", step.head.commit},
                             {"change", change_value(verdict.change.value_or(0), verdict.series)},

@@ -16,6 +16,7 @@
 #include "harness/config/config.h"
 #include "harness/config/filter.h"
 #include "harness/git/commits.h"
+#include "harness/model/shown_series.h"
 #include "harness/process/machine.h"
 #include "harness/runs/branch_history.h"
 #include "harness/runs/plain_runs.h"
@@ -114,7 +115,7 @@ json json_of(const Regression& r, const Series& what, History& history, const Pr
           {"impl", what.impl},
           {"lane", plain_lane(what.lane)},
           {"configuration", configuration_in(what.lane)},
-          {"metric", what.metric},
+          {"metric", shown_metric(what)},
           {"machine_class", what.machine_class},
           {"change", change_value(r.change, what)},
           {"change_now", change_value(present.size(r), what)},
@@ -143,11 +144,10 @@ std::string write_acceptance(const Regression& r, BranchHistory& history, const 
     if (point.commit == r.commit_after) v.head_median = stats::median(point.launches);
   }
   v.change = r.change;
-  return write_accepted_file(
-      project,
-      {.base = r.commit_before,
-       .commit = r.commit_after,
-       .slowdowns = {{v.series.benchmark, plain_lane(v.series.lane), v.series.metric, screens::limit_for(v), reason}}});
+  return write_accepted_file(project, {.base = r.commit_before,
+                                       .commit = r.commit_after,
+                                       .slowdowns = {{v.series.benchmark, plain_lane(v.series.lane),
+                                                      shown_metric(v.series), screens::limit_for(v), reason}}});
 }
 
 Exit change(const Options& options) {

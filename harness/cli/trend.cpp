@@ -23,6 +23,7 @@
 #include "harness/formats/input_file.h"
 #include "harness/formats/json_records.h"
 #include "harness/git/commits.h"
+#include "harness/model/shown_series.h"
 #include "harness/process/gbench_json.h"
 #include "harness/process/machine.h"
 #include "harness/runs/across_machines.h"
@@ -282,7 +283,7 @@ void print_json(const trend::ScanResult& looked, const std::vector<ResultsByMach
                               {"impl", s.impl},
                               {"lane", plain_lane(s.lane)},
                               {"configuration", configuration_in(s.lane)},
-                              {"metric", s.metric},
+                              {"metric", shown_metric(s)},
                               {"unit", s.unit},
                               {"better", better ? nlohmann::json(*better) : nlohmann::json(nullptr)},
                               {"machine_class", s.machine_class},

@@ -185,11 +185,19 @@ void apply_edits(MatchedBenchmarks& matched, const EditedBenchmarks& edited, con
     return a.contrast.series.benchmark == b.contrast.series.benchmark &&
            a.contrast.series.lane == b.contrast.series.lane;
   };
+  // If the old code still reports a figure with the new script, then the script's edit didn't remove it.
+  std::vector<gate::Evidence> rows = *edited.unmatched;
+  for (const gate::Evidence& row : matched.unmatched) {
+    if (row.obstacle->kind != VerdictKind::failed || row.contrast.series.lane != process_platform) continue;
+    for (gate::Evidence& other : rows) {
+      if (is_same_row(row, other) && other.obstacle->kind == VerdictKind::missing) other = row;
+    }
+  }
   // A benchmark that even equal files don't let us compare keeps its row.
   std::erase_if(matched.unmatched, [&](const gate::Evidence& row) {
     return std::ranges::any_of(*edited.unmatched, [&](const gate::Evidence& other) { return is_same_row(row, other); });
   });
-  matched.unmatched.insert(matched.unmatched.end(), edited.unmatched->begin(), edited.unmatched->end());
+  matched.unmatched.insert(matched.unmatched.end(), rows.begin(), rows.end());
   std::erase_if(matched.tasks, [&](const Task& task) {
     return std::ranges::any_of(matched.unmatched, [&](const gate::Evidence& evidence) {
       const Series& series = evidence.contrast.series;

@@ -9,6 +9,7 @@
 #include "harness/config/acknowledgement_toml.h"
 #include "harness/config/toml_reader.h"
 #include "harness/model/figure.h"
+#include "harness/model/shown_series.h"
 #include "harness/support/trimmed.h"
 
 namespace harness {
@@ -145,14 +146,16 @@ std::string limit_unit_of(const Series& series) {
 }
 
 bool covers(const AcceptedSlowdown& accepted, const Series& series) {
-  return accepted.has_benchmark(series.benchmark) && accepted.has_metric(series.metric) &&
-         glob_matches(accepted.platform, series.lane) && amount_for(accepted.limit, series).has_value();
+  const bool has_metric = accepted.has_metric(series.metric) || accepted.has_metric(shown_metric(series));
+  return accepted.has_benchmark(series.benchmark) && has_metric && glob_matches(accepted.platform, series.lane) &&
+         amount_for(accepted.limit, series).has_value();
 }
 
 SlowdownLimit total_limit(std::span<const AcceptedSlowdown> all, const Series& series) {
   SlowdownLimit total{.unit = limit_unit_of(series)};
   const auto exactness = [&](const AcceptedSlowdown& entry) {
-    return std::pair(entry.benchmark == series.benchmark, entry.metric == series.metric);
+    return std::pair(entry.benchmark == series.benchmark,
+                     entry.metric == series.metric || entry.metric == shown_metric(series));
   };
   std::vector<AcceptedSlowdown> chosen;  // one of each file
   for (const AcceptedSlowdown& entry : all) {

@@ -16,6 +16,31 @@ Better better_of(const TomlReader& reader, const toml::node& node) {
   return *better;
 }
 
+PrintedNumbers::Figure read_placed_figure(const std::string& name, TomlReader reader) {
+  PrintedNumbers::Place place{.line = reader.text("line", ""),
+                              .column = reader.text("column", ""),
+                              .under = reader.texts("under", {}),
+                              .until = reader.text("until", ""),
+                              .prefer = reader.text("prefer", "")};
+  if (const toml::node* const nth = reader.find("nth")) {
+    const toml::array* const numbers = nth->as_array();
+    const bool is_pair = numbers != nullptr && numbers->size() == 2;
+    const int which = is_pair ? numbers->at(0).value_or(0) : 0, count = is_pair ? numbers->at(1).value_or(0) : 0;
+    if (which < 1 || which > count) reader.fail(nth->source(), "nth needs a position and a count, such as [2, 3]");
+    place.nth = std::size_t(which);
+    place.of = std::size_t(count);
+  }
+  PrintedNumbers::Figure figure{name, reader.text("unit", ""), place};
+  if (const toml::node* const better = reader.find("better")) figure.better = better_of(reader, *better);
+  reader.refuse_unknown_keys();
+  if (place.line.empty() && place.column.empty()) {
+    figure.place.reset();
+  } else if (place.column.empty() == (place.line.find("{}") == std::string::npos)) {
+    reader.fail_here(R"(it needs either a column, or {} for the number in its line, such as line = "parse: {}")");
+  }
+  return figure;
+}
+
 std::vector<PrintedNumbers::Figure> read_figures(TomlReader& reader) {
   constexpr const char* usage = R"(figures needs the unit of each figure, such as { "parse large" = "ms" })";
   const toml::node* const node = reader.find("figures");
@@ -23,8 +48,12 @@ std::vector<PrintedNumbers::Figure> read_figures(TomlReader& reader) {
   if (!node->is_table() || node->as_table()->empty()) reader.fail(node->source(), usage);
   std::vector<PrintedNumbers::Figure> figures;
   for (const auto& [name, unit] : *node->as_table()) {
-    if (!unit.is_string() || name.empty()) reader.fail(unit.source(), usage);
-    figures.push_back({std::string(name.str()), unit.value_or(std::string())});
+    if ((!unit.is_string() && !unit.is_table()) || name.empty()) reader.fail(unit.source(), usage);
+    const std::string text(name.str());
+    std::optional<TomlReader> table = reader.section("figures");
+    const std::optional<TomlReader> entry = table && unit.is_table() ? table->section(text.c_str()) : std::nullopt;
+    figures.push_back(entry ? read_placed_figure(text, *entry)
+                            : PrintedNumbers::Figure{text, unit.value_or(std::string())});
   }
   return figures;
 }

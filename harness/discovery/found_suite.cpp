@@ -21,6 +21,7 @@ SuiteSpec spec_of(const FoundSuite& suite) {
   spec.prefix = suite.prefix;
   spec.numbers.figures = suite.figures;
   spec.numbers.file = suite.result_file;
+  if (suite.limit_s > 0) spec.limit_s = suite.limit_s;
   return spec;
 }
 

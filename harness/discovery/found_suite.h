@@ -29,6 +29,8 @@ struct FoundSuite {
   std::vector<harness::PrintedNumbers::Figure> figures = {};  // what a project's own script reports
   std::string result_file = {};                               // where it writes them, if it doesn't print them
   double limit_s = 0;                                         // for one process; 0 if the default is enough
+  // These are written as comments, each with the reason why it isn't compared.
+  std::vector<std::pair<harness::PrintedNumbers::Figure, std::string>> optional_figures = {};
 };
 
 harness::SuiteSpec spec_of(const FoundSuite& suite);

@@ -72,8 +72,93 @@ def test_units_may_change_and_scenarios_may_go(theirs):
     assert gate(theirs, LINES.replace("12.400 ms", "1.240 s")).verdicts()["bench/parse large"] == "slower"
     removed = gate(theirs, "echo 'parse large: 12400 µs'")
     assert removed.verdicts() == {"bench/parse large": "same", "bench/insert": "missing"}, removed.out
-    for broken in "echo 'parse large: 0.000 ms'", "echo nothing", LINES + "exit 3":
+    for broken in "echo 'parse large: -1.000 ms'", "echo nothing", LINES + "exit 3":
         assert gate(theirs, broken).code not in (0, 3), broken
+
+
+BY_COSTS = "while read -r line; do echo \"$line\"; done < costs.txt\n"
+
+
+@pytest.mark.parametrize("figures", ['figures = { parse = "ms", "[ok] render" = "ms" }\n', ""], ids=["listed", "unlisted"])
+def test_a_figure_that_an_unedited_script_stops_printing_has_failed(theirs, figures):
+    theirs.write(bench_dot_toml=SUITE + figures, bench_dot_sh=BY_COSTS, costs_dot_txt="parse: 12.400 ms\n[ok] render: 8.000 ms\n")
+    theirs.commit("a script")
+    theirs.write(costs_dot_txt="parse: 12.400 ms\n[ok] render: FAILED after 1.000 ms\n")
+    for script in BY_COSTS, BY_COSTS + "echo done\n":
+        result = gate(theirs, script)
+        assert result.code == 5 and result.verdicts()["bench/[ok] render"] == "failed", result.out
+
+
+def test_rounding_widens_the_interval_and_a_gain_may_round_to_zero(theirs):
+    theirs.write(costs_dot_txt="coarse: 0.03 s\nnext: 0.03 s\ngain: 0.41 s\nfine: 0.75 s\n")
+    set_up(theirs, BY_COSTS)
+    theirs.write(costs_dot_txt="coarse: 0.03 s\nnext: 0.04 s\ngain: 0.00 s\nfine: 0.75 s\n")
+    result = gate(theirs, BY_COSTS)
+    expected = {"bench/coarse": "unsure", "bench/next": "unsure", "bench/gain": "faster", "bench/fine": "same"}
+    assert result.code == 0 and result.verdicts() == expected, result.out
+    assert {row["metric"] for row in result.json["results"]} == {"time"}
+
+
+def test_a_slower_time_is_accepted_as_a_time(theirs):
+    set_up(theirs, LINES)
+    slower = LINES.replace("12.4", "18.6")
+    assert gate(theirs, slower).code == 1
+    assert theirs.call("accept", "--reason", "checks").code == 0
+    (file,) = (theirs.folder / "baselines/accepted").iterdir()
+    for metric in "time", "s":  # Earlier versions wrote "s".
+        assert 'metric = "time"' in file.read_text()
+        file.write_text(file.read_text().replace('"time"', f'"{metric}"'))
+        assert gate(theirs, slower).code == 0
+
+
+SLEEPS = """import time
+def timed():
+    start = time.perf_counter()
+    time.sleep(0.3)
+    return time.perf_counter() - start
+print("timeout 30.5 s")
+print(f"parse: 12.40 ms -> {1e3 * timed():.2f} ms")
+"""
+
+
+@pytest.mark.usefixtures("theirs")
+def test_a_faster_clock_shows_which_number_is_measured(clocked):
+    """The clock's factor is 10, and a factor of 2 is enough, so a late wake-up of over a second would still do."""
+    clocked.write(bench_dot_py=SLEEPS)
+    found = set_up(clocked, "", f"{sys.executable} bench.py")
+    assert suite_of(clocked)["figures"] == {"parse": {"unit": "ms", "line": "parse: # {}"}}, found.out
+    assert "doesn't follow the clock: timeout (30.5 s)" in found.out and "a gate will take" in found.out
+
+
+def test_init_builds_first_and_refuses_a_script_that_only_prints_errors(theirs):
+    theirs.write(bench_dot_sh="test -f built && echo 'parse: 12.400 ms' || echo 'No module named stopwatch'")
+    theirs.commit("a script")
+    refused = theirs.call("init", "--no-ci", "--suite", "sh bench.sh")
+    assert refused.code == 2 and "stopwatch" in refused.err and not (theirs.folder / "bench.toml").exists(), refused.out
+    built = theirs.call("init", "--no-ci", "--suite", "sh bench.sh", "--build", "touch built")
+    assert built.code == 0 and suite_of(theirs)["figures"] == {"parse": "ms"}, built.out + built.err
+
+
+def test_a_comment_is_not_measured(theirs):
+    set_up(theirs, LINES)
+    result = gate(theirs, "# Two scenarios.\n" + LINES)
+    assert result.code == 0 and [row["unmeasured"] for row in result.json["results"]] == ["unchanged code"] * 2, result.out
+
+
+def test_a_point_between_thousands_is_not_taken_for_a_gain(theirs):
+    set_up(theirs, "echo 'parse: 1.804 ops/s'")
+    assert gate(theirs, "echo 'parse: 600 ops/s'").verdicts() == {"bench/parse": "slower"}
+
+
+def test_the_console_tables_of_tools_are_refused_and_the_report_of_vitest_5_is_read(theirs):
+    task = {"name": "parse", "latency": {"mean": 0.052, "p50": 0.05}}
+    report = {"testResults": [{"assertionResults": [{"fullName": "plain test"}, {"fullName": "orders", "benchmarks": [{"tasks": [task]}]}]}]}
+    theirs.write(jmh_dot_txt="Benchmark  Mode  Cnt  Score  Error  Units\nShop.scan  avgt  20  1.5 ± 0.1  ms/op\n",
+                 vitest_dot_txt="shop.bench.js 12ms\n  name  hz  min  max  mean\n", report_dot_json=json.dumps(report))
+    assert "-rf json" in theirs.call("import", "jmh.txt").err and "--outputJson" in theirs.call("import", "vitest.txt").err
+    assert theirs.call("import", "report.json").code == 0
+    (row,) = (line for line in theirs.call("export", "--all", "--format", "csv").out.splitlines() if "orders > parse" in line)
+    assert "5e-05" in row
 
 
 def test_an_old_result_file_is_never_read(theirs):
@@ -98,7 +183,7 @@ def test_versions_that_write_the_same_file_get_their_own_results(theirs):
 def test_only_the_new_results_count_if_the_script_appends_them(theirs, start, append):
     theirs.write(out_dot_txt=start)
     set_up(theirs, append)
-    assert suite_of(theirs)["figures"] == {"parse": "ms"}
+    assert list(suite_of(theirs)["figures"]) == ["parse"]
     assert gate(theirs, append.replace("12.4", "16.4")).verdicts() == {"bench/parse": "slower"}
 
 
@@ -142,9 +227,10 @@ def test_init_asks_for_a_direction_that_the_unit_lacks(theirs):
 
 
 def test_init_leaves_out_what_it_cannot_compare(theirs):
-    found = set_up(theirs, LINES + "echo \"worker $$: 1.25 ms\"; echo 'tiny: 0.000 ms'; echo 'coarse: 3 ms'")
-    assert set(suite_of(theirs)["figures"]) == {"parse large", "insert", "coarse"}
-    assert "didn't report the same name: worker" in found.out and "not a number: tiny" in found.out
+    found = set_up(theirs, LINES + "echo \"worker $$: 1.25 ms\"; echo 'index: 8.5 MB'; echo 'tiny: 0.000 ms'; echo 'coarse: 3 ms'")
+    assert set(suite_of(theirs)["figures"]) == {"parse large", "insert", "coarse", "worker"}
+    assert "it's a size: index (8.5 MB)" in found.out and "not a number: tiny" in found.out and "couldn't check" in found.out
+    assert '\n# "index" = "MB"' in (theirs.folder / "bench.toml").read_text()
     assert "5 % in coarse;" in found.out
 
 
@@ -210,7 +296,7 @@ def test_versions_share_a_core_with_either_clock(clocked, clock):
 def test_a_clock_that_counts_the_other_version_is_noticed(clocked):
     """The script pretends to have one: it reports twice the time in pairs, which it recognises by their hash seed."""
     clocked.shares_machine = True
-    script = BUSY_LOOP.format("perf_counter").split("print")[0] + "import os\nprint('spin:', 2 if 'PYTHONHASHSEED' in os.environ else 1, 's')\n"
+    script = BUSY_LOOP.format("perf_counter").split("print")[0] + "import os\nprint('spin:', 2.001 if 'PYTHONHASHSEED' in os.environ else 1.001, 's')\n"
     clocked.environment.pop("PYTHONHASHSEED", None)
     clocked.write(bench_dot_toml=SUITE.replace("sh bench.sh", f"{sys.executable} bench.py"), bench_dot_py=script)
     clocked.commit("a script")

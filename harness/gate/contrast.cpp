@@ -47,9 +47,7 @@ Judgement undecidable(const char* why) {
   return j;
 }
 
-}  // namespace
-
-double slack(const Contrast& c) {
+double slack_of_clock(const Contrast& c) {
   if (stats::scale_of(c.series.kind) != stats::Scale::ratio) return 0;
   if (c.base.empty() || c.series.clock == no_clock) return 0;
   const auto relative_resolution = [](std::span<const double> values, double typical) {
@@ -64,10 +62,15 @@ double slack(const Contrast& c) {
   return 0.25 * relative_resolution(both, 0.5 * (base + head));
 }
 
+}  // namespace
+
+double slack(const Contrast& c) { return std::max(slack_of_clock(c), c.rounding); }
+
 Judged judge(const Contrast& c, Tolerance tolerance, bool final) {
   const stats::Scale scale = stats::scale_of(c.series.kind);
   Judged judged;
   judged.scale = scale;
+  judged.rounding = c.rounding;
   for (std::size_t i = 0; i < c.base.size(); ++i) {
     const auto [base, head] = c.compared.empty() ? std::array{c.base[i], c.head[i]} : c.compared[i];
     judged.differences.push_back(stats::difference(base, head, scale, c.series.better == harness::Better::more));
@@ -90,7 +93,15 @@ Judged judge(const Contrast& c, Tolerance tolerance, bool final) {
   }
   judged.judgement =
       judge(judged.differences, judged.tolerance, final, slack(c), {c.series.kind, stats::median(c.base)});
+  if (is_hidden_by_rounding(judged) && c.base.size() >= looks.front().pairs) {
+    judged.judgement.call = Call::unsure;
+    judged.judgement.note = "rounding hides a change of the tolerance's size; make the script print more digits";
+  }
   return judged;
+}
+
+bool is_hidden_by_rounding(const Judged& judged) {
+  return judged.rounding > 0 && judged.rounding >= std::max(judged.tolerance, std::abs(judged.judgement.estimate));
 }
 
 }  // namespace gate

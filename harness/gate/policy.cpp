@@ -9,6 +9,7 @@
 #include "harness/model/memory_metrics.h"
 #include "harness/model/notices.h"
 #include "harness/model/platforms.h"
+#include "harness/model/shown_series.h"
 #include "harness/stats/summary.h"
 
 namespace gate {
@@ -72,7 +73,8 @@ Figure figure_of(const Policy& policy, const Series& series, double declared_min
 Override in_force(const Policy& policy, const Series& series) {
   Override sum;
   for (const Override& o : policy.overrides) {
-    if (!fits(o.benchmarks, o.lane, series) || !glob_matches(o.metric, series.metric)) continue;
+    const bool has_metric = glob_matches(o.metric, series.metric) || glob_matches(o.metric, shown_metric(series));
+    if (!fits(o.benchmarks, o.lane, series) || !has_metric) continue;
     if (o.tolerance) sum.tolerance = o.tolerance;
     if (o.critical) sum.critical = o.critical;
     if (o.fail_on) sum.fail_on = o.fail_on;

@@ -184,6 +184,7 @@ std::size_t pairs_for_test(const Observations& seen) {
     if (seen.pairs < thresholds.agreeing_pairs) return thresholds.agreeing_pairs;
   }
   if (seen.pairs < seen.first_look) return seen.first_look;
+  if (is_hidden_by_rounding(seen.judged) && seen.pairs >= looks.front().pairs) return seen.pairs;
   if (const std::size_t look = next_cheap_look(seen); look > 0) return look;
   const Judgement& j = seen.judged.judgement;
   const double tolerance = seen.judged.tolerance;
@@ -267,6 +268,7 @@ double large_change(const Observations& seen) {
   if (!std::isfinite(lowest) || !std::isfinite(highest)) return 0;
   const double large = std::max(thresholds.large_in_tolerances * judged.tolerance, thresholds.min_large_change);
   const double change = lowest >= large ? lowest : highest <= -large ? highest : 0;
+  if (std::abs(change) <= judged.rounding + judged.tolerance) return 0;
   return has_ratios ? change : std::copysign(std::log1p(std::abs(change)), change);
 }
 

@@ -9,10 +9,12 @@
 #include "harness/binary/code_record.h"
 #include "harness/builds/committed_programs.h"
 #include "harness/builds/toolchain.h"
+#include "harness/impact/script_comments.h"
 #include "harness/impact/touched_files.h"
 #include "harness/layouts/linked_code.h"
 #include "harness/process/adapter.h"
 #include "harness/process/language.h"
+#include "harness/process/scripts/script_suite.h"
 #include "harness/process/started_program.h"
 #include "harness/support/hash_text.h"
 #include "harness/versions/file_footprints.h"
@@ -101,8 +103,9 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
   const Manifest& manifest = footprints_->manifest();
   const std::string program_file = files_.program_of(suite);
   const bool is_native = !program_file.empty() && files_.is_machine_code(program_file);
+  const ScriptComments comments(suite, files_.folder(), footprint.read);
   if (const std::string& why = std::max(footprint.blind_spot, other.blind_spot); !why.empty())
-    code.inputs.push_back({why, hash_of_all(manifest)});
+    code.inputs.push_back({why, footprint.has_timed_out ? comments.hash_of_all(manifest) : hash_of_all(manifest)});
   if (!footprint.functions.empty()) code.functions = &functions_of(footprint);
   const std::string start_folder = suite.folder.substr(files_.folder().size());
   std::set<std::string> listed = footprint.listed, touched = touched_files(footprint, manifest, start_folder);
@@ -149,13 +152,16 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
       code.inputs.push_back({file + " is only executable in one version, and the benchmark uses it", file});
     if (is_file && runs_javascript(suite)) {
       scripts.push_back(file);
+    } else if (const std::optional<std::string> hash = is_file ? comments.hash_of(file) : std::nullopt) {
+      code.inputs.push_back({file + " differs, and the benchmark uses it", *hash, false, file, entry.hash});
     } else if (is_file && code.functions != nullptr && file.ends_with(".py")) {
       code.inputs.push_back({"", file + '\n' + entry.hash, false, file, entry.hash});
     } else if (!is_file || is_native || !is_module(file) || !add_module(file, benchmark, code)) {
       // A built program or library is compared without its debug information.
+      const SuiteKind kind = reports_only_speeds(suite) ? SuiteKind::command : SuiteKind(suite.kind);
       const bool has_own_hash = is_code ? !entry.is_tracked : is_file && language_of(suite.kind).hash != nullptr;
       code.inputs.push_back({file + " differs, and the benchmark uses it",
-                             has_own_hash ? files_.hash_for(suite.kind, file) : entry.hash, false, file});
+                             has_own_hash ? files_.hash_for(kind, file) : entry.hash, false, file});
     }
   }
   add_scripts(suite, scripts, code);

@@ -60,17 +60,38 @@ std::string better_line(std::vector<harness::PrintedNumbers::Number> numbers) {
 }
 
 std::string script_settings(const FoundSuite& suite) {
-  std::string text = suite.result_file.empty() ? "" : "\nfile = " + toml_string(suite.result_file);
-  if (suite.limit_s > 0) text += fmt::format("\nlimit = \"{:.0f}s\"", suite.limit_s);
+  const std::string text = suite.result_file.empty() ? "" : "\nfile = " + toml_string(suite.result_file);
   // With a single figure of unknown direction, one word is enough, because the others keep that of their unit.
   return suite.numbers.empty() ? text : text + "\n" + better_line(suite.numbers);
+}
+
+std::string figure_line(const harness::PrintedNumbers::Figure& figure) {
+  const std::string name = toml_string(figure.name), unit = toml_string(figure.unit);
+  if (!figure.place && !figure.better) return name + " = " + unit;
+  const auto place = figure.place.value_or(harness::PrintedNumbers::Place());
+  std::vector<std::string> keys, headings(place.under.size());
+  const auto add = [&](const char* key, const std::string& text) {
+    if (!text.empty()) keys.push_back(fmt::format("{} = {}", key, toml_string(text)));
+  };
+  add("unit", figure.unit);
+  add("better", figure.better ? harness::text_of(*figure.better) : "");
+  add("line", place.line);
+  add("column", place.column);
+  std::ranges::transform(place.under, headings.begin(), toml_string);
+  if (!headings.empty()) keys.push_back(fmt::format("under = [{}]", fmt::join(headings, ", ")));
+  add("until", place.until);
+  add("prefer", place.prefer);
+  if (place.of > 0) keys.push_back(fmt::format("nth = [{}, {}]", place.nth, place.of));
+  return fmt::format("{} = {{ {} }}", name, fmt::join(keys, ", "));
 }
 
 // A table ends only at the next heading, so this has to be the suite's last part.
 std::string figures_section(const FoundSuite& suite) {
   std::string text =
       "\n\n# Only these results of the script are compared. Add a line for each new scenario.\n[suite.figures]";
-  for (const auto& [name, unit] : suite.figures) text += fmt::format("\n{} = {}", toml_string(name), toml_string(unit));
+  for (const auto& figure : suite.figures) text += "\n" + figure_line(figure);
+  for (const auto& [figure, reason] : suite.optional_figures)
+    text += fmt::format("\n# {}  # left out, because {}", figure_line(figure), reason);
   return suite.figures.empty() ? "" : text;
 }
 
@@ -105,6 +126,7 @@ std::string suites_text(const Recipe& recipe) {
     if (!suite.prefix.empty())
       entry +=
           fmt::format("\nprefix = {}  # another suite has benchmarks of the same names", toml_string(suite.prefix));
+    if (suite.limit_s > 0) entry += fmt::format("\nlimit = \"{:.0f}s\"", suite.limit_s);
     if (suite.kind == SuiteKind::metric)
       entry += suite.figures.empty() ? "\n" + better_line(suite.numbers) : script_settings(suite);
     if (!suite.build.empty() && suite.built_by.empty()) entry += "\nbuild = " + toml_list(suite.build);

@@ -1,22 +1,25 @@
 #include "harness/init/script_figures.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cmath>
 #include <filesystem>
+#include <map>
 #include <regex>
 #include <sstream>
+#include <utility>
 
+#include "harness/init/figure_remarks.h"
+#include "harness/process/last_words.h"
 #include "harness/process/scripts/figures.h"
 #include "harness/process/scripts/result_file.h"
 #include "harness/process/shell.h"
+#include "harness/process/terminal_text.h"
+#include "harness/support/trimmed.h"
 #include "harness/support/whole_file.h"
+#include "harness/text/file_writer.h"
 #include "harness/text/foreign_unit.h"
-#include "harness/text/plural.h"
 #include "harness/text/printable_text.h"
-#include "harness/text/text.h"
 
 namespace setup {
 namespace {
@@ -56,130 +59,182 @@ std::string text_of_results(const std::string& path) {
   return text.find('\0') == std::string::npos ? text : "";
 }
 
+std::vector<FoundFigure> taken_among(std::vector<FoundFigure> found) {
+  std::erase_if(found, [](const FoundFigure& one) { return one.omission != Omission::none; });
+  return found;
+}
+
 // Any program may print how long it took, or the size of its output. That doesn't make it a benchmark script.
-bool look_like_benchmarks(const std::vector<ScriptFigure>& figures) {
-  static const std::regex summary(
-      R"(\b(done|finished|completed?|elapsed|passed|took|built|real|user|sys|duration|(run|total |wall )?time)\b)",
-      std::regex::icase);
-  return std::ranges::any_of(figures, [&](const ScriptFigure& figure) {
-    const std::string& unit = figure.readings[0].unit;
-    if (figure.is_json) return !unit.empty() || figures.size() > 1;
-    if (foreign_unit(unit).kind != MetricKind::time) return direction_of_unit(unit) == Better::more;
-    std::smatch found;
-    // "parse time" is a scenario, but "Time" and "Done" aren't.
-    return !std::regex_search(figure.name, found, summary) || (found.position() > 0 && found.str(1) == "time") ||
-           (found.position() > 0 && figures.size() > 1);
+bool look_like_benchmarks(const std::vector<FoundFigure>& figures) {
+  static const std::regex ending(R"(\b(done|finished|completed?|elapsed|passed|took|built)\b)", std::regex::icase);
+  return std::ranges::any_of(figures, [&](const FoundFigure& one) {
+    const std::string &name = one.figure.name, &unit = one.figure.unit;
+    if (foreign_unit(unit).kind != MetricKind::time)
+      return is_speed_unit(unit) || (one.follows_clock && (name != "value" || one.reading.step < 1));
+    const bool is_summary = is_summary_label(name) && name.find('/') == std::string::npos && !name.ends_with(" #2");
+    return !is_summary && (figures.size() > 1 || !std::regex_search(name, ending));
   });
 }
 
-std::string reading_text(const Reading& reading) {
-  const std::string number =
-      std::abs(reading.value) >= 1000 ? fmt::format("{:.0f}", reading.value) : fmt::format("{:.4g}", reading.value);
-  return reading.unit.empty() ? number : number + " " + reading.unit;
+// JSON with names is meant for programs, so it wins over lines.
+enum class ResultKind { none, numbers, benchmarks, named_json };
+
+ResultKind kind_of_results(const std::string& text) {
+  const std::vector<ScriptFigure> named = figures_in_json(text);
+  if (named.size() > 1 || (named.size() == 1 && !named[0].readings[0].unit.empty())) return ResultKind::named_json;
+  const ScriptOutput runs[] = {{text}};
+  const std::vector<FoundFigure> figures = taken_among(find_figures(runs, true));
+  return figures.empty()                 ? ResultKind::none
+         : look_like_benchmarks(figures) ? ResultKind::benchmarks
+                                         : ResultKind::numbers;
 }
 
-std::string figures_table(const std::vector<ScriptFigure>& figures, const std::string& file) {
-  std::vector<std::vector<std::string>> rows;
-  for (const ScriptFigure& figure : figures) {
-    const std::optional<Better> better = direction_of_unit(figure.readings[0].unit);
-    rows.push_back({"  " + figure.name, reading_text(figure.readings[0]), better ? text_of(*better) : "?"});
+// Collects the results of several runs, from the script's output or from its file.
+class ScriptTrial {
+ public:
+  ScriptTrial(const std::string& command, const Outcome& first, const ScriptRunner& run_again, bool is_metric)
+      : run_again_(run_again), written_(files_written_by(first, command)), printed_{{first.output}} {
+    ResultKind best = std::max(kind_of_results(first.output), is_metric ? ResultKind::none : ResultKind::numbers);
+    for (const std::string& path : written_) {
+      const std::string text = text_of_results(path);
+      if (const ResultKind kind = kind_of_results(text); kind > best) {
+        best = kind;
+        file = path;
+        in_file_ = {{text}};
+      }
+    }
   }
-  const std::string count = number_of(figures.size(), "figure");
-  return fmt::format("the script {}:\n{}only these are compared; to time the whole script instead, add --kind command",
-                     file.empty() ? "prints " + count : fmt::format("writes {} to {}", count, visible(file)),
-                     table({{"  figure"}, {"value", true}, {"better"}}, rows));
+
+  const std::vector<ScriptOutput>& runs() const { return file.empty() ? printed_ : in_file_; }
+
+  // Returns false if the script doesn't work with the fast clock, for example because a timeout comes too early.
+  bool add_run(bool with_fast_clock) {
+    std::map<std::string, std::string> before;
+    for (const std::string& path : written_) before[path] = text_of_results(path);
+    const Outcome outcome = run_again_(with_fast_clock);
+    const bool has_worked = how_it_ended(outcome).empty();
+    if (has_worked) add_results(outcome, before[file], with_fast_clock);
+    // Times by the fast clock must not stay in the user's files.
+    for (const auto& [path, text] : before) {
+      if (with_fast_clock && !text.empty() && text_of_results(path) != text) write_file(path, text);
+    }
+    return has_worked;
+  }
+
+  // A file that the script appends to may have had older results, so the first run doesn't count.
+  void replace_first_run_if_appended() {
+    if (!appends_) return;
+    add_run(false);
+    if (file.empty()) return;
+    in_file_.front() = in_file_.back();
+    in_file_.pop_back();
+  }
+
+  std::string file;  // This is "" if the script prints its results.
+  std::vector<std::string> remarks;
+
+ private:
+  void add_results(const Outcome& outcome, const std::string& earlier, bool with_fast_clock) {
+    printed_.push_back({outcome.output, with_fast_clock});
+    if (file.empty()) return;
+    if (!was_written_by(outcome, file)) {
+      remarks.push_back(
+          fmt::format("{} has results, but the next run wrote another file; give the script a fixed name, if "
+                      "it has an option for that",
+                      visible(std::exchange(file, ""))));
+      return;
+    }
+    const std::string text = text_of_results(file);
+    in_file_.push_back({without_earlier_results({}, earlier, text), with_fast_clock});
+    appends_ = appends_ || in_file_.back().text != text;
+  }
+
+  const ScriptRunner& run_again_;
+  std::vector<std::string> written_;
+  std::vector<ScriptOutput> printed_, in_file_;
+  bool appends_ = false;
+};
+
+std::vector<FoundFigure> find_figures_by_runs(ScriptTrial& trial, bool takes_any, double run_s) {
+  if (!trial.add_run(true)) {
+    trial.remarks.emplace_back("the script fails if its clock runs fast");
+    trial.add_run(false);
+  }
+  trial.replace_first_run_if_appended();
+  std::vector<FoundFigure> found = find_figures(trial.runs(), takes_any);
+  // A random number without a unit, such as a seed, may seem to follow the clock once.
+  constexpr double longest_repeated_run_s = 20;
+  const auto is_doubtful = [&](const FoundFigure& one) {
+    return one.omission == Omission::none && one.follows_clock && !is_speed_unit(one.figure.unit);
+  };
+  if (run_s > longest_repeated_run_s || std::ranges::none_of(found, is_doubtful)) return found;
+  trial.add_run(false);
+  trial.add_run(true);
+  return find_figures(trial.runs(), takes_any);
 }
 
-// Removes the figures that meet the condition, and adds a remark about them.
-void leave_out_figures(std::vector<ScriptFigure>& figures, const std::function<bool(const ScriptFigure&)>& condition,
-                       const char* reason, std::vector<std::string>& remarks) {
-  std::vector<std::string> names;
-  for (const ScriptFigure& figure : figures) {
-    if (condition(figure)) names.push_back(visible(figure.name));
+std::string first_line_with(const std::string& output, const std::function<bool(const std::string&)>& condition) {
+  for (const std::string& line : drawn_lines(output)) {
+    if (line.size() <= max_figure_line_bytes && condition(line)) return trimmed(line, " \t");
   }
-  std::erase_if(figures, condition);
-  if (!names.empty()) remarks.push_back(fmt::format("left out, because {}: {}", reason, fmt::join(names, ", ")));
-}
-
-std::string rounding_remark(const std::vector<ScriptFigure>& figures, const std::vector<ScriptFigure>& again) {
-  constexpr double default_tolerance = 0.05;
-  std::vector<std::string> names;
-  for (const ScriptFigure& figure : figures) {
-    const auto is_coarse = [&](const Reading& reading) {
-      return direction_of_unit(reading.unit) && reading.step > default_tolerance * std::abs(reading.value);
-    };
-    // JSON has no trailing zeros, so a single round number may be a coincidence.
-    if (is_coarse(figure.readings[0]) && is_coarse(*find_reading(again, figure.name, figure.readings[0].unit)))
-      names.push_back(visible(figure.name));
-  }
-  if (names.empty()) return "";
-  return fmt::format("rounding can hide or fake a change of 5 % in {}; make the script print more digits",
-                     fmt::join(names, ", "));
+  return "";
 }
 
 }  // namespace
 
-std::vector<std::string> find_script_figures(FoundSuite& suite, const Outcome& first,
-                                             const std::function<Outcome()>& run_again, bool is_metric) {
-  const auto printed_by = [](const Outcome& outcome) { return script_figures(outcome.output + "\n" + outcome.errors); };
-  const std::vector<ScriptFigure> printed = likely_results(printed_by(first));
-  // JSON is meant for programs, so it wins over lines. Otherwise, the output wins over a file.
-  const auto rank_of = [](const std::vector<ScriptFigure>& figures) {
-    return figures.empty() ? 0 : !look_like_benchmarks(figures) ? 1 : figures[0].is_json ? 3 : 2;
-  };
-  std::vector<ScriptFigure> figures = printed;
-  std::string file;
-  for (const std::string& written : files_written_by(first, suite.command)) {
-    std::vector<ScriptFigure> in_file = likely_results(script_figures(text_of_results(written)));
-    if (rank_of(in_file) <= std::max(rank_of(figures), is_metric ? 0 : 1)) continue;
-    figures = std::move(in_file);
-    file = written;
+std::vector<std::string> find_script_figures(FoundSuite& suite, const Outcome& first, const ScriptRunner& run_again,
+                                             bool is_metric) {
+  ScriptTrial trial(suite.command, first, run_again, is_metric);
+  if (trial.runs()[0].text.find_first_of("0123456789") == std::string::npos) return {};
+  const double run_s = 1e-9 * double(first.elapsed_ns);
+  const bool is_named_like_script = suite.command.find("bench") != std::string::npos;
+  const std::vector<FoundFigure> found = find_figures_by_runs(trial, is_metric || is_named_like_script, run_s);
+  const std::vector<FoundFigure> figures = taken_among(found);
+  if (figures.empty()) return is_metric ? figure_remarks(found, trial.file) : trial.remarks;
+  // Several numbers with decimals, in a script with such a name, are results even if no clock shows it.
+  const bool are_bare_results =
+      is_named_like_script && figures.size() > 1 &&
+      std::ranges::all_of(figures, [](auto& one) { return one.figure.unit.empty() && one.reading.step < 1; });
+  if (!is_metric && !are_bare_results && !look_like_benchmarks(figures) &&
+      kind_of_results(trial.runs()[0].text) != ResultKind::named_json) {
+    const FoundFigure& example = figures[0];
+    if (example.figure.unit.empty()) return trial.remarks;
+    return {fmt::format(
+        "the whole program is timed; to compare what it prints, such as \"{}: {:g} {}\", add --kind metric{}",
+        visible(example.figure.name), example.reading.value, visible(example.figure.unit),
+        direction_of_unit(example.figure.unit) ? "" : ", and then set `better`")};
   }
-  if (figures.empty()) return {};
-  if (!is_metric && !look_like_benchmarks(figures)) {
-    if (figures[0].readings[0].unit.empty()) return {};
-    return {
-        fmt::format("the whole program is timed; to compare what it prints, such as \"{}: {}\", add --kind metric{}",
-                    visible(figures[0].name), visible(reading_text(figures[0].readings[0])),
-                    direction_of_unit(figures[0].readings[0].unit) ? "" : ", and then set `better`")};
-  }
-  const std::string first_text = text_of_results(file);
-  const Outcome second = run_again();
-  std::vector<std::string> remarks;
-  if (!file.empty() && !was_written_by(second, file)) {
-    remarks.push_back(
-        fmt::format("{} has results, but the next run wrote another file; give the script a fixed name, if "
-                    "it has an option for that",
-                    visible(file)));
-    file.clear();
-    figures = is_metric || look_like_benchmarks(printed) ? printed : std::vector<ScriptFigure>();
-  }
-  const std::string second_text = text_of_results(file), added = without_earlier_results({}, first_text, second_text);
-  const std::vector<ScriptFigure> again = file.empty() ? printed_by(second) : script_figures(added);
-  if (added != second_text) figures = likely_results(again);  // The file has older runs, too.
-  const auto is_unstable = [&](const ScriptFigure& figure) {
-    return find_reading(again, figure.name, figure.readings[0].unit) == nullptr;
-  };
-  const auto is_unusable = [](const ScriptFigure& figure) {
-    const Reading& reading = figure.readings[0];
-    return !std::isfinite(reading.value) || (foreign_unit(reading.unit).kind == MetricKind::time && reading.value <= 0);
-  };
-  leave_out_figures(figures, is_unstable, "a second run didn't report the same name", remarks);
-  leave_out_figures(figures, is_unusable, "the value is a time of 0, or not a number", remarks);
-  if (figures.empty()) return remarks;
   suite.kind = SuiteKind::metric;
-  suite.result_file = file;
-  for (const ScriptFigure& figure : figures) {
-    suite.figures.push_back({figure.name, figure.readings[0].unit});
-    if (!direction_of_unit(figure.readings[0].unit)) suite.numbers.push_back({figure.name});
+  suite.result_file = trial.file;
+  for (const FoundFigure& one : found) {
+    if (is_optional(one)) suite.optional_figures.emplace_back(one.figure, reason_for(one.omission));
+    if (one.omission != Omission::none) continue;
+    suite.figures.push_back(one.figure);
+    if (!one.figure.better && !direction_of_unit(one.figure.unit)) suite.numbers.push_back({one.figure.name});
   }
-  // Two versions share a core, and a slowdown should be measured instead of being killed.
-  constexpr double runs_in_limit = 6;
-  const double needed_s = runs_in_limit * 1e-9 * double(second.elapsed_ns);
-  if (needed_s > SuiteSpec().limit_s) suite.limit_s = 60 * std::ceil(needed_s / 60);
-  remarks.insert(remarks.begin(), figures_table(figures, file));
-  if (const std::string rounding = rounding_remark(figures, again); !rounding.empty()) remarks.push_back(rounding);
+  std::vector<std::string> remarks = figure_remarks(found, trial.file);
+  remarks.insert(remarks.end(), trial.remarks.begin(), trial.remarks.end());
+  if (const std::string error = error_line_in(first.output); !error.empty())
+    remarks.push_back("a scenario may be missing, because the script also printed: " + visible(error));
+  remarks.push_back(gate_duration_remark(run_s));
   return remarks;
+}
+
+std::size_t count_likely_figures(const std::string& output) {
+  const ScriptOutput runs[] = {{output}};
+  return taken_among(find_figures(runs, false)).size();
+}
+
+std::string missing_dependency_line(const std::string& output) {
+  static const std::regex missing(
+      "No module named|Cannot find (module|package)|: (command )?not found$|cannot load such file");
+  return first_line_with(output, [](const std::string& line) { return std::regex_search(line, missing); });
+}
+
+std::string error_line_in(const std::string& output) {
+  if (std::string missing = missing_dependency_line(output); !missing.empty()) return missing;
+  static const std::regex error(R"(\b(FAILED|ERROR|\w+(Error|Exception))\b|^ *[Ee]rror:)");
+  return first_line_with(output, [](const std::string& line) { return std::regex_search(line, error); });
 }
 
 }  // namespace setup

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cmath>
 #include <filesystem>
 #include <regex>
 #include <set>
@@ -26,8 +27,10 @@
 #include "harness/process/last_words.h"
 #include "harness/process/printed_numbers.h"
 #include "harness/process/process.h"
+#include "harness/process/scripts/script_suite.h"
 #include "harness/process/typed_command.h"
 #include "harness/support/error.h"
+#include "harness/text/printable_text.h"
 
 namespace setup {
 namespace {
@@ -35,7 +38,8 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-constexpr double trial_limit_s = 60;  // the same as a suite's default limit
+constexpr double listing_limit_s = 60;  // the same as a suite's default limit
+constexpr double script_limit_s = 3600;
 
 // Returns the environment prefix of a command, such as "env PYTHONPATH=src", so that another suite can reuse it.
 std::string env_prefix_of(const std::string& command) {
@@ -132,14 +136,13 @@ std::string without_numbers(const std::string& text) {
   return out;
 }
 
-Outcome run_with_arguments(const std::string& command, const std::vector<std::string>& extra_arguments,
-                           double limit_s = trial_limit_s) {
+Outcome run_with_arguments(const std::string& command, const std::vector<std::string>& extra_arguments) {
   Command invocation;
-  invocation.arguments = command_arguments(command, !extra_arguments.empty());
+  invocation.arguments = command_arguments(command, true);
   invocation.arguments.insert(invocation.arguments.end(), extra_arguments.begin(), extra_arguments.end());
   invocation.output = Command::Keep::whole;
   Limits limits;
-  limits.seconds = limit_s;
+  limits.seconds = listing_limit_s;
   return run(invocation, limits);
 }
 
@@ -166,19 +169,22 @@ std::optional<SuiteKind> tool_that_printed(const Outcome& outcome) {
   return std::nullopt;
 }
 
-// A script that has many scenarios may take minutes.
-double trial_limit_for(std::optional<SuiteKind> chosen) {
-  return chosen == SuiteKind::metric ? 10 * trial_limit_s : trial_limit_s;
+// Both streams are kept in their order, as they are in a gate.
+Outcome run_whole_script(const std::string& command, bool with_fast_clock = false) {
+  const TemporaryFolder folder;
+  Command invocation;
+  invocation.arguments = command_arguments(command);
+  invocation.output = Command::Keep::with_errors;
+  if (with_fast_clock) load_fast_clock(invocation, folder.path);
+  Limits limits;
+  limits.seconds = script_limit_s;
+  return run(invocation, limits);
 }
 
-// Throws Error(usage) if the run fails.
-Outcome successful_run(const std::string& command, double limit_s) {
-  Outcome outcome = run_with_arguments(command, {}, limit_s);
-  if (outcome.took_too_long) {
-    throw Error(Exit::usage,
-                fmt::format("--suite: {} runs for more than {:.0f} s; give one that ends sooner{}", command, limit_s,
-                            limit_s == trial_limit_s ? ", or add --kind metric if it prints its own results" : ""));
-  }
+// Throws Error(usage) if the run has failed.
+Outcome successful(Outcome outcome, const std::string& command) {
+  if (outcome.took_too_long)
+    throw Error(Exit::usage, fmt::format("--suite: {} runs for more than an hour; give one that ends sooner", command));
   const std::string failure = how_it_ended(outcome);
   if (failure.empty()) return outcome;
   const bool may_lack_package = failure.find("No module named") != std::string::npos && fs::is_directory("src") &&
@@ -189,14 +195,39 @@ Outcome successful_run(const std::string& command, double limit_s) {
                           harness::quoted(may_lack_package ? "PYTHONPATH=src " + command : command + " 1000")));
 }
 
-// Runs the suite to detect its kind, judging by its output, and returns remarks for the user. Throws Error(usage) if
-// the run fails.
-std::vector<std::string> detect_kind_by_running(FoundSuite& suite, const std::string& program,
-                                                std::optional<SuiteKind> chosen) {
+// A script that fails in a fresh clone may only lack what the project's `build` makes.
+Outcome first_run(const std::string& command, const std::vector<std::string>& build, const Search& search) {
+  search.say("running it once, to see what it measures");
+  Outcome outcome = run_whole_script(command);
+  const bool has_failed = outcome.exit != 0 || !missing_dependency_line(outcome.output).empty();
+  if (has_failed && !outcome.took_too_long && !build.empty()) {
+    search.say("that failed; building the project, to try again");
+    if (run_and_get_error(build).empty()) outcome = run_whole_script(command);
+  }
+  return successful(std::move(outcome), command);
+}
+
+// A script that only prints errors ends quickly, and timing it would never fail a gate.
+void refuse_if_only_errors(const std::string& command, const Outcome& outcome, bool is_metric) {
+  const bool is_meant_to_report = is_metric || command.find("bench") != std::string::npos;
+  const std::string error =
+      is_meant_to_report ? error_line_in(outcome.output) : missing_dependency_line(outcome.output);
+  if (error.empty()) return;
+  throw Error(Exit::usage,
+              fmt::format("--suite: {} prints no figure, but an error, so nothing was set up: {}\nonce that's "
+                          "fixed, run swarmperf init again; to time it as it is, add --kind command",
+                          command, visible(error)));
+}
+
+// Detects the suite's kind by the output of a successful run, and returns remarks for the user.
+std::vector<std::string> detect_kind(FoundSuite& suite, const std::string& program, const Outcome& outcome,
+                                     std::optional<SuiteKind> chosen, const Search& search) {
   const std::string& command = suite.command;
   const bool is_metric = chosen == SuiteKind::metric;
-  const double limit_s = trial_limit_for(chosen);
-  const Outcome outcome = successful_run(command, limit_s);
+  // Two versions share a core, and a slowdown should be measured instead of being killed.
+  constexpr double runs_in_limit = 6;
+  const double needed_s = runs_in_limit * 1e-9 * double(outcome.elapsed_ns);
+  if (needed_s > SuiteSpec().limit_s) suite.limit_s = 60 * std::ceil(needed_s / 60);
   suite.kind = chosen ? *chosen : tool_that_printed(outcome).value_or(SuiteKind::command);
   if (suite.kind != SuiteKind::metric && (chosen || suite.kind != SuiteKind::command)) return {};
   for (const std::string& name : metric_names(outcome)) suite.numbers.push_back({name, better_by_name(name)});
@@ -211,16 +242,21 @@ std::vector<std::string> detect_kind_by_running(FoundSuite& suite, const std::st
     suite.kind = SuiteKind::benchmark;
     return {};
   }
-  const auto run_again = [&] { return successful_run(command, limit_s); };
+  const auto run_again = [&](bool with_fast_clock) {
+    search.say(with_fast_clock ? "running it with a faster clock, to see which numbers it measures"
+                               : "running it again");
+    return with_fast_clock ? run_whole_script(command, true) : successful(run_whole_script(command), command);
+  };
   std::vector<std::string> remarks = find_script_figures(suite, outcome, run_again, is_metric);
   if (may_be_wrapper && !has_known_table && suite.figures.empty() && lists_benchmarks(command)) {
     suite.kind = SuiteKind::benchmark;
     return {};
   }
+  if (suite.figures.empty()) refuse_if_only_errors(command, outcome, is_metric);
   if (is_metric && suite.figures.empty()) {
     remarks.emplace_back(
         R"(no figure such as "parse: 12.4 ms" was found; add a line to its [[suite]], such as pattern = '(\w+) took (\S+)')");
-  } else if (remarks.empty() && suite.figures.empty() && command.find("bench") != std::string::npos &&
+  } else if (suite.figures.empty() && remarks.empty() && command.find("bench") != std::string::npos &&
              outcome.output.find_first_of("0123456789") != std::string::npos) {
     remarks.emplace_back(
         R"(no figure such as "parse: 12.4 ms" was found, so the whole script is timed; to compare results in another )"
@@ -251,19 +287,57 @@ bool runs_python(const std::vector<std::string>& words) {
   });
 }
 
+// A script may ignore the errors of the tools that it starts. Throws Error(usage) if it then reports less with only the
+// declared packages than it does in the user's environment.
+void refuse_if_figures_are_lost(const std::string& command, const Outcome& with_declared, const PythonSetup& tried,
+                                const Search& search) {
+  const std::size_t count = count_likely_figures(with_declared.output);
+  const std::string error = error_line_in(with_declared.output);
+  if (error.empty() && (count > 0 || !metric_names(with_declared).empty())) return;
+  search.say("running it in your own environment, to compare");
+  if (count_likely_figures(run_whole_script(command).output) <= count &&
+      (count > 0 || missing_dependency_line(error).empty()))
+    return;
+  static const std::regex module(R"(No module named '?([\w-]+))");
+  std::string advice = "declare what it needs, as in requirements.txt, and run swarmperf init again";
+  if (std::smatch found; std::regex_search(error, found, module)) {
+    advice = fmt::format(
+        "add {} to the project's dependencies, and run swarmperf init again; or let the build install it:\n  swarmperf "
+        "init",
+        found.str(1));
+    const std::vector<PythonSetup> with_module = own_environment_setups(project_files(), {found.str(1)});
+    for (const std::string& step : with_module.at(0).commands) advice += " --build " + harness::quoted(step);
+    advice += " --suite " + harness::quoted(in_own_environment(command));
+  }
+  abandon_own_environment(tried, "");
+  throw Error(Exit::usage,
+              fmt::format("--suite: with only the project's declared packages, {} doesn't print its figures, so "
+                          "nothing was set up: {}\n{}",
+                          command, visible(error.empty() ? last_words(with_declared.output) : error), advice));
+}
+
 // Installs the project's declared packages, and returns the command that uses them, or "" if it doesn't work that way.
-std::string with_python_environment(const std::string& command, double limit_s, const Search& search, Recipe& recipe) {
+// `trial` gets the run of that command.
+std::string with_python_environment(const std::string& command, bool expects_figures, const Search& search,
+                                    Recipe& recipe, std::optional<Outcome>& trial) {
   const std::vector<std::string> files = project_files();
   const std::vector<PythonSetup> setups = own_environment_setups(files, {});
   if (setups.empty()) return "";
   std::string problem = run_python_setup(setups[0], search.say);
   std::string own_command = in_own_environment(command);
   if (problem.empty() && own_command == command) problem = "the command doesn't start their Python";
-  if (problem.empty()) problem = how_it_ended(run_with_arguments(own_command, {}, limit_s));
+  Outcome outcome;
+  if (problem.empty()) {
+    search.say("running it once, to see what it measures");
+    outcome = run_whole_script(own_command);
+    problem = how_it_ended(outcome);
+  }
   if (!problem.empty()) {
     recipe.remarks.push_back(abandon_own_environment(setups[0], problem));
     return "";
   }
+  if (expects_figures) refuse_if_figures_are_lost(command, outcome, setups[0], search);
+  trial = std::move(outcome);
   if (!recipe.has_build) recipe = {.what = "a Python project", .suites = recipe.suites};
   append_new(recipe.commands, setups[0].commands);
   append_new(recipe.remarks, remarks_on_extensions(files));
@@ -357,8 +431,9 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
     recipe.remarks.push_back(unknown_build_message(program, command));
   }
   recipe.suites = {{suite_name_from_command(words), command, "", kind_of(program)}};
+  std::optional<Outcome> trial;
   if (build.empty() && !is_build_product && runs_python(words)) {
-    std::string python_command = with_python_environment(command, trial_limit_for(kind), search, recipe);
+    std::string python_command = with_python_environment(command, kind != SuiteKind::command, search, recipe, trial);
     if (python_command.empty()) python_command = with_python_extensions(command, search, recipe);
     recipe.suites[0].command = python_command;
   }
@@ -367,6 +442,13 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
   const bool may_use_build_folder =
       recipe.build_folder.empty() || !fs::exists(recipe.build_folder) || recipe.build_folder == free_build_folder();
   std::string why = program + " isn't there yet";
+  std::string build_error;
+  // A script may start a program that the build makes, and a stale one would show the wrong figures.
+  if (!build.empty() && !is_build_product) {
+    search.say("building the project, to try " + command);
+    build_error = run_and_get_error(build);
+    if (!build_error.empty()) recipe.remarks.push_back("the build fails in your folder: " + build_error);
+  }
   if (!is_system_program && !fs::exists(program) && !recipe.commands.empty() && may_use_build_folder) {
     search.say("building " + program + ", to try it");
     const std::string error = run_and_get_error(recipe.commands);
@@ -387,8 +469,14 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
   if (const auto framework = kind ? std::nullopt : framework_of(program)) {
     recipe.suites[0].kind = *framework;
   } else {
-    search.say("running it once, to see what it measures");
-    append_new(recipe.remarks, detect_kind_by_running(recipe.suites[0], program, kind));
+    if (!build_error.empty()) trial = run_whole_script(command);
+    if (!build_error.empty() && trial && !how_it_ended(*trial).empty())
+      throw Error(Exit::build, "--build: the project doesn't build, and nothing was written: " + build_error);
+    const bool may_need_build = build.empty() && !is_build_product && may_use_build_folder;
+    const Outcome first = trial ? *trial
+                                : first_run(recipe.suites[0].command,
+                                            may_need_build ? recipe.commands : std::vector<std::string>(), search);
+    append_new(recipe.remarks, detect_kind(recipe.suites[0], program, first, kind, search));
   }
   std::vector<std::string> inferred_directions;
   for (const PrintedNumbers::Number& number : recipe.suites[0].numbers) {

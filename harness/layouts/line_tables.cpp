@@ -6,18 +6,13 @@
 
 #include "harness/config/config.h"
 #include "harness/layouts/layout_flags.h"
-#include "harness/text/foreign_unit.h"
+#include "harness/process/scripts/script_suite.h"
 
 namespace harness {
 
 bool may_measure_file_sizes(const Config& config) {
-  const auto is_speed = [](const PrintedNumbers::Figure& figure) {
-    const ForeignUnit unit = foreign_unit(figure.unit);
-    return unit.kind == MetricKind::time || unit.better == Better::more;
-  };
-  const auto prints_numbers = [&](const SuiteSpec& suite) {
-    const auto& figures = suite.numbers.figures;
-    return suite.kind == SuiteKind::metric && (figures.empty() || !std::ranges::all_of(figures, is_speed));
+  const auto prints_numbers = [](const SuiteSpec& suite) {
+    return suite.kind == SuiteKind::metric && !reports_only_speeds(suite);
   };
   return std::ranges::any_of(config.suites, prints_numbers) || std::ranges::any_of(config.only_built, prints_numbers);
 }

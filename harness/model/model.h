@@ -96,6 +96,7 @@ struct Sample {
   Series series;
   std::int64_t iterations = 1;  // operations per value
   std::vector<double> values;   // one per batch
+  double step = 0;              // the value of the last digit that a script printed, or 0; not stored
 };
 
 struct Machine {

@@ -13,6 +13,7 @@
 #include "harness/pairing/groups.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/parallel_for_each.h"
+#include "harness/pairing/printed_digits.h"
 #include "harness/pairing/server_turns.h"
 #include "harness/pairing/time_left.h"
 #include "harness/pairing/unfair_clock.h"
@@ -387,15 +388,19 @@ const Sample& judged_sample(const Task& task, const Launch& launch) {
 
 PairedValues primary_values(const PairedTask& task) {
   PairedValues values;
+  std::array<std::vector<double>, 2> steps;
   for (const auto& pair : task.pairs) {
     const Sample &base = judged_sample(task.task, pair[0]), &head = judged_sample(task.task, pair[1]);
     values.series = head.series;
+    steps[0].push_back(base.step);
+    steps[1].push_back(head.step);
     if (!task.task.judged_metric.empty()) values.series.better = base.series.better;
     values.base.push_back(stats::median(base.values));
     values.head.push_back(stats::median(head.values));
     const bool ran_together = pair[0].pairing == Pairing::twin || pair[0].pairing == Pairing::lockstep;
     values.compared.push_back(ran_together ? comparable(base, head) : std::array{comparable(base), comparable(head)});
   }
+  account_for_printed_digits(steps, values);
   values.repeats = !values.base.empty() && task.task.seen == values.base[0];
   return values;
 }

@@ -530,15 +530,17 @@ void PreparedLaunch::read_program(const Outcome& outcome, std::span<const Benchm
     if (!suite_.numbers.file.empty()) from_file.output = read_result_file(suite_, folder_->path, outcome);
     const Outcome& reported = suite_.numbers.file.empty() ? outcome : from_file;
     for (const Benchmark& b : benchmarks) {
+      Reading number;
       if (suite_.kind == SuiteKind::metric) {
-        const auto read = is_script_figure(b) ? script_figure_value : printed_number;
-        entry.counters = {{b.metrics.at(0).name, read(suite_, b, reported)}};
+        number = is_script_figure(b) ? read_script_figure(suite_, b, reported)
+                                     : Reading{printed_number(suite_, b, reported)};
+        entry.counters = {{b.metrics.at(0).name, number.value}};
       }
       std::vector<Sample> samples = samples_of(b, listing_.lane, {entry});
-      if (suite_.kind == SuiteKind::metric) {
-        for (Sample& sample : samples) {
-          if (sample.series.primary) sample.series.printed = printed_name(suite_, b, reported);
-        }
+      for (Sample& sample : samples) {
+        if (suite_.kind != SuiteKind::metric || !sample.series.primary) continue;
+        sample.series.printed = printed_name(suite_, b, reported);
+        sample.step = number.step;
       }
       std::ranges::move(samples, std::back_inserter(launch.samples));
     }

@@ -55,10 +55,21 @@ struct PrintedNumbers {
   std::string unit = "1";
   bool is_exact = false;  // each run of a version prints the same
 
-  // A result that a project's own script reports with its name and unit (script_figures.h).
+  // Says where a figure is in a script's output. The strings are patterns, which figure_place.h explains.
+  struct Place {
+    std::string line = {};
+    std::string column = {};              // the title above it, if it's in a table
+    std::vector<std::string> under = {};  // the headings that come before it, the outermost first
+    std::string until = {};               // the heading that ends its section
+    std::string prefer = {};              // This heading only matters if several lines match.
+    std::size_t nth = 0, of = 0;          // for lines that nothing else tells apart; 0 otherwise
+  };
+  // A result that a project's own script reports (script_suite.h).
   struct Figure {
     std::string name = {};
-    std::string unit = {};  // as the script writes it; "" if it has none
+    std::string unit = {};              // as the script writes it; "" if it has none
+    std::optional<Place> place = {};    // Without it, the figure is found by its name.
+    std::optional<Better> better = {};  // for a unit that has no direction
   };
   std::vector<Figure> figures = {};  // If any are listed, no others are measured.
   std::string file = {};             // The script writes its results there; "" if it prints them.

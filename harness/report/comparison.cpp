@@ -13,6 +13,7 @@
 #include "harness/compare/times/sampling.h"
 #include "harness/gate/contrast.h"
 #include "harness/model/figure.h"
+#include "harness/model/shown_series.h"
 #include "harness/model/uncompared.h"
 #include "harness/report/cause.h"
 #include "harness/report/fixed_point.h"
@@ -143,8 +144,8 @@ json StoredPairs::metrics(const Verdict& v) const {
     const double change =
         base == head ? 0 : stats::difference(base, head, stats::scale_of(series.kind), series.better == Better::more);
     const RowValues shown = row_values(base, head, change, series, true);
-    out.push_back({visible(s.metric == "time" ? s.clock + " time" : s.metric), shown.base.text(), shown.head.text(),
-                   std::isfinite(change) ? change_text(change, series, base) : ""});
+    out.push_back({visible(s.metric == "time" ? s.clock + " time" : shown_metric(s)), shown.base.text(),
+                   shown.head.text(), std::isfinite(change) ? change_text(change, series, base) : ""});
   }
   return out;
 }

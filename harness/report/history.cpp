@@ -14,6 +14,7 @@
 #include "harness/config/policy.h"
 #include "harness/model/figure.h"
 #include "harness/model/platforms.h"
+#include "harness/model/shown_series.h"
 #include "harness/report/cause.h"
 #include "harness/report/fixed_point.h"
 #include "harness/report/json_helpers.h"
@@ -200,7 +201,7 @@ json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& rep
   json out = {{"better", direction_of(series) ? json(series.better) : json("")},
               {"value", value_text(values.back(), shown_unit(series))},
               {"platform", visible(series.lane)},
-              {"metric", visible(series.metric)},
+              {"metric", visible(shown_metric(series))},
               {"primary", series.primary},
               {"noise", noise_of(values, series)},
               {"lines", json::array()},

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "harness/model/shown_series.h"
 #include "harness/runs/across_machines.h"
 #include "harness/support/hash_text.h"
 #include "harness/text/printable_text.h"
@@ -38,7 +39,7 @@ std::string about(const Series& s, const ReportData& report) {
   if (platforms != report.platforms.end() && platforms->second.size() > 1) add(s.lane);
   if (s.impl != own_impl) add(s.impl);
   if (!s.primary) add(s.metric == "time" ? s.clock + " time" : s.metric);
-  if (s.version != 1) add(fmt::format("version {}", s.version));
+  if (shown_version(s) != 1) add(fmt::format("version {}", s.version));
   return visible(text);
 }
 

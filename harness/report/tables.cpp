@@ -10,6 +10,7 @@
 #include "harness/compare/regression_tracker.h"
 #include "harness/compare/times/control_session.h"
 #include "harness/config/policy.h"
+#include "harness/model/shown_series.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/runs/across_machines.h"
@@ -238,7 +239,7 @@ void add_memory(const ReportData& report, json& page) {
   for (const SeriesSummary& s : sorted_table_summaries(report.run->launches)) {
     const std::string platform = visible(s.series.lane + (s.series.impl == own_impl ? "" : ", " + s.series.impl));
     if (s.series.kind == MetricKind::bytes)
-      table.rows.push_back({name_cell(s.series), platform, visible(s.series.metric),
+      table.rows.push_back({name_cell(s.series), platform, visible(shown_metric(s.series)),
                             cell(value_text(s.median, shown_unit(s.series)), s.median)});
     if (s.series.primary && s.peak_rss_bytes > 0)
       table.rows.push_back({name_cell(s.series), platform, "peak memory of its process",

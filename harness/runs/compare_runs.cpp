@@ -14,6 +14,7 @@
 #include "harness/model/figure.h"
 #include "harness/model/notices.h"
 #include "harness/model/platforms.h"
+#include "harness/model/shown_series.h"
 #include "harness/runs/conditions.h"
 #include "harness/runs/failed_runs.h"
 #include "harness/runs/known_names.h"
@@ -176,7 +177,7 @@ bool depends_on_machine(const Series& s) { return s.kind == MetricKind::time || 
 
 // Returns a label such as "time", "ops/s" or "B/op".
 std::string metric_label(const Series& s) {
-  if (s.kind == MetricKind::time) return s.metric;
+  if (s.kind == MetricKind::time) return shown_metric(s);
   return s.unit == "1/s" ? "ops/s" : s.unit == "1" || s.kind == MetricKind::bytes ? s.metric : s.unit;
 }
 

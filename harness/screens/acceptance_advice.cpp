@@ -9,6 +9,7 @@
 #include "harness/config/accepted_file.h"
 #include "harness/model/figure.h"
 #include "harness/model/memory_metrics.h"
+#include "harness/model/shown_series.h"
 #include "harness/model/uncompared.h"
 #include "harness/runs/session_details.h"
 #include "harness/support/hash_text.h"
@@ -42,7 +43,7 @@ AcceptedSlowdowns slowdowns_of_session(const Session& session, const std::vector
       const double scale = v.series.kind == MetricKind::share ? 1 : 1 + given.fraction;
       limit.fraction = std::ceil(100 * (limit.fraction - given.fraction) / scale) / 100;
     }
-    entries.push_back({v.series.benchmark, v.series.lane, v.series.metric, limit, placeholder_reason});
+    entries.push_back({v.series.benchmark, v.series.lane, shown_metric(v.series), limit, placeholder_reason});
     entries.back().is_exact = has_wildcard(v.series.benchmark + v.series.metric);
   }
   return entries;

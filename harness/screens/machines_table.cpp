@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "harness/model/shown_series.h"
 #include "harness/text/metric_direction.h"
 #include "harness/text/printable_text.h"
 #include "harness/text/rate.h"
@@ -55,7 +56,7 @@ std::string machines_as_text(std::span<const ResultsByMachine> rows) {
   for (const ResultsByMachine& row : rows) {
     const Series& s = row.series;
     std::string title = name_with_metric(s);
-    if (s.primary && metrics[s.benchmark].size() > 1) title += " [" + s.metric + "]";
+    if (s.primary && metrics[s.benchmark].size() > 1) title += " [" + shown_metric(s) + "]";
     if (s.impl != own_impl) title += " (" + s.impl + ")";
     std::vector<std::string>& line = cells.emplace_back(std::vector<std::string>{title, s.lane});
     for (const std::string& machine : machines) {

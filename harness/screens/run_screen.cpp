@@ -8,6 +8,7 @@
 #include <span>
 
 #include "harness/model/notices.h"
+#include "harness/model/shown_series.h"
 #include "harness/screens/advice.h"
 #include "harness/screens/summary_table.h"
 #include "harness/targets/budget.h"
@@ -251,7 +252,7 @@ nlohmann::json json_of(const RunContext& context) {
         changes.push_back({{"benchmark", s.benchmark},
                            {"impl", s.impl},
                            {"lane", s.lane},
-                           {"metric", s.metric},
+                           {"metric", shown_metric(s)},
                            {"unit", s.unit},
                            {"verdict", text_of(kind)},
                            {"before", row->base.median},

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/model/shown_series.h"
 #include "harness/text/metric_direction.h"
 #include "harness/text/quantity.h"
 #include "harness/text/text.h"
@@ -43,7 +44,7 @@ nlohmann::json summary_json(const std::vector<SeriesSummary>& summaries) {
     rows.push_back({{"benchmark", s.series.benchmark},
                     {"impl", s.series.impl},
                     {"lane", s.series.lane},
-                    {"metric", s.series.metric},
+                    {"metric", shown_metric(s.series)},
                     {"unit", s.series.unit},
                     {"better", s.series.better},
                     {"clock", s.series.clock},

@@ -15,6 +15,7 @@ struct Contrast {
   std::vector<double> base, head;
   std::vector<std::array<double, 2>> compared = {};  // what the differences are of, where it is not base and head
   bool repeats = false;                              // a launch before these pairs had the value of base, too
+  double rounding = 0;  // the error that a script's printed digits leave in each difference, on its scale
 };
 
 enum class Scale {

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "harness/model/figure.h"
+#include "harness/model/shown_series.h"
 #include "harness/text/row_values.h"
 #include "harness/text/text.h"
 
@@ -53,7 +54,7 @@ json json_of(const Verdict& v) {
               {"params", params_of(s.benchmark)},
               {"impl", s.impl},
               {"lane", s.lane},
-              {"metric", s.metric},
+              {"metric", shown_metric(s)},
               {"unit", s.unit},
               {"better", s.better},
               {"clock", s.clock},

@@ -9,6 +9,7 @@
 #include "harness/model/uncompared.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/listing_failures.h"
+#include "harness/versions/lost_figures.h"
 #include "harness/versions/unlisted_suites.h"
 
 namespace harness {
@@ -110,6 +111,7 @@ ListedVersions list_versions(const Request& request, const VersionPair& sides, L
       match_listed(listed.base_arms, unlisted_in_base, listed.head_arms, listed.unlisted_in_head, listed.selection);
   explain_new_benchmarks(listed, unlisted_in_base, sides);
   explain_listing_failures(listed, launcher);
+  fail_lost_figures(listed, sides);
   return listed;
 }
 

@@ -60,7 +60,7 @@ nlohmann::json stored_calibrations(const Footprint& footprint) {
   nlohmann::json all = nlohmann::json::object();
   for (const auto& [name, launch] : footprint.calibrations) {
     all[name]["elapsed_ns"] = launch.elapsed_ns;
-    for (const auto& [series, iterations, values] : launch.samples) {
+    for (const auto& [series, iterations, values, step] : launch.samples) {
       all[name]["samples"].push_back({{"metric", series.metric},
                                       {"is_time", series.kind == MetricKind::time},
                                       {"exact", series.exact},

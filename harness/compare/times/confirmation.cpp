@@ -105,8 +105,10 @@ std::vector<std::size_t> plan_confirmation(PairedStates suspects, const Sampling
 }
 
 bool settle_early(PairedState& state, const gate::Observations& seen) {
-  const std::optional<gate::Confirmation> confirmation = gate::early_confirmation(seen);
+  std::optional<gate::Confirmation> confirmation = gate::early_confirmation(seen);
   if (!confirmation || !state.fresh.failure.empty()) return false;
+  confirmation->lo -= seen.judged.rounding;
+  confirmation->hi += seen.judged.rounding;
   state.judged.judgement.call = confirmation->estimate > 0 ? gate::Call::suspect : gate::Call::faster;
   state.judged.judgement.note.clear();
   store_confirmation(state, {*confirmation, confirmation->p}, {}, false);

@@ -4,11 +4,13 @@
 #include <ctime>
 
 #include "harness/process/fair_clock/clock_readings.h"
+#include "harness/process/fair_clock/fast_clock.h"
 #include "harness/process/fair_clock/thread_time.h"
 #include "harness/process/fair_clock/time_of_day.h"
 #include "harness/process/fair_clock/warm_up_jump.h"
 
 extern "C" __attribute__((visibility("default"))) int clock_gettime(clockid_t clock, timespec* time) noexcept {
+  if (fair_clock::fast_since_ns != 0) return fair_clock::read_fast_clock(clock, time);
   if (clock == CLOCK_REALTIME && fair_clock::time_of_day_offset_ns != 0) {
     fair_clock::kernel_clock(CLOCK_MONOTONIC, time);
     const std::int64_t steady_ns = fair_clock::own_time_ns(CLOCK_MONOTONIC, fair_clock::ns_of(*time));

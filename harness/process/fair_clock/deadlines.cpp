@@ -18,6 +18,7 @@
 #include <cerrno>
 #include <ctime>
 
+#include "harness/process/fair_clock/fast_clock.h"
 #include "harness/process/fair_clock/next.h"
 #include "harness/process/fair_clock/thread_time.h"
 #include "harness/process/fair_clock/time_of_day.h"
@@ -39,11 +40,13 @@ class KernelDeadline {
         (program_deadline->tv_sec == 0 && program_deadline->tv_nsec == 0))
       return;  // an invalid time, or zero, which disarms a timer
     const bool is_time_of_day = program_deadline->tv_sec >= longest_uptime_s;
-    if (is_time_of_day && fair_clock::time_of_day_offset_ns == 0) return;
+    const bool is_fast = fair_clock::fast_since_ns != 0;
+    if (is_time_of_day && fair_clock::time_of_day_offset_ns == 0 && !is_fast) return;
     if (program_deadline->tv_nsec < 0 || program_deadline->tv_nsec >= fair_clock::second_ns)
       return;  // the callee rejects it
     program_deadline_ns_ = fair_clock::ns_of(*program_deadline);
-    converted_ = fair_clock::time_of(program_deadline_ns_ + fair_clock::behind_ns());
+    const std::int64_t lag_ns = is_fast ? -fair_clock::fast_clock_lead_ns() : fair_clock::behind_ns();
+    converted_ = fair_clock::time_of(program_deadline_ns_ + lag_ns > 0 ? program_deadline_ns_ + lag_ns : 1);
     deadline_ = &converted_;
     if (is_time_of_day) program_deadline_ns_ -= fair_clock::time_of_day_offset_ns;
   }
@@ -51,7 +54,7 @@ class KernelDeadline {
 
   // After the kernel's deadline has passed, returns whether the program's deadline is still ahead.
   bool is_early() const {
-    if (deadline_ != &converted_) return false;
+    if (deadline_ != &converted_ || fair_clock::fast_since_ns != 0) return false;
     timespec now;
     fair_clock::kernel_clock(CLOCK_MONOTONIC, &now);
     return fair_clock::ns_of(now) - fair_clock::behind_ns() < program_deadline_ns_ - early_wakeup_tolerance_ns;

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "harness/process/scripts/amounts.h"
 #include "harness/process/scripts/table_units.h"
 #include "harness/process/terminal_text.h"
 #include "harness/support/lower_case.h"
@@ -58,8 +59,14 @@ std::vector<ScriptFigure> likely_results(std::vector<ScriptFigure> figures) {
   return figures;
 }
 
-const Reading* find_reading(const std::vector<ScriptFigure>& figures, const std::string& name,
-                            const std::string& unit) {
+bool is_failure_word(const std::string& word) {
+  const std::string lower = lower_case(word);
+  return lower == "failed" || lower == "error" || lower == "crashed" || lower == "skipped" || lower == "aborted" ||
+         word == "TIMEOUT" || word.ends_with("Error") || word.ends_with("Exception");
+}
+
+std::optional<Reading> find_reading(const std::vector<ScriptFigure>& figures, const std::string& name,
+                                    const std::string& unit) {
   const std::string base_unit = foreign_unit(unit).unit;
   // Another line with the same name may have come or gone since the name was written down.
   const std::string suffix = with_unit_in_name("", base_unit), longer = name + suffix,
@@ -68,11 +75,11 @@ const Reading* find_reading(const std::vector<ScriptFigure>& figures, const std:
     for (const ScriptFigure& figure : figures) {
       if (figure.name != *wanted) continue;
       for (const Reading& reading : figure.readings) {
-        if (foreign_unit(reading.unit).unit == base_unit) return &reading;
+        if (std::optional<Reading> found = converted(reading, unit)) return found;
       }
     }
   }
-  return nullptr;
+  return std::nullopt;
 }
 
 std::optional<Better> direction_of_unit(const std::string& unit) {

@@ -1,4 +1,4 @@
-// Reads the results that a project's own benchmark script reports (docs/bench-toml.md). Suites of the kind `metric`,
+// Reads the results that a project's own benchmark script reports (docs/scripts.md). Suites of the kind `metric`,
 // `init` and `import` all use these readers.
 #pragma once
 
@@ -40,8 +40,15 @@ std::vector<ScriptFigure> likely_results(std::vector<ScriptFigure> figures);
 // Tells equal names apart by their sections ("large/parse"), their units ("parse [B]"), or else a number ("parse #2").
 void make_names_unique(std::vector<ScriptFigure>& figures);
 
-// Returns the figure's reading in this unit, or in one that converts to it. Returns null if there is none.
-const Reading* find_reading(const std::vector<ScriptFigure>& figures, const std::string& name, const std::string& unit);
+// Removes bullets and punctuation around a name. Without a colon, it may also be followed by words such as "took".
+std::string tidy_name(const std::string& text, bool ends_at_colon);
+
+// Recognises words such as FAILED and TypeError.
+bool is_failure_word(const std::string& word);
+
+// Returns the figure's first reading that converts to this unit, in that unit.
+std::optional<Reading> find_reading(const std::vector<ScriptFigure>& figures, const std::string& name,
+                                    const std::string& unit);
 
 // Parses a text that has only a number and perhaps a unit, such as "1,204.5 ms".
 std::optional<Reading> parse_reading(std::string_view text);

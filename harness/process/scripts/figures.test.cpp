@@ -53,6 +53,10 @@ TEST(ScriptFigures, AreReadFromLines) {
       {"BenchmarkGet-8   \t 1000\t 1042 ns/op", "BenchmarkGet-8 = 1042 ns/op"},
       {"set (cap)      5000000 ops in 0.708 secs, 142 ns/op, 7057960 op/sec", "set (cap) = 142 ns/op"},
       {"parse: 12.4 ± 0.3 ms", "parse = 12.4 ms"},
+      {"parse     12.40 ±   0.30 ms", "parse = 12.4 ms"},
+      {"parse   300.000k (± 1.8%) i/s", "parse = 300000 i/s"},
+      {"render: FAILED after 3 ms", ""},
+      {"render: 0 failed, 3.5 ms", "render = 3.5 ms"},
       {"parse: 12.4ms +/- 0.3ms", "parse = 12.4 ms"},
       {"insert: 1 204 500 ops/s", "insert = 1204500 ops/s"},
       {"insert 1\u202f204 ops/s", "insert = 1204 ops/s"},
@@ -80,6 +84,7 @@ TEST(ScriptFigures, GetTheUnitOfTheirColumn) {
   for (const char* table : tables) EXPECT_EQ(results_of(table), "parse large = 12.5 ms") << table;
   EXPECT_EQ(results_of("size  ops/sec\n10    1,204\n20    602\n"), "10 = 1204 ops/sec; 20 = 602 ops/sec");
   EXPECT_EQ(results_of("case  mean  ns/byte\nparse  1.25ms  3.5\n"), "parse = 1.25 ms");
+  EXPECT_EQ(results_of("case  json (ms)  ours (ms)\nparse  12.5  3.5\n"), "parse = 12.5 ms; parse/ours = 3.5 ms");
   EXPECT_EQ(results_of("name  count\nparse  12\n"), "");
 }
 
@@ -92,8 +97,14 @@ TEST(ScriptFigures, PreferTheRateBecauseTheDurationMayBeFixed) {
 TEST(ScriptFigures, KeepTheirReadingIfItLosesADigit) {
   for (const int ns : {142, 14}) {
     const auto figures = script_figures(fmt::format("get   5000 ops in 0.708 secs, {} ns/op, 7057960 op/sec", ns));
-    EXPECT_EQ(find_reading(figures, "get", "ns/op")->value, ns);
+    EXPECT_EQ(find_reading(figures, "get", "ns/op").value_or(Reading()).value, ns);
   }
+}
+
+TEST(ScriptFigures, KeepTheirUnitIfItsPrefixChanges) {
+  EXPECT_EQ(find_reading(script_figures("get: 500.0 Kreq/s"), "get", "Mreq/s").value_or(Reading()).value, 0.5);
+  EXPECT_EQ(find_reading(script_figures("get: 1.5 kreq/s"), "get", "req/s").value_or(Reading()).value, 1500);
+  EXPECT_FALSE(find_reading(script_figures("get: 1.5 Mrows/s"), "get", "Mreq/s"));
 }
 
 TEST(ScriptFigures, AreReadFromJsonAmongOtherOutput) {
@@ -131,10 +142,9 @@ TEST(ScriptFigures, AreFoundWhateverTheirValuesAndTheLogAroundThem) {
                                  "parse   " + std::to_string(random()) + "  " + number};
     const std::string output = fmt::format("{}\n{}\n{}\n", logs[random() % 5], lines[random() % 4], logs[random() % 5]);
     const std::vector<ScriptFigure> figures = script_figures(output);
-    const Reading* const reading = find_reading(figures, "parse", "ms");
-    ASSERT_NE(reading, nullptr) << output;
-    EXPECT_NEAR(reading->value, value, 1e-6) << output;
-    EXPECT_EQ(reading->unit, unit) << output;
+    const std::optional<Reading> reading = find_reading(figures, "parse", unit);
+    ASSERT_TRUE(reading) << output;
+    EXPECT_NEAR(reading.value_or(Reading()).value, value, 1e-6) << output;
   }
 }
 

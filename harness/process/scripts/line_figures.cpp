@@ -1,15 +1,16 @@
 // Finds figures in lines that were written for people, such as "parse large: 12.4 ms", "insert x 1,204 ops/sec ±1.2%"
-// or "| get | 5000 ops in 0.7 secs |". The text before the first measurement is the name.
+// or "| get | 5000 ops in 0.7 secs |". The text before the first measurement is the name. Stored histories
+// and existing configurations depend on these names. Anything harder is found by its place (figure_place.h).
+#include <fmt/format.h>
+
 #include <algorithm>
-#include <cctype>
-#include <charconv>
-#include <cmath>
 #include <regex>
 #include <set>
 #include <span>
 #include <sstream>
 #include <utility>
 
+#include "harness/process/scripts/amounts.h"
 #include "harness/process/scripts/figures.h"
 #include "harness/process/scripts/table_units.h"
 #include "harness/support/trimmed.h"
@@ -17,105 +18,6 @@
 
 namespace harness {
 namespace {
-
-// A number and the word after it, with their place in a line.
-struct Amount {
-  Reading reading;
-  std::size_t begin = 0, end = 0;
-
-  ForeignUnit unit() const { return foreign_unit(reading.unit); }
-  bool is_time() const { return unit().kind == MetricKind::time; }
-  bool is_speed() const { return is_time() || unit().better == Better::more; }
-  bool is_measurement() const { return is_speed() || unit().kind == MetricKind::bytes; }
-};
-
-// Takes "1,204.5", "1.204,5", "12,4" and "1_000". A single comma before three digits separates thousands.
-Reading reading_of_digits(std::string digits) {
-  std::erase_if(digits, [](char c) { return c == '_' || c == '\''; });
-  const std::size_t comma = digits.rfind(','), point = digits.rfind('.');
-  const bool has_decimal_comma =
-      comma != std::string::npos &&
-      (point != std::string::npos ? point < comma : digits.size() - comma != 4 || digits.starts_with("0,"));
-  std::erase(digits, has_decimal_comma ? '.' : ',');
-  std::ranges::replace(digits, ',', '.');
-  Reading reading{NAN};
-  const char* const end = digits.data() + digits.size();
-  if (std::from_chars(digits.data(), end, reading.value).ptr != end) reading.value = NAN;
-  const std::size_t decimals = digits.find('.') == std::string::npos ? 0 : digits.size() - digits.find('.') - 1;
-  if (digits.find_first_of("eE") == std::string::npos) reading.step = std::pow(10.0, -double(decimals));
-  return reading;
-}
-
-// Writes "ms per call" and "ms / call" as "ms/call".
-std::string compact_unit(const std::string& unit) {
-  static const std::regex per(" per | ?/ ?");
-  return unit.find(' ') == std::string::npos ? unit : std::regex_replace(unit, per, "/");
-}
-
-std::vector<Amount> amounts_in(const std::string& line) {
-  static const std::string word = "(?:µ|μ)?[A-Za-z]+";
-  static const std::regex amount(R"((-?(?:\d+(?:[,.'_]\d+)*|\.\d+)(?:[eE][-+]?\d+)?))"      // the number
-                                 R"((?: *([kKMG])(?: (?=[A-Za-z]+(?:/| per ))|(?=/)))? *)"  // as in 1.2M ops/s
-                                 "(%|(?:" +
-                                 word + "|(?=/))(?:(?: per | ?/ ?)" + word + R"()?(?![\w]))?)");
-  std::vector<Amount> amounts;
-  for (std::sregex_iterator match(line.begin(), line.end(), amount), none; match != none; ++match) {
-    const auto begin = std::size_t(match->position());
-    const std::string before = trimmed(line.substr(0, begin), " ");
-    const bool is_in_word =
-        begin > 0 && (std::isalnum(static_cast<unsigned char>(line[begin - 1])) != 0 || line[begin - 1] == '_');
-    if (is_in_word || before.ends_with("±") || before.ends_with("+/-") || before.ends_with("+-")) continue;
-    Reading reading = reading_of_digits(match->str(1));
-    reading.unit = compact_unit(match->str(3));
-    const std::size_t end = begin + std::size_t(match->length()), next = line.find_first_not_of(" :", end);
-    const bool is_label = line[end] == '=' || (reading.unit == "min" && next != std::string::npos &&
-                                               std::isdigit(static_cast<unsigned char>(line[next])) != 0);
-    if (is_label) reading.unit.clear();  // as in "n=1000 min=1.2ms"
-    if (reading.unit.starts_with('/')) reading.unit.insert(0, "ops");
-    const char prefix = match->length(2) > 0 ? match->str(2)[0] : ' ';
-    const double factor = prefix == ' ' ? 1 : prefix == 'G' ? 1e9 : prefix == 'M' ? 1e6 : 1e3;
-    reading.value *= factor;
-    reading.step *= factor;
-    amounts.push_back({reading, begin, end});
-  }
-  return amounts;
-}
-
-// Rewrites a time that has two parts, such as "1m2.5s", "1s 200ms", console.time()'s "1:02.500 (m:ss.mmm)" or Python's
-// "0:01:02.500000", as one number.
-std::string with_joined_times(std::string line) {
-  struct Form {
-    std::regex parts;
-    double factor;
-    const char* unit;
-  };
-  static const Form forms[] = {{std::regex(R"(()(\d+):(\d\d\.\d+) \(m:ss\.mmm\))"), 60, " s"},
-                               {std::regex(R"((^|[ =])0:(\d\d):(\d\d(?:\.\d+)?))"), 60, " s"},
-                               {std::regex(R"((^|[ =(])(\d+)m(?:in)? ?(\d+(?:\.\d+)?) ?s\b)"), 60, " s"},
-                               {std::regex(R"((: +|took |in )(\d+) m(?:in)? (\d+(?:\.\d+)?) ?s\b)"), 60, " s"},
-                               {std::regex(R"((^|[ =(])(\d+) ?s (\d+(?:\.\d+)?) ?ms\b)"), 1000, " ms"}};
-  for (const Form& form : forms) {
-    for (std::smatch found; std::regex_search(line, found, form.parts);) {
-      const double time = form.factor * reading_of_digits(found.str(2)).value + reading_of_digits(found.str(3)).value;
-      line = found.prefix().str() + found.str(1) + std::to_string(time) + form.unit + found.suffix().str();
-    }
-  }
-  return line;
-}
-
-// Removes a time stamp, the spaces in "1 204 ops/s", and the spread in "12.4 ± 0.3 ms". Other spaces and the borders of
-// tables become plain spaces.
-std::string simplified_line(std::string line) {
-  static const std::pair<std::regex, const char*> replacements[] = {
-      {std::regex(R"(^\s*\[?(\d{4}-\d\d-\d\d[T ])?\d\d:\d\d:\d\d[\d.,:+Z]*\]?)"), ""},
-      {std::regex("(\\d)(?:\u00a0|\u202f|\u2009)(?=\\d{3}(?!\\d))"), "$1"},
-      {std::regex("\u00a0|\u202f|\u2009"), " "},
-      {std::regex(R"((: +\d{1,3}) (\d{3})(?: (\d{3}))?(?!\d))"), "$1$2$3"},
-      {std::regex(R"((\d) ?(?:±|\+/-|\+-) ?[\d.,]+%? *(?=[A-Za-z]|µ|μ))"), "$1 "},
-      {std::regex(R"(\t|\||│|┃|\.{3,}|->|=>|→)"), "  "}};
-  for (const auto& [expression, replacement] : replacements) line = std::regex_replace(line, expression, replacement);
-  return with_joined_times(std::move(line));
-}
 
 // Whether a time belongs to the name, as in "sleep 5ms: 5.1 ms" and "sleep 5ms   5.1 ms".
 bool is_part_of_name(const std::string& line, const Amount& amount, const Amount& later) {
@@ -136,16 +38,6 @@ std::vector<Amount>::const_iterator first_measurement(const std::string& line, c
     if (later == amounts.end() || (amount->is_speed() && !is_part_of_name(line, *amount, *later))) return amount;
   }
   return amounts.end();
-}
-
-// Without a colon, a name may be followed by words such as "took".
-std::string tidy_name(const std::string& text, bool ends_at_colon) {
-  static const std::regex spaces(" +"), bullet(R"(^(\s|[-*#>=+] |[-*#>=]{2,}|✓|✔|•|▶|⏱|─|├|└)+)"),
-      punctuation(R"(([-\s:=(,~]|—|–|≈)+$)"), verb(" (((completed|finished|done|ran) )?in|took|takes|x|at)$");
-  std::string name = text;
-  for (const std::regex* part : {&spaces, &bullet, &punctuation})
-    name = std::regex_replace(name, *part, part == &spaces ? " " : "");
-  return ends_at_colon ? name : std::regex_replace(name, verb, "");
 }
 
 // Returns where the name ends: at the last colon, or else before the columns that have other numbers, such as a count
@@ -200,6 +92,7 @@ std::vector<Reading> ranked_readings(const std::string& line, std::span<const Am
   }
   std::ranges::stable_sort(ranked, {}, [](const auto& entry) { return entry.first; });
   std::vector<Reading> readings;
+  readings.reserve(ranked.size());
   for (const auto& [rank, reading] : ranked) readings.push_back(reading);
   prefer_precise_unit(readings);
   return readings;
@@ -217,12 +110,21 @@ std::string scenario_label(const std::string& text) {
   return std::regex_search(text, found, label) && !std::regex_search(found.str(1), view) ? found.str(1) : "";
 }
 
+// In "render: FAILED after 3 ms", the time isn't a result. "0 failed" and "failed=0" are only counts.
+bool has_failure_word(const std::string& text) {
+  static const std::regex word(R"((\d )?([A-Za-z]+)([:=] ?\d)?)");
+  return std::any_of(
+      std::sregex_iterator(text.begin(), text.end(), word), std::sregex_iterator(),
+      [](const std::smatch& found) { return !found[1].matched && !found[3].matched && is_failure_word(found.str(2)); });
+}
+
 // A line may have several scenarios, as in "small: encode=1.2ms decode=3.4ms" or "read: 12 ms, write: 30 ms".
 std::vector<ScriptFigure> figures_with_units(const std::string& line, const std::vector<Amount>& amounts) {
   const auto first = first_measurement(line, amounts);
   if (first == amounts.end()) return {};
   const std::size_t end = name_end(line.substr(0, first->begin));
   const std::string name = tidy_name(line.substr(0, end), line[end] == ':');
+  if (has_failure_word(line.substr(end, first->begin - end))) return {};
   auto begin = std::ranges::find_if(amounts, [&](const Amount& amount) { return amount.begin >= end; });
   const std::size_t label_begin = begin == first ? end : (first - 1)->end;
   const std::string first_label = scenario_label(line.substr(label_begin, first->begin - label_begin));
@@ -233,9 +135,9 @@ std::vector<ScriptFigure> figures_with_units(const std::string& line, const std:
     const std::string label = scenario_label(line.substr((amount - 1)->end, amount->begin - (amount - 1)->end));
     if (label.empty()) continue;
     figures.back().readings = ranked_readings(line, {std::exchange(begin, amount), amount});
-    if (!first_label.empty()) figures[0].name = name + "/" + first_label;
+    if (!first_label.empty()) figures[0].name = fmt::format("{}/{}", name, first_label);
     figures.push_back(first_label.empty() ? ScriptFigure{label, {}, name}
-                                          : ScriptFigure{name + "/" + label, {}, figures[0].section});
+                                          : ScriptFigure{fmt::format("{}/{}", name, label), {}, figures[0].section});
   }
   figures.back().readings = ranked_readings(line, {begin, amounts.end()});
   return figures;
@@ -258,12 +160,13 @@ bool is_marked_as_heading(const std::string& line) {
 
 }  // namespace
 
-std::optional<Reading> parse_reading(std::string_view text) {
-  if (text.size() > max_figure_line_bytes) return std::nullopt;
-  const std::string bare = trimmed(simplified_line(std::string(text)), " \r");
-  const std::vector<Amount> amounts = amounts_in(bare);
-  if (amounts.size() != 1 || amounts[0].begin != 0 || amounts[0].end != bare.size()) return std::nullopt;
-  return amounts[0].reading;
+std::string tidy_name(const std::string& text, bool ends_at_colon) {
+  static const std::regex spaces(" +"), bullet(R"(^(\s|[-*#>=+] |[-*#>=]{2,}|✓|✔|•|▶|⏱|─|├|└)+)"),
+      punctuation(R"(([-\s:=(,~]|—|–|≈)+$)"), verb(" (((completed|finished|done|ran) )?in|took|takes|x|at)$");
+  std::string name = text;
+  for (const std::regex* part : {&spaces, &bullet, &punctuation})
+    name = std::regex_replace(name, *part, part == &spaces ? " " : "");
+  return ends_at_colon ? name : std::regex_replace(name, verb, "");
 }
 
 std::vector<ScriptFigure> figures_in_lines(const std::string& output) {

@@ -76,7 +76,15 @@ std::string without_earlier_results(const PrintedNumbers& numbers, const std::st
   if (kept == 0 || after.size() <= before.size() || after.compare(0, kept, before, 0, kept) != 0) return after;
   const std::string first_line = before.substr(0, before.find('\n') + 1);
   const bool is_header = first_line.find_first_of("0123456789[{") == std::string::npos;
-  const std::string added = (is_header ? first_line : "") + after.substr(kept);
+  std::string added = (is_header ? first_line : "") + after.substr(kept + (after[kept] == '\n' ? 1 : 0));
+  // A figure with a place is ambiguous in a file that has several runs.
+  const auto count_figures = [&](const std::string& text) {
+    const std::vector<ScriptFigure> reported = reported_figures(numbers, text);
+    return std::ranges::count_if(numbers.figures, [&](const PrintedNumbers::Figure& figure) {
+      return figure.place && std::ranges::count(reported, figure.name, &ScriptFigure::name) > 0;
+    });
+  };
+  if (count_figures(added) > count_figures(after)) return added;
   // If the values never vary, a rewritten file with one more scenario also begins like the old one.
   const std::vector<ScriptFigure> earlier = reported_figures(numbers, before);
   const auto is_repeated = [&](const ScriptFigure& figure) {

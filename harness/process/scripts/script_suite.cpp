@@ -1,18 +1,24 @@
 #include "harness/process/scripts/script_suite.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <chrono>
 #include <cmath>
 #include <filesystem>
+#include <map>
 #include <regex>
 #include <stdexcept>
 
+#include "harness/model/shown_series.h"
+#include "harness/process/fair_clock/fast_clock.h"
 #include "harness/process/fair_clock/time_of_day.h"
 #include "harness/process/last_words.h"
 #include "harness/process/printed_numbers.h"
 #include "harness/process/private_folders.h"
 #include "harness/process/scripts/figure_pattern.h"
+#include "harness/process/scripts/figure_place.h"
 #include "harness/process/scripts/figures.h"
 #include "harness/process/scripts/result_file.h"
 #include "harness/process/shared_core.h"
@@ -24,8 +30,7 @@
 namespace harness {
 namespace {
 
-// Earlier figures of the same name came from METRIC lines, and may have another unit.
-constexpr std::int64_t script_figure_version = 2;
+constexpr const char* ambiguous_figure_reason = "the script prints several lines that look like it";
 
 std::string without_versions(const std::string& name) {
   static const std::regex version(R"(\d+\.\d+\.\d+[\w.+-]*)");
@@ -51,8 +56,35 @@ const std::string& unit_of_figure(const PrintedNumbers& numbers, const PrintedNu
 std::optional<Better> direction_of_figure(const PrintedNumbers& numbers, const PrintedNumbers::Figure& figure) {
   const auto own = std::ranges::find(numbers.all, figure.name, &PrintedNumbers::Number::name);
   if (own != numbers.all.end()) return own->better;
-  const std::optional<Better> by_unit = direction_of_unit(figure.unit);
+  const std::optional<Better> by_unit = figure.better ? figure.better : direction_of_unit(figure.unit);
   return by_unit || !numbers.all.at(0).name.empty() ? by_unit : numbers.all[0].better;
+}
+
+// A figure with a place is only read there, even if another line happens to have its name.
+void read_placed_figures(const PrintedNumbers& numbers, const std::string& output, std::vector<ScriptFigure>& figures) {
+  std::vector<OutputLine> lines;
+  std::map<std::pair<std::size_t, std::string>, std::pair<PlaceMatch, std::string>> by_number;
+  for (PrintedNumbers::Figure wanted : numbers.figures) {
+    if (!wanted.place) continue;
+    if (lines.empty()) lines = output_lines(output);
+    wanted.unit = unit_of_figure(numbers, wanted);
+    std::erase_if(figures, [&](const ScriptFigure& figure) {
+      const bool is_listed = std::ranges::count(numbers.figures, figure.name, &PrintedNumbers::Figure::name) > 0;
+      const bool is_namesake =
+          figure.name.starts_with(wanted.name + " [") || wanted.name.starts_with(figure.name + " [");
+      return figure.name == wanted.name || (is_namesake && !is_listed);
+    });
+    const std::vector<PlaceMatch> matches = find_placed_figure(wanted, lines);
+    if (matches.size() != 1) continue;
+    // If a section has lost a figure, the search may go on to the next one's, which belongs to the nearer heading.
+    const PrintedNumbers::Place& place = *wanted.place;
+    const std::string number =
+        place.under.empty() ? wanted.name : place.line + '\n' + place.column + '\n' + wanted.unit;
+    const auto [entry, is_new] = by_number.try_emplace({matches[0].line, number}, matches[0], wanted.name);
+    if (!is_new && matches[0].heading_lines > entry->second.first.heading_lines)
+      entry->second = {matches[0], wanted.name};
+  }
+  for (const auto& [number, found] : by_number) figures.push_back({found.second, {found.first.reading}});
 }
 
 bool is_tail_figure(const std::string& name) {
@@ -119,7 +151,9 @@ bool has_metric_word(const std::string& text) {
   return false;
 }
 
-std::string missing_figure_reason(const PrintedNumbers::Figure& figure) {
+std::string missing_figure_reason(const PrintedNumbers::Figure& figure, const std::string& output) {
+  if (figure.place && find_placed_figure(figure, output_lines(output)).size() > 1)
+    return fmt::format("{}; write `figures` anew: swarmperf init --force --suite COMMAND", ambiguous_figure_reason);
   return fmt::format("the script doesn't report it{}; update `figures` in bench.toml",
                      figure.unit.empty() ? "" : " in " + figure.unit);
 }
@@ -128,7 +162,7 @@ std::vector<PrintedNumbers::Figure> wanted_figures(const PrintedNumbers& numbers
                                                    const std::vector<ScriptFigure>& reported) {
   std::vector<PrintedNumbers::Figure> figures;
   for (const PrintedNumbers::Figure& figure : numbers.figures)
-    figures.push_back({figure.name, unit_of_figure(numbers, figure)});
+    figures.push_back({figure.name, unit_of_figure(numbers, figure), figure.place, figure.better});
   if (!figures.empty()) return figures;
   for (const ScriptFigure& figure : numbers.pattern.empty() ? likely_results(reported) : reported)
     figures.push_back({figure.name, figure.readings[0].unit});
@@ -151,10 +185,10 @@ Listing listing_of_figures(const SuiteSpec& suite, const std::vector<ScriptFigur
   for (const PrintedNumbers::Figure& figure : figures) {
     if (figure.name.size() > longest_name)
       throw std::runtime_error(fmt::format("the name of a figure is longer than the limit of {} bytes", longest_name));
-    const Reading* const reading = find_reading(reported, figure.name, figure.unit);
+    const std::optional<Reading> reading = find_reading(reported, figure.name, figure.unit);
     const std::string name = suite.name + "/" + figure.name;
-    if (reading == nullptr) {
-      listing.skipped.push_back({name, missing_figure_reason(figure)});
+    if (!reading) {
+      listing.skipped.push_back({name, missing_figure_reason(figure, script.outcome.output)});
     } else if (has_any_direction && !direction_of_figure(suite.numbers, figure)) {
       listing.skipped.push_back({name, "set `better` for it in bench.toml, or remove it from `figures`"});
     } else {
@@ -173,12 +207,14 @@ Listing listing_of_figures(const SuiteSpec& suite, const std::vector<ScriptFigur
 }  // namespace
 
 std::vector<ScriptFigure> reported_figures(const PrintedNumbers& numbers, const std::string& output) {
-  std::vector<ScriptFigure> figures = numbers.pattern.empty()
-                                          ? script_figures(output)
-                                          : figures_by_pattern(parse_figure_pattern(numbers.pattern), output);
+  std::vector<ScriptFigure> figures;
+  const auto has_place = [](const PrintedNumbers::Figure& figure) { return figure.place.has_value(); };
+  if (numbers.figures.empty() || !std::ranges::all_of(numbers.figures, has_place))
+    figures = numbers.pattern.empty() ? script_figures(output)
+                                      : figures_by_pattern(parse_figure_pattern(numbers.pattern), output);
   for (const PrintedNumbers::Figure& wanted : numbers.figures) {
     const std::string& unit = unit_of_figure(numbers, wanted);
-    if (find_reading(figures, wanted.name, unit) != nullptr) continue;
+    if (wanted.place || find_reading(figures, wanted.name, unit)) continue;
     follow_new_version(numbers, wanted.name, figures);
     const auto found = std::ranges::find(figures, wanted.name, &ScriptFigure::name);
     if (found != figures.end() && found->readings[0].unit.empty()) found->readings[0].unit = unit;
@@ -186,6 +222,7 @@ std::vector<ScriptFigure> reported_figures(const PrintedNumbers& numbers, const 
   for (ScriptFigure& figure : figures) {
     if (figure.readings[0].unit.empty() && numbers.unit != "1") figure.readings[0].unit = numbers.unit;
   }
+  read_placed_figures(numbers, output, figures);
   return figures;
 }
 
@@ -229,14 +266,34 @@ void load_script_clock(Command& command, const std::string& folder) {
   command.added[fair_clock::time_of_day_variable] = "1";
 }
 
+void load_fast_clock(Command& command, const std::string& folder) {
+  if (!has_shared_core_clock()) return;
+  load_shared_core_clock(command, folder);
+  const std::chrono::nanoseconds now = std::chrono::steady_clock::now().time_since_epoch();
+  command.added[fair_clock::fast_since_variable] = std::to_string(now.count());
+}
+
+bool reports_only_speeds(const SuiteSpec& suite) {
+  const auto is_speed = [&](const PrintedNumbers::Figure& figure) {
+    return is_speed_unit(unit_of_figure(suite.numbers, figure)) || (figure.unit.empty() && figure.better);
+  };
+  return !suite.numbers.figures.empty() && std::ranges::all_of(suite.numbers.figures, is_speed);
+}
+
+bool is_ambiguous_figure(const ListedSkip& skip) { return skip.reason.starts_with(ambiguous_figure_reason); }
+
 bool is_script_figure(const Benchmark& benchmark) { return benchmark.version == script_figure_version; }
 
-double script_figure_value(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome) {
+Reading read_script_figure(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome) {
   // The benchmarks of a process are read one by one, and parsing its output for each would take quadratic time.
   thread_local std::string last_input;
   thread_local std::vector<ScriptFigure> reported;
   std::string input = suite.numbers.pattern + '\n' + suite.numbers.unit + '\n';
-  for (const auto& [name, unit] : suite.numbers.figures) input += name + '\n' + unit + '\n';
+  for (const PrintedNumbers::Figure& figure : suite.numbers.figures) {
+    const PrintedNumbers::Place place = figure.place.value_or(PrintedNumbers::Place());
+    input += fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}/{}\n", figure.name, figure.unit, place.line, place.column,
+                         fmt::join(place.under, "\t"), place.until, place.prefer, place.nth, place.of);
+  }
   input += outcome.output;
   if (input != last_input) {
     reported = reported_figures(suite.numbers, outcome.output);
@@ -244,13 +301,18 @@ double script_figure_value(const SuiteSpec& suite, const Benchmark& benchmark, c
   }
   const MetricInfo& metric = benchmark.metrics.at(0);
   const std::string name = benchmark.suite_name.substr(suite.name.size() + 1);
-  const Reading* const reading = find_reading(reported, name, metric.unit);
-  if (reading == nullptr) throw std::runtime_error(fmt::format("it didn't report {} this time", name));
+  std::optional<Reading> reading = find_reading(reported, name, metric.unit);
+  if (!reading) throw std::runtime_error(fmt::format("it didn't report {} this time", name));
   if (!std::isfinite(reading->value)) throw std::runtime_error(fmt::format("its value for {} isn't a number", name));
-  if (metric.kind == MetricKind::time && reading->value <= 0)
-    throw std::runtime_error(
-        fmt::format("it reports {} {} for {}; print more digits", reading->value, reading->unit, name));
-  return foreign_unit(reading->unit).in_base(reading->value);
+  if (metric.kind == MetricKind::time) {
+    // A time that's rounded to 0 is at most half of its last digit.
+    if (reading->value == 0) reading->value = reading->step / 2;
+    if (reading->value <= 0) throw std::runtime_error(fmt::format("it reports {} s for {}", reading->value, name));
+  }
+  // Sizes and whole counts may well be exact.
+  const bool is_rounded = is_speed_unit(metric.unit) || (metric.kind == MetricKind::count && reading->step < 1);
+  if (metric.exact || !is_rounded) reading->step = 0;
+  return *reading;
 }
 
 double seconds_of_figure(const MetricInfo& metric, double value) {

@@ -26,11 +26,20 @@ std::optional<Listing> list_script(const SuiteSpec& suite);
 // Like load_shared_core_clock(), but the time of day stops, too, because many scripts measure with it.
 void load_script_clock(Command& command, const std::string& folder);
 
+// Makes the command's clocks run fast (fair_clock/fast_clock.h), if that library can be loaded. Only `init` uses this.
+void load_fast_clock(Command& command, const std::string& folder);
+
+// Whether the suite lists its figures, and all of them are times or rates.
+bool reports_only_speeds(const SuiteSpec& suite);
+
+// Whether the listing skipped this figure because several lines fit its place.
+bool is_ambiguous_figure(const ListedSkip& skip);
+
 // Whether the benchmark was listed by list_script().
 bool is_script_figure(const Benchmark& benchmark);
 
-// Returns the figure's value in its base unit. Throws std::runtime_error if the output doesn't have it.
-double script_figure_value(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome);
+// Returns the figure's value and step in its base unit. Throws std::runtime_error if the output doesn't have it.
+Reading read_script_figure(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome);
 
 // Returns how long an operation takes, given a time or a rate in its base unit. Returns 0 for any other figure.
 double seconds_of_figure(const MetricInfo& metric, double value);

@@ -1,5 +1,7 @@
 #include "harness/process/scripts/table_units.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <regex>
 #include <sstream>
@@ -11,16 +13,6 @@
 
 namespace harness {
 namespace {
-
-std::vector<std::string> cells_of_row(const std::string& line) {
-  static const std::regex bar(R"(\||│|┃)"), gap("\t+|  +"), comma(",");
-  const std::string row = trimmed(line, " \t\r");
-  const std::regex& separator = std::regex_search(row, bar) ? bar : std::regex_search(row, gap) ? gap : comma;
-  std::vector<std::string> cells;
-  for (std::sregex_token_iterator cell(row.begin(), row.end(), separator, -1), none; cell != none; ++cell)
-    cells.push_back(trimmed(cell->str(), " \t'\""));
-  return cells;
-}
 
 bool is_bare_number(const std::string& cell) {
   const std::optional<Reading> reading = parse_reading(cell);
@@ -42,9 +34,12 @@ bool has_own_time(const std::string& cell) {
 // Returns "" if the cells have no number under a unit, or need none.
 std::string row_with_units(const std::vector<std::string>& titles, const std::vector<std::string>& cells) {
   static const std::regex spread(R"(std|dev|\bsd\b|err|margin|iqr|±)", std::regex::icase),
-      typical("median|p50|mean|avg|average", std::regex::icase);
+      typical("median|p50|mean|avg|average", std::regex::icase),
+      statistic(R"(\b(min|max|median|p\d+|mean|avg|average|best|worst|total|time|rate|throughput)\b)",
+                std::regex::icase);
   if (std::ranges::any_of(cells, has_own_time)) return "";
   std::string name, values;
+  std::vector<std::string> other_columns;
   for (std::size_t i = 0; i < cells.size(); ++i) {
     const std::string unit = unit_in_title(titles[i]);
     if (unit.empty() && values.empty()) {
@@ -53,13 +48,30 @@ std::string row_with_units(const std::vector<std::string>& titles, const std::ve
     }
     const std::string number = trimmed(cells[i].substr(0, cells[i].find("±")), " ");
     if (unit.empty() || std::regex_search(titles[i], spread) || !is_bare_number(number)) continue;
-    values += (std::regex_search(titles[i], typical) ? "  mean=" : "  ") + number + " " + unit;
+    if (!values.empty() && !std::regex_search(titles[i], statistic) && titles[i].find(' ') != std::string::npos)
+      other_columns.push_back(fmt::format("{}: {} {}", titles[i].substr(0, titles[i].rfind(' ')), number, unit));
+    values += fmt::format("  {}{} {}", std::regex_search(titles[i], typical) ? "mean=" : "", number, unit);
   }
   name = trimmed(name, " ");
-  return name.empty() || values.empty() ? "" : name + ":" + values;
+  if (name.empty() || values.empty()) return "";
+  std::string lines = name + ":" + values;
+  for (const std::string& column : other_columns) lines.append("\n").append(name).append("/").append(column);
+  return lines;
 }
 
 }  // namespace
+
+std::vector<std::string> cells_of_row(const std::string& line, bool splits_at_commas) {
+  static const std::regex bar(R"(\||│|┃)"), gap("\t+|  +"), comma(",");
+  const std::string row = trimmed(line, " \t\r");
+  const std::regex& separator = std::regex_search(row, bar)                        ? bar
+                                : std::regex_search(row, gap) || !splits_at_commas ? gap
+                                                                                   : comma;
+  std::vector<std::string> cells;
+  for (std::sregex_token_iterator cell(row.begin(), row.end(), separator, -1), none; cell != none; ++cell)
+    cells.push_back(trimmed(cell->str(), " \t'\""));
+  return cells;
+}
 
 std::string unit_in_title(const std::string& title) {
   static const std::regex ending(R"([(\[]([^()\[\]]+)[)\]]$|(?:^|[ _])([^ _()\[\]]{2,})$|_(s)$)"),
