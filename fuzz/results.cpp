@@ -3,8 +3,8 @@
 #include <exception>
 #include <string>
 
-#include "harness/process/declaration.h"
-#include "harness/process/gbench_json.h"
+#include "harness/process/protocol/declaration.h"
+#include "harness/process/protocol/gbench_json.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);

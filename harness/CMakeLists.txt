@@ -15,7 +15,7 @@ foreach(module ${modules})
   role_sources(found lib ${CMAKE_CURRENT_SOURCE_DIR}/${module})
   list(APPEND sources ${found})
 endforeach()
-list(FILTER sources EXCLUDE REGEX "/process/fair_clock/")  # a library of its own, for other people's programs
+list(FILTER sources EXCLUDE REGEX "/process/clocks/fair_clock/")  # a library of its own, for other people's programs
 list(FILTER sources EXCLUDE REGEX "/store/shared/")      # another, so that programs with the engine need no PostgreSQL
 
 # A language's subfolder decides the library: init/ is part of `setup`, adapters/ and formats/ of `formats`, and the rest of `harness`.
@@ -199,7 +199,7 @@ cmake_language(DEFER CALL unity swarmperf)
 # What is measured is started by this, which stands beside whoever measures. It has no library, that of C included, and so
 # is for two processors; without it memory is not told.
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
-  add_executable(swarmperf-launch process/launch/main.cpp process/fair_clock/line.cpp)
+  add_executable(swarmperf-launch process/starting/launch/main.cpp process/clocks/fair_clock/line.cpp)
   set(launch_options -nostdlib -static -fno-sanitize=all)
   target_compile_options(swarmperf-launch PRIVATE -O2 -ffreestanding -fno-stack-protector -fno-exceptions ${launch_options})
   target_link_options(swarmperf-launch PRIVATE ${launch_options})
@@ -207,12 +207,12 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
 
   # These libraries are loaded into suites: the clock of programs that share a core, the one that moves the heap, and the counter of
   # allocations. They name no library either, so that they fit every C library.
-  file(GLOB clock_sources CONFIGURE_DEPENDS process/fair_clock/*.cpp)
+  file(GLOB clock_sources CONFIGURE_DEPENDS process/clocks/fair_clock/*.cpp)
   list(FILTER clock_sources EXCLUDE REGEX "\\.test\\.cpp$")
   add_library(swarmperf-clock MODULE ${clock_sources})
-  add_library(swarmperf-heap MODULE process/heap_offset/main.cpp)
-  add_library(swarmperf-sweep MODULE process/sweep_barrier/main.cpp)
-  add_library(swarmperf-allocations MODULE process/allocation_log/main.cpp)
+  add_library(swarmperf-heap MODULE process/memory/heap_offset/main.cpp)
+  add_library(swarmperf-sweep MODULE process/clocks/sweep_barrier/main.cpp)
+  add_library(swarmperf-allocations MODULE process/memory/allocation_log/main.cpp)
   foreach(library swarmperf-clock swarmperf-heap swarmperf-sweep swarmperf-allocations)
     set_target_properties(${library} PROPERTIES PREFIX "" CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
     target_compile_options(${library} PRIVATE -O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics -fno-stack-protector
@@ -309,17 +309,17 @@ foreach(name odd_names habits)
   add_executable(${name} e2e/stranger/${name}.cpp)
   target_link_libraries(${name} PRIVATE benchmark::benchmark)
 endforeach()
-add_executable(clock_probe process/fair_clock/fixture/probe.cpp)
+add_executable(clock_probe process/clocks/fair_clock/fixture/probe.cpp)
 target_compile_options(clock_probe PRIVATE -fno-sanitize=all)
 target_link_options(clock_probe PRIVATE -fno-sanitize=all)
 foreach(name waits_first old_versions cannot_wait libjvm)
-  add_library(${name} SHARED process/fair_clock/fixture/${name}.cpp)
+  add_library(${name} SHARED process/clocks/fair_clock/fixture/${name}.cpp)
   set_target_properties(${name} PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
   target_compile_options(${name} PRIVATE -fno-sanitize=all)
   target_link_options(${name} PRIVATE -fno-sanitize=all)
 endforeach()
 target_link_options(old_versions PRIVATE
-                    -Wl,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/process/fair_clock/fixture/old_versions.map)
+                    -Wl,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/process/clocks/fair_clock/fixture/old_versions.map)
 add_executable(odd_suite e2e/odd_suite/main.cpp)
 target_link_libraries(odd_suite PRIVATE swarmperf_bench)
 add_executable(scripted_times e2e/scripted_times/main.cpp)
@@ -327,7 +327,7 @@ target_compile_options(scripted_times PRIVATE -fno-sanitize=all)
 target_link_options(scripted_times PRIVATE -static -fno-sanitize=all)  # it starts in a fraction of the time
 # Of the files that read them alone, for the same reason as above.
 set_source_files_properties(impact/reachability.test.cpp binary/trapped_copy.test.cpp binary/symbols.test.cpp
-                            process/conformance.test.cpp process/shared_core.test.cpp process/fair_clock/clock.test.cpp
+                            process/protocol/conformance.test.cpp process/clocks/shared_core.test.cpp process/clocks/fair_clock/clock.test.cpp
                             formats/adapters/adapters.test.cpp formats/adapters/adapter_requests.test.cpp
                             screens/golden.test.cpp PROPERTIES
   COMPILE_DEFINITIONS "SWARMPERF_BINARIES=\"${CMAKE_BINARY_DIR}\";SWARMPERF_SOURCES=\"${CMAKE_SOURCE_DIR}\"")

@@ -15,7 +15,7 @@
 #include "harness/pairing/launcher.h"
 #include "harness/pairing/pairs.h"
 #include "harness/pairing/time_left.h"
-#include "harness/process/opened_files.h"
+#include "harness/process/tracing/opened_files.h"
 #include "harness/support/error.h"
 
 namespace harness {

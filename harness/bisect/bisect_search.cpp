@@ -15,7 +15,7 @@
 #include "harness/gate/bisection.h"
 #include "harness/impact/benchmark_dependencies.h"
 #include "harness/model/memory_metrics.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/stats/contrast.h"
 #include "harness/text/plural.h"
 #include "harness/text/rate.h"

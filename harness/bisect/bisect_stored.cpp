@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "harness/gate/policy.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/text/metric_direction.h"
 
 namespace harness {

@@ -20,7 +20,7 @@
 #include "harness/builds/manifest.h"
 #include "harness/builds/sealed_tree.h"
 #include "harness/git/cache_lease.h"
-#include "harness/process/opened_files.h"
+#include "harness/process/tracing/opened_files.h"
 
 namespace harness {
 namespace {

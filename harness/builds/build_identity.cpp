@@ -7,7 +7,7 @@
 #include "harness/builds/line_tables_note.h"
 #include "harness/layouts/link_recorder.h"
 #include "harness/process/language.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/hash_text.h"
 
 namespace harness {

@@ -8,7 +8,7 @@
 #include "harness/builds/manifest.h"
 #include "harness/git/cache_lease.h"
 #include "harness/git/testing.h"
-#include "harness/process/file_lock.h"
+#include "harness/process/machine/file_lock.h"
 #include "harness/support/error.h"
 #include "harness/support/whole_file.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/git/artefacts.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/whole_file.h"
 
 namespace harness {

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/limited_json.h"
 #include "harness/support/whole_file.h"

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "harness/layouts/layout_flags.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 
 extern char** environ;
 

@@ -7,7 +7,7 @@
 #include "harness/cli/cached_database.h"
 #include "harness/cli/paired.h"
 #include "harness/git/git.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 
 namespace cli::ab_verb {
 namespace {

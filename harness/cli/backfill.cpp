@@ -13,7 +13,7 @@
 #include "harness/config/config.h"
 #include "harness/engine.h"
 #include "harness/model/shown_series.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/runs/branch_history.h"
 #include "harness/screens/summary_table.h"
 #include "harness/text/cause_finding.h"

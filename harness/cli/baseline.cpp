@@ -8,7 +8,7 @@
 
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/runs/blessed.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/file_writer.h"

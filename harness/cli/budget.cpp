@@ -11,7 +11,7 @@
 
 #include "harness/cli/verb.h"
 #include "harness/config/filter.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/screens/advice.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/store.h"

@@ -10,8 +10,8 @@
 #include "harness/config/number_pattern.h"
 #include "harness/config/server_settings.h"
 #include "harness/optimise/loop_repository.h"
-#include "harness/process/printed_numbers.h"
-#include "harness/process/typed_command.h"
+#include "harness/process/scripts/printed_numbers.h"
+#include "harness/process/starting/typed_command.h"
 #include "harness/store/shared/address.h"
 
 namespace cli {

@@ -20,7 +20,7 @@
 #include "harness/git/commits.h"
 #include "harness/model/figure.h"
 #include "harness/model/notices.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/runs/across_machines.h"
 #include "harness/runs/combine_runs.h"
 #include "harness/runs/compare_runs.h"

@@ -11,7 +11,7 @@
 #include "harness/config/config.h"
 #include "harness/formats/format.h"
 #include "harness/pairing/process_launcher.h"
-#include "harness/process/interrupt.h"
+#include "harness/process/starting/interrupt.h"
 #include "harness/runs/history_branch.h"
 #include "harness/store/exported_code_hashes.h"
 #include "harness/store/journal.h"

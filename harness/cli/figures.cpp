@@ -6,9 +6,9 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/process/process.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
 #include "harness/text/file_writer.h"

@@ -21,7 +21,7 @@
 #include "harness/git/commits.h"
 #include "harness/git/git.h"
 #include "harness/model/notices.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/runs/combine_runs.h"
 #include "harness/runs/conditions.h"
 #include "harness/runs/configuration.h"

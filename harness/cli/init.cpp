@@ -28,7 +28,7 @@
 #include "harness/init/releases.h"
 #include "harness/init/user_suite.h"
 #include "harness/init/workflow.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/error.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/file_writer.h"

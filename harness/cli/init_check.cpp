@@ -12,7 +12,7 @@
 #include "harness/builds/committed_programs.h"
 #include "harness/config/config.h"
 #include "harness/git/git.h"
-#include "harness/process/strict_listing.h"
+#include "harness/process/protocol/strict_listing.h"
 #include "harness/support/script_files.h"
 #include "harness/versions/commit_version.h"
 #include "harness/versions/debug_builds.h"

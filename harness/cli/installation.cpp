@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 
 namespace cli {
 

@@ -11,7 +11,7 @@
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/gate/decide.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/screens/next_steps.h"
 #include "harness/store/commit_names.h"
 #include "harness/store/shared/address.h"

@@ -10,7 +10,7 @@
 #include "harness/config/config.h"
 #include "harness/engine.h"
 #include "harness/process/scripts/script_suite.h"
-#include "harness/process/typed_command.h"
+#include "harness/process/starting/typed_command.h"
 #include "harness/screens/changed_files_text.h"
 #include "harness/screens/verdict_screen.h"
 #include "harness/screens/versions_screen.h"

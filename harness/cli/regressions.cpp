@@ -17,7 +17,7 @@
 #include "harness/config/filter.h"
 #include "harness/git/commits.h"
 #include "harness/model/shown_series.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/runs/branch_history.h"
 #include "harness/runs/plain_runs.h"
 #include "harness/screens/acceptance_advice.h"

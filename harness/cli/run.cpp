@@ -12,7 +12,7 @@
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/screens/run_screen.h"
 #include "harness/screens/summary_table.h"
 #include "harness/text/json.h"

@@ -8,7 +8,7 @@
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/formats/swebench/evaluate.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/stats/binomial.h"
 #include "harness/text/file_writer.h"
 #include "harness/text/json.h"

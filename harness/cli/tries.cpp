@@ -10,7 +10,7 @@
 
 #include "harness/cli/try_text.h"
 #include "harness/cli/verb.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/text/gain_text.h"
 #include "harness/text/json.h"
 #include "harness/text/plural.h"

@@ -9,7 +9,7 @@
 #include "harness/cli/verb.h"
 #include "harness/engine.h"
 #include "harness/git/git.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/gain_text.h"
 #include "harness/text/json.h"

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/cli/verb.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/text/file_writer.h"
 #include "harness/text/json.h"
 #include "harness/text/progress.h"

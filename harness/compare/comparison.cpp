@@ -10,7 +10,7 @@
 #include "harness/compare/shards.h"
 #include "harness/compare/times/stopping_rule.h"
 #include "harness/git/benchmark_declaration.h"
-#include "harness/process/step_log.h"
+#include "harness/process/starting/step_log.h"
 #include "harness/versions/broken_base.h"
 #include "harness/versions/version_isolation.h"
 

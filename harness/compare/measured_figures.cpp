@@ -5,9 +5,9 @@
 #include "harness/compare/memory/memory_comparison.h"
 #include "harness/compare/times/stopping_rule.h"
 #include "harness/pairing/equal_calls.h"
-#include "harness/process/samples.h"
-#include "harness/process/step_log.h"
-#include "harness/process/untimed.h"
+#include "harness/process/protocol/samples.h"
+#include "harness/process/protocol/untimed.h"
+#include "harness/process/starting/step_log.h"
 #include "harness/text/step_listener.h"
 
 namespace harness {

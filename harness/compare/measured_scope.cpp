@@ -7,7 +7,7 @@
 #include "harness/compare/ungated_benchmarks.h"
 #include "harness/impact/code_identities.h"
 #include "harness/impact/uncovered_functions.h"
-#include "harness/process/step_log.h"
+#include "harness/process/starting/step_log.h"
 #include "harness/text/step_listener.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/file_footprints.h"

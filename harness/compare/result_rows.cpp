@@ -19,7 +19,7 @@
 #include "harness/impact/uncovered_functions.h"
 #include "harness/model/memory_metrics.h"
 #include "harness/model/notices.h"
-#include "harness/process/step_log.h"
+#include "harness/process/starting/step_log.h"
 #include "harness/text/step_listener.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/debug_builds.h"

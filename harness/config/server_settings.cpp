@@ -4,7 +4,7 @@
 
 #include "harness/config/number_pattern.h"
 #include "harness/config/toml_reader.h"
-#include "harness/process/typed_command.h"
+#include "harness/process/starting/typed_command.h"
 
 namespace harness {
 

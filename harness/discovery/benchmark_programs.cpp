@@ -11,10 +11,10 @@
 
 #include "harness/discovery/project_files.h"
 #include "harness/discovery/trial_build.h"
+#include "harness/process/errors/last_words.h"
 #include "harness/process/language.h"
-#include "harness/process/last_words.h"
 #include "harness/process/process.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/whole_file.h"
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "harness/process/built_by.h"
-#include "harness/process/strict_listing.h"
-#include "harness/process/typed_command.h"
+#include "harness/process/protocol/strict_listing.h"
+#include "harness/process/starting/built_by.h"
+#include "harness/process/starting/typed_command.h"
 #include "harness/support/error.h"
 
 namespace setup {

@@ -3,8 +3,8 @@
 #include <sstream>
 #include <utility>
 
-#include "harness/process/build_errors.h"
-#include "harness/process/shell.h"
+#include "harness/process/errors/build_errors.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/build_display.h"

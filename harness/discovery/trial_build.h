@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 
 namespace setup {
 

@@ -169,7 +169,7 @@ def test_an_interrupt_during_the_search_keeps_the_verdict(project: Any, tmp_path
     assert result.json["headline"] in comment.read_text()
 
 
-@pytest.mark.weekly  # It waits for the limit. process/interrupt_scopes.test.cpp covers how the build is ended.
+@pytest.mark.weekly  # It waits for the limit. process/starting/interrupt_scopes.test.cpp covers how the build is ended.
 def test_a_bisection_ends_at_the_time_limit(project: Any, tmp_path: pathlib.Path) -> None:
     base = commit_with_endless_builds(project, tmp_path / "building")
     result = project.call("gate", "--base", base, "--filter", "first", *QUICK, "--budget", "90s")

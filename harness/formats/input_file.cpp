@@ -10,8 +10,8 @@
 
 #include "harness/formats/format.h"
 #include "harness/formats/text_decoding.h"
-#include "harness/process/file_descriptor.h"
-#include "harness/process/interrupt.h"
+#include "harness/process/starting/file_descriptor.h"
+#include "harness/process/starting/interrupt.h"
 #include "harness/support/input_limits.h"
 
 namespace harness {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/process/terminal_text.h"
+#include "harness/process/errors/terminal_text.h"
 
 namespace harness {
 namespace {

@@ -9,7 +9,7 @@
 #include "harness/formats/skipped_records.h"
 #include "harness/model/notices.h"
 #include "harness/model/platforms.h"
-#include "harness/process/gbench_json.h"
+#include "harness/process/protocol/gbench_json.h"
 #include "harness/process/scripts/figures.h"
 
 namespace harness::script_format {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 
 namespace harness {
 namespace {

@@ -20,7 +20,7 @@
 #include "harness/git/native_sources.h"
 #include "harness/git/sources.h"
 #include "harness/model/model.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/error.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/temporary.h"

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "harness/git/repository.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/temporary.h"
 
 namespace harness {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/process/allocation_counter.h"
+#include "harness/process/memory/allocation_counter.h"
 
 namespace harness {
 

@@ -12,7 +12,7 @@
 #include "harness/binary/symbols.h"
 #include "harness/binary/trapped_copy.h"
 #include "harness/impact/reachability.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/temporary.h"
 
 namespace harness {

@@ -15,7 +15,7 @@
 #include "harness/process/adapter.h"
 #include "harness/process/language.h"
 #include "harness/process/scripts/script_suite.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/hash_text.h"
 #include "harness/versions/file_footprints.h"
 

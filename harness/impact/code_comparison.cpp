@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "harness/process/opened_files.h"
+#include "harness/process/tracing/opened_files.h"
 #include "harness/versions/file_footprints.h"
 
 namespace harness {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/opened_files.h"
+#include "harness/process/tracing/opened_files.h"
 
 namespace harness {
 

@@ -17,7 +17,7 @@
 #include "harness/impact/wasm_host_modules.h"
 #include "harness/layouts/layouts.h"
 #include "harness/process/language.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/limited_json.h"
 #include "harness/support/script_files.h"

@@ -8,7 +8,7 @@
 #include <fstream>
 #include <set>
 
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/temporary.h"
 
 namespace harness {

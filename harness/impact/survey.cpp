@@ -10,7 +10,7 @@
 #include "harness/git/file_kinds.h"
 #include "harness/impact/suite_files.h"
 #include "harness/impact/touched_files.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/step_listener.h"
 

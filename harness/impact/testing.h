@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/binary/code_record.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/versions/version_pair.h"
 
 namespace harness {

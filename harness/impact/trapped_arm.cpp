@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "harness/binary/trapped_copy.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 
 namespace harness {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 
 namespace setup {
 

@@ -7,7 +7,7 @@
 
 #include "harness/discovery/project_files.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/whole_file.h"
 
 namespace setup {

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <set>
 
-#include "harness/process/fair_clock/fast_clock.h"
+#include "harness/process/clocks/fair_clock/fast_clock.h"
 #include "harness/support/lower_case.h"
 #include "harness/text/foreign_unit.h"
 

@@ -17,7 +17,7 @@
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/python/init/python_dependencies.h"
 #include "harness/languages/python/init/python_package.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/python_installer.h"
 

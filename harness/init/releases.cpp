@@ -4,7 +4,7 @@
 
 #include <regex>
 
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/error.h"
 
 namespace setup {

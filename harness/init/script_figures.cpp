@@ -10,11 +10,11 @@
 #include <utility>
 
 #include "harness/init/figure_remarks.h"
-#include "harness/process/last_words.h"
+#include "harness/process/errors/last_words.h"
+#include "harness/process/errors/terminal_text.h"
 #include "harness/process/scripts/figures.h"
 #include "harness/process/scripts/result_file.h"
-#include "harness/process/shell.h"
-#include "harness/process/terminal_text.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/trimmed.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/file_writer.h"

@@ -9,7 +9,7 @@
 
 #include "harness/init/command_name.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
 

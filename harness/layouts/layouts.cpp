@@ -14,7 +14,7 @@
 #include "harness/layouts/ninja_folder.h"
 #include "harness/layouts/pack_link.h"
 #include "harness/process/process.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"

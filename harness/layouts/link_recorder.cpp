@@ -14,8 +14,8 @@
 #include "harness/layouts/linked_code.h"
 #include "harness/layouts/pack_link.h"
 #include "harness/process/language.h"
-#include "harness/process/shell.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/shell.h"
+#include "harness/process/starting/started_program.h"
 
 namespace harness {
 namespace {

@@ -17,7 +17,7 @@
 #include "harness/layouts/ninja_folder.h"
 #include "harness/layouts/tar_reader.h"
 #include "harness/process/process.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/whole_file.h"
 

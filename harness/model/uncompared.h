@@ -16,7 +16,7 @@ inline bool only_runs_in_head(const Verdict& v) {
 
 inline bool is_repaired(const Verdict& v) { return v.verdict == VerdictKind::added && only_runs_in_head(v); }
 
-// Whether swarmperf refuses to measure the benchmark (process/refusal.h).
+// Whether swarmperf refuses to measure the benchmark (process/protocol/refusal.h).
 inline bool is_refused(const Verdict& v) {
   return v.verdict == VerdictKind::skipped && v.unmeasured == Unmeasured::incomparable;
 }

@@ -13,7 +13,7 @@
 #include "harness/git/checked_git.h"
 #include "harness/optimise/false_discovery.h"
 #include "harness/optimise/protected_files.h"
-#include "harness/process/last_words.h"
+#include "harness/process/errors/last_words.h"
 #include "harness/support/error.h"
 #include "harness/text/metric_direction.h"
 

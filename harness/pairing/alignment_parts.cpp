@@ -9,7 +9,7 @@
 #include "harness/layouts/layouts.h"
 #include "harness/pairing/groups.h"
 #include "harness/process/language.h"
-#include "harness/process/runtime_traits.h"
+#include "harness/process/protocol/runtime_traits.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/pairing/launcher.h"
-#include "harness/process/allocation_counter.h"
+#include "harness/process/memory/allocation_counter.h"
 
 namespace harness {
 

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "harness/pairing/launcher.h"
-#include "harness/process/runtime_traits.h"
+#include "harness/process/protocol/runtime_traits.h"
 
 namespace harness {
 

@@ -6,7 +6,7 @@
 
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/groups.h"
-#include "harness/process/runtime_traits.h"
+#include "harness/process/protocol/runtime_traits.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/support/error.h"
 
 namespace harness {

@@ -6,7 +6,7 @@
 #include <span>
 
 #include "harness/pairing/launcher.h"
-#include "harness/process/resource_collision.h"
+#include "harness/process/errors/resource_collision.h"
 #include "harness/process/scripts/result_file.h"
 
 namespace harness {

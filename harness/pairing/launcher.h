@@ -15,9 +15,9 @@
 
 #include "harness/model/model.h"
 #include "harness/pairing/counts.h"
-#include "harness/process/file_lock.h"
-#include "harness/process/no_sharing_reason.h"
-#include "harness/process/samples.h"
+#include "harness/process/clocks/no_sharing_reason.h"
+#include "harness/process/machine/file_lock.h"
+#include "harness/process/protocol/samples.h"
 #include "harness/process/suite.h"
 
 namespace harness {

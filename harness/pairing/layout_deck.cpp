@@ -6,7 +6,7 @@
 #include <set>
 
 #include "harness/layouts/layouts.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/error.h"
 
 namespace harness {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "harness/process/quiet_machine.h"
+#include "harness/process/machine/quiet_machine.h"
 
 namespace harness {
 namespace {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "harness/model/model.h"
-#include "harness/process/timed_parts.h"
+#include "harness/process/clocks/timed_parts.h"
 
 namespace harness {
 

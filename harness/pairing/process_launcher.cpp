@@ -10,7 +10,7 @@
 #include "harness/pairing/counted.h"
 #include "harness/pairing/long_slices.h"
 #include "harness/pairing/predecessors.h"
-#include "harness/process/shared_core.h"
+#include "harness/process/clocks/shared_core.h"
 
 namespace harness {
 namespace {

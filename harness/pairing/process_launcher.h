@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "harness/pairing/launcher.h"
-#include "harness/process/machine.h"
-#include "harness/process/machine_queue.h"
+#include "harness/process/machine/machine.h"
+#include "harness/process/machine/machine_queue.h"
 #include "harness/support/error.h"
 
 namespace harness {

@@ -7,14 +7,14 @@
 #include <utility>
 
 #include "harness/process/adapter.h"
-#include "harness/process/background_load.h"
-#include "harness/process/machine.h"
-#include "harness/process/machine_queue.h"
-#include "harness/process/private_folders.h"
-#include "harness/process/same_seed.h"
+#include "harness/process/machine/background_load.h"
+#include "harness/process/machine/machine.h"
+#include "harness/process/machine/machine_queue.h"
 #include "harness/process/server/running_server.h"
 #include "harness/process/server/server_suite.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/private_folders.h"
+#include "harness/process/starting/same_seed.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

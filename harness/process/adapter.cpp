@@ -10,13 +10,13 @@
 #include <set>
 #include <sstream>
 
+#include "harness/process/clocks/shared_core.h"
+#include "harness/process/errors/last_words.h"
 #include "harness/process/language.h"
-#include "harness/process/last_words.h"
-#include "harness/process/opened_files.h"
-#include "harness/process/private_folders.h"
-#include "harness/process/runtime_traits.h"
-#include "harness/process/shared_core.h"
-#include "harness/process/strict_listing.h"
+#include "harness/process/protocol/runtime_traits.h"
+#include "harness/process/protocol/strict_listing.h"
+#include "harness/process/starting/private_folders.h"
+#include "harness/process/tracing/opened_files.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/process/built_by.h"
+#include "harness/process/starting/built_by.h"
 #include "harness/process/suite.h"
 
 namespace harness {

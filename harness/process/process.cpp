@@ -22,15 +22,15 @@
 #include <memory>
 #include <sstream>
 
-#include "harness/process/background_process.h"
-#include "harness/process/busybox.h"
-#include "harness/process/file_descriptor.h"
-#include "harness/process/hidden_variables.h"
-#include "harness/process/interrupt.h"
-#include "harness/process/launch/report.h"
-#include "harness/process/machine.h"
-#include "harness/process/pipe.h"
-#include "harness/process/step_log.h"
+#include "harness/process/machine/machine.h"
+#include "harness/process/starting/background_process.h"
+#include "harness/process/starting/busybox.h"
+#include "harness/process/starting/file_descriptor.h"
+#include "harness/process/starting/hidden_variables.h"
+#include "harness/process/starting/interrupt.h"
+#include "harness/process/starting/launch/report.h"
+#include "harness/process/starting/pipe.h"
+#include "harness/process/starting/step_log.h"
 #include "harness/support/error.h"
 
 extern char** environ;

@@ -1,6 +1,6 @@
 // Starts child processes and waits for them. Each child leads its own process group. The whole group is ended at its
 // time limit and when the user interrupts swarmperf, and by the kernel if swarmperf is killed. Measured programs are
-// started by a small launcher, which leads the group instead (harness/process/launch/main.cpp says why).
+// started by a small launcher, which leads the group instead (harness/process/starting/launch/main.cpp says why).
 #pragma once
 
 #include <cstdint>

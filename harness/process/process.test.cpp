@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "harness/process/hidden_variables.h"
+#include "harness/process/starting/hidden_variables.h"
 #include "harness/support/temporary.h"
 
 namespace harness {

@@ -22,7 +22,7 @@
 #include "harness/model/platforms.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/process/language.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/profile/extra_time.h"
 #include "harness/profile/native_stack_sampler.h"
 #include "harness/profile/program_stack_sampler.h"

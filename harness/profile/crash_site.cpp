@@ -7,10 +7,10 @@
 #include <optional>
 
 #include "harness/process/adapter.h"
-#include "harness/process/crash_trace.h"
+#include "harness/process/errors/crash_trace.h"
 #include "harness/process/language.h"
-#include "harness/process/private_folders.h"
-#include "harness/process/runtime_traits.h"
+#include "harness/process/protocol/runtime_traits.h"
+#include "harness/process/starting/private_folders.h"
 #include "harness/profile/call_stacks.h"
 #include "harness/profile/cause_search.h"
 #include "harness/profile/program_stack_sampler.h"

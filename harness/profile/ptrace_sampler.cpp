@@ -24,9 +24,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/process/file_descriptor.h"
-#include "harness/process/machine.h"
-#include "harness/process/opened_files.h"
+#include "harness/process/machine/machine.h"
+#include "harness/process/starting/file_descriptor.h"
+#include "harness/process/tracing/opened_files.h"
 #include "harness/support/error.h"
 #include "harness/support/whole_file.h"
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/process/allocation_counter.h"
+#include "harness/process/memory/allocation_counter.h"
 #include "harness/versions/version_pair.h"
 
 namespace harness {

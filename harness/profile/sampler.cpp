@@ -17,7 +17,7 @@
 #include <numeric>
 #include <set>
 
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/profile/ptrace_sampler.h"
 #include "harness/support/error.h"
 

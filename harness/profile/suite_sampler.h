@@ -2,7 +2,7 @@
 // does, that program is kept as long as this object lives, so that its symbols and lines can be read.
 #pragma once
 
-#include "harness/process/runtime_traits.h"
+#include "harness/process/protocol/runtime_traits.h"
 #include "harness/profile/sampler.h"
 #include "harness/support/temporary.h"
 

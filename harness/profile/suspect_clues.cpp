@@ -5,7 +5,7 @@
 #include "harness/impact/entered_functions.h"
 #include "harness/model/platforms.h"
 #include "harness/process/language.h"
-#include "harness/process/opened_files.h"
+#include "harness/process/tracing/opened_files.h"
 #include "harness/profile/named_functions.h"
 #include "harness/versions/file_footprints.h"
 

@@ -14,7 +14,7 @@
 #include "harness/impact/benchmark_dependencies.h"
 #include "harness/impact/code_identities.h"
 #include "harness/pairing/evenly.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/record/anchor_measurement.h"
 #include "harness/record/backfill_stored.h"
 #include "harness/record/borrowed_benchmarks.h"

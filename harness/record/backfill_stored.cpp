@@ -4,7 +4,7 @@
 #include <map>
 #include <tuple>
 
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/runs/configuration.h"
 #include "harness/store/anchor_history.h"
 #include "harness/store/liveness.h"

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "harness/process/samples.h"
+#include "harness/process/protocol/samples.h"
 
 namespace harness {
 

@@ -15,7 +15,7 @@
 #include "harness/impact/code_identities.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/groups.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/record/plan_for_targets.h"
 #include "harness/record/round_timing.h"
 #include "harness/runs/open_session.h"

@@ -20,7 +20,7 @@
 #include "harness/pairing/pairs.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/time_left.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/record/calibration_forecast.h"
 #include "harness/record/launch_history.h"
 #include "harness/record/launch_rules.h"

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "harness/git/commits.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/runs/compare_runs.h"
 #include "harness/runs/same_machine.h"
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/runs/configuration.h"
 #include "harness/store/liveness.h"
 

@@ -7,7 +7,7 @@
 
 #include "harness/formats/format.h"
 #include "harness/git/commits.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/runs/blessed.h"
 #include "harness/runs/failed_runs.h"
 #include "harness/runs/same_machine.h"

@@ -8,7 +8,7 @@
 #include "harness/compare/conclusion.h"
 #include "harness/formats/format.h"
 #include "harness/git/pull_request.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/screens/verdict_screen.h"
 #include "harness/text/annotations.h"
 #include "harness/text/file_writer.h"

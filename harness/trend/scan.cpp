@@ -13,7 +13,7 @@
 #include "harness/model/figure.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/parallel_for_each.h"
-#include "harness/process/untimed.h"
+#include "harness/process/protocol/untimed.h"
 #include "harness/runs/branch_history.h"
 #include "harness/runs/plain_runs.h"
 #include "harness/runs/same_machine.h"

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "harness/pairing/parallel_for_each.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/validate/false_alarms.h"
 #include "harness/validate/session.h"
 #include "harness/validate/study.h"

@@ -9,7 +9,7 @@
 
 #include "harness/config/config.h"
 #include "harness/model/notices.h"
-#include "harness/process/refusal.h"
+#include "harness/process/protocol/refusal.h"
 #include "harness/support/error.h"
 #include "harness/text/unicode_normalization.h"
 #include "harness/versions/moved_benchmarks.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 
 namespace harness {
 namespace {

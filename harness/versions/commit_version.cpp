@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "harness/builds/data_files.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/versions/file_footprints.h"
 #include "harness/versions/target_suites.h"
 

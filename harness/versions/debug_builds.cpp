@@ -11,7 +11,7 @@
 #include "harness/binary/debug_build.h"
 #include "harness/model/notice.h"
 #include "harness/process/language.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/versions/file_footprints.h"
 
 namespace harness {

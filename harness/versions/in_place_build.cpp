@@ -15,7 +15,7 @@
 #include "harness/git/git.h"
 #include "harness/git/sources.h"
 #include "harness/model/notices.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/whole_file.h"
 

@@ -7,8 +7,8 @@
 
 #include "harness/config/config.h"
 #include "harness/process/process.h"
-#include "harness/process/started_program.h"
-#include "harness/process/typed_command.h"
+#include "harness/process/starting/started_program.h"
+#include "harness/process/starting/typed_command.h"
 #include "harness/support/error.h"
 #include "harness/versions/in_place_build.h"
 #include "harness/versions/target_suites.h"

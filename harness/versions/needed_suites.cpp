@@ -6,7 +6,7 @@
 #include <regex>
 #include <utility>
 
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/error.h"
 #include "harness/versions/target_suites.h"
 

@@ -10,7 +10,7 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/error.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/file_footprints.h"

@@ -8,8 +8,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "harness/process/shell.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/shell.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/limited_json.h"
 #include "harness/support/whole_file.h"
 

@@ -5,8 +5,8 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
-#include "harness/process/machine.h"
-#include "harness/process/opened_files.h"
+#include "harness/process/machine/machine.h"
+#include "harness/process/tracing/opened_files.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/whole_file.h"
 

@@ -4,7 +4,7 @@
 
 #include "harness/compare/memory/allocation_counts.h"
 #include "harness/model/memory_metrics.h"
-#include "harness/process/heap_overhead.h"
+#include "harness/process/memory/heap_overhead.h"
 
 namespace harness {
 

@@ -8,7 +8,7 @@
 
 #include "harness/layouts/layouts.h"
 #include "harness/model/notices.h"
-#include "harness/process/runtime_traits.h"
+#include "harness/process/protocol/runtime_traits.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

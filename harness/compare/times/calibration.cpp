@@ -13,7 +13,7 @@
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/pairing/real_time_fallback.h"
-#include "harness/process/step_log.h"
+#include "harness/process/starting/step_log.h"
 #include "harness/text/text.h"
 #include "harness/versions/benchmark_selection.h"
 

@@ -5,7 +5,7 @@
 #include "harness/compare/times/confirmation.h"
 #include "harness/compare/times/paired_state.h"
 #include "harness/model/notices.h"
-#include "harness/process/runtime_traits.h"
+#include "harness/process/protocol/runtime_traits.h"
 
 namespace harness {
 namespace {

@@ -17,8 +17,8 @@
 #include "harness/pairing/groups.h"
 #include "harness/pairing/real_time_fallback.h"
 #include "harness/pairing/server_turns.h"
-#include "harness/process/runtime_traits.h"
-#include "harness/process/sweep_barrier.h"
+#include "harness/process/clocks/sweep_barrier.h"
+#include "harness/process/protocol/runtime_traits.h"
 #include "harness/stats/summary.h"
 #include "harness/support/script_files.h"
 

@@ -10,7 +10,7 @@
 #include "harness/compare/time_limit.h"
 #include "harness/compare/times/calibration.h"
 #include "harness/compare/times/launch_buffer.h"
-#include "harness/process/background_load.h"
+#include "harness/process/machine/background_load.h"
 #include "harness/runs/open_session.h"
 #include "harness/versions/version_pair.h"
 

@@ -11,7 +11,7 @@
 #include "harness/compare/times/sampling.h"
 #include "harness/gate/settle.h"
 #include "harness/model/notices.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

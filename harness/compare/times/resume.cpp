@@ -8,7 +8,7 @@
 #include <tuple>
 
 #include "harness/compare/times/paired_state.h"
-#include "harness/process/machine.h"
+#include "harness/process/machine/machine.h"
 #include "harness/support/error.h"
 
 namespace harness {

@@ -20,7 +20,7 @@
 #include "harness/gate/settle.h"
 #include "harness/pairing/benchmark_function.h"
 #include "harness/pairing/groups.h"
-#include "harness/process/step_log.h"
+#include "harness/process/starting/step_log.h"
 #include "harness/support/error.h"
 
 namespace harness {

@@ -9,7 +9,7 @@ To add a tool:
    number that wrongly includes it is then too far from the tool's.
 3. In harness/e2e/test_forms_LANGUAGE.py, derive a class TestTOOL from Forms, and set its attributes and its two methods. If Debian lacks the
    tool, pin it in harness/e2e/tools, and add it to scripts/install_tools.py, because tests are offline.
-4. Mend what doesn't hold. If a form can't be measured, let the adapter refuse it (harness/process/refusal.h), and add it to `refused`.
+4. Mend what doesn't hold. If a form can't be measured, let the adapter refuse it (harness/process/protocol/refusal.h), and add it to `refused`.
 
 The first two tests don't depend on times, and are in the extended tier. The others are marked `weekly`. With FORMS_NEWEST=1, which scripts/weekly sets,
 the project uses the tool's newest release. With -s, the weekly tests print each form's times. The plain tool's times are too long on a busy machine.

@@ -8,9 +8,9 @@
 #include <fstream>
 
 #include "harness/process/adapter.h"
-#include "harness/process/fair_clock/clock_readings.h"
-#include "harness/process/machine.h"
-#include "harness/process/runtime_traits.h"
+#include "harness/process/clocks/fair_clock/clock_readings.h"
+#include "harness/process/machine/machine.h"
+#include "harness/process/protocol/runtime_traits.h"
 #include "harness/process/suite.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 
 namespace harness {
 namespace {

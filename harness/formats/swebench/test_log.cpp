@@ -2,7 +2,7 @@
 
 #include <sstream>
 
-#include "harness/process/terminal_text.h"
+#include "harness/process/errors/terminal_text.h"
 
 namespace harness::swebench {
 

@@ -1,6 +1,6 @@
-// Gives Go benchmarks the clock of fair_clock/ and the offset of process/heap_offset.h. Go programs can't preload
-// libraries, so the go tool replaces and adds files in the "testing" package at build time (`go help build`, -overlay).
-// No installed or checked-in file changes.
+// Gives Go benchmarks the clock of fair_clock/ and the offset of process/memory/heap_offset.h. Go programs can't
+// preload libraries, so the go tool replaces and adds files in the "testing" package at build time (`go help build`,
+// -overlay). No installed or checked-in file changes.
 #pragma once
 
 #include <map>

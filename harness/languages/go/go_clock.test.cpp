@@ -8,10 +8,10 @@
 #include <fstream>
 #include <regex>
 
-#include "harness/process/fair_clock/summary.h"
-#include "harness/process/machine.h"
+#include "harness/process/clocks/fair_clock/summary.h"
+#include "harness/process/machine/machine.h"
 #include "harness/process/process.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 

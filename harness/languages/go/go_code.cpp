@@ -16,7 +16,7 @@
 #include "harness/binary/hasher.h"
 #include "harness/binary/symbol_roles.h"
 #include "harness/binary/symbols.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/whole_file.h"
 

@@ -7,7 +7,7 @@
 #include "harness/git/repository.h"
 #include "harness/languages/go/go_code.h"
 #include "harness/model/notice.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/versions/file_footprints.h"
 
 namespace harness {

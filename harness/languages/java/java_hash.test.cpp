@@ -6,7 +6,7 @@
 #include <fstream>
 #include <set>
 
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 

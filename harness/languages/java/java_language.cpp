@@ -11,9 +11,9 @@
 
 #include "harness/languages/java/java_hash.h"
 #include "harness/languages/java/java_profile.h"
-#include "harness/process/built_by.h"
 #include "harness/process/language.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/built_by.h"
+#include "harness/process/starting/shell.h"
 #include "harness/process/suite.h"
 #include "harness/support/error.h"
 #include "harness/support/whole_file.h"

@@ -8,7 +8,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/error.h"
 #include "harness/support/trimmed.h"
 #include "harness/support/whole_file.h"

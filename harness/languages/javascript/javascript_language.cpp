@@ -12,7 +12,7 @@
 #include "harness/git/repository.h"
 #include "harness/languages/javascript/hooks/sources.h"
 #include "harness/process/language.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/profile/program_stack_sampler.h"
 #include "harness/profile/script_profile.h"
 #include "harness/support/error.h"

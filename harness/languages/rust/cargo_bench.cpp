@@ -6,7 +6,7 @@
 #include <filesystem>
 
 #include "harness/process/language.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/error.h"
 
 namespace harness {

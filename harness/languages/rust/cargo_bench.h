@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/built_by.h"
+#include "harness/process/starting/built_by.h"
 
 namespace harness {
 

@@ -11,7 +11,7 @@
 #include "harness/git/repository.h"
 #include "harness/languages/rust/cargo_bench.h"
 #include "harness/process/language.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/error.h"
 #include "harness/versions/version_pair.h"
 

@@ -4,7 +4,7 @@
 #include <regex>
 #include <sstream>
 
-#include "harness/process/terminal_text.h"
+#include "harness/process/errors/terminal_text.h"
 #include "harness/support/trimmed.h"
 
 namespace harness {

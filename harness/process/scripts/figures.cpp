@@ -6,9 +6,9 @@
 #include <set>
 #include <utility>
 
+#include "harness/process/errors/terminal_text.h"
 #include "harness/process/scripts/amounts.h"
 #include "harness/process/scripts/table_units.h"
-#include "harness/process/terminal_text.h"
 #include "harness/support/lower_case.h"
 #include "harness/text/foreign_unit.h"
 

@@ -1,6 +1,6 @@
 #include "harness/process/scripts/json_documents.h"
 
-#include "harness/process/gbench_json.h"
+#include "harness/process/protocol/gbench_json.h"
 #include "harness/support/input_limits.h"
 
 namespace harness {

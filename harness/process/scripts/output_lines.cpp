@@ -7,10 +7,10 @@
 #include <sstream>
 #include <utility>
 
+#include "harness/process/errors/terminal_text.h"
 #include "harness/process/scripts/amounts.h"
 #include "harness/process/scripts/json_rows.h"
 #include "harness/process/scripts/table_units.h"
-#include "harness/process/terminal_text.h"
 #include "harness/support/trimmed.h"
 
 namespace harness {

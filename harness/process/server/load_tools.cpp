@@ -10,8 +10,8 @@
 #include <sstream>
 #include <string_view>
 
-#include "harness/process/last_words.h"
-#include "harness/process/started_program.h"
+#include "harness/process/errors/last_words.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/limited_json.h"
 
 namespace harness {

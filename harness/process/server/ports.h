@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "harness/process/file_descriptor.h"
+#include "harness/process/starting/file_descriptor.h"
 
 namespace harness {
 

@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/file_descriptor.h"
+#include "harness/process/starting/file_descriptor.h"
 
 namespace harness {
 namespace {

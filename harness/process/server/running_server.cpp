@@ -8,9 +8,9 @@
 #include <sstream>
 #include <utility>
 
-#include "harness/process/last_words.h"
-#include "harness/process/private_folders.h"
+#include "harness/process/errors/last_words.h"
 #include "harness/process/server/load_tools.h"
+#include "harness/process/starting/private_folders.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"
 

@@ -12,8 +12,8 @@
 #include <thread>
 
 #include "harness/model/platforms.h"
-#include "harness/process/private_folders.h"
 #include "harness/process/server/load_tools.h"
+#include "harness/process/starting/private_folders.h"
 #include "harness/support/error.h"
 #include "harness/support/temporary.h"
 #include "harness/support/whole_file.h"

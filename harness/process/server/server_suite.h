@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/opened_files.h"
 #include "harness/process/server/running_server.h"
 #include "harness/process/suite.h"
+#include "harness/process/tracing/opened_files.h"
 
 namespace harness {
 

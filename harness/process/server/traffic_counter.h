@@ -6,9 +6,9 @@
 #include <cstdint>
 #include <thread>
 
-#include "harness/process/file_descriptor.h"
-#include "harness/process/pipe.h"
 #include "harness/process/server/ports.h"
+#include "harness/process/starting/file_descriptor.h"
+#include "harness/process/starting/pipe.h"
 
 namespace harness {
 

@@ -12,7 +12,7 @@
 #include <cstring>
 #include <list>
 
-#include "harness/process/interrupt.h"
+#include "harness/process/starting/interrupt.h"
 #include "harness/support/error.h"
 #include "harness/support/lower_case.h"
 

@@ -25,7 +25,8 @@ class LocalServer {
   LocalServer(const LocalServer&) = delete;
 
   std::uint16_t port() const { return port_; }
-  // Serves requests until a signal arrives, and then throws (process/interrupt.h). Pages can't load from other origins.
+  // Serves requests until a signal arrives, and then throws (process/starting/interrupt.h). Pages can't load from other
+  // origins.
   void serve(const std::function<Resource(const std::string& path)>& find);
 
  private:

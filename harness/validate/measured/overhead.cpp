@@ -7,7 +7,7 @@
 #include "harness/pairing/controls.h"
 #include "harness/pairing/deferred.h"
 #include "harness/process/process.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/error.h"
 #include "harness/validate/measured/study.h"
 

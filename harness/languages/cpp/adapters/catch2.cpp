@@ -16,7 +16,7 @@
 #include "harness/formats/format.h"
 #include "harness/formats/xml.h"
 #include "harness/process/adapter.h"
-#include "harness/process/fair_clock/clock_readings.h"
+#include "harness/process/clocks/fair_clock/clock_readings.h"
 #include "harness/support/whole_file.h"
 
 namespace harness::catch2_suite {

@@ -12,8 +12,8 @@
 
 #include "harness/formats/adapters/tool_results.h"
 #include "harness/languages/cpp/adapters/cpp_allocations.h"
-#include "harness/process/allocation_counter.h"
-#include "harness/process/allocation_log.h"
+#include "harness/process/memory/allocation_counter.h"
+#include "harness/process/memory/allocation_log.h"
 
 namespace harness::catch2_allocations {
 namespace {

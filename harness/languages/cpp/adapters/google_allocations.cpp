@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "harness/languages/cpp/adapters/cpp_allocations.h"
-#include "harness/process/allocation_counter.h"
-#include "harness/process/allocation_log.h"
+#include "harness/process/memory/allocation_counter.h"
+#include "harness/process/memory/allocation_log.h"
 
 namespace harness::google_allocations {
 namespace {

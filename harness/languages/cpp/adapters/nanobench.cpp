@@ -4,8 +4,8 @@
 #include "harness/formats/means.h"
 #include "harness/formats/unreadable_rows.h"
 #include "harness/process/adapter.h"
-#include "harness/process/refusal.h"
-#include "harness/process/runtime_traits.h"
+#include "harness/process/protocol/refusal.h"
+#include "harness/process/protocol/runtime_traits.h"
 
 namespace harness::nanobench_suite {
 namespace {

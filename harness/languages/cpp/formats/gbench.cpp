@@ -11,9 +11,9 @@
 #include "harness/formats/repeated_names.h"
 #include "harness/formats/skipped_records.h"
 #include "harness/model/notices.h"
-#include "harness/process/gbench_json.h"
-#include "harness/process/google_benchmark.h"
-#include "harness/process/samples.h"
+#include "harness/process/protocol/gbench_json.h"
+#include "harness/process/protocol/google_benchmark.h"
+#include "harness/process/protocol/samples.h"
 #include "harness/support/lower_case.h"
 #include "harness/support/trimmed.h"
 

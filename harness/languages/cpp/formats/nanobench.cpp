@@ -16,7 +16,7 @@
 #include "harness/formats/repeated_names.h"
 #include "harness/formats/skipped_records.h"
 #include "harness/formats/unreadable_rows.h"
-#include "harness/process/terminal_text.h"
+#include "harness/process/errors/terminal_text.h"
 #include "harness/support/trimmed.h"
 
 namespace harness::nanobench_format {

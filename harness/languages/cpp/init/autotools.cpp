@@ -12,7 +12,7 @@
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/make_dry_run.h"
 #include "harness/languages/cpp/init/make_targets.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 
 namespace setup::autotools_ecosystem {
 namespace {

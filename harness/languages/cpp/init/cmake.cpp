@@ -10,7 +10,7 @@
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/cmake_benchmarks.h"
 #include "harness/languages/cpp/init/cmake_suites.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 
 namespace setup::cmake_ecosystem {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "harness/discovery/trial_build.h"
 #include "harness/git/artefacts.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/whole_file.h"
 #include "harness/text/file_writer.h"
 

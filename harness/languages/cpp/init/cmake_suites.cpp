@@ -15,7 +15,7 @@
 #include "harness/discovery/benchmark_programs.h"
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/cpp/init/cmake_options.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/whole_file.h"
 
 namespace setup {

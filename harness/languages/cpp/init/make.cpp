@@ -12,7 +12,7 @@
 #include "harness/languages/cpp/init/make_dry_run.h"
 #include "harness/languages/cpp/init/make_targets.h"
 #include "harness/languages/python/init/python_package.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/c_files.h"
 
 namespace setup::make_ecosystem {

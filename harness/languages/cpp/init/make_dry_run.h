@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 
 namespace setup {
 

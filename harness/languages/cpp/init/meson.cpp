@@ -10,7 +10,7 @@
 #include "harness/discovery/build_folder.h"
 #include "harness/discovery/ecosystem.h"
 #include "harness/discovery/trial_build.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 
 namespace setup::meson_ecosystem {
 namespace {

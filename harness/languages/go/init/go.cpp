@@ -11,7 +11,7 @@
 #include "harness/discovery/project_files.h"
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/go/go_workspace.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/whole_file.h"
 
 namespace setup::go_ecosystem {

@@ -302,7 +302,7 @@ func (b *B) ownExtendLoop() int {
 	return n
 }
 
-// ownBenchmarkEnded tells swarmperf when the benchmark was timed (process/timed_parts.h), and whether it used threads.
+// ownBenchmarkEnded tells swarmperf when the benchmark was timed (process/clocks/timed_parts.h), and whether it used threads.
 func (b *B) ownBenchmarkEnded() {
 	if b.ownIsActive() && ownBesideFolder != "" {
 		_, ended := ownLastStop()

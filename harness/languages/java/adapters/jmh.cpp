@@ -13,10 +13,10 @@
 #include "harness/languages/java/adapters/jmh_hook.h"
 #include "harness/languages/java/adapters/jmh_retention.h"
 #include "harness/process/adapter.h"
-#include "harness/process/allocation_counter.h"
-#include "harness/process/fair_clock/summary.h"
-#include "harness/process/runtime_traits.h"
-#include "harness/process/shell.h"
+#include "harness/process/clocks/fair_clock/summary.h"
+#include "harness/process/memory/allocation_counter.h"
+#include "harness/process/protocol/runtime_traits.h"
+#include "harness/process/starting/shell.h"
 
 namespace harness::jmh_suite {
 namespace {

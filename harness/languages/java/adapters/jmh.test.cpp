@@ -3,8 +3,8 @@
 #include <fstream>
 #include <string>
 
-#include "harness/process/allocation_counter.h"
-#include "harness/process/shell.h"
+#include "harness/process/memory/allocation_counter.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/temporary.h"
 
 namespace harness {

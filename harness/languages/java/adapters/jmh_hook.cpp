@@ -11,7 +11,7 @@
 #include <set>
 
 #include "harness/languages/java/hooks/sources.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/temporary.h"
 

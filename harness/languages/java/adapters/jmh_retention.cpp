@@ -10,7 +10,7 @@
 #include <sstream>
 
 #include "harness/model/memory_metrics.h"
-#include "harness/process/shared_core.h"
+#include "harness/process/clocks/shared_core.h"
 
 namespace harness {
 namespace {

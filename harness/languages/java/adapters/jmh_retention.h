@@ -2,7 +2,7 @@
 // the size of all live objects. That needs Java 9 or later.
 #pragma once
 
-#include "harness/process/allocation_counter.h"
+#include "harness/process/memory/allocation_counter.h"
 
 namespace harness {
 

@@ -2,7 +2,7 @@
 
 #include <regex>
 
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 
 namespace setup {
 

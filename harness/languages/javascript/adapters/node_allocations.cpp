@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/process/allocation_counter.h"
+#include "harness/process/memory/allocation_counter.h"
 #include "harness/support/whole_file.h"
 
 namespace harness::node_allocations {

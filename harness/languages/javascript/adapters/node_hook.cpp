@@ -11,7 +11,7 @@
 #include "harness/formats/json_records.h"
 #include "harness/languages/javascript/adapters/node_options.h"
 #include "harness/languages/javascript/hooks/sources.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/whole_file.h"
 
 namespace harness {

@@ -3,7 +3,7 @@
 #include "harness/formats/adapters/hook_request.h"
 #include "harness/languages/javascript/adapters/node_hook.h"
 #include "harness/languages/javascript/adapters/node_options.h"
-#include "harness/process/runtime_traits.h"
+#include "harness/process/protocol/runtime_traits.h"
 
 namespace harness::node_scripts {
 namespace {

@@ -10,10 +10,10 @@
 #include "harness/formats/json_records.h"
 #include "harness/languages/javascript/adapters/node_hook.h"
 #include "harness/languages/javascript/adapters/node_options.h"
-#include "harness/process/last_words.h"
-#include "harness/process/refusal.h"
-#include "harness/process/runtime_traits.h"
-#include "harness/process/started_program.h"
+#include "harness/process/errors/last_words.h"
+#include "harness/process/protocol/refusal.h"
+#include "harness/process/protocol/runtime_traits.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/whole_file.h"
 
 namespace harness::vitest_suite {

@@ -45,7 +45,7 @@ let timedPart = null;
 export const beginTimedPart = () => void (timedPart = {begin: timeOfDay(), end: 0});
 export const endTimedPart = () => void (timedPart &&= {...timedPart, end: timeOfDay()});
 
-// Tells swarmperf when the last plain run was timed (process/timed_parts.h).
+// Tells swarmperf when the last plain run was timed (process/clocks/timed_parts.h).
 export function reportTimedPart(name) {
   if (otherFolder && timedPart?.end) appendFileSync(join(ownFolder, "timed"), `${timedPart.begin}e6 ${timedPart.end}e6 ${name}\n`);
   timedPart = null;

@@ -17,9 +17,9 @@
 #include "harness/languages/javascript/init/npm_scripts.h"
 #include "harness/languages/javascript/init/npm_workspace.h"
 #include "harness/process/adapter.h"
-#include "harness/process/opened_files.h"
-#include "harness/process/private_folders.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/private_folders.h"
+#include "harness/process/starting/shell.h"
+#include "harness/process/tracing/opened_files.h"
 #include "harness/support/temporary.h"
 
 namespace setup::npm_ecosystem {

@@ -13,7 +13,7 @@
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/javascript/init/npm_workspace.h"
 #include "harness/languages/javascript/init/package_manager.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/limited_json.h"
 #include "harness/support/whole_file.h"
 

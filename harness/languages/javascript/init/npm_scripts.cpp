@@ -9,8 +9,8 @@
 #include "harness/discovery/project_files.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_workspace.h"
-#include "harness/process/shell.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/shell.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/script_files.h"
 #include "harness/support/whole_file.h"
 

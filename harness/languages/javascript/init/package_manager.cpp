@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "harness/languages/javascript/init/npm_package.h"
-#include "harness/process/build_errors.h"
-#include "harness/process/shell.h"
+#include "harness/process/errors/build_errors.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/whole_file.h"
 
 namespace setup {

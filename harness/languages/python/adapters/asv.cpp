@@ -11,9 +11,9 @@
 #include "harness/languages/python/adapters/python_allocations.h"
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
-#include "harness/process/runtime_traits.h"
-#include "harness/process/same_seed.h"
-#include "harness/process/started_program.h"
+#include "harness/process/protocol/runtime_traits.h"
+#include "harness/process/starting/same_seed.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/whole_file.h"
 
 namespace harness::asv_suite {

@@ -1,8 +1,8 @@
 // The allocation counter shared by pytest and asv. hooks/swarmperf_allocations.py does the counting.
 #pragma once
 
-#include "harness/process/allocation_counter.h"
-#include "harness/process/allocation_log.h"
+#include "harness/process/memory/allocation_counter.h"
+#include "harness/process/memory/allocation_log.h"
 
 namespace harness {
 

@@ -9,7 +9,7 @@
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
 #include "harness/formats/skipped_records.h"
-#include "harness/process/gbench_json.h"
+#include "harness/process/protocol/gbench_json.h"
 #include "harness/support/hash_text.h"
 #include "harness/support/whole_file.h"
 

@@ -64,7 +64,7 @@ def begin_together(warm_up_s: float = 0) -> None:
 
 @contextlib.contextmanager
 def timed_part(name: str) -> Iterator[None]:
-    """Tells swarmperf when the benchmark was timed (process/timed_parts.h). That's from the last begin_together() on."""
+    """Tells swarmperf when the benchmark was timed (process/clocks/timed_parts.h). That's from the last begin_together() on."""
     begin_together()
     yield
     if is_in_pair:

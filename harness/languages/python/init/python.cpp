@@ -13,7 +13,7 @@
 #include "harness/discovery/project_files.h"
 #include "harness/languages/python/init/python_dependencies.h"
 #include "harness/languages/python/init/python_package.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/whole_file.h"
 
 namespace setup::python_ecosystem {

@@ -15,7 +15,7 @@
 #include "harness/config/toml_reader.h"
 #include "harness/git/git.h"
 #include "harness/languages/python/init/python_package.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/python_installer.h"
 

@@ -14,8 +14,8 @@
 #include "harness/discovery/trial_build.h"
 #include "harness/git/git.h"
 #include "harness/languages/python/init/python_dependencies.h"
-#include "harness/process/shell.h"
-#include "harness/process/started_program.h"
+#include "harness/process/starting/shell.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/whole_file.h"
 #include "harness/versions/python_installer.h"
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "harness/process/started_program.h"
+#include "harness/process/starting/started_program.h"
 
 namespace harness {
 

@@ -18,11 +18,11 @@
 #include "harness/languages/rust/adapters/cargo_program.h"
 #include "harness/languages/rust/adapters/rust_allocations.h"
 #include "harness/process/adapter.h"
-#include "harness/process/allocation_log.h"
-#include "harness/process/fair_clock/warm_up_jump.h"
-#include "harness/process/last_words.h"
-#include "harness/process/runtime_traits.h"
-#include "harness/process/started_program.h"
+#include "harness/process/clocks/fair_clock/warm_up_jump.h"
+#include "harness/process/errors/last_words.h"
+#include "harness/process/memory/allocation_log.h"
+#include "harness/process/protocol/runtime_traits.h"
+#include "harness/process/starting/started_program.h"
 #include "harness/support/whole_file.h"
 
 namespace harness::criterion_suite {

@@ -14,9 +14,9 @@
 #include "harness/languages/rust/adapters/cargo_program.h"
 #include "harness/languages/rust/adapters/rust_allocations.h"
 #include "harness/process/adapter.h"
-#include "harness/process/allocation_log.h"
-#include "harness/process/refusal.h"
-#include "harness/process/runtime_traits.h"
+#include "harness/process/memory/allocation_log.h"
+#include "harness/process/protocol/refusal.h"
+#include "harness/process/protocol/runtime_traits.h"
 
 namespace harness::divan_suite {
 namespace {

@@ -13,7 +13,7 @@
 #include "harness/formats/repeated_names.h"
 #include "harness/formats/skipped_records.h"
 #include "harness/formats/unreadable_rows.h"
-#include "harness/process/terminal_text.h"
+#include "harness/process/errors/terminal_text.h"
 
 namespace harness::divan_format {
 namespace {

@@ -13,7 +13,7 @@
 #include "harness/discovery/project_files.h"
 #include "harness/discovery/trial_build.h"
 #include "harness/languages/rust/cargo_bench.h"
-#include "harness/process/shell.h"
+#include "harness/process/starting/shell.h"
 #include "harness/support/whole_file.h"
 
 namespace setup::cargo_ecosystem {

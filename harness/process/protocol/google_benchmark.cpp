@@ -1,0 +1,43 @@
+#include "harness/process/protocol/google_benchmark.h"
+
+#include "harness/model/model.h"
+
+namespace harness {
+bool names_several_threads(std::string_view name, std::string_view key) {
+  for (std::size_t at = name.find(key); at != name.npos; at = name.find(key, at)) {
+    at += key.size();
+    if (name.substr(at, name.find('/', at) - at) != "1") return true;
+  }
+  return false;
+}
+
+std::string_view clock_named_in(const std::string& benchmark) {
+  const auto has = [&](const char* part) { return benchmark.find(part) != std::string::npos; };
+  if (has("/real_time") || has("/manual_time") || names_several_threads(benchmark)) return wall_clock;
+  return has("/process_time") ? process_cpu_clock : cpu_clock;
+}
+
+const std::vector<std::string>& flags_in_environment() {
+  static const std::vector<std::string> all = {
+      "BENCHMARK_COLOR",
+      "BENCHMARK_CONTEXT",
+      "BENCHMARK_COUNTERS_TABULAR",
+      "BENCHMARK_DISPLAY_AGGREGATES_ONLY",
+      "BENCHMARK_DRY_RUN",
+      "BENCHMARK_ENABLE_RANDOM_INTERLEAVING",
+      "BENCHMARK_FILTER",
+      "BENCHMARK_FORMAT",
+      "BENCHMARK_LIST_TESTS",
+      "BENCHMARK_MIN_TIME",
+      "BENCHMARK_MIN_WARMUP_TIME",
+      "BENCHMARK_OUT",
+      "BENCHMARK_OUT_FORMAT",
+      "BENCHMARK_PERF_COUNTERS",
+      "BENCHMARK_REPETITIONS",
+      "BENCHMARK_REPORT_AGGREGATES_ONLY",
+      "BENCHMARK_TIME_UNIT",
+  };
+  return all;
+}
+
+}  // namespace harness

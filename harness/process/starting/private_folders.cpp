@@ -1,0 +1,162 @@
+#include "harness/process/starting/private_folders.h"
+
+#include <cstdlib>
+#include <filesystem>
+#include <map>
+#include <mutex>
+#include <tuple>
+#include <vector>
+
+#include "harness/process/errors/last_words.h"
+#include "harness/process/starting/started_program.h"
+#include "harness/support/temporary.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+// These tools keep what they downloaded or compiled below XDG_CACHE_HOME, and most can't work offline without it.
+struct ToolCache {
+  const char *tool, *variable, *folder;
+};
+constexpr ToolCache tool_caches[] = {{"bazelisk", "BAZELISK_HOME", "bazelisk"},
+                                     {"ccache", "CCACHE_DIR", "ccache"},
+                                     {"corepack", "COREPACK_HOME", "node/corepack"},
+                                     {"cs", "COURSIER_CACHE", "coursier/v1"},
+                                     {"deno", "DENO_DIR", "deno"},
+                                     {"go", "GOCACHE", "go-build"},
+                                     {"hf", "HF_HOME", "huggingface"},
+                                     {"pdm", "PDM_CACHE_DIR", "pdm"},
+                                     {"pip", "PIP_CACHE_DIR", "pip"},
+                                     {"playwright", "PLAYWRIGHT_BROWSERS_PATH", "ms-playwright"},
+                                     {"poetry", "POETRY_CACHE_DIR", "pypoetry"},
+                                     {"torch", "TORCH_HOME", "torch"},
+                                     {"uv", "UV_CACHE_DIR", "uv"},
+                                     {"zig", "ZIG_GLOBAL_CACHE_DIR", "zig"}};
+
+fs::path users_cache_folder() {
+  const char *const xdg_cache_home = std::getenv("XDG_CACHE_HOME"), *const home = std::getenv("HOME");
+  if (xdg_cache_home != nullptr && *xdg_cache_home == '/') return xdg_cache_home;
+  return home == nullptr ? fs::path() : fs::path(home) / ".cache";
+}
+
+void keep_tool_caches(Command& command, const SuiteSpec& suite) {
+  const fs::path cache = users_cache_folder(), program = program_path(suite.command);
+  if (cache.empty()) return;
+  for (const auto& [tool, variable, folder] : tool_caches) {
+    const bool is_measured = program.filename() == tool && program.has_parent_path() && program.is_relative();
+    std::error_code ignored;
+    if (!is_measured && std::getenv(variable) == nullptr && fs::is_directory(cache / folder, ignored))
+      command.added[variable] = cache / folder;
+  }
+}
+
+class OwnFolders {
+ public:
+  OwnFolders() {
+    const fs::path folder = temporary.path, link = "/tmp" / folder.filename();
+    std::error_code fs_error;
+    fs::permissions(folder, fs::status(folder.parent_path(), fs_error).permissions(),
+                    fs_error);  // a server may switch to another user
+    // A socket's path has at most 107 characters, and a socket name that fits in the user's TMPDIR has to fit in this
+    // folder, too.
+    if (folder.parent_path().native().size() <= link.native().size()) return;
+    fs::create_directory_symlink(folder, link, fs_error);
+    if (!fs_error) link_ = link;
+  }
+  OwnFolders(const OwnFolders&) = delete;
+  OwnFolders& operator=(const OwnFolders&) = delete;
+  ~OwnFolders() {
+    std::error_code ignored;
+    if (!link_.empty()) fs::remove(link_, ignored);
+  }
+  const std::string& short_temporary_path() const { return link_.empty() ? temporary.path : link_; }
+
+  const TemporaryFolder temporary, cache;
+
+ private:
+  std::string link_;
+};
+
+enum class FolderUse { usual, second_process, first_run };
+
+struct FoldersInUse {
+  std::mutex mutex;
+  std::map<std::tuple<std::string, std::vector<std::string>, FolderUse>, OwnFolders> all;
+
+  // The key is a build's folder. Commands that the user typed have no folder, so they're keyed by the command, as first
+  // runs are.
+  static auto key_of(const SuiteSpec& suite, FolderUse use) {
+    const bool by_command = suite.folder.empty() || use == FolderUse::first_run;
+    return std::tuple(suite.folder, by_command ? suite.command : std::vector<std::string>(), use);
+  }
+};
+
+FoldersInUse& folders_in_use() {
+  static FoldersInUse folders;
+  return folders;
+}
+
+const OwnFolders& folders_of_version(const SuiteSpec& suite, FolderUse use = FolderUse::usual) {
+  const std::lock_guard lock(folders_in_use().mutex);
+  return folders_in_use()
+      .all[FoldersInUse::key_of(suite, suite.prepare == empty_own_folders ? FolderUse::first_run : use)];
+}
+
+bool measures_first_runs(const SuiteSpec& suite) {
+  const std::lock_guard lock(folders_in_use().mutex);
+  return folders_in_use().all.contains(FoldersInUse::key_of(suite, FolderUse::first_run));
+}
+
+}  // namespace
+
+void use_own_folders(Command& command, const SuiteSpec& suite) {
+  const OwnFolders& folders = folders_of_version(suite);
+  std::error_code ignored;
+  for (const TemporaryFolder* folder : {&folders.temporary, &folders.cache})
+    fs::create_directory(folder->path, ignored);  // the suite may have removed it
+  command.added["TMPDIR"] = folders.short_temporary_path();
+  command.added["XDG_CACHE_HOME"] = folders.cache.path;
+  keep_tool_caches(command, suite);
+  // Git sets these for its hooks. They would lead a benchmark from its version's repository to the user's.
+  command.removed.insert(command.removed.end(), {"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"});
+}
+
+std::string second_temporary_folder(const SuiteSpec& suite) {
+  return folders_of_version(suite, FolderUse::second_process).short_temporary_path();
+}
+
+std::string left_in_own_folders(const SuiteSpec& suite) {
+  if (measures_first_runs(suite)) return "";
+  const OwnFolders& folders = folders_of_version(suite);
+  for (const auto& [name, folder] : {std::pair("$XDG_CACHE_HOME/", &folders.cache), {"$TMPDIR/", &folders.temporary}}) {
+    std::error_code ignored;
+    const fs::directory_iterator first(folder->path, ignored);
+    if (first != fs::directory_iterator()) return name + first->path().filename().string();
+  }
+  return "";
+}
+
+std::string run_prepare(const SuiteSpec& suite, const Command& command) {
+  if (suite.prepare.empty()) return "";
+  if (suite.prepare == empty_own_folders) {
+    const OwnFolders& folders = folders_of_version(suite);
+    for (const TemporaryFolder* folder : {&folders.temporary, &folders.cache}) {
+      std::error_code fs_error;
+      for (const fs::directory_entry& entry : fs::directory_iterator(folder->path, fs_error)) {
+        fs::remove_all(entry.path(), fs_error);
+        if (fs_error) return "what it left in " + entry.path().string() + " can't be removed: " + fs_error.message();
+      }
+    }
+    return "";
+  }
+  Command prepare;
+  prepare.arguments = {"/bin/sh", "-c", suite.prepare};
+  prepare.folder = command.folder;
+  prepare.added = command.added;
+  const std::string failure = how_it_ended(run(prepare, {suite.limit_s, "", 0, {}, suite.limit_from}));
+  return failure.empty() ? "" : "its prepare command failed: " + failure;
+}
+
+}  // namespace harness
