@@ -72,7 +72,7 @@ export class AgentHost {
   #deadlocks = new DeadlockDetector(this);
   stoppedAgents = new StoppedAgents();
   #drops = new DropCounter((command) => this.tellMain(command));
-  /** The placeholders of asks that wait with their senders (agent_outbox.mjs). @type {LinkedQueue<Message>} */
+  /** The previews of asks that wait with their senders (agent_outbox.mjs). @type {LinkedQueue<Message>} */
   #parked = new LinkedQueue();
   /** Whether a handler is on the stack, unless it has a neighbour's sent message. */
   isExecuting = false;
@@ -167,10 +167,10 @@ export class AgentHost {
 
   /** Takes a message out of its queue, and gives the room back to its sender. @param {Message} message */
   dequeue(message) {
-    const isPlaceholder = message.queue === this.#parked;
+    const isPreview = message.queue === this.#parked;
     message.queue?.remove(message);
     if (message.room !== null) this.outbox.freeLocalRoom(message.room);
-    else if (message.ask === null ? !message.isStart : this.#limitsAsks && !isPlaceholder) message.sender.channel.free(message.agent, 1);
+    else if (message.ask === null ? !message.isStart : this.#limitsAsks && !isPreview) message.sender.channel.free(message.agent, 1);
   }
 
   /** Marks a message as dealt with. If it hasn't begun, it never will. @param {Message} message */
@@ -317,7 +317,7 @@ export class AgentHost {
     }
   }
 
-  /** An ask has left its sender. @param {Peer} sender @param {Message | undefined} message its placeholder @param {{agent: number, value: unknown, bytes: number}} command */
+  /** An ask has left its sender. @param {Peer} sender @param {Message | undefined} message its preview @param {{agent: number, value: unknown, bytes: number}} command */
   #unpark(sender, message, {agent, value, bytes}) {
     if (message?.queue !== this.#parked) {  // It has been rejected meanwhile, to break a cycle.
       if (this.#limitsAsks) sender.channel.free(agent, 1);

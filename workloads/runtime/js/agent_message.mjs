@@ -9,7 +9,7 @@ import {timers} from "./agent_timers.mjs";
  * @property {number} asker the agent whose handler waits for the answer, or 0
  * @property {number} depth the length of the chain of asks that ends with this one
  * @property {boolean} isRepeated whether the ask was unanswered when the receiver's worker died
- * @property {boolean} isParked whether this is only a placeholder for an ask that still waits with its sender
+ * @property {boolean} isParked whether this is only a preview for an ask that still waits with its sender
  * @property {number} bytes its estimated size, or 0 if that isn't counted
  */
 

@@ -245,12 +245,12 @@ export class Outbox {
     for (const request of departed) {
       const {room, isAsk, bytes} = request;
       request.isRepeated = isAsk;
-      request.hasPlaceholder = false;
+      request.hasPreview = false;
       if (!delayed.has(room) && this.#admits(room, bytes, !isAsk)) this.#depart(request);
       else if (!delayed.get(room)?.push(request)) delayed.set(room, [request]);
     }
     for (const request of [...delayed.values()].flat().reverse()) this.#hold(request, true);
-    for (const request of waitingAsks) this.#postPlaceholder(request);
+    for (const request of waitingAsks) this.#postPreview(request);
     this.#channels[index].control({kind: "repeated"});
     for (const room of [...rooms, ...delayed.keys()]) this.#fill(room, false);
   }
@@ -334,7 +334,7 @@ export class Outbox {
     if (isFirst) room.queue.unshift(request);
     else room.queue.push(request);
     if (!isAsk || this.#limitsAsks) ++room.held;
-    if (isAsk) this.#postPlaceholder(request);
+    if (isAsk) this.#postPreview(request);
     else this.waiting.add(request);
     this.requests.set(request.id, request);
     this.#windows?.[room.worker].block(room);
@@ -380,18 +380,18 @@ export class Outbox {
     ++room.openAsks;
     if (this.#limitsAsks) room.add(1, channel);
     if (this.#limitsAsks && room.isRemote) this.#pin(room, 0);
-    if (request.hasPlaceholder) channel.write(Frame.control, agent, id, {kind: "unpark", agent, value, bytes}, null);
+    if (request.hasPreview) channel.write(Frame.control, agent, id, {kind: "unpark", agent, value, bytes}, null);
     else channel.write(Frame.ask, agent, id, value, this.#askOptions(request, bytes, false));
   }
 
   /**
-   * Tells the receiver of an ask that waits here, without its value. It needs that to find deadlocks, and after a restart, to know
+   * Sends a preview of an ask that waits here: the ask without its value. The receiver needs that to find deadlocks, and after a restart, to know
    * which asks will still come.
    * @param {Request} request
    */
-  #postPlaceholder(request) {
-    request.hasPlaceholder = request.parent !== null || request.isRepeated;
-    if (request.hasPlaceholder) this.#channels[request.room.worker].write(Frame.ask, request.agent, request.id, undefined, this.#askOptions(request, 0, true));
+  #postPreview(request) {
+    request.hasPreview = request.parent !== null || request.isRepeated;
+    if (request.hasPreview) this.#channels[request.room.worker].write(Frame.ask, request.agent, request.id, undefined, this.#askOptions(request, 0, true));
   }
 
   /** An object would slow a light ask down, so a plain one only gets its size. @param {Request} request @param {number} bytes @param {boolean} isParked */

@@ -19,8 +19,8 @@ export class Request {
   deadline = Infinity;
   /** The estimated size, or 0 without a `memoryLimit`. */
   bytes = 0;
-  /** Whether the receiver has a placeholder for this ask, which waits with its sender. */
-  hasPlaceholder = false;
+  /** Whether the receiver has a preview for this ask, which waits with its sender. */
+  hasPreview = false;
   /** Whether a worker has died with this ask. */
   isRepeated = false;
   /** @type {(value: unknown) => void} */

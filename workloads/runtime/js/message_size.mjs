@@ -8,7 +8,10 @@ const maxSmallBytes = 1000, maxSmallDepth = 4;
 /** V8 takes two bytes for each character, unless all are Latin-1. @param {unknown} value */
 const textBytes = (value) => (typeof value === "string" ? value.length * (/[\u0100-\uffff]/.test(value) ? 2 : 1) : 0);
 
-/** Most messages are small trees of plain objects, which need no record of what has been counted. Returns Infinity for any other. @param {any} value @returns {number} */
+/**
+ * Sizes a small tree of plain objects without a record of the objects that it has seen. Returns Infinity for any other value.
+ * @param {any} value @returns {number}
+ */
 function smallTreeBytes(value, depth = 0) {
   if (value.constructor !== Object || depth > maxSmallDepth) return Infinity;
   let bytes = objectBytes;

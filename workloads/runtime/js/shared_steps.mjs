@@ -11,7 +11,7 @@ import {decodeError, encodeError} from "./agent_errors.mjs";
 /** The key of the global function that opens a proxy. It's global because "swarmperf/models" and the worker are separate bundles. */
 const sharedStepsKey = Symbol.for("swarmperf.openSharedSteps");
 
-/** Runs in the worker. Returns a function that tells whether a call waits for its reply. @param {Pick<import("./serve.mjs").WorkerPlatform, "post" | "listen">} platform */
+/** Runs in the worker. The result checks whether a call still waits for its reply. @param {Pick<import("./serve.mjs").WorkerPlatform, "post" | "listen">} platform */
 export function connectToSharedSteps({post, listen}) {
   /** @type {Map<number, PendingCall>} */
   const pending = new Map();
