@@ -309,9 +309,14 @@ void refuse_files_that_are_there(const std::vector<std::string>& files, const st
 }
 
 // Returns a line for each script that may be the project's own benchmark.
-std::string script_suggestions(const Options& options, bool needs_force) {
+std::string script_suggestions(const Recipe& recipe, const Options& options, bool needs_force) {
+  if (!options.suite.empty()) return "";
+  std::vector<std::string> commands = likely_script_commands();
+  // A program that can't be timed as a whole may still print its own figures.
+  for (const FoundSuite& suite : recipe.suites)
+    if (suite.kind == SuiteKind::command && !suite.problem.empty()) commands.push_back(suite.command);
   std::string lines;
-  for (const std::string& command : options.suite.empty() ? likely_script_commands() : std::vector<std::string>()) {
+  for (const std::string& command : commands) {
     lines += fmt::format("  swarmperf init{}{} --suite {}\n", needs_force ? " --force" : "",
                          options.no_ci ? " --no-ci" : "", visible(quoted(command)));
   }
@@ -320,7 +325,7 @@ std::string script_suggestions(const Options& options, bool needs_force) {
 
 void tell_next(const Recipe& recipe, const Options& options) {
   if (!recipe.sure && !options.only_ci) {
-    if (const std::string lines = script_suggestions(options, true); !lines.empty())
+    if (const std::string lines = script_suggestions(recipe, options, true); !lines.empty())
       return fmt::print("\nnothing can be measured yet, but the project seems to have a benchmark script\n\nnext\n{}",
                         lines);
     fmt::print(
@@ -415,7 +420,7 @@ Exit init(const Options& options) {
     for (const std::string& part : recipe.left_out) obstacle += "\nalso found " + part;
     if (("\n" + git("submodule status --recursive", place.root).output).find("\n-") != std::string::npos)
       obstacle += "\nsome submodules are empty; fetch them: git submodule update --init --recursive";
-    if (const std::string lines = script_suggestions(options, options.force); !lines.empty())
+    if (const std::string lines = script_suggestions(recipe, options, options.force); !lines.empty())
       obstacle += "\nthe project seems to have a benchmark script; to try it:\n" + lines.substr(0, lines.size() - 1);
     throw Error(Exit::build,
                 fmt::format("found {}, but nothing to measure, and wrote nothing: {}\nonce that's fixed, run swarmperf "

@@ -268,6 +268,13 @@ def test_a_program_without_a_framework_is_timed_if_its_work_is_fixed(theirs):
     assert "bench_usage: left out: it ends at once" in output
 
 
+@needs("make", "valgrind")
+def test_a_program_that_works_for_a_fixed_time_is_suggested_as_a_script(theirs):
+    add(theirs, {"Makefile": "bench: clock.cpp\n\tc++ -O1 -o $@ $<\n", "clock.cpp": OWN_CLOCK, ".gitignore": "bench\n"})
+    result = theirs.call("init", "--no-ci")
+    assert "it works for a fixed time" in result.err and "swarmperf init --no-ci --suite ./bench" in result.err, result.err
+
+
 @needs("make", "autoreconf", "libtoolize")
 def test_autotools(theirs):
     add(theirs, {"configure.ac": "AC_INIT([x], [1])\nAM_INIT_AUTOMAKE([foreign])\nAC_PROG_CXX\n"
