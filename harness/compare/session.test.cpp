@@ -322,6 +322,7 @@ TEST_F(Sessions, ConfirmTheLargestChangeFirstIfTimeIsShort) {
   Request request;
   request.measuring.time_limit_s = 48 * ScriptedLauncher::pair_s;  // 32 first pairs, controls included, and 15 more
   const ComparisonResult result = compare(request);
+  EXPECT_EQ(verdict(result, "b").verdict, "slower");
   EXPECT_EQ(verdict(result, "b").confirmed, true) << "the greater change comes first";
   EXPECT_EQ(verdict(result, "a").verdict, "slower");
   EXPECT_EQ(verdict(result, "a").note, "time ran out, but its pairs so far prove the change");

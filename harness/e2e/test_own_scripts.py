@@ -183,7 +183,8 @@ def test_versions_that_write_the_same_file_get_their_own_results(theirs):
 def test_only_the_new_results_count_if_the_script_appends_them(theirs, start, append):
     theirs.write(out_dot_txt=start)
     set_up(theirs, append)
-    assert list(suite_of(theirs)["figures"]) == ["parse"]
+    figures = suite_of(theirs)["figures"]
+    assert {name: figure if isinstance(figure, str) else figure["unit"] for name, figure in figures.items()} == {"parse": "ms"}
     assert gate(theirs, append.replace("12.4", "16.4")).verdicts() == {"bench/parse": "slower"}
 
 
