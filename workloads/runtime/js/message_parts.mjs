@@ -1,7 +1,7 @@
 // Walks through the parts of a message that structuredClone() copies.
 
 /** Returns whether an object is copied field by field, unlike a date or a port. @param {object} value */
-export const isRecord = (value) => Object.getPrototypeOf(value) === Object.prototype || Object.prototype.toString.call(value) === "[object Object]";
+const isRecord = (value) => Object.getPrototypeOf(value) === Object.prototype || Object.prototype.toString.call(value) === "[object Object]";
 
 /** Calls a function for each element, key or field of an object. @param {any} value @param {(part: any) => void} visit */
 export function forEachPart(value, visit) {
