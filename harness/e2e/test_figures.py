@@ -249,19 +249,24 @@ def test_a_leak_is_found_outside_of_malloc(shop, language):
 
 @pytest.mark.extended
 def test_growth_outside_of_malloc_casts_no_doubt_on_a_counted_leak(shop):
+    """Both versions map more than the new one leaks. The arithmetic limits how fast they grow: otherwise page faults would set the pace,
+    and those are ten times as quick in memory that a virtual machine has used before, so one run could fill the machine."""
     code = """char* volatile row;
 void leak(State& s) {
   for (auto _ : s) {
-    memset(mmap(nullptr, 262144, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), 1, 262144);
+    memset(mmap(nullptr, 81920, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), 1, 81920);
     memset(row = new char[65536], 1, 65536);
     if (!changed) delete[] row;
-    work();
+    unsigned long value = (unsigned long)row;
+    for (int i = 0; i < 300000; ++i) value = value * value + 1;
+    benchmark::DoNotOptimize(value);
   }
 }
 """
     commit_versions(shop, google(code, ["leak"]))
     row = rows_of(shop, "memory")["leak", "retained bytes"]
-    assert row["verdict"] == "slower" and 0 < row["lo"] < row["hi"], row
+    assert row["verdict"] == "slower", row["note"]
+    assert 0 < row["lo"] < row["hi"] and row["hi"] > 2 * row["head"], row  # The unseen memory exceeds the leak, and could have undone it.
 
 
 @pytest.mark.extended
