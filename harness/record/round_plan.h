@@ -1,4 +1,4 @@
-// Plans one round of round_timing.h: which benchmarks share a process, how the halves of each ratio are kept close
+// Plans one round of target_timing.h: which benchmarks share a process, how the halves of each ratio are kept close
 // together in time, and which jobs need the machine to themselves.
 #pragma once
 
@@ -8,18 +8,16 @@
 #include <span>
 #include <vector>
 
-#include "harness/pairing/launcher.h"
+#include "harness/record/timed_task.h"
 
 namespace harness {
 
 // A benchmark with one implementation on one platform, and what's known about it so far.
-struct RoundTask {
-  Task task;
+struct RoundTask : TimedTask {
   // Whether the benchmark's times are compared with those of other runs. Only launches that had the machine to
   // themselves count towards such a history.
   bool has_history = false;
   double operation_s = 0;  // 0 until it has been launched
-  double launch_s = 0;     // how long measuring it once takes
   // The points of a line chart have the same group, and take turns in the order of `x`. Other tasks have 0.
   std::size_t chart_group = 0;
   double x = 0;
@@ -44,6 +42,7 @@ struct RoundJob {
   JobMethod method = JobMethod::own_processes;
   bool is_quiet = false;  // nothing else may run meanwhile
   bool is_brief = false;  // shared processes measure only one batch, because an operation is or may be slow
+  bool is_calibration = false;
   std::vector<std::size_t> first = {}, second = {};
   double expected_s = 0;
 };

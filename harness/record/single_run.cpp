@@ -17,7 +17,7 @@
 #include "harness/pairing/groups.h"
 #include "harness/process/machine/machine.h"
 #include "harness/record/plan_for_targets.h"
-#include "harness/record/round_timing.h"
+#include "harness/record/target_timing.h"
 #include "harness/runs/open_session.h"
 #include "harness/support/error.h"
 #include "harness/targets/charts.h"

@@ -18,7 +18,8 @@ struct RunRequest {
   std::int64_t launches = 0;  // per benchmark; 0: the default, or what the time limit allows
   std::vector<Word<Metric>> metrics = {Metric::time};
   bool gaps = false;  // only what the scorecard lacks, in every lane that it needs
-  // Measures only what targets and charts use, in rounds (round_timing.h). `suite`, `launches` and lanes must be unset.
+  // Measures only what targets and charts use, in rounds (target_timing.h). `suite`, `launches` and lanes must be
+  // unset.
   bool is_for_targets = false;
   std::string kept_build =
       {};  // a folder: changed benchmarks are compared with its build, which this one then replaces

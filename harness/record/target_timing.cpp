@@ -1,4 +1,4 @@
-#include "harness/record/round_timing.h"
+#include "harness/record/target_timing.h"
 
 #include <fmt/format.h>
 
@@ -10,6 +10,8 @@
 #include <functional>
 #include <limits>
 #include <map>
+#include <numeric>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -17,11 +19,7 @@
 #include <vector>
 
 #include "harness/model/platforms.h"
-#include "harness/pairing/exclusive_runs.h"
-#include "harness/pairing/overlap.h"
-#include "harness/pairing/parallel_for_each.h"
-#include "harness/record/launch_rules.h"
-#include "harness/record/round_plan.h"
+#include "harness/record/round_loop.h"
 #include "harness/stats/summary.h"
 #include "harness/targets/session_values.h"
 #include "harness/targets/undecided_places.h"
@@ -30,14 +28,6 @@
 
 namespace harness {
 namespace {
-
-// Launches the processes of one job of a round.
-
-struct JobLaunch {
-  std::size_t task;  // a position in the list of tasks
-  Launch launch;
-  bool is_calibration = false;  // only measured how long an operation takes; its values don't count
-};
 
 constexpr double job_batch_s = 0.005;
 constexpr double first_batch_s = 0.01;  // the only batch of a benchmark's first launch
@@ -53,11 +43,10 @@ Task for_shared_process(Task task, const RoundJob& job) {
   return task;
 }
 
-Task for_own_process(const RoundTask& t) {
-  Task task = t.task;
+Task for_own_process(Task task, double operation_s) {
   task.batches = 1;
   task.min_time_s = first_batch_s;
-  if (t.operation_s == 0) {
+  if (operation_s == 0) {
     // Threads under Node take seconds to warm up, so the first launch has the usual shape of a later one, and may
     // count.
     const Listing& listing = task.base_arm->listing;
@@ -70,22 +59,22 @@ Task for_own_process(const RoundTask& t) {
   }
   task.min_time_s = job_batch_s;
   if (task.base_arm->listing.fixed_iterations)
-    task.iterations = std::max<std::int64_t>(1, std::llround(job_batch_s / t.operation_s));
+    task.iterations = std::max<std::int64_t>(1, std::llround(job_batch_s / operation_s));
   // Metrics may add up over the batches, so a benchmark with metrics gets as many batches as in any other run.
   const double long_s = task.base.metrics.empty() ? 0.1 : self_sufficient_operation_s;
   const std::int64_t batches_that_fit =
-      std::llround(job_batch_s * double(batches_in_own_process) / std::max(job_batch_s, t.operation_s));
-  task.batches = t.operation_s >= long_s ? 1 : std::max(min_batches, batches_that_fit);
+      std::llround(job_batch_s * double(batches_in_own_process) / std::max(job_batch_s, operation_s));
+  task.batches = operation_s >= long_s ? 1 : std::max(min_batches, batches_that_fit);
   return task;
 }
 
 JobLaunch launch_in_own_process(std::size_t position, const RoundTask& t, Launcher& launcher, Random& random) {
-  const Task task = for_own_process(t);
+  const Task task = for_own_process(t.task, t.operation_s);
   JobLaunch result{position, launcher.alone(task, 0, random, {})};
   const Launch& launch = result.launch;
   if (t.operation_s > 0 || !launch.failure.empty() || can_count_as_launch(launch)) return result;
   const double operation_s = launch.samples.front().values.back();
-  const Task next = for_own_process({.task = t.task, .operation_s = operation_s});
+  const Task next = for_own_process(t.task, operation_s);
   result.is_calibration =
       operation_s < self_sufficient_operation_s && (next.iterations != task.iterations || next.batches != task.batches);
   return result;
@@ -153,26 +142,15 @@ std::vector<JobLaunch> launch_in_lockstep(const RoundJob& job, std::span<const R
   return results;
 }
 
-// Returns a launch for each task of the job. Their side is `solo`, and the halves of a ratio have a pairing. If a
-// shared process fails, its benchmarks are launched again one by one, because one crash makes all of them fail.
-std::vector<JobLaunch> run_job(const RoundJob& job, std::span<const RoundTask> tasks, Launcher& launcher,
-                               Random& random) {
+std::vector<JobLaunch> launch_in_own_processes(const RoundJob& job, std::span<const RoundTask> tasks,
+                                               Launcher& launcher, Random& random) {
+  std::vector<std::size_t> order = job.first;
+  std::shuffle(order.begin(), order.end(), random);
+  std::ranges::stable_sort(order, {}, [&](std::size_t i) { return tasks[i].x; });
   std::vector<JobLaunch> results;
-  if (job.method == JobMethod::own_processes) {
-    std::vector<std::size_t> order = job.first;
-    std::shuffle(order.begin(), order.end(), random);
-    std::ranges::stable_sort(order, {}, [&](std::size_t i) { return tasks[i].x; });
-    for (const std::size_t i : order) {
-      results.push_back(launch_in_own_process(i, tasks[i], launcher, random));
-      if (order.size() > 1) results.back().launch.pairing = Pairing::alternate;
-    }
-    return results;
-  }
-  results = job.method == JobMethod::lockstep ? launch_in_lockstep(job, tasks, launcher, random)
-                                              : launch_in_one_process(job, tasks, launcher, random);
-  for (JobLaunch& result : results) {
-    if (results.size() > 1 && !result.launch.failure.empty() && !result.launch.skipped)
-      result = launch_in_own_process(result.task, tasks[result.task], launcher, random);
+  for (const std::size_t i : order) {
+    results.push_back(launch_in_own_process(i, tasks[i], launcher, random));
+    if (order.size() > 1) results.back().launch.pairing = Pairing::alternate;
   }
   return results;
 }
@@ -198,16 +176,11 @@ struct RoundQuantity {
   double extra_s = 0;  // spent after the usual rounds
 };
 
-struct RoundTally {
-  std::int64_t launches = 0, disturbed = 0;  // both only include launches that count towards the task's value
-  bool was_repeated = false, has_failed = false;
-  std::vector<double> quiet_s = {}, concurrent_s = {};  // times measured alone, and next to other work
-};
-
-class RoundTiming {
+class TargetSchedule final : public RoundLoop {
  public:
-  RoundTiming(const RoundContext& context, std::span<const Task> offered, std::span<const Need> needs)
-      : context_(context), cores_(context.tools.launcher.places()) {
+  TargetSchedule(const RoundContext& context, std::span<const Task> offered, std::span<const Need> needs)
+      : RoundLoop(context.tools, context.random, context.limit_s), context_(context) {
+    tolerated_disturbed_share_ = 0.5;  // A target is judged by the median.
     std::map<budget::Place, const Task*> by_place;
     for (const Task& task : offered) by_place[place_of_task(task)] = &task;
     const auto position_of = [&](const budget::Place& place) {
@@ -223,30 +196,21 @@ class RoundTiming {
       (need.is_for_chart ? quantity.is_for_chart : quantity.is_for_target) = true;
       if (!need.line_chart.empty() && !has_browser(quantity)) join_line_chart(need, quantity);
     }
-  }
-
-  std::vector<BenchmarkFailure> run() {
-    std::set<std::string> names;  // The summary also counts names, whatever their platforms.
-    for (const RoundTask& t : tasks_) names.insert(t.task.base.name);
-    say("Measuring " + number_of(names.size(), "benchmark"));
-    take_usual_rounds();
-    decide_targets();
-    report_disturbances();
-    report_effect_of_other_work();
-    return failures_;
+    for (RoundTask& task : tasks_) track(task);
+    std::vector<std::size_t> all(tasks_.size());
+    std::iota(all.begin(), all.end(), 0);
+    say("Measuring " + benchmarks_text(all));
   }
 
  private:
   using QuantityKey = std::pair<std::size_t, std::size_t>;  // a value has the same position twice
 
-  void say(const std::string& line) { context_.tools.listener.say(line); }
-  double elapsed_s() const { return seconds_since(context_.tools.launcher, start_); }
+  void say(const std::string& line) { tools_.listener.say(line); }
 
   void add_task(const Task& task) {
     const bool has_history = has_own_history(task) && !is_on_demand(task) && !has_exact_value(task);
     if (has_history) quantity_for({tasks_.size()});
-    tasks_.push_back({task, has_history});
-    tallies_.emplace_back();
+    tasks_.push_back({{task, context_.session}, has_history});
   }
 
   // Each platform of a chart has its own group. Charts that share a point share their group, too.
@@ -282,8 +246,8 @@ class RoundTiming {
   static std::vector<std::size_t> members_of(const RoundQuantity& q) {
     return q.request.other ? std::vector{q.request.own, *q.request.other} : std::vector{q.request.own};
   }
-  bool has_failed(const RoundQuantity& q) const {
-    return std::ranges::any_of(members_of(q), [&](std::size_t i) { return tallies_[i].has_failed; });
+  bool has_failure(const RoundQuantity& q) const {
+    return std::ranges::any_of(members_of(q), [&](std::size_t i) { return has_failed(i); });
   }
   bool has_browser(const RoundQuantity& q) const {
     return std::ranges::any_of(
@@ -299,7 +263,7 @@ class RoundTiming {
     return cost_s(q) + start_s;
   }
   std::int64_t rounds_done(const RoundQuantity& q) const {
-    return q.request.other ? q.pairs : tallies_[q.request.own].launches;
+    return q.request.other ? q.pairs : tasks_[q.request.own].taken;
   }
 
   // Returns how often the quantity is measured even if no target is left undecided.
@@ -319,13 +283,11 @@ class RoundTiming {
     return q.is_for_chart && cost_s(q) < quick_ratio_s ? chart_rounds : usual_rounds;
   }
 
-  bool is_in_time() const { return context_.limit_s == 0 || elapsed_s() < context_.limit_s; }
-
   double usual_rounds_left_s() const {
     double left_s = 0;
     for (const auto& [key, q] : quantities_) {
       const double cores = q.request.other ? double(cores_.size()) : 1;
-      if (!has_failed(q))
+      if (!has_failure(q))
         left_s += double(std::max<std::int64_t>(0, min_rounds(q) - rounds_done(q))) * cost_s(q) / cores;
     }
     return left_s;
@@ -352,22 +314,30 @@ class RoundTiming {
            cost_s(q) >= slow_launch_s && !undecided.contains(place_of_task(own.task));
   }
 
-  void take_usual_rounds() {
-    for (std::int64_t round = 1; round == 1 || is_in_time(); ++round) {
-      std::vector<RoundRequest> requests;
-      const std::set<budget::Place> undecided =
-          round >= usual_rounds ? all_undecided_places() : std::set<budget::Place>();
-      for (const auto& [key, q] : quantities_) {
-        if (has_failed(q) || rounds_done(q) >= min_rounds(q)) continue;
-        if (round < usual_rounds || !is_far_from_limit(q, undecided)) requests.push_back(q.request);
-      }
-      if (requests.empty()) return;
-      if (round > 1) expected_end_s_ = with_extra_time_s(elapsed_s() + usual_rounds_left_s());
-      const auto [concurrent_s, quiet_s] = take_round(requests);
-      if (round <= usual_rounds)
-        say(fmt::format("round {}  {} on all cores, {} with one process at a time", round, duration_text(concurrent_s),
-                        duration_text(quiet_s)));
+  bool choose_round() override {
+    requests_.clear();
+    if (!deciding_since_s_) choose_usual_round();
+    if (requests_.empty()) choose_deciding_round();
+    if (!requests_.empty()) return true;
+    if (max_undecided_ > 0)
+      say(fmt::format("then     {} for {} near the limit", duration_text(elapsed_s() - *deciding_since_s_),
+                      number_of(max_undecided_, "target")));
+    report_effect_of_other_work();
+    return false;
+  }
+
+  void choose_usual_round() {
+    if (round_ > 0 && round_ <= usual_rounds)
+      say(fmt::format("round {}  {} on all cores, {} with one process at a time", round_, duration_text(concurrent_s_),
+                      duration_text(quiet_s_)));
+    if (++round_ > 1 && !is_in_time()) return;
+    const std::set<budget::Place> undecided =
+        round_ >= usual_rounds ? all_undecided_places() : std::set<budget::Place>();
+    for (const auto& [key, q] : quantities_) {
+      if (has_failure(q) || rounds_done(q) >= min_rounds(q)) continue;
+      if (round_ < usual_rounds || !is_far_from_limit(q, undecided)) requests_.push_back(q.request);
     }
+    if (round_ > 1) expected_end_s_ = with_extra_time_s(elapsed_s() + usual_rounds_left_s());
   }
 
   // Returns the quantities that could decide a target, and that can still be measured in `left_s`. The first half of
@@ -391,94 +361,87 @@ class RoundTiming {
     std::vector<RoundQuantity*> found;
     for (const QuantityKey& key : keys) {
       RoundQuantity& q = quantities_.at(key);
-      if (!has_failed(q) && rounds_done(q) < max_rounds_per_quantity && deciding_cost_s(q) <= left_s)
+      if (!has_failure(q) && rounds_done(q) < max_rounds_per_quantity && deciding_cost_s(q) <= left_s)
         found.push_back(&q);
     }
     return found.empty() && only_must_haves ? deciding_quantities(left_s, false) : found;
   }
 
   // Each undecided quantity gets about the same time, so that a slow one can't use up the time of many quick ones.
-  void decide_targets() {
+  void choose_deciding_round() {
     constexpr double allowance_step_s = 1, max_quick_launch_s = 0.5, quick_share_s = 3;
-    const double begin_s = elapsed_s();
-    expected_end_s_ = with_extra_time_s(begin_s);
-    if (context_.limit_s > 0) expected_end_s_ = context_.limit_s;
-    double allowance_s = 0;
-    std::size_t max_undecided = 0;
-    for (;;) {
-      const double left_s = expected_end_s_ - elapsed_s();
-      std::vector<RoundQuantity*> open = deciding_quantities(left_s, 2 * left_s > expected_end_s_ - begin_s);
-      if (open.empty()) break;
-      max_undecided = std::max(max_undecided, undecided_targets_);
-      const auto spent_after_next_s = [&](const RoundQuantity* q) { return q->extra_s + deciding_cost_s(*q); };
-      // Quick quantities get their share first, because one round of the slow ones may take all of the time.
-      const auto goes_first = [&](const RoundQuantity* q) {
-        return deciding_cost_s(*q) < max_quick_launch_s && q->extra_s < quick_share_s;
-      };
-      if (std::ranges::any_of(open, goes_first)) {
-        std::erase_if(open, std::not_fn(goes_first));
-      } else {
-        allowance_s = std::max(allowance_s + allowance_step_s,
-                               spent_after_next_s(std::ranges::min(open, {}, spent_after_next_s)));
-        // A slow quantity with fewer than the usual launches is measured right away, because one more launch narrows
-        // its interval the most.
-        std::erase_if(open, [&](const RoundQuantity* q) {
-          return spent_after_next_s(q) > allowance_s && rounds_done(*q) >= usual_rounds;
-        });
-      }
-      std::vector<RoundRequest> requests;
-      for (RoundQuantity* q : open) {
-        q->extra_s = spent_after_next_s(q);
-        requests.push_back(q->request);
-      }
-      take_round(requests);
+    if (!deciding_since_s_) {
+      deciding_since_s_ = elapsed_s();
+      expected_end_s_ = limit_s_ > 0 ? limit_s_ : with_extra_time_s(*deciding_since_s_);
     }
-    if (max_undecided > 0)
-      say(fmt::format("then     {} for {} near the limit", duration_text(elapsed_s() - begin_s),
-                      number_of(max_undecided, "target")));
+    const double left_s = expected_end_s_ - elapsed_s();
+    std::vector<RoundQuantity*> open = deciding_quantities(left_s, 2 * left_s > expected_end_s_ - *deciding_since_s_);
+    if (open.empty()) return;
+    max_undecided_ = std::max(max_undecided_, undecided_targets_);
+    const auto spent_after_next_s = [&](const RoundQuantity* q) { return q->extra_s + deciding_cost_s(*q); };
+    // Quick quantities get their share first, because one round of the slow ones may take all of the time.
+    const auto goes_first = [&](const RoundQuantity* q) {
+      return deciding_cost_s(*q) < max_quick_launch_s && q->extra_s < quick_share_s;
+    };
+    if (std::ranges::any_of(open, goes_first)) {
+      std::erase_if(open, std::not_fn(goes_first));
+    } else {
+      allowance_s_ =
+          std::max(allowance_s_ + allowance_step_s, spent_after_next_s(std::ranges::min(open, {}, spent_after_next_s)));
+      // A slow quantity with fewer than the usual launches is measured right away, because one more launch narrows
+      // its interval the most.
+      std::erase_if(open, [&](const RoundQuantity* q) {
+        return spent_after_next_s(q) > allowance_s_ && rounds_done(*q) >= usual_rounds;
+      });
+    }
+    for (RoundQuantity* q : open) {
+      q->extra_s = spent_after_next_s(q);
+      requests_.push_back(q->request);
+    }
   }
 
-  // Returns how long the concurrent jobs took, and how long the quiet ones took.
-  std::pair<double, double> take_round(const std::vector<RoundRequest>& requests) {
-    const double begin_s = elapsed_s();
-    std::vector<RoundJob> jobs = plan_round(tasks_, requests);
-    std::erase_if(jobs, [](const RoundJob& job) { return job.is_quiet; });
-    std::vector<Random> generators;  // seeded up front, so that seeds don't depend on which core is faster
-    for (std::size_t i = 0; i < jobs.size(); ++i) generators.emplace_back(context_.random());
-    const std::vector<RoundTask> snapshot = tasks_;  // for other threads, since record_job() changes tasks_
-    parallel_for_each<std::vector<JobLaunch>>(
-        jobs.size(), std::min(cores_.size(), jobs.size()), [] { return true; },
-        [&](std::size_t i, std::size_t core) { return run_job(jobs[i], snapshot, *cores_[core], generators[i]); },
-        [&](std::size_t i, std::vector<JobLaunch> launches) { record_job(jobs[i], std::move(launches)); });
-    const double middle_s = elapsed_s();
-    // Plan again, because the launches so far have shown how long operations take, and which benchmarks fail.
-    std::vector<RoundRequest> not_failed = requests;
-    std::erase_if(not_failed, [&](const RoundRequest& request) { return has_failed({request}); });
-    jobs = plan_round(tasks_, not_failed);
-    std::erase_if(jobs, [](const RoundJob& job) { return !job.is_quiet; });
-    std::shuffle(jobs.begin(), jobs.end(), context_.random);
-    for (const RoundJob& job : jobs) record_job(job, run_job(job, tasks_, context_.tools.launcher, context_.random));
-    return {middle_s - begin_s, elapsed_s() - middle_s};
+  // The quiet jobs are planned anew, because the others have shown how long operations take, and which benchmarks fail.
+  std::vector<RoundJob> jobs(bool are_quiet) override {
+    std::erase_if(requests_, [&](const RoundRequest& request) { return has_failure({request}); });
+    std::vector<RoundJob> planned = plan_round(tasks_, requests_);
+    std::erase_if(planned, [&](const RoundJob& job) { return job.is_quiet != are_quiet; });
+    if (are_quiet) std::shuffle(planned.begin(), planned.end(), random_);
+    if (!are_quiet) snapshot_ = tasks_;
+    return planned;
   }
 
-  // Records the launches of a job. They get a unique round number, which is used to match up the halves of a pair.
-  void record_job(const RoundJob& job, std::vector<JobLaunch> results) {
+  // The launches' side is `solo`, and the halves of a ratio have a pairing. Nothing is stored meanwhile, because a
+  // quiet job may need all cores.
+  std::vector<JobLaunch> launch(const RoundJob& job, Launcher& launcher, Random& random, const Meanwhile&) override {
+    if (job.is_quiet) pending_write_.now();
+    const std::span<const RoundTask> tasks = job.is_quiet ? tasks_ : snapshot_;
+    if (job.method == JobMethod::lockstep) return launch_in_lockstep(job, tasks, launcher, random);
+    if (job.method == JobMethod::one_process) return launch_in_one_process(job, tasks, launcher, random);
+    return launch_in_own_processes(job, tasks, launcher, random);
+  }
+
+  // The launches of a job get a unique round number, which is used to match up the halves of a pair.
+  std::vector<Launch> record(const RoundJob& job, std::vector<JobLaunch> results) override {
     std::vector<Launch> launches;
     std::set<std::size_t> measured;
-    for (JobLaunch& result : results) {
-      result.launch.round = jobs_done_;
-      if (tallies_[result.task].has_failed) continue;  // it failed in another job of this round
-      if (result.launch.failure.empty()) note_duration(tasks_[result.task], result.launch, job);
-      if (result.is_calibration) continue;
-      if (record_launch(result.task, result.launch, job)) measured.insert(result.task);
-      launches.push_back(std::move(result.launch));
+    for (auto& [task, launch, is_calibration] : results) {
+      if (has_failed(task)) continue;  // it failed in another job of this round
+      launch.round = jobs_done_;
+      if (launch.failure.empty()) note_duration(tasks_[task], launch, job);
+      if (is_calibration) continue;
+      // While all cores are measuring, our own processes can't be distinguished from other programs.
+      if (!job.is_quiet) launch.steal.reset();
+      if (accept(task, launch, job)) {
+        measured.insert(task);
+        count_or_set_aside(task, launch, job);
+      }
+      launches.push_back(std::move(launch));
     }
     ++jobs_done_;
     for (auto& [key, q] : quantities_) q.pairs += measured.contains(key.first) && measured.contains(key.second);
-    store_launches(context_.tools.store, context_.session, launches);
     values_.add(launches);
-    const double done_s = elapsed_s(), left_s = std::max(0.0, expected_end_s_ - done_s);
-    context_.tools.listener.show(done_s / (done_s + left_s + 1e-9), left_s, tasks_[job.first[0]].task.base.name);
+    left_s_ = std::max(0.0, expected_end_s_ - elapsed_s());
+    return launches;
   }
 
   static void note_duration(RoundTask& t, const Launch& launch, const RoundJob& job) {
@@ -490,51 +453,21 @@ class RoundTiming {
                                                         : std::max(least_launch_s, 2 * t.operation_s);
   }
 
-  // Returns whether the launch has values that count, at least for a ratio.
-  bool record_launch(std::size_t position, Launch& launch, const RoundJob& job) {
-    RoundTask& t = tasks_[position];
-    RoundTally& tally = tallies_[position];
-    if (!job.is_quiet && separate_if_collided(t.task, std::span(&launch, 1))) {
-      set_aside(launch, Aside::repeated, std::string(launch.failure));
-      return false;
-    }
-    if (!launch.failure.empty()) {
-      tally.has_failed = true;
-      failures_.push_back(failed(context_.session, t.task, launch));
-      return false;
-    }
-    // While all cores are measuring, our own processes can't be distinguished from other programs.
-    if (!job.is_quiet) launch.steal.reset();
-    const std::string why = t.task.base.clock == cpu_clock || has_exact_value(t.task) ? "" : disturbance(launch);
-    if (!why.empty() && !std::exchange(tally.was_repeated, true)) {
-      set_aside(launch, Aside::repeated, why);
-      return false;
-    }
-    if (t.has_history) (counts_for_value(t, job) ? tally.quiet_s : tally.concurrent_s).push_back(t.operation_s);
-    if (counts_for_value(t, job)) {
-      ++tally.launches;
-      tally.disturbed += !why.empty();
-    } else {
-      set_aside(launch, Aside::apart, "half of a ratio, measured next to other work");
-    }
-    return true;
-  }
-
-  void report_disturbances() {
-    std::set<std::string> names;
-    for (std::size_t i = 0; i < tasks_.size(); ++i) {
-      if (2 * tallies_[i].disturbed > tallies_[i].launches) names.insert(tasks_[i].task.base.name);
-    }
-    if (!names.empty()) context_.tools.store.add(context_.session, disturbed_finding(*names.begin(), names.size() - 1));
+  void count_or_set_aside(std::size_t task, Launch& launch, const RoundJob& job) {
+    const RoundTask& t = tasks_[task];
+    const bool counts = counts_for_value(t, job);
+    if (t.has_history) (counts ? quiet_times_s_ : concurrent_times_s_)[task].push_back(t.operation_s);
+    if (counts) count(task, launch);
+    if (!counts) set_aside(launch, Aside::apart, "half of a ratio, measured next to other work");
   }
 
   // Reports how much the history's times would change if they were measured on all cores at once, too.
   void report_effect_of_other_work() {
     constexpr std::size_t min_benchmarks = 10;
     std::vector<double> changes;
-    for (const RoundTally& tally : tallies_) {
-      if (!tally.quiet_s.empty() && !tally.concurrent_s.empty())
-        changes.push_back(100 * (stats::median(tally.concurrent_s) / stats::median(tally.quiet_s) - 1));
+    for (const auto& [task, times_s] : concurrent_times_s_) {
+      if (quiet_times_s_.contains(task))
+        changes.push_back(100 * (stats::median(times_s) / stats::median(quiet_times_s_[task]) - 1));
     }
     if (changes.size() < min_benchmarks) return;
     say(fmt::format(
@@ -543,17 +476,17 @@ class RoundTiming {
   }
 
   const RoundContext& context_;
-  const Deadline start_ = context_.tools.launcher.now();
-  const std::vector<Launcher*> cores_;
-  std::vector<RoundTask> tasks_;
-  std::vector<RoundTally> tallies_;  // one for each task
+  std::vector<RoundTask> tasks_, snapshot_;  // Other threads read the snapshot, since record() changes tasks_.
+  std::map<std::size_t, std::vector<double>> quiet_times_s_, concurrent_times_s_;  // by task
   std::map<budget::Place, std::size_t> positions_;
   std::map<std::pair<std::string, std::string>, std::size_t> first_points_;  // by line chart and platform
   std::map<QuantityKey, RoundQuantity> quantities_;
   budget::SessionValues values_;
-  std::vector<BenchmarkFailure> failures_;
-  std::int64_t jobs_done_ = 0;
-  std::size_t undecided_targets_ = 0;
+  std::vector<RoundRequest> requests_;  // for the current round
+  std::int64_t round_ = 0, jobs_done_ = 0;
+  std::size_t undecided_targets_ = 0, max_undecided_ = 0;
+  std::optional<double> deciding_since_s_;  // the end of the usual rounds
+  double allowance_s_ = 0;                  // the extra time that each undecided quantity may have used so far
   double expected_end_s_ = std::numeric_limits<double>::infinity();  // unknown in the first round
 };
 
@@ -561,7 +494,7 @@ class RoundTiming {
 
 std::vector<BenchmarkFailure> time_in_rounds(const RoundContext& context, std::span<const Task> offered,
                                              std::span<const Need> needs) {
-  return RoundTiming(context, offered, needs).run();
+  return TargetSchedule(context, offered, needs).run();
 }
 
 }  // namespace harness

@@ -1,6 +1,6 @@
 // Tests a run for targets on a simulated machine: which benchmarks are launched, which run together, how often they
 // run, and what results the targets get.
-#include "harness/record/round_timing.h"
+#include "harness/record/target_timing.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
