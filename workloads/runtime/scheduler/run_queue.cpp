@@ -10,7 +10,36 @@ void RunQueues::wake_one(Line& preferred) {
   for (std::size_t w = 0; w < lines_.size() && !sleeper->sleeps; ++w) sleeper = &lines_[w];
   if (!sleeper->sleeps) return;
   sleeper->sleeps = false;  // the next push wakes another
+  sleeper->core.steer_away_from(busy_cores());
   sleeper->wake.notify_one();
+}
+
+void RunQueues::sleep(Line& line, std::unique_lock<std::mutex>& lock) {
+  line.sleeps = true;
+  line.core.enter_sleep();
+  line.wake.wait(lock);
+  line.core.leave_sleep();
+  // A worker that was woken together with this one may be waiting for this very core.
+  const auto is_waking = [](const Line& other) { return !other.sleeps && other.core.can_be_steered(); };
+  if (const auto other = std::find_if(lines_.begin(), lines_.end(), is_waking); other != lines_.end())
+    other->core.steer_away_from(busy_cores());
+}
+
+// Two workers that offer each other one core never sleep, so nobody would steer them apart.
+void RunQueues::offer_core(Line& line) {
+  line.core.note_core();
+  std::this_thread::yield();
+  line.core.note_core();
+  const int own_core = line.core.core();
+  const auto shares_core = [&](const Line& other) { return &other != &line && other.core.core() == own_core; };
+  if (own_core != WorkerCore::unknown && std::any_of(lines_.begin(), lines_.end(), shares_core))
+    line.core.move_away_from(busy_cores());
+}
+
+CoreSet RunQueues::busy_cores() const {
+  CoreSet busy;
+  for (const Line& line : lines_) line.core.add_core_to(busy);
+  return busy;
 }
 
 // Judges the messages since the observer's last call.

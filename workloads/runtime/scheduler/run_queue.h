@@ -17,6 +17,7 @@
 
 #include "workloads/runtime/scheduler/mailbox.h"
 #include "workloads/runtime/scheduler/spin_lock.h"
+#include "workloads/runtime/scheduler/worker_core.h"
 
 namespace workloads::swarm {
 
@@ -112,6 +113,7 @@ class RunQueues {
     bool sleeps = false;
     int halvings = 0;                    // of the spins before its worker sleeps; nobody but that worker's
     Progress seen_of_only, seen_of_all;  // what its worker last saw of the only worker, and of all workers
+    WorkerCore core;
   };
   // What a worker's clock said; nobody but itself writes it.
   struct alignas(64) Waiting {
@@ -138,7 +140,7 @@ class RunQueues {
           return agent;
         }
         if (spin >= spins_before_last && spin % spins_of_a_look == 0) {
-          std::this_thread::yield();
+          offer_core(lines_[worker]);
         } else {
           pause();
         }
@@ -152,15 +154,17 @@ class RunQueues {
         halvings = 0;
         if (expects_early_wakeup(lines_[worker])) break;
         halvings = spun_in_vain;
-        lines_[worker].sleeps = true;
-        lines_[worker].wake.wait(lock);
+        sleep(lines_[worker], lock);
       }
       lines_[worker].sleeps = false;
       sleepers_.fetch_sub(1, std::memory_order_relaxed);
     }
   }
   static void pause();
+  void sleep(Line& line, std::unique_lock<std::mutex>& lock);
+  void offer_core(Line& line);
   void wake_one(Line& preferred);
+  CoreSet busy_cores() const;
   static Scheduled* try_pop(Line& line, std::size_t left = 0) {
     if (line.size.load(std::memory_order_relaxed) <= left) return nullptr;
     const std::lock_guard lock(line.mutex);
