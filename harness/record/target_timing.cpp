@@ -161,8 +161,9 @@ constexpr std::int64_t line_chart_rounds = 9;  // With this many, an interval le
 constexpr std::int64_t max_rounds_per_quantity = 24;
 constexpr double quick_ratio_s = 0.3, costly_launch_s = 1.5, costly_history_s = 5;
 // Undecided targets get extra time: `extra_time_fraction` of what the usual rounds took, but at least
-// `min_extra_time_s`, and at most `max_extra_time_s`.
-constexpr double extra_time_fraction = 0.25, min_extra_time_s = 10, max_extra_time_s = 60;
+// `min_extra_time_s`, and at most `max_extra_time_s`. Only must-haves may use more than its first 20 s.
+constexpr double extra_time_fraction = 0.25, min_extra_time_s = 10, max_extra_time_s = 90;
+constexpr double max_extra_time_of_others_s = 20;
 
 double with_extra_time_s(double usual_s) {
   return usual_s + std::clamp(extra_time_fraction * usual_s, min_extra_time_s, max_extra_time_s);
@@ -269,7 +270,7 @@ class TargetSchedule final : public RoundLoop {
   // Returns how often the quantity is measured even if no target is left undecided.
   std::int64_t min_rounds(const RoundQuantity& q) const {
     const RoundTask& own = tasks_[q.request.own];
-    if (has_exact_value(own.task)) return q.request.other ? 2 : 1;
+    if (has_exact_value(own.task)) return 1;
     if (has_browser(q)) return q.is_for_target ? usual_rounds : 2;
     if (q.is_for_chart && is_quick_line_chart(own.chart_group)) return line_chart_rounds;
     const bool is_only_a_bar = q.is_for_chart && !q.is_for_target && own.chart_group == 0;
@@ -340,8 +341,7 @@ class TargetSchedule final : public RoundLoop {
     if (round_ > 1) expected_end_s_ = with_extra_time_s(elapsed_s() + usual_rounds_left_s());
   }
 
-  // Returns the quantities that could decide a target, and that can still be measured in `left_s`. The first half of
-  // the extra time goes to must-haves, if any of them needs it.
+  // Returns the quantities that could decide a target, and that can still be measured in `left_s`.
   std::vector<RoundQuantity*> deciding_quantities(double left_s, bool only_must_haves) {
     const budget::Sources sources = values_.sources();
     std::set<QuantityKey> keys;
@@ -364,7 +364,7 @@ class TargetSchedule final : public RoundLoop {
       if (!has_failure(q) && rounds_done(q) < max_rounds_per_quantity && deciding_cost_s(q) <= left_s)
         found.push_back(&q);
     }
-    return found.empty() && only_must_haves ? deciding_quantities(left_s, false) : found;
+    return found;
   }
 
   // Each undecided quantity gets about the same time, so that a slow one can't use up the time of many quick ones.
@@ -374,8 +374,11 @@ class TargetSchedule final : public RoundLoop {
       deciding_since_s_ = elapsed_s();
       expected_end_s_ = limit_s_ > 0 ? limit_s_ : with_extra_time_s(*deciding_since_s_);
     }
-    const double left_s = expected_end_s_ - elapsed_s();
-    std::vector<RoundQuantity*> open = deciding_quantities(left_s, 2 * left_s > expected_end_s_ - *deciding_since_s_);
+    std::vector<RoundQuantity*> open = deciding_quantities(expected_end_s_ - elapsed_s(), true);
+    if (open.empty()) {
+      if (limit_s_ == 0) expected_end_s_ = std::min(expected_end_s_, *deciding_since_s_ + max_extra_time_of_others_s);
+      open = deciding_quantities(expected_end_s_ - elapsed_s(), false);
+    }
     if (open.empty()) return;
     max_undecided_ = std::max(max_undecided_, undecided_targets_);
     const auto spent_after_next_s = [&](const RoundQuantity* q) { return q->extra_s + deciding_cost_s(*q); };

@@ -236,6 +236,19 @@ TEST_F(TimedInRounds, SlowTargetsLeaveTimeForQuickOnes) {
   EXPECT_GE(machine_.launches["slow/a own node/simd"], 3U);
 }
 
+TEST_F(TimedInRounds, AnUndecidedMustHaveGetsAllOfTheExtraTime) {
+  offer("long", "own", simd_, 200);  // This makes the extra time as long as it gets.
+  target("long", "< 1000 s");
+  for (const char* name : {"other", "must"}) {
+    offer(name, "own", simd_, 5);
+    target(name, "< 5 s");
+  }
+  targets_.budgets.back().tier = must_have;
+  run();
+  EXPECT_GE(machine_.launches["must own node/simd"], 18U);
+  EXPECT_LE(machine_.launches["other own node/simd"], 3U);
+}
+
 TEST_F(TimedInRounds, OneClearMissDecidesATargetOfManyBenchmarks) {
   for (const char* name : {"core/a", "core/b"}) offer(name, "own", simd_, 1e-6);
   offer("core/a", "naive", simd_, 4e-6);

@@ -74,11 +74,14 @@ bool is_outdated(const std::vector<StoredSeries>& all, const Series& series) {
 
 std::optional<double> finite(double x) { return std::isfinite(x) ? std::optional(x) : std::nullopt; }
 
+bool is_known_exactly(const Point& point, const Series& series) {
+  return series.exact && std::ranges::adjacent_find(point.launches, std::not_equal_to()) == point.launches.end();
+}
+
 Measured direct(const Point& point, const Series& series) {
   Measured m;
   m.value = stats::median(point.launches);
-  if (series.exact &&
-      std::all_of(point.launches.begin(), point.launches.end(), [&](double v) { return v == m.value; })) {
+  if (is_known_exactly(point, series)) {
     m.lo = m.hi = m.value;
     return m;
   }
@@ -140,9 +143,11 @@ struct Ratio {
 std::optional<Ratio> ratio_of(const Newest& ours, const Newest& theirs, const Sources& sources) {
   const bool more_is_better = harness::with_direction(ours.series).better == harness::Better::more;
   std::vector<double> logs = paired_log_ratios(ours, theirs, sources);
-  if (logs.empty()) {
-    const std::optional<Measured> unpaired = ratio(ours.point, theirs.point, more_is_better);
+  const bool is_exact = is_known_exactly(ours.point, ours.series) && is_known_exactly(theirs.point, theirs.series);
+  if (logs.empty() || is_exact) {
+    std::optional<Measured> unpaired = ratio(ours.point, theirs.point, more_is_better);
     if (!unpaired) return std::nullopt;
+    if (is_exact) unpaired->lo = unpaired->hi = unpaired->value;
     return Ratio{*unpaired, std::min(ours.point.launches.size(), theirs.point.launches.size())};
   }
   for (double& log : logs) log = more_is_better ? -log : log;
