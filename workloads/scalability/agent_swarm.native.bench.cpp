@@ -95,19 +95,20 @@ double speedup_over_loop(AgentSwarm& swarm) {
       9, [&] { swarm.jobs.run_serially(tasks); }, [&] { swarm.run(tasks); });
 }
 
-// Returns the efficiency per core for a short burst of tasks, for which the workers have to wake up.
-double burst_efficiency(AgentSwarm& swarm, SwarmShape shape) {
-  constexpr std::uint64_t burst = 200;
+// Returns the efficiency per core for this many tasks. The workers have to wake up for them, which only matters in a
+// short burst.
+double efficiency(AgentSwarm& swarm, SwarmShape shape, std::uint64_t tasks, std::size_t turns) {
   shape.workers = 1;
   AgentSwarm single(shape);
   const double speedup = median_time_ratio(
-      25, [&] { single.run(burst); }, [&] { swarm.run(burst); });
+      turns, [&] { single.run(tasks); }, [&] { swarm.run(tasks); });
   return speedup / std::min(usable_cores(), double(shape.agents));
 }
 
 bool is_main_line(const SwarmShape& s) { return s.pattern == Pattern::ring && s.weight == TaskWeight::medium; }
 bool has_overhead(const SwarmShape& s) { return is_main_line(s) && s.workers == 1; }
 bool has_efficiency(const SwarmShape& s) { return is_main_line(s) && s.workers == 0; }
+bool has_steady_efficiency(const SwarmShape& s) { return has_efficiency(s) && s.agents == 20; }
 
 std::unique_ptr<bench::Work> agent_swarm_case(const SwarmShape& shape) {
   const double initial_bytes = allocated_bytes();
@@ -122,8 +123,10 @@ std::unique_ptr<bench::Work> agent_swarm_case(const SwarmShape& shape) {
   if (has_overhead(shape)) work->metrics.emplace_back("overhead", [=] { return 1 - speedup_over_loop(*swarm); });
   if (has_efficiency(shape)) {
     work->metrics.emplace_back("working", [=] { return speedup_over_loop(*swarm) / usable_cores(); });
-    work->metrics.emplace_back("efficiency_from_rest", [=] { return burst_efficiency(*swarm, shape); });
+    work->metrics.emplace_back("efficiency_from_rest", [=] { return efficiency(*swarm, shape, 200, 25); });
   }
+  if (has_steady_efficiency(shape))
+    work->metrics.emplace_back("efficiency_steady", [=] { return efficiency(*swarm, shape, 4000, 7); });
   return work;
 }
 
@@ -131,7 +134,7 @@ std::unique_ptr<bench::Work> agent_swarm_case(const SwarmShape& shape) {
 bool is_gated_cell(const SwarmShape& s) {
   if (s.weight == TaskWeight::light)
     return s.workers == 1 && s.agents == 50 && (s.pattern == Pattern::star || s.pattern == Pattern::mesh);
-  return has_overhead(s) ? s.agents == 5 || s.agents == 50 : has_efficiency(s) && s.agents == 20;
+  return has_overhead(s) ? s.agents == 5 || s.agents == 50 : has_steady_efficiency(s);
 }
 
 void declare_cell(const SwarmShape& shape) {
@@ -144,10 +147,11 @@ void declare_cell(const SwarmShape& shape) {
   spec.metrics.push_back({.name = "agent_bytes", .unit = "B", .kind = Kind::bytes, .least_change = 256});
   if (has_overhead(shape))
     spec.metrics.push_back({.name = "overhead", .unit = "1", .kind = Kind::share, .least_change = 0.05});
-  for (const char* name : {"working", "efficiency_from_rest"}) {
-    if (has_efficiency(shape))
-      spec.metrics.push_back({.name = name, .unit = "1", .better = bench::Better::more, .kind = Kind::share});
-  }
+  const auto add_share = [&](const char* name) {
+    spec.metrics.push_back({.name = name, .unit = "1", .better = bench::Better::more, .kind = Kind::share});
+  };
+  if (has_efficiency(shape)) std::ranges::for_each(std::array{"working", "efficiency_from_rest"}, add_share);
+  if (has_steady_efficiency(shape)) add_share("efficiency_steady");
   const bench::Registration registration(std::move(spec));
 }
 

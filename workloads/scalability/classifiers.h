@@ -50,8 +50,10 @@ class Crew {
   }
 
   // Sends this many requests at once, round-robin over the agents. Returns the number of correct answers.
-  std::size_t ask(std::size_t questions) {
-    right_ = 0;
+  // right_in_time() then has the number of those that came until `deadline_ns`.
+  std::size_t ask(std::size_t questions, std::uint64_t deadline_ns = 0) {
+    right_ = right_in_time_ = 0;
+    deadline_ns_ = deadline_ns;
     for (Member& member : members_) member.has_answered = false;
     const std::uint64_t start_ns = now_ns();
     for (std::size_t asked = 0, next = 0; asked < questions && at_work() > 0; ++next) {
@@ -70,6 +72,7 @@ class Crew {
   std::size_t at_work() const { return count(&Member::is_at_work); }
   // Returns the number of distinct agents that answered in the last ask().
   std::size_t answered() const { return count(&Member::has_answered); }
+  std::size_t right_in_time() const { return right_in_time_; }
   std::size_t failures() const { return failures_; }
   // Returns the longest time from the start of ask() until a retried request was answered.
   std::uint64_t recovery_ns() const { return recovery_ns_; }
@@ -103,7 +106,9 @@ class Crew {
     for (int attempt = 1; attempt < 10; ++attempt) {
       const Message answer = co_await self.ask(member.address, image_, std::chrono::seconds{10});
       if (!answer) continue;
-      right_ += answer.body() == want_;
+      const bool is_right = answer.body() == want_;
+      right_ += is_right;
+      if (is_right && deadline_ns_ != 0 && now_ns() <= deadline_ns_) ++right_in_time_;
       member.has_answered = true;
       if (attempt == 1) co_return;
       const std::uint64_t elapsed_ns = now_ns() - start_ns;
@@ -123,7 +128,8 @@ class Crew {
   const std::string image_ = text_of(std::vector<float>(784, 0.25f));
   std::string want_;
   std::vector<Member> members_;
-  std::atomic<std::size_t> right_{0}, failures_{0};
+  std::atomic<std::size_t> right_{0}, right_in_time_{0}, failures_{0};
+  std::uint64_t deadline_ns_ = 0;
   std::atomic<std::uint64_t> recovery_ns_{0};
   System system_;  // declared last, because its agents use the other members
 };

@@ -47,7 +47,8 @@ std::string make_status_text(unsigned number, unsigned agent) {
 
 class PacedSenders {
  public:
-  static constexpr std::uint64_t period_ns = 200'000'000;
+  // In this time, a stall has to last 20 ms before it can push the 99th percentile beyond 5 ms.
+  static constexpr std::uint64_t period_ns = 1'500'000'000;
   PacedSenders(unsigned agents, unsigned rate) : agents_(agents), messages_(agents * rate * period_ns / 1'000'000'000) {
     const Remote remote(receiver_system_, {.server = server_.url()});
     remote.share("reader", receiver_system_.spawn([this](Context& self) { return read(self); }));
@@ -101,7 +102,7 @@ class PacedSenders {
   std::binary_semaphore all_arrived_{0};
   Address reader_ = nobody;
   LocalServer server_;
-  System receiver_system_{{.workers = 1, .agents = 64}}, sender_system_{{.workers = 1, .agents = 64}};
+  System receiver_system_{{.agents = 64}}, sender_system_{{.agents = 64}};
 };
 
 std::unique_ptr<Work> paced(const Params& p) {
@@ -122,9 +123,9 @@ std::unique_ptr<Work> paced(const Params& p) {
 }
 
 BENCH({.name = "scalability/messages/paced",
-       .version = 2,
+       .version = 3,
        .params = grid("agents", {10, 50}) * grid("rate", {100, 200}),
-       .tags = {"two-cores"},  // The latency depends on whether the server finds a free core.
+       .tags = {"two-cores", "no-warm-up"},  // The latency depends on whether the server finds a free core.
        .clock = Clock::wall,
        .metrics = {{.name = "latency_p99_ns", .unit = "ns", .kind = bench::Kind::time, .primary = true, .tail = true},
                    {.name = "latency_p50_ns", .unit = "ns", .kind = bench::Kind::time, .tail = true},

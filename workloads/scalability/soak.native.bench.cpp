@@ -4,10 +4,11 @@
 // at which it was due; a monitor watches the time of each turn; the processor's share is that of the whole process,
 // waiting included. `answering` is how many different agents answered what was asked at once, at its least.
 //
-// For a stress test of any length give it the time, here 24 hours:
-//   SOAK_FOLDER=folder build/release/suite --benchmark_filter=scalability/soak --iterations=300 --batches=1440
-// With a folder the monitor takes its rules from rules.json in it, if there is one, appends every alert to alerts.jsonl
-// and writes metrics.prom anew with every operation; what could not be written is a wrong result.
+// `answered_in_time` is the share of questions that got a right answer within the 500 ms that a recovery may take.
+// ci/studies/availability.py runs this load for 20 minutes, or for a day.
+//
+// With SOAK_FOLDER the monitor takes its rules from rules.json in it, if there is one, appends every alert to
+// alerts.jsonl and writes metrics.prom anew with every operation; what could not be written is a wrong result.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -34,7 +35,7 @@ using namespace workloads::swarm;
 using workloads::now_ns, workloads::wait_until;
 
 constexpr std::size_t agents = 50, turns = 20;
-constexpr std::uint64_t turn_ns = 10'000'000, deadline_ns = 5'000'000;
+constexpr std::uint64_t turn_ns = 10'000'000, deadline_ns = 5'000'000, recovery_deadline_ns = 500'000'000;
 constexpr char watched[] = "coordination_latency_ns";
 
 std::string folder() {
@@ -77,13 +78,15 @@ class Soak {
   // Returns how many of a thousand were answered rightly, in time or not.
   std::size_t run() {
     std::size_t right = 0;
-    const std::uint64_t start_ns = now_ns();
+    // Questions that were due during a stall are late, even if they belong to the next operation.
+    const std::uint64_t begin_ns = now_ns(), start_ns = begin_ns - backlog_ns_, end_ns = start_ns + turns * turn_ns;
     const std::clock_t before = std::clock();
     for (std::size_t turn = 0; turn < turns; ++turn) {
       const std::uint64_t due_ns = start_ns + turn * turn_ns;
       wait_until(due_ns);
       if (turn % 5 == 0) crew_.fail((failed_ += 7) % agents);
-      const std::size_t answered = crew_.ask(agents);
+      const std::size_t answered = crew_.ask(agents, due_ns + recovery_deadline_ns);
+      answered_in_time_ += double(crew_.right_in_time());
       latency_ns_ = double(now_ns() - due_ns);
       answering_ = std::min(answering_, crew_.answered());
       const std::vector<Alert> changed = monitor_.sample(now_ns());
@@ -94,12 +97,14 @@ class Soak {
       asked_ += agents;
     }
     if (!folder().empty()) metrics_lost_ += !write_exposition(monitor_, folder() + "/metrics.prom");
-    wait_until(start_ns + turns * turn_ns);
+    wait_until(end_ns);
+    backlog_ns_ = now_ns() - end_ns;
     processor_ns_ += double(std::clock() - before) * (1e9 / CLOCKS_PER_SEC);
-    elapsed_ns_ += double(now_ns() - start_ns);
+    elapsed_ns_ += double(now_ns() - begin_ns);
     return right;
   }
   double available() const { return served_ / asked_; }
+  double answered_in_time() const { return answered_in_time_ / asked_; }
   double processor() const { return processor_ns_ / elapsed_ns_; }
   double alerts() const { return double(alerts_); }
   double answering() const { return double(answering_); }
@@ -111,10 +116,10 @@ class Soak {
   workloads::classifiers::Crew crew_{workloads::agents::SystemOptions{.agents = 512}, agents};
   Monitor monitor_{rules()};
   Channels channels_;
-  std::uint64_t metrics_lost_ = 0;
+  std::uint64_t metrics_lost_ = 0, backlog_ns_ = 0;
   std::size_t failed_ = 0, answering_ = agents, alerts_ = 0;
   double latency_ns_ = 0;
-  double served_ = 0, asked_ = 0, processor_ns_ = 0, elapsed_ns_ = 0;
+  double served_ = 0, answered_in_time_ = 0, asked_ = 0, processor_ns_ = 0, elapsed_ns_ = 0;
 };
 
 BENCH({.name = "scalability/soak",
@@ -122,6 +127,7 @@ BENCH({.name = "scalability/soak",
        .tags = {"two-cores"},  // Answers are only in time if the load has a core of its own.
        .clock = Clock::wall,
        .metrics = {{.name = "available", .unit = "1", .better = Better::more, .kind = Kind::share, .primary = true},
+                   {.name = "answered_in_time", .unit = "1", .better = Better::more, .kind = Kind::share},
                    {.name = "processor", .unit = "1", .kind = Kind::share},
                    {.name = "answering", .unit = "1", .better = Better::more},
                    {.name = "alerts", .unit = "1"},
@@ -131,6 +137,7 @@ BENCH({.name = "scalability/soak",
          return op([soak] { return soak->run(); })
              .items(double(agents * turns))
              .metric("available", [soak] { return soak->available(); })
+             .metric("answered_in_time", [soak] { return soak->answered_in_time(); })
              .metric("processor", [soak] { return soak->processor(); })
              .metric("answering", [soak] { return soak->answering(); })
              .metric("alerts", [soak] { return soak->alerts(); })

@@ -1,7 +1,11 @@
 """A soak keeps its alerts and metrics in SOAK_FOLDER, or says that it could not, and tells who was at work from who answered."""
+import contextlib
 import json
 import os
+import signal
 import subprocess
+import sys
+import time
 from pathlib import Path
 
 import pytest
@@ -57,3 +61,18 @@ def no_file_for_metrics(folder: Path):
 def test_what_cannot_be_written_fails_the_soak(spoil, tmp_path):
     spoil(tmp_path)
     assert "could not be written to" in soak(tmp_path).get("error_message", "")
+
+
+def test_the_study_of_availability_sees_a_stall_on_both_platforms(tmp_path):
+    """Both soaks are stopped for 0.8 s after each second, so the requests of 0.3 s get no answer within 500 ms, however fast the machine is."""
+    study = subprocess.Popen([sys.executable, SUITE.parents[2] / "ci/studies/availability.py", "--minutes=0.06", "--json", tmp_path / "out.json"],
+                             stdout=subprocess.PIPE, text=True, start_new_session=True)
+    while study.poll() is None:  # Stalls keep coming, so that one falls into the load, however long the start takes.
+        time.sleep(1)
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(study.pid, signal.SIGSTOP)
+            time.sleep(0.8)
+            os.killpg(study.pid, signal.SIGCONT)
+    assert study.returncode == 1 and "a day wasn't run" in study.stdout.read()
+    for figures in json.loads((tmp_path / "out.json").read_text())["platforms"].values():
+        assert 0 <= figures["available"] <= figures["answered_in_time"] < 0.99

@@ -1,5 +1,5 @@
-// Asking, spawning and recovery with createAgents(), on one worker. Spawning and recovery do the work of the native benchmarks of the same name.
-// One more recovery has agents that wait.
+// Asking, spawning and recovery with createAgents(). Spawning and recovery do the work of the native benchmarks of the same name.
+// One more recovery has agents that wait. The light asks use one worker, like the pool that they're compared with.
 import {createAgents} from "#swarmperf";
 import {script} from "./agent_swarm.mjs";
 import {sendOrThrow} from "./checked_send.mjs";
@@ -52,8 +52,9 @@ const waitingAgents = 25, modelCallMs = 400;
  * @param {Context} context
  */
 async function recoveryWhileWaiting(context) {
-  const {agents, tally, spawn, classify, check, close} = await prepareClassifiers(context, 1);
-  const waiters = await Promise.all(Array.from({length: waitingAgents}, () => agents.spawn("waiter"))), [crasher, neighbour] = [await spawn(), await spawn()];
+  const {agents, tally, spawnOnFirstWorker, classify, check, close} = await prepareClassifiers(context, 1);
+  const waiters = await Promise.all(Array.from({length: waitingAgents}, () => spawnOnFirstWorker("waiter")));
+  const [crasher, neighbour] = [await spawnOnFirstWorker(), await spawnOnFirstWorker()];
   let operations = 0, longestNs = 0;
   const run = repeated(async () => {
     const calls = Promise.all(waiters.map((agent) => agents.ask(agent, modelCallMs)));
@@ -71,7 +72,7 @@ async function recoveryWhileWaiting(context) {
   };
 }
 
-const threaded = {clock: "wall", threads: "multi"};
+const threaded = {version: 2, clock: "wall", threads: "multi"};
 const recoveryMetrics = [{name: "recovery_ns", unit: "ns", kind: "time", tail: true}];
 
 export default [

@@ -9,7 +9,7 @@ import {outcomeProblem, patterns, tasksPerOperation} from "./swarm_jobs.mjs";
 // V8 compiles on the agents' threads, and has finished after about 5,000 medium tasks.
 const warmUpOperations = {light: 3, medium: 5, heavy: 3};
 const minLatencies = {light: 10_000, medium: 10_000, heavy: 300};
-const overheadTurns = 9, burstTurns = 25, burstTasks = 200;
+const overheadTurns = 9, burst = {tasks: 200, turns: 75}, steadyLoad = {tasks: 4000, turns: 7};
 
 /** @param {Shape} shape */
 const hasOverhead = ({pattern, task, workers, copiesData}) => pattern === "ring" && task === "medium" && workers === 1 && !copiesData;
@@ -31,17 +31,18 @@ async function overheadOf(swarm, tasks) {
 const hasEfficiency = ({pattern, task, workers, agents}) => pattern === "ring" && task === "medium" && workers === undefined && agents === 20;
 
 /**
- * Returns the efficiency per core for a short burst of tasks, for which the workers have to wake up.
+ * Returns the efficiency per core for this many tasks. The workers have to wake up for them, which only matters in a short burst.
  * @param {{folder: URL, variant: string}} context @param {Shape} shape @param {Awaited<ReturnType<typeof startSwarm>>} swarm
+ * @param {{tasks: number, turns: number}} load
  */
-async function burstEfficiency(context, shape, swarm) {
-  const single = await startSwarm(context, {...shape, workers: 1}), ratios = new Float64Array(burstTurns);
+async function efficiency(context, shape, swarm, {tasks, turns}) {
+  const single = await startSwarm(context, {...shape, workers: 1}), ratios = new Float64Array(turns);
   for (let i = 0; i < 2 * warmUpOperations.medium; ++i) await single.run(tasksPerOperation.medium);
-  for (let turn = 0; turn < burstTurns; ++turn) {
+  for (let turn = 0; turn < turns; ++turn) {
     const startMs = performance.now();
-    await single.run(burstTasks);
+    await single.run(tasks);
     const middleMs = performance.now();
-    await swarm.run(burstTasks);
+    await swarm.run(tasks);
     ratios[turn] = (middleMs - startMs) / (performance.now() - middleMs);
   }
   await single.close();
@@ -74,7 +75,10 @@ async function make(context, shape) {
       }),
       cold_latency_p99_ns: () => coldP99Ns,
       ...(hasOverhead(shape) && {overhead: () => inTurn(() => overheadOf(swarm, tasks))}),
-      ...(hasEfficiency(shape) && {efficiency_from_rest: () => inTurn(() => burstEfficiency(context, shape, swarm))}),
+      ...(hasEfficiency(shape) && {
+        efficiency_from_rest: () => inTurn(() => efficiency(context, shape, swarm, burst)),
+        efficiency_steady: () => inTurn(() => efficiency(context, shape, swarm, steadyLoad)),
+      }),
     },
     close: swarm.close,
   };
@@ -91,7 +95,7 @@ const cell = (shape) => ({
   metrics: [
     ...["latency_p99_ns", "cold_latency_p99_ns"].map((name) => ({name, unit: "ns", kind: "time", tail: true})),
     ...(hasOverhead(shape) ? [{name: "overhead", unit: "1", kind: "share", least_change: 0.05}] : []),
-    ...(hasEfficiency(shape) ? [{name: "efficiency_from_rest", unit: "1", kind: "share", better: "more"}] : []),
+    ...(hasEfficiency(shape) ? ["efficiency_from_rest", "efficiency_steady"].map((name) => ({name, unit: "1", kind: "share", better: "more"})) : []),
   ],
   make: (/** @type {any} */ context) => make(context, shape),
 });

@@ -1,36 +1,39 @@
-// Runs in a process of its own, and prints as JSON how much memory createAgents() takes with one worker.
-//   node agents_memory.mjs FOLDER VARIANT start                  the growth over a bare Node, until eight agents have answered
-//   node agents_memory.mjs FOLDER VARIANT growth [KEEP_BYTES]    the growth in an hour of load, with an optional planted leak in the worker
+// Runs in a process of its own, and prints as JSON how much memory createAgents() takes.
+//   node agents_memory.mjs FOLDER VARIANT start [WORKERS]        the growth over a bare Node, until eight agents have answered
+//   node agents_memory.mjs FOLDER VARIANT growth [KEEP_BYTES]    the growth in an hour of load, with an optional planted leak in a worker
 // Each round stands for a second, and we ignore the first twenty minutes, like memory_soak.mjs. In a round, two agents start, answer
 // and are retired, and two lasting ones exchange ten messages.
 import {setFlagsFromString} from "node:v8";
 import {runInNewContext} from "node:vm";
 
+import {spawnProbes, sum} from "./each_worker.mjs";
 import {slope} from "./slope.mjs";
 
 const bareBytes = process.memoryUsage.rss(), startNs = process.hrtime.bigint(), startCpu = process.cpuUsage();
-const [, variant, figure, keepBytes = "0"] = process.argv.slice(2);
+const [, variant, figure, setting] = process.argv.slice(2);
 const hour = 3600, warmUp = 1200, sampleEvery = 240, roundsAtOnce = 8;
 
 if (figure === "growth") setFlagsFromString("--expose-gc");
 const {createAgents} = await import("#swarmperf");
-const agents = await createAgents({script: new URL("swarm_agent.mjs", import.meta.url), workers: 1});
+const workers = figure === "start" && setting ? Number(setting) : undefined, keepBytes = Number(setting ?? 0);
+const agents = await createAgents({script: new URL("swarm_agent.mjs", import.meta.url), workers});
+const askProbes = await spawnProbes(agents, "memoryProbe");
 const settings = {variant}, image = Float32Array.from({length: 784}, (_, i) => i % 97 / 97);
 let problem = "";
 
 async function spawnAndAsk() {
   const agent = await agents.spawn("classifier", settings);
-  const sum = (await agents.ask(agent, image)).reduce((/** @type {number} */ total, /** @type {number} */ p) => total + p, 0);
-  if (!(Math.abs(sum - 1) < 1e-5)) problem ||= `the probabilities add up to ${sum}`;
+  const total = sum(await agents.ask(agent, image));
+  if (!(Math.abs(total - 1) < 1e-5)) problem ||= `the probabilities add up to ${total}`;
   return agent;
 }
 
 async function startFigures() {
-  const probe = await agents.spawn("memoryProbe"), before = await agents.ask(probe, {});
+  const linearBytes = async () => sum((await askProbes({})).map((worker) => worker.linearBytes)), before = await linearBytes();
   await Promise.all(Array.from({length: 8}, spawnAndAsk));
   const resident_bytes = process.memoryUsage.rss() - bareBytes;
   // Like memory_start.mjs, this counts the whole linear memory, too, although its touched pages are resident already.
-  const linear_bytes = (await agents.ask(probe, {})).linearBytes - before.linearBytes;
+  const linear_bytes = await linearBytes() - before;
   return {memory_bytes: resident_bytes + linear_bytes, resident_bytes, linear_bytes};
 }
 
@@ -38,12 +41,12 @@ async function growthFigures() {
   const collectGarbage = runInNewContext("gc"), samples = [];
   const [probe, partner] = [await agents.spawn("memoryProbe"), await agents.spawn("incrementer")];
   const round = () => Promise.all([
-    ...[0, 1].map(async () => agents.retire(await spawnAndAsk())), agents.ask(probe, {partner, keepBytes: Number(keepBytes)}),
+    ...[0, 1].map(async () => agents.retire(await spawnAndAsk())), agents.ask(probe, {partner, keepBytes}),
   ]);
   for (let i = 0; i < warmUp + hour; i += roundsAtOnce) {
     await Promise.all(Array.from({length: roundsAtOnce}, round));  // This saves the time that threads take to wake.
     if (i % sampleEvery !== 0) continue;
-    const {liveBytes} = await agents.ask(probe, {collects: true});
+    const liveBytes = sum((await askProbes({collects: true})).map((worker) => worker.liveBytes));
     collectGarbage();
     const {rss, heapUsed, external} = process.memoryUsage();
     if (i >= warmUp) samples.push({hours: i / hour, rss, live: liveBytes + heapUsed + external});

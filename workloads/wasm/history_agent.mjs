@@ -1,5 +1,5 @@
 // The agents of memory/gc. Each ask adds 100 entries to an agent's history, and these replace its oldest ones.
-import {PerformanceObserver} from "node:perf_hooks";
+import {PerformanceObserver, constants} from "node:perf_hooks";
 import {setImmediate as nextTurn} from "node:timers/promises";
 import {getHeapStatistics} from "node:v8";
 
@@ -60,25 +60,28 @@ export function chatter(/** @type {{kept: keyof typeof ways, bytes: number}} */ 
   return (/** @type {unknown} */ message) => (message === "oldest" ? {number: count - slots, entry: history.get(count % slots)} : add(entriesPerAsk) - slots);
 }
 
-/** Records its worker's collections between "begin" and "end". */
+/** Records its worker's collections between "begin" and "end". Meanwhile, it answers with the number of full ones. */
 export function collectionRecorder() {
   /** @type {number[]} */
   const pausesMs = [];
   /** @type {number[]} */
   const reservedBytes = [];
+  let fullCollections = 0;
   const reserved = () => getHeapStatistics().total_heap_size + getHeapStatistics().external_memory;
   const observer = new PerformanceObserver((list) => {
     pausesMs.push(...list.getEntries().map(({duration}) => duration));
+    fullCollections += list.getEntries().filter((entry) => /** @type {any} */ (entry).detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR).length;
     reservedBytes.push(reserved());
   });
   return async (/** @type {string} */ command) => {
     if (command === "begin") return observer.observe({entryTypes: ["gc"]});
+    if (command !== "end") return fullCollections;
     // Node reports a collection two turns of the event loop later.
     await nextTurn();
     await nextTurn();
     observer.disconnect();
     reservedBytes.push(reserved());
     nodeWorkerMemory.collect("major");
-    return {pausesMs, reservedBytes, liveBytes: nodeWorkerMemory.read()};
+    return {pausesMs, fullCollections, reservedBytes, liveBytes: nodeWorkerMemory.read()};
   };
 }

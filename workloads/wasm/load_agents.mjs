@@ -4,15 +4,15 @@ import {paced, percentile} from "./paced_load.mjs";
 /** @typedef {import("../runtime/js/index.js").Self<any>} Self */
 
 /** Unlike performance.now(), this clock is the same on all threads. */
-const sharedMs = () => 1000 * process.uptime();
+export const sharedMs = () => 1000 * process.uptime();
 
 /** Returns a status message of about 84 bytes, as natively. @param {number} number */
 const statusText = (number) => `task=${number} state=${number % 5 ? "working" : "waiting"} loss=0.${number * 7919 % 1e6} tokens=${number % 9000} neighbours=1,2,5 queue=${number % 7}`;
 
 /** Sends its messages at a fixed rate, each with the time at which it was due. @param {number} reader @param {Self} self */
-export const statusSender = (reader, self) => (/** @type {{count: number, rate: number}} */ {count, rate}) => {
+export const statusSender = (reader, self) => (/** @type {{count: number, rate: number, startMs: number}} */ {count, rate, startMs}) => {
   const offsetMs = sharedMs() - performance.now();
-  return paced(count, rate, (number, dueMs) => self.sendWhenRoom(reader, {number, text: statusText(number), dueMs: dueMs + offsetMs}));
+  return paced(count, rate, (number, dueMs) => self.sendWhenRoom(reader, {number, text: statusText(number), dueMs: dueMs + offsetMs}), startMs - offsetMs);
 };
 
 /** Answers "figures" with those of the intact messages since the last time. */
@@ -33,5 +33,5 @@ export function tableKeeper(index, self) {
   /** @type {Uint8Array | null} */
   let table = null;
   self.onMemoryPressure(() => { table = null; });
-  return (/** @type {number} */ position) => (table ??= new Uint8Array(tableBytes).fill(index))[position] + position;
+  return (/** @type {number} */ position) => (table ??= new Uint8Array(tableBytes).fill(index % 256))[position] + position;
 }

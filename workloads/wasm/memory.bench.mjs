@@ -4,7 +4,7 @@
 // the whole linear memory; what of that was touched is in both, so it is rather too much. The arm `eager` loads the
 // package's other modules, too, at the start.
 // wasm/memory/growth: by how much memory grows in an hour of load, which is run as fast as it goes.
-// The two benchmarks that end in /createAgents measure the same for agents on a worker thread.
+// The two benchmarks that end in /createAgents measure the same for agents on the default number of worker threads.
 import {processes} from "./ordinary_node.mjs";
 
 const benchmark = ({figures, unit, kind, leastChanges = {}, script, argv = [], ...declared}) => ({
@@ -18,12 +18,13 @@ const start = {name: "wasm/memory/start", version: 2, figures: ["memory_bytes", 
 
 const growth = {name: "wasm/memory/growth", figures: ["resident_growth", "live_growth"], unit: "B/h", kind: "count", script: "memory_soak.mjs", maxBatches: 1,
   leastChanges: {resident_growth: 2e6, live_growth: 1e5}};
-const withAgents = (declared, figure, tags) => benchmark({...declared, name: `${declared.name}/createAgents`, script: "agents_memory.mjs", argv: [figure], tags});
+const withAgents = (declared, argv, tags) => benchmark({...declared, name: `${declared.name}/createAgents`, version: 3, script: "agents_memory.mjs", argv, tags});
 
 export default [
   benchmark({...start, argv: ["lazy"]}),
   benchmark({...start, impl: "eager", argv: ["eager"]}),
   benchmark({...growth, tags: ["untimed"]}),
-  withAgents(start, "start", []),
-  withAgents(growth, "growth", ["no-warm-up", "untimed"]),
+  withAgents(start, ["start"], []),
+  withAgents({...start, impl: "one_worker"}, ["start", "1"], []),
+  withAgents(growth, ["growth"], ["no-warm-up", "untimed"]),
 ];

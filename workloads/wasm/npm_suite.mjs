@@ -14,8 +14,9 @@ const {threads} = await createArrays();
 /** @param {(row: number, column: number) => number} element */
 const matrix = (element) => Float32Array.from({length: n * n}, (_, i) => element(Math.floor(i / n), i % n));
 
-async function make() {
-  const arrays = await createArrays();
+/** @param {number} [maxThreads] */
+async function make(maxThreads) {
+  const arrays = await createArrays({threads: maxThreads});
   const a = matrix((row, column) => (row * 7 + column * 3) % 5 - 2);
   const b = matrix((row, column) => (row * 11 + column * 5) % 7 - 3);
   /** @type {Float32Array} */
@@ -26,7 +27,7 @@ async function make() {
       for (let i = 0; i < operations; ++i) c = arrays.multiply(a, b, {m: n, n, k: n});
       return operations;
     },
-    check: () => (arrays.threads === threads ? productProblem(n, a, b, c, 0) : `the package used ${arrays.threads} of ${threads} threads`),
+    check: () => (arrays.threads === (maxThreads ?? threads) ? productProblem(n, a, b, c, 0) : `the package used ${arrays.threads} of ${threads} threads`),
     itemsPerOp: 2 * n ** 3,
     close: () => arrays.close(),
   };
@@ -51,9 +52,10 @@ async function makeLimit() {
   };
 }
 
-const multiply = {name: `npm/multiply/n=${n}/threads=${threads}`, clock: "wall", threads: "multi", make};
+const multiply = {name: `npm/multiply/n=${n}/threads=${threads}`, clock: "wall", threads: "multi", make: () => make()};
+const onOneThread = {...multiply, name: `npm/multiply_on_one_thread/n=${n}`, make: () => make(1)};
 const limit = {...multiply, impl: "fma_peak", make: makeLimit};
 process.exitCode = await main(new URL(".", import.meta.url), process.argv.slice(2), {
   lane: `node/${support().variant}`,
-  find: async () => [multiply, limit].map((spec) => scriptBenchmark(spec, "workloads/wasm/npm_suite.mjs:17", {})),
+  find: async () => [multiply, limit, onOneThread].map((spec) => scriptBenchmark(spec, "workloads/wasm/npm_suite.mjs:17", {})),
 });

@@ -8,9 +8,10 @@ export const agentRate = 100;
  * Calls `send` so many times at this rate, and resolves when all its promises have. Node's timers count in milliseconds, so the requests
  * of one millisecond leave together.
  * @param {number} count @param {number} perSecond @param {(index: number, dueMs: number) => Promise<unknown>} send
+ * @param {number} [startMs] when the first request is due
  */
-export async function paced(count, perSecond, send) {
-  const startMs = performance.now(), dueMs = (/** @type {number} */ index) => startMs + 1000 * index / perSecond;
+export async function paced(count, perSecond, send, startMs = performance.now()) {
+  const dueMs = (/** @type {number} */ index) => startMs + 1000 * index / perSecond;
   let open = count;
   await new Promise((resolve, reject) => {
     const onDone = () => { if (--open === 0) resolve(undefined); };

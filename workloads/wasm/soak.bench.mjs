@@ -1,4 +1,4 @@
-// The load of the native memory/soak, with createAgents() on one worker: each of 50 agents is asked 100 times a second, and 20 a second fail.
+// The load of the native memory/soak, with createAgents(): each of 50 agents is asked 100 times a second, and 20 a second fail.
 // An operation takes a fifth of a second. If SOAK_FOLDER is set, its memory.csv gets a line every five seconds, for ci/studies/soak.py.
 import {appendFileSync} from "node:fs";
 import {setTimeout as sleep} from "node:timers/promises";
@@ -7,6 +7,7 @@ import {runInNewContext} from "node:vm";
 
 import {sendOrThrow} from "./checked_send.mjs";
 import {prepareClassifiers, repeated} from "./classifiers.mjs";
+import {spawnProbes, sum} from "./each_worker.mjs";
 
 const agentCount = 50, turns = 20, turnMs = 10, operationsPerSample = 25;
 
@@ -15,17 +16,17 @@ async function make(context) {
   setFlagsFromString("--expose-gc");
   const collectGarbage = runInNewContext("gc"), folder = process.env.SOAK_FOLDER;
   const {agents, tally, spawn, classify, check, close} = await prepareClassifiers(context, agentCount);
-  const members = await Promise.all(Array.from({length: agentCount}, spawn)), probe = await agents.spawn("memoryProbe");
+  const members = await Promise.all(Array.from({length: agentCount}, spawn)), askProbes = await spawnProbes(agents, "memoryProbe");
   let operations = 0, failing = 0;
 
   async function liveBytes() {
     // The first collection only begins to free buffers.
-    await agents.ask(probe, {collects: true});
+    await askProbes({collects: true});
     collectGarbage();
-    const worker = await agents.ask(probe, {collects: true});
+    const workers = await askProbes({collects: true});
     collectGarbage();
     const {heapUsed, external} = process.memoryUsage();
-    return worker.liveBytes + heapUsed + external;
+    return sum(workers.map((worker) => worker.liveBytes)) + heapUsed + external;
   }
 
   const run = repeated(async () => {
@@ -44,6 +45,6 @@ async function make(context) {
 }
 
 export default [{
-  name: "memory/soak", tags: ["on-demand"], clock: "wall", threads: "multi", make,
+  name: "memory/soak", version: 2, tags: ["on-demand"], clock: "wall", threads: "multi", make,
   metrics: [{name: "resident_bytes", unit: "B", kind: "bytes", primary: true}, {name: "live_bytes", unit: "B", kind: "bytes"}],
 }];

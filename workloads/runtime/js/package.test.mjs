@@ -219,7 +219,8 @@ test("the benchmark of the package's defaults names the variant and the threads"
   const {context, benchmarks} = JSON.parse(stdout);
   assert.equal(JSON.parse(context.swarmperf).lane, `node/${variant}`, stderr);
   const product = `npm/multiply/n=1000/threads=${threads}`;
-  assert.deepEqual(benchmarks.map(({name, error_message}) => [name, error_message]), [[product, undefined], [`${product}/impl=fma_peak`, undefined]]);
+  assert.deepEqual(benchmarks.map(({name, error_message}) => [name, error_message]),
+    [[product, undefined], [`${product}/impl=fma_peak`, undefined], ["npm/multiply_on_one_thread/n=1000", undefined]]);
 });
 
 test("the memory of unclosed networks is garbage collected", {skip}, () => {
