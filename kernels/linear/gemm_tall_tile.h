@@ -1,7 +1,8 @@
 // The tile of a matrix product with relaxed SIMD: four rows and two vectors, with a pointer for each row. A fused
 // multiply-add is so quick that the instructions around it set the pace, above all the branch that ends each block
 // (gemm_tile_v8.h). Eight sums and six loads fit V8's 15 registers, so a step is one block. Five rows need two, which
-// costs a Cascade Lake a tenth of its speed.
+// costs a Cascade Lake a tenth of its speed. We accept that an EPYC of family 26 trains about 5 % faster with five;
+// on family 25, four are 1 to 2 % faster.
 #pragma once
 
 #include <cstdint>
