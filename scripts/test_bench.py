@@ -81,3 +81,8 @@ def test_every_option_of_run_is_known_to_it(bench):
     assert len(offered) > 8
     for option in offered:
         assert bench(f"{option}=x", ENDS="2")[0] == 2 and bench.said == ""
+
+
+def test_the_results_of_the_trend_are_taken_in_before_the_run(bench):
+    (bench.folder / "build/trend.db").touch()
+    assert bench("--db", "own.db") == (0, ["db own.db", "run own.db", "report own.db"])
