@@ -13,7 +13,7 @@ else()  # runtime/CMakeLists.txt has those that agents and training need
 endif()
 # What agents do together. It may throw; nothing else here does.
 set(together ${sources})
-list(FILTER together INCLUDE REGEX "/runtime/(agreement/(council|group|record_file)|economy/bank|monitor/(gauges|status_file)|training/ballot)")
+list(FILTER together INCLUDE REGEX "/runtime/(agreement/(council|group|record_file)|economy/bank|monitor/(gauges|status_file)|training/ballot)|/daa/swarm_campaign")
 list(REMOVE_ITEM sources ${together})
 if(NOT EMSCRIPTEN)
   set(role_excluded "/none/")

@@ -1,9 +1,8 @@
 // Training together: one operation is 200 local steps of each of ten agents, with a merge after every `interval` of
-// them, from weights that know nothing; what comes of it has to know images that no agent has. And a whole task of ten
-// agents until the model is good enough: training, votes, payments.
+// them, from weights that know nothing; what comes of it has to know images that no agent has. A campaign is a whole
+// task, until the model is good enough: the runtime's agents train, vote and pay each other, on the default workers.
 #include "harness/bench/bench.h"
-#include "workloads/runtime/latency.h"
-#include "workloads/runtime/training/campaign.h"
+#include "workloads/daa/swarm_campaign.h"
 #include "workloads/runtime/training/federation.h"
 
 namespace {
@@ -36,25 +35,18 @@ BENCH({.name = "daa/training",
                    {.name = "round_bytes", .unit = "B", .kind = Kind::bytes, .exact = true}},
        .make = training});
 
+// The time includes starting the workers and the agents.
 std::unique_ptr<Work> campaign(const Params& p) {
-  auto last = std::make_shared<Progress>();
-  return op([last, agents = std::size_t(p["agents"])] {
-           Campaign campaign({.federation = {.agents = agents, .interval = 20}}, 1, workloads::now_ns);
-           const CampaignOutcome outcome = campaign.run();
-           if (!outcome.progress.empty()) *last = outcome.progress.back();
-           const Ledger& ledger = campaign.tokens().ledger();
-           return std::pair(outcome, ledger.audit() == ledger.supply());
-         })
+  const CampaignPlan plan = {.federation = {.agents = std::size_t(p["agents"]), .interval = 20}};
+  auto last = std::make_shared<SwarmOutcome>();
+  return op([=] { return *last = run_swarm_campaign(plan); })
       .metric("accuracy", [last] { return last->score.accuracy; })
-      .metric("images_per_s", [last] { return last->images_per_s(); })
-      .expect([](const std::pair<CampaignOutcome, bool>& got) -> std::string {
-        if (!got.first.finished) return "unfinished, at a loss of " + std::to_string(got.first.score.loss);
-        if (got.first.paid == 0 || got.first.fees == 0) return "nobody was paid";
-        return got.second ? "" : "tokens were made or lost";
-      });
+      .metric("images_per_s", [last] { return last->images_per_s; })
+      .expect([plan](const SwarmOutcome& outcome) { return campaign_problem(plan, outcome); });
 }
 
 BENCH({.name = "daa/campaign",
+       .version = 2,
        .params = grid("agents", {5, 10, 20}),
        .clock = Clock::wall,
        .metrics = {{.name = "accuracy", .unit = "1", .better = Better::more, .kind = Kind::share},
@@ -63,19 +55,16 @@ BENCH({.name = "daa/campaign",
 
 // Two of ten hand in nonsense, and the campaign finds out and goes on without them.
 BENCH({.name = "daa/autonomy",
+       .version = 2,
        .clock = Clock::wall,
        .metrics = {{.name = "rounds", .unit = "1", .exact = true}},
        .make = [](const Params&) -> std::unique_ptr<Work> {
-         auto rounds = std::make_shared<double>();
-         return op([rounds] {
-                  const FederationPlan plan = {.interval = 20, .hostile = 2, .hostility = Hostility::huge};
-                  const CampaignOutcome outcome =
-                      Campaign({.federation = plan, .autonomous = true}, 1, workloads::now_ns).run();
-                  *rounds = double(outcome.rounds);
-                  return outcome.finished && outcome.actions.size() == 1;
-                })
-             .metric("rounds", [rounds] { return *rounds; })
-             .expect([](bool helped) { return helped ? "" : "it did not help itself, or did not finish"; });
+         const CampaignPlan plan = {.federation = {.interval = 20, .hostile = 2, .hostility = Hostility::huge},
+                                    .autonomous = true};
+         auto last = std::make_shared<SwarmOutcome>();
+         return op([=] { return *last = run_swarm_campaign(plan); })
+             .metric("rounds", [last] { return double(last->rounds); })
+             .expect([plan](const SwarmOutcome& outcome) { return campaign_problem(plan, outcome); });
        }});
 
 }  // namespace

@@ -9,7 +9,8 @@ precompile_standard_headers(swarmperf_agents_base swarmperf_agents_base)
 installed_library(base swarmperf_agents_base)
 
 if(with_training)  # Campaigns vote and pay, so they're part of swarmperf::runtime.
-  add_library(swarmperf_training STATIC ${CMAKE_CURRENT_SOURCE_DIR}/training/federation.cpp ${CMAKE_CURRENT_SOURCE_DIR}/training/images.cpp)
+  add_library(swarmperf_training STATIC ${CMAKE_CURRENT_SOURCE_DIR}/training/federation.cpp ${CMAKE_CURRENT_SOURCE_DIR}/training/images.cpp
+              ${CMAKE_CURRENT_SOURCE_DIR}/training/local_trainer.cpp)
   target_link_libraries(swarmperf_training PUBLIC swarmperf_kernels)
   target_compile_options(swarmperf_training PRIVATE -fno-exceptions -fno-rtti)
   precompile_standard_headers(swarmperf_agents_base swarmperf_training)

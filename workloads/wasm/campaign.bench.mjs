@@ -6,6 +6,6 @@ const metrics = [{name: "accuracy", unit: "1", better: "more", kind: "share"}, {
 const rounds = {name: "rounds", unit: "1", exact: true};
 
 export default [
-  ...[5, 10, 20].map((agents) => scriptedLoad({name: `daa/campaign/agents=${agents}`, tags: agents === 10 ? [] : ["grid"], metrics, script, argv: [agents, 0]})),
-  scriptedLoad({name: "daa/autonomy", metrics: [rounds], script, argv: [10, 2]}),
+  ...[5, 10, 20].map((agents) => scriptedLoad({name: `daa/campaign/agents=${agents}`, version: 2, tags: agents === 10 ? [] : ["grid"], metrics, script, argv: [agents, 0]})),
+  scriptedLoad({name: "daa/autonomy", version: 2, metrics: [rounds], script, argv: [10, 2]}),
 ];

@@ -1,4 +1,4 @@
-// Runs one campaign in a process of its own, and prints its figures as JSON. The time includes starting the worker and loading the modules.
+// Runs one campaign in a process of its own, and prints its figures as JSON. The time includes starting the workers and loading the modules.
 //   node campaign_load.mjs FOLDER VARIANT AGENTS FAULTY
 import {campaignProblem, runCampaign} from "./campaign.mjs";
 import {startClocks} from "./paced_load.mjs";
