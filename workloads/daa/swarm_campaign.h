@@ -21,9 +21,9 @@ namespace workloads::daa {
 inline constexpr Amount proposer_reward = 5;  // from each other member, for a step that stands
 
 struct SwarmOutcome {
-  Score score;  // of the last model that stood, on images that no member has
+  Score score;  // The last model that stood has it, on images that no member has.
   std::size_t rounds = 0;
-  std::vector<std::size_t> proposers = {};  // of the steps that stood
+  std::vector<std::size_t> proposers = {};  // one for each step that stood
   Merge merge = Merge::mean;                // in the last round
   double images_per_s = 0;
   std::vector<std::int64_t> earnings = {};  // the change of each member's balance
