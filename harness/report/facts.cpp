@@ -1,6 +1,7 @@
 #include "harness/report/facts.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -158,6 +159,22 @@ void add_history_headline(const ReportData& report, json& page) {
   if (has_targets) append_headline(page, ". ");
   append_headline(page, trend::headline(report.trends, slower), slower.empty() ? "" : worse);
   for (const std::string& sentence : trend::grounds(report.trends, slower)) add_supporting_sentence(page, sentence);
+}
+
+// Names the benchmarks that failed in the newest run. Their targets alone would only say "not measured yet".
+void add_failed_benchmarks(const ReportData& report, json& page) {
+  constexpr std::size_t max_named = 3;
+  std::set<std::string> failed;
+  for (const Launch& l : report.measured.launches) {
+    if ((l.failure.empty() && l.exit == 0) || set_aside(l)) continue;
+    const std::string impl = l.impl == own_impl ? "" : "/impl=" + l.impl;
+    for (const std::string& name : l.benchmarks) failed.insert(visible(fmt::format("`{}{}` ({})", name, impl, l.lane)));
+  }
+  if (failed.empty()) return;
+  std::vector<std::string> named(failed.begin(), failed.end());
+  named.resize(std::min(named.size(), max_named));
+  if (failed.size() > max_named) named.push_back(fmt::format("and {} more", failed.size() - max_named));
+  page["failed"] = fmt::format("{}", fmt::join(named, ", "));
 }
 
 void add_run_headline(const ReportData& report, json& page) {
@@ -329,6 +346,7 @@ json facts(Store& store, const ReportOptions& options) {
   is_comparison ? add_comparison_headline(report, page)
   : has_history ? add_history_headline(report, page)
                 : add_run_headline(report, page);
+  if (!is_comparison) add_failed_benchmarks(report, page);
   if (report.shows_branch()) add_other_branches(report, page);
   return page;
 }

@@ -7,6 +7,7 @@
 #include "harness/report/chart_axis.h"
 #include "harness/report/facts.h"
 #include "harness/report/plain_summary.h"
+#include "harness/report/target_text.h"
 #include "harness/support/temporary.h"
 #include "harness/text/file_writer.h"
 
@@ -282,6 +283,49 @@ TEST_F(PlanPage, JudgesEachMustHaveOnEachOfItsPlatforms) {
   }
   EXPECT_EQ(table["platforms"], json::array({"native", "node"}));
   EXPECT_THAT(rows, ElementsAre("met missed ", "met unmeasured ", "met missed ", "- met ", "- - "));
+}
+
+TEST(TargetText, SaysLimitsInWords) {
+  const auto said = [](const std::string& text) { return limit_text(budget::parse_target(text, "target")); };
+  EXPECT_EQ(said("< 50 ms"), "under 50 ms");
+  EXPECT_EQ(said(">= 6x"), "at least 6×");
+  EXPECT_EQ(said("70..85 %"), "70 to 85 %");
+  EXPECT_EQ(said(">= 99.9 %"), "at least 99.9 %");
+  EXPECT_EQ(said("<= 0 pieces"), "none");
+  EXPECT_EQ(said("<=2.5"), "at most 2.5");
+  EXPECT_EQ(said("> 1e3 1/s "), "over 1000 1/s");
+}
+
+TEST(TargetText, GivesResultsInTheUnitOfTheLimit) {
+  const budget::Target target = budget::parse_target("< 32 MB", "target");
+  EXPECT_EQ(in_unit_of_limit(30.83 * 1048576, "B", target), "32.3 MB");
+  EXPECT_EQ(in_unit_of_limit(31.996e6, "B", target), "31.996 MB") << "32 MB would look like a miss";
+  EXPECT_EQ(in_unit_of_limit(0.002, "GB", target), "2 MB") << "a suite's own unit";
+  BudgetResult result;
+  result.unit = "B";
+  EXPECT_EQ(result_summary(target, result), "");
+  result.status = TargetStatus::unsure;
+  result.value = 31e6;
+  EXPECT_EQ(result_summary(target, result), "31 MB, from too few processes");
+  result.lo = 28e6, result.hi = 120e6;
+  EXPECT_EQ(result_summary(target, result), "28 to 120 MB");
+  result.cases = {{TargetStatus::met, 2}, {TargetStatus::unsure, 1}};
+  EXPECT_EQ(result_summary(target, result), "28 to 120 MB at worst; 2 of 3 cases met");
+  result.doubt = "b failed";
+  EXPECT_EQ(result_summary(target, result), "31 MB, but a case failed or wasn't measured");
+}
+
+TEST_F(PlanPage, NamesFailedBenchmarksWithOrWithoutAHistory) {
+  measure("works", "own", 1e-6);
+  EXPECT_FALSE(report("").contains("failed"));
+  begin_run("b");
+  measure("works", "own", 1e-6);
+  Launch launch;
+  launch.lane = "node/simd";
+  launch.benchmarks = {"crashes"};
+  launch.failure = "killed by signal 11";
+  store_->add(session_, std::vector{launch, launch});
+  EXPECT_EQ(report("")["failed"], "`crashes` (node/simd)");
 }
 
 TEST_F(PlanPage, OmitsChartsIfNoneOfTheirBenchmarksWasMeasured) {

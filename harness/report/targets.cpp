@@ -8,6 +8,7 @@
 #include "harness/report/must_haves.h"
 #include "harness/report/plan.h"
 #include "harness/report/sections.h"
+#include "harness/report/target_text.h"
 #include "harness/runs/branch_history.h"
 #include "harness/screens/advice.h"
 #include "harness/support/error.h"
@@ -40,12 +41,16 @@ std::string with_command_in_backticks(const std::string& line) {
 }
 
 json result_of(const Budget& b, const BudgetResult& r) {
-  const auto value = [&](const std::optional<double>& x) { return x ? screens::value_text(*x, r.unit) : ""; };
+  const auto value = [&](const std::optional<double>& x) {
+    return !x ? "" : r.unit == "B" ? in_unit_of_limit(*x, r.unit, b.target) : screens::value_text(*x, r.unit);
+  };
   return {{"section", visible(r.section)},
           {"title", visible(r.title)},
           {"value", value(r.value)},
           {"interval", r.lo && r.hi ? value(r.lo) + " to " + value(r.hi) : ""},
           {"target", visible(r.target)},
+          {"limit", visible(limit_text(b.target))},
+          {"summary", visible(result_summary(b.target, r))},
           {"status", r.status},
           {"tier", r.tier},
           {"times", times_better(budget::in_unit(b.target, r.unit), r)},

@@ -129,6 +129,8 @@ before(async () => {
   write("run", run());
   write("plan", plan());
   const byPlatform = plan(), [missed, met, , lacking] = byPlatform.targets.list;
+  Object.assign(missed, {summary: "1.3× at worst; 17 of 34 cases met", limit: "at least 6×"});
+  Object.assign(byPlatform, {failed: "`core/dot` (node/simd)", failures: ["core/dot node/simd, round 0: killed by signal 11"]});
   byPlatform.targets.must_haves = {platforms: ["native", "node"], rows: [
     {target: 1, caveat: "", cells: [null, met]}, {target: 0, caveat: "a caveat", cells: [met, missed]}, {target: 5, caveat: "", cells: [met, lacking]},
     {target: 2, caveat: "", cells: [null, null]}]};
@@ -278,8 +280,18 @@ test("the first screen of a plan has the score, the missed must-have with its re
 
 test("must-haves have a column for each platform, the worst row first", async (t) => {
   const page = await open(t, "by-platform", {width: 1280, height: 800});
-  const rows = await page.locator("#must-haves tr").evaluateAll((all) => all.map((row) => [...row.cells].slice(2).map((cell) => cell.innerText.split(/\n| \d/)[0].trim())));
+  const rows = await page.locator("#must-haves tr").evaluateAll((all) => all.map((row) => [...row.cells].slice(2).map((cell) => cell.innerText.split(":")[0].trim())));
   assert.deepEqual(rows, [["Native", "Node"], ["met", "missed"], ["unsure"], ["met", "not measured yet"], ["doesn't apply", "met"]]);
+});
+
+test("a must-have's cell has one sentence until it's opened, and a failed benchmark is on the first screen", async (t) => {
+  const page = await open(t, "by-platform", {width: 390, height: 800});
+  const cell = page.locator("#must-haves tbody tr").first().locator("details").last();
+  assert.equal(await cell.innerText(), "missed: 1.3× at worst; 17 of 34 cases met");
+  await cell.locator("summary").click();
+  assert.match(await cell.innerText(), /\na caveat\n.*limited by memory: as fast as copying\nworst of 34/s);
+  const box = await page.locator("#failed").getByText("core/dot").boundingBox();
+  assert.ok(box.y + box.height <= 800, JSON.stringify(box));
 });
 
 test("a platform has the same colour in every chart, and a limit is drawn as a mark", async (t) => {

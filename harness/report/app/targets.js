@@ -74,19 +74,20 @@ function detailsOf(one) {
 }
 
 // Has a column for each platform. A must-have that names no platform, such as the rate of false alarms, spans them all.
+// A cell shows its result and one sentence, and opens to show the rest.
 function platformTable({list, must_haves: {platforms, rows}}) {
   const nameOf = (platform) => platform[0].toUpperCase() + platform.slice(1);
   const resultsOf = ({target, cells}) => (cells.some(Boolean) ? cells : [list[target]]);
-  const cell = (one, i, all) => make("td.wrap", {colspan: all.length === 1 ? platforms.length : 1},
-    all.length > 1 && make("span.platform", `${nameOf(platforms[i])}: `),
-    !one ? make("span.muted", "doesn't apply") : [make(`b.${statusOf[one.status].tone}`, statusOf[one.status].word), " ",
-      make("span", {title: one.interval}, one.value),
-      !one.value ? make("small", one.note) : [one.status !== "met" && make("small", one.benchmark), detailsOf(one)]]);
-  const row = (one) => make("tr", make("th.name", {scope: "row"}, make("span", list[one.target].title), one.cells.some(Boolean) && make("small", one.caveat)),
-    make("td", list[one.target].target), resultsOf(one).map(cell));
+  const result = (one, caveat) => make("details.result",
+    make("summary", make(`b.${statusOf[one.status].tone}`, statusOf[one.status].word), one.summary && `: ${one.summary}`),
+    make("small", one.benchmark), make("small", caveat), !one.value ? make("small", one.note) : detailsOf(one));
+  const cell = (caveat) => (one, i, all) => make("td.wrap", {colspan: all.length === 1 ? platforms.length : 1},
+    all.length > 1 && make("span.platform", nameOf(platforms[i])), one ? result(one, all.length > 1 && caveat) : make("span.muted", "doesn't apply"));
+  const row = (one) => make("tr", make("th.name", {scope: "row"}, list[one.target].title),
+    make("td", list[one.target].limit), resultsOf(one).map(cell(one.caveat)));
   const worst = (one) => Math.min(...resultsOf(one).filter(Boolean).map(urgencyOf));
   return make("div.scroll", {tabindex: 0, role: "region", "aria-label": "Must-haves"}, make("table.stacked.statuses.by-platform",
-    make("thead", make("tr", ["Must-have", "Target", ...platforms.map(nameOf)].map((title) => make("th", {scope: "col"}, title)))),
+    make("thead", make("tr", ["Must-have", "Limit", ...platforms.map(nameOf)].map((title) => make("th", {scope: "col"}, title)))),
     make("tbody", [...rows].sort((a, b) => worst(a) - worst(b)).map(row))));
 }
 

@@ -8,6 +8,8 @@ function failures() {
   const list = facts.failures || [];
   return list.length > 0 && part("failures", "Runs that failed", String(list.length), () => make("ul", list.map((text) => make("li", prose(text)))), list.length < 6);
 }
+const failedBenchmarks = () => facts.failed && make("section.notice", {id: "failed"},
+  make("p", make("b.worse", "Failed: "), prose(facts.failed), ". ", make("a", {href: "#failures"}, "See why")));
 function whereTimeGoes() {
   const cards = () => profiles.map((one) => make("section.card", make("h3", listed(one)), profileOf(one)));
   return profiles.length > 0 && part("profiles", "Where the time goes", "", cards, profiles.length < 4);
@@ -40,7 +42,7 @@ const isComparison = facts.kind === "comparison";
 const overview = make("div",
   branchSwitch(),
   progress(),
-  !isComparison && [answers(), mustHaves()],
+  !isComparison && [failedBenchmarks(), answers(), mustHaves()],
   notes(true).length > 0 && make("section.notice", noted(notes(true))),
   isComparison ? [allResults(), queue(), failures(), answers(), mustHaves(), declaredCharts(), otherMisses()]
     : [queue(), timeline(), otherMisses(), declaredCharts(), failures(), !facts.is_backfill && sinceTheRunBefore(), blocks("slower"),
