@@ -1,6 +1,6 @@
 // What it costs to have a module at hand: cold is a fresh process, since no engine keeps compiled code across processes
 // under Node; warm is another instance of a module that was kept; the first call is the price of lazy compilation;
-// features is all modules of the runtime, its core first; package is the same through the npm package, with its JavaScript.
+// features is the npm package's preload() of all tiers; package is its import, and one object of each module.
 import {readFileSync} from "node:fs";
 import {fileURLToPath} from "node:url";
 
@@ -38,8 +38,8 @@ function makeWarm(context) {
 }
 
 const features = (how, arm) => ({
-  name: "wasm/load/features", ...arm, clock: "wall", freshProcess: true, maxBatches: 4,
-  make: (context) => processes(context, "feature_start.mjs", [context.folder.href ?? context.folder, context.variant, how], {check}),
+  name: "wasm/load/features", version: 2, ...arm, clock: "wall", freshProcess: true, maxBatches: 4,
+  make: (context) => processes(context, "feature_start.mjs", [context.variant, how], {check}),
 });
 
 export default [

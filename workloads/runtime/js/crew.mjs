@@ -1,4 +1,4 @@
-// Worker threads under Node that answer messages of bytes, each through two rings in shared memory (ring.mjs).
+// "swarmperf/crew": worker threads under Node that answer messages of bytes, each through two rings in shared memory (ring.mjs).
 //
 //   const crew = new Crew({size: 2, handler: new URL("./answer.mjs", import.meta.url), data: {module}});
 //   const answers = await crew.ask(messages);   // Uint8Arrays in, Uint8Arrays out, in the same order
@@ -16,6 +16,9 @@ import {Worker} from "node:worker_threads";
 import {assertBytes} from "./arrays.mjs";
 import {Ring} from "./ring.mjs";
 
+// A relative path would be resolved in the package's folder.
+const isUrl = (handler) => /^([a-z][a-z0-9+.-]*:|\/)/i.test(String(handler));
+
 export class Crew {
   #options;
   #members = [];
@@ -25,6 +28,7 @@ export class Crew {
 
   constructor({size, handler, data = null, slots = 64, bytesMax = 4096, restartsMax = 3}) {
     if (!(Number.isInteger(size) && size >= 1 && size <= 64)) throw new RangeError(`size: ${size}; want 1 to 64`);
+    if (!isUrl(handler)) throw new TypeError(`handler: ${handler}; want a URL, such as new URL("kernel.mjs", import.meta.url)`);
     this.#options = {handler: String(handler), data, slots, bytesMax, restartsMax};
     for (let i = 0; i < size; ++i) this.#members.push(this.#start());
   }
@@ -34,7 +38,7 @@ export class Crew {
   #start() {
     const {handler, data, slots, bytesMax} = this.#options;
     const [to, from] = [0, 1].map(() => Ring.allocate({slots, bytesMax}));
-    const worker = new Worker(new URL("crew_worker.mjs", import.meta.url), {workerData: {handler, data, to, from}});
+    const worker = new Worker(new URL("./crew_worker.mjs", import.meta.url), {workerData: {handler, data, to, from}});
     worker.unref();  // a program that forgets close() ends all the same
     const member = {worker, to: new Ring(to), from: new Ring(from), waiting: [], died: null};
     worker.once("error", (error) => { member.died = error; });

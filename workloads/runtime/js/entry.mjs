@@ -41,6 +41,9 @@ function hasRelaxedSimd() {
 
 const variants = ["relaxed", "simd", "scalar"];  // fastest first
 
+/** @type {Record<string, string[]>} the WebAssembly modules of each tier */
+export const tiers = {core: ["daa", "coordination"], neural: ["neural", "mlp"], advanced: ["crypto", "economics"]};
+
 function assertEngine() {
   if (typeof WebAssembly !== "object" || typeof BigInt64Array !== "function") throw new Error(browserTooOld);
 }
@@ -102,6 +105,21 @@ export function entry(platform) {
     createSwarm: factory(() => import("./swarm.mjs"), "createSwarm", "coordination"),
     createAgents: platformFactory(() => import("./agents.mjs"), "createAgents"),
     createMultiplier: platformFactory(() => import("./multiplier.mjs"), "createMultiplier", "neural"),
+
+    /** @param {string[]} wanted */
+    async preload(wanted = []) {
+      assertEngine();
+      if (!Array.isArray(wanted) || !wanted.every((tier) => Object.keys(tiers).includes(tier))) {
+        throw new RangeError(`tiers: ${JSON.stringify(wanted)}; want an array of "core", "neural" and "advanced"`);
+      }
+      const loadTier = (/** @type {string} */ tier) => Promise.all(tiers[tier].map(module));
+      await loadTier("core");
+      const names = [...new Set(["core", ...wanted])];
+      /** @type {Record<string, unknown>} */
+      const failed = {};
+      await Promise.all(names.map((tier) => loadTier(tier).catch((problem) => { failed[tier] = problem; })));
+      return {loaded: names.filter((tier) => !(tier in failed)), failed};
+    },
 
     configure(options = {}) {
       const other = Object.keys(options).find((key) => key !== "folder" && key !== "variant");

@@ -1,4 +1,4 @@
-// Watches how full the JavaScript heap is, and has memory given back where it is too full.
+// "swarmperf/heap": watches how full the JavaScript heap is, and has memory given back where it is too full.
 //
 //   const monitor = nodeMonitor([() => net.relieve()]);      // every 5 s; above 85 %
 //   const monitor = browserMonitor([() => net.relieve()]);   // above 80 %; null where the browser does not tell (all but Chromium)
@@ -44,9 +44,17 @@ export class HeapMonitor {
   }
 }
 
-export function nodeMonitor(release = [], {read = () => process.memoryUsage(), gc = globalThis.gc, everyMs = 5000} = {}) {
+// A mistake would otherwise only show once the heap is full, as an exception in a timer.
+function assertArguments(release, everyMs) {
+  if (!Array.isArray(release) || release.some((give) => typeof give !== "function")) throw new TypeError("release: want an array of functions");
+  if (!(everyMs >= 1 && everyMs < 2 ** 31)) throw new RangeError(`everyMs: ${everyMs}; want milliseconds, from 1 to 2147483647`);
+}
+
+export function nodeMonitor(release = [], {read = () => process.memoryUsage(), gc = globalThis.gc, everyMs = 5000, limit} = {}) {
+  assertArguments(release, everyMs);
+  if (limit !== undefined && !(limit > 0)) throw new RangeError(`limit: ${limit}; want a number of bytes`);
   return new HeapMonitor({
-    read: () => { const {heapUsed, heapTotal} = read(); return {used: heapUsed, total: heapTotal}; },
+    read: () => { const {heapUsed, heapTotal} = read(); return {used: heapUsed, total: limit ?? heapTotal}; },
     collect() { release.forEach((give) => give()); gc?.(); },
     above: 0.85,
     everyMs,
@@ -54,6 +62,7 @@ export function nodeMonitor(release = [], {read = () => process.memoryUsage(), g
 }
 
 export function browserMonitor(release = [], {performance: source = globalThis.performance, everyMs = 5000} = {}) {
+  assertArguments(release, everyMs);
   if (!source?.memory) return null;
   let next = 0;
   return new HeapMonitor({

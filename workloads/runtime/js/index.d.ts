@@ -213,6 +213,17 @@ export interface Self<Saved = unknown> {
 export type Kind = (data: any, self: Self<any>) => ((message: any) => unknown) | Promise<(message: any) => unknown>;
 
 export interface ErrorContext {
+  /**
+   * - "handler": a handler threw on a sent message. The agent is restarted.
+   * - "handlerTimeout": a handler took longer than that option allows. Its ask rejects, and the agent is restarted.
+   * - "start": an agent failed while it was restarting. It's restarted again, unless it killed its worker.
+   * - "worker": a worker died, hung, or couldn't load the script again. It's restarted with all its agents.
+   * - "undeliverable": sent messages were dropped, because their agent is retired, stopped or unknown, or they exceed `memoryLimit`. Of a
+   *   stream to a retired or unknown agent, only the first is reported.
+   * - "save": a state was nested too deeply to be copied. The earlier state stays.
+   * - "unhandledRejection", "cancelledHandler", "memoryPressure" and "cleanup" have no consequences: a promise that nothing awaited was rejected,
+   *   a handler threw after its ask was cancelled, the listener for memory pressure threw, or an agent threw after close().
+   */
   source: "handler" | "handlerTimeout" | "cancelledHandler" | "start" | "unhandledRejection" | "undeliverable" | "save" | "memoryPressure" | "worker"
     | "cleanup";
   /** It's undefined for the sources "unhandledRejection", "worker" and "cleanup". */
@@ -322,6 +333,14 @@ export function createAgents<Kinds = never>(
 export function createAgents(plan: AgentsPlan): Promise<Agents>;
 /** Fails in a page that isn't cross-origin isolated, because threads can't share memory there. See support(). */
 export function createMultiplier(sizes: {m: number; n: number; k: number; threads?: number}): Promise<Multiplier>;
+
+/** "core" serves createSwarm(). "neural" adds networks, arrays and multipliers, and "advanced" hashes and the ledger. */
+export type Tier = "core" | "neural" | "advanced";
+/**
+ * Compiles WebAssembly modules before their first use: those of the core first, and then the other tiers in parallel. It rejects if the core
+ * fails. Another tier that fails is listed in `failed`, and is tried again when it's needed.
+ */
+export function preload(tiers?: readonly Tier[]): Promise<{loaded: Tier[]; failed: Partial<Record<Tier, Error>>}>;
 
 /** Selects another folder for the .wasm files, or a variant of them. It applies to objects that are created afterwards. */
 export function configure(options?: {folder?: string | URL | null; variant?: "relaxed" | "simd" | "scalar" | null}): void;

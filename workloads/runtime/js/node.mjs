@@ -61,7 +61,7 @@ function startWorker(createWorker, {onMessage, onUnreadable, onExit}) {
   };
 }
 
-export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, configure, support} = entry({
+export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, preload, configure, support} = entry({
   compile, startWorker, allowRelaxed, timers: nodeTimers, measuresMemory: true,
   matmulTeam: () => import("./matmul_team.mjs"),
   openSteps: async (path) => (await import("./node_models.mjs")).openSteps(path),

@@ -45,19 +45,48 @@ test("swarmperf/models works when packaged, and has the same exports in browsers
   ["answer 3 3", "true"]);
 });
 
+test("preload() reads the core first, no module twice, and no tier that wasn't asked for", {skip}, () => {
+  assert.deepEqual(outputLines(`import fs from "node:fs/promises";
+    import {syncBuiltinESMExports} from "node:module";
+    import * as s from "swarmperf";
+    const {readFile} = fs, {compile} = WebAssembly, events = [];
+    let broken = "crypto";
+    fs.readFile = async (url, ...rest) => {
+      const name = String(url).match(/([a-z]+)(_[a-z]+)?\\.\\w+\\.wasm$/)?.[1];
+      if (name) events.push(name);
+      if (name === broken) throw new Error("no such file");
+      return readFile(url, ...rest);
+    };
+    syncBuiltinESMExports();
+    WebAssembly.compile = async (bytes) => [await compile(bytes), events.push("+")][0];
+    console.log((await s.preload(["neural"])).loaded.join(), events.splice(0).join(" "));
+    await Promise.all([s.createNetwork({widths: [2, 2]}), s.createArrays(), s.createSwarm()]);
+    const {loaded, failed} = await s.preload(["advanced", "neural"]);
+    console.log(loaded.join(), failed.advanced.message, events.filter((event) => event !== "+").join(" "));
+    broken = "daa";
+    console.log((await s.preload(["advanced"])).loaded.join());
+    s.configure({});
+    await s.preload().catch(({message}) => console.log(message));`), [
+    "core,neural daa coordination + + neural mlp + +",
+    "core,neural swarmperf cannot read crypto.wasm: no such file; install the package again crypto economics",
+    "core,advanced",
+    "swarmperf cannot read daa.wasm: no such file; install the package again",
+  ]);
+});
+
 test("the package is small, and includes the types and the license", {skip}, () => {
   const files = readdirSync(installed, {recursive: true}).map((name) => join(installed, name));
   const bytes = files.reduce((sum, name) => sum + (statSync(name).isFile() ? statSync(name).size : 0), 0);
   assert.ok(bytes < 2e6, `${bytes} bytes`);
   for (const name of ["LICENSE", "index.d.ts", "models.d.ts", "worker.d.ts"]) assert.ok(existsSync(join(installed, name)), name);
   const nodeOnlyFiles = readdirSync(installed).filter((name) => name.endsWith(".mjs") && / from "node:/.test(readFileSync(join(installed, name), "utf8")));
-  assert.deepEqual(nodeOnlyFiles, ["matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_models.mjs", "node_worker.mjs"], "what a browser loads imports nothing of Node");
+  assert.deepEqual(nodeOnlyFiles, ["crew.mjs", "crew_worker.mjs", "matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_models.mjs", "node_worker.mjs"], "what a browser loads imports nothing of Node");
 });
 
 test("the README's esbuild instructions copy every file that a page loads by URL", {skip}, () => {
   const [, paths] = readFileSync(join(installed, "README.md"), "utf8").match(/^ +cp -r (.*) dist\/$/m);
   const copied = paths.split(" ").map((path) => basename(path));
-  for (const name of readdirSync(installed).filter((file) => file.endsWith(".mjs") && !/^(node|matmul_)/.test(file))) {
+  for (const name of readdirSync(installed).filter((file) => file.endsWith(".mjs") && !/^(node|matmul_|crew)/.test(file))) {
     const text = readFileSync(join(installed, name), "utf8");
     const loaded = [...text.matchAll(/new URL\("\.\/([\w.]+)/g)];
     if (copied.includes(name)) loaded.push(...text.matchAll(/\bimport\("\.\/([\w.]+)"(?!\)\.[A-Z])/g));  // the other scripts' imports are in the bundle
@@ -123,6 +152,9 @@ const errorLine = (code) => {
 };
 const importLine = 'import * as s from "swarmperf";\n';
 for (const [what, code, message] of [
+  ["a tier that doesn't exist", "await s.preload(['nueral'])", /^RangeError: tiers: \["nueral"\]; want an array of "core", /],
+  ["a heap monitor with a function instead of an array", "(await import('swarmperf/heap')).nodeMonitor(() => {})", /^TypeError: release: want an array of functions$/],
+  ["a crew with a relative path", "new (await import('swarmperf/crew')).Crew({size: 1, handler: './a.mjs'})", /^TypeError: handler: \.\/a\.mjs; want a URL, /],
   ["missing widths", "await s.createNetwork({})", /^RangeError: widths: want two or more sizes from 1 to 65536$/],
   ["null options", "await s.createNetwork(null)", /^TypeError: plan: null; want an object with widths, /],
   ["an option that is misspelt", "await s.createNetwork({width: [1, 2]})", /^TypeError: plan: there is no "width"; want widths, hidden, batchMax, seed$/],

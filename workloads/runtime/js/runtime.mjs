@@ -1,4 +1,5 @@
 // The runtime's modules, loaded by tiers: what every program needs at once, the rest when it is asked for.
+// This is for programs that use a build's modules directly, here or as workloads/wasm/runtime.mjs. The package has preload().
 //
 //   const runtime = await start(load(folder), ["mlp"]);  // the core first, then the features side by side
 //   const swarm = new Swarm(await runtime.module("coordination"));
@@ -8,9 +9,10 @@
 // is named in runtime.failed, and asked for again it is tried again. runtime.order says what was loaded when.
 import {readFile} from "node:fs/promises";
 
+import {tiers} from "./entry.mjs";
 import {moduleUrl} from "./loader.mjs";
 
-export const tiers = {core: ["daa", "coordination"], neural: ["neural", "mlp"], advanced: ["crypto", "economics"]};
+export {tiers};
 const tierOf = new Map(Object.entries(tiers).flatMap(([tier, names]) => names.map((name) => [name, tier])));
 
 export class Runtime {
