@@ -175,7 +175,7 @@ async function open(t, address, {width = 1440, height = 900, scheme = "light", s
 }
 
 for (const [address, width, scheme] of [["history", 1440, "light"], ["history#b-0", 390, "dark"], ["gate", 390, "dark"], ["gate#b-0", 1440, "light"], ["run", 1440, "light"], ["plan", 1280, "light"], ["plan", 390, "dark"], ["hostile", 390, "light"],
-  ["cause", 390, "dark"], ["anchored", 1440, "light"]]) {
+  ["cause", 390, "dark"], ["anchored", 1440, "light"], ["by-platform", 390, "light"]]) {
   test(`${address}, ${width} pixels, ${scheme}: nothing overflows, no injected script runs, and axe finds no violations`, async (t) => {
     const page = await open(t, address, {width, scheme});
     if (address !== "hostile") await page.evaluate(() => { for (const details of document.querySelectorAll("details")) details.open = true; });
