@@ -9,7 +9,6 @@ import os
 import re
 import subprocess
 import sys
-import tempfile
 import time
 from pathlib import Path
 from typing import Any
@@ -35,21 +34,19 @@ def machine() -> str:
     return f"{fields.get('model name', 'unknown processor')} family {fields.get('cpu family', '?')}, {len(os.sched_getaffinity(0))} cores"
 
 
-def run_soaks(minutes: float, folder: Path) -> dict[str, dict[str, Any]]:
+def run_soaks(minutes: float) -> dict[str, dict[str, Any]]:
     """Returns the figures of each platform, with a `problem` that's empty if its results were right."""
     # The suite runs one batch as a warm-up, and counts its requests, too. It keeps a record of each batch, so there are only a few.
     batch = round(OPERATIONS_PER_MINUTE * minutes / 4)
-    native_file = folder / "native.json"
-    commands = [[str(NATIVE_SUITE), "--benchmark_filter=^scalability/soak$", f"--iterations={batch}", "--batches=3", f"--benchmark_out={native_file}"],
+    commands = [[str(NATIVE_SUITE), "--benchmark_filter=^scalability/soak$", f"--iterations={batch}", "--batches=3", "--benchmark_format=json"],
                 ["node", str(NODE_SOAK), (ROOT / "build/wasm").as_uri() + "/", "", str(60 * minutes)]]
     native, node = (subprocess.Popen(command, stdout=subprocess.PIPE, text=True) for command in commands)
     try:
-        node_output, _ = node.communicate()
-        native.communicate()
+        native_output, node_output = native.communicate()[0], node.communicate()[0]
     finally:
         native.kill()
         node.kill()
-    native_rows = json.loads(native_file.read_text())["benchmarks"] if native.returncode >= 0 and native_file.exists() else []
+    native_rows = json.loads(native_output)["benchmarks"] if native.returncode in (0, 1) and native_output else []
     crashed = {"problem": "the soak ended without a result"}
     return {"native": native_rows[-1] | {"problem": native_rows[-1].get("error_message", "")} if native_rows else crashed,
             "Node": json.loads(node_output) if node.returncode == 0 else crashed}
@@ -77,8 +74,7 @@ def main() -> int:
     if not (NATIVE_SUITE.exists() and NODE_SOAK.exists()):
         parser.error("the suites aren't built; run scripts/build bench")
     print(f"availability: this ends at about {time.strftime('%a %H:%M', time.localtime(time.time() + 60 * options.minutes))}", file=sys.stderr)
-    with tempfile.TemporaryDirectory() as folder:
-        results = run_soaks(options.minutes, Path(folder))
+    results = run_soaks(options.minutes)
     has_passed = report(results, options.minutes)
     if options.json and not any(result["problem"] for result in results.values()):
         figures = {platform: {name: result[name] for name in FIGURES} for platform, result in results.items()}
