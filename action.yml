@@ -22,7 +22,7 @@ inputs:
     description: The checksum that the archive must have. Without it, that of the release counts
     default: ""
   artefact:
-    description: The name of the artefact with the results, which no other job of the workflow may use. Without it, performance, and the folder
+    description: The name of the artefact with the results, which no other job of the workflow may use. It has to begin with performance to get a comment. Without it, performance, and the folder
     default: ""
 outputs:
   results:

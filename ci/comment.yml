@@ -1,6 +1,6 @@
 # Puts what the gate found on the pull request, and updates it there. `swarmperf init` writes this file to .github/workflows.
 # It has a token that may write, so it runs no code of the pull request and checks none out: it takes one text file of
-# the artefact, and who is meant from GitHub's own event, never from the artefact.
+# each artefact, and who is meant from GitHub's own event, never from an artefact.
 name: performance comment
 on:
   workflow_run:
@@ -11,14 +11,15 @@ permissions:
   pull-requests: write
 jobs:
   comment:
-    if: github.event.workflow_run.event == 'pull_request'
+    # A run that was skipped, or that waits for approval, says nothing about the commit.
+    if: github.event.workflow_run.event == 'pull_request' && github.event.workflow_run.conclusion != 'skipped' && github.event.workflow_run.conclusion != 'action_required'
     runs-on: ubuntu-latest
     timeout-minutes: 5
     steps:
       - uses: actions/download-artifact@v8
         continue-on-error: true # A job that failed early or timed out has none.
         with:
-          name: performance
+          pattern: performance* # The action adds the project's folder to the name.
           path: performance
           run-id: ${{ github.event.workflow_run.id }}
           github-token: ${{ github.token }}
@@ -27,17 +28,30 @@ jobs:
           script: |
             const fs = require('fs');
             const marker = '<!-- swarmperf:gate -->';
-            const file = 'performance/comment.md';
             const run = context.payload.workflow_run;
-            let text = fs.lstatSync(file, { throwIfNoEntry: false })?.isFile() ? fs.readFileSync(file, 'utf8') : '';
-            // An earlier push's "Gate passed" mustn't stand for this one.
-            if (!text.startsWith(marker) || text.length > 65000) {
-              text = `${marker}\n### No verdict: the job left no result\n\nCommit ${run.head_sha.slice(0, 10)}. [The log](${run.html_url}) says why.\n`;
-            }
+            const kept = await github.rest.actions.listWorkflowRunArtifacts({ ...context.repo, run_id: run.id, per_page: 100 });
+            const artefacts = kept.data.artifacts.filter(({ name }) => name.startsWith('performance'));
+            const read = (folder) => {
+              const file = `${folder}/comment.md`;
+              const isFile = fs.lstatSync(folder, { throwIfNoEntry: false })?.isDirectory() && fs.lstatSync(file, { throwIfNoEntry: false })?.isFile();
+              return isFile ? fs.readFileSync(file, 'utf8') : '';
+            };
+            // A single artefact is unpacked into the folder itself, and several into a folder each.
+            const verdictOf = (artefact) => {
+              let text = (artefact && read(`performance/${artefact.name}`)) || (artefacts.length < 2 ? read('performance') : '');
+              // An earlier push's "Gate passed" mustn't stand for this one.
+              if (!text.startsWith(marker) || text.length > 65000) {
+                text = `${marker}\n### No verdict: the job left no result\n\nCommit ${run.head_sha.slice(0, 10)}. [The log](${run.html_url}) says why.\n`;
+              }
+              const link = artefact ? `${run.html_url}/artifacts/${artefact.id}` : run.html_url;
+              const title = artefacts.length > 1 ? `\n## ${artefact.name.replace(/[^\w.-]/g, '-')}\n` : '';
+              return title + text.slice(marker.length).replace('<!-- swarmperf:report -->', () => `[Full report](${link}): \`report.html\` in the archive`);
+            };
+            const verdicts = artefacts.length ? artefacts.map(verdictOf) : [verdictOf()];
+            // GitHub limits a comment's length, and each verdict begins with its headline.
+            const fits = verdicts.join('').length <= 65300;
+            const body = marker + verdicts.map((text) => (fits ? text : `${text.split('\n').slice(0, 5).join('\n').slice(0, 600)}\n`)).join('');
 
-            const kept = await github.rest.actions.listWorkflowRunArtifacts({ ...context.repo, run_id: run.id, name: 'performance' });
-            const link = kept.data.artifacts.length ? `${run.html_url}/artifacts/${kept.data.artifacts[0].id}` : run.html_url;
-            const body = text.replace('<!-- swarmperf:report -->', () => `[Full report](${link}): \`report.html\` in the archive`);
             const pulls = await github.rest.pulls.list({
               ...context.repo, state: 'open', head: `${run.head_repository.owner.login}:${run.head_branch}`,
             });

@@ -100,7 +100,13 @@ void choose_ci_versions(PairedOptions& options, bool needs_base) {
     throw Error(Exit::usage, "this CI doesn't say which branch the change is for; name it: --base origin/main");
   const std::string target = targets[0].substr(targets[0].starts_with(prefix) ? prefix.size() : 0);
   fetch_history(target);
-  const std::string commit = commit_of(target);
+  std::string commit = commit_of(target);
+  if (commit.empty() && !target.starts_with("origin/")) {  // A CI's checkout has no branches of its own.
+    constexpr std::string_view local = "refs/heads/";
+    const std::string remote = "origin/" + target.substr(target.starts_with(local) ? local.size() : 0);
+    fetch_history(remote);
+    commit = commit_of(remote);
+  }
   if (commit.empty())
     throw Error(Exit::usage,
                 fmt::format("'{}' isn't a commit here, and origin has no such branch; fetch it first", target));

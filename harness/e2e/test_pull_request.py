@@ -1,6 +1,7 @@
 """What a gate leaves for a pull request: files that are there whatever the exit code, and workflows that let no code of a
 pull request near a token that may write."""
 
+import fnmatch
 import json
 import os
 import shutil
@@ -205,13 +206,26 @@ def test_the_author_sees_the_pull_request_and_not_the_merge(project, tmp_path, c
     assert (tmp_path / "summary").read_text() == comment and (project.folder / "performance/report.html").exists()
 
 
-def test_a_merge_that_the_author_pushed_is_the_pull_requests_head(project):
+@pytest.mark.parametrize("depth", [[], ["--depth=1"]], ids=["whole", "shallow"])
+def test_a_plain_branch_name_is_found_in_a_checkout_without_branches(project, tmp_path, depth):
+    commit(project, BASE)
+    project.git("switch", "-qc", "change")
+    commit(project, SLOWER)
+    project.git("clone", "-q", *depth, project.folder.as_uri(), str(tmp_path / "job"))
+    project.git("-C", str(tmp_path / "job"), "switch", "-q", "--detach")
+    assert project.call("gate", "--no-cause", "--ci", "performance", "--base", "main", folder=tmp_path / "job").code == 1
+
+
+@pytest.mark.parametrize("is_gitea", [False, True])
+def test_a_merge_that_the_author_pushed_is_the_pull_requests_head(project, is_gitea):
     base = commit(project, BASE)
     project.git("switch", "-qc", "side")
     commit(project, SLOWER)
     project.git("switch", "-qc", "change", base)
     project.git("merge", "-q", "--no-ff", "side")
     project.environment |= {"GITHUB_EVENT_NAME": "pull_request", "GITHUB_SHA": "0" * 40}
+    if is_gitea:
+        project.environment |= {"GITHUB_REF": "refs/pull/1/head", "GITHUB_SHA": project.git("rev-parse", "HEAD")}
     assert project.call("gate", "--ci", "performance", "--base", base).code == 1
     assert f"\nCommit {project.git('rev-parse', 'HEAD')[:10]}." in (project.folder / "performance/comment.md").read_text()
 
@@ -264,13 +278,39 @@ def test_each_run_replaces_an_earlier_pass(tmp_path, left, part):
         pytest.skip("not installed: node")
     parsed = workflow("comment.yml")
     download, comment = steps(parsed)
-    assert download["continue-on-error"] and "conclusion" not in parsed["jobs"]["comment"]["if"], "a job that times out counts as cancelled"
+    assert download["continue-on-error"]
     if left:
         (tmp_path / "performance").mkdir()
         (tmp_path / "performance/comment.md").write_text(left)
     script = f"{COMMENTER}(async () => {{ {comment['with']['script']} }})();"
     body = subprocess.run(["node", "-e", script], cwd=tmp_path, capture_output=True, text=True, check=True).stdout
     assert body.startswith(MARKER) and part in body
+
+
+@pytest.mark.parametrize("conclusion, comments", [("success", True), ("failure", True), ("cancelled", True), ("skipped", False), ("action_required", False)])
+def test_only_a_run_that_started_replaces_the_comment(conclusion, comments):
+    """A job that times out counts as cancelled."""
+    if not shutil.which("node"):
+        pytest.skip("not installed: node")
+    event = json.dumps({"event": {"workflow_run": {"event": "pull_request", "conclusion": conclusion}}})
+    script = f"const github = {event}; console.log(JSON.stringify({workflow('comment.yml')['jobs']['comment']['if']}))"
+    assert json.loads(subprocess.run(["node", "-e", script], capture_output=True, text=True, check=True).stdout) == comments
+
+
+@pytest.mark.parametrize("folders", [{"performance-app": ""}, {"performance-app": "performance-app", "performance-lib": "performance-lib"}])
+def test_the_comment_has_the_verdict_of_each_of_the_actions_folders(tmp_path, folders):
+    if not shutil.which("node"):
+        pytest.skip("not installed: node")
+    download, comment = steps(workflow("comment.yml"))
+    for name, folder in folders.items():
+        assert fnmatch.fnmatch(name, download["with"]["pattern"])
+        (tmp_path / "performance" / folder).mkdir(parents=True)
+        (tmp_path / "performance" / folder / "comment.md").write_text(f"{MARKER}### Verdict of {name}\n<!-- swarmperf:report -->")
+    artefacts = json.dumps([{"id": number, "name": name} for number, name in enumerate(["part-1", *folders])])
+    script = f"{COMMENTER.replace('artifacts: []', 'artifacts: ' + artefacts)}(async () => {{ {comment['with']['script']} }})();"
+    body = subprocess.run(["node", "-e", script], cwd=tmp_path, capture_output=True, text=True, check=True).stdout
+    assert body.startswith(MARKER) and body.count(MARKER.strip()) == 1 and "No verdict" not in body
+    assert all(f"Verdict of {name}" in body and f"/artifacts/{number}" in body for number, name in enumerate(folders, 1))
 
 
 def test_the_workflow_that_runs_the_pull_request_has_nothing_to_lose():

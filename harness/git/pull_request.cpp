@@ -64,10 +64,12 @@ std::optional<PullRequest> pull_request_at(const std::string& commit) {
   if (std::ranges::count(parents, ' ') != 1) return PullRequest{id};
   // The author may have pushed a merge, too, and the job may have checked that out.
   const std::string merged = parents.substr(parents.find(' ') + 1);
-  const bool is_made_by_ci =
-      (is_github && (id == ci_variable("GITHUB_SHA") || subject.starts_with("Merge " + merged + " into "))) ||
-      merged == ci_variable("CI_MERGE_REQUEST_SOURCE_BRANCH_SHA") ||
-      merged == ci_variable("SYSTEM_PULLREQUEST_SOURCECOMMITID");
+  // Gitea and Forgejo set GitHub's variables, but check out refs/pull/N/head.
+  const std::string ref = ci_variable("GITHUB_REF");
+  const bool is_merge_ref = id == ci_variable("GITHUB_SHA") && (ref.empty() || ref.ends_with("/merge"));
+  const bool is_made_by_ci = (is_github && (is_merge_ref || subject.starts_with("Merge " + merged + " into "))) ||
+                             merged == ci_variable("CI_MERGE_REQUEST_SOURCE_BRANCH_SHA") ||
+                             merged == ci_variable("SYSTEM_PULLREQUEST_SOURCECOMMITID");
   return is_made_by_ci ? PullRequest{merged, true} : PullRequest{id};
 }
 
