@@ -211,3 +211,15 @@ def test_quiet_still_prints_notes_that_affect_the_answer(loop):
     loop.write(train_dot_sh="echo METRIC loss=1\n")
     result = loop.call("try", "-q")
     assert result.code == 0 and "note: this branch no longer has commit" in result.err, result.err
+
+
+def test_apply_adds_one_ordinary_commit_after_an_idea_that_was_committed_by_hand(loop):
+    start = loop.git("rev-parse", "HEAD")
+    loop.write(train_dot_sh="echo METRIC loss=2.0\n")
+    assert loop.call("try", "-q", "--idea", "first").code == 0
+    loop.commit("By hand")
+    for loss, code in (1.5, 0), (1.8, 1), (1.2, 0):
+        loop.write(train_dot_sh=f"echo METRIC loss={loss}\n")
+        assert loop.call("try", "-q", "--apply", "--idea", f"loss {loss}").code == code
+    assert loop.git("log", "--format=%s", f"{start}..HEAD").splitlines() == ["loss 1.2", "loss 1.5", "By hand"]
+    assert loop.git("diff", "HEAD") == "" and "3 kept" in loop.call("tries").out

@@ -273,15 +273,21 @@ void LoopRepository::advance(const std::string& commit) {
     throw Error(Exit::usage,
                 "the idea is kept, but your branch has a new commit, so add it yourself: git add --all && git commit");
   }
+  std::string added = commit;
   try {
+    // An idea's second parent records which version it improves. The user's branch only gets its files.
+    if (has(commit + "^2")) {
+      const std::string message = git("show --no-patch --format=%B " + commit, activity);
+      added = git(fmt::format("commit-tree {0}^{{tree}} -p {0}^1 -m {1}", commit, quoted(message)), activity);
+    }
     // Update the index first. An interruption before HEAD moves then leaves the idea staged, not its revert.
-    reset_index(commit, activity);
-    git(fmt::format("update-ref -m 'swarmperf try' HEAD {0} {0}^1", commit), activity);
+    reset_index(added, activity);
+    git(fmt::format("update-ref -m 'swarmperf try' HEAD {0} {0}^1", added), activity);
   } catch (const Error& error) {
     throw Error(error.exit, fmt::format("{}; the idea is kept, but not committed; to commit it: swarmperf try --apply",
                                         error.what()));
   }
-  git(fmt::format("update-ref {} {}", last_head_ref, commit), activity);
+  git(fmt::format("update-ref {} {}", last_head_ref, added), activity);
 }
 
 std::vector<std::string> LoopRepository::skipped_commit_steps() const {
