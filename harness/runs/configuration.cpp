@@ -4,6 +4,9 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
+#include "harness/runs/session_origin.h"
+#include "harness/runs/used_variables.h"
+
 namespace harness {
 namespace {
 
@@ -21,6 +24,7 @@ bool read_request(const std::string& text, RunPurpose& request) {
   const bool is_named = details.contains(key) && details[key].is_string();
   if (is_named) request.configuration = details[key];
   details.erase(key);
+  details.erase(root_commit_key);
   if (details.size() != 3 + details.count("head_files") || !details.contains("filter") || !details.contains("lanes") ||
       !details.contains("metrics"))
     return is_named;
@@ -50,15 +54,20 @@ RunPurpose run_purpose_of(const std::string& details) {
   return request;
 }
 
-std::map<std::int64_t, RunPurpose> run_purposes_of(std::span<const Session> sessions, const std::string& first) {
+std::map<std::int64_t, RunPurpose> run_purposes_of(std::span<const Session> sessions, const std::string& first,
+                                                   const std::string& folder) {
   std::map<std::int64_t, RunPurpose> requests;
   std::vector<RunPurpose*> unnamed;
+  std::map<std::string, std::string> current_names;
   const Session* oldest_named = nullptr;
   for (const Session& session : sessions) {
     if (session.kind != SessionKind::run && session.kind != SessionKind::import) continue;
     RunPurpose& request = requests[session.id];
     const bool is_named = read_request(session.details, request);
     if (request.backfill.empty()) continue;
+    const auto [name, is_new] = current_names.try_emplace(request.configuration);
+    if (is_new) name->second = without_unused_variables(request.configuration, folder);
+    request.configuration = name->second;
     if (!is_named) unnamed.push_back(&request);
     if (is_named && (oldest_named == nullptr || session.started_ns < oldest_named->started_ns)) oldest_named = &session;
   }

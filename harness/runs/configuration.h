@@ -26,8 +26,10 @@ struct RunPurpose {
 RunPurpose run_purpose_of(const std::string& details);
 
 // Returns the purposes of all runs and imports, by session. Earlier versions of `backfill` stored no configuration, so
-// their runs get that of the next one that did, or else `first`.
-std::map<std::int64_t, RunPurpose> run_purposes_of(std::span<const Session> sessions, const std::string& first = "");
+// their runs get that of the next one that did, or else `first`. Names lose the variables that the project around
+// `folder` doesn't use.
+std::map<std::int64_t, RunPurpose> run_purposes_of(std::span<const Session> sessions, const std::string& first = "",
+                                                   const std::string& folder = "");
 
 // If a history has several configurations, their names follow those of the platforms: "native [CFLAGS=-O3]".
 std::string lane_with_configuration(const std::string& lane, const std::string& name);

@@ -5,12 +5,13 @@
 
 #include "harness/process/machine/machine.h"
 #include "harness/runs/configuration.h"
+#include "harness/runs/session_origin.h"
 #include "harness/store/liveness.h"
 
 namespace harness {
 
 OpenSession::OpenSession(Store& store, const NewSession& wanted) : store_(store) {
-  session_.uuid = fmt::format("{:016x}{:016x}", drawn_seed(), drawn_seed());
+  session_.uuid = fmt::format("{:016x}{:08x}{}", drawn_seed(), std::uint32_t(drawn_seed()), origin_digits());
   session_.kind = wanted.kind;
   session_.parent = wanted.parent;
   session_.machine = this_machine();
@@ -25,6 +26,7 @@ OpenSession::OpenSession(Store& store, const NewSession& wanted) : store_(store)
   if (wanted.kind == SessionKind::run && !named_configuration().empty() &&
       run_purpose_of(wanted.details).backfill.empty())
     session_.details = with_configuration(wanted.details, named_configuration());
+  if (!wanted.parent) session_.details = with_root_commit(session_.details);
   session_.id = store_.begin(session_);
 }
 
