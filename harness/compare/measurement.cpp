@@ -15,6 +15,7 @@
 #include "harness/compare/times/stopping_rule.h"
 #include "harness/gate/added_noise.h"
 #include "harness/gate/policy.h"
+#include "harness/git/patch_hash.h"
 #include "harness/model/notices.h"
 #include "harness/pairing/layout_deck.h"
 #include "harness/process/starting/interrupt.h"
@@ -46,6 +47,10 @@ std::string details_of(const PlannedComparison& planned, std::span<const Measure
   constexpr std::size_t max_edited_functions = 10;
   if (const auto& edited = planned.sides.edited.names(); !edited.empty() && edited.size() <= max_edited_functions)
     details["edited"] = edited;
+  if (const Build& head = planned.sides.head.build; request.kind == SessionKind::gate && !head.dirty) {
+    const Patch patch = patch_between("", planned.sides.base.build.commit, head.commit);
+    if (!patch.files.empty()) details["patch"] = json_of(patch);
+  }
   if (options.shard.of > 1) details["shard"] = fmt::format("{}/{}", options.shard.number, options.shard.of);
   if (!planned.release.empty()) details["release"] = planned.release;
   if (options.shard.of > 1 && !earlier.empty() && earlier.back().release == planned.release)

@@ -43,9 +43,20 @@ SEQUENCES = {
     "number of a gate's entry after a merge": [("gate_uncommitted_files", 0, 1.3, True), ("push",), ("merge_the_jobs_database",)],
     "owner after a merge": [("commit_and_push", 0, 1.3), ("decide", 0, "own"), ("push",), ("merge_the_jobs_database",)],
     "acceptance before a rename": [("open_branch", 0, 1.3, False, "accept"), ("close_branch", 0, "rebase", True), ("rename_benchmark", 0), ("clone_anew",)],
+    "repair after an update": [("repair_and_land", 0, 1.3, "gate", "merge", False, "gate", "merge")],
+    "repair in another file without a gate": [("repair_and_land", 0, 1.3, "gate", "none", True, "none", "squash")],
+    "rebased repair": [("repair_and_land", 0, 1.3, "gate", "rebase", True, "gate", "rebase")],
+    "repair after a rename": [("open_branch", 0, 1.3, False, "gate"), ("rename_benchmark", 0), ("update_branch", 0, "rebase", "none"),
+                              ("repair_branch", 0, False, "gate"), ("close_branch", 0, "rebase", False)],
+    "gate in parts": [("gate_uncommitted_files", 0, 1.3, True), ("open_branch", 0, 1.0, False, "parts"), ("close_branch", 0, "merge", False)],
+    "revert of the notes": [("open_branch", 0, 1.3, True, "gate"), ("close_branch", 0, "squash", False), ("revert_a_part", 0, False)],
+    "older gate that is stored later": [("open_branch", 0, 1.3, False, "none"), ("colleague_gates_a_branch", 0), ("repair_branch", 0, False, "gate"),
+                                        ("close_branch", 0, "merge", False), ("merge_an_earlier_database",)],
+    "colleague's squash": [("colleague_lands_a_change", 0, 1.3, "squash", True), ("speed_up", 0, "gate", "merge")],
 }
 
 
+@pytest.mark.extended
 @pytest.mark.parametrize("name", SEQUENCES)
 def test_a_sequence_that_once_failed(quick_tool, name):
     model = TeamModel(quick_tool)
@@ -63,7 +74,7 @@ def test_a_new_clone_lists_the_slowdowns_that_remain_after_300_pushes(quick_tool
     try:
         for push in range(300):
             if push in (165, 285):
-                model.revert([c for c in model.landed if not c.is_undone].index(model.open()[1]))
+                model.revert(model.revertible().index(model.open()[1]))
             else:
                 model.commit_and_push(push // 60, 1.3 if push % 30 == 10 else 1.0)
         model.clone_anew()

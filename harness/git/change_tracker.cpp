@@ -3,36 +3,24 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdint>
+#include <iterator>
 #include <sstream>
 
 #include "harness/git/git.h"
-#include "harness/git/patch_hash.h"
 
 namespace harness {
 namespace {
 
-std::string log_output(const std::string& folder, const std::string& arguments) {
+// Returns nothing if the repository lacks one of the commits.
+std::optional<std::set<std::string>> listed_commits(const std::string& folder, const std::string& options,
+                                                    const std::string& before, const std::string& after) {
   constexpr double limit_s = 60;
-  const ShellResult log =
-      git("log --no-show-signature " + arguments + " --", folder, not_fetching, limit_s, Command::Keep::whole);
-  return log.exit == 0 ? log.output : "";
-}
-
-// Returns the first run of commits whose patches add up to `hash`.
-std::optional<LineRange> range_with_hash(const std::vector<CommitPatch>& commits, std::uint64_t hash,
-                                         const BranchLine& line) {
-  std::map<std::uint64_t, std::size_t> starts;  // positions, by the sum of the hashes before them
-  std::uint64_t sum = 0;
-  for (const CommitPatch& commit : commits) {
-    const std::size_t position = line.position_of(commit.commit).value_or(0);
-    if (position == 0) continue;
-    starts[sum] = position;
-    sum += commit.hash;
-    if (const auto start = starts.find(sum - hash); start != starts.end())
-      return LineRange{start->second - 1, position};
-  }
-  return std::nullopt;
+  if (!is_hash(before) || !is_hash(after)) return std::nullopt;
+  const ShellResult listed = git(fmt::format("rev-list {} {}..{} --", options, before, after), folder, not_fetching,
+                                 limit_s, Command::Keep::whole);
+  if (listed.exit != 0) return std::nullopt;
+  std::istringstream lines(listed.output);
+  return std::set<std::string>(std::istream_iterator<std::string>(lines), {});
 }
 
 }  // namespace
@@ -43,150 +31,105 @@ std::optional<LineRange> range_on(const BranchLine& line, const std::string& bef
   return LineRange{*first, *last};
 }
 
-void ChangeTracker::read_commits_after(std::size_t position) {
-  if (read_after_ && *read_after_ <= position) return;
-  read_after_ = position;
-  commits_.clear();
-  const std::vector<BranchLine::Commit>& line = line_.commits();
-  std::istringstream rows(
-      log_output(folder_, fmt::format("--format='%H %T %P' {}..{}", line[position].id, line.back().id)));
-  for (std::string row; std::getline(rows, row);) {
-    std::istringstream words(row);
-    std::string id;
-    words >> id;
-    Commit& commit = commits_[id];
-    words >> commit.tree;
-    while (words >> id) commit.parents.push_back(id);
-  }
-  while (++position < line.size()) {
-    for (std::vector<std::string> pending = {line[position].id}; !pending.empty();) {
-      const auto commit = commits_.find(pending.back());
-      pending.pop_back();
-      if (commit == commits_.end() || commit->second.arrival != 0) continue;
-      commit->second.arrival = position;
-      pending.insert(pending.end(), commit->second.parents.begin(), commit->second.parents.end());
-    }
-  }
-}
-
-std::optional<std::size_t> ChangeTracker::position_containing(const std::string& commit) {
-  if (const std::optional<std::size_t> position = line_.position_of(commit)) return position;
-  read_commits_after(0);
-  const auto found = commits_.find(commit);
-  return found == commits_.end() ? std::nullopt : std::optional(found->second.arrival);
-}
-
-// A change that lands or is reverted after this many commits is left to the history's own measurements.
-std::string ChangeTracker::search_end(std::size_t position) const {
-  constexpr std::size_t max_searched_commits = 1000;
-  return line_.commits()[std::min(position + max_searched_commits, line_.commits().size() - 1)].id;
-}
-
-// If the change has commits of the line between its base and its head, its range begins with those.
-std::optional<Arrival> ChangeTracker::merged_arrival(std::size_t base, const std::string& head) {
-  const auto found = commits_.find(head);
-  if (found == commits_.end() || found->second.arrival < base) return std::nullopt;
-  const std::size_t after = found->second.arrival;
-  std::size_t first = after;
-  std::map<std::string, bool> is_visited;
-  for (std::vector<std::string> pending = {head}; !pending.empty();) {
-    const auto commit = commits_.find(pending.back());
-    pending.pop_back();
-    if (commit == commits_.end() || commit->second.arrival <= base || std::exchange(is_visited[commit->first], true))
-      continue;
-    first = std::min(first, commit->second.arrival);
-    pending.insert(pending.end(), commit->second.parents.begin(), commit->second.parents.end());
-  }
-  return Arrival{{first - 1, after}, head};
-}
-
-std::optional<Arrival> ChangeTracker::copied_arrival(const std::string& base, const std::string& head) {
-  const Patch patch = patch_between(folder_, base, head);
-  if (patch.hash == 0) return std::nullopt;
-  // A stacked change has a base that isn't on the line.
-  std::optional<std::size_t> start = line_.position_of(base);
-  if (!start) {
-    const std::string tip = line_.commits().back().id;
-    start = position_containing(git(fmt::format("merge-base {} {}", base, tip), folder_, not_fetching).output);
-  }
-  if (!start) return std::nullopt;
-  const std::optional<LineRange> range = range_with_hash(
-      commits_changing(folder_, patch, line_.commits()[*start].id, search_end(*start)), patch.hash, line_);
-  return range ? std::optional(Arrival{*range, head}) : std::nullopt;
-}
-
-std::optional<Arrival> ChangeTracker::arrival_of(const std::string& base, const std::string& head,
-                                                 const std::string& tree) {
-  if (line_.commits().empty()) return std::nullopt;
-  if (const std::optional<LineRange> range = range_on(line_, base, head)) return Arrival{*range, head};
-  if (const std::optional<std::size_t> start = position_containing(base)) {
-    if (line_.position_of(head) && line_.position_of(base)) return std::nullopt;  // The base is the newer one.
-    read_commits_after(line_.position_of(base) ? *start : 0);
-    if (commits_.contains(head)) return merged_arrival(*start, head);
-    // Other commits have the same files if the edits were committed later, or if GitHub made the head.
-    std::optional<Arrival> first;
-    for (const auto& [id, commit] : commits_) {
-      if (commit.tree == tree && commit.arrival > *start && (!first || commit.arrival < first->range.after))
-        first = merged_arrival(*start, id);
-    }
-    if (first && !head.empty()) first->head = head;
-    if (first) return first;
-  }
-  return copied_arrival(base, head);
-}
-
-bool ChangeTracker::is_ancestor(const std::string& commit, const std::string& descendant) {
-  if (commit == descendant || range_on(line_, commit, descendant)) return true;
-  if (!is_hash(commit) || !is_hash(descendant)) return false;
-  const auto [known, is_new] = ancestors_.try_emplace({commit, descendant});
-  if (is_new)
-    known->second =
-        git(fmt::format("merge-base --is-ancestor {} {}", commit, descendant), folder_, not_fetching).exit == 0;
+const std::set<std::string>& ChangeTracker::commits_of(const std::string& base, const std::string& head) {
+  const auto [known, is_new] = commits_.try_emplace({base, head});
+  if (is_new) known->second = listed_commits(folder_, "", base, head).value_or(std::set<std::string>());
   return known->second;
 }
 
-const std::vector<ChangeTracker::Revert>& ChangeTracker::reverts() {
-  constexpr std::string_view phrase = "This reverts commit ";
-  if (reverts_) return *reverts_;
-  reverts_.emplace();
-  for (const std::string& entry :
-       split_at_nul(log_output(folder_, fmt::format("-z --format='%H %B' --fixed-strings --grep='{}' {}", phrase,
-                                                    line_.commits().back().id)))) {
-    for (std::size_t at = entry.find(phrase); at != std::string::npos; at = entry.find(phrase, at)) {
-      at += phrase.size();
-      reverts_->push_back(
-          {entry.substr(0, entry.find(' ')), entry.substr(at, entry.find_first_not_of("0123456789abcdef", at) - at)});
-    }
-  }
-  return *reverts_;
+// Returns the position of the line's last commit that `commit` contains.
+std::optional<std::size_t> ChangeTracker::fork_of(const std::string& commit) const {
+  if (line_.commits().empty() || line_.position_of(commit)) return line_.position_of(commit);
+  const auto later = listed_commits(folder_, "--first-parent", commit, line_.commits().back().id);
+  if (!later || later->size() >= line_.commits().size()) return std::nullopt;
+  return line_.commits().size() - later->size() - 1;
 }
 
-std::vector<std::size_t> ChangeTracker::named_reverts_of(const LineRange& range) {
-  std::vector<std::size_t> positions;
-  for (const Revert& revert : reverts()) {
-    const std::size_t reverted = position_containing(revert.reverted).value_or(0);
-    if (reverted <= range.before || reverted > range.after) continue;
-    if (const std::size_t position = position_containing(revert.commit).value_or(0); position > range.after)
-      positions.push_back(position);
+// The repository has the tree of uncommitted files once they're committed, and that of a CI's merge once it's merged.
+Patch ChangeTracker::patch_of(const JudgedChange& change) const {
+  for (const std::string& files : {change.head, change.tree}) {
+    if (Patch patch = patch_between(folder_, change.base, files); !patch.files.empty()) return patch;
   }
-  std::ranges::sort(positions);
-  return positions;
+  return change.patch;
+}
+
+// Returns the shortest runs of commits after `start` whose edits of the patch's files add up to `hash`.
+std::vector<LineRange> ChangeTracker::candidates_for(const Patch& patch, std::uint64_t hash, std::size_t start) const {
+  // A change that lands or is reverted after this many commits is left to the history's own measurements.
+  constexpr std::size_t max_searched_commits = 1000;
+  const std::size_t end = std::min(start + max_searched_commits, line_.commits().size() - 1);
+  std::vector<LineRange> candidates;
+  std::map<std::uint64_t, std::size_t> firsts;  // positions, by the sum of the hashes before them
+  std::uint64_t sum = 0;
+  for (const CommitPatch& commit : commits_changing(folder_, patch, id_at(start), id_at(end))) {
+    const std::size_t position = line_.position_of(commit.commit).value_or(0);
+    if (position == 0) continue;
+    firsts[sum] = position;
+    sum += commit.hash;
+    if (const auto first = firsts.find(sum - hash); first != firsts.end())
+      candidates.push_back({first->second - 1, position});
+  }
+  return candidates;
+}
+
+std::optional<Landing> ChangeTracker::landing_of(const JudgedChange& change) {
+  const std::optional<std::size_t> start = fork_of(change.base), end = line_.position_of(change.head);
+  if (!start || (end && *end <= *start)) return std::nullopt;
+  if (end && line_.position_of(change.base)) return Landing{{*start, *end}};
+  if (end && commits_of(change.head, change.base).empty()) {
+    Landing landing{{*start, *end}};
+    const auto merges = listed_commits(folder_, "--first-parent --merges", change.base, change.head);
+    for (const std::string& merge : merges.value_or(std::set<std::string>()))
+      landing.updates.insert(line_.position_of(merge).value_or(0));
+    return landing;
+  }
+  const Patch patch = patch_of(change);
+  for (const LineRange& shortest : candidates_for(patch, patch.hash, *start)) {
+    // A rebase may also bring commits that only edit other files, and later restore them.
+    constexpr std::size_t max_rebased_commits = 30;
+    std::vector<LineRange> ranges = {shortest};
+    for (std::size_t length = std::min(change.commits, max_rebased_commits), after = shortest.after;
+         after <= shortest.before + length && after < line_.commits().size(); ++after) {
+      if (after >= *start + length) ranges.push_back({after - length, after});
+    }
+    for (const LineRange& range : ranges) {
+      if (patch_id(folder_, id_at(range.before), id_at(range.after)) == patch.id) return Landing{range};
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<LineRange> ChangeTracker::inexact_landing_of(const JudgedChange& change) {
+  const std::optional<std::size_t> start = fork_of(change.base);
+  if (!start) return std::nullopt;
+  const Patch patch = patch_of(change);
+  if (const auto candidates = candidates_for(patch, patch.hash, *start); !candidates.empty()) return candidates[0];
+  const auto descendants = listed_commits(folder_, "--ancestry-path", change.head, line_.commits().back().id);
+  for (std::size_t position = *start + 1; descendants && position < line_.commits().size(); ++position) {
+    if (descendants->contains(id_at(position))) return LineRange{position - 1, position};
+  }
+  return std::nullopt;
 }
 
 std::optional<std::size_t> ChangeTracker::revert_of(const LineRange& range) {
-  const auto [known, is_new] = reverts_by_range_.try_emplace({range.before, range.after});
+  const auto [known, is_new] = reverts_.try_emplace({range.before, range.after});
   if (!is_new || range.after + 1 == line_.commits().size()) return known->second;
-  const std::string& last = line_.commits()[range.after].id;
-  const Patch patch = patch_between(folder_, line_.commits()[range.before].id, last);
-  if (const auto undoing =
-          range_with_hash(commits_changing(folder_, patch, last, search_end(range.after)), -patch.hash, line_))
-    return known->second = undoing->after;
-  // A revert that had conflicts has other lines, but it still names its commit.
-  for (const Revert& revert : reverts()) {
-    if (range.before + 1 == range.after && line_.position_of(revert.reverted) == range.after)
-      known->second = position_containing(revert.commit);
+  const Patch patch = patch_between(folder_, id_at(range.before), id_at(range.after));
+  for (const LineRange& inverse : candidates_for(patch, -patch.hash, range.after)) {
+    if (patch_id(folder_, id_at(inverse.after), id_at(inverse.before)) == patch.id)
+      return known->second = inverse.after;
   }
-  return known->second;
+  return std::nullopt;
+}
+
+bool ChangeTracker::restores_a_file(const LineRange& earlier, const LineRange& later) {
+  const auto hashes_of = [&](const LineRange& range, bool is_inverse) -> const std::set<std::uint64_t>& {
+    const auto [known, is_new] = file_hashes_.try_emplace({range.before, range.after, is_inverse});
+    if (is_new) known->second = file_hashes(folder_, id_at(range.before), id_at(range.after), is_inverse);
+    return known->second;
+  };
+  return std::ranges::any_of(hashes_of(earlier, false),
+                             [&](std::uint64_t hash) { return hashes_of(later, true).contains(hash); });
 }
 
 }  // namespace harness

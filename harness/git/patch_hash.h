@@ -1,21 +1,36 @@
-// Recognises a change by the lines that it adds and removes, so that it's found again after a squash or a rebase.
-// Unlike git's patch ids, these hashes add up: several commits have the sum of their hashes, and a revert has the
-// negative.
+// Recognises a change by its diff, so that it's found again after a merge, a squash or a rebase. That takes two
+// hashes. One only covers the lines that are added and removed. Unlike git's patch ids, it adds up: several commits
+// have the sum of their hashes, and a revert has the negative. It finds the candidates, and an exact one checks them.
 #pragma once
 
 #include <cstdint>
+#include <nlohmann/json_fwd.hpp>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace harness {
 
 struct Patch {
-  std::string pathspecs = {};  // the files that it changes, quoted for the shell
-  std::uint64_t hash = 0;      // 0 if it's empty, or if the repository lacks one of the commits
+  // These are the first 200 files that it changes. There are none if the repository lacks one of the versions.
+  std::vector<std::string> files = {};
+  std::uint64_t hash = 0;  // of the lines that these files gain and lose
+  std::string id = {};     // see patch_id()
 };
 
-// A large change is only recognised by its first 200 files.
+// Both versions are the hashes of commits or trees.
 Patch patch_between(const std::string& folder, const std::string& before, const std::string& after);
+
+// Returns a hash of the whole diff, with the order and the neighbours of its lines, but without their numbers.
+std::string patch_id(const std::string& folder, const std::string& before, const std::string& after);
+
+// Returns the additive hash of each file that differs, or with `is_inverse` its negative.
+std::set<std::uint64_t> file_hashes(const std::string& folder, const std::string& before, const std::string& after,
+                                    bool is_inverse);
+
+// A gate stores its patch, because other clones may never get the commit that it judged.
+nlohmann::json json_of(const Patch& patch);
+Patch patch_from(const nlohmann::json& stored);
 
 struct CommitPatch {
   std::string commit;

@@ -27,7 +27,7 @@ std::string commit_of(const Session& session) { return session.head ? session.he
 
 BranchHistory::BranchHistory(Store& store, BranchLine line)
     : store_(store), all_(store.history()), sessions_(store.sessions()), line_(std::move(line)), changes_("", line_) {
-  select();
+  select("");
   follow_renames("");
 }
 
@@ -47,12 +47,12 @@ BranchHistory::BranchHistory(Store& store, const std::string& folder, const std:
   const bool is_unrelated = branch.empty() && !line_.commits().empty() && std::ranges::none_of(commits, is_on_line) &&
                             !knows_any(folder.empty() ? "." : folder, {commits.begin(), commits.end()});
   if (is_unrelated) line_ = BranchLine();
-  select();
+  select(folder);
   follow_renames(folder);
 }
 
-void BranchHistory::select() {
-  std::map<std::int64_t, RunPurpose> requests = run_purposes_of(sessions_);
+void BranchHistory::select(const std::string& folder) {
+  std::map<std::int64_t, RunPurpose> requests = run_purposes_of(sessions_, "", folder);
   follow_configurations(sessions_, requests);
   const bool has_committed_runs = std::ranges::any_of(sessions_, [&](const Session& s) {
     return s.kind == SessionKind::run && s.head && !s.head->dirty && line_.position_of(s.head->commit);

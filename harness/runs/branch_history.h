@@ -51,6 +51,9 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
   // Returns false if the line went on in another configuration between these runs.
   bool have_one_configuration(std::int64_t session, std::int64_t other) const;
   const std::vector<GateFinding>& gate_findings();
+  // Returns the entries that people have seen, and whose change landed with another diff than their gate judged. They
+  // aren't regressions of the branch, but if the history finds a slowdown there, it takes their number.
+  std::vector<Regression> unproven_regressions();
   std::optional<RegressionEvent> decision_on(std::int64_t regression);
   // A gate's entry only keeps its number against a history's entry for the same slowdown once people have seen it.
   // Earlier versions hid it in that case, and people know the other number.
@@ -97,13 +100,15 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
     std::optional<std::set<std::string>> benchmarks = {};  // read on first use; empty if they're unknown
   };
 
-  void select();
+  void select(const std::string& folder);
   void order_imports();
   std::optional<std::int64_t> removal_from_imports(const StoredSeries& series, std::span<const Point> points);
   const std::set<std::string>& benchmarks_of(std::int64_t session);
   std::vector<Regression> regressions_of(const GateFinding& finding, const std::vector<Regression>& stored);
+  void assign_entries(const std::vector<Regression>& entries, const std::vector<GateVerdict>& verdicts);
   void apply_events(Regression& regression, std::int64_t known_ns);
   void follow_renames(const std::string& folder);
+  void follow_renames_of(std::vector<GateVerdict>& verdicts);
   void follow_configurations(const std::vector<Session>& sessions, std::map<std::int64_t, RunPurpose>& purposes);
   std::vector<std::int64_t> stored_parts(std::int64_t series) const;
   const std::string& current_name(const std::string& name) const {
@@ -118,6 +123,7 @@ class BranchHistory final : public History, public CodeHistory, public AnchorHis
   BranchLine line_;
   ChangeTracker changes_;
   std::optional<std::vector<GateFinding>> gate_findings_;  // found on first use
+  std::map<std::int64_t, std::size_t> findings_by_entry_;  // indices into gate_findings_
   std::set<std::int64_t> arrived_gates_, uncommitted_sessions_;
   std::size_t uncommitted_runs_ = 0;
   std::vector<std::int64_t> imports_;  // in the order of the history

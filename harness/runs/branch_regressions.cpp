@@ -17,10 +17,74 @@ constexpr const char* bookkeeper = "branch";
 const std::vector<GateFinding>& BranchHistory::gate_findings() {
   if (gate_findings_) return *gate_findings_;
   auto* const gates = dynamic_cast<GateHistory*>(&all_);
-  const std::vector<GateVerdict> verdicts = gates == nullptr ? std::vector<GateVerdict>() : gates->gate_verdicts();
-  gate_findings_ = harness::gate_findings(sessions_, verdicts, all_.regressions(), changes_);
+  std::vector<GateVerdict> verdicts = gates == nullptr ? std::vector<GateVerdict>() : gates->gate_verdicts();
+  follow_renames_of(verdicts);
+  std::vector<Regression> entries = all_.regressions(), vouched;
+  std::erase_if(entries, [&](const Regression& r) {
+    return r.opened_by != Finder::gate || gate_among(sessions_, r.session) == nullptr;
+  });
+  std::ranges::copy_if(entries, std::back_inserter(vouched), [&](const Regression& r) {
+    return std::ranges::any_of(all_.events(r.id), [](const RegressionEvent& e) { return !e.session; });
+  });
+  gate_findings_ = harness::gate_findings(sessions_, verdicts, vouched, changes_);
+  assign_entries(entries, verdicts);
   for (const GateFinding& finding : *gate_findings_) arrived_gates_.insert(finding.gates.begin(), finding.gates.end());
   return *gate_findings_;
+}
+
+// A gate stores no new entry if an earlier gate of its change has one, so a finding also gets the entries of those.
+void BranchHistory::assign_entries(const std::vector<Regression>& entries, const std::vector<GateVerdict>& verdicts) {
+  std::map<std::int64_t, std::string> figures;  // by series
+  for (const GateVerdict& v : verdicts) {
+    if (!figures.contains(v.series)) figures[v.series] = gate_figure_key(v.verdict.series);
+  }
+  std::set<std::size_t> numbered;
+  const auto assign = [&](const auto& belongs) {
+    for (auto r = entries.rbegin(); r != entries.rend(); ++r) {
+      for (std::size_t i = 0; i < gate_findings_->size() && !findings_by_entry_.contains(r->id); ++i) {
+        GateFinding& finding = (*gate_findings_)[i];
+        if (figures[r->series] != figures[finding.slowdown.series]) continue;
+        if (!belongs(*gate_among(sessions_, r->session), finding, numbered.contains(i))) continue;
+        findings_by_entry_[r->id] = i;
+        numbered.insert(i);
+        arrived_gates_.insert(r->session);
+      }
+    }
+  };
+  assign([](const Session& gate, const GateFinding& finding, bool) {
+    return std::ranges::count(finding.gates, gate.id) > 0;
+  });
+  assign([&](const Session& gate, const GateFinding& finding, bool) {
+    return is_same_change(gate, *gate_among(sessions_, finding.slowdown.session), changes_);
+  });
+  // Earlier versions also stored no new entry after a commit was amended.
+  assign([&](const Session& gate, const GateFinding& finding, bool is_numbered) {
+    const Session& later = *gate_among(sessions_, finding.slowdown.session);
+    return !is_numbered && !later.head->dirty && gate.base->commit == later.base->commit &&
+           gate.started_ns < later.started_ns;
+  });
+}
+
+std::vector<Regression> BranchHistory::unproven_regressions() {
+  gate_findings();
+  std::vector<Regression> unproven;
+  for (Regression r : all_.regressions()) {
+    const Session* const gate = r.opened_by == Finder::gate ? gate_among(sessions_, r.session) : nullptr;
+    if (gate == nullptr || findings_by_entry_.contains(r.id) || !was_listed(r.id)) continue;
+    const std::vector<RegressionEvent> all = all_.events(r.id);
+    const auto last_gate = std::ranges::find(all.rbegin(), all.rend(), "gate", &RegressionEvent::who);
+    if (last_gate != all.rend() && last_gate->state == RegressionState::fixed) continue;  // It was repaired.
+    std::optional<LineRange> range = range_on(line_, r.commit_before, r.commit_after);
+    if (!range) range = changes_.inexact_landing_of(change_judged_by(*gate));
+    if (!range) continue;
+    r.series = series_in(r.series, 0);
+    r.commit_before = line_.commits()[range->before].id;
+    r.commit_after = line_.commits()[range->after].id;
+    r.state = RegressionState::open;
+    apply_events(r, 0);
+    unproven.push_back(std::move(r));
+  }
+  return unproven;
 }
 
 std::optional<RegressionEvent> BranchHistory::decision_on(std::int64_t regression) {
@@ -48,7 +112,9 @@ std::vector<Regression> BranchHistory::regressions_of(const GateFinding& finding
     // This object may have numbered the finding since it looked for its entries.
     const bool is_numbered_since =
         regression.session == finding.gates[0] && regression.series == finding.slowdown.series;
-    if (is_numbered_since || std::ranges::count(finding.regressions, regression.id) > 0) entries.push_back(regression);
+    const auto assigned = findings_by_entry_.find(regression.id);
+    if (assigned == findings_by_entry_.end() ? is_numbered_since : &(*gate_findings_)[assigned->second] == &finding)
+      entries.push_back(regression);
   }
   if (entries.empty()) {
     Regression& entry = entries.emplace_back();
@@ -90,7 +156,8 @@ std::vector<Regression> BranchHistory::regressions() {
 }
 
 std::size_t BranchHistory::count_regressions_elsewhere() {
-  const std::vector<Regression> own = regressions();
+  std::vector<Regression> own = regressions();
+  std::ranges::move(unproven_regressions(), std::back_inserter(own));
   return std::size_t(std::ranges::count_if(all_.regressions(), [&](const Regression& r) {
     return other_sessions_.contains(r.session) && !uncommitted_sessions_.contains(r.session) &&
            r.state != RegressionState::fixed && std::ranges::count(own, r.id, &Regression::id) == 0;

@@ -63,6 +63,24 @@ void BranchHistory::follow_renames(const std::string& folder) {
   }
 }
 
+// The database only selects the names that a gate found slower, but a repair may be judged under a later name.
+void BranchHistory::follow_renames_of(std::vector<GateVerdict>& verdicts) {
+  std::set<std::string> selected, lacking;
+  for (const GateVerdict& v : verdicts) selected.insert(v.verdict.series.benchmark);
+  for (const std::string& name : selected) {
+    for (const std::string& other : names_of(name)) {
+      if (!selected.contains(other)) lacking.insert(other);
+    }
+  }
+  for (const Session& s : sessions_) {
+    if (lacking.empty() || s.kind != SessionKind::gate || s.conclusion.self_check == SelfCheck::failed) continue;
+    for (Verdict& v : store_.verdicts(s.id)) {
+      if (lacking.contains(v.series.benchmark)) verdicts.push_back({s.id, 0, std::move(v)});
+    }
+  }
+  for (GateVerdict& v : verdicts) v.verdict.series.benchmark = std::string(current_name(v.verdict.series.benchmark));
+}
+
 // A configuration replaces one that ended before it began. The jobs of a matrix overlap in time instead, and one of
 // them may be a commit ahead.
 void BranchHistory::follow_configurations(const std::vector<Session>& sessions,

@@ -53,6 +53,11 @@ class RegressionLister {
 
   void list(std::span<const HistoryFacts> facts, std::vector<Regression> stored) {
     std::vector<std::vector<Regression>> by_history(facts.size());
+    for (Regression& r :
+         branch_ == nullptr || facts.empty() ? std::vector<Regression>() : branch_->unproven_regressions()) {
+      unproven_.insert(r.id);
+      stored.push_back(std::move(r));
+    }
     if (!stored.empty()) index_histories();
     for (Regression& r : stored) {
       if (r.id != 0)
@@ -65,6 +70,7 @@ class RegressionLister {
       update(by_history[i], scan_.histories[i], with_later_ratios(i, facts));
       std::ranges::move(by_history[i], std::back_inserter(scan_.regressions));
     }
+    std::erase_if(scan_.other_regressions, [&](const Regression& r) { return unproven_.contains(r.id); });
     join_duplicates(scan_.other_regressions);
     number_gate_findings(scan_.other_regressions);
     for (const auto& [id, decision] : decisions_) {
@@ -212,6 +218,9 @@ class RegressionLister {
   void update(std::vector<Regression>& known, const SeriesHistory& h, const HistoryFacts& facts) {
     const CommitOrder order(h, branch_);
     move_to_steps(known, facts.changes, order);
+    std::erase_if(known, [&](const Regression& r) {
+      return unproven_.contains(r.id) && std::ranges::count(facts.changes, r.session, &ChangePoint::session) == 0;
+    });
     join_duplicates(known);
     number_gate_findings(known);
     std::vector<std::int64_t> sessions;
@@ -264,6 +273,7 @@ class RegressionLister {
   std::map<std::string, std::size_t> ratio_lines_;      // the same, by figure_key()
   std::map<std::int64_t, std::string> figures_;         // by series
   std::map<std::int64_t, std::optional<RegressionEvent>> decisions_;
+  std::set<std::int64_t> unproven_;  // These entries are only listed if they belong to a step.
 };
 
 }  // namespace

@@ -145,9 +145,11 @@ void mark_reverted_steps(std::vector<ChangePoint>& changes, ChangeTracker& track
     for (auto speed_up = slowdown; own && speed_up != changes.end() && !slowdown->end_session; ++speed_up) {
       const std::optional<LineRange> range = speed_up->change < 0 ? range_of(*speed_up) : std::nullopt;
       if (!range) continue;
-      const auto is_there = [&](std::size_t position) { return range->before < position && position <= range->after; };
-      if (is_there(tracker.revert_of(*own).value_or(0)) ||
-          std::ranges::any_of(tracker.named_reverts_of(*own), is_there))
+      const std::size_t revert = tracker.revert_of(*own).value_or(0);
+      // If only a part was taken back, the speed-up has to show that this part had the whole cost.
+      constexpr double min_share = 0.8;
+      if ((range->before < revert && revert <= range->after) ||
+          (-speed_up->change >= min_share * slowdown->change && tracker.restores_a_file(*own, *range)))
         slowdown->end_session = speed_up->session;
     }
   }
