@@ -9,6 +9,7 @@
 
 #include "harness/bisect/bisect_stored.h"
 #include "harness/bisect/limited_bisection.h"
+#include "harness/bisect/search_record.h"
 #include "harness/builds/builder.h"
 #include "harness/compare/comparison.h"
 #include "harness/config/config.h"
@@ -16,6 +17,7 @@
 #include "harness/impact/benchmark_dependencies.h"
 #include "harness/model/memory_metrics.h"
 #include "harness/process/machine/machine.h"
+#include "harness/runs/open_session.h"
 #include "harness/stats/contrast.h"
 #include "harness/text/plural.h"
 #include "harness/text/rate.h"
@@ -82,11 +84,33 @@ class BisectSearch {
     }
     require_comparable_ends(result_.ends);
     result_.last = result_.line.size() - 1;
-    if (result_.ends.why.empty() && is_slower_or_faster(*result_.ends.verdict)) narrow(search);
+    try {
+      if (result_.ends.why.empty() && is_slower_or_faster(*result_.ends.verdict)) narrow(search);
+    } catch (const Error& error) {
+      if (error.exit != Exit::store) record_search(false);
+      throw;
+    }
+    record_search(true);
     return result_;
   }
 
  private:
+  void record_search(bool is_finished) {
+    if (!search_session_) return;
+    tools_.store.add(*search_session_, search_finding(result_, is_finished));
+    tools_.store.end(*search_session_, SessionState::done);  // The new time makes a team's server take it again.
+  }
+
+  // A resumed search is a command of its own, so it gets a session even if it measures nothing.
+  void open_session_for_stored_ends(const BisectStep& ends, const VersionPair& sides) {
+    OpenSession session(tools_.store, {SessionKind::ab, std::nullopt, sides.base.build, sides.head.build});
+    tools_.store.add(session.id(), *ends.verdict);
+    // Without a finished self-check, no later search takes this copy for a measurement.
+    tools_.store.conclude(session.id(), {.result = {}, .self_check = SelfCheck::unfinished});
+    session.done();
+    search_session_ = session.id();
+  }
+
   static bool is_slower_or_faster(const Verdict& v) {
     return v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster;
   }
@@ -189,7 +213,10 @@ class BisectSearch {
           arms_for(request_.benchmark, tools_, sides.base.suites, sides.head.suites, request_.measuring.lanes);
       refuse_unknown(request_.benchmark, base_arms, head_arms);
       refuse_several(request_.benchmark, lanes_of(head_arms));
-      if (request_.resume && reuse_stored_answer(step, step_request, sides, head_arms)) return step;
+      if (request_.resume && reuse_stored_answer(step, step_request, sides, head_arms)) {
+        if (!result_.ends.verdict) open_session_for_stored_ends(step, sides);
+        return step;
+      }
       const std::string base_code = code_identity_of(sides.base, base_arms),
                         head_code = code_identity_of(sides.head, head_arms);
       const auto cached =
@@ -262,8 +289,9 @@ class BisectSearch {
   }
 
   void measure(BisectStep& step, const Request& step_request, const VersionPair& sides) {
-    const ComparisonResult comparison = harness::compare(step_request, sides, tools_);
+    const ComparisonResult comparison = harness::compare(step_request, sides, tools_, {.parent = search_session_});
     step.session = comparison.session.id;
+    if (!result_.ends.verdict) search_session_ = step.session;
     if (comparison.verdicts.empty()) {
       throw Error(
           Exit::usage,
@@ -287,7 +315,7 @@ class BisectSearch {
     const LineCommit& commit = result_.line[step.position];
     tools_.listener.say(fmt::format(
         "step    {} \"{}\": {}; {} left", short_commit(commit.id), commit.subject,
-        step.why.empty() ? step.verdict->verdict + " " +
+        step.why.empty() ? step_word(*step.verdict, *result_.ends.verdict) + " " +
                                (step.verdict->change ? change_text(*step.verdict->change, *step.verdict) : "")
                          : step.why,
         number_of(search.last() - search.first() + 1, "commit")));
@@ -299,6 +327,7 @@ class BisectSearch {
   Tools tools_;
   const Deadline start_ = tools_.launcher.now();
   Bisected result_;
+  std::optional<std::int64_t> search_session_;  // see search_record.h
   // A verdict on two builds also holds for any other pair of builds that run the same code.
   struct CachedVerdict {
     std::string base_code, head_code;

@@ -57,8 +57,10 @@ std::vector<Session> chosen(const std::vector<Session>& sessions, const Options&
   for (const std::string& name : names) {
     const Session& session = find_session(sessions, name);
     found.push_back(session);
-    std::copy_if(sessions.begin(), sessions.end(), std::back_inserter(found),
-                 [&](const Session& s) { return s.parent == session.id; });
+    for (std::size_t i = found.size() - 1; i < found.size(); ++i) {  // A step of bisect has a confirmation, too.
+      std::copy_if(sessions.begin(), sessions.end(), std::back_inserter(found),
+                   [parent = found[i].id](const Session& s) { return s.parent == parent; });
+    }
   }
   return found;
 }

@@ -8,10 +8,12 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "harness/bisect/search_record.h"
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/gate/decide.h"
 #include "harness/process/machine/machine.h"
+#include "harness/runs/session_origin.h"
 #include "harness/screens/next_steps.h"
 #include "harness/store/commit_names.h"
 #include "harness/store/shared/address.h"
@@ -31,7 +33,7 @@ namespace {
 
 using namespace harness;
 
-constexpr std::size_t machine_column = 6;
+constexpr std::size_t kind_column = 2, machine_column = 6, result_column = 7;
 
 struct LogOptions {
   Common common;
@@ -64,12 +66,15 @@ std::string found_in(const std::vector<Verdict>& verdicts) {
   return verdicts.empty() ? "" : gate::counts(verdicts, "accepted");
 }
 
-// Suggests the next commands if the newest comparison found something slower.
-std::string next_step(const std::vector<Session>& sessions, Store& store) {
+// Suggests the next commands if your newest comparison found something slower. A colleague's isn't yours to accept.
+std::string next_step(std::vector<Session> sessions, Store& store) {
+  std::erase_if(sessions, [own = own_sessions(store.sessions())](const Session& s) {
+    return std::ranges::count(own, s.id, &Session::id) == 0;
+  });
   const auto newest = std::find_if(sessions.rbegin(), sessions.rend(), [](const Session& s) {
     return s.base && s.head && (s.kind == SessionKind::gate || s.kind == SessionKind::ab);
   });
-  if (newest == sessions.rend()) return "";
+  if (newest == sessions.rend() || search_record_in(store.findings(newest->parent.value_or(newest->id)))) return "";
   const ComparisonResult compared{.session = *newest,
                                   .base = *newest->base,
                                   .head = *newest->head,
@@ -102,7 +107,7 @@ std::string remark_of(const Session& s, const std::string& found, const std::map
 }
 
 // Newest last, as a screen scrolls. What has a parent is part of it: a confirmation, a comparison with the last
-// release.
+// release, a step of bisect.
 std::vector<Session> wanted(std::vector<Session> sessions, const LogOptions& options) {
   if (!options.all)
     std::erase_if(sessions, [](const Session& s) { return s.kind == SessionKind::confirm || s.parent; });
@@ -157,11 +162,17 @@ Exit log_verb(const LogOptions& options) {
     const std::vector<Verdict> verdicts = store->verdicts(s.id);
     const std::string found = verdicts.empty() ? "" : gate::counts(verdicts);
     results.push_back(json_of(s, found));
+    const std::vector<Finding> findings = store->findings(s.id);
     rows.push_back({fmt::format("#{}", s.id), date_of(s.started_ns), s.kind,
                     s.state == SessionState::done ? "" : s.state.text(), name_of(s.base), name_of(s.head),
                     s.machine.machine_class, s.conclusion.result,
                     remark_of(s, command_pair_headline(verdicts, s).value_or(found_in(verdicts)), commits) +
-                        cause_remark(store->findings(s.id))});
+                        cause_remark(findings)});
+    if (const std::optional<SearchRecord> search = search_record_in(findings); search && !verdicts.empty()) {
+      rows.back()[kind_column] = "bisect";
+      rows.back()[result_column] = search->outcome == SearchRecord::Outcome::found ? "found" : "";
+      rows.back().back() = search_headline(*search, verdicts[0]);
+    }
     machines.insert(s.machine.machine_class);
   }
   if (machines.size() == 1) {
@@ -194,7 +205,8 @@ Exit log_verb(const LogOptions& options) {
 VERB("log", "List the stored sessions", [](App app) {
   auto options = std::make_shared<LogOptions>();
   app.add_option("--last", options->last, "number of sessions to list (default: 20)").within(1, 1000000);
-  app.add_flag("--all", options->all, "also list the second measurements that confirm a change");
+  app.add_flag("--all", options->all,
+               "also list the steps of bisect, and the second measurements that confirm a change");
   options->common.add_store(app);
   app.add_flag("--json", options->common.json, "print one JSON object");
   return [options] { return log_verb(*options); };

@@ -14,6 +14,7 @@
 #include "harness/report/folder_index.h"
 #include "harness/report/html.h"
 #include "harness/report/plain_summary.h"
+#include "harness/runs/session_origin.h"
 #include "harness/store/commit_names.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/store.h"
@@ -45,10 +46,16 @@ void learn_commits(const std::string& db) {
   }
 }
 
-// As other verbs take it: "#9" is 9, and the newest is what the report shows unasked.
-std::string plain_name(const std::string& session) {
-  if (session == "@last") return "";
-  return session.starts_with('#') ? session.substr(1) : session;
+// As in other commands, "#9" is 9.
+std::string plain_name(const std::string& session) { return session.starts_with('#') ? session.substr(1) : session; }
+
+void mention_newer_session(Store& store, const nlohmann::json& facts) {
+  const std::vector<Session> sessions = store.sessions();
+  const auto own = page::session_by_name(own_sessions(sessions), ""), newest = page::session_by_name(sessions, "");
+  if (!own || !newest || own->id == newest->id || facts["kind"] == "history") return;
+  fmt::print(stderr,
+             "This is your last session, #{}. For the newest one in the database: swarmperf report --session {}\n",
+             own->id, newest->id);
 }
 
 Exit write_index(const Options& options) {
@@ -97,12 +104,14 @@ Exit report(const Options& options) {
   const auto store = open_sqlite(db, Access::read);  // refuses what is no store of ours, and brings an old one forward
   learn_commits(db);
   const page::ReportOptions wanted{.session = plain_name(options.session),
-                                   .baseline = plain_name(options.baseline),
+                                   .baseline = options.baseline == "@last" ? "" : plain_name(options.baseline),
                                    .repository = repository,
                                    .project = find_project("."),
                                    .journal = readable_file(shared_journal(options.common)),
                                    .branch = options.branch};
   const nlohmann::json facts = page::facts(*store, wanted);
+  const bool is_default = wanted.session.empty() && wanted.branch.empty();
+  if (is_default && !options.common.json) mention_newer_session(*store, facts);
   nlohmann::json written = {{"schema", 1}};
   std::string text;
   const auto write = [&](const char* key, const std::string& path, const std::string& content) {
@@ -117,7 +126,9 @@ Exit report(const Options& options) {
   if (!options.markdown.empty()) write("markdown", options.markdown, page::as_markdown(facts));
   if (!options.figures.empty()) {
     const std::string folder = fs::absolute(options.figures).string();
-    draw_figures(wanted.session.empty() && wanted.branch.empty() ? facts_for_figures(*store, wanted, facts) : facts,
+    draw_figures(is_default || (wanted.session == "@last" && wanted.branch.empty())
+                     ? facts_for_figures(*store, wanted, facts)
+                     : facts,
                  folder);
     written["figures"] = folder;
     text += folder + "\n";
@@ -129,7 +140,8 @@ Exit report(const Options& options) {
 VERB("report", "Write an HTML report that opens offline", [](App app) {
   auto options = std::make_shared<Options>();
   app.add_option("-o,--out", options->out, "file to write (default: report.html)");
-  app.add_option("--session", options->session, "session to report: a number, a uuid or @last (default: the newest)");
+  app.add_option("--session", options->session,
+                 "session to report: a number, a uuid or @last (default: your last one)");
   app.add_option("--baseline", options->baseline, "earlier session to compare with (default: the run before)");
   app.add_option("--branch", options->branch, "show this branch's history instead of the newest session");
   options->common.add_repository(app);

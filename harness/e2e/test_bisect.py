@@ -120,6 +120,24 @@ def sessions(project):
         return store.execute("SELECT kind, state FROM session ORDER BY id").fetchall()
 
 
+def launches(project):
+    with sqlite3.connect(project.db) as store:
+        return store.execute("SELECT count(*) FROM launch").fetchone()[0]
+
+
+def test_the_report_and_the_log_show_the_whole_search(project):
+    commits = row(project, [1000, 1080, 1400, 1401, 1402])
+    for more in [], ["--resume"]:
+        found = project.call("bisect", "work", commits[0], *more)
+        assert found.code == 0 and "under half" in found.out and "same" not in found.out + found.err
+        assert project.call("report", "--markdown", "report.md").code == 0
+        page = (project.folder / "report.md").read_text()
+        assert all(words in page.splitlines()[0] for words in ("30 % slower", commits[2][:10], "number 2")), page
+        assert all(commits[tried][:10] in page for tried in (1, 2, 4)) and commits[3][:10] not in page
+    entries = [line for line in project.call("log").out.splitlines() if "#" in line]
+    assert len(entries) == 2 and all("bisect" in line and "number 2" in line for line in entries)
+
+
 def test_an_interrupted_one_goes_on_with_what_is_in_the_store(project):
     commits = row(project, [1000, 1001, 1002, 1003, 1004, 1005, 1100, 1101, 1102])
     stepper = scripted.Stepper(project)
@@ -133,15 +151,15 @@ def test_an_interrupted_one_goes_on_with_what_is_in_the_store(project):
     result = project.call("bisect", "work", commits[0], "--resume", "--json")
     assert result.code == 0 and result.json["found"]["commit"] == commits[6], result.err
     assert f"HEAD against {commits[0]} was already measured in session #1" in result.err
-    measured = len(sessions(project))
+    measured = launches(project)
 
     again = project.call("bisect", "work", commits[0], "--resume", "--json")
-    assert again.code == 0 and len(sessions(project)) == measured, "nothing is measured a second time"
+    assert again.code == 0 and launches(project) == measured, "nothing is measured a second time"
     for part in ("ends", "results", "against_parent", "found"):
         assert again.json[part] == result.json[part]
 
     other = project.call("bisect", "work", commits[0], "--resume", "--tolerance", "20%")
-    assert other.code == 3 and len(sessions(project)) > measured, "another tolerance is another question"
+    assert other.code == 3 and launches(project) > measured, "another tolerance is another question"
 
 
 @pytest.mark.parametrize("lane, said", [

@@ -2,6 +2,7 @@
 import sqlite3
 from contextlib import closing
 
+import pytest
 import scripted
 from scripted import state
 from team import Clone
@@ -27,18 +28,128 @@ def test_git_alone_ends_a_gates_finding_with_a_revert_and_brings_it_back(project
     assert listed(project) == [(1, "open", slow)]
 
 
-def test_ratios_overrule_a_gate_whose_slowdown_was_mended_before_the_merge(project):
+def test_a_slowdown_that_was_mended_before_the_merge_is_not_listed(project):
     base = state(project, "start", 1000)
     project.git("switch", "-qc", "change")
     state(project, "slow", 1300)
     assert project.call("gate", "--base", base).code == 1
+    slow = project.git("rev-parse", "HEAD")
     state(project, "mended", 1001)
     project.git("switch", "-q", "main")
-    assert listed(project) == []
     project.git("merge", "-q", "--no-ff", "--no-edit", "change")
-    assert listed(project) == [(1, "open", project.git("rev-parse", "HEAD"))]
+    assert listed(project) == [], "the diff that landed isn't the one that was judged"
+    assert listed(project, "--branch", "change") == [(1, "open", slow)]
     backfill(project, "HEAD~1..HEAD")
     assert listed(project) == []
+    backfill(project, f"{base}..change")
+    assert listed(project, "--branch", "change") == []
+
+
+def slow_branch(project):
+    """Gates a slowdown on the branch `change`, and stays there."""
+    scripted.commit(project, {"work": 1000})
+    project.git("switch", "-qc", "change")
+    scripted.commit(project, {"work": 1300})
+    assert project.call("gate", "--no-cause", "--base", "main").code == 1
+
+
+def merge(project, *options):
+    project.git("switch", "-q", "main")
+    project.git("merge", "-q", "--no-edit", *options, "change")
+    return project.git("rev-parse", "HEAD")
+
+
+@pytest.mark.parametrize("landing", ["--no-ff", "--ff-only"])
+def test_a_repair_after_an_update_leaves_no_entry(project, landing):
+    slow_branch(project)
+    project.git("switch", "-q", "main")
+    project.write(notes="news")
+    project.commit("Add notes")
+    project.git("switch", "-q", "change")
+    project.git("merge", "-q", "--no-edit", "main")
+    scripted.commit(project, {"work": 1001})
+    assert project.call("gate", "--no-cause", "--base", "main").code == 0
+    merge(project, landing)
+    assert listed(project) == [] and "other branches" not in project.call("regressions").out
+
+
+@pytest.mark.parametrize("newer, expected", [("passing", []), ("failing", ["reopened"])])
+def test_the_newest_gate_decides_in_whichever_order_they_are_stored(project, tmp_path, newer, expected):
+    slow_branch(project)
+    other = str(tmp_path / "other.db")
+    assert project.call("gate", "--no-cause", "--base", "main", "--tolerance", "50%", "--db", other).code == 0
+    if newer == "failing":
+        assert project.call("gate", "--no-cause", "--base", "main").code == 1
+    merge(project, "--no-ff")
+    older, into = (other, str(project.db)) if newer == "failing" else (str(project.db), other)
+    assert project.call("db", "merge", older, "--db", into).code == 0
+    assert [state for _, state, _ in listed(project, "--db", into)] == expected
+
+
+def test_a_line_that_moved_after_the_gate_makes_another_diff(project):
+    project.write(steps="a\nb\nc\nd\n")
+    base = scripted.commit(project, {"work": 1000})
+    project.git("switch", "-qc", "change")
+    project.write(steps="a\nslow\nb\nc\nd\n")
+    scripted.commit(project, {"work": 1300})
+    assert project.call("gate", "--no-cause", "--base", base).code == 1
+    project.write(steps="a\nb\nc\nslow\nd\n")
+    project.commit("Move the step out of the loop")
+    merge(project, "--no-ff")
+    assert listed(project) == []
+
+
+def test_an_entry_keeps_its_number_and_decision_if_a_commit_follows_its_gate(project):
+    slow_branch(project)
+    assert project.call("regressions", "accept", "1", "--owner", "ann", "--note", "intended").code == 0
+    project.write(notes="news")
+    project.commit("Add notes")
+    merged = merge(project, "--no-ff")
+    assert listed(project) == []
+    backfill(project, "HEAD~1..HEAD")
+    for _ in range(2):
+        assert listed(project) == [(1, "acknowledged", merged)]
+
+
+def test_a_decision_stays_although_its_gate_no_longer_counts(project):
+    """Earlier versions listed such an entry, and stored the branch's commits with a decision."""
+    slow_branch(project)
+    assert project.call("regressions", "accept", "1", "--note", "intended").code == 0
+    project.write(notes="news")
+    project.commit("Add notes")
+    merged = merge(project, "--no-ff")
+    with closing(sqlite3.connect(project.db)) as store, store:
+        store.execute("UPDATE regression SET commit_after = ?", (merged,))
+    assert listed(project) == [(1, "acknowledged", merged)]
+
+
+def test_a_variable_that_the_project_does_not_use_splits_no_history(project):
+    commits = scripted.row(project, [1000, 1001, 1300, 1301])
+    project.environment["GOFLAGS"] = "-trimpath"
+    project.write(tool_dot_go="package main\n")
+    project.git("add", "tool.go")
+    backfill(project, f"{commits[0]}..{commits[2]}")
+    del project.environment["GOFLAGS"]
+    backfill(project, f"{commits[1]}..HEAD")
+    assert project.call("trend", "--json").json["series"] == 2 and len(listed(project)) == 2
+    project.git("rm", "-qf", "tool.go")
+    project.environment["GOFLAGS"] = "-race"
+    assert backfill(project, f"{commits[0]}..HEAD", "--json").json["known"] == 3
+    assert project.call("trend", "--json").json["series"] == 1 and "GOFLAGS" not in project.call("trend").out
+    assert listed(project) == [(1, "open", commits[2])]
+
+
+def test_a_colleagues_newer_gate_does_not_replace_your_report(project, tmp_path):
+    scripted.row(project, [1000, 1001])
+    ann, bob = Clone(project.folder, project.tool), Clone(tmp_path / "bob" / "clone", project.tool)
+    project.git("clone", "-q", ".", str(bob.folder))
+    bob.environment["SWARMPERF_DB"] = str(ann.db)
+    ann.must("gate", "--no-cause", "--base", "HEAD~1")
+    state(bob, "slow", 2000)
+    bob.must("gate", "--no-cause", "--base", "HEAD~1", codes=(1,))
+    assert "passed" in page_facts(ann)["title"] and "failed" in page_facts(bob)["title"]
+    assert "failed" in page_facts(ann, "--session", "@last")["title"] and "--session 2" in ann.must("report").err
+    assert "swarmperf " not in ann.must("log").out and "swarmperf " in bob.must("log").out, "only Bob is told what to do next"
 
 
 def test_more_points_narrow_an_entry_and_keep_its_number(project):

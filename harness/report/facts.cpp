@@ -347,6 +347,7 @@ json facts(Store& store, const ReportOptions& options) {
   : has_history ? add_history_headline(report, page)
                 : add_run_headline(report, page);
   if (!is_comparison) add_failed_benchmarks(report, page);
+  if (is_comparison) add_bisection(report, page);
   if (report.shows_branch()) add_other_branches(report, page);
   return page;
 }

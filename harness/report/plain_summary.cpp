@@ -76,6 +76,9 @@ PlainTable to_plain_table(const json& source) {
 }
 
 PlainTable untruncated_plain_table(const json& page) {
+  for (const json& table : page.value("tables", json::array())) {
+    if (table["id"] == "tried") return to_plain_table(table);
+  }
   if (page["kind"] == "comparison") return plain_comparison_table(page);
   if (PlainTable table = plain_history_table(page); !table.rows.empty()) return table;
   if (page.contains("targets")) return plain_targets_table(page["targets"]);

@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <tuple>
 
+#include "harness/bisect/search_record.h"
 #include "harness/config/config.h"
 #include "harness/config/policy.h"
 #include "harness/runs/branch_history.h"
+#include "harness/runs/session_origin.h"
 #include "harness/store/liveness.h"
 #include "harness/support/error.h"
 #include "harness/text/command_pair.h"
@@ -29,8 +31,9 @@ Session session_named(const std::vector<Session>& all, const std::string& name) 
 
 // The runs of backfill are points of a history, so their page is that of the branch.
 std::optional<Session> default_session(const std::vector<Session>& all, const BranchHistory& history,
-                                       bool wants_history) {
-  std::optional<Session> newest = session_by_name(all, "");
+                                       const ReportOptions& options) {
+  const bool wants_history = !options.branch.empty(), wants_own = options.session.empty() && !options.is_served;
+  std::optional<Session> newest = session_by_name(wants_own ? own_sessions(all) : all, "");
   if (!newest || (!wants_history && run_purpose_of(newest->details).backfill.empty())) return newest;
   std::vector<Session> runs = all;
   std::erase_if(
@@ -93,8 +96,8 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   ReportData report{.store = &store, .options = options, .sessions = store.sessions()};
   const auto load = [&](const Session& s) { return SessionData{s, store.launches(s.id)}; };
   report.history = std::make_shared<BranchHistory>(store, options.project, options.branch);
-  if (options.session.empty()) {
-    const std::optional<Session> newest = default_session(report.sessions, *report.history, !options.branch.empty());
+  if (options.session.empty() || options.session == "@last") {
+    const std::optional<Session> newest = default_session(report.sessions, *report.history, options);
     if (!newest) return std::nullopt;
     report.measured = load(*newest);
   } else {
@@ -105,7 +108,9 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   report.verdicts = store.verdicts(session.id);
   sort_worst_first(report.verdicts);
   report.findings = store.findings(session.id);
-  std::erase_if(report.findings, [&](const Finding& f) { return is_about_installed_program(f, session); });
+  std::erase_if(report.findings, [&](const Finding& f) {
+    return f.code == search_record_code || is_about_installed_program(f, session);
+  });
   if (is_run(session)) report.run = report.measured;
   if (report.shows_branch())
     report.trends = trend::scan_project(trend::project_request(options.project), *report.history, options.project);

@@ -25,8 +25,9 @@ namespace page {
 using nlohmann::json;
 
 struct ReportOptions {
-  std::string session =
-      {};  // a number, a uuid or a uuid prefix; "" means the newest session, or with `branch` its newest run
+  // This is a number, a uuid or its prefix, or @last for the newest session. "" means the newest one that was measured
+  // here, or with `branch` its newest run.
+  std::string session = {};
   std::string baseline = {};    // an earlier session whose values are also shown, or ""
   std::string repository = {};  // the project's URL, for links to commits, or ""
   std::string project = {};     // the folder with bench.toml, whose repository has the commits, or ""

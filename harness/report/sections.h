@@ -19,6 +19,9 @@ void add_machines(const ReportData& report, json& page);   // table: results by 
 void add_memory(const ReportData& report, json& page);     // table: byte metrics and peak memory
 void add_ideas(const ReportData& report, json& page);      // table: the ideas that an optimisation loop kept
 
+// This one changes the headline, so it comes last.
+void add_bisection(const ReportData& report, json& page);  // the result of a search, and the commits that it tried
+
 void add_method(const ReportData& report, json& page);       // the measuring method, failures and findings
 void add_environment(const ReportData& report, json& page);  // machine, builds, arguments
 

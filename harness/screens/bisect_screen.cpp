@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "harness/bisect/search_record.h"
 #include "harness/gate/unsure.h"
 #include "harness/git/stable_commit_name.h"
 #include "harness/model/platforms.h"
@@ -37,9 +38,10 @@ std::string change_with_interval_text(const Verdict& v) {
 }
 
 std::vector<std::string> bisect_table_row(const LineCommit& commit, const std::optional<Verdict>& v,
-                                          const std::string& why) {
+                                          const std::string& why, const Verdict& ends) {
+  const std::string word = v ? step_word(*v, ends) : "-";
   return {short_commit(commit.id),
-          v ? verdict_word(v->verdict.text()) : "-",
+          v && word == v->verdict.text() ? verdict_word(word) : word,
           v && v->change ? change_text(*v->change, *v) : "-",
           !v                  ? ""
           : has_timed_out(*v) ? "timed out"
@@ -110,11 +112,12 @@ std::string outcome_text(const Bisected& result) {
         "NOT CONFIRMED  {} \"{}\" is the most likely commit, but compared with its parent it is {}{}; several commits "
         "may "
         "have caused the change together\n",
-        short_commit(last.id), visible(last.subject), v.verdict, v.change ? ", " + change_with_interval_text(v) : "");
+        short_commit(last.id), visible(last.subject), step_word(v, ends),
+        v.change ? ", " + change_with_interval_text(v) : "");
   } else {
     out = fmt::format("NARROWED  the change is in one of {} commits, {}..{}; together they are {} {}\n",
                       result.last - result.first + 1, short_commit(result.line[result.first].parent),
-                      short_commit(last.id), v.verdict, change_with_interval_text(v));
+                      short_commit(last.id), step_word(v, ends), change_with_interval_text(v));
   }
   if (result.first == result.last && !last.merged.empty()) {
     out += fmt::format("       this is a merge; to search inside it: {} $(git merge-base {} {}) {}\n",
@@ -144,8 +147,8 @@ json json_of(const BisectStep& step, const LineCommit& commit) {
 std::string as_text(const Bisected& result) {
   std::vector<std::vector<std::string>> rows;
   for (const BisectStep& step : result.steps)
-    rows.push_back(bisect_table_row(result.line[step.position], step.verdict, step.why));
-  rows.push_back(bisect_table_row(result.line.back(), result.ends.verdict, result.ends.why));
+    rows.push_back(bisect_table_row(result.line[step.position], step.verdict, step.why, *result.ends.verdict));
+  rows.push_back(bisect_table_row(result.line.back(), result.ends.verdict, result.ends.why, *result.ends.verdict));
   return fmt::format(
       "{}  {}\ngood  {}\nbad   {}, {} later\n\n{}\n{}", visible(result.ends.verdict->series.benchmark),
       visible(result.ends.verdict->series.lane), visible(ref_text(result.good, result.good_commit)),
