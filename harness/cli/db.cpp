@@ -44,6 +44,7 @@ double age_s(const std::string& text) {
 
 Exit merge_all(const Options& options) {
   const std::string into = store_path_allowing_empty(options.common);
+  const std::string name = masked(store_name(options.common));
   nlohmann::json out = nlohmann::json::array();
   bool conflict = false;
   for (const std::string& from : options.from) {
@@ -56,11 +57,11 @@ Exit merge_all(const Options& options) {
     conflict = conflict || !m.conflicts.empty();
     if (options.common.json) continue;
     fmt::print("{}: copied {} with {} to {}{}\n", from, number_of(m.sessions, "session"),
-               number_of(m.launches, "process"), into,
+               number_of(m.launches, "process"), name,
                m.known > 0 ? fmt::format("; {} were already there", m.known) : "");
     for (const std::string& uuid : m.conflicts)
       fmt::print("{}   {} has more of session {} than {}, which kept its own; see swarmperf explain H613\n", "H613",
-                 from, uuid.substr(0, 8), into);
+                 from, uuid.substr(0, 8), name);
   }
   if (options.common.json) fmt::print("{}", json_text({{"schema", 1}, {"results", out}}));
   return conflict ? Exit::incomparable : Exit::ok;

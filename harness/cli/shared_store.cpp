@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <map>
+#include <set>
 
 #include "harness/builds/builder.h"
 #include "harness/cli/verb.h"
@@ -14,6 +15,7 @@
 #include "harness/process/starting/hidden_variables.h"
 #include "harness/process/starting/interrupt.h"
 #include "harness/runs/history_branch.h"
+#include "harness/runs/session_origin.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/shared/address.h"
 #include "harness/store/shared/server.h"
@@ -40,6 +42,9 @@ void warn(const std::string& text) {
   std::fputs(fmt::format("swarmperf: warning: {}\n", visible_lines(masked(text))).c_str(), stderr);
 }
 
+// A message may end with SQL, which has its own semicolon.
+std::string continued(const std::string& message) { return message + (message.ends_with(';') ? "\n" : "; "); }
+
 void update_local_copy(const std::string& address, bool allow_empty) {
   LocalCopy& copy = local_copies().at(address);
   try {
@@ -48,19 +53,30 @@ void update_local_copy(const std::string& address, bool allow_empty) {
   } catch (const Error& error) {
     if (error.exit != Exit::store && dynamic_cast<const DataRejected*>(&error) == nullptr) throw;
     // An unreadable history must not be mistaken for an empty one.
-    if (!allow_empty && (!std::filesystem::exists(copy.path) || !has_sessions(copy.path))) throw;
+    const bool has_copy = std::filesystem::exists(copy.path);
+    if (!allow_empty && (!has_copy || !has_sessions(copy.path))) throw;
+    // An address that has never worked is a mistake, and no later command could deliver the results.
+    if (dynamic_cast<const AccessDenied*>(&error) != nullptr && (!has_copy || !has_reached_server(copy.path))) {
+      copy.last_warning = error.what();
+      throw;
+    }
     if (copy.last_warning == error.what()) return;
     copy.last_warning = error.what();
-    warn(fmt::format("{}; going on with the copy on this machine, which may lack new results", error.what()));
+    warn(fmt::format("{}{}", continued(error.what()),
+                     has_copy ? "going on with the copy on this machine, which may lack new results"
+                              : "going on without the team's results"));
   }
 }
 
-// Returns a sample of the clean commits that a database has results for, spread over its whole history.
+// Returns a sample of the commits that a database names, spread over its whole history. A head may never be pushed.
 std::vector<std::string> sample_commits(Store& store) {
   constexpr std::size_t sample_size = 100;
   std::vector<std::string> all, sample;
+  std::set<std::string> seen;
   for (const Session& s : store.sessions()) {
-    if (s.head && !s.head->dirty && !s.head->commit.empty()) all.push_back(s.head->commit);
+    for (const std::string& commit : {root_commit_of(s), s.base ? s.base->commit : "", s.head ? s.head->commit : ""}) {
+      if (!commit.empty() && seen.insert(commit).second) all.push_back(commit);
+    }
   }
   for (std::size_t i = 0; i < std::min(sample_size, all.size()); ++i)
     sample.push_back(all[i * all.size() / std::min(sample_size, all.size())]);
@@ -72,8 +88,11 @@ std::vector<std::string> sample_commits(Store& store) {
 std::string writable_store_path(const Common& common) {
   std::string path = store_path_allowing_empty(common);
   const std::string name = store_name(common);
-  if (!is_shared(name) || !std::filesystem::exists(path)) return path;
-  if (knows_any(find_project("."), sample_commits(*open_sqlite(path, Access::read)))) return path;
+  if (!is_shared(name)) return path;
+  const std::string project = find_project(".");
+  if (!project.empty()) record_root_commit(project);
+  if (!std::filesystem::exists(path) || knows_any(project, sample_commits(*open_sqlite(path, Access::read))))
+    return path;
   throw Error(Exit::usage,
               fmt::format("database {} has the results of another project: none of their commits is in this "
                           "repository. Give this project a database of its own",
@@ -148,7 +167,7 @@ void send_results() {
       warn_about_refusals(upload(address, copy.path, FileRole::copy), address);
     } catch (const std::exception& error) {
       warn(fmt::format("{}the results are kept on this machine, and the next command sends them. To do it at once: {}",
-                       copy.last_warning == error.what() ? "" : error.what() + std::string("; "),
+                       copy.last_warning == error.what() ? "" : continued(error.what()),
                        command_line({"swarmperf", "db", "push", "--db", masked(address)})));
     }
   }

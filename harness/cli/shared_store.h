@@ -30,8 +30,8 @@ bool add_team_history(const Common& common);
 void make_transfers_interruptible();
 
 // Returns the path of the local copy, which is updated once per command. If the server is unreachable, this warns and
-// keeps the copy, but rethrows the error if the copy is empty and `allow_empty` is false. Throws Error(usage) for an
-// invalid address.
+// keeps the copy, but rethrows the error if the copy is empty and `allow_empty` is false, or if the server refuses an
+// address that has never worked here. Throws Error(usage) for an invalid address.
 std::string local_copy_path(const std::string& address, bool allow_empty = false);
 // Updates the copy again, for long-running commands.
 void refresh_copy(const std::string& address);

@@ -57,6 +57,35 @@ bool is_data_error(const PGresult* result) {
          state == "XX";
 }
 
+// libpq gives no SQLSTATE for a failed connection. A server's own messages have two spaces after their severity in
+// every language. A server that starts or stops says so to a ping, but one without a free connection doesn't.
+bool is_login_refused(PGconn* connection, const char* const* names, const char* const* values) {
+  const std::string_view message = PQerrorMessage(connection);
+  const auto has = [&](std::string_view words) { return message.find(words) != std::string_view::npos; };
+  if (PQconnectionNeedsPassword(connection) != 0) return true;
+  if (!has(":  ") || has("too many") || has("connection slots") || has("no more connections")) return false;
+  return PQpingParams(names, values, 1) == PQPING_OK;
+}
+
+std::string sql_name(const std::string& name) {
+  const bool is_plain = name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_0123456789") == std::string::npos;
+  if (is_plain && name.find_first_of("0123456789") != 0) return name;
+  std::string quoted = "\"";
+  for (const char c : name) quoted.append(c == '"' ? 2 : 1, c);
+  return quoted + '"';
+}
+
+// Returns the statements that let the connection's role store results.
+std::string grant_advice(PGconn* connection, bool is_about_database) {
+  const std::string role = sql_name(PQuser(connection)), database = sql_name(PQdb(connection));
+  if (is_about_database)
+    return fmt::format("; ask the database's owner to run: GRANT ALL ON DATABASE {} TO {};", database, role);
+  return fmt::format(
+      "; ask the schema's owner to run this in {0}: GRANT ALL ON SCHEMA swarmperf TO {1}; GRANT ALL ON ALL TABLES IN "
+      "SCHEMA swarmperf TO {1};",
+      database, role);
+}
+
 // glibc looks up host and user names either itself or through the NSS modules listed in nsswitch.conf. A static
 // program must not load those modules, because they're built for the system's own C library.
 void disable_nss_modules() {
@@ -71,6 +100,7 @@ void disable_nss_modules() {
 struct Server::Open {
   PGconn* connection;
   std::string masked_db_address;
+  bool needs_database_rights = false;  // for the pending statement
 
   ~Open() { PQfinish(connection); }
 
@@ -81,7 +111,15 @@ struct Server::Open {
   [[noreturn]] void fail(const PGresult* result) const {
     const std::string why = reason_of(result);
     if (is_data_error(result)) throw DataRejected(fmt::format("database {}: {}", masked_db_address, why), why);
+    constexpr std::string_view insufficient_privilege = "42501";
+    if (field(result, PG_DIAG_SQLSTATE) == insufficient_privilege)
+      deny(why + grant_advice(connection, needs_database_rights));
     fail(why);
+  }
+  [[noreturn]] void deny(const std::string& why) const {
+    AccessDenied denied(fmt::format("database {}: {}", masked_db_address, why));
+    if (why.ends_with(';')) denied.setting = Setting::none;  // No flag may follow the SQL that people copy.
+    throw denied;
   }
 
   void wait(short events) const {
@@ -101,7 +139,8 @@ struct Server::Open {
       if (PQconsumeInput(connection) == 0) fail();
     }
   }
-  void send(const std::string& sql) const {
+  void send(const std::string& sql) {
+    needs_database_rights = sql.starts_with("CREATE SCHEMA") || sql.starts_with("CREATE TEMP");
     if (PQsendQuery(connection, sql.c_str()) == 0) fail();
   }
   // Returns the next result of the pending query, or null. An error throws, and the connection isn't used afterwards.
@@ -130,8 +169,12 @@ Server::Server(const std::string& address) : open_(new Open{nullptr, masked(addr
   open_->connection = PQconnectdbParams(names, values, 1);
   if (PQstatus(open_->connection) != CONNECTION_OK) {
     const std::string why = first_line(PQerrorMessage(open_->connection));
-    const bool is_password_error = why.find("password") != std::string::npos;
-    open_->fail(why + (is_password_error ? "; put the right one into ~/.pgpass or PGPASSWORD" : ""));
+    if (!is_login_refused(open_->connection, names, values)) open_->fail(why);
+    const auto has = [&](const char* words) { return why.find(words) != std::string::npos; };
+    open_->deny(why + (has("password")            ? "; put the right one into ~/.pgpass or PGPASSWORD"
+                       : has("permission denied") ? grant_advice(open_->connection, true)
+                       : has("does not exist")    ? "; check the address, or create it first"
+                                                  : ""));
   }
   PQsetNoticeProcessor(
       open_->connection, [](void*, const char*) {}, nullptr);

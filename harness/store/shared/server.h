@@ -22,6 +22,11 @@ struct DataRejected : Error {
   std::string reason;
 };
 
+// The server is up, but refuses this role, its password or the database's name. Waiting won't help.
+struct AccessDenied : Error {
+  explicit AccessDenied(const std::string& text) : Error(Exit::store, text, Setting::store) {}
+};
+
 class Server {
  public:
   // Throws Error(store), as all member functions do, and Error(usage) for an address that cannot be parsed.

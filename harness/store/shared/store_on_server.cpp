@@ -6,6 +6,19 @@
 #include "harness/support/error.h"
 
 namespace harness {
+namespace {
+
+// Any role that may create schemas in the database could have come first, so all of them get the same rights.
+constexpr const char* share_schema_sql = R"(DO $$ DECLARE member record; BEGIN
+    FOR member IN SELECT DISTINCT pg_get_userbyid(given.grantee) AS name
+                  FROM pg_database, aclexplode(coalesce(datacl, acldefault('d', datdba))) AS given
+                  WHERE datname = current_database() AND given.privilege_type = 'CREATE' AND given.grantee <> 0 LOOP
+      EXECUTE format('GRANT ALL ON SCHEMA swarmperf TO %I', member.name);
+      EXECUTE format('GRANT ALL ON ALL TABLES IN SCHEMA swarmperf TO %I', member.name);
+    END LOOP;
+  END $$)";
+
+}  // namespace
 
 StoreOnServer store_on(Server& server) {
   StoreOnServer found;
@@ -38,6 +51,7 @@ StoreOnServer make_store(Server& server, const std::vector<SharedTable>& tables)
   StoreOnServer store = store_on(server);
   if (store.id.empty()) {
     server.run(create_tables_sql(tables));
+    server.run(share_schema_sql);
     store = store_on(server);
   }
   server.run("COMMIT");

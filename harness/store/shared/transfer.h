@@ -37,6 +37,9 @@ void leave_out(const std::string& file, std::int64_t session);
 
 bool has_sessions(const std::string& file);
 
+// Returns whether the local copy has ever been up to date with its server's results.
+bool has_reached_server(const std::string& file);
+
 }  // namespace harness
 
 #include "compat/names/transfer.h"

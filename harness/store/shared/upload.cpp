@@ -418,6 +418,13 @@ void leave_out(const std::string& path, std::int64_t session) {
   });
 }
 
+bool has_reached_server(const std::string& path) {
+  Connection file(path, Access::read);
+  return file.guarded([&] {
+    return file.database().tableExists("shared_store") && file.query("SELECT 1 FROM shared_store").executeStep();
+  });
+}
+
 bool has_sessions(const std::string& path) {
   Connection file(path, Access::read);
   return file.guarded([&] { return file.query("SELECT 1 FROM session").executeStep(); });
