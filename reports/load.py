@@ -1,6 +1,6 @@
 """One comparison of a database with its launches, for the second opinion on its verdicts (crosscheck.py). Only reads.
 
-The names are those of harness/store/schema/; docs/data-model.md says what they mean.
+The names are those of harness/store/schema/; docs/team.md says what they mean.
 """
 from __future__ import annotations
 

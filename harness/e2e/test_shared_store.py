@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 import scripted
-from conftest import made_in
+from conftest import ROOT, Project, made_in
 from history_store import BINARIES, history
 from system_files import postgresql_folder
 
@@ -341,6 +341,7 @@ def test_each_project_has_its_own_database(server, database, tmp_path, project):
     address, other = server.address(database), made_in(tmp_path / "other", project.tool)
     project.environment |= {"SWARMPERF_DB": address}
     other.environment |= {"SWARMPERF_DB": address, "SWARMPERF_CACHE": str(tmp_path / "other/cache")}
+    other.git("commit", "-q", "--amend", "-m", "Another beginning")  # Equal first commits would make it a clone.
     for one in project, other:
         scripted.write(one.folder, {"work": 100})
         (one.folder / "name").write_text(str(one.folder))
@@ -365,10 +366,54 @@ def test_a_wrong_address_is_reported_once_and_loses_no_result(server, database, 
     assert refused.returncode == 7 and says in refused.stderr and "measure first" not in refused.stderr
     assert len(refused.stderr.splitlines()) == 1 and ("~/.pgpass" in refused.stderr) == (wrong == "password")
     proc = call("import", file, "--label", "first", "--db", mistaken, cache=tmp_path)
-    assert proc.returncode == 0 and proc.stderr.count(says or "failed") == 1 and "other@" not in proc.stderr, proc.stderr
+    assert proc.stderr.count(says or "failed") == 1 and "other@" not in proc.stderr, proc.stderr
+    assert proc.returncode == (0 if wrong == "host" else 7), "only an outage is no error"
+    if wrong != "host":
+        assert not list((tmp_path / "databases").glob("*.db"))
+        return
     kept, = (tmp_path / "databases").glob("*.db")
     assert "kept on this machine" in proc.stderr
     assert "copied 1 session" in checked_output(call("db", "copy", kept, address, cache=tmp_path)), "the file can be sent to the right one"
+
+
+def test_a_changed_password_loses_no_result_on_a_machine_that_knows_the_server(server, database, tmp_path):
+    address, file = server.address(database), tmp_path / "run.json"
+    checked_output(call("import", run_file(file, 1, [100, 101]), "--db", address, cache=tmp_path))
+    kept = call("import", run_file(file, 2, [90, 91]), "--db", address.replace(PASSWORD, "other"), cache=tmp_path)
+    assert kept.returncode == 0 and "kept on this machine" in kept.stderr
+    assert "sent 1 session" in checked_output(call("db", "push", "--db", address, cache=tmp_path))
+
+
+@pytest.mark.extended
+def test_a_teams_first_day(server, tmp_path, project):
+    """Follows docs/team.md. Ann and Bob have their own roles and unpushed branches, and Carl has no rights yet."""
+    manual = (ROOT / "docs/team.md").read_text()
+    for statement in re.findall(r"^CREATE .*", manual, re.MULTILINE):
+        server.query("postgres", re.sub(r"PASSWORD '.*?'", f"PASSWORD '{PASSWORD}'", statement))
+    server.query("postgres", f"CREATE ROLE carl LOGIN PASSWORD '{PASSWORD}'")
+    scripted.state(project, "shared", 1000)
+    people = {}
+    for name in "ann", "bob", "carl":
+        people[name] = person = Project(tmp_path / name / "clone", project.tool)
+        project.git("clone", "-q", ".", str(person.folder))
+        person.environment["SWARMPERF_DB"] = server.address("shop").replace("tester", name)
+        scripted.state(person, f"only {name} has this", 1001)
+    for name in "ann", "bob":
+        stored = people[name].call("run", "--launches", "2")
+        assert stored.code == 0 and "swarmperf: warning" not in stored.err, stored.err
+    refused = people["carl"].call("run", "--launches", "2")
+    assert refused.code == 7 and refused.out == ""
+    server.query("shop", refused.err[refused.err.index("GRANT"):])
+    assert people["carl"].call("run", "--launches", "2").code == 0
+    assert server.query("shop", "SELECT count(*) FROM swarmperf.session") == "3"
+    figures = server.query("shop", re.search(r"^SELECT .*?;", manual, re.DOTALL | re.MULTILINE)[0]).splitlines()
+    assert [float(row.split("|")[-1]) for row in figures] == pytest.approx([1e-6] * 3, rel=0.05)
+    server.query("shop", "ALTER SCHEMA swarmperf RENAME TO swarmperf_old")
+    for name in "bob", "ann":
+        assert "swarmperf: warning" not in people[name].call("log").err
+    assert server.query("shop", "SELECT count(*) FROM swarmperf.session") == "3"
+    history(tmp_path / "more.db", "a machine", lambda i: 1, runs=1)
+    assert "to postgresql://ann:***@" in people["ann"].call("db", "merge", str(tmp_path / "more.db")).out
 
 
 def test_ctrl_c_ends_an_upload_and_the_next_upload_sends_everything(server, database, tmp_path):
