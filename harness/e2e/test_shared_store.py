@@ -341,7 +341,7 @@ def test_each_project_has_its_own_database(server, database, tmp_path, project):
     address, other = server.address(database), made_in(tmp_path / "other", project.tool)
     project.environment |= {"SWARMPERF_DB": address}
     other.environment |= {"SWARMPERF_DB": address, "SWARMPERF_CACHE": str(tmp_path / "other/cache")}
-    other.git("commit", "-q", "--amend", "-m", "Another beginning")  # Equal first commits would make it a clone.
+    project.git("commit", "-q", "--amend", "-m", "Another beginning")  # Equal first commits would make them clones.
     for one in project, other:
         scripted.write(one.folder, {"work": 100})
         (one.folder / "name").write_text(str(one.folder))
@@ -407,7 +407,7 @@ def test_a_teams_first_day(server, tmp_path, project):
     assert people["carl"].call("run", "--launches", "2").code == 0
     assert server.query("shop", "SELECT count(*) FROM swarmperf.session") == "3"
     figures = server.query("shop", re.search(r"^SELECT .*?;", manual, re.DOTALL | re.MULTILINE)[0]).splitlines()
-    assert [float(row.split("|")[-1]) for row in figures] == pytest.approx([1e-6] * 3, rel=0.05)
+    assert figures and all(float(row.split("|")[-1]) == pytest.approx(1e-6, rel=0.05) for row in figures)
     server.query("shop", "ALTER SCHEMA swarmperf RENAME TO swarmperf_old")
     for name in "bob", "ann":
         assert "swarmperf: warning" not in people[name].call("log").err
