@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "harness/config/config.h"
@@ -14,6 +15,11 @@
 
 namespace harness {
 namespace {
+
+// A command with an explicit database also works in a folder that was deleted.
+std::string project_folder_here() try { return find_project("."); } catch (const std::filesystem::filesystem_error&) {
+  return "";
+}
 
 std::string& recorded_root_commit() {
   static std::string commit;
@@ -27,8 +33,8 @@ std::string origin_digits() {
   utsname system{};
   uname(&system);
   const char* const cache = std::getenv("SWARMPERF_CACHE");
-  return hash_text(
-             fmt::format("{}\n{}\n{}\n{}", system.nodename, getuid(), cache == nullptr ? "" : cache, find_project(".")))
+  return hash_text(fmt::format("{}\n{}\n{}\n{}", system.nodename, getuid(), cache == nullptr ? "" : cache,
+                               project_folder_here()))
       .substr(0, digits);
 }
 

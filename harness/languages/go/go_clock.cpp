@@ -20,11 +20,11 @@ namespace {
 constexpr const char* timing_files[] = {"benchmark.go", "testing_other.go"};
 
 // A change to benchmark.go. It keeps the line numbers.
-struct Patch {
+struct SourcePatch {
   std::string_view from, to;
 };
 
-constexpr Patch required_patches[] = {
+constexpr SourcePatch required_patches[] = {
     {"\tb.ResetTimer()\n\tb.StartTimer()\n\tb.benchFunc(b)\n\tb.StopTimer()\n", "\tb.ownCall()\n\n\n\n"},
     {"func (b *B) StartTimer() {\n", "func (b *B) StartTimer() { b.ownBeforeStartTimer()\n"},
     {"func (b *B) ResetTimer() {\n", "func (b *B) ResetTimer() { b.ownBeforeResetTimer()\n"},
@@ -32,7 +32,7 @@ constexpr Patch required_patches[] = {
     {"func (b *B) run() {\n", "func (b *B) run() { defer b.ownCountAllocations(); defer b.ownBenchmarkEnded()\n"},
     {"var bs []InternalBenchmark\n", "benchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n"}};
 
-constexpr Patch parallel_patches[] = {
+constexpr SourcePatch parallel_patches[] = {
     // Without this one, only the threads' times show parallel work, and on a busy machine they may not.
     {"func (b *B) RunParallel(body func(*PB)) {\n", "func (b *B) RunParallel(body func(*PB)) { ownNoteParallelRun()\n"},
     // Each iteration writes to its PB. The padding to 128 bytes prevents false sharing with the program's own objects,
@@ -48,7 +48,7 @@ constexpr std::string_view required_texts[] = {
 // b.Loop asks this function whether to go on. `from` is the line in which that function raises its number of
 // iterations, and `to` is what we insert at its start. The first releases of Go 1.24 count in another way.
 constexpr std::string_view loop_function = "func (b *B) stopOrScaleBLoop() bool {";
-constexpr Patch loop_patches[] = {
+constexpr SourcePatch loop_patches[] = {
     {"b.loop.n = uint64(predictN(",
      " if b.ownIsActive() { more := b.ownExtendLoop(); b.loop.n += uint64(more); return more > 0 }"},
     {"b.N = predictN(goalns, prevIters, timeElapsed.Nanoseconds(), prevIters)\n\tb.loopN++",
@@ -100,16 +100,18 @@ std::string with_own_time(const std::string& source) {
 
 std::string with_own_schedule(std::string source) {
   const auto has = [&](std::string_view text) { return source.find(text) != source.npos; };
-  const auto fits = [&](const Patch& patch) { return occurs_once(source, patch.from); };
+  const auto fits = [&](const SourcePatch& patch) { return occurs_once(source, patch.from); };
   if (!std::ranges::all_of(required_patches, fits) || !std::ranges::all_of(required_texts, has)) return source;
   if (has("func (b *B) Loop(")) {
-    const Patch* const patch = std::ranges::find_if(loop_patches, fits);
+    const SourcePatch* const patch = std::ranges::find_if(loop_patches, fits);
     if (patch == std::end(loop_patches) || !occurs_once(source, loop_function)) return source;
     source.insert(source.find(loop_function) + loop_function.size(), patch->to);
   }
-  const auto apply = [&](const Patch& patch) { source.replace(source.find(patch.from), patch.from.size(), patch.to); };
+  const auto apply = [&](const SourcePatch& patch) {
+    source.replace(source.find(patch.from), patch.from.size(), patch.to);
+  };
   std::ranges::for_each(required_patches, apply);
-  for (const Patch& patch : parallel_patches) {
+  for (const SourcePatch& patch : parallel_patches) {
     if (fits(patch)) apply(patch);
   }
   return source;
@@ -117,9 +119,9 @@ std::string with_own_schedule(std::string source) {
 
 std::string go_additions() {
   std::string all;
-  for (const Patch& patch : parallel_patches) all += patch.to;
-  for (const Patch& patch : required_patches) all += patch.to;
-  for (const Patch& patch : loop_patches) all += patch.to;
+  for (const SourcePatch& patch : parallel_patches) all += patch.to;
+  for (const SourcePatch& patch : required_patches) all += patch.to;
+  for (const SourcePatch& patch : loop_patches) all += patch.to;
   for (const auto& [name, text] : go_clock_sources) all += text;
   return all;
 }
