@@ -408,6 +408,7 @@ def test_a_teams_first_day(server, tmp_path, project):
     assert server.query("shop", "SELECT count(*) FROM swarmperf.session") == "3"
     figures = server.query("shop", re.search(r"^SELECT .*?;", manual, re.DOTALL | re.MULTILINE)[0]).splitlines()
     assert figures and all(float(row.split("|")[-1]) == pytest.approx(1e-6, rel=0.05) for row in figures)
+    assert people["ann"].call("log").out.count(" run ") == 3
     server.query("shop", "ALTER SCHEMA swarmperf RENAME TO swarmperf_old")
     for name in "bob", "ann":
         assert "swarmperf: warning" not in people[name].call("log").err
