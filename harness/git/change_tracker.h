@@ -31,7 +31,7 @@ std::optional<LineRange> range_on(const BranchLine& line, const std::string& bef
 struct JudgedChange {
   std::string base;
   std::string head;  // "" if the files weren't committed
-  std::string tree;  // of these files
+  std::string tree;  // has these files
   Patch patch = {};  // as the gate stored it; it's only used if the repository lacks the files
   std::size_t commits = 0;
 };

@@ -14,7 +14,7 @@ namespace harness {
 struct Patch {
   // These are the first 200 files that it changes. There are none if the repository lacks one of the versions.
   std::vector<std::string> files = {};
-  std::uint64_t hash = 0;  // of the lines that these files gain and lose
+  std::uint64_t hash = 0;  // covers the lines that these files gain and lose
   std::string id = {};     // see patch_id()
 };
 

@@ -1,5 +1,5 @@
 // swarmperf computes these values from many sessions: points of a history, change points, regressions and scorecards.
-// trend/ and targets/ compute them, and store/ keeps them. docs/data-model.md explains the terms.
+// trend/ and targets/ compute them, and store/ keeps them. docs/team.md explains the terms.
 #pragma once
 
 #include <cstdint>

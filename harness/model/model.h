@@ -1,4 +1,4 @@
-// The terms of docs/data-model.md as plain structs. process/ produces them, store/ keeps them, stats/ and gate/ judge
+// The terms of docs/team.md as plain structs. process/ produces them, store/ keeps them, stats/ and gate/ judge
 // them, and text/ prints them. Times are in seconds per operation, sizes in bytes, shares of 1; *_ns are
 // nanoseconds.
 #pragma once

@@ -1,4 +1,4 @@
-// Stores a hash of the code that each benchmark ran in each build (code_identity in docs/data-model.md). This interface
+// Stores a hash of the code that each benchmark ran in each build (the table code_identity). This interface
 // is separate from History, because most readers do not need it.
 #pragma once
 

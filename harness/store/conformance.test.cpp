@@ -1,4 +1,4 @@
-// What docs/data-model.md promises, held against every backend: to add one, add a line to `backends`.
+// The promises of store.h, held against every backend: to add one, add a line to `backends`.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-// The part of a database that covers many sessions. docs/data-model.md describes it, and history.test.cpp tests that.
+// The part of a database that covers many sessions. docs/team.md describes it, and history.test.cpp tests that.
 #pragma once
 
 #include <cstdint>

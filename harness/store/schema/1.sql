@@ -1,4 +1,4 @@
--- Schema 1: what is measured and what was decided on it. docs/data-model.md says what the words mean. Never edited: a newer
+-- Schema 1: what is measured and what was decided on it. docs/team.md says what the words mean. Never edited: a newer
 -- schema is the next file, and a new database is made by running them all.
 
 CREATE TABLE machine (
