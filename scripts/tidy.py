@@ -232,7 +232,7 @@ def flags(tree: Tree) -> list[str]:
     return [f"{path}:{number}: names {flag[0]}"
             for path, text in tree.sources(".cpp", ".h").items() if engine.match(path) and not TEST.search(path)
             for number, line in enumerate(text.splitlines(), 1)
-            for flag in re.finditer(r"--[a-z][a-z-]+", line) if flag[0] in names and not re.search("git |py_spy|--format=|--filter=blob", line)]
+            for flag in re.finditer(r"--[a-z][a-z-]+", line) if flag[0] in names and not re.search("git |--format=|--filter=blob", line)]
 
 
 def installed(tree: Tree) -> list[str]:

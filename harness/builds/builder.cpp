@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <nlohmann/json.hpp>
 
 #include "harness/builds/build_cache.h"
@@ -12,6 +13,7 @@
 #include "harness/builds/cached_build.h"
 #include "harness/builds/data_files.h"
 #include "harness/builds/git_watch.h"
+#include "harness/builds/kept_build.h"
 #include "harness/builds/sealed_tree.h"
 #include "harness/git/artefacts.h"
 #include "harness/git/commit_names.h"
@@ -75,10 +77,27 @@ void in_cache(const Repository& repository, const Checkout& checkout, const std:
   }
 }
 
+BuildOrder build_order(Repository& repository, const Checkout& checkout, const Config& config, Layout layout) {
+  BuildOrder order{checkout, config, layout, {}, config.build.separate_folders || needs_separate_folders(repository)};
+  // The next comparison takes this build from the cache, and may measure what this one leaves out.
+  order.config.suites.insert(order.config.suites.end(), config.only_built.begin(), config.only_built.end());
+  in_cache(repository, checkout, [&] { order.data = find_data(config.build.data, repository, checkout); });
+  return order;
+}
+
+// Installing a single development package makes all kept builds unusable, which would look like a fault of the cache.
+void explain_new_toolchain(const Repository& repository, const std::function<void(const std::string&)>& say) {
+  const std::string file = fs::path(repository.lock_file()).parent_path() / "toolchain";
+  if (whole_file(file).value_or(toolchain()) != toolchain())
+    say("note: the compiler, the processor or a development package has changed, so each version is built again");
+  std::ofstream(file) << toolchain();
+}
+
 void restore_or_build(Repository& repository, const BuildOrder& order, bool keeps_bytecode,
                       const std::function<void(const std::string&)>& say) {
   in_cache(repository, order.checkout, [&] {
     if (restore_kept(repository, order, keeps_bytecode)) return;
+    if (!order.config.build.commands.empty()) explain_new_toolchain(repository, say);
     build_and_keep(repository, order, say);
     CachedBuild::note_built(order.key);
   });
@@ -101,18 +120,18 @@ std::string layouts_obstacle(const std::string& folder, const std::string& execu
   return whole_file(folder + "/" + executable + obstacle_ending).value_or("");
 }
 
+bool has_kept_build(Repository& repository, const Checkout& checkout, const Config& config, Layout layout) {
+  const std::string key = hash_text(build_identity(repository, build_order(repository, checkout, config, layout)));
+  return fs::exists(manifest_file(repository.build_folder(key)));
+}
+
 Built build_ref(Repository& repository, const Checkout& checkout, const Config& config, Layout layout,
                 const std::function<void(const std::string&)>& say) {
   const BuildRecipe& recipe = config.build;
   refuse_work_tree(config.suites, repository.root());
   const std::map<std::string, std::string> variables = build_variables(layout);
-  BuildOrder order{checkout, config, layout, {}, recipe.separate_folders || needs_separate_folders(repository)};
-  // The next comparison takes this build from the cache, and may measure what this one leaves out.
-  order.config.suites.insert(order.config.suites.end(), config.only_built.begin(), config.only_built.end());
-  in_cache(repository, checkout, [&] {
-    order.data = find_data(recipe.data, repository, checkout);
-    order.key = claim_key(repository, order);
-  });
+  BuildOrder order = build_order(repository, checkout, config, layout);
+  in_cache(repository, checkout, [&] { order.key = claim_key(repository, order); });
 
   Built built;
   built.build.key = order.key;

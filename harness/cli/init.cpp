@@ -103,7 +103,7 @@ constexpr const char* config_file = "bench.toml";
 constexpr const char* ignore_file = ".gitignore";
 
 struct Options {
-  std::string suite, kind, ci, releases, sha256, sources;
+  std::string suite, kind, load, ci, releases, sha256, sources;
   std::vector<std::string> build, artefacts, cmake_arguments;
   bool force = false, no_ci = false, only_ci = false, agents = false, quiet = false;
 };
@@ -204,6 +204,7 @@ Recipe recipe_of(const Options& options) {
                       ? recipe_here(search)
                       : recipe_for_command(options.suite, options.build, search, Word<SuiteKind>::find(options.kind));
   if (!options.suite.empty() && recipe.suites.size() == 1) keep_name(recipe.suites[0], options.suite);
+  if (!options.load.empty()) recipe.suites.at(0).load = options.load;
   if (!options.build.empty()) recipe.commands = options.build;
   if (recipe.problem().empty()) shared.keep_for(recipe.commands);
   recipe.artefacts = options.artefacts;
@@ -367,6 +368,11 @@ void check_result(const Recipe& recipe, const Options& options) {
   }
   for (const Finding& warning : result.warnings) fmt::print("{}", finding_line(warning));
   if (result.problem.empty()) return;
+  if (!options.load.empty())
+    throw Error(Exit::build,
+                fmt::format("the server doesn't work in a clean checkout: {}\nmend its [[suite]] or [build] "
+                            "in bench.toml; then try: swarmperf ab HEAD",
+                            result.problem));
   throw Error(Exit::build,
               fmt::format("the benchmarks work in your folder, but not in a clean checkout, so every gate would fail: "
                           "{}\nif they need a file that git ignores, commit it, or add the command that makes it to "
@@ -395,6 +401,11 @@ Exit init(const Options& options) {
   if (options.no_ci && options.only_ci) throw Error(Exit::usage, "--no-ci and --only-ci leave nothing to write");
   if (!options.kind.empty() && options.suite.empty())
     throw Error(Exit::usage, "--kind describes the command of --suite; give both");
+  if ((Word<SuiteKind>::find(options.kind) == SuiteKind::server) == options.load.empty()) {
+    throw Error(Exit::usage,
+                "a server needs its command and a load: swarmperf init --kind server --suite './server {port}' --load "
+                "'curl -fsS --fail-early http://127.0.0.1:{port}/search?q=[1-100]'");
+  }
   const Here place = here();
   const Ci ci = options.ci.empty() ? ci_here() : options.ci == "gitlab" ? Ci::gitlab : Ci::github;
   const JobFile job = file_of_job(ci, place.root, place.inside);
@@ -464,7 +475,8 @@ Exit init(const Options& options) {
   }
   written.remarks.insert(written.remarks.begin(), recipe.remarks.begin(), recipe.remarks.end());
   for (const std::string& remark : written.remarks) fmt::print("{}\n", remark);
-  if (!options.only_ci && recipe.has_suite() && std::ranges::all_of(named_files(recipe), exists))
+  if (!options.only_ci && recipe.has_suite() &&
+      (!options.load.empty() || std::ranges::all_of(named_files(recipe), exists)))
     check_result(recipe, options);
   tell_next(recipe, options);
   return Exit::ok;
@@ -476,9 +488,11 @@ VERB("init", "Set up this project: bench.toml and CI", [](App app) {
                  "what to measure: a command that runs benchmarks, a script that prints its own results, or a program "
                  "whose run time matters (default: the benchmarks that init finds)");
   app.add_option("--kind", options->kind,
-                 "with --suite: command times the whole program, and metric compares the figures that it prints "
-                 "(default: judged by its output)")
-      .one_of({"command", "metric"});
+                 "with --suite: command times the whole program, metric compares the figures that it prints, and "
+                 "server starts it for --load (default: judged by its output)")
+      .one_of({"command", "metric", "server"});
+  app.add_option("--load", options->load,
+                 "with --kind server: a command that sends a fixed number of requests to {port}");
   app.add_option("--build", options->build, "a command that builds the project; repeatable (default: as init finds it)")
       .repeatable();
   app.add_option("--artefact", options->artefacts, "a file that the build has to make (optional); repeatable")

@@ -83,6 +83,8 @@ class CleanCheckout {
     for (const SuiteSpec& suite : version_.suites) {
       Arm arm = {suite, {}, {}};
       std::string problem = list(suite, arm.listing);
+      if (!problem.empty() && suite.kind == SuiteKind::server)
+        return {.problem = problem};  // Nothing has tried it yet.
       // The trial of a suite that can't even be listed still shows what it looked for.
       if (!problem.empty()) {
         const SuiteSpec& users = *std::ranges::find(config_.suites, suite.name, &SuiteSpec::name);

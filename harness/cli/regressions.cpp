@@ -97,7 +97,9 @@ std::string size_text(const Regression& r, const Series& what, const Present& pr
   if (!std::isfinite(r.change)) return "-";
   const std::string was = trend::size_text(r.change, what, before),
                     now = trend::size_text(present.size(r), what, before);
-  return r.state == RegressionState::fixed || now == was ? was : now + ", was " + was;
+  if (r.state == RegressionState::fixed) return was;
+  // A tenth more or less is noise.
+  return now == was || std::abs(present.size(r) - r.change) < 0.1 * std::abs(r.change) ? now : now + ", was " + was;
 }
 
 json json_of(const Regression& r, const Series& what, History& history, const Present& present,

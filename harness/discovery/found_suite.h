@@ -31,6 +31,7 @@ struct FoundSuite {
   double limit_s = 0;                                         // for one process; 0 if the default is enough
   // These are written as comments, each with the reason why it isn't compared.
   std::vector<std::pair<harness::PrintedNumbers::Figure, std::string>> optional_figures = {};
+  std::string load = {};  // only for a server
 };
 
 harness::SuiteSpec spec_of(const FoundSuite& suite);

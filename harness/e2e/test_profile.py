@@ -2,6 +2,7 @@
 
 import sqlite3
 import subprocess
+import sys
 
 import pytest
 import scripted
@@ -136,26 +137,28 @@ def test_a_stripped_library_is_told_by_what_was_called_of_it(tmp_path, quick_too
     assert result.json["results"][0]["function"] == "memcpy"
 
 
-PY_SPY = """#!/bin/sh
-while [ "$1" != -- ]; do [ "$1" = --output ] && file="$2"; shift; done
-shift
-"$@"
-echo 'process 9:"python3 work.py";<module> (work.py);parse (work.py) 8' > "$file"
-echo 'process 9:"python3 work.py";<module> (work.py) 2' >> "$file"
-"""
+@pytest.mark.extended
+def test_a_python_program_gets_its_own_line_with_the_time_of_the_library(tmp_path, quick_tool):
+    project = Project(tmp_path, quick_tool)
+    project.shares_machine = True
+    project.write(work_dot_py="import copy\n\n\ndef clone(rows):\n    return copy.deepcopy(rows)\n\n\nclone([[i] for i in range(100000)])\n")
+    result = project.call("profile", "work", "--suite", f"{sys.executable} work.py", "--kind", "command", "--launches", "1", "--json", "-q")
+    assert result.code == 0, result.err
+    first = result.json["lines"][0]
+    assert (first["function"], first["line"]) == ("clone", "work.py:5") and "clone, work.py:5" in result.json["answer"]
+    assert "deepcopy (copy.py)" in rows(result)
 
 
 @pytest.mark.extended
-def test_the_functions_of_a_python_program_are_those_that_py_spy_sees(tmp_path, quick_tool):
-    """A stand-in runs the program, and writes what py-spy would have seen."""
-    project = Project(tmp_path, quick_tool)
-    project.shares_machine = True
-    project.write(work_dot_py="sum(range(3_000_000))\n")
-    tools = tmp_path / "tools"
-    tools.mkdir()
-    (tools / "py-spy").write_text(PY_SPY)
-    (tools / "py-spy").chmod(0o755)
-    project.environment["PATH"] = f"{tools}:{project.environment['PATH']}"
-    result = project.call("profile", "work", "--suite", "python3 work.py", "--kind", "command", "--launches", "2", "--json", "-q")
-    assert result.code == 0, result.err
-    assert {name: round(row["share"], 3) for name, row in rows(result).items()} == {"parse (work.py)": 0.8, "<module> (work.py)": 0.2}
+def test_a_profile_of_one_suite_uses_the_builds_of_a_gate(project):
+    log = project.folder.parent / "builds"
+    suites = "".join(f'[[suite]]\nname = "{name}"\nkind = "command"\ncommand = "cksum size"\nbuild = ["echo {name} >> \'{log}\'"]\n' for name in ("one", "two"))
+    for size in "12":
+        project.write(bench_dot_toml="schema = 1\n" + suites, size=size)
+        project.commit(f"Size {size}")
+    project.call("gate", "--base", "HEAD~1", "--budget", "1s", "--no-cause")
+    built = log.read_text()
+    assert built.count("one") >= 2
+    project.call("profile", "one", "--base", "HEAD~1", "--launches", "1")
+    project.call("profile", "one", "--launches", "1")
+    assert log.read_text() == built

@@ -111,6 +111,34 @@ def test_a_broken_server_gets_a_clear_message(site, habit, more, message):
     assert code == 5 and message in said, said
 
 
+def test_a_silent_load_still_gets_the_status(site):
+    code, said = compare(site, "answers-500", load="curl -fs http://127.0.0.1:{port}/")
+    assert code == 5 and "exit code 22; the server answered with status 500" in said, said
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("place", ["def answer(number: int) -> bytes:\n", "import sys\n"], ids=["handler", "start"])
+def test_an_exception_gets_its_line(example, place):
+    text = (example.folder / "server.py").read_text()
+    before = text[:text.index(place) + len(place)]
+    example.write(server_dot_py=before + "    " * place.startswith("def") + "[][1]\n" + text[len(before):])
+    result = example.call("gate", "--base", "HEAD")
+    said = " ".join(result.out.split())
+    assert result.code == 5 and f"server.py:{before.count(chr(10)) + 1} in head" in said and "IndexError: list index" in said, said
+
+
+@pytest.mark.extended
+def test_init_sets_up_a_server(site):
+    site.write(habits="")
+    site.commit("Add a server")
+    arguments = "init", "--force", "--no-ci", "--kind", "server", "--suite"
+    assert "--load" in site.call(*arguments, SERVER).err
+    assert "stay in the foreground" in site.call(*arguments, "true", "--load", LOAD).err
+    result = site.call(*arguments, SERVER, "--load", LOAD)
+    assert result.code == 0 and "allow_accept = true" in (site.folder / "bench.toml").read_text(), result.err
+    assert "server/wall" in site.call("list").out
+
+
 def test_errors_that_a_tool_only_prints_fail_the_benchmark(site):
     site.write(load_dot_sh='curl -s "http://127.0.0.1:$PORT/" -w "%{http_code}" | grep -q "500$" && echo "  Non-2xx or 3xx responses: 9000"; true')
     code, said = compare(site, "answers-500", load="sh load.sh")

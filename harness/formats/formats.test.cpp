@@ -519,8 +519,8 @@ TEST_F(Formats, JUnitAndSarifSayWhatFailsAndWhere) {
   const std::string junit = export_format("junit").write({r});
   EXPECT_THAT(junit, HasSubstr("tests=\"2\" failures=\"1\" errors=\"0\" skipped=\"0\""));
   EXPECT_THAT(junit, HasSubstr("name=\"a&lt;\uFFFD&amp;&quot;\">"));
-  EXPECT_THAT(junit, HasSubstr(">slower +10.0 % [-100.0 %, inf]&#10;a.cpp:3</failure>"));
-  EXPECT_THAT(junit, HasSubstr("<failure type=\"slower\" message=\"slower +10.0 %"));
+  EXPECT_THAT(junit, HasSubstr(">slower +10 % [-100.0 %, inf]&#10;a.cpp:3</failure>"));
+  EXPECT_THAT(junit, HasSubstr("<failure type=\"slower\" message=\"slower +10 %"));
   const auto sarif = nlohmann::json::parse(export_format("sarif").write({r}));
   const auto& results = sarif["runs"][0]["results"];
   ASSERT_EQ(results.size(), 1u);

@@ -55,6 +55,47 @@ ChangedLines::ChangedLines(std::string_view diff) {
   }
 }
 
+ChangedLines ChangedLines::without(const std::function<bool(const Edit&, const Edit&)>& are_equivalent) const {
+  constexpr std::size_t max_lookahead = 40;  // A rewritten file would take quadratic time.
+  ChangedLines result;
+  result.renamed_ = renamed_;
+  std::size_t next_id = 0;
+  for (const auto& [file, hunks] : files_) {
+    std::vector<Hunk>& parts = result.files_[file];
+    for (const Hunk& hunk : hunks) {
+      const int old_first = hunk.old_first + int(hunk.removed.empty());
+      const int new_first = hunk.new_first + int(hunk.added.empty());
+      int old_done = 0, new_done = 0;
+      const auto add_part = [&](int old_end, int new_end) {
+        if (old_end == old_done && new_end == new_done) return;
+        parts.push_back({next_id++,
+                         old_first + old_done - int(old_end == old_done),
+                         new_first + new_done - int(new_end == new_done),
+                         {hunk.removed.begin() + old_done, hunk.removed.begin() + old_end},
+                         {hunk.added.begin() + new_done, hunk.added.begin() + new_end}});
+      };
+      for (int i = 0; i < std::ssize(hunk.removed); ++i) {
+        const Edit removed{file, hunk.removed[std::size_t(i)], hunk.id, new_first, true, old_first + i};
+        const int end = int(std::min(hunk.added.size(), std::size_t(new_done) + max_lookahead));
+        for (int k = new_done; k < end; ++k) {
+          if (!are_equivalent(removed, {file, hunk.added[std::size_t(k)], hunk.id, new_first + k})) continue;
+          add_part(i, k);
+          old_done = i + 1;
+          new_done = k + 1;
+          break;
+        }
+      }
+      add_part(int(hunk.removed.size()), int(hunk.added.size()));
+    }
+  }
+  return result;
+}
+
+const std::string& ChangedLines::old_path(const std::string& new_path) const {
+  const auto found = std::ranges::find_if(renamed_, [&](const auto& entry) { return entry.second == new_path; });
+  return found == renamed_.end() ? new_path : found->first;
+}
+
 const std::string& ChangedLines::new_path(const std::string& old_path) const {
   const auto found = renamed_.find(old_path);
   return found == renamed_.end() ? old_path : found->second;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -35,8 +36,13 @@ class ChangedLines {
   ChangedLines() = default;
   explicit ChangedLines(std::string_view diff);
 
+  // Returns the same changes, without each removed line and added line of a hunk that are equivalent. Such lines then
+  // count as kept.
+  ChangedLines without(const std::function<bool(const Edit& removed, const Edit& added)>& are_equivalent) const;
+
   // Returns the path that a file of the old version has now.
   const std::string& new_path(const std::string& old_path) const;
+  const std::string& old_path(const std::string& new_path) const;
   // Returns nothing if the change didn't write this line of the new version.
   std::optional<Line> added(const std::string& file, int number) const;
   // Returns the line that took the place of a line of the old version: the same text elsewhere in the file, or else the

@@ -17,6 +17,10 @@ inline bool is_compiled_source(const std::filesystem::path& file) {
   });
 }
 
+inline bool is_source_file(const std::filesystem::path& file) {
+  return std::ranges::any_of(all_languages(), [&](const Language& each) { return each.is_source_or_header(file); });
+}
+
 inline bool is_document(const std::filesystem::path& file) {
   static const std::set<std::string> endings = {".adoc", ".markdown", ".md", ".rst"};
   static const std::set<std::string> names = {"AUTHORS", "CHANGELOG", "COPYING", "LICENSE", "NEWS", "README"};

@@ -123,6 +123,7 @@ std::string suites_text(const Recipe& recipe) {
     const std::string kind =
         suite.kind == SuiteKind::benchmark ? "" : fmt::format("kind = \"{}\"\n", suite.kind.text());
     std::string entry = fmt::format("[[suite]]\nname = {}\n{}{}", toml_string(suite.name), kind, command_lines(suite));
+    if (!suite.load.empty()) entry += "\nload = " + toml_string(suite.load);
     if (!suite.prefix.empty())
       entry +=
           fmt::format("\nprefix = {}  # another suite has benchmarks of the same names", toml_string(suite.prefix));

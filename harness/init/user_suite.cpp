@@ -432,6 +432,13 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
   }
   recipe.suites = {{suite_name_from_command(words), command, "", kind_of(program)}};
   std::optional<Outcome> trial;
+  // A server never ends, so it's only tried once bench.toml is written.
+  if (kind == SuiteKind::server) {
+    recipe.suites[0].kind = *kind;
+    recipe.suites[0].name = "server";
+    recipe.sure = true;
+    return recipe;
+  }
   if (build.empty() && !is_build_product && runs_python(words)) {
     std::string python_command = with_python_environment(command, kind != SuiteKind::command, search, recipe, trial);
     if (python_command.empty()) python_command = with_python_extensions(command, search, recipe);

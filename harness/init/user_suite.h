@@ -11,8 +11,8 @@
 namespace setup {
 
 // Returns a recipe with only this suite. The suite is built by the commands in `build`, or else by the project's build
-// system. `kind` is `command` or `metric`, if the user has chosen one. Throws Error(usage) if the command is invalid or
-// fails.
+// system. `kind` is `command`, `metric` or `server`, if the user has chosen one. Throws Error(usage) if the command is
+// invalid or fails.
 Recipe recipe_for_command(const std::string& given, const std::vector<std::string>& build, Search search,
                           std::optional<harness::SuiteKind> kind = {});
 

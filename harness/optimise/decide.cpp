@@ -105,7 +105,7 @@ Decision decide(const std::vector<Verdict>& verdicts, double least) {
   }
   if (!inconclusive.empty()) return {Answer::undecided, best_of(inconclusive), "still unclear"};
   const bool is_same_code = std::ranges::all_of(measured, [](const Verdict& v) { return v.runs_unchanged_code; });
-  return {Answer::dropped, best_of(measured), is_same_code ? "the benchmarks run the same machine code as before" : ""};
+  return {Answer::dropped, best_of(measured), is_same_code ? "the benchmarks run the same code as before" : ""};
 }
 
 }  // namespace referee

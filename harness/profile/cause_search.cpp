@@ -24,9 +24,11 @@
 #include "harness/process/language.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/profile/extra_time.h"
+#include "harness/profile/heaviest_stacks.h"
 #include "harness/profile/native_stack_sampler.h"
 #include "harness/profile/program_stack_sampler.h"
 #include "harness/profile/project_sources.h"
+#include "harness/profile/renames.h"
 #include "harness/profile/script_slowdown.h"
 #include "harness/profile/suspect_clues.h"
 #include "harness/profile/wasm_sources.h"
@@ -81,6 +83,11 @@ bool have_common_cause(const Verdict& a, const Verdict& b) {
          (a.changed_functions.size() == 1 && a.changed_functions == b.changed_functions);
 }
 
+bool is_interpreter(const std::filesystem::path& program) {
+  const std::string name = program.filename();
+  return name.starts_with("python") || name.starts_with("libpython") || name == "node" || name == "java";
+}
+
 // Returns whether the file is machine code without line numbers. If so, records that in `cause`.
 bool lacks_line_numbers(const std::filesystem::path& file, Cause& cause) {
   const DebugLevel level = debug_level(bytes_of(file));
@@ -88,35 +95,6 @@ bool lacks_line_numbers(const std::filesystem::path& file, Cause& cause) {
   cause.missing = level == DebugLevel::stripped ? NoCause::stripped : NoCause::no_debug_information;
   cause.detail = file.filename();
   return true;
-}
-
-// Returns the stacks that take the most time, for a flame graph. The cause's line gets a frame of its own, below its
-// function, so that the graph has a box for exactly the samples that its share is about.
-std::vector<StackTimes> heaviest_stacks(const ComparedProfiles& profiles, const ExtraTime& found, const Cause& cause) {
-  constexpr std::size_t max_stacks = 30, max_depth = 12, max_name_columns = 100;
-  std::map<std::vector<std::string>, std::array<double, 2>> times;
-  for (const bool is_head : {false, true}) {
-    const std::vector<StackSample>& samples = (is_head ? profiles.head : profiles.base).samples;
-    const double total = total_weight(is_head ? profiles.head : profiles.base);
-    for (const StackSample& sample : samples) {
-      std::vector<std::string> functions;
-      for (std::size_t depth = std::min(sample.frames.size(), max_depth); depth-- > 0;) {
-        const SourceFrame& frame = sample.frames[depth];
-        functions.emplace_back(first_columns(frame.function, max_name_columns));
-        if (cause.line > 0 && frame.file == found.file && found.sampled_lines[is_head].contains(frame.line))
-          functions.push_back(location_text(cause));
-      }
-      if (!functions.empty() && total > 0)
-        times[functions][is_head] += sample.weight / total * (is_head ? profiles.ratio : 1);
-    }
-  }
-  const auto rounded = [](double fraction) { return std::round(1000 * fraction) / 1000; };
-  std::vector<StackTimes> stacks;
-  stacks.reserve(times.size());
-  for (const auto& [functions, time] : times) stacks.push_back({functions, rounded(time[0]), rounded(time[1])});
-  std::ranges::stable_sort(stacks, std::greater(), [](const StackTimes& s) { return std::max(s.base, s.head); });
-  stacks.resize(std::min(stacks.size(), max_stacks));
-  return stacks;
 }
 
 std::string shortened_line(const std::string& line) {
@@ -188,8 +166,7 @@ class CauseSearch {
   ProfiledCause best_profile(const Slowdown& slowdown) {
     const Deadline end = after(tools_.launcher, profiling_share * left_s());
     const SuiteSpec& suite = slowdown.measured->task.head_arm->suite;
-    if (!is_whole_program(suite.kind) || suite.kind == SuiteKind::server)
-      return profile_with(Profiler::usual, slowdown, end);
+    if (!is_whole_program(suite.kind)) return profile_with(Profiler::usual, slowdown, end);
     const std::vector<std::string> files = changes_.files();
     const bool edits_machine_code = std::ranges::any_of(files, is_compiled_source);
     const bool edits_scripts = std::ranges::any_of(all_languages(), [&](const Language& language) {
@@ -211,9 +188,7 @@ class CauseSearch {
     const Series& series = slowdown.verdict->series;
     ProfiledCause result{{series.benchmark, series.lane}, {.ratio = profiled_time_ratio(slowdown)}};
     result.profiles.head.has_untimed_work = is_slowdown_of_script(slowdown);  // It has the other scenarios, too.
-    result.profiles.lines_of = [this](bool is_head, const std::string& file) -> const std::vector<std::string>& {
-      return sources_[is_head].lines_of(file);
-    };
+    result.profiles.lines_of = source_lines();
     profiler_ = profiler;
     try {
       if (can_sample(slowdown.measured->task, result.cause)) profile(slowdown, end, result.profiles, result.cause);
@@ -240,15 +215,20 @@ class CauseSearch {
     const ComparedProfiles& profiles = found.profiles;
     clues.waits_longer =
         found.cause.missing == NoCause::waiting || profiles.head.seen_share < 0.8 * profiles.base.seen_share;
+    clues.project_files = sources_[1].paths();
+    // A deleted file was only read by the old version.
+    const Task& task = slowdown.measured->task;
+    if (const Footprint* const before = sides_.base.footprints->surveyed(*task.base_arm, task.base))
+      clues.files.insert(before->read.begin(), before->read.end());
     locate_webassembly_frames(found);
     found.cause.suspects = find_suspects(changes_, profiles, clues);
+    // An edit that only looks like a rename is better than no suspect.
+    if (found.cause.suspects.empty()) found.cause.suspects = find_suspects(all_changes_, profiles, clues);
     for (Suspect& suspect : found.cause.suspects) suspect.text = shortened_line(suspect.text);
   }
 
-  // Only the changed files and the cause's own can explain a suspect, so the others aren't searched.
   void locate_webassembly_frames(ProfiledCause& found) {
-    std::vector<std::string> files = changes_.files();
-    if (std::ranges::count(files, found.cause.file) == 0) files.push_back(found.cause.file);
+    const std::vector<std::string> files = sources_[1].paths();
     std::map<std::string, std::string> known;  // by function
     for (StackProfile* profile : {&found.profiles.base, &found.profiles.head}) {
       for (StackSample& sample : profile->samples) {
@@ -271,7 +251,8 @@ class CauseSearch {
     for (const Arm* arm : {task.head_arm, task.base_arm}) {
       // A program from PATH, such as a shell or a build tool, may start the real program.
       const std::string program = program_path(arm->suite.command);
-      const bool is_project_program = program.find('/') != std::string::npos && !program.starts_with("/usr/bin/");
+      const bool is_project_program = program.find('/') != std::string::npos && !program.starts_with("/usr/") &&
+                                      !program.starts_with("/bin/") && !is_interpreter(program);
       if (!is_project_program || !lacks_line_numbers(std::filesystem::path(arm->suite.folder) / program, cause))
         continue;
       // Executables have no diff, and so no changed line. Their symbols are enough to name the function.
@@ -286,19 +267,15 @@ class CauseSearch {
   void load_changed_lines() {
     if (std::exchange(has_changed_lines_, true) || !sides_.base.footprints || !sides_.head.footprints) return;
     sources_ = {project_sources_of(sides_.base), project_sources_of(sides_.head)};
-    const auto checkout_of = [](const Version& version) {
-      Checkout tree;
-      tree.tree = nlohmann::json::parse(version.build.details).at("tree").get<std::string>();
-      return tree;
-    };
     constexpr double min_limit_s = 2;  // The diff names suspects even if there's no time for a profile.
-    try {
-      changes_ = ChangedLines(
-          repository_here(tools_.store.path())
-              .line_changes(checkout_of(sides_.base), checkout_of(sides_.head), std::max(left_s(), min_limit_s)));
-    } catch (const Error& error) {
-      if (error.is_interrupt()) throw;
-    }
+    all_changes_ = changed_lines_of(sides_, tools_, std::max(left_s(), min_limit_s));
+    changes_ = without_renames(all_changes_, source_lines());
+  }
+
+  SourceReader source_lines() {
+    return [this](bool is_head, const std::string& file) -> const std::vector<std::string>& {
+      return sources_[is_head].lines_of(is_head ? file : all_changes_.old_path(file));
+    };
   }
 
   void profile(const Slowdown& slowdown, Deadline end, ComparedProfiles& profiles, Cause& cause) {
@@ -361,7 +338,7 @@ class CauseSearch {
   }
 
   std::unique_ptr<StackSampler> make_sampler(const Arm& arm) {
-    if (profiler_ == Profiler::of_scripts) return std::make_unique<ProgramStackSampler>();
+    if (profiler_ == Profiler::of_scripts) return std::make_unique<ProgramStackSampler>(arm.suite.kind);
     if (is_webassembly(arm.listing.lane)) return std::make_unique<HookStackSampler>();
     if (const auto make = language_of(arm.suite.kind).make_stack_sampler) return make();
     return std::make_unique<NativeStackSampler>(debug_files_, arm.suite.kind, uses_symbols_);
@@ -408,14 +385,11 @@ class CauseSearch {
   }
 
   void add_round(StackProfile round_profile, std::int64_t round, bool is_head, ComparedProfiles& profiles) {
+    keep_project_paths(round_profile, sources_[is_head]);
     for (StackSample& sample : round_profile.samples) {
-      for (SourceFrame& frame : sample.frames) {
-        if (frame.file == webassembly_file) continue;
-        const std::string& path = sources_[is_head].path_of(frame.file);
-        frame.file = is_head ? path : changes_.new_path(path);
-      }
-      std::erase_if(sample.frames,
-                    [](const SourceFrame& frame) { return frame.file.empty() || frame.function.empty(); });
+      for (SourceFrame& frame : sample.frames) frame.file = is_head ? frame.file : changes_.new_path(frame.file);
+      profiles.with_libraries[is_head].push_back(sample);
+      std::erase_if(sample.frames, [](const SourceFrame& frame) { return frame.file.empty(); });
     }
     StackProfile& all = is_head ? profiles.head : profiles.base;
     std::ranges::move(round_profile.samples, std::back_inserter(all.samples));
@@ -425,12 +399,18 @@ class CauseSearch {
     all.program = std::move(round_profile.program);
   }
 
+  // Nobody can be asked to build the system's interpreter or shell with debug information.
+  bool is_built_by_project(const std::string& program) const {
+    if (!sides_.head.footprints) return !program.starts_with("/usr/") && !program.starts_with("/bin/");
+    return program.starts_with(sides_.head.footprints->folders().cache) && !is_interpreter(program);
+  }
+
   // If only the new version had frames, all of its time would look new.
   bool lacks_project_samples(const ComparedProfiles& profiles, Cause& cause) const {
     const auto has_project_frames = [](const StackSample& sample) { return !sample.frames.empty(); };
     for (const StackProfile* profile : {&profiles.head, &profiles.base}) {
       if (std::ranges::any_of(profile->samples, has_project_frames)) continue;
-      if (lacks_line_numbers(profile->program, cause)) return true;
+      if (is_built_by_project(profile->program) && lacks_line_numbers(profile->program, cause)) return true;
       // The old version may have no samples in project code because it does next to nothing. But unless it's much
       // faster, missing line tables are the more likely explanation.
       constexpr double min_ratio_for_idle_base = 5;
@@ -489,14 +469,27 @@ class CauseSearch {
   bool has_changed_lines_ = false;
   std::string announced_;  // the benchmark of the last progress line
   Profiler profiler_ = Profiler::usual;
-  bool uses_symbols_ = false;  // in the current profile, for both versions
-  ChangedLines changes_;
+  bool uses_symbols_ = false;              // in the current profile, for both versions
+  ChangedLines all_changes_, changes_;     // The second leaves out lines in which only names differ.
   std::array<ProjectSources, 2> sources_;  // base, head
   SourceFramesByFile debug_files_;
   double log_ratio_sum_ = 0;  // over the rounds of the current profile
 };
 
 }  // namespace
+
+ChangedLines changed_lines_of(const VersionPair& sides, Tools& tools, double limit_s) try {
+  const auto checkout_of = [](const Version& version) {
+    Checkout tree;
+    tree.tree = nlohmann::json::parse(version.build.details).at("tree").get<std::string>();
+    return tree;
+  };
+  return ChangedLines(
+      repository_here(tools.store.path()).line_changes(checkout_of(sides.base), checkout_of(sides.head), limit_s));
+} catch (const Error& error) {
+  if (error.is_interrupt()) throw;
+  return {};
+}
 
 ProjectSources project_sources_of(const Version& version) {
   if (!version.footprints) return {};

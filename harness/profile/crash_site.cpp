@@ -10,6 +10,7 @@
 #include "harness/process/errors/crash_trace.h"
 #include "harness/process/language.h"
 #include "harness/process/protocol/runtime_traits.h"
+#include "harness/process/server/server_suite.h"
 #include "harness/process/starting/private_folders.h"
 #include "harness/profile/call_stacks.h"
 #include "harness/profile/cause_search.h"
@@ -73,6 +74,7 @@ class CrashSearch {
   // A benchmark may fail only now and then, or only in a long run.
   std::string line_of_benchmark(const Arm& arm, const Benchmark& benchmark) {
     constexpr int short_attempts = 3;
+    if (suite_.kind == SuiteKind::server) return line_of_server(load_of(suite_, benchmark));
     for (int attempt = 0; attempt <= short_attempts && left_s() > 0; ++attempt) {
       LaunchRequest request;
       request.benchmarks = {benchmark};
@@ -91,6 +93,7 @@ class CrashSearch {
   }
 
   std::string line_of_listing() {
+    if (suite_.kind == SuiteKind::server) return line_of_server({});
     const TemporaryFolder folder;
     const Command command = listing_command(suite_, folder.path);
     Limits limits;
@@ -124,6 +127,35 @@ class CrashSearch {
     return {outcome, lines};
   }
 
+  // Without a load, this only starts the server.
+  std::string line_of_server(const ServerLoad& load) {
+    const std::string line = project_line(lines_of_server_failure(load, false));
+    return !line.empty() || !can_trace() ? line : project_line(lines_of_server_failure(load, true));
+  }
+
+  std::vector<TraceLine> lines_of_server_failure(const ServerLoad& load, bool is_traced) {
+    constexpr int max_turns = 3;
+    const TemporaryFolder folder;
+    SuiteSpec limited = suite_;
+    limited.limit_s = std::min(limited.limit_s, std::max(left_s(), 0.01));
+    Sampler tracer(SampledMoment::crash);
+    bool is_started = false;
+    try {
+      RunningServer server(limited);
+      ask_for_traces(server.command(), folder.path + "/trace");
+      if (is_traced) server.command() = tracer.instead_of(server.command());
+      server.start();
+      if (is_traced) tracer.started();
+      is_started = true;
+      server.wait_until_ready();
+      for (int turn = 0; load.load != nullptr && turn < max_turns && left_s() > 0; ++turn)
+        server.take_turn({&limited, load.load}, {});
+    } catch (const ServerFailure& failure) {
+      return is_traced && is_started ? lines_of_last_stacks(tracer.take()) : trace_lines_in(failure.output);
+    }
+    return {};
+  }
+
   std::string project_line(const std::vector<TraceLine>& lines) {
     for (const auto& [file, line] : lines) {
       const std::string& path = sources_.path_of(file);
@@ -141,7 +173,7 @@ class CrashSearch {
 std::pair<const Arm*, const Benchmark*> failed_benchmark_of(const Series& series,
                                                             const std::vector<std::unique_ptr<Arm>>& arms) {
   for (const auto& arm : arms) {
-    if (arm->listing.lane != series.lane || arm->suite.kind == SuiteKind::server) continue;
+    if (arm->listing.lane != series.lane) continue;
     for (const Benchmark& b : arm->listing.benchmarks) {
       const bool is_its_part = has_failed_in_listing(b) && is_in_part(series.benchmark, b.name);
       if (b.impl == series.impl && (b.name == series.benchmark || is_its_part)) return {arm.get(), &b};
@@ -156,7 +188,7 @@ std::string line_of_failed_listing(const std::string& suite, const Version& vers
                                    double limit_s) {
   const auto spec = std::ranges::find(version.suites, suite, &SuiteSpec::name);
   if (!launcher.measures() || !version.footprints || limit_s <= 0) return "";
-  if (spec == version.suites.end() || spec->kind == SuiteKind::server) return "";
+  if (spec == version.suites.end()) return "";
   try {
     return CrashSearch(*spec, version, launcher, after(launcher, limit_s)).line_of_listing();
   } catch (const Error& error) {

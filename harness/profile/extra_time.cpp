@@ -5,10 +5,10 @@
 #include <cmath>
 #include <map>
 #include <optional>
-#include <regex>
 #include <set>
 #include <tuple>
 
+#include "harness/git/source_outline.h"
 #include "harness/text/short_names.h"
 
 namespace harness {
@@ -43,26 +43,6 @@ struct ShareOfExtraTime {
   }
   bool may_reach(double min_share) const { return value + 2 * error >= min_share; }
 };
-
-// Returns the headers of the loops around a line, innermost first. They're found by indentation, which works in every
-// language.
-std::vector<int> enclosing_loop_heads(const std::vector<std::string>& lines, int number) {
-  static const std::regex loop(R"(^('?\w+: )?(for|while)\b)");
-  constexpr std::size_t max_prefix_length = 40;
-  std::vector<int> heads;
-  if (number < 1 || std::size_t(number) > lines.size()) return heads;
-  std::size_t indentation = lines[std::size_t(number - 1)].find_first_not_of(" \t");
-  for (int above = number - 1; above > 0 && indentation > 0; --above) {
-    const std::string& text = lines[std::size_t(above - 1)];
-    const std::size_t line_indentation = text.find_first_not_of(" \t\r");
-    if (line_indentation >= indentation || text[line_indentation] == '#' || text[line_indentation] == '/' ||
-        text[line_indentation] == '{')
-      continue;
-    indentation = line_indentation;
-    if (std::regex_search(text.substr(line_indentation, max_prefix_length), loop)) heads.push_back(above);
-  }
-  return heads;
-}
 
 class ExtraTimeLocator {
  public:

@@ -17,6 +17,9 @@
 
 namespace harness {
 
+// Returns the lines of a source file, or an empty list if the file is unknown.
+using SourceReader = std::function<const std::vector<std::string>&(bool is_head, const std::string& file)>;
+
 // Both profiles contain only the project's own frames, and use the file paths of the new version.
 struct ComparedProfiles {
   StackProfile base = {}, head = {};
@@ -24,8 +27,9 @@ struct ComparedProfiles {
   // If the slowdown didn't appear during profiling, a function with the same share as before might not have become
   // slower.
   bool is_reproduced = true;
-  // Returns the lines of a source file, or an empty list if the file is unknown.
-  std::function<const std::vector<std::string>&(bool is_head, const std::string& file)> lines_of = {};
+  SourceReader lines_of = {};
+  // The same samples for a flame graph, in the old and in the new version, with the frames of libraries.
+  std::array<std::vector<StackSample>, 2> with_libraries = {};
 };
 
 struct ExtraTime {

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "harness/profile/call_stacks.h"
-#include "harness/profile/self_time.h"
 
 namespace harness {
 namespace {
@@ -27,12 +26,12 @@ std::vector<const Hit*> timed_hits(const Watched& watched, const Launch& launch,
   return hits;
 }
 
-// Without a source file, only its name shows that a function belongs to a library that was linked into the program.
-bool has_library_name(const std::string& function) {
-  constexpr std::string_view prefixes[] = {"std::",        "core::",          "alloc::",    "<std::",
-                                           "<core::",      "<alloc::",        "runtime.",   "__",
-                                           "operator new", "operator delete", "benchmark::"};
-  return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return function.starts_with(prefix); });
+bool is_mapped_file(const Mapping* mapping) {
+  return mapping != nullptr && mapping->file.starts_with('/') && !mapping->file.starts_with("//");
+}
+
+bool is_system_library(const Mapping& mapping) {
+  return mapping.file.starts_with("/usr/lib") || mapping.file.starts_with("/lib");
 }
 
 template <class Key>
@@ -42,6 +41,31 @@ Key most_frequent_key(const std::map<Key, std::size_t>& counts) {
 }
 
 }  // namespace
+
+std::vector<SourceFrame> frames_of_stack(const StackCopy& copy, const Watched& watched, FunctionNames& names,
+                                         SourceFramesByFile& files, bool uses_symbols) {
+  const Hit& hit = watched.hits[copy.hit];
+  std::vector<SourceFrame> frames;
+  if (hit.in_kernel) frames.push_back({names.of(hit, watched)});
+  for (const std::uint64_t& address : copy.calls) {
+    const Hit call = {.address = address, .process = hit.process};
+    const Mapping* const mapping = mapping_of(call, watched);
+    if (!is_mapped_file(mapping)) continue;
+    if (!uses_symbols) {
+      SourceFrames& file = files.try_emplace(mapping->file, mapping->file).first->second;
+      const std::vector<SourceFrame>& inlined = file.at(address - mapping->start + mapping->offset);
+      frames.insert(frames.end(), inlined.begin(), inlined.end());
+      if (!inlined.empty()) continue;
+    }
+    // The innermost function of a stripped library has the name by which it was called.
+    const std::string name = names.of(&address == copy.calls.data() && !hit.in_kernel ? hit : call, watched);
+    const bool is_unnamed = name.starts_with('[');
+    const bool is_own = uses_symbols && !is_unnamed && !is_system_library(*mapping) && !has_library_name(name);
+    if (!is_unnamed || frames.empty() || name.starts_with("[libbenchmark"))
+      frames.push_back({name, is_own ? unknown_source_file : ""});
+  }
+  return frames;
+}
 
 double blocked_s(std::vector<ThreadSwitch> switches, double from_s, double until_s) {
   std::ranges::stable_sort(switches, {}, &ThreadSwitch::at_s);
@@ -74,24 +98,13 @@ StackProfile NativeStackSampler::take(const Launch& launch, double timed_s) {
   for (const StackCopy& copy : watched.stacks) {
     const int process = watched.hits[copy.hit].process;
     ++by_process[process];
-    StackSample& sample = profile.samples.emplace_back();
-    sample.weight = copy.periods;
+    profile.samples.push_back({frames_of_stack(copy, watched, names, files_, uses_symbols_), copy.periods});
     std::set<std::string> on_stack;
     for (const std::uint64_t address : copy.calls) {
       const Mapping* const mapping = mapping_of({.address = address, .process = process}, watched);
-      if (mapping == nullptr || !mapping->file.starts_with('/') || mapping->file.starts_with("//")) continue;
       // The C library is on every stack, because it calls main.
-      const bool is_system_library = mapping->file.starts_with("/usr/lib") || mapping->file.starts_with("/lib");
-      if (!is_system_library && on_stack.insert(mapping->file).second) ++by_file[mapping->file];
-      if (uses_symbols_) {
-        const std::string name =
-            is_system_library ? "" : names.in_file({.address = address, .process = process}, watched);
-        if (!has_library_name(name)) sample.frames.push_back({name, unknown_source_file});
-        continue;
-      }
-      SourceFrames& file = files_.try_emplace(mapping->file, mapping->file).first->second;
-      const std::vector<SourceFrame>& frames = file.at(address - mapping->start + mapping->offset);
-      sample.frames.insert(sample.frames.end(), frames.begin(), frames.end());
+      if (is_mapped_file(mapping) && !is_system_library(*mapping) && on_stack.insert(mapping->file).second)
+        ++by_file[mapping->file];
     }
   }
   profile.program = most_frequent_key(by_file);

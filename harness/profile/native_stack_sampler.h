@@ -4,6 +4,8 @@
 #include <map>
 #include <string>
 
+#include "harness/profile/own_code.h"
+#include "harness/profile/self_time.h"
 #include "harness/profile/source_frames.h"
 #include "harness/profile/stack_sampler.h"
 #include "harness/profile/suite_sampler.h"
@@ -13,8 +15,10 @@ namespace harness {
 // The debug information of each file, which is read once for all launches.
 using SourceFramesByFile = std::map<std::string, SourceFrames>;
 
-// The file of all frames that come from symbols. It's the same in both versions, whatever their executables are called.
-inline constexpr const char* unknown_source_file = "?";
+// Returns the frames of a stack that has been unwound. Code without debug information has its symbol and no file. With
+// `uses_symbols`, no debug information is read, and functions that don't seem to be a library's have an unknown file.
+std::vector<SourceFrame> frames_of_stack(const StackCopy& copy, const Watched& watched, FunctionNames& names,
+                                         SourceFramesByFile& files, bool uses_symbols);
 
 class NativeStackSampler final : public StackSampler {
  public:

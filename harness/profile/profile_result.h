@@ -23,7 +23,7 @@ struct ProfileResult {
   bool runs_unchanged_code = false;
   std::string doubt = {};                                 // why the changed functions are unknown, or ""
   std::map<std::string, std::string> hottest_lines = {};  // "file:line" by function, for machine code
-  std::optional<Cause> cause = {};                        // if the new version is slower, and a function is to blame
+  std::optional<Cause> cause = {};  // if the new version is slower, and has a function or suspects
 };
 
 // The prefix of the stored metric for a function's self time.
@@ -31,6 +31,8 @@ inline constexpr std::string_view own_time = "time in ";
 // The prefix for a call stack, outermost first and joined by ';'. The metric's value is the self time of the last
 // function in that stack.
 inline constexpr std::string_view call_time = "calls ";
+// The prefix for a line of the project, as "file:line;function". The time includes the libraries that it calls.
+inline constexpr std::string_view line_time = "line ";
 
 }  // namespace harness
 

@@ -9,11 +9,12 @@
 #include <string_view>
 
 #include "harness/git/source_functions.h"
+#include "harness/profile/own_code.h"
+#include "harness/profile/profile_table.h"
 #include "harness/profile/self_time.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
 #include "harness/text/cause_finding.h"
-#include "harness/text/quantity.h"
 #include "harness/text/short_names.h"
 
 namespace harness {
@@ -52,16 +53,6 @@ struct FunctionTimes {
   std::map<std::string, std::size_t> depth;                              // the deepest level at which it's called
 };
 
-std::vector<std::string> split(std::string_view chain) {
-  std::vector<std::string> names;
-  while (true) {
-    const std::size_t end = chain.find(';');
-    names.emplace_back(chain.substr(0, end));
-    if (end == std::string_view::npos) return names;
-    chain.remove_prefix(end + 1);
-  }
-}
-
 // A profile of a single build is treated as head.
 FunctionTimes functions_of(const ProfileResult& result) {
   const auto rounds = std::size_t(std::count_if(result.launches.begin(), result.launches.end(),
@@ -84,7 +75,7 @@ FunctionTimes functions_of(const ProfileResult& result) {
       if (metric.starts_with(own_time))
         add(found.self, std::string(metric.substr(own_time.size())), is_base, round, seconds);
       if (!metric.starts_with(call_time)) continue;
-      const std::vector<std::string> chain = split(metric.substr(call_time.size()));
+      const std::vector<std::string> chain = split_call_chain(metric.substr(call_time.size()));
       for (std::size_t i = 0; i < chain.size(); ++i) found.depth[chain[i]] = std::max(found.depth[chain[i]], i);
       for (const std::string& name : std::set<std::string>(chain.begin(), chain.end())) {
         add(found.inclusive, name, is_base, round, seconds);
@@ -119,8 +110,6 @@ std::string cause_of(const FunctionTimes& functions, const std::vector<std::stri
   return innermost == candidates.end() ? "" : *innermost;
 }
 
-std::string time_text(double seconds, bool utf8) { return quantity(std::abs(seconds), "s", utf8).text(); }
-
 std::string shown_name(const std::string& function) { return short_function_names({function})[0]; }
 
 template <class Size>
@@ -130,34 +119,56 @@ const std::pair<const std::string, RoundTimes>* largest_by(const std::map<std::s
   return found == times.end() ? nullptr : &*found;
 }
 
-std::string describe_profile_difference(const ProfileResult& result, const FunctionTimes& functions, bool utf8) {
+std::string place_of_row(const ProfileRow& row) {
+  return row.function + (row.location.empty() ? "" : ", " + row.location);
+}
+
+// Returns "" unless one of the project's lines has much of the change.
+std::string place_of_change(const ProfileResult& result, const ProfileTable& lines, double change) {
+  constexpr double min_share = 0.25;
+  if (result.cause && result.cause->line > 0)
+    return fmt::format("{} {}, {}", share_text(*result.cause), result.cause->function, location_text(*result.cause));
+  const auto largest = std::ranges::find_if(
+      lines.rows, [&](const ProfileRow& row) { return row.change().estimate / change >= min_share; });
+  if (largest == lines.rows.end()) return "";
+  return fmt::format("{} of that is in {}", largest->change().estimate / change > majority_share ? "most" : "much",
+                     place_of_row(*largest));
+}
+
+std::string describe_profile_difference(const ProfileResult& result, const FunctionTimes& functions,
+                                        const ProfileTable& lines, bool utf8) {
+  const auto time_text = [&](double seconds) { return lines.all.time_text(seconds, utf8); };
   const double change = functions.all.change();
   if (!functions.all.is_changed()) return "No clear difference was seen.";
   const char* const direction = change > 0 ? "longer" : "less";
+  if (!lines.rows.empty()) {
+    const std::string place = place_of_change(result, lines, change);
+    return fmt::format("It takes {} {}{}.", time_text(change), direction,
+                       place.empty() ? ", spread over many lines" : "; " + place);
+  }
   const auto contribution = [&](const RoundTimes& times) { return times.change() * (change > 0 ? 1 : -1); };
   const std::string cause = cause_of(functions, result.changed_functions, change);
   // Only the search for the cause sees inlined functions.
-  if (result.cause && cause.find(last_name(result.cause->function)) == std::string::npos)
-    return fmt::format("It takes {} longer; {} {} and what it calls.", time_text(change, utf8),
-                       share_text(*result.cause), shown_name(result.cause->function));
+  if (result.cause && !result.cause->function.empty() &&
+      cause.find(last_name(result.cause->function)) == std::string::npos)
+    return fmt::format("It takes {} longer; {} {} and what it calls.", time_text(change), share_text(*result.cause),
+                       shown_name(result.cause->function));
   if (cause.empty()) {
     const auto* const largest = largest_by(functions.self, contribution);
-    return fmt::format("It takes {} {}{}.", time_text(change, utf8), direction,
-                       largest == nullptr
-                           ? ""
-                           : fmt::format(", {} of it in {}", time_text(contribution(largest->second), utf8),
-                                         shown_name(largest->first)));
+    return fmt::format("It takes {} {}{}.", time_text(change), direction,
+                       largest == nullptr ? ""
+                                          : fmt::format(", {} of it in {}", time_text(contribution(largest->second)),
+                                                        shown_name(largest->first)));
   }
   const double inclusive = functions.inclusive.at(cause).change();
   const auto* const top_callee = largest_by(functions.self_within.at(cause), contribution);
   if (top_callee->first == cause)
-    return fmt::format("{} takes {} {}.", shown_name(cause), time_text(inclusive, utf8), direction);
+    return fmt::format("{} takes {} {}.", shown_name(cause), time_text(inclusive), direction);
   const double callee_change = contribution(top_callee->second);
-  return fmt::format(
-      "{} and what it calls take {} {}{}.", shown_name(cause), time_text(inclusive, utf8), direction,
-      callee_change < majority_share * std::abs(inclusive)
-          ? ""
-          : fmt::format(", {} of it in {}", time_text(callee_change, utf8), shown_name(top_callee->first)));
+  return fmt::format("{} and what it calls take {} {}{}.", shown_name(cause), time_text(inclusive), direction,
+                     callee_change < majority_share * std::abs(inclusive)
+                         ? ""
+                         : fmt::format(", {} of it in {}", time_text(callee_change), shown_name(top_callee->first)));
 }
 
 }  // namespace
@@ -166,7 +177,11 @@ std::string profile_summary(const ProfileResult& result, bool utf8) {
   const FunctionTimes functions = functions_of(result);
   const bool is_comparison =
       std::any_of(result.launches.begin(), result.launches.end(), [](const Launch& l) { return l.side == Side::base; });
-  if (is_comparison) return describe_profile_difference(result, functions, utf8);
+  const ProfileTable lines = profile_table(result.launches, line_time);
+  if (is_comparison) return describe_profile_difference(result, functions, lines, utf8);
+  if (!lines.rows.empty() && !lines.rows[0].function.starts_with('['))
+    return fmt::format("{:.0f} % of the time is in {}, including the libraries that it calls.",
+                       100 * lines.rows[0].before_s() / lines.all.before_s(), place_of_row(lines.rows[0]));
   const auto* const largest =
       largest_by(functions.self, [](const RoundTimes& times) { return stats::median(times.head); });
   if (largest == nullptr) return "";

@@ -18,8 +18,12 @@
 #include "harness/profile/call_stacks.h"
 #include "harness/profile/cause_search.h"
 #include "harness/profile/hottest_lines.h"
+#include "harness/profile/native_stack_sampler.h"
+#include "harness/profile/own_lines.h"
 #include "harness/profile/profile_summary.h"
-#include "harness/profile/python_profile.h"
+#include "harness/profile/program_stack_sampler.h"
+#include "harness/profile/renames.h"
+#include "harness/profile/sampled_runtime.h"
 #include "harness/profile/script_profile.h"
 #include "harness/profile/self_time.h"
 #include "harness/profile/suite_sampler.h"
@@ -37,7 +41,7 @@
 namespace harness {
 namespace {
 
-constexpr double min_call_chain_share = 0.002;  // two samples per second; rarer stacks aren't worth a row
+constexpr double min_stored_share = 0.002;      // two samples per second; rarer stacks and lines aren't worth a row
 constexpr double max_lost_sample_share = 0.05;  // losing a larger fraction of the samples is reported
 constexpr Effort profiling_effort{.batch_s = 0.005, .batches = 200};  // one second, or 1000 samples
 
@@ -57,6 +61,20 @@ bool runs_webassembly(const Task& task) { return is_webassembly(task.base_arm->l
   throw Error(
       Exit::usage,
       fmt::format("profile cannot look into a browser ({}); choose a platform of Node, such as node/simd", lane));
+}
+
+// Names a function as "parse (parse.py)". A method of Java has its class instead.
+SelfTime self_time_of_stacks(const StackProfile& profile) {
+  SelfTime found{count_samples(profile), {}};
+  double total = 0;
+  for (const StackSample& sample : profile.samples) total += sample.weight;
+  for (const StackSample& sample : profile.samples) {
+    const SourceFrame frame = sample.frames.empty() ? SourceFrame{"[interpreter]"} : sample.frames.front();
+    const bool names_file = !frame.file.empty() && !frame.file.ends_with(".java");
+    const std::string file = names_file ? " (" + frame.file.substr(frame.file.rfind('/') + 1) + ")" : "";
+    if (sample.weight > 0) found.shares[frame.function + file] += sample.weight / total;
+  }
+  return found;
 }
 
 class Profiling {
@@ -124,7 +142,9 @@ class Profiling {
     sides.measuring = request_.measuring;
     sides.measuring.filter = Filter({benchmark_});
     sides_ = prepare_versions(sides, tools_);
+    base_sources_ = project_sources_of(sides_.base);
     sources_ = project_sources_of(sides_.head);
+    own_lines_ = OwnLines(changes_between_versions(sides));
     std::ranges::copy_if(sides_.findings, std::back_inserter(result_.findings),
                          [](const Finding& finding) { return finding.code == notices::stale_program.code; });
     auto [base_arms, head_arms] =
@@ -149,6 +169,15 @@ class Profiling {
     Task task = single_task(std::move(matched.tasks));
     if (sides.base.kind == Source::Kind::ref) find_changed_functions(task);
     return task;
+  }
+
+  std::optional<ChangedLines> changes_between_versions(const Request& sides) {
+    constexpr double limit_s = 60;
+    if (sides.base.kind != Source::Kind::ref) return std::nullopt;
+    const ChangedLines changes = changed_lines_of(sides_, tools_, limit_s);
+    return without_renames(changes, [&](bool is_head, const std::string& file) -> const std::vector<std::string>& {
+      return is_head ? sources_.lines_of(file) : base_sources_.lines_of(changes.old_path(file));
+    });
   }
 
   [[noreturn]] void refuse_incomparable(const gate::Obstacle& obstacle, const Request& sides) const {
@@ -185,10 +214,10 @@ class Profiling {
 
   std::vector<Launch> profile_round(Task& task, std::int64_t round) {
     try {
-      return runs_webassembly(task) ? sample_scripts<HostProfile>(task, round)
-             : runs_scripts(task)   ? sample_scripts<ScriptProfile>(task, round)
-             : py_spy_.empty()      ? sample_native(task, round)
-                                    : sample_python(task, round);
+      return runs_webassembly(task)  ? sample_scripts<HostProfile>(task, round)
+             : runs_scripts(task)    ? sample_scripts<ScriptProfile>(task, round)
+             : has_own_sampler(task) ? sample_with_hooks(task, round)
+                                     : sample_native(task, round);
     } catch (const Error& error) {
       Launch failed;
       failed.failure = error.what();
@@ -222,20 +251,23 @@ class Profiling {
     std::array<Watched, 2> watched_by_side;
     for (std::size_t side = 0; side < launches.size(); ++side) watched_by_side[side] = samplers[side].take();
     std::ranges::for_each(launches, throw_if_failed);
-    for (std::size_t side = 0; side < launches.size(); ++side) {
+    for (std::size_t side = launches.size(); side-- > 0;) {
       Watched& watched = watched_by_side[side];
-      if (round == 0 && side == 0) {
+      if (round == 0 && side + 1 == launches.size()) {
         runtime_ = runtime_of(watched);
-        if (runtime_ && runtime_->is_python && !has_py_spy_failed_) py_spy_ = find_py_spy(task.base_arm->suite);
-        if (!py_spy_.empty()) return sample_python(task, round);
+        if (has_own_sampler(task)) return sample_with_hooks(task, round);
       }
       stacks_.name_by_calls(watched);
       const SelfTime found = self_time(watched, launches[side].batches, names_);
       if (found.hits == 0) throw_no_samples(launches[side], why_no_hits(watched, launches[side]));
       if (side + 1 == launches.size()) hottest_lines_.add(watched, launches[side], names_, sources_);
       lost_ += watched.lost;
-      whole_process_ = whole_process_ || launches[side].batches.empty();
-      add_function_times(launches[side], found, stacks_.shares(watched, launches[side].batches, found));
+      whole_process_ |= launches[side].batches.empty() && kind != SuiteKind::command;
+      CodeShares code = code_shares(native_stacks(watched, launches[side], false), launches[side]);
+      if (code.lines.empty() && !runtime_)
+        code = own_lines_.shares(native_stacks(watched, launches[side], true), false);
+      if (code.lines.empty()) code.chains = stacks_.shares(watched, launches[side].batches, found);
+      add_function_times(launches[side], found, code);
     }
     return launches;
   }
@@ -249,28 +281,55 @@ class Profiling {
       const ScriptTime found = profiles[side].take(script_names_);
       if (found.own.hits == 0)
         throw_no_samples(launches[side], "V8's profiler reported none; see whether 'node --cpu-prof' does");
-      add_function_times(launches[side], found.own, found.chains);
+      CodeShares code = code_shares(profiles[side].stacks(), launches[side]);
+      if (code.lines.empty()) code.chains = found.chains;
+      add_function_times(launches[side], found.own, code);
     }
     return launches;
   }
 
-  std::vector<Launch> sample_python(const Task& task, std::int64_t round) {
-    std::array<PythonProfile, 2> profiles = {PythonProfile(py_spy_), PythonProfile(py_spy_)};
-    std::vector<Launch> launches = tools_.launcher.watched(task, round, random_, {&profiles[0], &profiles[1]});
-    std::vector<ScriptTime> found(launches.size());
+  bool has_own_sampler(const Task& task) const {
+    const SuiteKind kind = task.base_arm->suite.kind;
+    if (has_hook_failed_) return false;
+    return is_whole_program(kind) ? runtime_ && runtime_->has_profiler_hook
+                                  : language_of(kind).make_stack_sampler != nullptr;
+  }
+
+  // Uses the sampler that also finds the cause of a slowdown.
+  std::vector<Launch> sample_with_hooks(const Task& task, std::int64_t round) {
+    const SuiteKind kind = task.base_arm->suite.kind;
+    std::array<std::unique_ptr<StackSampler>, 2> samplers;
+    for (auto& sampler : samplers)
+      sampler =
+          is_whole_program(kind) ? std::make_unique<ProgramStackSampler>(kind) : language_of(kind).make_stack_sampler();
+    std::vector<Launch> launches =
+        tools_.launcher.watched(task, round, random_, {samplers[0].get(), samplers[1].get()});
+    std::ranges::for_each(launches, throw_if_failed);
     for (std::size_t side = launches.size(); side-- > 0;) {
-      found[side] = profiles[side].take(script_names_);
-      if (found[side].own.hits > 0 && launches[side].failure.empty()) continue;
-      if (round > 0 || has_collided(launches[side])) throw_if_failed(launches[side]);
-      has_py_spy_failed_ = true;  // py-spy might not be allowed to read other processes
-      py_spy_.clear();
-      return sample_native(task, round);
-    }
-    for (std::size_t side = 0; side < launches.size(); ++side) {
-      whole_process_ = whole_process_ || found[side].is_of_whole_process;
-      add_function_times(launches[side], found[side].own, found[side].chains);
+      StackProfile stacks = samplers[side]->take(launches[side], 0);
+      if (stacks.samples.empty() && round == 0) {
+        has_hook_failed_ = true;  // An interpreter may ignore its environment, as "python -I" does.
+        return sample_native(task, round);
+      }
+      const SelfTime found = self_time_of_stacks(stacks);
+      add_function_times(launches[side], found, code_shares(std::move(stacks), launches[side]));
     }
     return launches;
+  }
+
+  StackProfile native_stacks(const Watched& watched, const Launch& launch, bool uses_symbols) {
+    StackProfile profile;
+    for (const StackCopy& copy : watched.stacks) {
+      if (is_timed(watched.hits[copy.hit], launch.batches))
+        profile.samples.push_back({frames_of_stack(copy, watched, names_, debug_files_, uses_symbols), copy.periods});
+    }
+    return profile;
+  }
+
+  CodeShares code_shares(StackProfile profile, const Launch& launch) {
+    const bool is_base = launch.side == Side::base;
+    keep_project_paths(profile, is_base ? base_sources_ : sources_);
+    return own_lines_.shares(profile, is_base);
   }
 
   [[noreturn]] void throw_no_samples(const Launch& launch, const std::string& why) const {
@@ -278,7 +337,7 @@ class Profiling {
   }
 
   // Adds the functions' times to the launch, and moves all of its samples into profile series.
-  void add_function_times(Launch& launch, const SelfTime& found, const std::map<std::string, double>& chains) {
+  void add_function_times(Launch& launch, const SelfTime& found, const CodeShares& code) {
     result_.samples += found.hits;
     const Sample time = time_sample(launch);
     const auto add = [&](std::string_view metric_prefix, const std::map<std::string, double>& shares,
@@ -293,7 +352,8 @@ class Profiling {
       }
     };
     add(own_time, found.shares, 0);
-    add(call_time, chains, min_call_chain_share);
+    add(call_time, code.chains, min_stored_share);
+    add(line_time, code.lines, min_stored_share);
     launch.mode = Mode::profile;
     for (Sample& sample : launch.samples) sample.series.mode = Mode::profile;
   }
@@ -313,7 +373,7 @@ class Profiling {
     verdict.series = time_sample(result_.launches[0]).series;
     verdict.change = stats::median(changes);
     for (const Cause& cause : find_causes({{&verdict, &measured}}, sides_, tools_, cause_allowance_s(0))) {
-      if (cause.missing != NoCause::none) continue;
+      if (cause.missing != NoCause::none && cause.suspects.empty()) continue;
       result_.cause = cause;
       tools_.store.add(session, finding_of(cause));
     }
@@ -321,13 +381,12 @@ class Profiling {
 
   // Returns advice on how to see the program's functions instead of its runtime's.
   const char* remedy() const {
-    if (!runtime_->is_python) return "use Java 17 or newer";
-    return has_py_spy_failed_ ? "let py-spy read other processes; in Docker: --cap-add SYS_PTRACE"
-                              : "install py-spy (pip install py-spy), or use Python 3.12 or newer";
+    return runtime_->has_profiler_hook ? "start it so that it reads PYTHONPATH or NODE_OPTIONS, without -I, -E or -S"
+                                       : "use Java 17 or newer";
   }
 
   void report_limitations(std::int64_t session) {
-    if (runtime_ && !runtime_->has_function_names && py_spy_.empty())
+    if (runtime_ && !runtime_->has_function_names && (has_hook_failed_ || !runtime_->has_profiler_hook))
       result_.findings.push_back(notices::functions_of_runtime(benchmark_, runtime_->name, remedy()));
     if (whole_process_) result_.findings.push_back(notices::whole_process(benchmark_));
     const double lost = double(lost_) / double(lost_ + result_.samples);
@@ -346,11 +405,12 @@ class Profiling {
   FunctionNames names_;
   CallStacks stacks_{names_};
   ScriptNames script_names_;
-  ProjectSources sources_;  // These are the new version's.
+  ProjectSources base_sources_, sources_;
+  SourceFramesByFile debug_files_;
+  OwnLines own_lines_;
   HottestLines hottest_lines_;
   std::optional<Runtime> runtime_;
-  std::string py_spy_;  // the path of py-spy, if the program is written in Python
-  bool has_py_spy_failed_ = false;
+  bool has_hook_failed_ = false;
   std::size_t lost_ = 0;
   bool whole_process_ = false;
   ProfileResult result_;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "harness/profile/sampler.h"
+#include "harness/profile/self_time.h"
 #include "harness/text/command_line.h"
 
 namespace harness {
@@ -68,12 +69,22 @@ void prepend_for_interpreters(Command& command, const std::filesystem::path& fol
 Command ProgramStackSampler::instead_of(const Command& command) {
   Command sampled = HookStackSampler::instead_of(command);
   for (const LoadProgramProfiler load : program_profilers()) load(std::filesystem::absolute(folder()), sampled);
+  if (is_server_) sampled.added["SWARMPERF_SERVER"] = "1";
   return sampled;
 }
 
 StackProfile ProgramStackSampler::take(const Launch& launch, double timed_s) {
   StackProfile profile = HookStackSampler::take(launch, timed_s);
   if (profile.samples.empty()) return profile;
+  if (is_server_) {
+    // A handler that awaits something has no samples meanwhile. The warm-up is sampled too, but in both versions.
+    double load_s = 0;
+    for (const Launch::Batch& turn : launch.batches) load_s += turn.end_s - turn.start_s;
+    if (load_s > 0 && time_sample(launch).series.clock == wall_clock)
+      profile.seen_share = total_weight(profile) / load_s;
+    profile.has_untimed_work = false;
+    return profile;
+  }
   // The time that no hook saw, such as the interpreter's start, is part of the program's time, too.
   const double sampled_s = total_weight(profile), launch_s = 1e-9 * double(launch.elapsed_ns);
   profile.elapsed_s = std::max(launch_s - overhead_s(), std::min(sampled_s, launch_s));

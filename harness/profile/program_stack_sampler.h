@@ -30,8 +30,14 @@ void prepend_for_interpreters(Command& command, const std::filesystem::path& fol
 // The profile has no samples if no process loaded a hook.
 class ProgramStackSampler final : public HookStackSampler {
  public:
+  // A server's hooks leave out its start and the time in which it waits for requests (SWARMPERF_SERVER).
+  explicit ProgramStackSampler(SuiteKind kind) : is_server_(kind == SuiteKind::server) {}
+
   Command instead_of(const Command& command) override;
   StackProfile take(const Launch& launch, double timed_s) override;
+
+ private:
+  const bool is_server_;
 };
 
 }  // namespace harness

@@ -66,7 +66,7 @@ ScriptTime script_time(const std::string& lines, ScriptNames& names) {
 }
 
 Command ScriptProfile::instead_of(const Command& command) {
-  Command profiled = with_concurrent_compilation(command);
+  Command profiled = sampler_.instead_of(with_concurrent_compilation(command));
   profiled.added["SWARMPERF_PROFILE"] = folder_.path + "/profile";
   return profiled;
 }

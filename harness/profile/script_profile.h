@@ -37,9 +37,11 @@ class ScriptProfile final : public Tap {
   Command instead_of(const Command& command) override;
   void started() override {}
   ScriptTime take(ScriptNames& names) const;
+  StackProfile stacks() { return sampler_.take({}, 0); }
 
  private:
   const TemporaryFolder folder_;
+  HookStackSampler sampler_;
 };
 
 // Profiles a suite that our host for Node runs, with its WebAssembly.
@@ -48,6 +50,7 @@ class HostProfile final : public Tap {
   Command instead_of(const Command& command) override;
   void started() override {}
   ScriptTime take(ScriptNames& names);
+  StackProfile stacks() { return sampler_.take({}, 0); }
 
  private:
   HookStackSampler sampler_;

@@ -2,11 +2,13 @@
 
 #include <optional>
 
+#include "harness/builds/committed_programs.h"
+#include "harness/git/source_outline.h"
 #include "harness/impact/entered_functions.h"
 #include "harness/model/platforms.h"
 #include "harness/process/language.h"
 #include "harness/process/tracing/opened_files.h"
-#include "harness/profile/named_functions.h"
+#include "harness/profile/program_contents.h"
 #include "harness/versions/file_footprints.h"
 
 namespace harness {
@@ -38,6 +40,10 @@ SuspectClues collect_clues(const Slowdown& slowdown, const Version& head, double
   const Task& task = slowdown.measured->task;
   if (const Footprint* const footprint = head.footprints->surveyed(*task.head_arm, task.head))
     clues.files = footprint->read;
+  const std::string root = head.footprints->folders().root + '/';
+  for (const std::string& file : clues.files) {
+    if (is_machine_code(root + file)) clues.compiled_names.merge(source_names_in(root + file));
+  }
   const std::optional<TimedFunctions> running = functions_that_run(slowdown, head, limit_s);
   if (!running) {
     for (const std::string& function : slowdown.verdict->changed_functions)

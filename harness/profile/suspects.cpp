@@ -5,33 +5,61 @@
 #include <cctype>
 #include <map>
 #include <optional>
+#include <regex>
 
 #include "harness/git/file_kinds.h"
-#include "harness/profile/named_functions.h"
+#include "harness/git/source_outline.h"
+#include "harness/profile/program_contents.h"
+#include "harness/versions/benchmark_files.h"
 
 namespace harness {
 namespace {
 
-enum class LineReach { never, not_code, possibly, certainly };
+enum class LineReach { never, unlikely, possibly, certainly };
+
+// Suspects are ordered by these facts. Each one only decides if all earlier ones are equal. An edit that the benchmark
+// is known to run or read comes first, then one that matches how it became slower (it waits longer, or allocates more),
+// then one near the extra time. Among the rest, a line that looks expensive beats one that doesn't.
+struct SuspectRank {
+  LineReach reach = LineReach::never;
+  bool matches_symptom = false;
+  bool is_near_extra_time = false;
+  bool looks_expensive = false;
+  double line_share = 0;  // a fraction of the new version's samples
+  bool is_added = false;
+
+  auto operator<=>(const SuspectRank&) const = default;
+};
 
 struct RankedEdit {
   ChangedLines::Edit edit;
-  LineReach reach = LineReach::never;
-  double score = 0;
+  SuspectRank rank = {};
 };
-
-bool is_source_file(const std::string& path) {
-  return std::ranges::any_of(all_languages(), [&](const Language& each) { return each.is_source_or_header(path); });
-}
 
 // Comments, braces and the like cost no time.
 bool may_cost_time(const ChangedLines::Edit& edit) {
-  const std::string& text = edit.text;
-  const bool is_directive = text.size() > 1 && text[1] != ' ' && !edit.file.ends_with(".py");
-  const auto starts = [&](std::string_view prefix) { return text.starts_with(prefix); };
-  constexpr std::string_view comments[] = {"//", "/*", "* ", "*/", "\"\"\"", "'''"};
-  return std::ranges::any_of(text, [](unsigned char c) { return std::isalnum(c) != 0; }) &&
-         std::ranges::none_of(comments, starts) && (text[0] != '#' || is_directive);
+  return std::ranges::any_of(edit.text, [](unsigned char c) { return std::isalnum(c) != 0; }) &&
+         !is_comment_line(edit.file, edit.text) && !is_document(edit.file);
+}
+
+// Whether the file determines how programs are built, or with which dependencies.
+bool configures_build(const std::filesystem::path& file) {
+  static const std::regex name(
+      R"((GNUm|[Mm])akefile.*|CMake.*|meson.*|configure.*|BUILD.*|Cargo\..*|go\.(mod|work)|package.*\.json|pom\.xml|)"
+      R"(.*[.-]lock(\.yaml)?|requirements.*|tsconfig.*|(bench|config|pyproject)\.toml|.*\.(cmake|mk|gradle|kts|bzl))");
+  return std::regex_match(file.filename().string(), name);
+}
+
+// Whether a line that isn't code is of a kind that's written for speed: a compiler's option, or a database's index.
+bool tunes_speed(const ChangedLines::Edit& edit) {
+  constexpr std::size_t max_length = 400;  // The library's regular expressions recurse over each character.
+  static const std::regex option(
+      R"((^|[^\w-])-(O[0-3gsz]?\b|f[a-z]|m(arch|tune|avx|sse)|gcflags|race|X[Xm])|NDEBUG|)"
+      R"(BUILD_TYPE|buildtype|opt-level|\blto\b|codegen-units|debug-assertions|overflow-checks)");
+  static const std::regex index(R"(\b(index|primary key|pragma)\b)", std::regex::icase);
+  const std::string text = std::string(edit.text, 0, max_length);
+  return edit.file.ends_with(".sql") ? std::regex_search(text, index)
+                                     : configures_build(edit.file) && std::regex_search(text, option);
 }
 
 // Splits "mu.RLock(readFileSync)" into lower-case parts such as "lock" and "sync", and looks for one of `wanted`.
@@ -60,7 +88,7 @@ bool looks_like_waiting(const std::string& text) {
 }
 
 bool looks_like_more_work(const std::string& text) {
-  return has_word_part(text, {"delete", "for", "import", "require", "sort", "sorted", "while"});
+  return has_word_part(text, {"buffer", "buffered", "cache", "delete", "for", "index", "sort", "sorted", "while"});
 }
 
 // Returns the names that a line at the top level may define: its words up to the "=", if it has one.
@@ -79,42 +107,67 @@ class SuspectRanking {
     add_samples(false);
     add_samples(true);
     for (const auto& [file, name] : clues.functions) running_files_.insert(file);
+    contents_.emplace(sampled_files_, clues.compiled_names, clues.project_files, profiles.lines_of);
     for (const auto& [function, shares] : function_shares_) {
       if (shares[1] == 0) continue;
       const auto& [file, name] = function;
       for (const SourceFunction& sampled : outline_of(true, file).functions()) {
         if (sampled.name != name) continue;
-        for (const std::string& word : sampled.words) used_[word] = std::max(used_[word], extra_share(shares));
+        for (const std::string& word : sampled.words)
+          users_[word][file] = std::max(users_[word][file], extra_share(shares));
       }
     }
   }
 
-  RankedEdit rank(const ChangedLines::Edit& edit) {
-    RankedEdit ranked{edit};
-    if (!is_source_file(edit.file)) {
-      ranked.reach = clues_.files.contains(edit.file) ? LineReach::certainly : LineReach::not_code;
-      return ranked;
-    }
+  SuspectRank rank(const ChangedLines::Edit& edit) {
+    SuspectRank rank = is_source_file(edit.file) ? rank_of_code(edit) : rank_of_other_file(edit);
+    rank.is_added = !edit.is_removed;
+    return rank;
+  }
+
+ private:
+  using Shares = std::array<double, 2>;  // the fractions of all samples in the old and in the new version
+
+  SuspectRank rank_of_other_file(const ChangedLines::Edit& edit) const {
+    const bool is_read = clues_.files.contains(edit.file), is_tuning = tunes_speed(edit);
+    const bool is_hidden = edit.file.starts_with('.') && !configures_build(edit.file);  // such as a CI job
+    return {.reach = is_read || is_tuning          ? LineReach::certainly
+                     : configures_build(edit.file) ? LineReach::possibly
+                     : is_hidden                   ? LineReach::never
+                                                   : LineReach::unlikely,
+            .is_near_extra_time = is_tuning,
+            .looks_expensive = is_tuning};
+  }
+
+  SuspectRank rank_of_code(const ChangedLines::Edit& edit) {
+    constexpr double min_extra_share = 0.25;
+    const auto [lacks, is_new] = lacks_.try_emplace(edit.file);
+    if (is_new) lacks->second = contents_->lacks(edit.file);
+    if (lacks->second) return {};
     const SourceFunction* const function =
         outline_of(!edit.is_removed, edit.file).function_at(edit.is_removed ? edit.old_number : edit.number);
     // A constant, or a function that was inlined, has no samples of its own. The code that uses it does.
     std::optional<double> users_share;
     for (const std::string& name : function != nullptr ? std::set{function->name} : names_defined_by(edit.text)) {
-      if (const auto use = used_.find(name); use != used_.end())
-        users_share = std::max(users_share.value_or(0), use->second);
+      for (const auto& [file, share] : users_[name]) {
+        if (contents_->sees(file, edit.file)) users_share = std::max(users_share.value_or(0), share);
+      }
     }
-    ranked.reach = reach_of(edit.file, function, users_share.has_value());
-    ranked.score = 2 * users_share.value_or(0) + score_of_text(edit.text) - (edit.is_removed ? 0.5 : 0);
-    if (function != nullptr) ranked.score += function->name == name_in_source(clues_.allocating_function) ? 2 : 0.5;
-    if (const auto line = line_shares_.find({edit.file, edit.number}); line != line_shares_.end() && !edit.is_removed) {
-      ranked.reach = LineReach::certainly;
-      ranked.score += 0.5 + 3 * line->second;
-    }
-    return ranked;
+    const auto line = edit.is_removed ? line_shares_.end() : line_shares_.find({edit.file, edit.number});
+    const bool is_sampled = line != line_shares_.end();
+    const LineReach reach = is_sampled ? LineReach::certainly : reach_of(edit.file, function, users_share.has_value());
+    if (is_import_line(edit.file, edit.text) && !is_sampled) return {std::min(reach, LineReach::unlikely)};
+    const bool allocates = looks_like_allocation(edit.text), waits = looks_like_waiting(edit.text);
+    const bool is_in_allocator = function != nullptr && function->name == name_in_source(clues_.allocating_function);
+    const auto own = function != nullptr ? function_shares_.find({edit.file, function->name}) : function_shares_.end();
+    const double share =
+        std::max(users_share.value_or(0), own != function_shares_.end() ? extra_share(own->second) : 0);
+    return {.reach = reach,
+            .matches_symptom = clues_.waits_longer ? waits : clues_.allocates_more && (allocates || is_in_allocator),
+            .is_near_extra_time = share >= min_extra_share,
+            .looks_expensive = allocates || waits || looks_like_more_work(edit.text),
+            .line_share = is_sampled ? line->second : 0};
   }
-
- private:
-  using Shares = std::array<double, 2>;  // the fractions of all samples in the old and in the new version
 
   const NamedFunctions& outline_of(bool is_head, const std::string& file) {
     const auto known = outlines_.find({is_head, file});
@@ -149,6 +202,8 @@ class SuspectRanking {
   LineReach reach_of(const std::string& file, const SourceFunction* function, bool is_used) const {
     const bool is_loaded =
         running_files_.contains(file) || sampled_files_.contains(file) || clues_.files.contains(file);
+    if (!is_loaded && is_named_like_test(file) && !clues_.compiled_names.contains(file.substr(file.rfind('/') + 1)))
+      return LineReach::unlikely;
     // The top level of an interpreted file runs when it's loaded.
     if (function == nullptr)
       return is_used || (is_loaded && !is_compiled_source(file)) ? LineReach::certainly : LineReach::possibly;
@@ -160,54 +215,73 @@ class SuspectRanking {
     return is_used ? LineReach::certainly : LineReach::possibly;
   }
 
-  // Without a measured reason, the look of a line only breaks ties.
-  double score_of_text(const std::string& text) const {
-    constexpr double hint = 0.25;
-    return (looks_like_allocation(text) ? (clues_.allocates_more ? 2 : hint) : 0) +
-           (looks_like_waiting(text) ? (clues_.waits_longer ? 6 : hint) : 0) + (looks_like_more_work(text) ? hint : 0);
-  }
-
   const ComparedProfiles& profiles_;
   const SuspectClues& clues_;
   std::map<std::pair<bool, std::string>, NamedFunctions> outlines_;
   std::map<std::pair<std::string, std::string>, Shares> function_shares_;  // by file and name, with callees
   std::map<std::pair<std::string, int>, double> line_shares_;              // in the new version, with callees
-  // For each word in a sampled function, this has the largest share of the extra time that such a function has.
-  std::map<std::string, double> used_;
+  // For each word in a sampled function, and for each file, this has the largest share of the extra time that such a
+  // function has.
+  std::map<std::string, std::map<std::string, double>> users_;
+  std::optional<ProgramContents> contents_;
+  std::map<std::string, bool> lacks_;  // by file
   std::set<std::string> running_files_, sampled_files_;
 };
+
+// A removed line is only worth naming if no suspect took its place.
+void drop_replaced_lines(const ChangedLines& changes, std::vector<RankedEdit>& candidates) {
+  std::set<std::pair<std::string, int>> added;
+  std::map<std::size_t, int> growth;  // by hunk
+  for (const auto& [edit, rank] : candidates) {
+    if (!edit.is_removed) added.emplace(edit.file, edit.number);
+    growth[edit.hunk] += edit.is_removed ? -1 : 1;
+  }
+  std::erase_if(candidates, [&](const RankedEdit& candidate) {
+    const ChangedLines::Edit& edit = candidate.edit;
+    if (!edit.is_removed) return false;
+    if (growth[edit.hunk] >= 0) return true;
+    const auto replacement = changes.replacement_of(edit.file, edit.old_number);
+    return replacement && added.contains({edit.file, replacement->number});
+  });
+}
 
 }  // namespace
 
 std::vector<Suspect> find_suspects(const ChangedLines& changes, const ComparedProfiles& profiles,
                                    const SuspectClues& clues) {
   constexpr std::size_t max_suspects = 3;
-  constexpr double neighbour_penalty = 0.3;  // The reader of one suspect sees the rest of its hunk anyway.
   SuspectRanking ranking(profiles, clues);
   std::vector<RankedEdit> candidates;
-  LineReach best_reach = LineReach::not_code;
+  LineReach best_code = LineReach::unlikely;
   for (const ChangedLines::Edit& edit : changes.edits()) {
-    if (is_document(edit.file) || !may_cost_time(edit) || profiles.lines_of(true, edit.file).empty()) continue;
-    best_reach = std::max(best_reach, candidates.emplace_back(ranking.rank(edit)).reach);
+    const bool is_code = is_source_file(edit.file);
+    if (!may_cost_time(edit) || (is_code && profiles.lines_of(true, edit.file).empty())) continue;
+    const SuspectRank rank = ranking.rank(edit);
+    if (rank.reach != LineReach::never) candidates.push_back({edit, rank});
+    if (is_code) best_code = std::max(best_code, rank.reach);
   }
-  std::erase_if(candidates, [&](const RankedEdit& candidate) { return candidate.reach != best_reach; });
-  // A removed line is only worth naming if nothing took its place.
-  std::set<std::size_t> hunks_with_new_code;
-  for (const RankedEdit& candidate : candidates) {
-    if (!candidate.edit.is_removed) hunks_with_new_code.insert(candidate.edit.hunk);
+  // Code that is known to run hides code that only might. It says nothing about other files.
+  std::erase_if(candidates,
+                [&](const RankedEdit& one) { return one.rank.reach < best_code && is_source_file(one.edit.file); });
+  drop_replaced_lines(changes, candidates);
+  std::ranges::stable_sort(candidates, std::greater(), &RankedEdit::rank);
+  // The reader of a suspect sees the rest of its hunk anyway, so other hunks get their turn first.
+  std::set<std::size_t> hunks;
+  std::vector<const RankedEdit*> first, later;
+  for (const RankedEdit& one : candidates) {
+    const bool is_new_hunk = hunks.insert(one.edit.hunk).second;
+    (is_new_hunk && one.rank.reach > LineReach::unlikely ? first : later).push_back(&one);
   }
-  std::erase_if(candidates, [&](const RankedEdit& one) {
-    return one.edit.is_removed && hunks_with_new_code.contains(one.edit.hunk);
-  });
+  first.insert(first.end(), later.begin(), later.end());
   std::vector<Suspect> suspects;
-  while (suspects.size() < max_suspects && !candidates.empty()) {
-    const ChangedLines::Edit best = std::ranges::max_element(candidates, {}, &RankedEdit::score)->edit;
-    const int last_line = int(profiles.lines_of(true, best.file).size());
-    suspects.push_back({best.file, std::clamp(best.number, 1, last_line), best.text, best.is_removed});
-    std::erase_if(candidates, [&](const RankedEdit& other) {
-      return other.edit.hunk == best.hunk && other.edit.number == best.number;
-    });
-    for (RankedEdit& other : candidates) other.score -= other.edit.hunk == best.hunk ? neighbour_penalty : 0;
+  for (const RankedEdit* one : first) {
+    const ChangedLines::Edit& edit = one->edit;
+    const int line = std::max(1, std::min(edit.number, int(profiles.lines_of(true, edit.file).size())));
+    const auto is_listed = [&](const Suspect& other) {
+      return other.file == edit.file && other.line == line && other.is_removed == edit.is_removed;
+    };
+    if (suspects.size() == max_suspects) break;
+    if (std::ranges::none_of(suspects, is_listed)) suspects.push_back({edit.file, line, edit.text, edit.is_removed});
   }
   return suspects;
 }

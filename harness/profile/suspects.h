@@ -17,12 +17,14 @@ struct SuspectClues {
   std::set<std::pair<std::string, std::string>> functions = {};
   bool has_all_functions = false;    // In the files of `functions`, no other function runs.
   std::set<std::string> files = {};  // It reads at least these.
+  std::vector<std::string> project_files = {};
+  std::set<std::string> compiled_names = {};  // Its programs mention source files of these names.
   bool allocates_more = false;
   std::string allocating_function = {};
   bool waits_longer = false;
 };
 
-// Returns at most three lines, the likeliest first. Lines that are known to run hide those that only might. The
+// Returns at most three lines, the likeliest first. The
 // profiles may be empty, but need their `lines_of`.
 std::vector<Suspect> find_suspects(const ChangedLines& changes, const ComparedProfiles& profiles,
                                    const SuspectClues& clues);

@@ -9,8 +9,9 @@
 #include <sstream>
 
 #include "harness/git/git.h"
+#include "harness/git/source_outline.h"
 #include "harness/profile/cause_search.h"
-#include "harness/profile/named_functions.h"
+#include "harness/profile/renames.h"
 #include "harness/profile/wasm_sources.h"
 
 namespace harness {
@@ -41,15 +42,17 @@ class EditedProject {
       names.push_back(name);
     }
     sources = {ProjectSources(folder_.path + "/a", "", names), ProjectSources(folder_.path + "/b", "", names)};
-    changes = ChangedLines(git("diff --no-index --no-prefix -U0 a b", folder_.path).output);
     profiles.lines_of = [this](bool is_head, const std::string& file) -> const std::vector<std::string>& {
       return sources[is_head].lines_of(file);
     };
+    changes = without_renames(ChangedLines(git("diff --no-index --no-prefix -U0 a b", folder_.path).output),
+                              profiles.lines_of);
   }
 
   void sample_in_both(const SourceFrame& frame) { profiles.base.samples = profiles.head.samples = {{{frame}}}; }
 
-  std::vector<std::string> suspects(const SuspectClues& clues = {}) const {
+  std::vector<std::string> suspects(SuspectClues clues = {}) const {
+    clues.project_files = names;
     std::vector<std::string> places;
     for (const Suspect& suspect : find_suspects(changes, profiles, clues)) places.push_back(location_text(suspect));
     return places;
@@ -94,14 +97,89 @@ TEST(Suspects, AreAtMostThreeAndFollowAllocationsAndWaiting) {
 
 TEST(Suspects, IncludeARemovedLineOnlyIfNothingReplacesIt) {
   const EditedProject project({{"a.py", "def f(x):\n-    if x in cache: return\n    y = 1\n-    g(1)\n+    g(2)\n"}});
-  EXPECT_THAT(project.suspects(), ElementsAre("a.py:3", "a.py:2 (removed)"));
+  EXPECT_THAT(project.suspects(), ElementsAre("a.py:2 (removed)", "a.py:3"));
 }
 
-TEST(Suspects, AreOtherFilesOnlyIfTheBenchmarkReadsThemOrNoCodeChanged) {
+TEST(Suspects, AreOtherFilesFirstOnlyIfTheBenchmarkReadsThem) {
   const EditedProject both({{"sizes.json", "+[9000]\n"}, {"a.c", "void f() {\n+  g();\n}\n"}});
-  EXPECT_THAT(both.suspects(), ElementsAre("a.c:2"));
-  EXPECT_THAT(both.suspects({.files = {"sizes.json"}}), ElementsAre("sizes.json:1"));
+  EXPECT_THAT(both.suspects(), ElementsAre("a.c:2", "sizes.json:1"));
+  EXPECT_THAT(both.suspects({.files = {"sizes.json"}}), ElementsAre("sizes.json:1", "a.c:2"));
   EXPECT_THAT(EditedProject({{"Makefile", "-FLAGS = -O2\n+FLAGS = -O0\n"}}).suspects(), ElementsAre("Makefile:1"));
+}
+
+TEST(Suspects, IncludeFlagsAndIndexesBesideEditedCode) {
+  for (const auto& [file, text, place] :
+       {std::tuple("Makefile", "-FLAGS = -O2\n+FLAGS = -O0\n", "Makefile:1"),
+        std::tuple("Cargo.toml", "[profile.bench]\n-lto = true\ndebug = 1\n", "Cargo.toml:2 (removed)"),
+        std::tuple("schema.sql", "-CREATE INDEX a ON t (a);\n+-- CREATE INDEX a ON t (a);\n",
+                   "schema.sql:1 (removed)")}) {
+    EditedProject project({{"a.c", "int f() {\n+  n++;\n  return g();\n}\n"}, {file, text}});
+    project.sample_in_both({"f", "a.c", 3});
+    EXPECT_THAT(project.suspects(), ElementsAre(place, "a.c:2"));
+  }
+}
+
+TEST(Suspects, AreNoImportsIfOtherCodeChanged) {
+  const EditedProject project({{"a.py", "+import time\n\ndef search():\n+    time.sleep(1)\n    return 1\n"}});
+  EXPECT_THAT(project.suspects({.files = {"a.py"}}), ElementsAre("a.py:4"));
+}
+
+TEST(Suspects, AreNotInFilesThatTheProgramLacks) {
+  EditedProject project({{"shop.cpp", "#include \"sizes.h\"\nint digest() {\n  return check();\n}\n"},
+                         {"sizes.h", "-constexpr int rows = 1;\n+constexpr int rows = 9;\n"},
+                         {"tool.cpp", "int check() {\n+  for (;;) sort();\n}\n"}});
+  project.sample_in_both({"digest", "shop.cpp", 3});
+  EXPECT_THAT(project.suspects({.compiled_names = {"shop.cpp"}}), ElementsAre("sizes.h:1"));
+}
+
+// The module names no source files, and the harness's headers declare words that the kernel uses, too.
+TEST(Suspects, OfWebAssemblyAreNotInHeadersThatItsKernelDoesNotInclude) {
+  EditedProject project({{"tall_tile.h", "#include \"shape.h\"\nvoid tall_tile() {\n  size_t count = rows;\n}\n"},
+                         {"shape.h", "-constexpr int rows = 4;\n+constexpr int rows = 6;\n"},
+                         {"paired_state.h", "struct State {\n+  size_t count = 0;\n};\n"},
+                         {"allocation_comparison.h", "+void compare(size_t rows, Copy copy);\n"}});
+  project.sample_in_both({"kernels::tall_tile", "tall_tile.h", 0});
+  EXPECT_THAT(project.suspects({.allocates_more = true}), ElementsAre("shape.h:1"));
+}
+
+TEST(Renames, AreNoEditsInAnyLanguage) {
+  for (const auto& [file, text] : std::initializer_list<std::pair<const char*, const char*>>{
+           {"a.go",
+            "func f(w W) {\n-\tvar line []byte\n-\tk, _ := w.Write(line)\n+\tvar text []byte\n+\tn, _ := "
+            "w.Write(text)\n+\tslow()\n}\n"},
+           {"a.py",
+            "-def f(rows):\n-    for i, row in enumerate(rows):\n-        g(i, row)\n+def f(items):\n+    for k, item "
+            "in enumerate(items):\n+        g(k, item)\n+    slow()\n"},
+           {"a.cpp",
+            "-int f(const Rows& rows) {\n-  int sum = rows.size();\n-  g(sum);\n+int f(const Rows& all) {\n+  int size "
+            "= all.size();\n+  g(size);\n+  slow();\n}\n"},
+           {"a.rs",
+            "fn f() {\n-    let mut sum = 0;\n-    v.map(|x| x + sum);\n+    let mut total = 0;\n+    v.map(|y| y + "
+            "total);\n+    slow();\n}\n"},
+           {"a.js",
+            "function f() {\n-  const sum = 0;\n-  for (const row of v) g(row, sum);\n+  const total = 0;\n+  for "
+            "(const item of v) g(item, total);\n+  slow();\n}\n"},
+           {"A.java",
+            "class A { int f() {\n-  List<String> rows = g();\n-  for (String row : rows) h(row);\n+  List<String> all "
+            "= g();\n+  for (String one : all) h(one);\n+  slow();\n} }\n"}}) {
+    const EditedProject project({{file, text}});
+    const std::vector<ChangedLines::Edit> edits = project.changes.edits();
+    ASSERT_EQ(edits.size(), 1) << file;
+    EXPECT_EQ(edits[0].number, 4) << file;
+    EXPECT_EQ(project.changes.new_number(file, 3), 3) << file;
+  }
+}
+
+TEST(Renames, AreNotOtherFunctionsTypesOrArguments) {
+  for (const auto& [file, text] : std::initializer_list<std::pair<const char*, const char*>>{
+           {"a.py", "def f(x):\n-    y = set(x)\n+    y = list(x)\n"},
+           {"a.py", "def f(x):\n-    g(x, lazy=True)\n+    g(x, deep=True)\n"},
+           {"a.go", "func f(file W) {\n-\tbuffered := wrap(file)\n\tg()\n-\texport(buffered)\n+\texport(file)\n}\n"},
+           {"a.rs", "fn f() {\n-    let x: HashSet = g();\n+    let x: Vec = g();\n}\n"},
+           {"A.java", "class A { void f() {\n-  x = new HashSet();\n+  x = new ArrayList();\n} }\n"}}) {
+    const EditedProject project({{file, text}});
+    EXPECT_EQ(std::ranges::count(project.changes.edits(), false, &ChangedLines::Edit::is_removed), 1) << text;
+  }
 }
 
 TEST(Suspects, AreSoughtEvenIfTimeRanOutBeforeAConfirmation) {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <map>
-#include <utility>
+#include <tuple>
 
 #include "harness/git/file_kinds.h"
-#include "harness/profile/named_functions.h"
+#include "harness/git/source_outline.h"
 
 namespace harness {
 
@@ -13,7 +13,9 @@ std::string file_defining(const std::string& function, const std::vector<std::st
                           const ChangedLines& changes) {
   const std::string name = name_in_source(function);
   const std::vector<ChangedLines::Edit> edits = changes.edits();
-  std::map<std::pair<bool, std::ptrdiff_t>, std::vector<std::string>> files_by_fit;
+  const std::string scope = function.substr(0, function.find("::"));
+  const std::string outermost = scope == function ? "" : "namespace " + scope.substr(scope.rfind(' ') + 1);
+  std::map<std::tuple<bool, bool, std::ptrdiff_t>, std::vector<std::string>> files_by_fit;
   for (const std::string& file : files) {
     if (name.empty() || !is_compiled_source(file)) continue;
     const std::vector<std::string>& lines = sources.lines_of(file);
@@ -27,7 +29,7 @@ std::string file_defining(const std::string& function, const std::vector<std::st
       const SourceFunction* const edited = edit.file == file ? outline.function_at(edit.number) : nullptr;
       return edited != nullptr && edited->name == name;
     });
-    files_by_fit[{is_edited, std::ranges::count_if(words_in(function), mentions)}].push_back(file);
+    files_by_fit[{mentions(outermost), is_edited, std::ranges::count_if(words_in(function), mentions)}].push_back(file);
   }
   return !files_by_fit.empty() && files_by_fit.rbegin()->second.size() == 1 ? files_by_fit.rbegin()->second[0] : "";
 }

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/report/extra_time_graph.h"
+#include "harness/report/flame_graph.h"
 #include "harness/report/json_helpers.h"
 #include "harness/text/allocation_text.h"
 #include "harness/text/printable_text.h"
@@ -11,30 +11,37 @@ namespace page {
 
 using namespace harness;
 
+json cause_json(const Cause& cause, const ReportData& report) {
+  Cause place = cause;
+  place.commit.reset();
+  json lines = json::array();
+  int number = cause.line - int(cause.lines_before.size());
+  const auto add_line = [&](std::string text) {
+    for (std::size_t tab = 0; (tab = text.find('\t', tab)) != std::string::npos;) text.replace(tab, 1, "    ");
+    std::erase(text, '\r');
+    lines.push_back({number, visible(text), number == cause.line});
+    ++number;
+  };
+  for (const std::string& line : cause.lines_before) add_line(line);
+  if (cause.line > 0) add_line(cause.indented_line.empty() ? cause.line_text : cause.indented_line);
+  for (const std::string& line : cause.lines_after) add_line(line);
+  return {{"text", visible(cause_text(place))},
+          {"commit", visible(commit_text(cause))},
+          {"url", cause.commit ? commit_address(report, cause.commit->id) : ""},
+          {"lines", std::move(lines)},
+          {"allocations", ""},
+          {"calls", nullptr}};
+}
+
 json cause_json(const Verdict& verdict, const RowValues& times, std::span<const Finding> findings,
                 const ReportData& report) {
   const std::optional<Cause> cause = cause_for(verdict, findings);
   if (!cause) return nullptr;
-  Cause place = *cause;
-  place.commit.reset();
-  json lines = json::array();
-  int number = cause->line - int(cause->lines_before.size());
-  const auto add_line = [&](std::string text) {
-    for (std::size_t tab = 0; (tab = text.find('\t', tab)) != std::string::npos;) text.replace(tab, 1, "    ");
-    std::erase(text, '\r');
-    lines.push_back({number, visible(text), number == cause->line});
-    ++number;
-  };
-  for (const std::string& line : cause->lines_before) add_line(line);
-  if (cause->line > 0) add_line(cause->indented_line.empty() ? cause->line_text : cause->indented_line);
-  for (const std::string& line : cause->lines_after) add_line(line);
-  const auto allocations = allocation_change_of(verdict, findings);
-  return {{"text", visible(cause_text(place))},
-          {"commit", visible(commit_text(*cause))},
-          {"url", cause->commit ? commit_address(report, cause->commit->id) : ""},
-          {"lines", std::move(lines)},
-          {"allocations", allocations ? visible(allocation_text(*allocations, true)) : ""},
-          {"calls", extra_time_graph(*cause, times)}};
+  json facts = cause_json(*cause, report);
+  if (const auto allocations = allocation_change_of(verdict, findings))
+    facts["allocations"] = visible(allocation_text(*allocations, true));
+  facts["calls"] = extra_time_graph(*cause, times);
+  return facts;
 }
 
 }  // namespace page

@@ -113,6 +113,8 @@ void add_comparison_headline(const ReportData& report, json& page) {
   const Session& s = report.measured.session;
   const Conclusion& c = s.conclusion;
   page["kicker"] = {visible(compared_versions_text(s)), trend::day_text(s.started_ns)};
+  if (const std::filesystem::path project = report.options.project; !project.empty())
+    page["kicker"].insert(page["kicker"].begin(), visible(project.filename().string()));
   const bool is_finished = s.state == SessionState::done;
   const std::string headline = !c.headline.empty() ? visible(c.headline)
                                : is_finished       ? summary(report.verdicts)

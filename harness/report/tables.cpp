@@ -113,10 +113,10 @@ void add_values(const ReportData& report, json& page) {
                           {"Metric", "text"},
                           {"Median", "number"},
                           {"95 % interval", "text"},
-                          {"Spread between runs", "number"},
+                          {"Spread between processes", "number"},
                           {"within", "number"},
                           {"Items a second", "number"},
-                          {"Runs", "number"},
+                          {"Processes", "number"},
                           {"Before", "number"},
                           {"Change", "number"}}};
   std::set<std::string> names;

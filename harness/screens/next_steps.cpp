@@ -92,7 +92,9 @@ std::optional<double> limit_to_accept(const Verdict& v) {
   if (!v.change || (figure.scale == Figure::Scale::difference && base <= 0)) return std::nullopt;
   const double limit =
       std::max(figure.fraction(v.hi.value_or(*v.change), base), margin * figure.fraction(*v.change, base));
-  return std::isfinite(limit) && limit > 0 ? std::optional(std::ceil(100 * limit) / 100) : std::nullopt;
+  if (!std::isfinite(limit) || limit <= 0) return std::nullopt;
+  const double step = std::pow(10, std::max(0.0, std::floor(std::log10(100 * limit)) - 1));  // two digits: 1500 %
+  return std::ceil(100 * limit / step) * step / 100;
 }
 
 std::vector<NextStep> next_steps(const ComparisonResult& compared, const std::vector<Verdict>& worst_first,

@@ -69,7 +69,8 @@ std::string name_of(const Verdict& v) {
          (is_secondary_metric(v.series) ? " [" + visible_name(v.series.metric) + "]" : "");
 }
 
-// Names the largest change with this verdict, and counts the rest: "BM_A takes 2.9 times as long, 2 more are slower".
+// Names the largest change with this verdict, and counts the rest: "BM_A takes 2.9 times as long, and 2 others are
+// slower".
 std::string largest_change_text(std::span<const Verdict> verdicts, Shown word) {
   const Verdict* largest_change = nullptr;
   for (const Verdict& v : verdicts) {
@@ -82,7 +83,7 @@ std::string largest_change_text(std::span<const Verdict> verdicts, Shown word) {
       std::ranges::none_of(verdicts, [&](const Verdict& v) { return shown_as(v) == word && has_own_words(v.series); });
   return name_of(*largest_change) + " " + effect_text(*largest_change) +
          (others == 0 ? ""
-                      : fmt::format(", {} more {} {}", others, others == 1 ? "is" : "are",
+                      : fmt::format(", and {} {} {}", others, others == 1 ? "other is" : "others are",
                                     word == Shown::faster ? (are_times ? "faster" : "better")
                                                           : (are_times ? "slower" : "worse")));
 }
@@ -493,9 +494,11 @@ std::string grounds(std::span<const Verdict> verdicts) {
     if (!detectable.empty()) {
       std::nth_element(detectable.begin(), detectable.begin() + std::ptrdiff_t(detectable.size() / 2),
                        detectable.end());
-      text += fmt::format(" Changes of about {:.2g} % could be seen.", detectable[detectable.size() / 2]);
+      if (const double typical = detectable[detectable.size() / 2]; typical >= 0.05)
+        text += fmt::format(" Changes of about {:.2g} % could be seen.", typical);
     }
   }
+  if (tolerances == std::set{0.0}) return text + " Any change counts.";
   return text + fmt::format(" Tolerance: {} %.", min_to_max_text(tolerances, "{:.3g}"));
 }
 

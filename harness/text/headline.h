@@ -9,8 +9,9 @@
 
 namespace harness {
 
-// Returns a gate's headline: "Gate failed: BM_Parse takes 2.9 times as long, 2 more are slower". `since_release` holds
-// the verdicts against the last release. Names are printable and on one line, but not escaped for Markdown or HTML.
+// Returns a gate's headline: "Gate failed: BM_Parse takes 2.9 times as long, and 2 others are slower". `since_release`
+// holds the verdicts against the last release. Names are printable and on one line, but not escaped for Markdown or
+// HTML.
 std::string headline(Result result, std::span<const Verdict> verdicts, std::span<const Verdict> since_release = {});
 // Returns the part of the headline after the colon.
 std::string reason(Result result, std::span<const Verdict> verdicts, std::span<const Verdict> since_release = {});

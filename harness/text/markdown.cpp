@@ -53,13 +53,17 @@ std::string change_of(const Verdict& v) {
 // What somebody wants to see before merging: few columns, because a phone shows no more of a table.
 struct ChangedTable {
   bool has_lanes = false;
+  std::span<const Finding> findings = {};
 
   static std::string head() { return "| | Benchmark | Change | Before → after |\n|---|---|--:|--:|\n"; }
   std::string row(const Verdict& v) const {
     const std::string change = change_of(v);
-    return fmt::format("| {} | {}{} | {} | {} |\n", in_words_of(v.series, verdict_word(shown_as(v), true)), name_of(v),
-                       has_lanes ? " " + code(v.series.lane) : "",
-                       shown_as(v) == Shown::slower ? "**" + change + "**" : change, before_after(v));
+    const auto allocations = v.series.primary ? allocation_change_of(v, findings) : std::nullopt;
+    return fmt::format(
+        "| {} | {}{} | {} | {}{} |\n", in_words_of(v.series, verdict_word(shown_as(v), true)), name_of(v),
+        has_lanes ? " " + code(v.series.lane) : "", shown_as(v) == Shown::slower ? "**" + change + "**" : change,
+        before_after(v),
+        allocations ? "; allocations " + markdown_text(allocation_text(*allocations, true), note_characters) : "");
   }
 };
 
@@ -145,11 +149,11 @@ void add_lines(std::string& text, const std::vector<Item>& items, std::size_t li
   }
 }
 
-// Shows each change of allocations next to the benchmark's time, even if that's the same.
+// Shows the changed allocations of the benchmarks that the first table doesn't have.
 void add_allocations(std::string& text, const GatePage& page, std::size_t limit) {
   std::vector<std::string> rows;
   for (const Verdict& v : page.verdicts) {
-    const auto change = v.series.primary ? allocation_change_of(v, page.findings) : std::nullopt;
+    const auto change = v.series.primary && !is_changed(v) ? allocation_change_of(v, page.findings) : std::nullopt;
     if (!change) continue;
     rows.push_back(fmt::format("| {} | {} {} | {} |\n", name_of(v), verdict_word(shown_as(v), true), change_of(v),
                                markdown_text(allocation_text(*change, true), note_characters)));
@@ -219,7 +223,7 @@ std::string markdown_text(std::string_view text, std::size_t characters) {
 std::string markdown(const GatePage& page, std::size_t limit_bytes) {
   std::vector<Verdict> changed, obstacles;
   std::set<std::string> lanes;
-  ChangedTable shown;
+  ChangedTable shown{.findings = page.findings};
   for (const Verdict& v : page.verdicts) {
     const Shown word = shown_as(v);
     if (word == Shown::failed || word == Shown::missing || word == Shown::incomparable || word == Shown::skipped ||

@@ -138,11 +138,11 @@ TEST(Headline, SaysWhatDecidesTheGate) {
   } cases[] = {
       {Result::slower,
        {verdict("slower", "a"), verdict("slower", "b", std::log(2.9)), verdict("slower", "d"), verdict("same", "c")},
-       "Gate failed: b takes 2.9 times as long, 2 more are slower"},
+       "Gate failed: b takes 2.9 times as long, and 2 others are slower"},
       {Result::slower, {verdict("slower", "a"), verdict("same", "b")}, "Gate failed: a is 22 % slower"},
       {Result::slower,
        {verdict("slower", "a"), verdict("slower", "b")},
-       "Gate failed: a is 22 % slower, 1 more is slower"},
+       "Gate failed: a is 22 % slower, and 1 other is slower"},
       {Result::not_run,
        {verdict("failed", "a"), verdict("slower", "b")},
        "Gate failed: a did not run, b is 22 % slower"},

@@ -10,6 +10,7 @@
 #include "harness/model/figure.h"
 #include "harness/text/metric_direction.h"
 #include "harness/text/rate.h"
+#include "harness/text/rounding.h"
 #include "harness/text/text.h"
 
 namespace harness {
@@ -95,6 +96,8 @@ Quantity quantity(double value, const std::string& unit, bool utf8) {
   if (std::isinf(value)) return {value > 0 ? "inf" : "-inf"};
   const UnitScale scale = scale_of(value, unit, utf8);
   if (unit == "B" && scale.by == 1) return {fmt::format("{}", std::llround(value)), scale.unit};
+  if (unit == "allocations" && scale.by == 1 && value == std::round(value))
+    return {fmt::format("{:.0f}", value), scale.unit};
   if (unit == share_unit) return {percent_digits(value * scale.times), scale.unit};
   return {four_significant_digits(value * scale.times / scale.by), scale.unit};
 }
@@ -141,7 +144,7 @@ std::optional<ChangeRange> change_range(const Verdict& v) {
     if (is_amount && std::isfinite(*value)) return amount_quantity(figure.turned(*value), v.series);
     // An interval may reach below zero, although the values don't.
     if (is_count && std::isfinite(*value) && !figure.ratio(*value, base)) return ratio_quantity(0, v.series.kind);
-    if (!std::isinf(*value)) return change_quantity(*value, v.series, base);
+    if (!std::isinf(*value)) return rounded_change(*value, v);
     const bool is_decrease = (*value < 0) != is_inverted;
     return is_decrease && figure.is_ratio() ? ratio_quantity(0, v.series.kind) : Quantity{is_decrease ? "-inf" : "inf"};
   };

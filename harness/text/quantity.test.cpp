@@ -25,7 +25,7 @@ TEST(Interval, IsUnknownIfBothEndsAreMissing) {
   EXPECT_EQ(interval_text(v), "unknown");
   EXPECT_EQ(range_text(v), "unknown");
   v.lo = 0.05;
-  EXPECT_EQ(interval_text(v), "[+5.1 %, inf]");
+  EXPECT_EQ(interval_text(v), "[+5 %, inf]");
   v.error = 0, v.lo = v.hi = v.change;
   EXPECT_EQ(interval_text(v), "exact");
 }

@@ -7,6 +7,7 @@
 
 #include "harness/model/figure.h"
 #include "harness/text/rate.h"
+#include "harness/text/rounding.h"
 
 namespace harness {
 namespace {
@@ -67,8 +68,16 @@ RowValues row_values(double base, double head, double change, const Series& seri
 }
 
 RowValues row_values(const Verdict& v, const std::string& absent, bool utf8) {
-  if (v.base_median && v.head_median && v.change)
-    return row_values(*v.base_median, *v.head_median, *v.change, v.series, utf8);
+  if (v.base_median && v.head_median && v.change) {
+    RowValues values = row_values(*v.base_median, *v.head_median, *v.change, v.series, utf8);
+    // The new value is the old one with the change applied, so it's no more exact than the change.
+    const auto low = estimated_head(*v.base_median, v.lo.value_or(0), v.series);
+    const auto high = estimated_head(*v.base_median, v.hi.value_or(0), v.series);
+    if (v.lo && v.hi && low && high &&
+        rounded_change(*v.change, v) != change_quantity(*v.change, v.series, *v.base_median))
+      values.head = quantity_within(values.head_value, std::abs(*high - *low), shown_unit(v.series), utf8);
+    return values;
+  }
   const auto shown = [&](const std::optional<double>& x) {
     return x ? quantity(*x, shown_unit(v.series), utf8) : Quantity{absent};
   };

@@ -10,6 +10,7 @@
 #include "harness/text/printable_text.h"
 #include "harness/text/quantity.h"
 #include "harness/text/rate.h"
+#include "harness/text/rounding.h"
 #include "harness/text/utf8.h"
 
 namespace harness {
@@ -40,9 +41,7 @@ std::string change_text(double change, const Series& series, double base) {
 
 std::string change_text(double change, const Series& series) { return change_text(change, series, 0); }
 
-std::string change_text(double change, const Verdict& verdict) {
-  return change_text(change, verdict.series, verdict.base_median.value_or(0));
-}
+std::string change_text(double change, const Verdict& verdict) { return rounded_change(change, verdict).text(); }
 
 std::string duration_text(double seconds) {
   const auto whole = std::llround(seconds);

@@ -120,7 +120,8 @@ std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> 
     out.push_back(fmt::format("The newest runs of {}{} are far off, but it's too early to call that a step.",
                               harness::visible(*scan.far_off.begin()),
                               count == 1 ? "" : fmt::format(" and {} more", count - 1)));
-  if (!new_regressions.empty()) out.push_back(fmt::format("{} of them since the newest run.", new_regressions.size()));
+  if (!new_regressions.empty())
+    out.push_back(fmt::format("The newest run found {}.", number_of(new_regressions.size(), "new regression")));
   if (!scan.noisy.empty()) {
     const std::size_t others = scan.noisy.size() - 1;
     out.push_back(fmt::format(

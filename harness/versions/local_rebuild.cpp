@@ -69,6 +69,7 @@ std::optional<Version> build_work_tree(const std::string& command, const Measure
     if (is_for_targets(suite) || (!command.empty() && command != suite.name)) unneeded.insert(suite.name);
   }
   if (command.empty() && !config.build.commands.empty()) unneeded.merge(needless_suites(config, measuring, tools));
+  const Config whole = config;
   config = without(std::move(config), unneeded);
   if (config.build.commands.empty() || config.suites.empty()) return std::nullopt;
   if (git("rev-parse --verify HEAD", project).exit != 0) {
@@ -79,6 +80,7 @@ std::optional<Version> build_work_tree(const std::string& command, const Measure
   const auto build = [&] {
     Repository repository = repository_here(tools.store.path());
     const Checkout checkout = repository.resolve("");
+    config = without_unless_built(whole, unneeded, repository, checkout, Layout::shuffled);
     Version version = built_version(repository, checkout, config, Layout::shuffled,
                                     [&](const std::string& line) { tools.listener.say(line); });
     const BuiltCommit built{&version, &checkout};

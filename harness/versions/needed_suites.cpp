@@ -6,6 +6,7 @@
 #include <regex>
 #include <utility>
 
+#include "harness/builds/kept_build.h"
 #include "harness/process/starting/started_program.h"
 #include "harness/support/error.h"
 #include "harness/versions/target_suites.h"
@@ -107,6 +108,19 @@ Config without(Config config, const std::set<std::string>& suites) {
     config.of_suite.erase(suite_build);
   }
   return config;
+}
+
+Config without_unless_built(const Config& config, const std::set<std::string>& suites, Repository& repository,
+                            const Checkout& checkout, Layout layout) {
+  std::set<std::string> for_targets;
+  for (const SuiteSpec& suite : config.suites) {
+    if (is_for_targets(suite)) for_targets.insert(suite.name);
+  }
+  Config reduced = without(config, suites), whole = without(config, for_targets);
+  if (reduced.build.commands == whole.build.commands || !has_kept_build(repository, checkout, whole, layout))
+    return reduced;
+  whole.of_suite.clear();
+  return without(std::move(whole), suites);
 }
 
 std::optional<Config> without_unbuilt(Config config, const Unbuilt& unbuilt) {

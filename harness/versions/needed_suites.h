@@ -21,6 +21,11 @@ std::set<std::string> needless_suites(const Config& config, const MeasurementOpt
 // Removes these suites from the configuration, along with the commands and files that only they need.
 Config without(Config config, const std::set<std::string>& suites);
 
+// Like without(), but keeps the commands of the removed suites if the cache has a build with them, such as a gate's.
+// Fewer commands would be another build.
+Config without_unless_built(const Config& config, const std::set<std::string>& suites, Repository& repository,
+                            const Checkout& checkout, Layout layout);
+
 // Removes the command, target or artefact that an older version can't build, and the suites that need it. Returns
 // nothing if no suite would be left, or if it's unclear which suites are affected.
 std::optional<Config> without_unbuilt(Config config, const Unbuilt& unbuilt);

@@ -10,10 +10,10 @@
 #include <sstream>
 
 #include "harness/git/checked_git.h"
+#include "harness/git/source_outline.h"
 #include "harness/support/lower_case.h"
 #include "harness/support/temporary.h"
 #include "harness/versions/benchmark_files.h"
-#include "harness/versions/source_outline.h"
 
 namespace harness {
 namespace {

@@ -341,8 +341,11 @@ VersionPair from_refs(const Request& request, Repository repository, Tools& tool
   bool head_lacks_config = false, base_lacks_config = false;
   const std::set<std::string> unneeded =
       local_config ? needless_suites(*local_config, request.measuring, tools) : std::set<std::string>();
-  const Config head_config = without(config_of(repository, head, local_config, head_lacks_config), unneeded);
-  Config base_config = without(config_of(repository, base, head_config, base_lacks_config), unneeded);
+  const Config whole_head = config_of(repository, head, local_config, head_lacks_config);
+  const Config whole_base = config_of(repository, base, whole_head, base_lacks_config);
+  const Layout likely_layout = layout_of(request, in_force(whole_base.policy, request));
+  const Config head_config = without_unless_built(whole_head, unneeded, repository, head, likely_layout);
+  Config base_config = without_unless_built(whole_base, unneeded, repository, base, likely_layout);
   if (std::ranges::count(request.head_files, "bench.toml") > 0) take_commands(base_config, head_config);
   Policy head_policy = head_config.policy;
   head_policy.acknowledgements = acknowledgements_of(repository, head);

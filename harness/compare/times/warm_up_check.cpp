@@ -12,8 +12,7 @@ constexpr double max_unsteady_fraction = 0.2;  // the medians tolerate this frac
 
 constexpr Notice<std::size_t, std::size_t> still_changing{
     "W126",
-    "its times were still changing when measuring ended, in {} of {} processes, so the engine may not have "
-    "finished optimising the code",
+    "its times were still changing when measuring ended, in {} of {} processes, so it may need a longer warm-up",
     {"unsteady", "processes"}};
 
 bool is_unsteady(const Launch& launch) {

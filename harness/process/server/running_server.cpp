@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <regex>
 #include <sstream>
 #include <utility>
 
@@ -17,6 +18,7 @@
 namespace harness {
 namespace {
 
+constexpr std::size_t max_quoted_line_length = 200;
 constexpr const char* port_usage_advice = "use {port} in its command, or let it read PORT from the environment";
 
 double monotonic_s() {
@@ -29,26 +31,45 @@ std::string with_each_replaced(std::string text, const std::string& from, const 
   return text;
 }
 
-// Returns the last three lines, or only the line that names the error if a stack trace follows it.
+// Returns the newest line that names an exception or a panic. A server may go on printing after it.
+std::string last_exception_line(const std::vector<std::string>& lines) {
+  static const std::regex exception(R"(^\s*(Caused by: )?[\w.$]*(Error|Exception)( \[\w+\])?(: |$)|\bpanic serving )");
+  const auto found = std::find_if(lines.rbegin(), lines.rend(), [](const std::string& line) {
+    return std::regex_search(line.substr(0, max_quoted_line_length), exception);
+  });
+  return found == lines.rend() ? "" : *found;
+}
+
+// Returns the line that names an error, or else the last three lines.
 std::string last_output_lines(const std::string& output) {
-  constexpr std::size_t max_lines = 3, max_line_length = 200;
+  constexpr std::size_t max_lines = 3;
   std::vector<std::string> lines;
   std::istringstream text(output);
   for (std::string line; std::getline(text, line);) {
     line = without_escapes(line);
-    if (line.find_first_not_of(" \t") != std::string::npos) lines.push_back(std::move(line));
+    if (line.find_first_not_of(" \t-=~^") != std::string::npos) lines.push_back(std::move(line));
   }
-  if (const std::string error = last_words(output); !error.empty() && !lines.empty() && error != lines.back())
+  const std::string exception = last_exception_line(lines), error = last_words(output);
+  if (!exception.empty()) {
+    lines = {exception};
+  } else if (!lines.empty() && error != lines.back() && error.find_first_not_of(" \t-=~^") != std::string::npos) {
     lines = {error};
+  }
   lines.erase(lines.begin(), lines.end() - std::ptrdiff_t(std::min(lines.size(), max_lines)));
-  for (std::string& line : lines) line = line.substr(line.find_first_not_of(" \t"), max_line_length);
+  for (std::string& line : lines) line = line.substr(line.find_first_not_of(" \t"), max_quoted_line_length);
   return fmt::format("{}", fmt::join(lines, " | "));
 }
 
-// Returns why the command failed, or "".
-std::string client_failure(Outcome outcome) {
-  const std::string lines = last_output_lines(std::exchange(outcome.errors, ""));
-  const std::string ended = how_it_ended(outcome);
+// Returns why the command failed, or "". curl prints the bodies of the earlier responses, which show nothing
+// about the failure, and curl's own message follows them on the same line.
+std::string client_failure(Outcome outcome, const std::vector<std::string>& command) {
+  std::string output = std::exchange(outcome.errors, "");
+  if (const std::size_t message = output.rfind("curl: ("); message != std::string::npos) {
+    output = output.substr(message, output.find('\n', message) - message);
+  } else if (command[0].ends_with("curl")) {
+    output.clear();
+  }
+  const std::string lines = last_output_lines(output), ended = how_it_ended(outcome);
   return ended.empty() || lines.empty() ? ended : ended + ": " + lines;
 }
 
@@ -99,9 +120,18 @@ RunningServer::RunningServer(const SuiteSpec& suite) : suite_(suite), command_(s
 }
 
 void RunningServer::fail(std::string why, bool with_output) {
-  if (const std::string lines = with_output ? last_output_lines(process_->output()) : ""; !lines.empty())
+  const std::string output = with_output ? process_->output() : "", lines = last_output_lines(output);
+  // An exception explains the load's failure, so it comes first: a headline may cut off the rest.
+  if (!lines.empty() && !last_exception_line({lines}).empty()) {
+    why = fmt::format("the server printed {}; {}", lines, why);
+  } else if (!lines.empty()) {
     why += "; the server's last output: " + lines;
-  throw ServerFailure(with_each_replaced(std::move(why), std::to_string(port_.number()), "{port}"));
+  }
+  // Go names the client's port, which differs each time.
+  why = std::regex_replace(why, std::regex(R"(panic serving \S+ )"), "panic: ");
+  ServerFailure failure(with_each_replaced(std::move(why), std::to_string(port_.number()), "{port}"));
+  failure.output = output;
+  throw failure;
 }
 
 void RunningServer::fail_if_ended(const char* when, int wait_ms) {
@@ -148,7 +178,7 @@ void RunningServer::wait_until_ready() {
       const Outcome outcome = run(client_command(suite_, ready_command, port_.number()),
                                   {.seconds = std::max(1.0, left_s), .watched_file = ""});
       if (!outcome.failure.empty() && !outcome.took_too_long) fail("its ready command: " + outcome.failure, false);
-      ready_failure = client_failure(outcome);
+      ready_failure = client_failure(outcome, ready_command);
     }
     address_ = open_address(port_.number());
     if (ready_command.empty() ? address_.has_value() : ready_failure.empty()) break;
@@ -195,6 +225,7 @@ std::optional<Traffic> RunningServer::count_traffic(const ServerLoad& load, cons
     TrafficCounter counter(*address_, port_.number());
     const auto [outcome, report] = run_load(load, counter.port(), cores);
     traffic = counter.finish();
+    error_status_ = traffic->error_status;
     if (outcome.took_too_long) fail("the load failed: " + outcome.failure + "; let it send fewer requests");
     // A failure may be due to going through the relay's port. If it isn't, the next turn reports it.
     const bool has_succeeded = outcome.exit == 0 && report.errors.empty() && traffic->is_complete;
@@ -215,10 +246,11 @@ ServerTurn RunningServer::take_turn(const ServerLoad& load, const std::vector<in
   const double start_s = monotonic_s();
   const auto [outcome, report] = run_load(load, port_.number(), cores);
   const std::string& pattern = load.suite->server.pattern;
-  if (const std::string failure = client_failure(outcome); !failure.empty() || !report.errors.empty()) {
+  if (const std::string failure = client_failure(outcome, load.load->command);
+      !failure.empty() || !report.errors.empty()) {
     fail_if_ended("under load", exit_wait_ms);
-    const std::string why =
-        failure.empty() ? "the load reports errors: " + report.errors : "the load failed: " + failure;
+    std::string why = failure.empty() ? "the load reports errors: " + report.errors : "the load failed: " + failure;
+    if (why.find(error_status_) == std::string::npos) why += "; the server answered with status " + error_status_;
     fail(was_missed_by_load_ ? fmt::format("{}; it never connected to 127.0.0.1:{{port}}", why) : why);
   }
   if (!report.has_summary && only_prints_errors(load.load->command))

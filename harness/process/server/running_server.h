@@ -19,6 +19,7 @@ namespace harness {
 // The server or its load failed. The text has {port} in place of the number, so that equal failures have equal texts.
 struct ServerFailure : std::runtime_error {
   using std::runtime_error::runtime_error;
+  std::string output = {};  // the end of the server's output, which may have a stack trace
 };
 
 // A load, and the suite that provides its folder, its pattern and its time limit.
@@ -84,6 +85,7 @@ class RunningServer {
   std::optional<Loopback> address_;  // nothing if the server doesn't use TCP
   bool listens_beyond_loopback_ = false, was_missed_by_load_ = false;
   std::optional<std::int64_t> requests_;  // the number of requests in the previous turn
+  std::string error_status_;              // the first one that the relay saw
   TreeUsage usage_;
 };
 

@@ -19,6 +19,7 @@ struct RelayedStream {
   FileDescriptor source;
   std::string pending = {};
   bool has_ended = false;
+  std::string error_status = {};
 
   pollfd next_event(const FileDescriptor& target) const {
     if (has_ended) return {-1, 0, 0};
@@ -37,6 +38,10 @@ struct RelayedStream {
       }
       pending.assign(buffer, std::size_t(size));
       bytes += size;
+      // A client that waits for each response gets its status line at the start of a read.
+      constexpr std::size_t status_at = std::string_view("HTTP/1.1 ").size();
+      if (pending.starts_with("HTTP/1.") && pending.size() >= status_at + 3 && pending[status_at] >= '4')
+        error_status = pending.substr(status_at, 3);
     }
     const ssize_t sent = send(target.get(), pending.data(), pending.size(), MSG_NOSIGNAL);
     if (sent >= 0) pending.erase(0, std::size_t(sent));
@@ -74,6 +79,7 @@ void TrafficCounter::relay(Loopback server_address, int server_port) {
     for (auto& [requests, responses] : connections) {
       if (events[next++].revents != 0) requests.advance(responses.source, traffic_.request_bytes);
       if (events[next++].revents != 0) responses.advance(requests.source, traffic_.response_bytes);
+      if (traffic_.error_status.empty()) traffic_.error_status = responses.error_status;
     }
     std::erase_if(connections, [](const auto& each) { return each.requests.has_ended && each.responses.has_ended; });
     if (events[1].revents != 0) {

@@ -48,10 +48,10 @@ function gate({count = 3, name = (i) => `BM_${i}`} = {}) {
       pairs: Array.from({length: 12}, () => Math.round(10 * (middle - 3 + 6 * random())) / 10), middle, low: middle - 2, high: middle + 2, tolerance: 5, unit: " %", better: "less", functions: tone ? ["checksum"] : [],
       launches: {unit: " µs", decimals: 2, before: [520, 521, 519], after: [770, 771, 772]}, metrics: [["peak memory", "12 MiB", "12 MiB", "0 %"]], steps: tone ? [["Find the function", "swarmperf profile BM_0"]] : []};
   });
-  const call = (name, share, shade, inner = []) => ({name, share, text: "5 → 7 µs", change: "+2 µs", shade, inner});
+  const call = (name, share, kind, inner = []) => ({name, share, change: "+2 µs", kind, inner});
   return page("comparison", "Gate failed: BM_0 is 48 % slower", {results, chance: "98 % interval", steps: results[0].steps, method: ["12 pairs."], notes: [{code: "N060", subject: "", text: "both versions take turns", urgent: false}],
     sides: {before: {name: "HEAD", commit: "", url: ""}, after: {name: "here", commit: "", url: ""}, url: ""},
-    profiles: [{id: "b-0", name: name(0), about: "", paired: true, answer: "`checksum` takes 2 µs longer.", versions: "main → feature, 2 Nov 2026", functions: [["checksum", 1, "5 µs", "7 µs", "+2 µs", "worse"]], calls: call("all", 1, 0, [call("checksum", 0.9, 3, [call("mix", 0.2, 0)])])}]});
+    profiles: [{id: "b-0", name: name(0), about: "", paired: true, answer: "`checksum` takes 2 µs longer.", versions: "main → feature, 2 Nov 2026", functions: [["checksum", 1, "5 µs", "7 µs", "+2 µs", "worse"]], calls: call("all", 1, "runtime", [call("checksum", 0.9, "slower", [call("mix", 0.2, "library")])])}]});
 }
 
 function run() {
@@ -308,6 +308,22 @@ test("a platform has the same colour in every chart, and a limit is drawn as a m
   assert.equal(await page.locator("#chart-2 .plot path.limit").count(), 1);
   assert.match(await page.locator("#chart-1 .plot").textContent(), /not measured/);
   assert.match(await page.locator("#chart-4").innerText(), /Not measured/);
+});
+
+test("a flame graph can be searched and zoomed with the keyboard, and hides labels that don't fit", async (t) => {
+  const facts = gate(), box = (name, share, kind, inner = []) => ({name, share, kind, inner, change: ""});
+  facts.profiles[0].calls = box("all", 1, "runtime", [box("parse", 0.9, "own"), box("memcpy", 0.02, "library")]);
+  write("flame", facts);
+  const page = await open(t, "flame#b-0"), small = page.locator(".detail .box.library");
+  const fontSize = () => small.evaluate((node) => getComputedStyle(node).fontSize);
+  assert.equal(await fontSize(), "0px");
+  await page.locator(".detail").getByLabel("Find a function").fill("memc");
+  assert.equal(await page.locator(".detail .found").textContent(), "memcpy");
+  await page.keyboard.press("Enter");
+  await page.locator(".detail .box.library:focus").waitFor();
+  assert.deepEqual([await fontSize(), await page.locator(".detail .box.own").isVisible()], ["12px", false]);
+  await page.keyboard.press("Escape");
+  assert.ok(await page.locator(".detail .box.own").isVisible());
 });
 
 test("the profile of one version has no column for changes", async (t) => {

@@ -6,7 +6,7 @@ function allResults() {
   const next = facts.steps?.length ? facts.steps : (others.find(({word}) => word === "slower") || others[0])?.steps;
   const remarks = [scale && make("p.legend", stripLegend(facts.chance)), common && make("p.legend", "… is ", make("span.name", common)),
     facts.sides?.url && make("p", link("What changed in the code", facts.sides.url))];
-  const unchanged = !isShort && calm.length > 0 && part("same", `${calm.length} without a change`, "",
+  const unchanged = !isShort && calm.length > 0 && part("same", `No change in ${counted(calm.length, "benchmark")}`, "",
     () => [pairsTable(calm, scale, "Without a change"), !first.length && remarks], !first.length);
   if (!first.length) return [searchOrAccept(next, "accept"), unchanged];
   // Benchmarks with the same line share one card.

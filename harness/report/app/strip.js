@@ -17,8 +17,7 @@ function stripScale(some) {
   return {unit, at, marks: marks.filter((value) => value <= ends[0] && value >= ends[1])};
 }
 
-const stripLegend = (chance) => ["● one pair, the first on top  ", make("span.key.middle"), ` estimate, ${chance || "95 % interval"}  `,
-  make("span.key.band"), " within the tolerance; beyond it, the axis is logarithmic"];
+const stripLegend = (chance) => ["● one pair  ", make("span.key.middle"), ` ${chance || "95 % interval"}  `, make("span.key.band"), " tolerance"];
 
 function stripAxis(scale, width) {
   let taken = [];

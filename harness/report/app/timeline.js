@@ -13,7 +13,7 @@ function timeline() {
       : [known.title.replace(/^One/, "one"), " ", make("a", {href: `#compare=${known.range.join("..")}`}, known.range.map((id) => hashOf(id)).join(".."))];
   const fix = ({one, change}) => suspects(one.changes.find(({at, tone}) => at === change.fixed && tone === "better") ?? {at: change.fixed});
   const state = (row) => row.change.fixed !== undefined ? [make("b", "fixed"), " by ", fix(row)]
-    : isOpen(row) ? make("b.worse", "still worse") : row.change.tone === "worse" ? "accepted or closed" : make("b.better", "better");
+    : isOpen(row) ? make("b.worse", "still worse") : row.change.tone === "worse" ? "no longer open" : make("b.better", "better");
   const cells = (row) => [listed(row.one), changeOf(row.change.fixed === undefined ? row.change.tone : "", row.change.text, row.one.metric),
     make("span", row.change.kind === "drift" ? "slowly, since " : "", suspects(row.change)), make("span", state(row))];
   return make("section.card", {id: "timeline"}, make("h2", "What changed"),
@@ -47,7 +47,7 @@ function historyByCategory() {
   const chart = (one) => make("div", make("p", make("a", {href: `#${one.id}`}, one.platform), " ", make("b", one.value)), historyChart(one, {height: 170}));
   const card = (/** @type {any[]} */ platforms) => make(platforms.length > 1 ? "section.card.whole" : "section.card",
     make("h3", nameOf(platforms[0].name, 100), make("span.muted", ` ${platforms[0].metric}`)), make("div.platforms", platforms.map(chart)));
-  const overview = steady.length > 0 && make("section.card", {id: "steady"}, make("h2", `${steady.length} without a change`),
+  const overview = steady.length > 0 && make("section.card", {id: "steady"}, make("h2", `No change in ${counted(steady.length, "benchmark")}`),
     make("ul.overview", steady.map((one) => make("li", make("span", listed(one)), drawnLater(one), make("b", one.value)))));
   return [[...categories].map(([name, rows]) => make("section.category.trends", make("h2", name), make("div", [...rows.values()].map(card)))), overview];
 }

@@ -1,6 +1,6 @@
 // Profiles a benchmark, if swarmperf asks for that. V8 only takes samples while batches are measured. Each line of the output
-// has a number of samples and a call stack, outermost frame first. The search for a slowdown's cause asks for stacks with
-// source lines instead (harness/profile/stack_sampler.h).
+// has a number of samples and a call stack, outermost frame first. SWARMPERF_STACKS asks for stacks with
+// source lines (harness/profile/stack_sampler.h).
 import {appendFileSync} from "node:fs";
 import {SourceMap, createRequire} from "node:module";
 import {dirname, relative, resolve} from "node:path";
@@ -8,8 +8,8 @@ import {fileURLToPath} from "node:url";
 import {setFlagsFromString} from "node:v8";
 import {findImporters} from "./importers.mjs";
 
-const stacksFile = process.env.SWARMPERF_STACKS;
-const file = stacksFile ?? process.env.SWARMPERF_PROFILE;
+const {SWARMPERF_STACKS: stacksFile, SWARMPERF_PROFILE: chainsFile, SWARMPERF_SERVER: isServer} = process.env;
+const file = stacksFile ?? chainsFile;
 const interval = 500;  // microseconds
 // V8 inlines small functions into their callers, which would then be charged for their time.
 if (file) for (const engine of ["turbo", "maglev"]) setFlagsFromString(`--no-${engine}-inlining`);
@@ -18,6 +18,7 @@ const ownFolder = new URL(".", import.meta.url).href;
 // Matches these hooks and the tool that they wrap.
 const isFramework = ({url}) => url.slice(0, url.lastIndexOf("/") + 1) === ownFolder || url.includes("observed-by-swarmperf");
 
+const engineWork = (name) => ({"(garbage collector)": "[garbage collector]", "(idle)": "[waiting]"})[name] ?? "[native code]";
 const pathOf = (url) => (url.startsWith("file:") ? fileURLToPath(url) : url);
 
 // Maps a function to its location in the original source, using source maps.
@@ -81,7 +82,7 @@ function chainOf(node, parents, locations) {
     const {functionName, url} = frame;
     if (functionName === "(root)") continue;
     if (/^\(.*\)$/.test(functionName) && url === "") {
-      names.push({"(garbage collector)": "[garbage collector]", "(idle)": "[waiting]"}[functionName] ?? "[native code]");
+      names.push(engineWork(functionName));
     } else if (isProject(frame)) {
       const [source, line] = locations.of(frame);
       const name = functionName || (caller === "" ? "the benchmark" : `callback in ${caller}`);
@@ -104,7 +105,7 @@ function write(session, {nodes}) {
     const chain = chainOf(node, parents, locations).map((name) => name.replaceAll(";", ",").replaceAll("\n", " ")).join(";");
     hits.set(chain, (hits.get(chain) ?? 0) + node.hitCount);
   }
-  appendFileSync(file, [...hits].map(([chain, count]) => `${count} ${chain}\n`).join(""));
+  appendFileSync(String(chainsFile), [...hits].map(([chain, count]) => `${count} ${chain}\n`).join(""));
 }
 
 // Returns the index of the line after a function's body, which is found by its indentation.
@@ -162,7 +163,13 @@ class Stacks {
     const callers = this.#callersOf(node);
     const known = node.positionTicks ?? [], others = node.hitCount - known.reduce((sum, {ticks}) => sum + ticks, 0);
     return (others > 0 ? [...known, {line: 0, ticks: others}] : known).map(({line, ticks}) =>
-      ({ticks, frames: isScript(node.callFrame) ? [this.#frameAt(node, line), ...callers] : callers}));
+      ({ticks, frames: isScript(node.callFrame) ? [this.#frameAt(node, line), ...callers] : [...this.#builtIn(node), ...callers]}));
+  }
+
+  // Node's and the engine's own functions have no file.
+  #builtIn({callFrame: frame}) {
+    if (frame.functionName === "" || isFramework(frame)) return [];
+    return [[/^\(.*\)$/.test(frame.functionName) ? engineWork(frame.functionName) : frame.functionName, "", 0]];
   }
 
   // Whether Node was finding, reading or compiling a module. V8 doesn't say which one.
@@ -235,7 +242,8 @@ function writeStacks(session, {nodes, startTime, endTime}, isWholeProgram) {
   // A whole program's samples are compared with its elapsed time, and V8 takes fewer than it's asked for.
   const tickSeconds = (isWholeProgram ? (endTime - startTime) / ticksOf(sampled) : interval) / 1e6;
   const loading = new Set(sampled.filter((node) => stacks.isLoading(node)));
-  const all = [...sampled.flatMap((node) => (loading.has(node) ? [] : stacks.of(node))), ...stacks.ofLoading(ticksOf([...loading]))];
+  const isLeftOut = (node) => loading.has(node) || (isServer && node.callFrame.functionName === "(idle)");
+  const all = [...sampled.flatMap((node) => (isLeftOut(node) ? [] : stacks.of(node))), ...isServer ? [] : stacks.ofLoading(ticksOf([...loading]))];
   const lines = all.map(({ticks, frames}) => JSON.stringify({seconds: ticks * tickSeconds, count: Math.round(ticks), frames}) + "\n");
   appendFileSync(file, lines.join(""));
 }
@@ -252,8 +260,8 @@ export function startProfile(isWholeProgram = false) {
   return () => {
     session.post("Profiler.stop", (error, result) => {
       if (error) return;
+      if (chainsFile) write(session, result.profile);
       if (stacksFile) writeStacks(session, result.profile, isWholeProgram);
-      else write(session, result.profile);
     });
     session.disconnect();
   };

@@ -10,6 +10,8 @@ function profileUntilExit() {
   const stop = startProfile(true);
   // Until Node has started, there's nothing to sample. The time since then was spent on loading these hooks.
   const startMs = performance.now() - Math.max(performance.nodeTiming.bootstrapComplete, 0);
+  // swarmperf ends a server with this signal, which would skip the exit handlers.
+  if (process.env.SWARMPERF_SERVER && isMainThread) process.on("SIGTERM", () => process.exit());
   process.on("exit", () => {
     const stopping = performance.now();
     stop();

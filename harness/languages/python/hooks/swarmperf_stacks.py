@@ -13,11 +13,14 @@ from types import CodeType, FrameType
 from typing import Dict, Iterator, List, Optional, Tuple
 
 PERIOD_S = 0.001
-WRITE_PERIOD_S = 0.5  # swarmperf cuts a long profile short by killing the process.
+IS_SERVER = bool(os.environ.get("SWARMPERF_SERVER"))
+WRITE_PERIOD_S = 0.05 if IS_SERVER else 0.5  # swarmperf ends a server or a long profile by killing the process.
 RESUME = opcode.opmap.get("RESUME")
 # asv, pytest-benchmark and pytest-codspeed call a benchmark's setup from these functions, between the timed calls.
 SETUP_CALLERS = {"redo_setup", "make_arguments", "setup_and_get_args_kwargs"}
 WAITING_FILES = ("/threading.py", "/queue.py", "/selectors.py", "/futures/thread.py")
+# A server's thread that is in one of these functions waits for the next request.
+IDLE_FUNCTIONS = {"accept", "run_until_complete", "run_forever", "wait"}
 Stack = Tuple[Tuple[CodeType, int], ...]
 
 path = os.environ.get("SWARMPERF_STACKS", "")
@@ -38,7 +41,13 @@ def stack_of(frame: Optional[FrameType]) -> Stack:
 
 
 def is_waiting(stack: Stack) -> bool:
-    return not stack or stack[0][0].co_filename.endswith(WAITING_FILES)
+    return not stack or stack[0][0].co_filename.endswith(WAITING_FILES) or (IS_SERVER and is_idle(stack))
+
+
+def is_idle(stack: Stack) -> bool:
+    """A handler also reads from sockets, such as a database's, but not from the function that reads a request."""
+    names = [code.co_name for code, _ in stack[:2]]
+    return names[0] in IDLE_FUNCTIONS or names == ["readinto", "handle_one_request"]
 
 
 def with_working_thread(stack: Stack) -> Stack:
@@ -53,6 +62,8 @@ def with_working_thread(stack: Stack) -> Stack:
 
 
 def is_in_setup(stack: Stack) -> bool:
+    if IS_SERVER:
+        return is_waiting(stack) or any(code.co_filename.startswith("<frozen importlib") for code, _ in stack)
     return any(code.co_name in SETUP_CALLERS and ("asv" in code.co_filename or "pytest_" in code.co_filename) for code, _ in stack)
 
 

@@ -1,4 +1,4 @@
-#include "harness/report/extra_time_graph.h"
+#include "harness/report/flame_graph.h"
 
 #include <gtest/gtest.h>
 
@@ -11,7 +11,7 @@ namespace {
 
 using namespace harness;
 
-double label_of(const nlohmann::json& box) { return std::stod(box["change"].get<std::string>()); }
+double label_of(const nlohmann::json& box) { return std::atof(box["change"].get<std::string>().c_str()); }
 
 void expect_callees_to_fit(const nlohmann::json& box) {
   double sum = 0;
@@ -53,6 +53,20 @@ TEST(ExtraTimeGraph, GivesALineTheShareOfItsSentence) {
   EXPECT_EQ(function["share"], 1);
   EXPECT_EQ(function["inner"][0]["name"], "lex.cpp:14");
   EXPECT_EQ(function["inner"][0]["share"], 0.4);
+}
+
+TEST(FlameGraph, HasNoNegativeTimesAndKnowsEachKindOfCode) {
+  const nlohmann::json all = flame_graph({{{"example.org/shop.Clean", "strings.Map_[l]"}, 1.1},
+                                          {{"example.org/shop.Clean", "example.org/shop.Spin"}, -0.3},
+                                          {{"[garbage collector]_[r]"}, 0.2}},
+                                         50e-6, "+");
+  expect_callees_to_fit(all);
+  const nlohmann::json &own = all["inner"][0], &collector = all["inner"][1];
+  EXPECT_EQ((nlohmann::json{own["name"], own["kind"], own["change"]}), (nlohmann::json{"shop.Clean", "own", "+40 µs"}));
+  ASSERT_EQ(own["inner"].size(), 1);
+  EXPECT_EQ(own["inner"][0]["kind"], "library");
+  EXPECT_EQ(collector["name"], "[garbage collector]");
+  EXPECT_EQ(collector["kind"], "runtime");
 }
 
 TEST(ExtraTimeGraph, IsLeftOutIfNoStackExplainsTheExtraTime) {
