@@ -12,6 +12,9 @@ Option Option::list() const { return Option(option_->delimiter(',')).repeatable(
 Option Option::within(int least, int most) const { return Option(option_->check(CLI::Range(least, most))); }
 Option Option::within(double least, double most) const { return Option(option_->check(CLI::Range(least, most))); }
 Option Option::one_of(const std::vector<std::string>& words) const {
+  // `twin` is the older name of the pairing `shared`. It still works, but isn't offered.
+  if (option_->check_lname("pairing"))
+    option_->transform([](const std::string& word) { return word == "twin" ? "shared" : word; });
   return Option(option_->check(CLI::IsMember(words)));
 }
 

@@ -148,7 +148,8 @@ std::vector<study::Floor> measure_noise(const DoctorOptions& options) {
 std::string as_text(const std::vector<study::Floor>& floors) {
   std::vector<std::vector<std::string>> rows;
   for (const study::Floor& f : floors) {
-    rows.push_back({f.differences.benchmark, f.differences.lane, f.differences.pairing,
+    const std::string pairing = f.differences.pairing;
+    rows.push_back({f.differences.benchmark, f.differences.lane, pairing == "twin" ? "shared" : pairing,
                     fmt::format("{:.2f} %", 100 * f.spread), fmt::format("{:.2f} %", 100 * f.differences.spread()),
                     fmt::format("{:.1f} %", 100 * f.tolerance)});
   }

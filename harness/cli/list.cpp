@@ -95,7 +95,7 @@ Exit list_verb(const Common& common, const std::string& command) {
   std::vector<std::vector<std::string>> rows;
   for (const Task& t : tasks) {
     rows.push_back({t.base.name, t.base.impl == own_impl ? "" : t.base.impl, t.base_arm->listing.lane, t.base.clock,
-                    shares_core(t) ? "twin" : "alternate", fmt::format("{}", fmt::join(t.base.tags, " ")),
+                    shares_core(t) ? "shared" : "alternate", fmt::format("{}", fmt::join(t.base.tags, " ")),
                     t.base.source});
   }
   fmt::print("{}", table({{"benchmark"},

@@ -87,9 +87,9 @@ void PairedOptions::add(App app) {
                  "bench.toml of the base commit)")
       .list();
   app.add_option("--pairing", pairing,
-                 "how both versions run: twin (sharing one core), lockstep (taking turns, batch by batch), alternate "
+                 "how both versions run: shared (on one core), lockstep (taking turns, batch by batch), alternate "
                  "(one after the other) (default: the best that each benchmark allows)")
-      .one_of({"auto", "twin", "lockstep", "alternate"});
+      .one_of({"auto", "shared", "lockstep", "alternate"});
   app.add_flag("--all", all, "for commits: also measure benchmarks whose code did not change");
   app.add_flag("--explain", explain,
                "also print how each changed file was covered, the steps to each verdict, and all notes");
@@ -162,7 +162,7 @@ Request PairedOptions::request() const {
                   .measuring = common.measuring(),
                   .tolerance = share(tolerance, "--tolerance"),
                   .precision = share(precision, "--precision"),
-                  .pairing = Word<Pairing>::find(pairing),  // nothing for "auto"
+                  .pairing = Word<Pairing>::find(pairing == "shared" ? "twin" : pairing),  // nothing for "auto"
                   .tags = tags,
                   .release = release,
                   .all = all,

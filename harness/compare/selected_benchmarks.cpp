@@ -78,8 +78,8 @@ ListedVersions select_benchmarks(const PlannedComparison& planned, const Policy&
     task.pairing = planned.request.pairing.value_or(task.pairing);
     if (!planned.request.pairing || can_pair(task, task.pairing)) continue;
     const char* const advice = "choose another, or leave the benchmark out; swarmperf list shows the pairings";
-    throw Error(Exit::usage,
-                fmt::format("{}: {} does not support this pairing; {}", task.pairing, task.base.name, advice),
+    const std::string name = task.pairing == Pairing::twin ? "shared" : fmt::format("{}", task.pairing);
+    throw Error(Exit::usage, fmt::format("{}: {} does not support this pairing; {}", name, task.base.name, advice),
                 Setting::pairing);
   }
   Diagnostics notes;

@@ -21,12 +21,13 @@ std::string needed(TomlReader& reader, const char* key) {
 
 Acknowledgement read_one(TomlReader& reader) {
   Acknowledgement a;
+  const char* const platform = reader.find("lane") != nullptr ? "lane" : "platform";  // The first is the older name.
   // All keys are known before any complaint, so that a misspelt one is called unknown, and its neighbour not missing.
-  for (const char* key : {"benchmarks", "lane", "reason", "owner", "limit", "until", "removed", "exact"})
+  for (const char* key : {"benchmarks", platform, "reason", "owner", "limit", "until", "removed", "exact"})
     reader.find(key);
   reader.refuse_unknown_keys();
   a.benchmarks = needed(reader, "benchmarks");
-  a.lane = reader.text("lane", "");
+  a.lane = reader.text(platform, "");
   a.reason = needed(reader, "reason");
   a.owner = needed(reader, "owner");
   const auto limit = reader.parsed("limit", parse_share);

@@ -143,7 +143,8 @@ void read_gate(TomlReader& reader, Policy& policy) {
 Override read_override(TomlReader& reader) {
   Override o;
   o.benchmarks = reader.text("benchmarks", "");
-  o.lane = reader.text("lane", "");
+  o.lane = reader.text("platform", "");
+  if (const std::string older_name = "lane"; o.lane.empty()) o.lane = reader.text(older_name.c_str(), "");
   o.metric = reader.text("metric", "");
   o.tolerance = reader.parsed("tolerance", parse_share);
   o.critical = reader.parsed("critical", parse_share);

@@ -31,6 +31,16 @@ def test_an_acknowledged_slowdown_is_shown_with_reason_and_owner(project):
     assert "accepted" in line and "ann" in line and "bounds checks" in line
 
 
+@pytest.mark.parametrize("key", ["platform", "lane"])  # The second is the older name.
+def test_a_rule_for_another_platform_does_not_apply(project, key):
+    override = f'[[override]]\nbenchmarks = "*"\n{key} = "node/*"\ntolerance = "900%"\n'
+    accepted = acknowledged().replace('lane = "*"', f'{key} = "node/*"')
+    base = commit(project, BASE, override, accepted)
+    commit(project, SLOWER, override, accepted)
+    result = project.call("gate", "--base", base, "--json")
+    assert result.code == 1, result.err
+
+
 def test_what_withholds_a_verdict_is_named_with_the_tolerance_that_settles_it(project):
     # The interval reaches from below 0 to +15 % as long as the fast launches are between an eighth and a half, whichever pairs a busy machine repeats.
     noisy = BASE | {"agents/spawn": "1000 15,-15,15"}

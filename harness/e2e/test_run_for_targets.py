@@ -30,6 +30,18 @@ def test_a_run_covers_the_targets_and_a_skip_is_not_a_failure(project: Any, opti
     assert rows["checks"]["value"] == 1
 
 
+def test_targets_and_charts_name_their_platform(project: Any) -> None:
+    write_project(project)
+    (project.folder / "baselines/targets.toml").write_text("".join(
+        f'[[target]]\nid = "{name}"\ntitle = "{name}"\ntarget = ">= 6x"\nbenchmark = "dot"\nplatform = "{ours}"\nversus = "impl=naive platform={theirs}"\n'
+        for name, ours, theirs in [("here", "native", "native"), ("elsewhere", "node", "native"), ("against_elsewhere", "native", "node")]))
+    (project.folder / "baselines/charts.toml").write_text('[[chart]]\ntitle = "Drawn"\nplatform = "node"\nrows = [{ benchmark = "drawn" }]\n')
+    result = project.call("run", "--targets", "--json", "--seed", "1")
+    assert result.code == 0 and {row["benchmark"] for row in result.json["results"]} == {"dot"}, result.err
+    statuses = {row["budget"]: row["status"] for row in project.call("targets", "--json").json["results"]}
+    assert statuses == {"here": "met", "elsewhere": "unmeasured", "against_elsewhere": "unmeasured"}
+
+
 def test_all_suites_may_be_only_for_targets(project: Any) -> None:
     write_project(project)
     with (project.folder / "bench.toml").open("a") as config:

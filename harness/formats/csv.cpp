@@ -167,7 +167,7 @@ bool fits(const Input& in) {
   return !looks_like(in.text, '{', {}) && !looks_like(in.text, '[', {}) && csv_start(in.text, needed).has_columns;
 }
 
-IMPORT({"csv", "CSV of launches: benchmark, value, and optionally side, round, metric, unit ...", fits, read});
+IMPORT({"csv", "CSV of samples: benchmark, value, and optionally side, round, metric, unit ...", fits, read});
 EXPORT({"csv", "CSV: one row per value, in base units",
         [](const std::vector<Record>& records) { return joined(pieces(), records); }, pieces()});
 

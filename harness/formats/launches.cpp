@@ -51,7 +51,7 @@ bool fits(const Input& in) {
          (looks_like(in.text, '{', {"\"launches\"", "\"value\""}) && !looks_like(in.text, '{', {"\"sessions\""}));
 }
 
-IMPORT({"launches", "JSON list of launches, with the fields of the CSV", fits, read});
+IMPORT({"launches", "JSON list of samples, with the fields of the CSV", fits, read});
 
 }  // namespace
 }  // namespace harness::launches_format

@@ -101,7 +101,7 @@ std::string write(const std::vector<Record>& records) {
   return exported_json(out);
 }
 
-EXPORT({"sarif", "SARIF 2.1.0: findings, with the place in the source", write});
+EXPORT({"sarif", "SARIF 2.1.0: verdicts, with the place in the source", write});
 
 }  // namespace
 }  // namespace harness::sarif_format

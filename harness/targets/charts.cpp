@@ -20,7 +20,8 @@ std::string read_chart_arm(TomlReader& reader, const char* key, const std::strin
 
 // Reads the keys that are common to a chart and its rows. A row inherits the chart's values.
 Budget read_chart_selection(TomlReader& reader, Budget row) {
-  row.lane = reader.text("lane", row.lane);
+  const char* const platform = reader.find("lane") != nullptr ? "lane" : "platform";  // The first is the older name.
+  row.lane = reader.text(platform, row.lane);
   row.impl = reader.text("impl", row.impl);
   row.metric = reader.text("metric", row.metric);
   row.versus = read_chart_arm(reader, "versus", row.versus);

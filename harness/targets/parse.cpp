@@ -23,16 +23,18 @@ void check_arm(TomlReader& reader, const char* key, const std::string& value) {
     reader.fail(
         reader.find(key)->source(),
         fmt::format(
-            "{} has to name what to compare with: impl=naive, lane=native/scalar, threads=1, or several of them", key));
+            "{} has to name what to compare with: impl=naive, platform=native/scalar, threads=1, or several of them",
+            key));
   }
 }
 
 Budget read_one(TomlReader& reader) {
   Budget b;
+  const char* const platform = reader.find("lane") != nullptr ? "lane" : "platform";  // The first is the older name.
   // All keys are known before any complaint, so that a misspelt one is called unknown, and its neighbour not missing.
   for (const char* key :
        {"id",           "section",      "title",         "definition",  "method",    "group",   "strategy",
-        "tier",         "target",       "benchmark",     "lane",        "impl",      "metric",  "versus",
+        "tier",         "target",       "benchmark",     platform,      "impl",      "metric",  "versus",
         "reduction_of", "differs_from", "overhead_over", "reach",       "source",    "missing", "unmeasurable",
         "bound",        "cores",        "limited_by",    "bound_title", "not_gated", "caveat",  "contradicts"})
     reader.find(key);
@@ -55,7 +57,7 @@ Budget read_one(TomlReader& reader) {
   if (!target) reader.fail_here(fmt::format("'{}' needs a target, such as \"< 50 ms\"", b.id));
   b.target = *target;
   b.benchmark = reader.text("benchmark", "");
-  b.lane = reader.text("lane", "");
+  b.lane = reader.text(platform, "");
   b.impl = reader.text("impl", "own");
   b.metric = reader.text("metric", "");
   b.versus = reader.text("versus", "");

@@ -38,7 +38,7 @@ Place arm_of(Place place, const std::string& arm) {
   for (std::string word; words >> word;) {
     const std::size_t equals = word.find('=');
     const std::string key = word.substr(0, equals), value = word.substr(equals + 1);
-    if (key == "impl" || key == "lane") {
+    if (key == "impl" || key == "platform" || key == "lane") {
       (key == "impl" ? place.impl : place.lane) = value;
       continue;
     }

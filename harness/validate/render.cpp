@@ -42,7 +42,7 @@ std::string plain(double share) { return fmt::format("{:g} %", 100 * share); }
 
 std::string kinds_table() {
   const auto size = [](double v, const char* unit) { return v == 0 ? std::string() : fmt::format("{:g}{}", v, unit); };
-  Rows rows = {{"noise", "own scatter base, head", "tail", "drift per launch", "wander", "two levels",
+  Rows rows = {{"noise", "own scatter base, head", "tail", "drift per process", "wander", "two levels",
                 "shock of a round", "clock grain", "pairs lost", "robust spread"}};
   for (const NoiseKind& k : noise_kinds()) {
     const auto burst = [](double chance, double units) {
@@ -103,7 +103,7 @@ std::string peers_text(const Study& study, bool interleaved) {
 }
 
 std::string rules_text() {
-  Rows rows = {{"name", "rule", "after", "launches per side"}};
+  Rows rows = {{"name", "rule", "after", "processes per version"}};
   for (const Peer& p : peers()) {
     rows.push_back({std::string(p.name), std::string(p.rule), std::string(p.source), std::to_string(p.launches)});
   }

@@ -29,10 +29,10 @@ void check_spreads(const std::vector<Spread>& spreads, const std::string& where,
     gain.push_back(s.alternate / s.twin);
   }
   const double median = stats::median(twin), high = stats::quantile(twin, 0.9), times = stats::median(gain);
-  out.push_back(check("spread of identical code as twins, " + where, "median <= 1 %, 90th percentile <= 4 %",
+  out.push_back(check("spread of identical code on a shared core, " + where, "median <= 1 %, 90th percentile <= 4 %",
                       fmt::format("{:.2f} %, {:.2f} % over {} cases", median, high, twin.size()),
                       median <= 1 && high <= 4));
-  out.push_back(check("one after the other against twins, " + where, ">= 4x in the median",
+  out.push_back(check("one after the other against a shared core, " + where, ">= 4x in the median",
                       fmt::format("{:.1f}x", times), times >= 4));
 }
 
@@ -68,13 +68,14 @@ void check_ratios(const std::vector<Ratio>& ratios, std::vector<Check>& out) {
     }
     if (worst == nullptr) continue;
     const double limit = edge ? 5 : 1;
-    out.push_back({edge ? "ratio as twins against alone, near a cache size" : "ratio as twins against alone",
-                   fmt::format("differs < {:g} points", limit),
-                   fmt::format("{:.2f} points at {} {:+.0f} %; proven {:.2f}", distance(*worst), worst->kind,
-                               100 * worst->planted, most_proven),
-                   distance(*worst) < limit ? TargetStatus::met
-                   : most_proven < limit    ? TargetStatus::unsure
-                                            : TargetStatus::missed});
+    out.push_back(
+        {edge ? "ratio on a shared core against alone, near a cache size" : "ratio on a shared core against alone",
+         fmt::format("differs < {:g} points", limit),
+         fmt::format("{:.2f} points at {} {:+.0f} %; proven {:.2f}", distance(*worst), worst->kind,
+                     100 * worst->planted, most_proven),
+         distance(*worst) < limit ? TargetStatus::met
+         : most_proven < limit    ? TargetStatus::unsure
+                                  : TargetStatus::missed});
   }
 }
 
@@ -132,8 +133,8 @@ std::vector<Check> checks_of(const Results& results) {
   check_planted(results.planted, out);
   if (results.overhead) {
     const double share = 100 * (results.overhead->harness_s / results.overhead->shell_s - 1);
-    out.push_back(check("harness over a shell loop of the same launches", "<= 3 %",
-                        fmt::format("{:+.2f} % over {} launches", share, results.overhead->launches), share <= 3));
+    out.push_back(check("harness over a shell loop of the same processes", "<= 3 %",
+                        fmt::format("{:+.2f} % over {} processes", share, results.overhead->launches), share <= 3));
   }
   return out;
 }

@@ -41,7 +41,7 @@ Overhead overhead(std::size_t launches, Launcher& launcher, Random& random,
   if (!first.failure.empty()) throw Error(Exit::benchmark, task->base.name + ": " + first.failure);
   Overhead found{.launches = (launches + block - 1) / block * block, .harness_s = 0, .shell_s = 0};
   for (std::size_t done = 0; done < found.launches; done += block) {
-    say(fmt::format("{} of {} launches", done, found.launches));
+    say(fmt::format("{} of {} processes", done, found.launches));
     auto start = Clock::now();
     Deferred keeping;
     for (std::size_t i = 0; i < block; ++i) {

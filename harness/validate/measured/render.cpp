@@ -19,7 +19,7 @@ void add_spreads(std::string& out, const std::vector<Spread>& spreads, const std
   if (spreads.empty()) return;
   out += "\n## Spread of identical code, " + where +
          "\n\nStandard deviation of log(head/base); both arms are the same executable.\n\n"
-         "| benchmark | twins | one after the other | times |\n|---|--:|--:|--:|\n";
+         "| benchmark | shared core | one after the other | times |\n|---|--:|--:|--:|\n";
   for (const Spread& s : spreads) {
     out += fmt::format("| {} | {:.2f} % | {:.2f} % | {:.1f} |\n", s.benchmark, 100 * s.twin, 100 * s.alternate,
                        s.alternate / s.twin);
@@ -42,8 +42,9 @@ void add_floors(std::string& out, const std::vector<Floor>& floors) {
 void add_ratios(std::string& out, const std::vector<Ratio>& ratios) {
   if (ratios.empty()) return;
   out +=
-      "\n## A planted change, as twins and measured alone\n\nWith 95 % intervals. cache_edge plants size instead of "
-      "work: there the true change is not known.\n\n| kind | planted | as twins | alone | apart "
+      "\n## A planted change, on a shared core and measured alone\n\nWith 95 % intervals. cache_edge plants size "
+      "instead of "
+      "work: there the true change is not known.\n\n| kind | planted | shared core | alone | apart "
       "|\n|---|--:|--:|--:|--:|\n";
   for (const Ratio& r : ratios) {
     out += fmt::format("| {} | {:+.0f} % | {} | {} | {:.2f} points |\n", r.kind, 100 * r.planted, interval(r.twin),
@@ -56,7 +57,7 @@ void add_planted(std::string& out, const std::vector<Planted>& rows) {
   out +=
       "\n## Planted slowdowns of real code, tolerance 5 %\n\nWhole rule, fresh session included; the other tools' "
       "rules "
-      "on the first launches of the same pairs (24 at most), so that twins flatter them.\n\n"
+      "on the first processes of the same pairs (24 at most), so that a shared core flatters them.\n\n"
       "| kind | planted | sessions | slower | same | unsure | faster | median pairs | mean error |";
   for (const auto& peer : validate::peers()) out += fmt::format(" {} |", peer.name);
   out += "\n|---|--:|--:|--:|--:|--:|--:|--:|--:|";
@@ -87,7 +88,7 @@ std::string as_markdown(const Results& results, const std::vector<validate::Chec
   add_planted(out, results.planted);
   if (results.overhead) {
     out += fmt::format(
-        "\n## Cost of the harness\n\n{} launches: {:.2f} s by the harness, stored; {:.2f} s by a shell "
+        "\n## Cost of the harness\n\n{} processes: {:.2f} s by the harness, stored; {:.2f} s by a shell "
         "loop.\n",
         results.overhead->launches, results.overhead->harness_s, results.overhead->shell_s);
   }
