@@ -1,5 +1,5 @@
 // Most tools run a benchmark for a given time, so a faster version makes more calls. A counter or a peak may depend on
-// that number, so runs that compare those ask both versions for the same one (docs/rules.md).
+// that number, so runs that compare those ask both versions for the same one (gate/README.md).
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// Compares the metrics that benchmarks report beside their times (docs/metrics.md). If the policy has the metric
+// Compares the metrics that benchmarks report, other than times (docs/allocations.md). If the policy has the metric
 // `declared`, each one that the base declares gets a verdict. Any other clear change becomes a finding. The rule and
 // the loop of pairs are those of the times (sampling.h).
 #pragma once

@@ -1,4 +1,4 @@
-// Reads a metric other than the time from a benchmark's launches (docs/metrics.md). The rule then judges it like a
+// Reads a metric other than the time from a benchmark's launches (docs/allocations.md). The rule then judges it like a
 // time.
 #pragma once
 
