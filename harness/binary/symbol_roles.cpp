@@ -38,7 +38,7 @@ bool is_work_factory(std::string_view symbol) {
          (symbol.starts_with("_ZNSt3__210__function6__func") && has("5bench") && has("4WorkE") && has("EclE"));
 }
 
-std::set<std::string_view> words_in(std::string_view text) {
+std::set<std::string_view> words_of_text(std::string_view text) {
   std::set<std::string_view> words;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find(' '), text.size());
@@ -156,7 +156,7 @@ bool has_hidden_effect(std::string_view symbol) {
                        "_ZN9benchmark",  "_ZNK9benchmark", "__cxa_", "__gxx_", "_Unwind_",       "__stack_chk",
                        "_GLOBAL_OFFSET", "__dso_handle",   "__tls_", "_ITM_",  "__gmon_",        "__aarch64_"}))
     return false;
-  static const std::set<std::string_view> harmless = words_in(
+  static const std::set<std::string_view> harmless = words_of_text(
       "malloc calloc realloc free posix_memalign aligned_alloc abort exit _exit getenv secure_getenv getpid sysconf "
       "__assert_fail __errno_location __libc_single_threaded __cpu_model __cpu_indicator_init environ time "
       "clock_gettime qsort bsearch "

@@ -46,7 +46,7 @@ def test_of_a_comparison_both_sides_and_the_change_are_seen(project):
     told = project.call("watch", "--once")
     assert told.out.startswith("session #1 gate: done, ") and "control/" not in told.out
     row = next(line for line in told.out.splitlines() if " a " in line)
-    assert "slower" in row and row.count(" ns") == 2 and re.search(r"\+(29|30)\.\d %", row), told.out
+    assert "slower" in row and row.count(" ns") == 2 and re.search(r"\+(29|30)(\.\d)? %", row), told.out
     assert "measured again, to confirm it" in told.out
     seen = {row["benchmark"]: row for row in holds("watch", project.call("watch", "--json").out, "ab")["compared"]}
     assert set(seen) == {"a", "b"} and seen["a"]["ratio"] > 1.25

@@ -311,6 +311,14 @@ class Profiling {
         has_hook_failed_ = true;  // An interpreter may ignore its environment, as "python -I" does.
         return sample_native(task, round);
       }
+      // A tool's own loop also waits for the other version, which isn't part of the measured time.
+      ProjectSources& sources = launches[side].side == Side::base ? base_sources_ : sources_;
+      const auto is_outside = [&](const StackSample& sample) {
+        return std::ranges::all_of(sample.frames,
+                                   [&](const SourceFrame& f) { return sources.path_of(f.file).empty(); });
+      };
+      if (!is_whole_program(kind) && !std::ranges::all_of(stacks.samples, is_outside))
+        std::erase_if(stacks.samples, is_outside);
       const SelfTime found = self_time_of_stacks(stacks);
       add_function_times(launches[side], found, code_shares(std::move(stacks), launches[side]));
     }

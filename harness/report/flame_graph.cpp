@@ -93,7 +93,8 @@ json json_of_box(const std::string& box, const FlameNode& node, double share, do
   return {{"name", visible(function)},
           {"kind", box == style.culprit ? "slower" : kind},
           {"share", rounded(share)},
-          {"change", digits == 0 ? "" : fmt::format("{}{:.{}f}{}", style.sign, time, style.decimals, style.unit)},
+          {"change",
+           digits == 0 ? "" : fmt::format("{}{:.{}f}{}", style.sign, time, std::max(style.decimals, 0), style.unit)},
           {"inner", std::move(inner)}};
 }
 
@@ -124,7 +125,7 @@ json flame_graph(const std::vector<FlameStack>& stacks, double total_s, const st
   }
   const UnitScale scale = scale_of(total_s, "s", true);
   const double total = total_s * scale.times;
-  const int decimals = std::max(0, significant_digits - 1 - int(std::floor(std::log10(total))));
+  const int decimals = significant_digits - 1 - int(std::floor(std::log10(total)));
   const FlameStyle style{sign, culprit, scale.unit, decimals, std::round(total * std::pow(10, decimals))};
   json graph = json_of_box("all", all, 1, style.total_digits, style);
   graph["kind"] = "runtime";

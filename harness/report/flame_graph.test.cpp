@@ -35,7 +35,7 @@ TEST(ExtraTimeGraph, DividesTheChangeOfTheRow) {
     const RowValues times = row_values(between(100e-6, 400e-6), 1, between(0.1, 0.6), Series(), true);
     const nlohmann::json all = extra_time_graph(cause, times);
     const double extra_us = std::stod(times.head.number) - std::stod(times.base.number);
-    ASSERT_NEAR(label_of(all), extra_us, 0.51);
+    ASSERT_NEAR(label_of(all), extra_us, extra_us < 100 ? 0.51 : 5.1);
     expect_callees_to_fit(all);
     const nlohmann::json& widest = all["inner"][0]["inner"][0];
     EXPECT_NEAR(widest["share"].get<double>(), cause.share, 1.01 / extra_us) << "as in the sentence above the graph";

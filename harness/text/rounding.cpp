@@ -7,6 +7,8 @@
 #include <cstdlib>
 #include <limits>
 
+#include "harness/model/figure.h"
+
 namespace harness {
 namespace {
 
@@ -29,13 +31,24 @@ Quantity quantity_within(double value, double width, const std::string& unit, bo
   const int magnitude = int(std::floor(std::log10(std::abs(number))));
   const int decimals = std::clamp(supported, -magnitude, 3 - magnitude);  // one to four significant digits
   const double step = std::pow(10.0, -decimals);
-  shown.number = fmt::format("{:.{}f}", std::round(number / step) * step, std::max(decimals, 0));
+  const double rounded = std::round(number / step) * step;
+  if (unit == "s" && std::abs(rounded) >= 1000 && scale.times > 1)
+    return {rounded < 0 ? "-1.0" : "1.0", scale_of(2 * rounded / scale.times, unit, utf8).unit};
+  shown.number = fmt::format("{:.{}f}", rounded, std::max(decimals, 0));
   return shown;
 }
 
 Quantity rounded_change(double change, const Verdict& v) {
   constexpr double min_points_for_whole_percent = 10, min_percent_for_factor = 100, min_points_for_whole_factor = 100;
   const Quantity exact = change_quantity(change, v.series, v.base_median.value_or(0));
+  if (exact.unit.starts_with('x') && v.lo && v.hi) {
+    const auto factor_of = [&](double end) { return std::exp(std::abs(end)); };
+    const double factor = std::strtod(exact.number.c_str(), nullptr),
+                 width = std::abs(factor_of(*v.hi) - factor_of(*v.lo));
+    const double step = std::pow(10.0, std::floor(std::log10(factor)) - 1);  // two digits
+    if (Figure(v.series).is_ratio() && width >= step && factor < 1e9)
+      return {fmt::format("{:.0f}", std::round(factor / step) * step), exact.unit};
+  }
   if (exact.unit != " %" || (v.error.value_or(0) == 0 && v.lo == v.hi)) return exact;
   const double points = std::abs(percent_of_change(v.hi, v) - percent_of_change(v.lo, v));
   if (points < min_points_for_whole_percent) return exact;

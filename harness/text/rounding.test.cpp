@@ -22,12 +22,14 @@ TEST(Rounding, FollowsTheIntervalOfAChange) {
   EXPECT_EQ(change_with_interval(1.408, 1.263, 1.567), "+41 % [+26 %, +57 %]");
   EXPECT_EQ(change_with_interval(2.93, 2.71, 3.24), "2.9x slower [2.7x slower, 3.2x slower]");
   EXPECT_EQ(change_with_interval(14.011, 12.388, 15.847), "14x slower [12x slower, 16x slower]");
+  EXPECT_EQ(change_with_interval(177, 143, 217), "180x slower [140x slower, 220x slower]");
 }
 
 TEST(Rounding, FollowsTheIntervalOfATime) {
   EXPECT_EQ(quantity_within(57.64e-6, 21e-6, "s", false).text(), "58 us");
   EXPECT_EQ(quantity_within(57.64e-6, 2e-6, "s", false).text(), "57.6 us");
   EXPECT_EQ(quantity_within(229.1e-9, 7e-6, "s", false).text(), "200 ns");
+  EXPECT_EQ(quantity_within(980e-9, 3e-6, "s", false).text(), "1.0 us");
   EXPECT_EQ(quantity_within(57.64e-6, 0, "s", false).text(), "57.64 us");
 }
 
