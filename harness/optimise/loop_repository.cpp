@@ -207,7 +207,7 @@ std::vector<std::string> LoopRepository::add_new_files(const LoopVersions& loop,
     (ignored.contains(path) ? removed : added).push_back(path.substr(0, path.size() - (path.ends_with('/') ? 1 : 0)));
   update_index("--force-remove", removed, root_, saving_activity, environment);
   update_index("--add --remove --replace", added, root_, saving_activity, environment);
-  const std::vector<std::string> left_out(ignored.begin(), ignored.end());
+  std::vector<std::string> left_out(ignored.begin(), ignored.end());
   rules.remember(left_out);
   return left_out;
 }

@@ -194,6 +194,7 @@ void BranchHistory::trend_looked(std::span<const TrendLook> looks, std::int64_t 
     session = std::max(session, look.session);
   }
   std::vector<TrendLook> stored;
+  stored.reserve(newest.size());
   for (const auto& [series, session] : newest) stored.push_back({series, session});
   all_.trend_looked(stored, at_ns);
 }
