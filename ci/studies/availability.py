@@ -47,6 +47,7 @@ def run_soaks(minutes: float) -> dict[str, dict[str, Any]]:
         native.kill()
         node.kill()
     native_rows = json.loads(native_output)["benchmarks"] if native.returncode in (0, 1) and native_output else []
+    native_rows = [row for row in native_rows if row.get("run_type") != "aggregate"]  # The last batch's figures cover all batches.
     crashed = {"problem": "the soak ended without a result"}
     return {"native": native_rows[-1] | {"problem": native_rows[-1].get("error_message", "")} if native_rows else crashed,
             "Node": json.loads(node_output) if node.returncode == 0 else crashed}

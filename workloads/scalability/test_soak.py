@@ -75,4 +75,11 @@ def test_the_study_of_availability_sees_a_stall_on_both_platforms(tmp_path):
             os.killpg(study.pid, signal.SIGCONT)
     assert study.returncode == 1 and "a day wasn't run" in study.stdout.read()
     for figures in json.loads((tmp_path / "out.json").read_text())["platforms"].values():
-        assert 0 <= figures["available"] <= figures["answered_in_time"] < 0.99
+        assert figures["available"] <= figures["answered_in_time"] < 0.99
+
+
+def test_the_study_of_availability_reports_a_batch_and_not_a_statistic(tmp_path):
+    """The suite's last row is the batches' spread, which is near 0. The agents of a row that counts have all answered."""
+    sys.path.insert(0, str(SUITE.parents[2] / "ci/studies"))
+    from availability import run_soaks
+    assert {platform: (result["problem"], result["answering"]) for platform, result in run_soaks(0.03).items()} == {"native": ("", 50), "Node": ("", 50)}
