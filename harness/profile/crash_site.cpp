@@ -84,7 +84,7 @@ class CrashSearch {
       const PreparedLaunch prepared(suite_, arm.listing, request);
       const auto [outcome, lines] = run_once(prepared.command(), prepared.limits(), false);
       if (prepared.finish(outcome).failure.empty()) continue;
-      const std::string line = project_line(lines);
+      std::string line = project_line(lines);
       if (!line.empty() || !can_trace()) return line;
       const PreparedLaunch again(suite_, arm.listing, request);
       return project_line(run_once(again.command(), again.limits(), true).second);

@@ -63,7 +63,7 @@ CodeShares OwnLines::shares(const StackProfile& profile, bool is_base) {
       if (own->line > 0 && changes_) function = functions_.try_emplace(location, function).first->second;
     }
     std::ranges::replace(function, ';', ',');
-    found.lines[location + ';' + function] += sample.weight / total;
+    found.lines[fmt::format("{};{}", location, function)] += sample.weight / total;
   }
   merge_rare_chains(found.chains);
   return has_own_code ? found : CodeShares();
