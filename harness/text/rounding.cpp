@@ -40,7 +40,7 @@ Quantity quantity_within(double value, double width, const std::string& unit, bo
 
 Quantity rounded_change(double change, const Verdict& v) {
   constexpr double min_points_for_whole_percent = 10, min_percent_for_factor = 100, min_points_for_whole_factor = 100;
-  const Quantity exact = change_quantity(change, v.series, v.base_median.value_or(0));
+  Quantity exact = change_quantity(change, v.series, v.base_median.value_or(0));
   if (exact.unit.starts_with('x') && v.lo && v.hi) {
     const auto factor_of = [&](double end) { return std::exp(std::abs(end)); };
     const double factor = std::strtod(exact.number.c_str(), nullptr),
