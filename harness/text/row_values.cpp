@@ -36,8 +36,7 @@ RowValues row_values(double base, double head, double change, const Series& seri
   const std::string unit = shown_unit(series);
   const std::optional<double> estimate = estimated_head(base, change, series);
   head = estimate.value_or(head);
-  const RowValues plain{quantity(base, unit, utf8), quantity(head, unit, utf8), as_shown(base, unit),
-                        as_shown(head, unit)};
+  RowValues plain{quantity(base, unit, utf8), quantity(head, unit, utf8), as_shown(base, unit), as_shown(head, unit)};
   const Quantity wanted = change_quantity(change, series, base);
   const bool is_relative = Figure(series).is_ratio() || ratio_of_rate(change, series, base);
   if (!estimate || !is_relative || wanted.unit != " %" || plain.base_value == 0) return plain;
