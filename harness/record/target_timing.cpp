@@ -159,10 +159,10 @@ constexpr std::int64_t usual_rounds = 3;  // a comparison with an earlier run ne
 constexpr std::int64_t chart_rounds = 6;  // for the quick ratios of a chart; the fewest that give an exact interval
 constexpr std::int64_t line_chart_rounds = 9;  // With this many, an interval leaves out an outlier on each side.
 constexpr std::int64_t max_rounds_per_quantity = 24;
-constexpr double quick_ratio_s = 0.3, costly_launch_s = 1.5, costly_history_s = 5;
+constexpr double quick_ratio_s = 0.3, slow_launch_s = 0.5, costly_launch_s = 1.5, costly_history_s = 5;
 // Undecided targets get extra time: `extra_time_fraction` of what the usual rounds took, but at least
 // `min_extra_time_s`, and at most `max_extra_time_s`. Only must-haves may use more than its first 20 s.
-constexpr double extra_time_fraction = 0.25, min_extra_time_s = 10, max_extra_time_s = 90;
+constexpr double extra_time_fraction = 0.25, min_extra_time_s = 10, max_extra_time_s = 60;
 constexpr double max_extra_time_of_others_s = 20;
 
 double with_extra_time_s(double usual_s) {
@@ -274,8 +274,8 @@ class TargetSchedule final : public RoundLoop {
     if (has_browser(q)) return q.is_for_target ? usual_rounds : 2;
     if (q.is_for_chart && is_quick_line_chart(own.chart_group)) return line_chart_rounds;
     const bool is_only_a_bar = q.is_for_chart && !q.is_for_target && own.chart_group == 0;
-    if (!q.request.other)
-      return cost_s(q) < (own.has_history && !is_only_a_bar ? costly_history_s : costly_launch_s) ? usual_rounds : 2;
+    const double max_usual_s = is_only_a_bar ? slow_launch_s : own.has_history ? costly_history_s : costly_launch_s;
+    if (!q.request.other) return cost_s(q) < max_usual_s ? usual_rounds : 2;
     // A slow baseline is called once. The launches of our own implementation show how much such a value varies.
     // They don't show that for a bound, which a busy host slows much less.
     const RoundTask& other = tasks_[*q.request.other];
@@ -309,7 +309,6 @@ class TargetSchedule final : public RoundLoop {
   // A slow value needs no third launch if two have decided its targets. The points of a line chart need their
   // intervals.
   bool is_far_from_limit(const RoundQuantity& q, const std::set<budget::Place>& undecided) const {
-    constexpr double slow_launch_s = 1;
     const RoundTask& own = tasks_[q.request.own];
     return q.is_for_target && !q.request.other && own.chart_group == 0 && rounds_done(q) >= 2 &&
            cost_s(q) >= slow_launch_s && !undecided.contains(place_of_task(own.task));

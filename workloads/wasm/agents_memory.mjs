@@ -1,8 +1,8 @@
 // Runs in a process of its own, and prints as JSON how much memory createAgents() takes.
 //   node agents_memory.mjs FOLDER VARIANT start [WORKERS]        the growth over a bare Node, until eight agents have answered
-//   node agents_memory.mjs FOLDER VARIANT growth [KEEP_BYTES]    the growth in an hour of load, with an optional planted leak in a worker
-// Each round stands for a second, and we ignore the first twenty minutes, like memory_soak.mjs. In a round, two agents start, answer
-// and are retired, and two lasting ones exchange ten messages.
+//   node agents_memory.mjs FOLDER VARIANT growth [KEEP_BYTES]    the growth for each hour of load, with an optional planted leak in a worker
+// Each round stands for a second, and we ignore the first twenty minutes for each worker, like memory_soak.mjs. Resident memory moves in steps,
+// so the slope covers two hours. In a round, two agents start, answer and are retired, and two lasting ones exchange ten messages.
 import {setFlagsFromString} from "node:v8";
 import {runInNewContext} from "node:vm";
 
@@ -11,13 +11,13 @@ import {slope} from "./slope.mjs";
 
 const bareBytes = process.memoryUsage.rss(), startNs = process.hrtime.bigint(), startCpu = process.cpuUsage();
 const [, variant, figure, setting] = process.argv.slice(2);
-const hour = 3600, warmUp = 1200, sampleEvery = 240, roundsAtOnce = 8;
+const hour = 3600, sampleEvery = 240, roundsAtOnce = 8;
 
 if (figure === "growth") setFlagsFromString("--expose-gc");
 const {createAgents} = await import("#swarmperf");
 const workers = figure === "start" && setting ? Number(setting) : undefined, keepBytes = Number(setting ?? 0);
 const agents = await createAgents({script: new URL("swarm_agent.mjs", import.meta.url), workers});
-const askProbes = await spawnProbes(agents, "memoryProbe");
+const warmUp = 1200 * agents.workers, askProbes = await spawnProbes(agents, "memoryProbe");
 const settings = {variant}, image = Float32Array.from({length: 784}, (_, i) => i % 97 / 97);
 let problem = "";
 
@@ -43,7 +43,7 @@ async function growthFigures() {
   const round = () => Promise.all([
     ...[0, 1].map(async () => agents.retire(await spawnAndAsk())), agents.ask(probe, {partner, keepBytes}),
   ]);
-  for (let i = 0; i < warmUp + hour; i += roundsAtOnce) {
+  for (let i = 0; i < warmUp + 2 * hour; i += roundsAtOnce) {
     await Promise.all(Array.from({length: roundsAtOnce}, round));  // This saves the time that threads take to wake.
     if (i % sampleEvery !== 0) continue;
     const liveBytes = sum((await askProbes({collects: true})).map((worker) => worker.liveBytes));
