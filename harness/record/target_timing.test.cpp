@@ -245,7 +245,7 @@ TEST_F(TimedInRounds, AnUndecidedMustHaveGetsAllOfTheExtraTime) {
   }
   targets_.budgets.back().tier = must_have;
   run();
-  EXPECT_GE(machine_.launches["must own node/simd"], 14U);
+  EXPECT_GE(machine_.launches["must own node/simd"], 12U) << "two usual launches, and ten that fit into a minute";
   EXPECT_LE(machine_.launches["other own node/simd"], 3U);
 }
 
