@@ -19,7 +19,8 @@ def session_details(facts: Facts) -> dict[str, str]:
 
 def why_unfit(facts: Facts) -> str:
     """Returns why this report's figures can't be published, or an empty text."""
-    if facts.get("kind") != "run" or "must_haves" not in facts.get("targets", {}):
+    # With the trend's results in the database, the page is a history whose newest session is the run.
+    if "must_haves" not in facts.get("targets", {}) or "charts" not in facts or session_details(facts)["Session: kind"] != "run":
         return "the newest result isn't a run of scripts/bench"
     if any("did not finish" in line or "didn't finish" in line for line in facts["grounds"]):
         return "the run was interrupted"

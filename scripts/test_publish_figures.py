@@ -42,10 +42,12 @@ def test_the_stored_run_has_todays_must_haves():
 
 
 @pytest.mark.parametrize("change, problem", [
-    ({}, ""), ({"kind": "comparison"}, "isn't a run"), ({"grounds": ["This session did not finish."]}, "interrupted"),
+    ({}, ""), ({"kind": "history"}, ""), ({"environment": [["Session", [["kind", "gate"]]]]}, "isn't a run"),
+    ({"grounds": ["This session did not finish."]}, "interrupted"),
     ({"charts": [{"rows": [{"name": "ring", "bars": [{"old": True}]}]}]}, "earlier run")])
 def test_only_one_whole_run_is_stored(change, problem):
-    found = published_run.why_unfit({"kind": "run", "targets": {"must_haves": {}}, "grounds": [], "charts": []} | change)
+    whole_run = {"kind": "run", "environment": [["Session", [["kind", "run"]]]], "targets": {"must_haves": {}}, "grounds": [], "charts": []}
+    found = published_run.why_unfit(whole_run | change)
     assert problem in found and bool(found) == bool(problem)
 
 
