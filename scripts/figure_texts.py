@@ -135,7 +135,8 @@ def availability(study: Run) -> str:
 
     rows = [[title, share("native", figure), share("Node", figure)]
             for figure, title in {"available": "all 50 answers of a turn within 5 ms", "answered_in_time": "a right answer within 500 ms"}.items()]
-    return f"These are {study['minutes']:g} minutes of that command, on {machine_text(study['machine'])}:\n\n" + table(["requests with", "native", "Node"], rows)
+    introduction = f"These are {study['minutes']:g} minutes of that command, on {machine_text(study['machine'])}:"
+    return f"{introduction}\n\n" + table(["requests with", "native", "Node"], rows)
 
 
 PASSAGES: dict[str, Callable[[Run], str]] = {passage.__name__: passage for passage in (headline, must_haves, second_worker, collector, node_settings, peers)}

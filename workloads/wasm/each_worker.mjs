@@ -2,7 +2,7 @@
 
 /**
  * Starts an agent of this kind on each worker. The returned function asks all of them, and returns their answers.
- * @param {import("../runtime/js/index.js").Agents<any>} agents @param {string} kind
+ * @param {import("../runtime/js/index.js").Agents} agents @param {string} kind
  */
 export async function spawnProbes(agents, kind) {
   const probes = await Promise.all(Array.from({length: agents.workers}, (_, worker) => agents.spawn(kind, null, {worker})));
