@@ -1,7 +1,7 @@
 // Bundles the runtime's scripts with esbuild, into one file for each entry point and for each script that's loaded on demand. A page
 // then requests three files instead of twelve. The bundles share no chunks, because each chunk would be one more request.
 import {readFileSync} from "node:fs";
-import {basename, join} from "node:path";
+import {basename, dirname, join} from "node:path";
 
 import {build} from "esbuild";
 
@@ -22,15 +22,16 @@ const runtimePlugin = (moduleList) => ({
 });
 
 /**
- * Returns the text and the source map of each bundle, by its file name. A map names its sources by their paths in the repository.
- * @param {string} root the repository @param {string[]} entryPoints file names @param {string} moduleList the package's modules.mjs
+ * Returns the text and the source map of each bundle, by its path in the package. A map names its sources by their paths in the repository.
+ * @param {string} root the repository @param {string[]} entryPoints paths in the package @param {string} moduleList the package's modules.mjs
  */
 export async function bundleScripts(root, entryPoints, moduleList) {
   const validatorLicense = `/*!\n${readFileSync(join(root, "packaging/validator_license.txt"), "utf8")}*/\n`;
   /** @type {Map<string, {text: string, sourceMap: string}>} */
   const bundles = new Map();
   const pending = new Set(entryPoints);
-  for (const name of pending) {
+  for (const file of pending) {
+    const name = basename(file);
     const {outputFiles, metafile} = await build({
       absWorkingDir: root, entryPoints: [join(sourceFolder, name)], outfile: name, write: false, metafile: true, plugins: [runtimePlugin(moduleList)],
       bundle: true, format: "esm", platform: "neutral", external: ["node:*"], preserveSymlinks: true, sourcemap: "external", sourcesContent: false,
@@ -38,8 +39,8 @@ export async function bundleScripts(root, entryPoints, moduleList) {
     const outputs = Object.fromEntries(outputFiles.map(({path, text}) => [basename(path), text]));
     // The schema validator is bundled, too, so that the package installs without a network, and pages need no import map.
     const hasValidator = Object.keys(metafile.inputs).some((path) => path.includes("@cfworker/json-schema"));
-    bundles.set(name, {text: outputs[name] + (hasValidator ? validatorLicense : ""), sourceMap: outputs[`${name}.map`]});
-    for (const [, loaded] of outputs[name].matchAll(loadedScript)) pending.add(loaded);
+    bundles.set(file, {text: outputs[name] + (hasValidator ? validatorLicense : ""), sourceMap: outputs[`${name}.map`]});
+    for (const [, loaded] of outputs[name].matchAll(loadedScript)) pending.add(join(dirname(file), loaded));
   }
   return bundles;
 }

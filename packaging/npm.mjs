@@ -7,7 +7,7 @@
 // If SWARMPERF_SOURCE_MAPS names a folder, it gets source maps for a package in node_modules, next to the repository's sources.
 import {createHash} from "node:crypto";
 import {chmodSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync} from "node:fs";
-import {basename, join, resolve} from "node:path";
+import {basename, dirname, join, normalize, resolve} from "node:path";
 import {fileURLToPath} from "node:url";
 import {brotliCompressSync, gzipSync} from "node:zlib";
 
@@ -78,11 +78,14 @@ for (const folder of [outFolder, program]) {
 mkdirSync(join(outFolder, "wasm"), {recursive: true});
 const {version, description, license, type, engines, exports} = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const packageExports = JSON.parse(JSON.stringify(exports).replaceAll(gitInstallPrefix, "./"));
-const entries = Object.values(packageExports).flatMap((conditions) => Object.values(conditions)).map((path) => basename(path));
+const entries = Object.values(packageExports).flatMap((conditions) => Object.values(conditions)).map((path) => normalize(path));
 const {text, bytes, compressed} = writeModules();
 for (const [name, bundle] of await bundleScripts(root, entries.filter((path) => path.endsWith(".mjs")), text)) {
+  mkdirSync(join(outFolder, dirname(name)), {recursive: true});
   writeFileSync(join(outFolder, name), bundle.text);
-  if (mapsFolder) writeFileSync(join(mapsFolder, `${name}.map`), JSON.stringify({...JSON.parse(bundle.sourceMap), sourceRoot: "../../"}));
+  // The benchmarks, whose profiles need the maps, only load the scripts of the top folder.
+  if (!mapsFolder || dirname(name) !== ".") continue;
+  writeFileSync(join(mapsFolder, `${name}.map`), JSON.stringify({...JSON.parse(bundle.sourceMap), sourceRoot: "../../"}));
 }
 for (const name of entries.filter((name) => name.endsWith(".d.ts"))) cpSync(join(source, name), join(outFolder, name));
 const manual = readFileSync(join(source, "README.md"), "utf8");

@@ -80,13 +80,13 @@ test("the package is small, and includes the types and the license", {skip}, () 
   assert.ok(bytes < 2e6, `${bytes} bytes`);
   for (const name of ["LICENSE", "index.d.ts", "models.d.ts", "worker.d.ts"]) assert.ok(existsSync(join(installed, name)), name);
   const nodeOnlyFiles = readdirSync(installed).filter((name) => name.endsWith(".mjs") && / from "node:/.test(readFileSync(join(installed, name), "utf8")));
-  assert.deepEqual(nodeOnlyFiles, ["crew.mjs", "crew_worker.mjs", "matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_models.mjs", "node_worker.mjs"], "what a browser loads imports nothing of Node");
+  assert.deepEqual(nodeOnlyFiles, ["matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_models.mjs", "node_worker.mjs"], "what a browser loads imports nothing of Node");
 });
 
 test("the README's esbuild instructions copy every file that a page loads by URL", {skip}, () => {
   const [, paths] = readFileSync(join(installed, "README.md"), "utf8").match(/^ +cp -r (.*) dist\/$/m);
   const copied = paths.split(" ").map((path) => basename(path));
-  for (const name of readdirSync(installed).filter((file) => file.endsWith(".mjs") && !/^(node|matmul_|crew)/.test(file))) {
+  for (const name of readdirSync(installed).filter((file) => file.endsWith(".mjs") && !/^(node|matmul_)/.test(file))) {
     const text = readFileSync(join(installed, name), "utf8");
     const loaded = [...text.matchAll(/new URL\("\.\/([\w.]+)/g)];
     if (copied.includes(name)) loaded.push(...text.matchAll(/\bimport\("\.\/([\w.]+)"(?!\)\.[A-Z])/g));  // the other scripts' imports are in the bundle
