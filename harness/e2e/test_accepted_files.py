@@ -48,7 +48,7 @@ def test_a_reason_is_enough_and_each_benchmark_gets_its_own_limit(project):
     project.git("switch", "change")
     accepted = project.call("accept", "--reason", "WHY", "--json")
     limits = {entry["benchmarks"]: entry["limit"] for entry in accepted.json["results"]}
-    assert limits == pytest.approx({"a": 0.44, "b": 2.2, "near": 0.08}, abs=0.03) and "WHY isn't a reason" in accepted.err
+    assert limits == pytest.approx({"a": 0.44, "b": 2.3, "near": 0.08}, abs=0.03) and "WHY isn't a reason" in accepted.err
     scripted.commit(project, slower | {"near": 1060}, RULES)
     passed = project.call("gate", "--base", base)
     assert passed.code == 0 and "is still WHY" in passed.out

@@ -60,7 +60,7 @@ def test_every_toml_block_can_be_read(page):
 # These examples need more than synthetic times. Each maps to the test that covers it.
 COVERED_ELSEWHERE = {
     r"doctor --measure|validate": "harness/e2e/test_validate.py",
-    r".*--kind server": "harness/e2e/test_servers.py",
+    r".*--kind server|.*api/wall": "harness/e2e/test_servers.py",
     r".*--kind metric": "harness/e2e/test_any_number.py",
     r".*--kind (go|command)|.*adapter.py": "harness/formats/adapters/adapters.test.cpp",
     r".*--metrics \S*instructions|.*--metric instructions": "harness/e2e/test_counts.py",
