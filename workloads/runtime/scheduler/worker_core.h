@@ -14,7 +14,7 @@
 
 namespace workloads::swarm {
 
-// A set of the machine's cores. It's always empty in WebAssembly, where the engine places the threads.
+// A set of the machine's cores. It's always empty in WebAssembly, because the engine places the threads.
 struct CoreSet {
 #ifdef __linux__
   cpu_set_t cores{};
