@@ -46,7 +46,7 @@ void learn_commits(const std::string& db) {
   }
 }
 
-// As in other commands, "#9" is 9.
+// Other commands accept "#9" for session 9, so this one does, too.
 std::string plain_name(const std::string& session) { return session.starts_with('#') ? session.substr(1) : session; }
 
 void mention_newer_session(Store& store, const nlohmann::json& facts) {
