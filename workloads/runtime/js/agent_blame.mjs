@@ -27,6 +27,8 @@ const maxExcuses = 4;
 export class SuspectTracker {
   /** The suspects that are running, oldest first. @type {Map<string, Suspect>} */
   #running = new Map();
+  /** Code with one of these tags doesn't belong to a running suspect. An ask's tag joins them once the ask is answered. */
+  #unrelatedTags = new Set([unrelatedTag]);
   #firstBeginMs = NaN;
   #excuses;
 
@@ -42,6 +44,7 @@ export class SuspectTracker {
     if (suspect.state !== "done") return void this.#running.set(suspect.key, suspect);
     this.#running.delete(suspect.key);
     this.#excuses.delete(suspect.key);
+    if (suspect.sender !== null && suspect.tag !== 0) this.#unrelatedTags.add(suspect.tag);
   }
 
   /**
@@ -50,7 +53,7 @@ export class SuspectTracker {
    */
   judge(exit, activeTag) {
     const running = [...this.#running.values()], isolated = new Set(this.isolation.keys), isTraced = running.some(({tag}) => tag !== 0);
-    if (activeTag === unrelatedTag || running.length === 0) return {culprit: null, next: new SuspectTracker(this.isolation, this.#excuses)};
+    if (this.#unrelatedTags.has(activeTag) || running.length === 0) return {culprit: null, next: new SuspectTracker(this.isolation, this.#excuses)};
     const caught = running.find(({state, tag}) => state === "executing" || (isTraced && tag === activeTag));
     if (caught) return {culprit: {...caught, isCertain: true}, next: new SuspectTracker()};
 

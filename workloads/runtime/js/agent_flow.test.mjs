@@ -108,10 +108,11 @@ test("a message that's larger than the limit is refused with its size, and kills
   assert.deepEqual([reports.map(({source, dropped, error}) => [source, dropped, error.name]), agents.restarts], [[["undeliverable", 1, "MemoryLimitError"]], 0]);
 }));
 
-for (const [what, request] of [["allocate", 50e6], ["bring", new Uint8Array(31e6)], ["hide", [new Uint8Array(4e6), Object("x".repeat(40e6))]]]) {
+// A waiting ask is only excused four times, unless the death is traced to other code. A hidden request kills two workers in each round.
+for (const [what, rounds, request] of [["allocate", 8, 50e6], ["bring", 8, new Uint8Array(31e6)], ["hide", 5, [new Uint8Array(4e6), Object("x".repeat(40e6))]]]) {
   test(`requests that ${what} too much memory don't stop their neighbours`, limited({}, async (agents, counters) => {
     const [viewer, writer] = [await agents.spawn("viewer"), await agents.spawn("writer", counters)], slowCall = agents.ask(writer, [-1]);
-    for (let round = 0; round < 5; ++round) {
+    for (let round = 0; round < rounds; ++round) {
       const {restarts} = agents;
       await agents.ask(viewer, request).catch(({message}) => assert.match(message, /the worker died of this message, twice/));
       await until(() => agents.restarts > restarts);

@@ -42,7 +42,7 @@ export class MemoryBudget {
     this.#memory = memory;
     this.#limit = limit;
     this.#threshold = pressureShare * limit;
-    memory.offer(() => (this.#reaches(limit) ? this.#liveBytes() : 0));
+    memory.offer(() => this.#measureForWatchdog());
     this.#checkRegularly();
   }
 
@@ -57,6 +57,13 @@ export class MemoryBudget {
   /** @param {number} tag marks the code that has just run (agent_recovery.mjs) */
   onSwitch(tag) {
     if (this.#exceedingTag === null && this.#read() > this.#limit) this.#exceedingTag = tag;
+  }
+
+  /** On a busy machine, the watchdog may end the worker between a turn and the next check, so it needs that turn's tag, too. */
+  #measureForWatchdog() {
+    const memory = this.#reaches(this.#limit) ? this.#liveBytes() : 0;
+    if (memory > this.#limit) this.#host.flags.activeTag ||= this.#exceedingTag ?? 0;
+    return memory;
   }
 
   #relieve() {

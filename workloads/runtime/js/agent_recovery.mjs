@@ -97,6 +97,7 @@ export class Recovery {
     });
     if (tracer !== undefined) this.#tags.set(message, isSuspect(message) ? ++this.#lastTag : this.#tagOfCause(message));
     if (isSuspect(message)) {
+      if (this.#running.size === 0) host.budget?.onSwitch(unrelatedTag);  // No running suspect has caused what happened so far.
       this.#running.add(message);
       this.#announce(message, "executing");
     }

@@ -180,15 +180,15 @@ export class AgentRunner {
 
   /** @param {Message} message @param {(message: unknown) => any} handler */
   #runOther(message, handler) {
-    const host = this.#host;
+    const host = this.#host, expiry = message.expiry();
+    // A large message counts as memory once it leaves the mailbox. Tracing begins first, so that this growth gets the message's tag.
+    const isTraced = expiry === null && host.recovery.begin(message);
     host.dequeue(message);
-    const expiry = message.expiry();
     if (expiry !== null) {
       host.expire(message, expiry);
       this.#endTurn();
       return Yield.nothing;
     }
-    const isTraced = host.recovery.begin(message);
     let result;
     try {
       host.isExecuting = true;
