@@ -1,6 +1,7 @@
 """Isolates every Python test from its caller, also if pytest is started by hand. Selects the tests of a tier, and records what each costs."""
 import json
 import os
+import shutil
 from pathlib import Path
 from unittest import mock
 
@@ -35,6 +36,14 @@ def isolate_from_caller(request, tmp_path_factory):
     environment = isolated_environment(os.environ, tmp_path_factory.mktemp("home"), is_online)
     with mock.patch.dict(os.environ, environment, clear=True):
         yield
+
+
+@pytest.fixture
+def tmp_path(tmp_path, request):
+    """scripts/test keeps the tests' files in memory, where all of them together would take 9 GB. It deletes them in the end anyway."""
+    yield tmp_path
+    if request.config.getoption("selection"):
+        shutil.rmtree(tmp_path, ignore_errors=True)
 
 
 def processor_seconds():

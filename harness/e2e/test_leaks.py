@@ -73,7 +73,7 @@ func (log *Log) Add() { log.all = append(log.all[:NEW*len(log.all)], block()) }
 var Global Log
 var recent [1 + 499*NEW]*[4096]byte
 func Cache(i int) { recent[i%len(recent)] = block() }
-func Input() []byte { return make([]byte, 8+56*NEW) }
+func Input() []byte { return make([]byte, 8+504*NEW) }
 """, "shop_test.go": """package shop
 import "testing"
 func BenchmarkLeak(b *testing.B) { for i := 0; i < b.N; i++ { Global.Add() } }

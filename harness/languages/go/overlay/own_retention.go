@@ -49,6 +49,13 @@ func (b *B) ownLiveBytes() float64 {
 	return float64(stats.HeapAlloc)
 }
 
+// ownTableBytes returns the size of the runtime's own tables. They grow with the heap's peak and never shrink, which isn't a leak.
+func ownTableBytes() float64 {
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return float64(stats.Sys - stats.HeapSys - stats.StackSys)
+}
+
 // ownNoteLiveStacks raises each stack's entry to the bytes that it has allocated and that are still in use.
 func ownNoteLiveStacks(most map[[32]uintptr]int64) {
 	size, _ := runtime.MemProfile(nil, false)
@@ -147,7 +154,7 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 	}
 	probe := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(probe) // This first call also allocates tables, which mustn't count.
-	var growth, cBefore, residentBefore float64
+	var growth, cBefore, residentBefore, tablesBefore float64
 	var handlesBefore, handles map[string]float64
 	var blindSpot string
 	cgoCalls := runtime.NumCgoCall()
@@ -162,7 +169,7 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 			blindSpot = "it ended before its heap could be sampled"
 			break
 		}
-		residentBefore = ownResidentBytes()
+		residentBefore, tablesBefore = ownResidentBytes(), ownTableBytes()
 		before, stop, sampled := b.ownLiveBytes(), make(chan bool), make(chan []ownHeapSample)
 		cBefore, _ = ownLiveCBytes()
 		handlesBefore = ownCountHandles()
@@ -177,7 +184,7 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 	if local := ownRetainedShare(samples) * float64(b.netBytes); local > 2*growth { // Otherwise, the figure from after the run is more precise.
 		growth = local
 	}
-	resident := ownResidentBytes()
+	resident, newTables := ownResidentBytes(), ownTableBytes()-tablesBefore
 	cAfter, isCWatched := ownLiveCBytes()
 	if !isCWatched && runtime.NumCgoCall()-cgoCalls >= int64(n) {
 		blindSpot = "it calls C, whose memory can only be watched in a dynamically linked program, and without LD_PRELOAD"
@@ -193,8 +200,8 @@ func (b *B) ownRetention(n int, length time.Duration, findsStacks bool) string {
 		ownFigureJSON("running goroutines", handles["running goroutines"]-handlesBefore["running goroutines"], n, 0, goroutines),
 		ownFigureJSON("running threads", handles["running threads"]-handlesBefore["running threads"], n, 0, "")}
 	if resident > 0 {
-		const residentErrorBytes = 2 << 20 // The collector's own tables grow in steps.
-		figures = append(figures, ownFigureJSON("resident growth", resident-residentBefore, n, residentErrorBytes, ""))
+		const residentErrorBytes = 2 << 20 // A table's pages only become resident when they're used.
+		figures = append(figures, ownFigureJSON("resident growth", resident-residentBefore-newTables, n, residentErrorBytes, ""))
 	}
 	// A few calls show whether there are any such files, which saves most benchmarks a second run.
 	const maxGarbageBytes, fewCalls = 1e9, 20
