@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 
 #include "harness/text/cause_finding.h"
@@ -24,9 +25,14 @@ std::string command_pair_name(const std::string& base, const std::string& head) 
 
 std::optional<std::string> command_pair_headline(std::span<const Verdict> verdicts, const Session& session,
                                                  char quote) {
-  if (verdicts.size() != 1 || session.kind == SessionKind::gate || !session.base || !session.head) return std::nullopt;
+  // A project's bench.toml may add a row for memory, which only belongs in the headline if it has changed, too.
+  const auto needs_mention = [](const Verdict& v) {
+    return shown_as(v) != Shown::same && shown_as(v) != Shown::unsure;
+  };
+  if (std::ranges::count_if(verdicts, needs_mention) != 1) return std::nullopt;
+  if (session.kind == SessionKind::gate || !session.base || !session.head) return std::nullopt;
   const std::string &base = session.base->label, &head = session.head->label;
-  const Verdict& v = verdicts[0];
+  const Verdict& v = *std::ranges::find_if(verdicts, needs_mention);
   const bool is_slower = shown_as(v) == Shown::slower;
   const bool is_time = v.series.kind == MetricKind::time && v.series.better == Better::less;
   if (v.series.benchmark != command_pair_name(base, head) || !is_time || !v.change || !std::isfinite(*v.change) ||
