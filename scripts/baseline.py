@@ -16,7 +16,7 @@ import tomllib
 from collections.abc import Iterable
 from pathlib import Path
 from statistics import median
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[1]
 REFERENCE = ROOT / "baselines/reference.json"
@@ -72,11 +72,20 @@ def comparison(before: dict[SeriesKey, float], rows: Iterable[dict[str, str]]) -
     return lines
 
 
+def newest_run(sessions: list[dict[str, Any]]) -> str:
+    """The newest session may be another one, because scripts/bench goes on to compare its build with the last one."""
+    runs = [session for session in sessions if session["kind"] == "run"]
+    if not runs:
+        sys.exit("baseline: the database has no run to compare; run scripts/bench first")
+    return str(max(runs, key=lambda run: run["started_ns"])["session"])
+
+
 def compare() -> None:
     reference = json.loads(REFERENCE.read_text())
     same = {platform for platform, version in compilers().items() if reference["compilers"].get(platform) == version}
     before = portable_values((ROOT / reference["baseline"]).read_text(), same)
-    print("\n".join(comparison(before, csv.DictReader(swarmperf("export", "--format", "csv").splitlines()))))
+    run = newest_run(json.loads(swarmperf("log", "--json"))["results"])
+    print("\n".join(comparison(before, csv.DictReader(swarmperf("export", run, "--format", "csv").splitlines()))))
     for platform in sorted(reference["compilers"].keys() - same):
         print(f"  sizes aren't compared for {platform}: the baseline is from {reference['compilers'][platform]}")
 

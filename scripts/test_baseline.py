@@ -27,6 +27,11 @@ def test_sizes_of_another_variant_are_not_compared_and_it_says_so():
         "  sizes aren't compared for node/relaxed: the baseline is from node/simd, which is other code"]
 
 
+def test_a_later_comparison_does_not_replace_the_run():
+    sessions = [{"session": number, "kind": kind, "started_ns": time} for number, kind, time in [(1, "run", 20), (2, "run", 10), (3, "ab", 30)]]
+    assert baseline.newest_run(sessions) == "1"
+
+
 def test_the_saved_baseline_has_tokens_and_sizes():
     text = (baseline.ROOT / json.loads(baseline.REFERENCE.read_text())["baseline"]).read_text()
     assert {"daa/model_tokens", "wasm/size"} <= {key.benchmark for key in baseline.portable_values(text, {"node"})}
