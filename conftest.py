@@ -44,6 +44,7 @@ def tmp_path(tmp_path, request):
     yield tmp_path
     if request.config.getoption("selection"):
         shutil.rmtree(tmp_path, ignore_errors=True)
+        tmp_path.mkdir(exist_ok=True)  # Otherwise, pytest would give the same path to another test.
 
 
 def processor_seconds():
