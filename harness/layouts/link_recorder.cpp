@@ -50,8 +50,12 @@ keep() {
   { printf 'env\0'; env -0 | grep -z '^GO[A-Z0-9]*='; printf '%s\0' "$@"; } > "$into/arguments"
   ln "$main" "$into/main.a" || cp "$main" "$into/main.a"
   number=0
+  set --
   while read -r line; do
     case $line in
+      packagefile\ *-d)  # Files of the cache have unique names, so one process can link all of them.
+        set -- "$@" "${line#*=}"
+        line=${line%%=*}=${line##*/} ;;
       packagefile\ *)
         number=$((number + 1)) file=${line#*=}
         ln "$file" "$into/$number.a" || cp "$file" "$into/$number.a"
@@ -59,6 +63,7 @@ keep() {
     esac
     printf '%s\n' "$line"
   done < "$packages" > "$into/importcfg"
+  ln "$@" "$into" || cp "$@" "$into"
 }
 case $1 in
   */link)
