@@ -13,17 +13,13 @@ import {join} from "node:path";
 
 import {parseArguments, UsageError} from "./arguments.mjs";
 import {untilAtRest} from "./at_rest.mjs";
-import {findBrowser, whyNoBrowser} from "./browser_path.mjs";
+import {browserArguments, findBrowser, whyNoBrowser} from "./browser_path.mjs";
 import {tellFailure} from "./failure.mjs";
 import {main, moduleName} from "./main.mjs";
 import {tierPolicy} from "./tiers.mjs";
 
 const origin = "https://suite.invalid";
 const v8Flags = ["--no-liftoff"];  // as under Node: one tier, nothing to warm up
-// Chromium loads the pop-ups of its address bar even without a window, which keeps a core busy for three seconds. This list
-// replaces Playwright's, so it also has the features that would use the network.
-const unwantedFeatures = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "DialMediaRouteProvider", "GlobalMediaControls", "LensOverlay", "MediaRouter",
-  "OptimizationHints", "Translate"];
 const launchMs = 30_000;  // half of what a launch of a suite is given
 const windowMs = 50;  // of a look at whether the browser has come to rest
 const impatient = 10;  // windows at most, once it hasn't
@@ -78,7 +74,7 @@ async function launch() {
   const executablePath = findBrowser();
   if (!executablePath) throw new UsageError(whyNoBrowser());
   const {chromium} = await playwright();
-  const args = [`--js-flags=${v8Flags.join(" ")}`, `--disable-features=${unwantedFeatures}`, ...(process.getuid?.() === 0 ? ["--no-sandbox"] : [])];
+  const args = [`--js-flags=${v8Flags.join(" ")}`, ...browserArguments];
   // Playwright would close a browser in its own way first, for which one that hangs does not answer; when this process exits,
   // it kills the browser and removes its profile.
   process.once("SIGTERM", () => process.exit(143));

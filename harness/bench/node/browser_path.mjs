@@ -1,8 +1,15 @@
-// Finds the browser for benchmarks and tests: the one that CHROMIUM names, or else the first on PATH.
+// Finds the browser for benchmarks and tests: the one that CHROMIUM names, or else the first on PATH. Also has its arguments.
 import {existsSync} from "node:fs";
 import {delimiter, join} from "node:path";
 
 const programs = ["chromium", "chromium-browser", "google-chrome"];
+// Chromium loads the pop-ups of its address bar even without a window, which keeps a core busy for three seconds. This list
+// replaces Playwright's, so it also has the features that would use the network, and those that Playwright can't work with.
+const unwantedFeatures = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "DialMediaRouteProvider", "GlobalMediaControls", "LensOverlay", "MediaRouter",
+  "OptimizationHints", "Translate", "AvoidUnnecessaryBeforeUnloadCheckSync", "BoundaryEventDispatchTracksNodeRemoval", "DestroyProfileOnBrowserClose",
+  "HttpsUpgrades", "PaintHolding", "RenderDocument", "ThirdPartyStoragePartitioning"];
+
+export const browserArguments = [`--disable-features=${unwantedFeatures}`, ...(process.getuid?.() === 0 ? ["--no-sandbox"] : [])];
 
 /** @returns {string | undefined} */
 export function findBrowser() {

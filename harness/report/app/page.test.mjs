@@ -8,7 +8,7 @@ import {after, before, test as testAnywhere} from "node:test";
 import {fileURLToPath, pathToFileURL} from "node:url";
 import {chromium} from "playwright-core";
 
-import {findBrowser, whyNoBrowser} from "../../bench/node/browser_path.mjs";
+import {browserArguments, findBrowser, whyNoBrowser} from "../../bench/node/browser_path.mjs";
 import {layoutFaults, recordCanvasLabels} from "./fixture/layout.mjs";
 
 const skip = whyNoBrowser();
@@ -150,25 +150,34 @@ before(async () => {
   counts.benchmarks[2].lines[0].values = [2000, ...Array(28).fill(0), 300];
   write("differences", counts);
   write("hostile", {...history({count: 300, name: (i) => i === 10 ? `\u05e9\u05dc\u05d5\u05dd ${script_injection}` : prefixed(i), subject: (i) => i % 2 ? script_injection : "word ".repeat(400)}), kind: "comparison", results: gate({count: 300, name: prefixed}).results});
-  browser = await chromium.launch({executablePath: findBrowser(), args: process.getuid() === 0 ? ["--no-sandbox"] : []});
+  browser = await chromium.launch({executablePath: findBrowser(), args: [...browserArguments, "--disable-gpu"]});
 });
 after(async () => {
   await browser?.close();
   if (!process.env.PAGES) rmSync(folder, {recursive: true});
 });
 
+// A new context costs as much as most tests, and a report stores nothing in it, so pages with the same setting share one.
+const contexts = new Map();
+
 // Opens a page offline. Any request, console message or error fails the test.
 async function open(t, address, {width = 1440, height = 900, scheme = "light", scripts = true} = {}) {
-  const context = await browser.newContext({viewport: {width, height}, colorScheme: scheme, javaScriptEnabled: scripts, offline: true});
+  if (!contexts.has(scripts)) {
+    contexts.set(scripts, await browser.newContext({javaScriptEnabled: scripts, offline: true}));
+    await contexts.get(scripts).newPage();  // Chromium would close the window with its last page.
+  }
+  const context = contexts.get(scripts);
   context.setDefaultTimeout(300_000);  // a busy machine mustn't fail the test
   const page = await context.newPage(), messages = [], [name, hash = ""] = address.split("#");
   page.on("console", (message) => messages.push(message.text()));
   page.on("pageerror", (error) => messages.push(String(error)));
   page.on("request", (request) => { if (!/^(file|data|blob):/.test(request.url())) messages.push(request.url()); });
   t.after(async () => {
-    await context.close();
+    await page.close();
     assert.deepEqual(messages, []);
   });
+  await page.setViewportSize({width, height});
+  await page.emulateMedia({colorScheme: scheme});
   await page.addInitScript(recordCanvasLabels);
   await page.goto(`${pathToFileURL(join(folder, `${name}.html`)).href}${hash && "#"}${hash}`);
   return page;
