@@ -1,5 +1,6 @@
 """Tests that an installation is self-contained: it works after a move, in a folder with spaces, and with the sources hidden. Also tests
 that other projects can use the libraries in every way that CMake offers."""
+import fcntl
 import os
 import re
 import shutil
@@ -30,12 +31,17 @@ def install_components(folder: Path, *components: str):
         assert result.returncode == 0, result.stderr
 
 
-def archive_in(folder: Path) -> Path:
-    """Returns the archive from scripts/package, or creates one from this build."""
+def find_archive(factory: pytest.TempPathFactory) -> Path:
+    """Returns the archive from scripts/package, or creates one from this build. That's slow, so the processes of one run share it."""
     if archives := sorted(PACKED.glob("swarmperf-*.tar.xz")):
         return archives[-1]
-    result = run("cpack", "--config", BUILD / "CPackConfig.cmake", "-G", "TXZ", "-B", folder)
-    assert result.returncode == 0, result.stdout + result.stderr
+    own = factory.getbasetemp()
+    folder = (own.parent if own.name.startswith("popen-") else own) / "archive"
+    with folder.with_suffix(".lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not any(folder.glob("swarmperf-*.tar.xz")):
+            result = run("cpack", "--config", BUILD / "CPackConfig.cmake", "-G", "TXZ", "-B", folder)
+            assert result.returncode == 0, result.stdout + result.stderr
     return next(folder.glob("swarmperf-*.tar.xz"))
 
 
@@ -46,7 +52,7 @@ def installed(request, tmp_path_factory):
     if request.param == "build":
         install_components(first, "tool")
     elif request.param == "archive":
-        with tarfile.open(archive_in(tmp_path_factory.mktemp("packed"))) as archive:
+        with tarfile.open(find_archive(tmp_path_factory)) as archive:
             archive.extractall(first)
         (first,) = first.iterdir()
     else:

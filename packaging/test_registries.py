@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 import release
-from test_install import PACKED, ROOT, archive_in, run
+from test_install import PACKED, ROOT, find_archive, run
 
 VERSION = release.version()
 MODULES = ROOT / "build/wasm/modules"
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.extended
 
 @pytest.fixture(scope="module")
 def archive(tmp_path_factory):
-    return archive_in(tmp_path_factory.mktemp("packed"))
+    return find_archive(tmp_path_factory)
 
 
 @pytest.fixture(scope="module")
