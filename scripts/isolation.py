@@ -4,7 +4,10 @@ Tests get a new home folder, and only the variables that are listed here. A CI s
 therefore gone, and package managers are offline, with empty caches.
 """
 import json
+import os
 import re
+import shutil
+import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -29,10 +32,20 @@ def quoted(path: Path) -> str:
     return json.dumps(str(path), ensure_ascii=False)
 
 
+def path_without_shim(path: str) -> str:
+    """Puts the real python3 in front of a version manager's shim, which would add a tenth of a second to each of the tests' calls."""
+    shim = Path(shutil.which("python3", path=path) or "")
+    if shim.parent.name != "shims":
+        return path
+    python = subprocess.run([shim, "-c", "import sys; print(sys.executable)"], capture_output=True, text=True).stdout.strip()
+    return path.replace(str(shim.parent), f"{Path(python).parent}{os.pathsep}{shim.parent}", 1) if python else path
+
+
 def isolated_environment(caller: Mapping[str, str], home: Path, is_online: bool = False) -> dict[str, str]:
     """Fills the new folder `home`, and returns the tests' variables. Weekly tests are online, and get the caller's way to the registries."""
     inherited = re.compile("|".join([MACHINE, OPTIONS] + [NETWORK] * is_online))
     environment = {name: value for name, value in caller.items() if inherited.fullmatch(name)}
+    environment["PATH"] = path_without_shim(environment.get("PATH", os.defpath))
     callers_home = Path(caller.get("HOME", "/"))
     # Toolchains stay where they are. So do the compilers' caches, which only save time.
     folders = {"RUSTUP_HOME": callers_home / ".rustup", "PYENV_ROOT": callers_home / ".pyenv", "PYTHONUSERBASE": callers_home / ".local",

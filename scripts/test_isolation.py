@@ -28,3 +28,12 @@ def test_only_online_tests_get_the_way_to_the_registries(tmp_path):
     assert not CALLERS.keys() & offline.keys() and offline["npm_config_offline"] == "true" and not (tmp_path / "offline/.npmrc").exists()
     assert CALLERS.keys() & online.keys() == {"https_proxy"} and "npm_config_offline" not in online and (tmp_path / "online/.npmrc").exists()
     assert (offline["PATH"], offline["RUSTUP_HOME"]) == ("/bin", str(tmp_path / ".rustup"))
+
+
+def test_the_real_python_comes_before_its_shim(tmp_path):
+    shim = tmp_path / "shims/python3"
+    shim.parent.mkdir()
+    shim.write_text("#!/bin/sh\necho /versions/3/bin/python3\n")
+    shim.chmod(0o755)
+    environment = isolated_environment({"PATH": f"/first:{shim.parent}:/bin"}, tmp_path / "home")
+    assert environment["PATH"] == f"/first:/versions/3/bin:{shim.parent}:/bin"
