@@ -20,6 +20,8 @@ RELEASED = "--releases", "https://example.invalid/{version}", "--sha256", "0" * 
 WITHOUT_XDIST = "-p no:xdist -p no:xdist.looponfail"
 # This limit only ends a command that hangs. On a slow machine, a command can wait for many minutes until others release the machine's lock.
 HANG_S = 1500
+# With this limit, a gate builds, chooses the benchmarks, and takes their first pair. That's enough for a test that needs no verdict on times.
+ONE_PAIR = "--budget", "0.1s"
 # A busy machine adds these findings to any session with real times.
 BUSY_MACHINE = {"N020", "W120", "W121", "W127", "W173"}
 
@@ -88,7 +90,7 @@ class Project:
             (self.folder / name.replace("_dot_", ".")).write_text(text)
 
     def git(self, *arguments):
-        command = ["git", "-c", "user.name=t", "-c", "user.email=t@example.org", *arguments]
+        command = ["git", "-c", "user.name=t", "-c", "user.email=t@example.org", "-c", "maintenance.auto=false", *arguments]
         return subprocess.run(command, cwd=self.folder, check=True, capture_output=True, text=True).stdout.strip()
 
     def commit(self, subject):
@@ -183,7 +185,8 @@ def project(tmp_path, quick_tool):
 
 @pytest.fixture
 def clocked(project, tmp_path):
-    """Puts the clock library next to the tool, so that versions share a core, and a busy machine doesn't shorten a trial."""
+    """Puts the clock library next to the tool, so that versions share a core, and a busy machine doesn't shorten a trial. Without it, the
+    processes of Python, Node and Go take turns, and each runs about four times as long."""
     folder = shutil.copytree(project.tool.parent, tmp_path / "tool", symlinks=True)
     for library in TOOL.parent.glob("*clock*.so"):
         shutil.copy(library, folder)

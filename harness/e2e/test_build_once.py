@@ -6,6 +6,7 @@ import subprocess
 from typing import Any
 
 import pytest
+from conftest import ONE_PAIR
 from test_init import add
 from test_init_languages import needs
 
@@ -37,7 +38,7 @@ def first_gate(project: Any, change: dict[str, str]) -> Any:
     project.shares_machine = True
     project.commit("measure")
     add(project, change)
-    gate = project.call("gate", "--base", "HEAD~1", "--budget", "1s", "--json")
+    gate = project.call("gate", "--base", "HEAD~1", *ONE_PAIR, "--json")
     assert gate.json.get("results"), gate.out + gate.err
     return gate
 

@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import scripted
+from conftest import ONE_PAIR
 
 COMMANDS, ARTEFACTS = 'commands = ["true"]', '"suite.sh", "times.txt", '
 
@@ -153,7 +154,7 @@ def test_only_packages_that_a_build_can_read_belong_to_it(project, tmp_path):
     known = "libdevel libz-dev amd64 1\n"
     for text, is_built in ((known, True), (known + "utils tree amd64 2\n", False), (known + "universe/devel cmake all 3\n", True)):
         packages.write_text(text)
-        result = project.call("gate", "--budget", "1s")
+        result = project.call("gate", *ONE_PAIR)
         assert ("Building" in result.err) == is_built, (text, result.err)
 
 

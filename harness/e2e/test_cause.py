@@ -8,7 +8,7 @@ import time
 from typing import Any
 
 import pytest
-from conftest import ROOT, TOOL, WORK_H, Result
+from conftest import ONE_PAIR, ROOT, TOOL, WORK_H, Result
 from test_init_languages import needs
 from test_unread import wrapper_without
 
@@ -210,7 +210,7 @@ def test_debug_information_counts_if_a_benchmark_reads_the_file(project: Any) ->
     project.write(tool_dot_c=source, bench_dot_toml='schema = 1\n[build]\ncommands = ["cc -g tool.c -o tool", "cc -g -shared tool.c -o tool.so"]\n' + suites)
     project.commit("Add a tool")
     project.write(tool_dot_c="// A comment moves all lines.\n" + source)
-    result = project.call("gate", "--base", "HEAD", "--json", "--budget", "1s", "--layout", "as-built")
+    result = project.call("gate", "--base", "HEAD", "--json", *ONE_PAIR, "--layout", "as-built")
     assert {row["benchmark"] for row in result.json["results"] if row["reason"] == "unchanged code"} == {"runs", "loads"}, result.out + result.err
     assert len(result.json["results"]) == len(commands)
 
@@ -240,7 +240,7 @@ def test_go_blames_the_loop_header_if_a_loop_gets_longer(sampled: Any) -> None:
 @needs("go")
 @pytest.mark.extended
 def test_go_test_gets_a_cause_although_it_deletes_its_program(sampled: Any) -> None:
-    toml = 'schema = 1\n[[suite]]\nname = "go"\nkind = "go"\ncommand = "go test ."\n'
+    toml = 'schema = 1\n[[suite]]\nname = "go"\nkind = "go"\ncommand = "go test ."\nlong_run = "0.1s"\n'
     assert gate_project(sampled, GO | {"bench.toml": toml}, "t.go", "1000", "9000")["function"] == "table.Total"
 
 

@@ -7,6 +7,7 @@ import pytest
 from conftest import BENCH_CPP, ROOT, installed_tool
 from test_init_languages import needs
 
+pytestmark = pytest.mark.usefixtures("clocked")
 BRIEF = "--budget", "60s", "--layout", "as-built", "--tolerance", "50%"
 EXTENDED, WEEKLY = pytest.mark.extended, pytest.mark.weekly
 

@@ -4,6 +4,7 @@ import sys
 
 import pytest
 import scripted
+from conftest import ONE_PAIR
 from test_trials import commit, gate, toml
 
 RULES = '[gate]\nfail_on = ["slower", "failed"]\nallow_accept = true\n'
@@ -108,7 +109,7 @@ def test_a_benchmark_that_is_flaky_in_both_versions_is_judged(theirs, tmp_path, 
 
 
 @pytest.mark.extended
-def test_a_moved_file_a_path_and_a_new_name_hide_no_slowdown(theirs):
+def test_a_moved_file_a_path_and_a_new_name_hide_no_slowdown(theirs, clocked):
     pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
     test = ("import pytest, shop\n\n@pytest.mark.parametrize('path', [__file__.rsplit('/', 2)[0] + '/shop.py'])\n"
             "def test_total(benchmark, path):\n    benchmark(shop.total)\n")
@@ -116,7 +117,7 @@ def test_a_moved_file_a_path_and_a_new_name_hide_no_slowdown(theirs):
     commit(theirs, {"shop.py": shop, "benchmarks/test_a.py": test, "bench.toml": toml(f"{sys.executable} -m pytest benchmarks", "pytest") + RULES})
     theirs.git("mv", "benchmarks/test_a.py", "benchmarks/test_b.py")
     theirs.commit("Move it")
-    result = gate(theirs, "--budget", "1s")
+    result = gate(theirs, *ONE_PAIR)
     assert len(result.json["results"]) == 1 and "[shop.py]" in result.json["results"][0]["benchmark"], result.out + result.err
     commit(theirs, {"shop.py": shop.replace("1000", "9000"), "benchmarks/test_b.py": test.replace("test_total", "test_sum")})
     result = gate(theirs, "--no-cause")

@@ -12,7 +12,7 @@ import xml.etree.ElementTree as ElementTree
 
 import pytest
 import scripted
-from conftest import RELEASED, ROOT
+from conftest import ONE_PAIR, RELEASED, ROOT
 
 from reports.crosscheck import crosscheck
 from reports.load import load
@@ -305,7 +305,7 @@ def test_init_writes_what_gates_a_strangers_project(project):
                    stdout=subprocess.DEVNULL)
     assert {row["benchmark"] for row in project.call("list", "--json").json["results"]} == {"first", "second"}
     project.shares_machine = True
-    gate = project.call("gate", "--base", "HEAD", "--head", "HEAD", "--filter", "first", "--budget", "1s", "--json")
+    gate = project.call("gate", "--base", "HEAD", "--head", "HEAD", "--filter", "first", *ONE_PAIR, "--json")
     assert gate.code in (0, 3), gate.err
     assert gate.json["results"][0]["benchmark"] == "first"
     yaml = pytest.importorskip("yaml")

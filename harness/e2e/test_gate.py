@@ -7,7 +7,7 @@ import sqlite3
 
 import pytest
 import scripted
-from conftest import BENCH_CPP, BENCH_TOML, COMMANDS, TOOL, WORK_H
+from conftest import BENCH_CPP, BENCH_TOML, COMMANDS, ONE_PAIR, TOOL, WORK_H
 
 SLOWER = WORK_H.replace("i < n; ++i) h = mix(h + i)", "i < n * 2; ++i) h = mix(h + i)")
 FASTER = WORK_H.replace("i < n; ++i) h = mix(h ^ i)", "i < n / 2; ++i) h = mix(h ^ i)")
@@ -66,7 +66,7 @@ def test_what_layout_was_in_force_is_kept_and_told_each_time(project, ninja):
                       bench_dot_toml=BENCH_TOML.replace(COMMANDS, '"cmake -G Ninja -B build . && cmake --build build"').replace("the suite", "build/b"))
         project.commit("Ninja")
     for layout, expected in (((), "shuffled" if ninja else "aligned"), ((), "shuffled" if ninja else "aligned"), (("--layout", "as-built"), "as-built")):
-        result = project.call("gate", "--base", "HEAD", "--head", "HEAD", "--budget", "1s", "--json", "-q", *layout)
+        result = project.call("gate", "--base", "HEAD", "--head", "HEAD", *ONE_PAIR, "--json", "-q", *layout)
         said = [f["text"] for f in result.json["findings"] if f["code"] == "W113"]
         assert layout_of(project) == expected and len(said) == (expected == "aligned"), result.err
         assert all("a program that Ninja, make or cargo links" in text for text in said)

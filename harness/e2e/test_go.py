@@ -6,7 +6,7 @@ import sqlite3
 import subprocess
 
 import pytest
-from conftest import TOOL
+from conftest import ONE_PAIR
 
 pytestmark = [pytest.mark.extended, pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")]
 
@@ -61,11 +61,7 @@ def triple_the_cost(project, benchmarks, command="./shop.test", build="go test -
 
 
 @pytest.fixture
-def with_clock(theirs, tmp_path):
-    """A project whose swarmperf has the clock for a shared core."""
-    folder = shutil.copytree(theirs.tool.parent, tmp_path / "tool", symlinks=True)
-    shutil.copy(TOOL.parent / "swarmperf-clock.so", folder)
-    theirs.tool = folder / "swarmperf"
+def with_clock(theirs, clocked):
     return theirs
 
 
@@ -218,5 +214,5 @@ def test_an_edited_test_file_only_counts_for_the_benchmarks_of_its_package(their
         for size in (1, 2):
             commit(theirs, {f"{folder}size_test.go": f'package {package}\n\nimport "testing"\n\nvar size = {size}\n\n'
                                                      "func BenchmarkSize(b *testing.B) {\n\tb.Skip(size)\n}\n"})
-        result = gate(theirs, "--budget", "1s")
+        result = gate(theirs, *ONE_PAIR)
         assert ("W134" in result.steady_findings()) == (package == "shop"), result.out + result.err

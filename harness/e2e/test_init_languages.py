@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 import pytest
-from conftest import BENCH_CPP, RELEASED, ROOT, WORK_H
+from conftest import BENCH_CPP, ONE_PAIR, RELEASED, ROOT, WORK_H
 from test_init import add, config_of, suites_in
 
 pytestmark = pytest.mark.extended
@@ -72,7 +72,7 @@ def check_init(project, *benchmarks, options=()):
     assert {row["benchmark"] for row in listed.json["results"]} == set(benchmarks), listed.err + config_of(project.folder)
     project.commit("measure")
     assert project.git("status", "--porcelain") == "", "what a build leaves is ignored"
-    gate = project.call("gate", "--base", "HEAD", "--head", "HEAD", "--all", "--budget", "1s", "--json")
+    gate = project.call("gate", "--base", "HEAD", "--head", "HEAD", "--all", *ONE_PAIR, "--json")
     assert {row["benchmark"] for row in gate.json.get("results", [])} == set(benchmarks), gate.out + gate.err
     return result.out
 

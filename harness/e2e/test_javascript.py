@@ -4,7 +4,7 @@ import copy
 import shutil
 
 import pytest
-from conftest import ROOT, TOOL, made_in
+from conftest import ONE_PAIR, ROOT, TOOL, made_in
 
 TINYBENCH = ROOT / "node_modules/tinybench"
 pytestmark = [pytest.mark.extended, pytest.mark.skipif(not TINYBENCH.is_dir(), reason="tinybench is not installed: npm ci"),
@@ -62,9 +62,8 @@ def measured(javascript):
 
 
 def unchanged(project, *sides):
-    """Returns the benchmarks that are skipped as unchanged, and the codes of the findings. A limit of one second is enough to decide which are
-    skipped."""
-    result = project.call("ab", *sides, "--json", "-q", "--budget", "1s")
+    """Returns the benchmarks that are skipped as unchanged, and the codes of the findings."""
+    result = project.call("ab", *sides, "--json", "-q", *ONE_PAIR)
     rows = {row["benchmark"]: row["reason"] for row in result.json["results"]}
     assert set(rows) == {"first", "second", "third"}, result.out + result.err
     return {name for name, reason in rows.items() if reason == "unchanged code"}, {finding["code"] for finding in result.json["findings"]}

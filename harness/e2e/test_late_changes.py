@@ -173,7 +173,7 @@ def test_a_cache_in_the_project_is_named(project, script, advice):
     commit(project, {"bench.toml": 'schema = 1\n[[suite]]\nname = "lint"\nkind = "command"\ncommand = "sh lint.sh"\n', "lint.sh": script, "state": ""})
     commit(project, {"lint.sh": script + "\ntrue\n"})
     for _ in "with new trials", "with kept ones":
-        warning = findings(gate(project, rules=("--budget", "1s"))[0]).get("W128")
+        warning = findings(gate(project)[0]).get("W128")
         assert warning is None if advice is None else f'prepare = "{advice}"' in warning
 
 
@@ -198,7 +198,7 @@ def test_a_faster_version_that_leaves_a_coroutine_unawaited_is_incomparable(proj
     assert result.code == 4 and rows["put"]["verdict"] == "incomparable" and "coroutine 'put' was never awaited" in rows["put"]["note"], result.out
 
 
-def test_a_function_that_became_a_coroutine_is_incomparable(project):
+def test_a_function_that_became_a_coroutine_is_incomparable(project, clocked):
     pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
     commit(project, {"bench.toml": PYTEST, "shop.py": "def put():\n    return sum(range(9000))\n", "test_shop.py": TEST_PY})
     commit(project, {"shop.py": "async def put():\n    return sum(range(9000))\n"})

@@ -3,7 +3,7 @@
 import sys
 
 import pytest
-from conftest import Project
+from conftest import ONE_PAIR, Project
 from test_trials import GO, NO_VERDICT, commit, gate, needs_go, toml
 
 pytestmark = pytest.mark.extended
@@ -87,7 +87,7 @@ def test_a_later_benchmark_that_imports_the_checkout_is_measured(theirs):
                     "bench.toml": toml(f"{sys.executable} -m pytest test_a.py", "pytest")})
     commit(theirs, {"src/slug.py": "def work():\n    return sum(range(500001))\n"})
     theirs.environment["PYTHONPATH"] = str(theirs.folder / "src")
-    result = gate(theirs, "--budget", "1s")
+    result = gate(theirs, *ONE_PAIR)
     assert {row["benchmark"]: row["reason"] for row in result.json["results"]}["test_a.py::test_slug"] != "unchanged code", result.err
 
 

@@ -125,9 +125,10 @@ def test_a_declared_metric_that_the_base_does_not_report_is_named(theirs):
 
 
 @pytest.mark.extended
-def test_numbers_in_extra_info_are_metrics(theirs):
+def test_numbers_in_extra_info_are_metrics(theirs, clocked):
     pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
     suite = f'[[suite]]\nname = "all"\nkind = "pytest"\ncommand = "{sys.executable} -m pytest test_shop.py"\nmetrics = {{ queries = "less" }}\n'
+    suite += 'long_run = "0.1s"\n'
     test = "import shop\ndef test_rows(benchmark):\n    benchmark.extra_info.update(queries=benchmark(shop.rows), unit='rows')\n"
     theirs.write(bench_dot_toml="schema = 1\n" + suite + JUDGED, test_shop_dot_py=test, shop_dot_py="def rows(): return 2\n")
     theirs.commit("a shop")

@@ -307,7 +307,7 @@ def test_a_clock_that_counts_the_other_version_is_noticed(clocked):
 
 
 @pytest.mark.measures
-def test_a_slower_rate_gets_its_line_although_the_script_takes_no_longer(theirs):
+def test_a_slower_rate_gets_its_line_although_the_script_takes_no_longer(theirs, clocked):
     shop = "def total(rows):\n    return sum(rows)\n"
     loop = "import time, shop\ncalls = 0\nwhile time.process_time() < 0.2:\n    shop.total(range(100))\n    calls += 1\n"
     theirs.write(bench_dot_toml=SUITE.replace("sh bench.sh", f"{sys.executable} bench.py"), shop_dot_py=shop,

@@ -55,7 +55,7 @@ def peak():
     return len(rows)
 def file():
     handle = os.open(os.devnull, os.O_RDONLY)
-    return sum(range(20000)), NEW or os.close(handle)
+    return sum(range(4000)), NEW or os.close(handle)
 def thread():
     threading.Thread(target=threading.Event().wait, args=[1000 * NEW], daemon=True).start()
     return sum(range(30000))
@@ -77,7 +77,7 @@ import ("os"; "time")
 var mixed int
 func work(n int) { for i := 0; i < n; i++ { mixed = mixed*31 + i } }
 func Goroutine(any) { done := make(chan int); go func() { <-done }(); work(5000); if NEW == 0 { close(done) } } // here
-func File(any) { file, _ := os.Open(os.DevNull); work(200000); if NEW == 0 { file.Close() } }
+func File(any) { file, _ := os.Open(os.DevNull); work(50000); if NEW == 0 { file.Close() } }
 func Cgo(any) { block := C.malloc(65536); work(50000); if NEW == 0 { C.free(block) } }
 func Talk(log func(...any)) { work(100000); if NEW == 1 { log("no currency was given") } }
 func Brief(any) { work(100000); if NEW == 1 { go time.Sleep(20 * time.Millisecond) } }

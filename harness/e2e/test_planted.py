@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 import pytest
-from conftest import ROOT
+from conftest import ONE_PAIR, ROOT
 
 sys.path.insert(0, str(ROOT / "ci/studies/planted"))
 import slowdowns  # noqa: E402
@@ -34,7 +34,7 @@ def test_a_planted_slowdown_is_not_left_out_as_unchanged(name, tmp_path, quick_t
     assert init.returncode == 0, init.stderr
     project.commit("Set up swarmperf")
     project.commit_slowdown()
-    gate = call("gate", "--budget", "1s", "--seed", "1", "--json")
+    gate = call("gate", *ONE_PAIR, "--seed", "1", "--json")
 
     assert gate.returncode in (0, 1, *NO_VERDICT), gate.stderr
     results = json.loads(gate.stdout).get("results", [])

@@ -7,7 +7,7 @@ import sys
 import pytest
 import scripted
 
-from conftest import ROOT, Project, made_in
+from conftest import ONE_PAIR, ROOT, Project, made_in
 from json_page import holds
 
 # What is profiled must be a function of its own.
@@ -156,7 +156,7 @@ def test_a_profile_of_one_suite_uses_the_builds_of_a_gate(project):
     for size in "12":
         project.write(bench_dot_toml="schema = 1\n" + suites, size=size)
         project.commit(f"Size {size}")
-    project.call("gate", "--base", "HEAD~1", "--budget", "1s", "--no-cause")
+    project.call("gate", "--base", "HEAD~1", *ONE_PAIR, "--no-cause")
     built = log.read_text()
     assert built.count("one") >= 2
     project.call("profile", "one", "--base", "HEAD~1", "--launches", "1")

@@ -7,6 +7,7 @@ import subprocess
 import sys
 
 import pytest
+from conftest import ONE_PAIR
 
 pytestmark = pytest.mark.extended
 
@@ -110,12 +111,13 @@ def test_each_benchmark_of_a_sweep_gets_all_alignments_although_a_suspect_is_ahe
     others = "".join(f'func BenchmarkIdle{i}(b *testing.B) {{ b.ReportMetric(1000, "ns/op") }}\n' for i in range(4))
     commit(theirs, GO | {"shop.go": go_library(100), "shop_test.go": GO_BENCHMARK + others})
     commit(theirs, {"shop.go": library})
-    result = theirs.call("gate", "--base", "HEAD~1", "--all")
+    result = theirs.call("gate", "--base", "HEAD~1", "--all", "--tolerance", "100%")  # Otherwise, it would get 600.
     if "W113" in result.out:
         pytest.skip("not installed: Go 1.23")
     with sqlite3.connect(theirs.db) as store:
         counts = store.execute("SELECT count(DISTINCT layout_seed % 4) FROM launch WHERE benchmarks LIKE '%Idle%' GROUP BY benchmarks").fetchall()
-    assert counts == [(4,)] * 4, result.out + result.err
+        (suspects_pairs,) = store.execute("SELECT count(*) / 2 FROM launch WHERE benchmarks = 'BenchmarkTotal'").fetchone()
+    assert counts == [(4,)] * 4 and suspects_pairs > 4, result.out + result.err
 
 
 @needs_go
@@ -125,7 +127,7 @@ def test_each_benchmark_of_a_sweep_gets_all_alignments_although_a_suspect_is_ahe
 def test_a_setting_that_only_reaches_the_linker_of_go_is_measured(theirs, change):
     commit(theirs, GO | {"shop.go": go_library("100 * len(mode)", 'var mode = "fast"'), "shop_test.go": GO_BENCHMARK})
     commit(theirs, change)
-    result = gate(theirs, "--budget", "1s", "--filter", "Total")
+    result = gate(theirs, *ONE_PAIR, "--filter", "Total")
     assert [row["reason"] for row in result.json["results"]] == [None], result.err
 
 
@@ -239,7 +241,7 @@ func BenchmarkSizes(b *testing.B) {
 
 
 @needs_go
-def test_in_a_large_suite_a_benchmark_that_allocates_more_gets_a_long_pair(theirs):
+def test_in_a_large_suite_a_benchmark_that_allocates_more_gets_a_long_pair(theirs, clocked):
     commit(theirs, GO | {"shop.go": go_library(64), "shop_test.go": MANY_SIZES})
     commit(theirs, {"shop.go": go_library(640)})
     result = gate(theirs, "--all", "--fail-on", "slower", "--metrics", "time,allocations")
@@ -263,5 +265,5 @@ def test_a_suite_that_takes_iterations_gets_a_whole_trial_however_many_files_it_
     commit(theirs, {"files.py": BUSY_WITH_FILES, "early.txt": "", "late.txt": "", "bench.toml": toml(f"{sys.executable} -I files.py", "benchmark")})
     for file, reason in ("other.txt", "unchanged code"), ("late.txt", None):
         commit(theirs, {file: "new"})
-        result = gate(theirs, "--budget", "1s")
+        result = gate(theirs, *ONE_PAIR)
         assert [row["reason"] for row in result.json.get("results", [])] == [reason], result.out + result.err

@@ -29,6 +29,7 @@ def sleeping_go() -> Suite:
 
 # The hooks' own tests cover the other ways to leave work. The weekly cases only differ in their tools.
 @pytest.mark.extended
+@pytest.mark.usefixtures("clocked")
 @pytest.mark.parametrize("make, before, later, verdict", [
     (tinybench, IN_JS, "Promise.resolve().then(() => work());", "incomparable"),
     (tinybench, IN_JS, "work(1e4);", "faster"),

@@ -8,6 +8,7 @@ import subprocess
 
 import pytest
 import scripted
+from conftest import ONE_PAIR
 
 pytestmark = pytest.mark.extended
 
@@ -56,14 +57,12 @@ def linked(project):
     return project
 
 
-# One second is enough to see which benchmarks are measured.
-A_SECOND = "--budget", "1s"
 # Tests that need a verdict use these rules. Linking 64 code layouts would take longer than measuring.
 AS_BUILT = "--layout", "as-built"
 WIDE = "--tolerance", "50%", *AS_BUILT
 
 
-def gate(project, *arguments, rules=A_SECOND):
+def gate(project, *arguments, rules=ONE_PAIR):
     if rules == WIDE:  # Functions can only be compared with these flags, which swarmperf doesn't add with --layout as-built.
         project.environment["CXXFLAGS"] = "-ffunction-sections -fdata-sections"
     result = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--json", "--explain", *rules, *arguments)
@@ -186,7 +185,7 @@ def test_shifted_line_numbers_do_not_count_as_a_change(linked, old, new, unchang
     linked.commit("code that knows its place")
     linked.write(**{"parse.cpp": WITH_SOURCE_LOCATIONS.replace(old, new)})
     linked.commit("a small edit")
-    text = linked.call("gate", "--base", "HEAD~1", "--head", "HEAD", *A_SECOND).out
+    text = linked.call("gate", "--base", "HEAD~1", "--head", "HEAD", *ONE_PAIR).out
     assert f"{unchanged} of 3 benchmarks run" in text, text
 
 
