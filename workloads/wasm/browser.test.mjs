@@ -23,7 +23,7 @@ function suite(argv, env = {}) {
 
 test("benchmarks run in the page, checked there and timed by its wall clock, with their metrics", {skip: whyNoBrowser()}, () => {
   const {status, stderr, json, declaration} = suite([
-    "--variant=simd", "--iterations=20", "--batches=2", "--benchmark_filter=^(core/dot/f32/n=1024|memory/pool/mixed)$"]);
+    "--variant=simd", "--iterations=2000", "--batches=2", "--benchmark_filter=^(core/dot/f32/n=1024|memory/pool/mixed)$"]);
   assert.equal(status, 0, stderr);
   const {lane, lanes, runtime, benchmarks} = declaration();
   assert.equal(lane, "chromium/simd");
@@ -35,7 +35,7 @@ test("benchmarks run in the page, checked there and timed by its wall clock, wit
   assert.equal(entries.length, 4);
   for (const entry of entries) {
     assert.equal(entry.error_occurred, undefined, entry.error_message);
-    assert.equal(entry.iterations, 20);
+    assert.equal(entry.iterations, 2000);
     assert.ok(entry.real_time > 0);
     assert.ok(!("cpu_time" in entry), "a page has no clock of processor time");
   }
