@@ -89,7 +89,8 @@ def node_script(kind: str, package: str, script: str) -> Suite:
     return Suite(kind, 'command = "node bench.mjs"', files, "last", ["first", "next"], (f"mkdir -p node_modules && cp -r {package} node_modules",))
 
 
-ADD_THREE = ".add('first', () => 1).add('last', () => { globalThis.sink = last(); }).add('next', () => 2).run();\n"
+# An empty `next` would be several times as slow after the others as alone, so the gate would run them before it, and it would crash, too.
+ADD_THREE = ".add('first', () => 1).add('last', () => { globalThis.sink = last(); }).add('next', () => JSON.stringify(Array(99))).run();\n"
 
 
 def tinybench() -> Suite:
