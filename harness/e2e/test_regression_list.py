@@ -219,6 +219,18 @@ def test_plain_runs_stay_out_of_a_line_whose_code_never_changed(project):
     assert "H607" in trend and "all 1 series have fewer than 6 points" in trend
 
 
+def test_plain_runs_after_a_backfill_are_no_earlier_runs(project):
+    start = state(project, "start", 1000)
+    for day in range(3):
+        state(project, f"day {day}", 1000)
+    backfill(project, f"{start}..HEAD")
+    for day in range(3, 9):
+        state(project, f"day {day}", 1000)
+        assert project.call("run", "--processes", "1").code == 0
+    trend = project.call("trend", "--json").json
+    assert trend["series"] == 1 and [finding["facts"] for finding in trend["findings"] if finding["code"] == "H607"] == [{"runs": 6}]
+
+
 def test_runs_of_uncommitted_files_open_nothing(project):
     scripted.write(project.folder, {"work": 1000}, shell=True)
     project.commit("start")
