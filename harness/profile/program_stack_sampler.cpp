@@ -75,7 +75,8 @@ Command ProgramStackSampler::instead_of(const Command& command) {
 
 StackProfile ProgramStackSampler::take(const Launch& launch, double timed_s) {
   StackProfile profile = HookStackSampler::take(launch, timed_s);
-  if (profile.samples.empty()) return profile;
+  // A quick script may end before its first sample, but its hook still reports an overhead.
+  if (profile.samples.empty() && (is_server_ || overhead_s() == 0)) return profile;
   if (is_server_) {
     // A handler that awaits something has no samples meanwhile. The warm-up is sampled too, but in both versions.
     double load_s = 0;
