@@ -184,7 +184,9 @@ def test_a_leak_that_ends_in_a_crash_fails(shop):
     def exhausted_pool():
         *suite, files = google()
         aborting = CPP.replace("void leak() {", "void leak() { static long calls; if (NEW && ++calls > 3000) std::abort();")
-        return *suite, files | {"shop.h": aborting.replace("i < 500;", "i < 100000;")}
+        # Each call takes 0.1 ms on any processor, so only the longer runs that look for leaks get that far.
+        paced = aborting.replace("for (volatile int i = 0; i < 500; i = i + 1)", "for (auto end = std::clock() + 100; std::clock() < end;)")
+        return *suite, files | {"shop.h": "#include <ctime>\n" + paced}
     commit_versions(shop, exhausted_pool)
     gate = shop.call("gate", "--base", "HEAD~1", "-f", "BM_leak", "--metrics", "memory", "--all", "--json")
     assert [row["verdict"] for row in gate.json["results"]] == ["failed"] and gate.code == 5, gate.out + gate.err
