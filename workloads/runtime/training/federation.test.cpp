@@ -21,6 +21,7 @@ Score after(const FederationPlan& plan, int rounds, int workers = 1) {
 // Without threads, coordinator and kernels of aggregation: what a round must come to.
 std::vector<double> serial_round(const FederationPlan& plan) {
   std::vector<double> sum;
+  double total_weight = 0;
   for (std::size_t agent = 0; agent < plan.agents; ++agent) {
     kernels::Mlp net(plan.widths, plan.batch, kernels::Activation::relu, plan.seed);
     const Images images(plan.images * (1 + agent % 3), plan.widths.front(), plan.widths.back(), plan.seed, agent + 1);
@@ -28,14 +29,17 @@ std::vector<double> serial_round(const FederationPlan& plan) {
       const std::size_t at = step * plan.batch % images.labels.size();
       net.train(images.x.data() + at * plan.widths.front(), images.labels.data() + at, plan.batch, {.rate = plan.rate});
     }
+    const double weight = plan.merge == Merge::weighted ? double(images.labels.size()) : 1;
+    total_weight += weight;
     std::size_t at = 0;
     for (std::size_t layer = 0; layer < net.layers(); ++layer) {
       for (const std::vector<float>* tensor : {&net.weights(layer), &net.bias(layer)}) {
         sum.resize(std::max(sum.size(), at + tensor->size()));
-        for (const float value : *tensor) sum[at++] += double(value) / double(plan.agents);
+        for (const float value : *tensor) sum[at++] += weight * double(value);
       }
     }
   }
+  for (double& value : sum) value /= total_weight;
   return sum;
 }
 
@@ -86,12 +90,15 @@ TEST(Federation, LearnsFromExamplesThatFillNoBatch) {
 }
 
 TEST(Federation, ARoundIsTheMeanOfWhatEachAgentLearns) {
-  const FederationPlan plan = small();
-  Federation federation(plan, 1);
-  federation.round();
-  const std::vector<double> want = serial_round(plan);
-  ASSERT_EQ(federation.model().size(), want.size());
-  for (std::size_t i = 0; i < want.size(); ++i) ASSERT_NEAR(double(federation.model()[i]), want[i], 1e-6) << i;
+  for (const Merge merge : {Merge::mean, Merge::weighted}) {
+    FederationPlan plan = small();
+    plan.merge = merge;
+    Federation federation(plan, 1);
+    federation.round();
+    const std::vector<double> want = serial_round(plan);
+    ASSERT_EQ(federation.model().size(), want.size());
+    for (std::size_t i = 0; i < want.size(); ++i) ASSERT_NEAR(double(federation.model()[i]), want[i], 1e-6) << i;
+  }
 }
 
 TEST(Federation, LearnsWhatNoAgentHasSeenAndWorkersChangeNothing) {
