@@ -6,7 +6,7 @@ from pathlib import Path
 from tiers import CPP, GROUPS, Selection, group_of, has_tests_in, matches
 
 TEST = re.compile(r"(^|/)(test_[^/]*\.py|[^/]*\.test\.(cpp|mjs))$")
-ADDED_S_MAX = 45  # This limits the recorded cost of the slow tests that are added.
+ADDED_S_MAX = 45  # Slow end-to-end tests are only added while the recorded cost of all added tests stays below this.
 QUICK_PARTS = " ".join({group.part for group in GROUPS if group.is_quick})
 # The first pattern that matches a changed path names the parts that it affects. Any other path can affect all of them.
 PARTS = {
@@ -107,7 +107,7 @@ def end_to_end_tests_near(path: str) -> list[str]:
 
 
 def select_changed(root: Path, changed: list[str], test_files: list[str], slow: dict[str, float]) -> tuple[Selection, list[str]]:
-    """Returns the selection, and the slow tests of the changed folders that it leaves out for their cost."""
+    """Returns the selection, and the slow end-to-end tests of the changed folders that it leaves out for their cost."""
     selection = Selection("changed", slow, sorted({"style", *(part for path in changed for part in parts_of(path))}))
     sources = [path for path in changed if not TEST.search(path) and not path.endswith(".md")]
     folders = {folder_of(path) for path in sources} - {Path("harness/e2e")}  # Nearly all of its tests use its helpers.
@@ -129,7 +129,8 @@ def select_changed(root: Path, changed: list[str], test_files: list[str], slow: 
                   and matches(selection.nearby, test) and not matches(selection.edited, test)]
     left_out: list[str] = []
     total_s = 0.0
-    for test in sorted(candidates, key=lambda test: (slow[test], test)):
-        total_s += slow[test]
-        (selection.added if total_s <= ADDED_S_MAX else left_out).append(test)
+    # The tests in a changed folder are the likeliest to find a fault, so they always run.
+    for is_end_to_end, cost_s, test in sorted((test.startswith("harness/e2e/"), slow[test], test) for test in candidates):
+        total_s += cost_s
+        (left_out if is_end_to_end and total_s > ADDED_S_MAX else selection.added).append(test)
     return selection, left_out

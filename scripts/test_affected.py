@@ -47,12 +47,19 @@ def test_a_language_and_a_command_get_the_slow_tests_that_name_them():
     assert select("harness/cli/backfill.cpp", slow=slow).added == backfill
 
 
-def test_the_dearest_tests_of_a_folder_are_left_out_unless_their_file_changed():
+def test_the_dearest_end_to_end_tests_of_a_folder_are_left_out_unless_their_file_changed():
     slow = {f"{E2E}gate.py::test_dear": affected.ADDED_S_MAX, f"{E2E}gate.py::test_cheap": 2}
     selection, left_out = select_changed(ROOT, ["harness/gate/rule.cpp"], FILES, slow)
     assert (left_out, selection.added) == ([f"{E2E}gate.py::test_dear"], [f"{E2E}gate.py::test_cheap"])
     assert all(map(select(f"{E2E}gate.py", slow=slow).includes, slow))
     assert select("harness/validate/session.test.cpp", slow={"harness::Checks.A": 900}).includes("harness::Checks.A")
+
+
+@pytest.mark.parametrize("path, test", [("harness/report/app/processes.js", "harness/report/app/page.test.mjs"),
+                                        ("workloads/runtime/js/parallel_product.mjs", "workloads/runtime/js/package.test.mjs")])
+def test_a_slow_test_in_a_changed_folder_runs_whatever_it_costs(path, test):
+    slow = {test: 2 * affected.ADDED_S_MAX, f"{E2E}pages.py::test_cheap": 1}
+    assert select(path, slow=slow).added == [test]
 
 
 def test_the_tables_name_existing_parts_folders_and_tests():

@@ -12,7 +12,7 @@ import {skip} from "./fixture/package.mjs";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url)), folder = "workloads/runtime/js";
 const common = ["agents", "package", "page", "models", "lasting"];
-// This one isn't about the API: it knows which benchmarks npm_suite.mjs had at that commit. package.test.mjs checks today's.
+// This one isn't about the API: it knows which benchmarks npm_suite.mjs had at that commit. npm_suite.test.mjs checks today's.
 const knowsBenchmarks = /the benchmark of the package's defaults/;
 const versions = [
   {

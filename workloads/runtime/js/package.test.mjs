@@ -244,17 +244,6 @@ test("a large product is still correct if the helper script is missing, as in a 
   }
 });
 
-test("the benchmark of the package's defaults names the variant and the threads", {skip}, () => {
-  const [variant, threads] = outputLines(`${importLine}console.log(s.support().variant + "\\n" + (await s.createArrays()).threads);`);
-  const suite = fileURLToPath(new URL("../../wasm/npm_suite.mjs", import.meta.url));
-  const {stdout, stderr} = spawnSync(process.execPath, [suite, "--benchmark_format=json", "--iterations=1", "--batches=1"], {encoding: "utf8"});
-  const {context, benchmarks} = JSON.parse(stdout);
-  assert.equal(JSON.parse(context.swarmperf).lane, `node/${variant}`, stderr);
-  const product = `npm/multiply/n=1000/threads=${threads}`;
-  assert.deepEqual(benchmarks.map(({name, error_message}) => [name, error_message]),
-    [[product, undefined], [`${product}/impl=fma_peak`, undefined], ["npm/multiply_on_one_thread/n=1000", undefined]]);
-});
-
 test("the memory of unclosed networks is garbage collected", {skip}, () => {
   const [grown] = outputLines(`${importLine}
     const use = async (count) => { for (let i = 0; i < count; ++i) (await s.createNetwork({widths: [784, 256, 10]})).predict(new Float32Array(784).fill(1)); };
