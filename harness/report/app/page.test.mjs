@@ -183,6 +183,13 @@ async function open(t, address, {width = 1440, height = 900, scheme = "light", s
   return page;
 }
 
+// The browser reports a new hash in a later task, so the old view is still there when the action returns.
+async function navigate(page, action) {
+  await page.evaluate(() => { window.navigated = new Promise((done) => { window.addEventListener("hashchange", () => done(), {once: true}); }); });
+  await action();
+  await page.evaluate(() => window.navigated);
+}
+
 for (const [address, width, scheme] of [["history", 1440, "light"], ["history#b-0", 390, "dark"], ["gate", 390, "dark"], ["gate#b-0", 1440, "light"], ["run", 1440, "light"], ["plan", 1280, "light"], ["plan", 390, "dark"], ["hostile", 390, "light"],
   ["cause", 390, "dark"], ["anchored", 1440, "light"], ["by-platform", 390, "light"]]) {
   test(`${address}, ${width} pixels, ${scheme}: nothing overflows, no injected script runs, and axe finds no violations`, async (t) => {
@@ -381,16 +388,18 @@ test("a URL can point to a benchmark, a comparison of two commits, or a search",
   await page.keyboard.type("BM_110");
   assert.deepEqual(await rows.locator("th").allInnerTexts(), ["BM_110"]);
   assert.match(page.url(), /\?find=BM_110$/);
-  await rows.getByRole("link").click();
+  await navigate(page, () => rows.getByRole("link").click());
   assert.match(await page.locator(".detail").innerText(), /BM_110[^]*Change number 775/);
+  await page.locator(".detail canvas").first().waitFor();
   assert.equal(await page.locator(".detail canvas").count(), 1);
-  await page.keyboard.press("Escape");
+  await navigate(page, () => page.keyboard.press("Escape"));
   assert.equal(await page.evaluate(() => document.activeElement.textContent), "BM_110");
   const [older, newer] = await page.evaluate(() => JSON.parse(document.getElementById("facts").textContent).runs.commit.filter((_, i) => i === 300 || i === 999));
-  await page.evaluate((to) => { location.hash = to; }, `compare=${older}..${newer.slice(0, 7)}`);
+  const setHash = (to) => navigate(page, () => page.evaluate((text) => { location.hash = text; }, to));
+  await setHash(`compare=${older}..${newer.slice(0, 7)}`);
   assert.match(await page.locator(".detail h2").first().innerText(), /^1\d slower, 18\d within the noise$/);
   assert.match(await page.locator(".detail code").first().innerText(), new RegExp(`^swarmperf ab ${older} ${newer}$`));
-  await page.evaluate(() => { location.hash = "compare=v1.0..v2.0"; });
+  await setHash("compare=v1.0..v2.0");
   assert.match(await page.locator(".detail code").first().innerText(), /^swarmperf ab v1\.0 v2\.0$/);
 });
 
