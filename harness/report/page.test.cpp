@@ -254,6 +254,24 @@ TEST_F(Page, ComparesResultsWithTheTargetsOfTheProject) {
   EXPECT_EQ(facts(*store_, {})["benchmarks"][0].count("limits"), 0u);
 }
 
+TEST_F(Page, NamesEachVersionByItsRefOrBranchOrElseByItsCommit) {
+  int number = 0;
+  const auto subtitle_for = [&](const std::string& label, const json& details, bool is_dirty) {
+    Session comparison = session(SessionKind::gate, ++number, "a machine");
+    comparison.base = build(0);
+    comparison.head->label = label.empty() ? comparison.head->commit : label;
+    comparison.head->details = details.dump();
+    comparison.head->dirty = is_dirty;
+    const std::int64_t id = store_->begin(comparison);
+    store_->end(id, SessionState::done);
+    return facts(*store_, {.session = std::to_string(id)})["kicker"][0];
+  };
+  EXPECT_EQ(subtitle_for("", json::object(), false), "a000000001 against a000000000");
+  EXPECT_EQ(subtitle_for("v2.0", json::object(), false), "v2.0 against a000000000");
+  EXPECT_EQ(subtitle_for("work tree", {{"branch", "faster"}}, false), "faster against a000000000");
+  EXPECT_EQ(subtitle_for("work tree", json::object(), true), "a000000004 with uncommitted changes against a000000000");
+}
+
 TEST_F(Page, ShowsWhatARunningSessionHasMeasured) {
   const std::int64_t id = store_->begin(session(SessionKind::run, 0, "a machine"));
   store_->add(id, std::vector<Launch>{launch(0, Side::solo, 5e-6, "a machine")});
