@@ -52,7 +52,7 @@ END_TO_END_WORDS = {
     "store": "history read_only merged_ids",
     "targets": "budgets",
     "trend": "history regression_list one_estimate anchors team",
-    "versions": "own_files edited_benchmarks",
+    "versions": "own_files edited_benchmarks fail_on",
 }
 
 

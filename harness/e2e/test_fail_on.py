@@ -41,6 +41,20 @@ def test_without_an_ancestor_that_builds_nothing_is_compared(theirs):
     assert (result.code, result.json["verdict"]) == (0, "NOT COMPARED"), result.out + result.err
 
 
+def test_a_shallow_clone_with_a_broken_base_is_told_to_fetch_more(theirs, tmp_path):
+    for text in program(100), "if", program(100):
+        commit(theirs, {"cost.sh": text, "bench.toml": BUILT})
+    clone = tmp_path / "shallow"
+    theirs.git("clone", "-q", "--depth=2", theirs.folder.as_uri(), str(clone))
+    theirs.shares_machine = True
+    command = "gate", "--base", "HEAD~1", "--layout", "as-built"
+    result = theirs.call(*command, folder=clone)
+    assert result.code == INCOMPARABLE and "git fetch --deepen=5" in result.err, result.out + result.err
+    theirs.git("-C", str(clone), "fetch", "-q", "--deepen=5")
+    result = theirs.call(*command, folder=clone)
+    assert result.code == 0 and "newest ancestor" in result.out + result.err, result.out + result.err
+
+
 def test_a_new_version_that_does_not_build_blocks_unless_the_list_is_empty(theirs):
     commit(theirs, {"cost.sh": program(100), "bench.toml": BUILT + RULES})
     commit(theirs, {"cost.sh": "if"})
