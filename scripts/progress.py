@@ -65,7 +65,7 @@ def progress_in(log: str) -> str:
         return "starting"
     marks = "".join(re.findall(r"^([.sxXFE]+) *(?:\[ *\d+%\])?$", log, re.MULTILINE))
     done = len(marks) or len(re.findall(r"^ *(?:not )?ok \d+ ", log, re.MULTILINE))
-    failed = len(re.findall("[FE]", marks))
+    failed = len(re.findall("[FE]", marks)) or len(re.findall(r"^ *not ok \d+ ", log, re.MULTILINE))
     share = "".join(f" ({percent} %)" for percent in re.findall(r"\[ *(\d+)%\]$", log, re.MULTILINE)[-1:])
     return f"{done} done{share}" + (f", {failed} failed" if failed else "")
 

@@ -249,7 +249,7 @@ def test_ci_fails_if_either_tier_does(tmp_path, codes, status, calls):
 
 @pytest.mark.parametrize("log, shown", [
     ("[0/2] Re-checking\n[7/90] Building x.o\n", "7 of 90"), ("  Start 4: A.B\n  3/800 Test   #3: A.A ... Passed\n", "3 of 800"),
-    ("bringing up nodes...\n..s.F [ 10%]\n..", "7 done (10 %), 1 failed"), (TAP, "4 done"), ("", "starting")])
+    ("bringing up nodes...\n..s.F [ 10%]\n..", "7 done (10 %), 1 failed"), (TAP, "4 done, 1 failed"), ("", "starting")])
 def test_progress_is_read_from_each_runners_log(log, shown):
     assert progress_in(log) == shown
 
