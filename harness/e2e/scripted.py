@@ -51,10 +51,12 @@ class Stepper:
         self.allowed.touch()
         project.environment["SCRIPTED_STEPS"] = str(folder)
 
-    def advance(self, count, among="SELECT id FROM session"):
+    def advance(self, process, count, among="SELECT id FROM session"):
         """Returns when `count` launches are stored of the sessions that the query `among` names, and a further one is held."""
         deadline = time.monotonic() + 300
         while time.monotonic() < deadline:
+            if process.poll() is not None:
+                raise AssertionError(f"swarmperf ended early, with exit code {process.returncode}: {process.communicate()[1]}")
             if self.started.stat().st_size > self.allowed.stat().st_size:
                 if self.stored_launches(among) >= count:
                     return

@@ -120,7 +120,7 @@ def test_an_interrupted_one_goes_on_where_it_was(project):
     asked = ("backfill", f"{commits[0]}..HEAD", "--all", "--launches", "20")
     stepper = Stepper(project)
     process = project.start(*asked)
-    stepper.advance(7)
+    stepper.advance(process, 7)
     process.send_signal(signal.SIGINT)
     _, err = process.communicate(timeout=120)
     stepper.release()

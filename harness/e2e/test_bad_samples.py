@@ -125,7 +125,7 @@ def test_two_gates_at_once_take_turns(project, tmp_path):
     os.sched_setaffinity(0, {min(cores)})  # of several, each gate would get its own
     try:
         first = project.start(*measure)
-        stepper.advance(2)
+        stepper.advance(first, 2)
         del project.environment["SCRIPTED_STEPS"]
         second = project.start(*measure, "--db", str(tmp_path / "second.db"))
     finally:

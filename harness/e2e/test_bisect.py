@@ -142,7 +142,7 @@ def test_an_interrupted_one_goes_on_with_what_is_in_the_store(project):
     commits = row(project, [1000, 1001, 1002, 1003, 1004, 1005, 1100, 1101, 1102])
     stepper = scripted.Stepper(project)
     process = project.start("bisect", "work", commits[0])
-    stepper.advance(1, among="SELECT id FROM session WHERE kind = 'ab' ORDER BY id LIMIT 1 OFFSET 1")
+    stepper.advance(process, 1, among="SELECT id FROM session WHERE kind = 'ab' ORDER BY id LIMIT 1 OFFSET 1")
     process.send_signal(signal.SIGKILL)
     process.wait()
     stepper.release()

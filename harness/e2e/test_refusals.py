@@ -220,7 +220,7 @@ def test_an_interrupt_keeps_what_had_finished_and_leaves_no_child(project, sent,
     """The running launches never end by themselves, so the command neither waits for them nor leaves them alone."""
     stepper = scripted.Stepper(project)
     process = project.start("ab", *scripted.twins(project, {"work": 1000}), "--timeout", "1h")
-    stepper.advance(4, among="SELECT session FROM launch WHERE benchmarks = 'work' AND side = 'head'")
+    stepper.advance(process, 4, among="SELECT session FROM launch WHERE benchmarks = 'work' AND side = 'head'")
     assert set(processes_of(project)) - {str(process.pid)}
     process.send_signal(sent)
     out, err = process.communicate(timeout=120)
@@ -241,7 +241,7 @@ def test_after_kill_the_store_is_sound_and_the_run_is_partial_at_the_next_start(
     stepper = scripted.Stepper(project)
     measure = ["run", "--launches"]
     process = project.start(*measure, "500")
-    stepper.advance(3)
+    stepper.advance(process, 3)
     process.send_signal(signal.SIGKILL)
     process.communicate()
     stepper.release()

@@ -60,7 +60,7 @@ def test_an_interrupted_replay_continues(project, commits):
     arguments = "--commits", commits[2], "--out", out_file
     stepper = scripted.Stepper(project)
     process = start(project, *arguments)
-    stepper.advance(1)
+    stepper.advance(process, 1)
     process.send_signal(signal.SIGINT)
     _, err = process.communicate(timeout=300)
     stepper.release()

@@ -22,7 +22,7 @@ def test_an_interrupted_comparison_goes_on_where_it_stopped(project):
     compared = ["ab", *scripted.twins(project, {"work": 1000}), "--json"]
     stepper = scripted.Stepper(project)
     process = project.start(*compared)
-    stepper.advance(16)
+    stepper.advance(process, 16)
     process.send_signal(signal.SIGKILL)
     process.wait()
     stepper.release()

@@ -12,7 +12,7 @@ def start(project):
     scripted.write(project.folder, {"a": 100, "b": 200})
     stepper = scripted.Stepper(project)
     run = project.start("run", "--launches", "6")
-    stepper.advance(1)
+    stepper.advance(run, 1)
     return run, stepper
 
 
