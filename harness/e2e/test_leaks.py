@@ -160,6 +160,11 @@ def commit_versions(project, language, settings="", versions=(0, 1)):
     return "".join(f"{name}:{i}" for name, text in files.items() for i, line in enumerate(text.split("\n"), 1) if line.endswith(" here"))
 
 
+def paced(source):
+    """Makes each call take 0.1 ms on any processor."""
+    return "#include <ctime>\n" + source.replace("for (volatile int i = 0; i < 500; i = i + 1)", "for (auto end = std::clock() + 100; std::clock() < end;)")
+
+
 def extended(language, *programs):
     return pytest.param(language, marks=[pytest.mark.extended, needs(*programs)])
 
@@ -184,13 +189,23 @@ def test_a_leak_that_ends_in_a_crash_fails(shop):
     def exhausted_pool():
         *suite, files = google()
         aborting = CPP.replace("void leak() {", "void leak() { static long calls; if (NEW && ++calls > 3000) std::abort();")
-        # Each call takes 0.1 ms on any processor, so only the longer runs that look for leaks get that far.
-        paced = aborting.replace("for (volatile int i = 0; i < 500; i = i + 1)", "for (auto end = std::clock() + 100; std::clock() < end;)")
-        return *suite, files | {"shop.h": "#include <ctime>\n" + paced}
+        return *suite, files | {"shop.h": paced(aborting)}  # Only the longer runs that look for leaks get that far.
     commit_versions(shop, exhausted_pool)
     gate = shop.call("gate", "--base", "HEAD~1", "-f", "BM_leak", "--metrics", "memory", "--all", "--json")
     assert [row["verdict"] for row in gate.json["results"]] == ["failed"] and gate.code == 5, gate.out + gate.err
     assert "in a run to look for leaks" in gate.json["results"][0]["note"]
+
+
+@pytest.mark.extended
+def test_pages_that_both_versions_keep_outside_the_heap_do_not_hide_a_small_leak(shop):
+    def mapping():
+        *suite, files = google()
+        page = "*(volatile char*)mmap(0, 4096, PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) = 1; return std::malloc(64);"
+        return *suite, files | {"shop.h": "#include <sys/mman.h>\n" + paced(CPP).replace("return std::malloc(4096);", page)}
+    commit_versions(shop, mapping)
+    gate = shop.call("gate", "--base", "HEAD~1", "-f", "BM_leak", "--metrics", "memory", "--all", "--json")
+    row = next(row for row in gate.json["results"] if row["metric"] == "retained bytes")
+    assert (gate.code, row["verdict"]) == (1, "slower") and 0 < row["lo"] <= 64 < 1000 < row["hi"], gate.out + gate.err
 
 
 @pytest.mark.extended
