@@ -21,6 +21,7 @@ WITHOUT_XDIST = "-p no:xdist -p no:xdist.looponfail"
 # This limit only ends a command that hangs. On a slow machine, a command can wait for many minutes until others release the machine's lock.
 HANG_S = 1500
 # With this limit, a gate builds, chooses the benchmarks, and takes their first pair. That's enough for a test that needs no verdict on times.
+# On a busy machine, it may take no pair at all, so a test mustn't count on one.
 ONE_PAIR = "--budget", "0.1s"
 # A busy machine adds these findings to any session with real times.
 BUSY_MACHINE = {"N020", "W120", "W121", "W127", "W173"}

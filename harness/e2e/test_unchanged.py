@@ -87,7 +87,8 @@ def test_the_next_gate_reuses_the_build_and_the_trials_of_the_last_head(linked, 
     assert ["changed code\n" in log for log in logs] == [changes_data, False]
     linked.write(**{"parse.cpp": PARSE.replace("h * 31", "h * 37")})
     linked.commit("change print")
-    assert {name for name, row in gate(linked)[1].items() if row["changed_functions"]} == {"BM_print"}
+    _, rows = gate(linked, "--no-cause", rules=("--tolerance", "50%"))  # Only a measured benchmark lists its changed functions.
+    assert {name for name, row in rows.items() if row["changed_functions"]} == {"BM_print"}
 
 
 def test_a_survey_outlives_its_build_unless_the_new_build_differs(linked, tmp_path):
